@@ -1,5 +1,6 @@
 // Nodes are killed and restarted under a steady load: one, the leader, one leader after the other, nodes in the middle
-// of an election or a snapshot, and all of them. In the end, every acknowledged write must be there.
+// of an election or a snapshot, and all of them. In the end, every acknowledged write must be there, and every
+// transaction as a whole or not at all.
 import {
   type CheckName,
   type Cluster,
@@ -30,14 +31,31 @@ function byLed(s: ClusterState): number[] {
 
 /** Here a node dies when its snapshot is complete but has no name yet. */
 const IN_A_SNAPSHOT = 'snapshot.rename.before'
+
+/** May the load use this topic of the brokers' own? Once it is made, nobody can delete it. */
+async function mayUse(cluster: Cluster, topic: string): Promise<boolean> {
+  const known = (s: ClusterState): boolean => s.readings.some(r => r.live?.partitions.some(p => p.topic === topic))
+  return cluster.isScratch || Boolean(await cluster.seen(known, {withinMs: 0}))
+}
+
 /** Why the load has no consumer group; undefined when it has one. */
 async function whyNoGroups(cluster: Cluster): Promise<string | undefined> {
   if (cluster.acks !== 'all') return 'this engine is loaded with acks=1, and has no groups'
-  const known = (s: ClusterState): boolean =>
-    s.readings.some(r => r.live?.partitions.some(p => p.topic === '__consumer_offsets'))
-  if (cluster.isScratch || (await cluster.seen(known, {withinMs: 0}))) return undefined
+  if (await mayUse(cluster, '__consumer_offsets')) return undefined
   return 'this cluster has had no consumer group yet: the topic with their offsets would stay'
 }
+
+/** Why the load has no transactional producer; undefined when it has one. It commits the offsets of a group, too. */
+async function whyNoTransactions(cluster: Cluster): Promise<string | undefined> {
+  if (cluster.acks !== 'all') return 'this engine is loaded with acks=1, and has no transactions'
+  if (cluster.losesPower && cluster.syncsOnlyWith)
+    return `without ${cluster.syncsOnlyWith} this engine may lose any part of a transaction with its power`
+  if (await mayUse(cluster, '__transaction_state')) return whyNoGroups(cluster)
+  return 'this cluster has had no transaction yet: the topic with their states would stay'
+}
+
+/** So that most kills find a transaction open, and transactions cost little. */
+const TRANSACTION_OPEN_MS = 50
 
 /** How many entries the metadata log gets while a death is waited for, on any machine. */
 const ENTRIES_SOON = 100
@@ -70,6 +88,10 @@ export default lab(
   async ({cluster, load, topics, check, step, note, seed, time}) => {
     const within = {withinMs: cluster.patienceMs}
     const noGroups = await whyNoGroups(cluster)
+    const noTransactions = await whyNoTransactions(cluster)
+    /** A transaction needs three leaders, one after the other: of its state, its records and its offsets. */
+    const committedOne = async (): Promise<boolean> =>
+      noTransactions === undefined && (await load.committed(1, {withinMs: 3 * cluster.patienceMs})) > 0
     // Only the embedded broker reports at once how far its log reaches, and what its state is.
     const inside: CheckName[] = cluster.crashPoints.length > 0 ? ['same-state', 'leader-has-committed'] : []
     /** Whichever node leads by then. */
@@ -80,8 +102,13 @@ export default lab(
         seen: `caught up: ${cluster.nodes.flatMap((n, i) => (back[i] ? [`n${n.id}`] : [])).join(' ') || 'none'}`,
       })
     }
-    await load.start({acks: cluster.acks, groups: noGroups === undefined ? 1 : 0})
-    await load.acknowledged(ENOUGH, {withinMs: 10_000, what: 'before any fault'})
+    await load.start({
+      acks: cluster.acks,
+      groups: noGroups === undefined ? 1 : 0,
+      transactions: noTransactions === undefined ? 1 : 0,
+      transactionOpenMs: TRANSACTION_OPEN_MS,
+    })
+    await Promise.all([load.acknowledged(ENOUGH, {withinMs: 10_000, what: 'before any fault'}), committedOne()])
 
     await step('follower killed, rejoins', async () => {
       const follower = await cluster.follower()
@@ -304,10 +331,19 @@ export default lab(
     })
 
     await step('every acknowledged write', async () => {
+      const committed = await committedOne()
       const history = await load.stop()
       const verdicts = await check(...HISTORY_CHECKS)
       if (noGroups === undefined) await check('group-offsets-kept')
       else check.notApplicable('an offset that a group committed is never older later', noGroups)
+      if (noTransactions === undefined) {
+        // One client that does not get on proves nothing against the brokers.
+        check.that('transactions go on after the last restart', committed || undefined, {
+          expected: 'one more is committed',
+          seen: committed ? 'it was' : 'none in time',
+        })
+        await check('nothing-open-is-read', 'transactions-whole', 'no-transaction-hangs')
+      } else check.notApplicable('a transaction is there as a whole or not at all', noTransactions)
       const lost = verdicts.some(v => v.result === 'not applicable')
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, ${lost ? 'others lost with the power, as this engine may' : 'once, in order'}`,

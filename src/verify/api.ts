@@ -320,6 +320,8 @@ export interface LoadSpec {
    * without it follow.
    */
   transactions?: number
+  /** Each transaction stays open so long (0) before it ends: there are fewer of them, and a fault finds one open. */
+  transactionOpenMs?: number
   /** Only idempotent producers: each repeats its write until it is answered. */
   idempotent?: true
   /** Nodes that hold each partition; as many as there are, three at most, when not given. */

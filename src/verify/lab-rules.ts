@@ -152,6 +152,7 @@ const load: Rules<Load> = {
         groups: count.optional(),
         idempotent: flag.optional(),
         transactions: count.optional(),
+        transactionOpenMs: count.optional(),
         keys: count.optional(),
         replicas: some.optional(),
       })

@@ -90,6 +90,10 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     expect(report.steps.map(s => s.result)).toEqual([...Array(5).fill('unknown'), snapshots, 'unknown', 'pass'])
     for (const v of verdictsOf(report).filter(v => v.result === 'unknown'))
       expect(v.seen).toMatch(/--exec (kill|stop)='CMD'/)
+    expect(report.steps.at(-1)?.checks.at(-1)).toMatchObject({
+      result: 'not applicable',
+      because: expect.stringContaining('has had no transaction yet'),
+    })
     expect(await status('other')).toMatchObject({health: 'HEALTHY'})
   })
 

@@ -181,11 +181,11 @@ export class SteadyLoad implements Load {
     for (const [i, p] of producers.entries()) this.#workers.push(this.#produce(p, producers.length, i))
     for (const r of readers) this.#workers.push(this.#read(r))
     if (spec.keys) await this.#compact(clients, spec.keys)
-    if (spec.transactions) await this.#transact(clients, spec.transactions)
+    if (spec.transactions) await this.#transact(clients, spec.transactions, spec.transactionOpenMs ?? 0)
   }
 
   /** What is written in transactions has a topic of its own: it always begins with this load. */
-  async #transact(clients: KafkaClients, movers: number): Promise<void> {
+  async #transact(clients: KafkaClients, movers: number, openMs: number): Promise<void> {
     const {creates, history, now, patienceMs, seed, signal, tag} = this.#world
     const topic = `${this.#topic}-moved-${tag}`
     creates(topic)
@@ -198,6 +198,7 @@ export class SteadyLoad implements Load {
       tag,
       seed,
       patienceMs,
+      openMs,
       input: {topic: this.#topic, begins: this.#begins},
       output: {topic, partitions: this.#partitions},
     })

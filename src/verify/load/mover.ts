@@ -10,7 +10,7 @@ import type {HistoryFile} from './history-file.ts'
 import type {KafkaClients, PartitionReader} from './kafkajs.ts'
 
 /** Its coordinator aborts a transaction that takes longer. */
-const TIMEOUT_MS = 20_000
+export const TRANSACTION_TIMEOUT_MS = 20_000
 const AGAIN_MS = 20
 const INPUT_WAIT_MS = 50
 /** It takes 1 to so many records at a time: so offsets that it commits differ from those that it has given up. */
@@ -25,6 +25,8 @@ export interface MoverWorld {
   random: Random
   /** Appears in every value. */
   tag: string
+  /** It waits so long before it ends a transaction. */
+  openMs: number
   input: {topic: string; partition: number; from: Offset}
   output: {topic: string; partitions: number}
   /** It comes to this call of a transaction, and may be held there. */
@@ -77,10 +79,15 @@ export class Mover {
 
   /** A producer with its transactional id: whoever had that before is fenced, and its open transaction aborted. */
   async successor(): Promise<Producer> {
-    const producer = await this.#world.clients.transactional(this.id, TIMEOUT_MS)
-    // The first transaction of a producer begins by asking for an epoch.
-    await (await producer.transaction()).abort()
-    return producer
+    const producer = await this.#world.clients.transactional(this.id, TRANSACTION_TIMEOUT_MS)
+    try {
+      // The first transaction of a producer begins by asking for an epoch.
+      await (await producer.transaction()).abort()
+      return producer
+    } catch (error) {
+      void this.#world.clients.drop(producer)
+      throw error
+    }
   }
 
   /** From now on this one writes in its name. */
@@ -107,7 +114,7 @@ export class Mover {
 
   /** False: nothing came of it, for want of input or for an error. */
   async #move(): Promise<boolean> {
-    const {clients, history, input, output, random} = this.#world
+    const {clients, history, input, openMs, output, random} = this.#world
     const taken = await this.#taken()
     if (taken === 0) return false
     const commits = random.below(ABORTS_EVERY) > 0
@@ -121,6 +128,8 @@ export class Mover {
     try {
       await comesTo('begin')
       if (!this.#producer) await this.replaceBy(await this.successor())
+      // Its new epoch may have come so late that everything has been read back meanwhile.
+      if (this.#stopping) return false
       const producer = this.#producer as Producer
       const transaction = await producer.transaction()
       for (const partition of partitions) {
@@ -141,6 +150,7 @@ export class Mover {
       open.offsets = history.invoke({...what, do: 'commit'})
       const topics = [{topic, partitions: [{partition, offset: String(offset)}]}]
       await transaction.sendOffsets({consumerGroupId: group, topics})
+      if (openMs > 0) await after(openMs)
       await comesTo(commits ? 'commit' : 'abort')
       if (commits) {
         asked = true

@@ -10,7 +10,7 @@ import {drain} from './drain.ts'
 import {GroupAsker} from './group-asker.ts'
 import type {HistoryFile} from './history-file.ts'
 import type {KafkaClients, PartitionReader} from './kafkajs.ts'
-import {Mover} from './mover.ts'
+import {Mover, TRANSACTION_TIMEOUT_MS} from './mover.ts'
 
 const READ_EVERY_MS = 40
 const READ_WAIT_MS = 100
@@ -25,6 +25,8 @@ export interface TransactionsWorld {
   seed: number
   /** A new leader may take so long. */
   patienceMs: number
+  /** Each transaction stays open so long before it ends. */
+  openMs: number
   /** What the movers read, and where each partition of it begins. */
   input: {topic: string; begins: readonly Offset[]}
   /** What they write. */
@@ -47,6 +49,8 @@ export class TransactionalLoad {
   #reading: Array<Promise<void>> = []
   #stopping = false
   #left = 0
+  /** So long a transaction may stay open after the end, until its coordinator aborts it. */
+  #openAfterEndMs = LEFT_OPEN_MS
   #began = {wallMs: 0, ms: 0}
 
   constructor(world: TransactionsWorld) {
@@ -54,7 +58,7 @@ export class TransactionalLoad {
   }
 
   async start(movers: number): Promise<void> {
-    const {clients, history, input, now, output, seed, tag} = this.#world
+    const {clients, history, input, now, openMs, output, seed, tag} = this.#world
     this.#began = {wallMs: performance.now(), ms: now()}
     for (let n = 0; n < movers; n++) {
       const partition = n % input.begins.length
@@ -62,6 +66,7 @@ export class TransactionalLoad {
         history,
         clients,
         now,
+        openMs,
         tag: `${tag}.t${n}`,
         random: new SeededRandom(`${seed} ${n}`),
         input: {topic: input.topic, partition, from: input.begins[partition]},
@@ -179,9 +184,10 @@ export class TransactionalLoad {
     const {now, patienceMs} = this.#world
     for (const mover of this.#movers) mover.stop()
     this.#holds.length = 0
-    const untilMs = now() + patienceMs
     await Promise.race([Promise.all(this.#moving), after(patienceMs)])
-    await Promise.all(this.#movers.map(mover => mover.end(untilMs)))
+    const untilMs = now() + patienceMs
+    const ended = await Promise.all(this.#movers.map(mover => mover.end(untilMs)))
+    if (ended.includes(false)) this.#openAfterEndMs = TRANSACTION_TIMEOUT_MS
     this.#stopping = true
     await Promise.race([Promise.all(this.#reading), after(patienceMs)])
   }
@@ -190,7 +196,7 @@ export class TransactionalLoad {
   async drain(): Promise<void> {
     const {clients, history, now, output, patienceMs, signal} = this.#world
     const world = {clients, history, now, signal}
-    const limits = {withinMs: LEFT_OPEN_MS + patienceMs, committed: true} as const
+    const limits = {withinMs: this.#openAfterEndMs + patienceMs, committed: true} as const
     const untilMs = now() + patienceMs
     await Promise.all([
       ...Array.from({length: output.partitions}, (_, partition) =>
