@@ -3,8 +3,9 @@
 import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk'] as const
-const EVERY_MS = 2_000
-const FOR_MS = 30_000
+const FAULTS_DRAWN = 15
+/** The time between two faults, as a part of what an election may take: 2 s with the embedded broker. */
+const PACE = 0.4
 /** With fewer faults that were seen to work, the run proves nothing. */
 const LANDED_MIN = 5
 
@@ -17,7 +18,7 @@ export default lab(
     name: 'chaos',
     steps: 3,
     cluster: {nodesMin: 3},
-    withinMs: 300_000,
+    withinMs: 600_000,
     proves:
       'Random faults under load lose, repeat and reorder nothing, show nothing that was never sent, and are over soon after they are healed.',
   },
@@ -27,11 +28,12 @@ export default lab(
      * every partition.
      */
     const within = {withinMs: 2 * cluster.patienceMs}
-    await load.start({acks: 'all', producers: 2, rate: 300})
+    await load.start({acks: cluster.acks, producers: 2, rate: 300})
     await load.acknowledged(60, {...within, what: 'before any fault'})
 
     await step('random faults under load', async () => {
-      const {faults, healed} = await cluster.nemesis({faults: FAULTS, everyMs: EVERY_MS, forMs: FOR_MS})
+      const everyMs = PACE * cluster.patienceMs
+      const {faults, healed} = await cluster.nemesis({faults: FAULTS, everyMs, forMs: FAULTS_DRAWN * everyMs})
       const landed = faults.filter(f => f.landed)
       const kinds = new Set(landed.map(f => f.fault))
       check.that('faults were in force', landed.length >= LANDED_MIN && kinds.size > 1 ? true : undefined, {

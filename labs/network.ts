@@ -31,7 +31,7 @@ export default lab(
      * partition.
      */
     const within = {withinMs: cluster.patienceMs}
-    await load.start({acks: 'all'})
+    await load.start({acks: cluster.acks})
     await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
 
     /** Heals the cut: the node that was cut off follows again, and writes continue everywhere. */
@@ -77,7 +77,11 @@ export default lab(
 
     // A client that was talking to it waits for answers that never come, for as long as it wants to. So writes are only
     // counted after healing.
-    await step('clients cut off with it', () => leaderCut('alone', leader => leader.isolate({clients: true}), false))
+    await step('clients cut off with it', async () => {
+      const why = cluster.cannot['client-links']
+      if (why) check.notApplicable('clients are cut off', why)
+      else await leaderCut('alone', leader => leader.isolate({clients: true}), false)
+    })
 
     await step('each alone: no leader, then one', async () => {
       const cut = await cluster.partition(cluster.nodes.map(n => [n.id]))

@@ -1,7 +1,9 @@
 import {concat, viewOf} from '../base/bytes.ts'
+import {messageOf} from '../base/errors.ts'
 import {type Login, loginFrames, loginRefusal} from '../formats/kafka/plain-login.ts'
 import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import type {Address, Cancellable, Clock, Connection, Network} from '../io/ports.ts'
+import {API_VERSIONS, type Versions, versionsIn} from './versions.ts'
 
 /** What a client needs of its surroundings. */
 export interface ClientPorts {
@@ -9,9 +11,14 @@ export interface ClientPorts {
   network: Network
   /** How it logs in. Absent: it does not. */
   login?: Login
+  /**
+   * Present for brokers that somebody else wrote. They are asked first which versions they speak, and an answer that
+   * cannot be read counts as none: `malformed` is told of it.
+   */
+  foreign?: {malformed?(what: string): void}
 }
 
-/** An API in the version that the client uses. */
+/** An API in the version that the client uses; with an older broker, in the newest one that it has. */
 export interface Call<Q, P> {
   key: number
   version: number
@@ -36,6 +43,10 @@ export class Unanswered extends Error {
 const CONNECT_MS = 5_000
 const ANSWER_BYTES_MAX = 128 * 1024 * 1024
 
+function spoken<Q, P>(call: Call<Q, P>, known: Versions): Call<Q, P> {
+  return {...call, version: Math.min(call.version, known.get(call.key)?.[1] ?? call.version)}
+}
+
 interface Waiting {
   settle(answer: WireReader): void
   refuse(why: Error): void
@@ -49,6 +60,7 @@ export class KafkaConnection {
   readonly #connection: Connection
   readonly #waiting = new Map<number, Waiting>()
   #correlation = 0
+  #versions: Promise<Versions> | undefined
   #open = false
   /** What is still to be sent before the first request. */
   readonly #login: Uint8Array[]
@@ -87,20 +99,25 @@ export class KafkaConnection {
     this.#early = []
   }
 
+  /** What the broker supports; it is asked once. Rejects with `Unanswered`. */
+  versions(withinMs: number): Promise<Versions> {
+    this.#versions ??= this.#ask(API_VERSIONS, {}, withinMs).then(versionsIn, (error: unknown) => {
+      this.#versions = undefined
+      throw error
+    })
+    return this.#versions
+  }
+
   /** Settles with the answer; rejects with `Unanswered` when none came. */
   ask<Q, P>(call: Call<Q, P>, request: Q, withinMs: number): Promise<P> {
+    if (!this.#ports.foreign) return this.#ask(call, request, withinMs)
+    return this.versions(withinMs).then(known => this.#ask(spoken(call, known), request, withinMs))
+  }
+
+  #ask<Q, P>(call: Call<Q, P>, request: Q, withinMs: number): Promise<P> {
     const {key, version, flexible} = call
-    const correlation = ++this.#correlation
-    const w = new WireWriter(256)
-    w.int32(0)
-    w.int16(key)
-    w.int16(version)
-    w.int32(correlation)
-    w.string(this.#clientId, false)
-    if (version >= flexible) w.tagged()
-    call.write(w, request, version)
-    const frame = w.written()
-    viewOf(frame).setInt32(0, frame.length - 4)
+    const frame = this.#frame(call, request)
+    const correlation = this.#correlation
     return new Promise<P>((settle, refuse) => {
       if (this.lost !== undefined) {
         refuse(new Unanswered(this.lost))
@@ -115,10 +132,15 @@ export class KafkaConnection {
       this.#waiting.set(correlation, {
         settle: answer => {
           try {
-            if (version >= flexible) answer.tagged()
+            // The header of ApiVersions' answer never changes: it is read before any version is known.
+            if (version >= flexible && key !== API_VERSIONS.key) answer.tagged()
             settle(call.read(answer, version))
           } catch (error) {
-            refuse(error as Error)
+            const {foreign} = this.#ports
+            const name = key === API_VERSIONS.key ? 'ApiVersions' : `API ${key}`
+            const what = `${name} v${version} cannot be read (${messageOf(error)})`
+            foreign?.malformed?.(what)
+            refuse(foreign ? new Unanswered(`the answer to ${what}`) : (error as Error))
           }
         },
         refuse,
@@ -130,6 +152,18 @@ export class KafkaConnection {
 
   /** Sends a request that is never answered (acks=0). */
   tell<Q, P>(call: Call<Q, P>, request: Q): void {
+    const send = (as: Call<Q, P>): void => {
+      if (this.lost === undefined) this.#send(this.#frame(as, request))
+    }
+    if (!this.#ports.foreign) send(call)
+    else
+      this.versions(CONNECT_MS).then(
+        known => send(spoken(call, known)),
+        (error: Error) => this.close(error.message),
+      )
+  }
+
+  #frame<Q, P>(call: Call<Q, P>, request: Q): Uint8Array {
     const w = new WireWriter(256)
     w.int32(0)
     w.int16(call.key)
@@ -140,7 +174,7 @@ export class KafkaConnection {
     call.write(w, request, call.version)
     const frame = w.written()
     viewOf(frame).setInt32(0, frame.length - 4)
-    if (this.lost === undefined) this.#send(frame)
+    return frame
   }
 
   #send(frame: Uint8Array): void {

@@ -38,15 +38,11 @@ export interface Quorum {
 
 /**
  * What a node says of the metadata quorum (KIP-595), or a Kafka error code: only the leader can answer. Rejects with
- * `Unanswered`. Kafka has `version` 2 since 3.9; 0 and 1 have no directories and listeners.
+ * `Unanswered`. Kafka has version 2 since 3.9; 0 and 1 have no directories and listeners.
  */
-export async function describeQuorum(
-  from: KafkaConnection,
-  withinMs: number,
-  version = CALL.version,
-): Promise<Quorum | number> {
+export async function describeQuorum(from: KafkaConnection, withinMs: number): Promise<Quorum | number> {
   const asked = [{topicName: METADATA_LOG, partitions: [{partitionIndex: 0}]}]
-  const answer = await from.ask({...CALL, version}, {topics: asked}, withinMs)
+  const answer = await from.ask(CALL, {topics: asked}, withinMs)
   const seen = answer.topics[0]?.partitions[0]
   const wrong = answer.errorCode || seen?.errorCode
   if (!seen || wrong) return wrong || -1

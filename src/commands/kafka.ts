@@ -17,7 +17,7 @@ const ANSWER_MS = 2_000
 const AGAIN_MS = 50
 
 /** Where a cluster is reached, and what is needed there. */
-export type Reached = Pick<ClusterSnapshot, 'bootstrap' | 'dir' | 'security'>
+export type Reached = Pick<ClusterSnapshot, 'bootstrap' | 'dir' | 'engine' | 'security'>
 
 /** A command that speaks Kafka with the nodes of a running cluster. */
 export abstract class KafkaCommand extends BaseCommand {

@@ -4,7 +4,7 @@ import {runsRoot} from '../supervisor/registry.ts'
 import type {HostLine, NumberedVerdict} from '../verify/host-protocol.ts'
 import type {Report} from '../verify/report/report.ts'
 import {
-  beginHere,
+  afterSteps,
   firstFailure,
   headLine,
   interruptedLine,
@@ -12,7 +12,6 @@ import {
   lastLine,
   reportWords,
   stepLines,
-  tableLines,
 } from '../verify/report/tty.ts'
 import type {RunRequest} from '../verify/run.ts'
 import {withInvocation} from './spelling.ts'
@@ -70,7 +69,7 @@ export class LiveRun {
     }
     const look = this.#look
     this.#print(this.#kept)
-    this.#print([...tableLines(report.table, look), ...beginHere(report, look)])
+    this.#print(afterSteps(report, look))
     if (report.error && !report.interrupted) process.stderr.write(`${withInvocation(oneLine(report.error.message))}\n`)
     if (report.result !== 'pass' && !report.interrupted) this.#print([reportWords(look)])
     if (report.interrupted) process.stderr.write(`${interruptedLine(report, look)}\n`)

@@ -6,7 +6,7 @@ import {topicConfig} from '../client/admin.ts'
 import {BatchWriter} from '../client/batches.ts'
 import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
 import {Producer, type Sent} from '../client/producer.ts'
-import {apiVersions} from '../client/versions.ts'
+import {API_VERSIONS} from '../client/versions.ts'
 import {within} from '../engines/within.ts'
 import {valueBytesMax} from '../formats/record-batch.ts'
 import {whole} from './base.ts'
@@ -145,7 +145,7 @@ async function told(
   await send()
   try {
     if (!leader) return false
-    await apiVersions(leader, ANSWER_MS)
+    await leader.ask(API_VERSIONS, {}, ANSWER_MS)
     return true
   } catch {
     return false

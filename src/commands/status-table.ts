@@ -1,6 +1,8 @@
 import {homedir} from 'node:os'
 import {oneLine} from '../base/one-line.ts'
 import {formatAge, formatBytes, formatDuration} from '../base/units.ts'
+import {hidesQuorum} from '../contracts/attached.ts'
+import {lossInWords} from '../contracts/facts-in-words.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {refusals} from './refusals.ts'
 import {columns, painted} from './terminal.ts'
@@ -68,7 +70,7 @@ export function statusTable(
   for (const n of snapshot.nodes)
     if (n.detail && n.detail.length > DETAIL_MAX && !o.wide && n.state !== 'refused')
       lines.push(`n${n.id} ${n.state} ${oneLine(n.detail)}`)
-  lines.push(...refusals(snapshot))
+  lines.push(...refusals(snapshot), ...(snapshot.lost ?? []).map(lossInWords))
   if (o.wide) lines.push(`bootstrap ${snapshot.bootstrap.join(',')}`)
   return lines.join('\n')
 }
@@ -81,8 +83,9 @@ function commitWords({live}: NodeView): [string, string] {
 }
 
 function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
-  const leader = s.leader === 0 ? 'no leader' : `n${s.leader} leads, term ${s.leaderTerm}`
-  const word = s.health === 'DEGRADED' ? `DEGRADED ${s.up} of ${s.nodes.length}` : s.health
+  const none = hidesQuorum(s.attached) ? 'its brokers tell of no quorum' : 'no leader'
+  const leader = s.leader === 0 ? none : `n${s.leader} leads, term ${s.leaderTerm}`
+  const word = s.health === 'DEGRADED' && s.up < s.nodes.length ? `DEGRADED ${s.up} of ${s.nodes.length}` : s.health
   const parts = [
     `${s.cluster} · ${s.engine} · ${s.nodes.length} ${s.nodes.length === 1 ? 'node' : 'nodes'} · up ${formatDuration(Math.max(0, now - s.startedWallMs))}`,
     painted(word, s.health === 'HEALTHY' ? 'good' : 'bad', colour),
@@ -131,6 +134,7 @@ export function statusJson(s: ClusterSnapshot): Record<string, unknown> {
     engine: s.engine,
     plant: s.plant,
     health: s.health,
+    lost: s.lost?.map(lossInWords),
     group: s.group,
     leader: s.leader,
     leaderTerm: s.leaderTerm,

@@ -26,6 +26,11 @@ export interface AttachedOptions {
   cwd: string
 }
 
+/** Kafka with ZooKeeper, and Redpanda, answer no DescribeQuorum: only their partitions show how they are. */
+export function hidesQuorum(attached: {runs?: string} | undefined): boolean {
+  return attached !== undefined && attached.runs === undefined
+}
+
 export interface AttachedNode {
   node: NodeId
   /** The address that its broker gives to clients. */

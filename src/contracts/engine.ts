@@ -6,7 +6,15 @@ export type EngineName = Runs | 'attached'
 /**
  * Faults that not every engine supports. Killing, stopping, pausing, and damaging files of a stopped node work for all.
  */
-export type EngineFault = 'links' | 'disk' | 'clock' | 'power-loss' | 'crash-points' | 'plants' | 'members'
+export type EngineFault =
+  | 'links'
+  | 'client-links'
+  | 'disk'
+  | 'clock'
+  | 'power-loss'
+  | 'crash-points'
+  | 'plants'
+  | 'members'
 
 /** What an engine promises, and how its state may change. Checks and displays use it. */
 export interface EngineContract {

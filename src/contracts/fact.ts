@@ -50,6 +50,7 @@ export type Fact =
   | {fact: 'nothing to heal'}
   /** A wait had run out for that, and went on. */
   | {fact: 'busy'; words: string}
+  | ({fact: 'loss'} & Loss)
   | {fact: 'unserved'; groups: GroupName[]}
   | {fact: 'damaged'; node: NodeId; damage: Damaged}
   /** `changed`: why the file was left as it is. */
@@ -102,6 +103,12 @@ export interface Started {
   recovered?: HardStateSeen
   onDisk?: HardStateSeen & {file: string; at: number}
 }
+
+/** What a node had of the metadata group when it died, and has no more. */
+export type Loss =
+  | {lost: 'term'; node: NodeId; term: Term; vote?: NodeId}
+  /** Committed entries. `for good`: the node was elected before it had fetched them again. */
+  | {lost: 'entries' | 'for good'; node: NodeId; from: number; to: number}
 
 /** The result of an order: what it did to each node, and what was seen meanwhile. */
 export interface Outcome {

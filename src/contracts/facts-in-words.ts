@@ -5,7 +5,7 @@ import {shellWord} from '../base/shell-word.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
 import type {Action, ActionResult} from './action.ts'
 import type {Damaged} from './damage.ts'
-import type {Fact, HardStateSeen, MembersFact, Outcome, PowerLost, RepairFact, Started} from './fact.ts'
+import type {Fact, HardStateSeen, Loss, MembersFact, Outcome, PowerLost, RepairFact, Started} from './fact.ts'
 
 /** What a person is shown of an action: a line or more for each fact, and what to type next. */
 export function resultInWords(action: Action, {did, facts}: Outcome): ActionResult {
@@ -68,6 +68,8 @@ export function inWords(f: Fact): string[] {
       return [`${f.name} released; ${f.how}`]
     case 'nothing to heal':
       return ['nothing to heal']
+    case 'loss':
+      return [`  ${lossInWords(f)}`]
     case 'unserved':
       return [withoutLeader(f.groups)]
     case 'busy':
@@ -210,6 +212,17 @@ export const withoutLeader = (groups: readonly string[]): string => `No leader y
 export function someOf(groups: readonly string[]): string {
   const shown = groups.slice(0, 5).map(oneLine).join(' ')
   return groups.length > 5 ? `${shown} and ${groups.length - 5} more` : shown
+}
+
+export function lossInWords(loss: Loss): string {
+  if (loss.lost === 'term') {
+    const vote = loss.vote ? ` and its vote for n${loss.vote}: it can vote a second time in that term` : ''
+    return `n${loss.node} has FORGOTTEN term ${loss.term}${vote}`
+  }
+  const entries = `committed metadata entries ${loss.from} to ${loss.to}`
+  return loss.lost === 'entries'
+    ? `n${loss.node} came back without the ${entries}`
+    : `LOST: the ${entries} are gone, for n${loss.node} was elected without them`
 }
 
 function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[] {

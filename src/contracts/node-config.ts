@@ -20,11 +20,8 @@ export interface NodeConfig {
   /** Where the node listens for Kafka clients when there is a relay at `kafka`. Absent: at `kafka` itself. */
   kafkaListen?: {path: string}
   raft: {host: string; port: number}
-  /**
-   * Where the node itself listens when doors stand at `kafka` and `raft`, which it tells everybody. Absent: it has no
-   * doors.
-   */
-  behindDoors?: {kafka: {host: string; port: number}; raft: {host: string; port: number}}
+  /** Absent: no doors stand at its addresses. */
+  doors?: Doors
   /** Peers prove with it that they belong to this cluster; hex. */
   secret: string
   /** How the Kafka port is guarded. Absent: not at all. */
@@ -122,4 +119,22 @@ export interface NodeIdentity {
   node: NodeId
   /** 16 random bytes, hex. */
   directoryId: string
+}
+
+/**
+ * Some brokers tell everybody the same addresses of theirs. A door of the lab stands at each, and looks who dials; the
+ * node itself listens behind it.
+ */
+export interface Doors {
+  /** How far above each door the node listens. */
+  listensAbove: number
+  raftSpeaks: 'kafka' | 'http2'
+  /** Doors besides those of Kafka and Raft, relative to the Kafka port. */
+  more: number[]
+}
+
+/** Where the node itself listens. */
+export function listensAt({kafka, raft, doors}: NodeConfig): Pick<NodeConfig, 'kafka' | 'raft'> {
+  const above = doors?.listensAbove ?? 0
+  return {kafka: {...kafka, port: kafka.port + above}, raft: {...raft, port: raft.port + above}}
 }

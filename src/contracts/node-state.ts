@@ -197,3 +197,8 @@ export interface GroupChange {
   /** The members, when they have changed. */
   members?: MembersInForce
 }
+
+/** Is the node among the in-sync replicas of every partition that it holds, by its own answer? */
+export function isInSync({node, partitions}: NodeLive): boolean {
+  return partitions.every(p => !p.replicas.includes(node) || (p.leader !== 0 && p.isr.includes(node)))
+}

@@ -2,7 +2,7 @@ import type {ErrorShape} from '../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
 import type {Action, Asker} from './action.ts'
 import type {ExecVerb, Runs} from './attached.ts'
-import type {Fact, Outcome} from './fact.ts'
+import type {Fact, Loss, Outcome} from './fact.ts'
 import type {FaultView, LinkView} from './faults.ts'
 import type {JournalEvent} from './journal.ts'
 import type {NodeSettings} from './node-config.ts'
@@ -130,6 +130,8 @@ export interface ClusterSnapshot {
   supervisorPid: number
   startedWallMs: number
   health: ClusterHealth
+  /** Committed metadata that is gone from the cluster since it came up. */
+  lost?: Loss[]
   /** Nodes that run and are not cut off from the quorum. */
   up: number
   /** The group that role, term, … in `nodes` are about. */

@@ -2,7 +2,7 @@ import type {Readable} from 'node:stream'
 import type {ExecVerb} from '../contracts/attached.ts'
 import type {EngineContract, EngineName, EngineOptions} from '../contracts/engine.ts'
 import type {InsideAnswers, InsideOrder} from '../contracts/inside.ts'
-import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
+import type {Doors, NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
@@ -22,7 +22,7 @@ export interface Engine {
    * Called before each start of a node: puts into its data directory what the node needs, if there is nothing but
    * `node.json`. Files that are lost later are not made again.
    */
-  prepare(node: NodeConfig, cluster: EngineCluster): void
+  prepare(node: NodeConfig, cluster: EngineCluster): void | Promise<void>
   /** Called before each start: writes the node's configuration next to its data, and says how to start the process. */
   launch(node: NodeConfig, cluster: EngineCluster): Promise<NodeLaunch>
   /** Watches one process of a node, from its start to its end. */
@@ -61,11 +61,8 @@ export interface EnginePorts {
   step: number
   /** Further ports of a node, relative to its Kafka port. */
   more: number[]
-  /**
-   * Its nodes tell everybody the same addresses of theirs. There stand doors of the lab, and the node itself listens so
-   * far above. Absent: each node can be told an address of its own for each other one.
-   */
-  behindDoors?: number
+  /** Absent: each node can be told an address of its own for each other one. */
+  doors?: Doors
 }
 
 /** How to start a node's process. */

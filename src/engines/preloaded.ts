@@ -15,19 +15,20 @@ const COMPILE_MS = 60_000
  * undoing each unsynced change needs (native/journal.h).
  */
 export async function keepsUnsynced(node: NodeConfig, launch: NodeLaunch): Promise<NodeLaunch> {
-  const {unsyncedDir, dataDir} = node
-  if (unsyncedDir === undefined) return launch
+  const [command, ...args] = [...(await withLibrary(node, launch.command)), launch.command, ...launch.args]
+  return {...launch, command, args}
+}
+
+/** Before each start: the words to put before the program. None on a plain disk. */
+export async function withLibrary({unsyncedDir, dataDir}: NodeConfig, program: string): Promise<string[]> {
+  if (unsyncedDir === undefined) return []
   mkdirSync(unsyncedDir, {recursive: true, mode: 0o700})
   const side = realpathSync(unsyncedDir)
   beginLife(side)
-  const library = await libraryFor(launch.command, side)
+  const library = await libraryFor(program, side)
   // Set by `env`, so that no shell on the way to the program loads it.
   const variables = {LD_PRELOAD: library, CHRONIK_UNSYNCED_ROOT: realpathSync(dataDir), CHRONIK_UNSYNCED_SIDE: side}
-  return {
-    ...launch,
-    command: '/usr/bin/env',
-    args: [...Object.entries(variables).map(([name, value]) => `${name}=${value}`), launch.command, ...launch.args],
-  }
+  return ['/usr/bin/env', ...Object.entries(variables).map(([name, value]) => `${name}=${value}`)]
 }
 
 const MACHINES: Record<number, string> = {62: 'x64', 183: 'arm64'}

@@ -10,7 +10,8 @@ type Guarded = Pick<ClusterSnapshot, 'dir' | 'security'>
  * What the lab itself needs to speak with the brokers of a cluster. It is read where the cluster keeps it, and never
  * part of a snapshot, which goes into reports.
  */
-export function accessTo(snapshot: Guarded): Access {
+export function accessTo(snapshot: Guarded & Pick<ClusterSnapshot, 'engine'>, foreign: Access['foreign'] = {}): Access {
+  if (snapshot.engine !== 'embedded') return {foreign}
   const kept = keptSecurity(snapshot)
   if (!kept) return {}
   return {ca: kept.ca, ...(kept.users ? {login: ownLogin(kept.secret)} : {})}

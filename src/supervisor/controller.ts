@@ -20,6 +20,7 @@ import {nameEmptyDisk} from './files/node-folder.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {Journal} from './journal.ts'
 import type {Links} from './links/links.ts'
+import {Losses} from './losses.ts'
 import {followSpec} from './members/follow-spec.ts'
 import {picture, whatTheyDo} from './picture.ts'
 import {handleOf} from './processes/handles.ts'
@@ -59,6 +60,7 @@ export class Controller implements Cluster {
   #queue: Promise<unknown> = Promise.resolve()
   #scheduled = false
   readonly brokersStandAlone: boolean
+  readonly losses: Losses
   readonly #elections: ElectionJournal
   readonly #links: Links | undefined
   readonly faults: FaultList
@@ -86,6 +88,7 @@ export class Controller implements Cluster {
     const contract = contractOf({engine: spec.engine, runs: spec.engineOptions?.attached?.runs})
     const {cannot} = contract
     this.metadataGroup = contract.metadataGroup
+    this.losses = new Losses(this.metadataGroup, journal)
     this.brokersStandAlone = contract.rules.brokersStandAlone ?? false
     this.#noLinks = `n/a here: ${cannot.links ?? 'its links are direct (--set links=direct)'}.`
     this.whyNoPoints = cannot['crash-points']
@@ -121,6 +124,7 @@ export class Controller implements Cluster {
     this.network = new NetworkFaults({
       links,
       ...(cannot.links === undefined ? {} : {noLinks: this.#noLinks}),
+      whyNotClients: cannot['client-links'],
       faults: this.faults,
       nodes: () => this.nodes.map(n => n.config.node),
       quietMs: QUIET_MS[spec.settings.timing],
@@ -146,6 +150,7 @@ export class Controller implements Cluster {
   }
 
   #touch(): void {
+    this.losses.look()
     if (this.leader(this.metadataGroup)) this.#leaderSeenMs = performance.now()
     if (this.#scheduled) return
     this.#scheduled = true
@@ -163,6 +168,7 @@ export class Controller implements Cluster {
 
   #exited(handle: NodeHandle, how: string, asked: string | undefined): void {
     const {node} = handle.config
+    this.losses.died(handle)
     this.#links?.down(node)
     this.faults.over(['pause', 'clock', 'disk'], node, 'its process is gone')
     if (asked === undefined)

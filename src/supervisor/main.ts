@@ -18,9 +18,9 @@ import {freeReserve, keepReserve, ownFolder, removeSockets, socketFolder} from '
 import {folderId} from './files/folder-id.ts'
 import {freeLock, takeLock} from './files/lock.ts'
 import {checkFolders, create, newSpec, nodeConfigs, type SpecRequest} from './files/plan.ts'
-import {claimPorts, needPorts} from './files/ports.ts'
+import {claimPorts, needPorts, takePorts, withNewPorts} from './files/ports.ts'
 import {removeCluster} from './files/remove.ts'
-import {type ClusterSpec, readSpec} from './files/spec.ts'
+import {type ClusterSpec, readSpec, writeSpec} from './files/spec.ts'
 import {takeOver} from './files/take-over.ts'
 import {Journal} from './journal.ts'
 import {Links} from './links/links.ts'
@@ -127,13 +127,11 @@ class Supervising {
     const dir = this.#dir
     const interrupted = listedProcesses(dir).length > 0
     const ended = await takeOver(dir)
-    const spec = readSpec(dir) ?? (await this.#create())
+    const stored = readSpec(dir)
+    this.#spec = stored
+    const spec = stored ? await this.#reopen(stored, interrupted ? PORT_MS : 0) : await this.#create()
     this.#spec = spec
     const {attached: foreign} = spec.engineOptions ?? {}
-    if (!this.#created && !foreign) {
-      checkFolders(dir, spec)
-      await needPorts(spec, interrupted ? PORT_MS : 0)
-    }
     if (!foreign) claimPorts(spec)
     writeClientFiles(dir, spec.security)
     const {plant} = spec
@@ -218,6 +216,20 @@ class Supervising {
       if (this.#owner) clearInterval(timer)
       else if (!isAlive(owner)) void this.#end('its owner is gone')
     }, OWNER_LOOK_MS)
+  }
+
+  /** A stored cluster keeps its ports, which its clients know, unless they are taken and new ones are allowed. */
+  async #reopen(spec: ClusterSpec, patienceMs: number): Promise<ClusterSpec> {
+    if (spec.engine === 'attached') return spec
+    checkFolders(this.#dir, spec)
+    if (!this.#order.request.newPorts) await needPorts(spec, patienceMs)
+    else if (!(await takePorts(spec, patienceMs))) {
+      const moved = await withNewPorts(spec)
+      writeSpec(this.#dir, moved)
+      this.#say({note: `The ports of ${spec.name} are taken: it has new ones.`})
+      return moved
+    }
+    return spec
   }
 
   async #create(): Promise<ClusterSpec> {

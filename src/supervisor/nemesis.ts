@@ -1,9 +1,17 @@
 import type {NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
 import type {Action, Selector} from '../contracts/action.ts'
+import type {EngineContract, EngineFault} from '../contracts/engine.ts'
 
 export const NEMESIS_FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk'] as const
 export type NemesisFault = (typeof NEMESIS_FAULTS)[number]
+
+const NEEDS: Partial<Record<NemesisFault, EngineFault>> = {
+  partition: 'links',
+  link: 'links',
+  clock: 'clock',
+  disk: 'disk',
+}
 
 /** What is done, and how long after the beginning, ms. */
 export interface NemesisStep {
@@ -27,13 +35,19 @@ export function drawNemesis(o: {
   forMs: number
   seed: string
   nodes: readonly NodeId[]
+  cannot?: EngineContract['cannot']
 }): NemesisStep[] {
+  const possible = o.faults.filter(fault => !(NEEDS[fault] && o.cannot?.[NEEDS[fault]]))
+  // Where none is, each is refused with its reason.
+  const faults = possible.length > 0 ? possible : o.faults
   const random = new SeededRandom(`${o.seed} nemesis`)
   const steps: NemesisStep[] = []
   for (let atMs = Math.round(o.everyMs / 2); atMs < o.forMs; atMs += o.everyMs) {
-    const fault = o.faults[random.below(o.faults.length)]
+    const fault = faults[random.below(faults.length)]
     const lastsMs = Math.max(1, Math.round((o.everyMs * (LASTS_MIN + random.below(LASTS_MAX - LASTS_MIN))) / 1_000))
-    steps.push({atMs, action: actionOf(fault, lastsMs, o.nodes, random)})
+    const action = actionOf(fault, lastsMs, o.nodes, random)
+    if (action.do === 'partition' && o.cannot?.['client-links']) delete action.clients
+    steps.push({atMs, action})
   }
   return steps
 }

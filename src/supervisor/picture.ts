@@ -1,5 +1,7 @@
 import type {NodeId} from '../base/ids.ts'
 import {packageVersion} from '../base/package-root.ts'
+import {hidesQuorum} from '../contracts/attached.ts'
+import type {Loss} from '../contracts/fact.ts'
 import type {FaultKind} from '../contracts/faults.ts'
 import type {ClusterHealth, ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {attachedView} from './attached/attached.ts'
@@ -84,6 +86,7 @@ interface Pictured {
   journal: Journal
   heldBy: {why: string} | undefined
   brokersStandAlone: boolean
+  losses: {forGood: Loss[]}
 }
 
 /** The whole cluster at this moment; role, term and the like are those of `group`. */
@@ -99,6 +102,8 @@ export function picture(
     view(n, group, leaderLast, faults, isCutOff(n.config.node, c.nodes.length, quorum, faults)),
   )
   const up = nodes.filter(n => n.state === 'up' && n.detail !== CUT_OFF).length
+  const lost = c.losses.forGood
+  const word = health(up, quorum, nodes, leader !== undefined || hidesQuorum(c.spec.engineOptions?.attached))
   return {
     cluster: c.spec.name,
     clusterId: c.spec.clusterId,
@@ -111,7 +116,8 @@ export function picture(
     version: packageVersion(),
     supervisorPid: process.pid,
     startedWallMs: c.startedWallMs,
-    health: health(up, quorum, nodes, leader !== undefined),
+    health: word === 'HEALTHY' && lost.length > 0 ? 'DEGRADED' : word,
+    ...(lost.length > 0 ? {lost} : {}),
     up,
     group,
     leader: leader?.node.config.node ?? 0,

@@ -13,6 +13,7 @@ import {SupervisorClient} from './client.ts'
 import {lockHolder} from './files/lock.ts'
 import {newSpec, type SpecRequest} from './files/plan.ts'
 import type {ClusterSpec} from './files/spec.ts'
+import {startingNodes} from './last-heard.ts'
 import type {SupervisorOrder, SupervisorSays} from './main.ts'
 import {type ClusterEntry, type ClusterPlace, connect, readCluster} from './registry.ts'
 
@@ -211,14 +212,8 @@ async function waitForOther(r: UpRequest, who: Asker, pid: number, begun: number
 
 /** ` (2 of 3 nodes ready)`, when that can be seen. */
 async function readyNodes(entry: ClusterEntry, who: Asker): Promise<string> {
-  try {
-    const client = await SupervisorClient.connect(entry.supervisor?.socket ?? '', who, {timeoutMs: 1_000})
-    const {up, nodes} = await client.snapshot()
-    client.close()
-    return ` (${up} of ${nodes.length} nodes ready)`
-  } catch {
-    return ''
-  }
+  const nodes = await startingNodes(entry.dir, who)
+  return nodes.length === 0 ? '' : ` (${nodes.filter(n => n.state === 'up').length} of ${nodes.length} nodes ready)`
 }
 
 /** Starts the supervisor, and waits for its word. It goes on when this process ends. */

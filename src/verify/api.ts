@@ -4,6 +4,7 @@
  */
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
 import type {Action, ActionResult, LinkShape, Selector} from '../contracts/action.ts'
+import type {EngineContract} from '../contracts/engine.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, NodeLive} from '../contracts/node-state.ts'
@@ -230,6 +231,8 @@ export interface Cluster {
    * write nothing until it is healed.
    */
   readonly cutOffNodesMislead: boolean
+  /** The faults that this engine cannot be given, each with the reason. A nemesis leaves them out. */
+  readonly cannot: EngineContract['cannot']
   /**
    * The acks that this engine is loaded with when nothing else is meant: chronik-server 2.5.0 answers no acks=all in a
    * cluster.

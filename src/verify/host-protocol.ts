@@ -100,6 +100,7 @@ export type HostLine =
       say: 'end'
       times: Record<string, number>
       load?: LoadReport
+      findings?: string[]
       table: BeforeAfter[]
       withheldMs?: number
       interrupted: boolean

@@ -2,8 +2,9 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import type {GroupAddress, GroupName, Index, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
 import {type Action, faultNames, type LinkShape, type Selector} from '../contracts/action.ts'
+import {hidesQuorum} from '../contracts/attached.ts'
 import type {LinkView} from '../contracts/faults.ts'
-import type {NodeLive} from '../contracts/node-state.ts'
+import {isInSync, type NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
 import {recordsByLog} from '../inspect/client-records.ts'
@@ -62,6 +63,7 @@ export class LabCluster implements Cluster {
   #before = new LogsBefore([], false)
   readonly patienceMs: number
   readonly cutOffNodesMislead: boolean
+  readonly cannot: Cluster['cannot']
   /** Its nodes tell of the metadata group alone. */
   readonly #opaqueTopics: boolean
   readonly losesPower: boolean
@@ -100,6 +102,7 @@ export class LabCluster implements Cluster {
     const {attached, engine} = o.snapshot
     const {cannot, rules} = contractOf({engine, runs: attached?.runs})
     this.crashPoints = cannot['crash-points'] === undefined ? CRASH_POINTS : []
+    this.cannot = cannot
     this.patienceMs = rules.leaderWithinMs
     this.cutOffNodesMislead = rules.cutOffNodesMislead
     this.acks = rules.loadAcks
@@ -151,8 +154,9 @@ export class LabCluster implements Cluster {
 
   async leader(group?: GroupName, except: readonly NodeHandle[] = []): Promise<NodeHandle> {
     const others = (r: NodeReading): boolean => !except.some(n => n.id === r.node)
+    const find = hidesQuorum(this.#snapshot.attached) ? leaderByPartitions : leaderOf
     return this.node(
-      await this.until(s => leaderOf(s.readings.filter(others), group ?? s.snapshot.group), {
+      await this.until(s => find(s.readings.filter(others), group ?? s.snapshot.group), {
         withinMs: this.patienceMs,
       }),
     )
@@ -167,6 +171,7 @@ export class LabCluster implements Cluster {
   }
 
   async replicas(group: GroupName = this.#snapshot.group): Promise<NodeHandle[]> {
+    if (hidesQuorum(this.#snapshot.attached) && group === this.#snapshot.group) return [...this.nodes]
     const {members, readings} = await this.until(
       s => {
         const members = replicasOf(s.readings, group)
@@ -234,6 +239,7 @@ export class LabCluster implements Cluster {
   nemesis(spec: NemesisSpec): Promise<NemesisDone> {
     return nemesis(spec, this.#seed.toString(16), {
       nodes: this.nodes.map(n => n.id),
+      cannot: this.cannot,
       now: this.#book.now,
       pause: ms => after(ms, this.#signal),
       over: () => this.#signal.aborted,
@@ -424,6 +430,8 @@ export class LabCluster implements Cluster {
    * the groups of which it is a replica, and who that is may change meanwhile: a topic is deleted, a replica is moved.
    */
   #caughtUp(id: NodeId): Fact<ClusterState> {
+    if (hidesQuorum(this.#snapshot.attached))
+      return state => state.readings.some(r => r.node === id && r.live && isInSync(r.live)) && state
     // When all were dead nobody has opened a topic yet: what it held itself it must have opened too.
     const held = this.#copied(id)?.filter(g => g.entries > 0) ?? []
     let target: Map<GroupAddress, Index> | undefined
@@ -580,6 +588,16 @@ function leaderOf(readings: readonly NodeReading[], name: GroupName): NodeId | u
       found = {node: r.node, term: group.term}
   }
   return found?.node
+}
+
+/** Where no quorum is seen: the leader of this partition, or the broker that leads most of them. */
+function leaderByPartitions(readings: readonly NodeReading[], name: GroupName): NodeId | undefined {
+  const all = readings[0]?.live?.partitions ?? []
+  const named = all.find(p => `${p.topic}/${p.partition}` === name)
+  const nodes = readings.map(r => r.node)
+  if (named) return nodes.find(node => node === named.leader)
+  const led = (node: NodeId): number => all.filter(p => p.leader === node).length
+  return nodes.sort((a, b) => led(b) - led(a))[0]
 }
 
 function commits(readings: readonly NodeReading[]): Map<GroupAddress, Index> {

@@ -1,11 +1,14 @@
 import {messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {type Action, type ActionResult, actionToCommand} from '../contracts/action.ts'
+import type {EngineContract} from '../contracts/engine.ts'
 import {drawNemesis} from '../supervisor/nemesis.ts'
 import type {NemesisDone, NemesisSpec} from './api.ts'
 
 export interface NemesisWorld<R extends ActionResult> {
   nodes: readonly NodeId[]
+  /** What the engine cannot be given is not drawn. */
+  cannot?: EngineContract['cannot']
   now(): number
   /** Waits so long, or until the run is over. */
   pause(ms: number): Promise<void>
@@ -26,7 +29,7 @@ export async function nemesis<R extends ActionResult>(
 ): Promise<Pick<NemesisDone, 'faults'> & {healed: R}> {
   const begunMs = w.now()
   const faults: NemesisDone['faults'] = []
-  for (const {atMs, action} of drawNemesis({...spec, seed, nodes: w.nodes})) {
+  for (const {atMs, action} of drawNemesis({...spec, seed, nodes: w.nodes, cannot: w.cannot})) {
     await w.pause(atMs - (w.now() - begunMs))
     if (w.over()) break
     // Whether another leads soon is not waited for: the next fault has its moment.

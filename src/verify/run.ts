@@ -295,6 +295,7 @@ function assemble(
     steps,
     table: heard.end?.table ?? [],
     times: {...heard.end?.times, totalMs: o.tookMs},
+    ...(heard.end?.findings?.length ? {findings: heard.end.findings} : {}),
     ...(heard.end?.load ? {load: heard.end.load} : {}),
     ...(o.error ? {error: o.error} : {}),
     again,

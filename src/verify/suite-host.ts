@@ -11,6 +11,7 @@ import {busyWords} from '../base/units.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import {embedded} from '../engines/embedded.ts'
 import {contractOf} from '../engines/index.ts'
+import {clientPorts} from '../io/node/client-ports.ts'
 import {given} from '../io/node/given-time.ts'
 import {notApplicable, worst} from '../judge/verdict.ts'
 import {accessTo} from '../supervisor/access.ts'
@@ -32,6 +33,7 @@ import {HistoryFile} from './load/history-file.ts'
 import {KafkaClients} from './load/kafkajs.ts'
 import {SteadyLoad} from './load/load.ts'
 import {MadeTopics} from './made-topics.ts'
+import {MalformedAnswers} from './malformed-answers.ts'
 import {Story} from './story.ts'
 import {LabStopped, TrialRun} from './trial.ts'
 import {lackedForSync, mayLose} from './unsynced-promise.ts'
@@ -89,7 +91,8 @@ async function onCluster(
     powerLoss,
     syncsOnlyWith: lacked,
   })
-  const access = accessTo(snapshot)
+  const malformed = new MalformedAnswers()
+  const access = accessTo(snapshot, {malformed: malformed.add})
   const addressOf = (node: number) =>
     labCluster.snapshot().nodes.find(n => n.id === node)?.kafka ?? {host: '127.0.0.1', port: 0}
   // A node that sleeps takes a connection and never answers: kafkajs would ask it for ever.
@@ -203,6 +206,7 @@ async function onCluster(
       const seeds = [request.seed, seed.toString(36)]
       made = await MadeTopics.begin(request.cluster.dir, new KafkaClients(bootstrap, access), seeds)
     }
+    if (access.foreign) await malformed.tryApiVersions(clientPorts(access), snapshot.nodes[0].kafka)
     if (signal.aborted) throw new LabStopped('interrupted')
     const border = new LabBorder()
     await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
@@ -232,6 +236,7 @@ async function onCluster(
     times,
     withheldMs: Math.round(given.withheldMs),
     load: load.report(),
+    findings: malformed.findings,
     table: book.beforeAfter(
       snapshot.nodes.map(n => n.id),
       snapshot.group,

@@ -62,8 +62,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: 'chaos',
     proves: 'random faults under load leave a history without anomalies, and are over soon after they are healed',
-    needs: 'links that can be cut, clocks and disks that can be moved and filled',
-    embeddedOnly: true,
+    needs: 'links that can be cut',
   },
   {
     name: 'crash-points',

@@ -2,11 +2,13 @@ import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
+import {SeededRandom} from '../../src/base/random.ts'
 import type {AttachedOptions} from '../../src/contracts/attached.ts'
 import {commandFor, isHost, parseExec, runCommand} from '../../src/engines/attached/command.ts'
-import {discover} from '../../src/engines/attached/discover.ts'
+import {discover, unresolvable} from '../../src/engines/attached/discover.ts'
 import {attached} from '../../src/engines/attached/index.ts'
 import type {MetadataResponseInit} from '../../src/formats/kafka/generated/metadata-response.ts'
+import {cutPowerOfProgram} from '../../src/io/node/preloaded/undo.ts'
 import {attachedConfigs, attachedSpec} from '../../src/supervisor/attached/attached.ts'
 import {fakeBroker} from '../helpers/fake-broker.ts'
 import {until} from '../helpers/nodes.ts'
@@ -98,6 +100,19 @@ function alive(pid: number): boolean {
   }
 }
 
+describe.runIf(process.platform === 'linux')('a program that is started behind {lossy}', () => {
+  it('loses with its power what it has not synced', async () => {
+    const dataDir = mkdtempSync(join(dir, "it's data "))
+    const exec = {start: 'echo record | {lossy} dd of=log'}
+    const options: AttachedOptions = {nodes: [{node: 1, host: '127.0.0.1', port: 1, dataDir}], exec, cwd: dataDir}
+    const [config] = attachedConfigs(dir, attachedSpec('own', options, true), options)
+    await attached.order('start', config, {dir, options: {attached: options}}, {})
+    expect(readFileSync(join(dataDir, 'log'), 'utf8')).toBe('record\n')
+    cutPowerOfProgram(dataDir, config.unsyncedDir ?? '', new SeededRandom(1), {all: true, names: 'strict'})
+    expect(existsSync(join(dataDir, 'log'))).toBe(false)
+  })
+})
+
 describe('what the brokers of a cluster say of it', () => {
   const asked = async (brokers: MetadataResponseInit['brokers'], apis = [3, 18, 55], clusterId = 'x') => {
     const broker = await fakeBroker({Metadata: () => ({brokers, clusterId})}, apis)
@@ -107,6 +122,19 @@ describe('what the brokers of a cluster say of it', () => {
       broker.close()
     }
   }
+
+  it('an old broker is asked in the versions that it has', async () => {
+    const broker = await fakeBroker({Metadata: at => ({brokers: [{nodeId: 1, ...at}]})}, undefined, 7)
+    expect(await discover([broker.at], 5_000).finally(broker.close)).toEqual({nodes: [{node: 1, ...broker.at}]})
+  })
+
+  it('a broker that calls itself by a name which this machine does not know is named', async () => {
+    const found = await asked([0, 1].map(nodeId => ({nodeId, host: `kafka-${nodeId}`, port: 9_092})))
+    const resolve = (host: string) => (host === 'kafka-0' ? Promise.reject(new Error('ENOTFOUND')) : Promise.resolve())
+    expect(await unresolvable(found, resolve)).toEqual([
+      'Broker 0 calls itself kafka-0:9092, which this machine cannot resolve (advertised.listeners).',
+    ])
+  })
 
   it('nodes in order, and whose rules hold', async () => {
     const brokers = [

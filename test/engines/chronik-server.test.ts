@@ -13,7 +13,7 @@ import {join} from 'node:path'
 import {Readable} from 'node:stream'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../src/contracts/node-config.ts'
-import {configFile, flagArgs, generationIn} from '../../src/engines/chronik-server/command-line.ts'
+import {configFile, fileArgs, flagArgs, generationIn} from '../../src/engines/chronik-server/command-line.ts'
 import {chronikServer} from '../../src/engines/chronik-server/index.ts'
 import {readRecovery} from '../../src/engines/log-phrases.ts'
 import {newSpec} from '../../src/supervisor/files/plan.ts'
@@ -135,6 +135,13 @@ raft = "127.0.0.1:39133"
 `)
   })
 
+  it('a newer one listens behind its doors, and sends everybody to them', () => {
+    const node = {...config(), doors: chronikServer.ports.doors}
+    expect(configFile(node)).toContain('[bind]\nkafka = "127.0.0.1:39113"\nwal = "127.0.0.1:39123"')
+    expect(configFile(node)).toContain('[advertise]\nkafka = "127.0.0.1:39112"\nwal = "127.0.0.1:39122"')
+    expect(fileArgs(node, 'file').join(' ')).toContain('--advertise 127.0.0.1:39112')
+  })
+
   it('without a program, and with one that is none: said with what is missing', async () => {
     expect(await chronikServer.availability({})).toMatchObject({
       available: false,
@@ -151,8 +158,11 @@ raft = "127.0.0.1:39133"
   it('2.5.0 takes the others to replicate ten ports above their Kafka ports, and these a hundred below Raft', async () => {
     const {spec} = await newSpec({name: 'c', engine: 'chronik-server', nodes: 9, newPorts: true})
     expect(new Set(spec.nodes.map(n => n.raftPort - n.kafkaPort))).toEqual(new Set([100]))
-    const all = spec.nodes.flatMap(n => [n.raftPort, ...[0, 2, 3, 10].map(above => n.kafkaPort + above)])
-    expect(new Set(all).size).toBe(9 * 5)
+    const all = spec.nodes.flatMap(n => [
+      n.raftPort,
+      ...chronikServer.ports.more.concat(0).map(above => n.kafkaPort + above),
+    ])
+    expect(new Set(all).size).toBe(9 * 8)
   })
 })
 

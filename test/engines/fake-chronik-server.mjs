@@ -2,6 +2,7 @@
 // Stands for a chronik-server 2.5.0 where its programs cannot be had: lists its commands, prints what a real one
 // printed, answers Metadata with nothing.
 import {existsSync, readFileSync} from 'node:fs'
+import http2 from 'node:http2'
 import net from 'node:net'
 
 const words = process.argv.slice(2)
@@ -38,3 +39,19 @@ function fix(answer) {
 server.listen(Number(after('--kafka-port')), '127.0.0.1', () => {
   setTimeout(() => process.stdout.write(colour('became leader at term 2')), 50)
 })
+
+// Its other ports: HTTP/2 for Raft, and the one on which the others replicate, ten above its Kafka port.
+if (words.includes('--replicate')) {
+  const portOf = address => Number(address.split(':')[1])
+  http2.createServer().listen(portOf(after('--raft-addr')), '127.0.0.1')
+  net
+    .createServer(socket => socket.on('error', () => {}).on('data', bytes => process.stdout.write(bytes)))
+    .listen(Number(after('--kafka-port')) + 10, '127.0.0.1')
+  for (const peer of after('--peers').split(',')) {
+    let socket
+    setInterval(() => {
+      if (!socket?.writable) socket = net.connect(portOf(peer) - 90, '127.0.0.1').on('error', () => {})
+      socket.write(`replicated by n${after('--node-id')}\n`)
+    }, 50)
+  }
+}

@@ -1,4 +1,4 @@
-import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {Readable} from 'node:stream'
@@ -120,33 +120,44 @@ describe('how a Kafka node is prepared', () => {
     expect(serverProperties(config(), '/home/müller', {})).toContain('log.dirs=/home/m\\u00fcller\n')
   })
 
-  it('a new log directory gets its identity; one that has lost it does not get another', () => {
-    const node = config()
-    mkdirSync(node.dataDir)
+  /** Prepares a node with a Kafka whose storage tool is this script, and gives its log directory. */
+  const prepared = async (name: string, tool: string): Promise<string> => {
+    const node = config({dataDir: join(dir, name)})
+    for (const folder of [node.dataDir, join(dir, 'bin')]) mkdirSync(folder, {recursive: true})
     writeFileSync(join(node.dataDir, 'node.json'), JSON.stringify({directoryId: 'ffeeddccbbaa99887766554433221100'}))
-    kafka.prepare(node, {dir, options: {}})
-    const file = join(node.dataDir, 'data', 'meta.properties')
+    writeFileSync(join(dir, 'kafka_2.13-4.3.1.jar'), '')
+    writeFileSync(join(dir, 'tool'), tool)
+    const java = join(dir, 'bin/java')
+    if (!existsSync(java)) writeFileSync(java, `#!/bin/sh\n. '${dir}/tool'\n`, {mode: 0o700})
+    vi.stubEnv('JAVA_HOME', dir)
+    vi.stubEnv('XDG_CACHE_HOME', join(dir, 'cache'))
+    await kafka.prepare(node, {dir, options: {kafkaHome: dir}})
+    return join(node.dataDir, 'data')
+  }
+  const FORMATS = 'mkdir data; echo features > data/bootstrap.checkpoint; echo other > data/meta.properties'
+
+  it('a new log directory gets its identity; one that has lost it does not get another', async () => {
+    const file = join(await prepared('node2', FORMATS), 'meta.properties')
     expect(readFileSync(file, 'utf8')).toBe(
-      `version=1\ncluster.id=${kafkaUuid(node.clusterId)}\nnode.id=2\ndirectory.id=_-7dzLuqmYh3ZlVEMyIRAA\n`,
+      `version=1\ncluster.id=${kafkaUuid(config().clusterId)}\nnode.id=2\ndirectory.id=_-7dzLuqmYh3ZlVEMyIRAA\n`,
     )
     rmSync(file)
-    kafka.prepare(node, {dir, options: {}})
-    expect(() => readFileSync(file)).toThrow(/ENOENT/)
+    await prepared('node2', FORMATS)
+    expect(existsSync(file)).toBe(false)
   })
 
-  it('a start that fails while it makes the log directory leaves none without its identity', () => {
-    const node = config()
-    mkdirSync(node.dataDir)
-    writeFileSync(join(node.dataDir, 'node.json'), '')
-    expect(() => kafka.prepare(node, {dir, options: {}})).toThrow()
-    writeFileSync(join(node.dataDir, 'node.json'), JSON.stringify({directoryId: 'ffeeddccbbaa99887766554433221100'}))
-    kafka.prepare(node, {dir, options: {}})
-    expect(readFileSync(join(node.dataDir, 'data', 'meta.properties'), 'utf8')).toContain('node.id=2')
+  it("it has the features that Kafka's own tool gives it, which runs once for all nodes", async () => {
+    for (const data of [await prepared('node1', FORMATS), await prepared('node2', 'exit 1')])
+      expect(readFileSync(join(data, 'bootstrap.checkpoint'), 'utf8')).toBe('features\n')
   })
 
-  it('a folder whose name Kafka would split is refused by name', () => {
-    const prepare = () => kafka.prepare({...config(), dataDir: '/tmp/a,b'}, {dir, options: {}})
-    expect(prepare).toThrow('Kafka takes the comma in /tmp/a,b/data')
+  it('a start that fails while it makes the log directory leaves none without its identity', async () => {
+    await expect(prepared('node2', 'echo Java is too old >&2; exit 1')).rejects.toThrow('Java is too old')
+    expect(readFileSync(join(await prepared('node2', FORMATS), 'meta.properties'), 'utf8')).toContain('node.id=2')
+  })
+
+  it('a folder whose name Kafka would split is refused by name', async () => {
+    await expect(prepared('a,b', FORMATS)).rejects.toThrow(`Kafka takes the comma in ${dir}/a,b/data`)
   })
 
   it('java gets a small heap, the jars and the class archive when there is one; a guard ends it with its supervisor', async () => {

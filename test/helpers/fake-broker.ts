@@ -19,13 +19,13 @@ export interface FakeBroker {
 
 /**
  * Answers ApiVersions, and what it is told, and nothing else; one request of a connection after the other. `listed`:
- * the keys that it claims to answer.
+ * the keys that it claims to answer. `newest`: it is an old broker, which hangs up on a later version of any API.
  */
-export async function fakeBroker(answers: Answers, listed?: readonly number[]): Promise<FakeBroker> {
+export async function fakeBroker(answers: Answers, listed?: readonly number[], newest = 100): Promise<FakeBroker> {
   const names = Object.keys(answers) as ApiName[]
   const apiKeys = (listed ?? [APIS.ApiVersions.key, ...names.map(name => APIS[name].key)]).map(apiKey => {
     const known = Object.values(APIS).find(api => api.key === apiKey)
-    return {apiKey, minVersion: 0, maxVersion: known?.versions.last ?? 0}
+    return {apiKey, minVersion: 0, maxVersion: Math.min(newest, known?.versions.last ?? 0)}
   })
   const answer = async (request: Uint8Array): Promise<Uint8Array | undefined> => {
     const r = new WireReader(request)
@@ -60,6 +60,7 @@ export async function fakeBroker(answers: Answers, listed?: readonly number[]): 
         const end = 4 + left.readUInt32BE()
         const request = left.subarray(4, end)
         left = left.subarray(end)
+        if (request.readInt16BE(2) > newest) socket.destroy()
         before = before.then(async () => {
           const frame = await answer(request)
           if (frame && !socket.destroyed) socket.write(frame)

@@ -42,3 +42,12 @@ describe('nemesis', () => {
     )
   })
 })
+
+describe('a nemesis on an engine that cannot be given every fault', () => {
+  it('draws only the others', () => {
+    const cannot = {clock: 'no', disk: 'no', 'client-links': 'no'}
+    const actions = drawNemesis({...asked('1'), forMs: 300_000, cannot}).map(step => step.action)
+    expect(new Set(actions.map(a => a.do))).toEqual(new Set(['kill', 'stop', 'pause', 'restart', 'partition', 'link']))
+    expect(actions.filter(a => 'clients' in a)).toEqual([])
+  })
+})

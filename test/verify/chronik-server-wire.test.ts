@@ -2,8 +2,11 @@ import {readFileSync} from 'node:fs'
 import net from 'node:net'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it} from 'vitest'
+import {clientPorts} from '../../src/io/node/client-ports.ts'
 import {KafkaClients} from '../../src/verify/load/kafkajs.ts'
+import {MalformedAnswers} from '../../src/verify/malformed-answers.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {fakeBroker} from '../helpers/fake-broker.ts'
 
 interface Answer {
   key: number
@@ -48,6 +51,27 @@ function recorded(): Promise<number> {
     }),
   )
 }
+
+describe('malformed answers', () => {
+  const findingsAt = async (port: number): Promise<string[]> => {
+    const malformed = new MalformedAnswers()
+    await malformed.tryApiVersions(clientPorts({}), {host: '127.0.0.1', port})
+    return malformed.findings
+  }
+
+  it('those of 2.5.0 are named, and its sound ones are not', async () => {
+    expect(await findingsAt(await recorded())).toEqual([
+      'A malformed answer: ApiVersions v1 reads as 0 APIs, v0 as 60.',
+      'A malformed answer: ApiVersions v2 reads as 0 APIs, v0 as 60.',
+      expect.stringContaining('ApiVersions v4'),
+    ])
+  })
+
+  it('a sound broker has none', async () => {
+    const broker = await fakeBroker({})
+    expect(await findingsAt(broker.at.port).finally(broker.close)).toEqual([])
+  })
+})
 
 describe('kafkajs and a broker that has the fields of ApiVersions v1 and v2 in another order', () => {
   it('they agree on versions, and the metadata is read', async () => {

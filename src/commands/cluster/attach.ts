@@ -6,7 +6,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {oneLine} from '../../base/one-line.ts'
 import type {AttachedOptions} from '../../contracts/attached.ts'
 import {isHost, parseExec} from '../../engines/attached/command.ts'
-import {discover} from '../../engines/attached/discover.ts'
+import {discover, unresolvable} from '../../engines/attached/discover.ts'
 import {readCluster} from '../../supervisor/registry.ts'
 import {up} from '../../supervisor/up.ts'
 import {BaseCommand} from '../base.ts'
@@ -44,7 +44,7 @@ export default class ClusterAttach extends BaseCommand {
       multiple: true,
       multipleNonGreedy: true,
       summary:
-        'command that does VERB to a node (kill, stop, start, pause, resume, fetch), with {node} {host} {port}, for fetch {dir}',
+        'command that does VERB to a node (kill, stop, start, pause, resume, fetch), with {node} {host} {port}, for fetch {dir}; {lossy} before the program of start lets you cut its power',
     }),
   }
 
@@ -61,6 +61,10 @@ export default class ClusterAttach extends BaseCommand {
         {next: 'chronik cluster purge'},
       )
     const {nodes, runs, shift} = await discover(bootstrap, Math.min(this.timeoutMs, 10_000))
+    const unknown = await unresolvable({nodes, shift})
+    if (unknown.length === nodes.length)
+      throw new ChronikError('CHRONIK_NOT_ATTACHED', EXIT.environment, unknown.join('\n'))
+    for (const line of unknown) process.stderr.write(`${line}\n`)
     const dirs = pathsOf('--node-dir', flags['node-dir'], {nodes, shift}, s => s.isDirectory())
     const logs = pathsOf('--node-log', flags['node-log'], {nodes, shift}, s => s.isFile())
     const attached: AttachedOptions = {
@@ -74,7 +78,10 @@ export default class ClusterAttach extends BaseCommand {
       exec: Object.fromEntries((flags.exec ?? []).map(text => parseExec(text, nodes.length))),
       cwd: process.cwd(),
     }
-    const {client, snapshot} = await up({place, engine: 'attached', engineOptions: {attached}}, this.asker)
+    // Only a program that is started with the lab's library tells what it has not synced.
+    const disk = attached.exec.start?.includes('{lossy}') ? 'lossy' : undefined
+    if (disk && dirs.size < nodes.length) throw new UsageError('{lossy} needs the --node-dir of every broker')
+    const {client, snapshot} = await up({place, engine: 'attached', disk, engineOptions: {attached}}, this.asker)
     client.close()
     if (this.asJson)
       this.json({

@@ -5,6 +5,8 @@ import {formatDuration} from '../../base/units.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {given} from '../../io/node/given-time.ts'
+import {lastHeard, startingNodes} from '../../supervisor/last-heard.ts'
+import {readCluster} from '../../supervisor/registry.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {dryRun, scratch, type UpRequest, type UpResult, up} from '../../supervisor/up.ts'
 import {plantNamed} from '../../verify/plants.ts'
@@ -14,6 +16,8 @@ import {clientLines, clientSettings} from '../client-settings.ts'
 import {chosenEngine, engineFlags} from '../engine-choice.ts'
 import {refusals} from '../refusals.ts'
 import {upTable} from '../status-table.ts'
+
+const FIRST_START_MS = 90_000
 
 export default class ClusterUp extends BaseCommand {
   static override summary =
@@ -30,7 +34,10 @@ export default class ClusterUp extends BaseCommand {
       max: 65_000,
       summary: 'Kafka ports from P, Raft ports from P + 100 (9092)',
     }),
-    'new-ports': Flags.boolean({summary: 'use any free ports', exclusive: ['base-port']}),
+    'new-ports': Flags.boolean({
+      summary: 'use any free ports; a stored cluster does if its own are taken',
+      exclusive: ['base-port'],
+    }),
     set: Flags.string({
       helpValue: 'K=V',
       multiple: true,
@@ -101,7 +108,15 @@ export default class ClusterUp extends BaseCommand {
       return EXIT.ok
     }
     if (flags.scratch) return this.#forCaller(request)
-    const forgetLimit = this.typed.has('timeout') ? given.after(this.timeoutMs, () => abort.abort('late')) : undefined
+    // A stored cluster may have large logs to recover. Somebody else's program that does not even begin is stuck.
+    const mayBeStuck = engineOptions !== undefined && !readCluster(request.place).spec
+    const limitMs = this.typed.has('timeout') ? this.timeoutMs : mayBeStuck ? FIRST_START_MS : undefined
+    let heard: string[] = []
+    const giveUp = async (): Promise<void> => {
+      heard = (await startingNodes(request.place.dir, this.asker)).map(node => `\n  ${lastHeard(node)}`)
+      abort.abort('late')
+    }
+    const forgetLimit = limitMs === undefined ? undefined : given.after(limitMs, () => void giveUp())
     try {
       const result = await up(request, this.asker).catch((error: unknown) => {
         progress.end()
@@ -109,12 +124,11 @@ export default class ClusterUp extends BaseCommand {
           throw new ChronikError(
             'CHRONIK_TIMEOUT',
             EXIT.unknown,
-            `${request.place.name} was not up within ${formatDuration(this.timeoutMs)}: nothing was left running.`,
+            `${request.place.name} was not up within ${formatDuration(limitMs ?? 0)}: nothing was left running.${heard.join('')}`,
           )
         if (abort.signal.aborted) this.leave(EXIT.interrupted, 'Interrupted: nothing was left running.')
         throw error
       })
-      forgetLimit?.()
       progress.end(result.alreadyUp ? undefined : formatDuration(result.tookMs))
       for (const line of result.notes) if (!this.quiet && !this.asJson) process.stderr.write(`${this.hint(line)}\n`)
       if (this.asJson) this.json(inJson(result))
@@ -125,6 +139,7 @@ export default class ClusterUp extends BaseCommand {
       if (!this.asJson) for (const line of refused) process.stderr.write(`${this.hint(line)}\n`)
       return refused.length > 0 ? EXIT.environment : EXIT.ok
     } finally {
+      forgetLimit?.()
       progress.end()
     }
   }

@@ -3,7 +3,6 @@ import {sharedCall} from '../../base/shared-call.ts'
 import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
 import {KafkaCluster, type TopicSeen} from '../../client/metadata.ts'
 import {DESCRIBE_QUORUM, describeQuorum, type Quorum} from '../../client/quorum.ts'
-import {apiVersions} from '../../client/versions.ts'
 import {type AttachedNode, nodeOfBroker} from '../../contracts/attached.ts'
 import type {EngineName} from '../../contracts/engine.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
@@ -30,7 +29,7 @@ const QUORUM_ANSWER_MS = 10_000
 const QUORUM_WAIT_MS = 1_000
 /** For how long the last answer about the quorum is used. */
 const QUORUM_MS = 5_000
-const PORTS = {clock: nodeClock, network: nodeNetwork}
+const PORTS = {clock: nodeClock, network: nodeNetwork, foreign: {}}
 
 /**
  * One process of a node that the lab did not start, as far as the Kafka protocol shows it. Its broker answers Metadata
@@ -59,8 +58,8 @@ export class ForeignAttendance implements AttachedAttendance {
   #heardMs = Number.NEGATIVE_INFINITY
   #topics: TopicSeen[] = []
   #topicsMs = Number.NEGATIVE_INFINITY
-  /** -1: it does not support DescribeQuorum; undefined: not known yet. */
-  #version: number | undefined
+  /** Does it support DescribeQuorum? Undefined: not known yet. */
+  #hasQuorum: boolean | undefined
   #quorum: {seen: Quorum; atMs: number} | undefined
   #commit = -1
   #before = ''
@@ -203,8 +202,8 @@ export class ForeignAttendance implements AttachedAttendance {
   /** Asks its own broker first; if that does not know, the leader, then all others. */
   async #lookAtQuorum(): Promise<void> {
     const {node, kafka, peers} = this.#node
-    this.#version ??= await this.#quorumVersion()
-    if (this.#version === undefined || this.#version < 0) return
+    this.#hasQuorum ??= await this.#offersQuorum()
+    if (!this.#hasQuorum) return
     if (await this.#quorumOf(kafka)) return
     const leader = this.#quorum?.seen.leader
     const known = leader === node ? undefined : peers.find(p => p.node === leader)
@@ -212,10 +211,9 @@ export class ForeignAttendance implements AttachedAttendance {
     await Promise.all(peers.filter(p => p !== known).map(p => this.#quorumOf(p.kafka)))
   }
 
-  async #quorumVersion(): Promise<number | undefined> {
+  async #offersQuorum(): Promise<boolean | undefined> {
     try {
-      const range = (await apiVersions(this.#quorums.to(this.#node.kafka), QUORUM_WAIT_MS)).get(DESCRIBE_QUORUM)
-      return range ? Math.min(2, range[1]) : -1
+      return (await this.#quorums.to(this.#node.kafka).versions(QUORUM_WAIT_MS)).has(DESCRIBE_QUORUM)
     } catch {
       return undefined
     }
@@ -232,7 +230,7 @@ export class ForeignAttendance implements AttachedAttendance {
   async #askQuorum(at: Address): Promise<boolean> {
     const connection = this.#quorums.to(at)
     try {
-      const told = await describeQuorum(connection, QUORUM_ANSWER_MS, this.#version)
+      const told = await describeQuorum(connection, QUORUM_ANSWER_MS)
       if (typeof told === 'number') return false
       const seen = this.#shiftedQuorum(told)
       // Answers may arrive out of order; an older one is ignored.

@@ -11,6 +11,8 @@ export interface Target {
   port: number
   /** For `fetch`: the folder for the files. */
   dir?: string
+  /** For `start`: the words that start the program behind them with the library for power losses. */
+  lossy?: readonly string[]
 }
 
 /** The result of a command. */
@@ -28,7 +30,7 @@ const OUTPUT_BYTES_MAX = 8_192
 /** How long its output is read after it has ended: what it left running may keep the streams open. */
 const STREAMS_MS = 200
 /** With a `$` before it, it is a variable of the shell. */
-const PLACE = /(?<!\$)\{(node|host|port|dir)\}/g
+const PLACE = /(?<!\$)\{(node|host|port|dir|lossy)\}/g
 
 /**
  * The brokers report these names, and whoever runs one can make it say anything. So everything that is neither a host
@@ -50,18 +52,23 @@ export function parseExec(text: string, nodes: number): [ExecVerb, string] {
   if (verb === 'fetch' && !places.has('dir'))
     throw new UsageError('--exec fetch: its command has to say {dir}, where the files go')
   if (verb !== 'fetch' && places.has('dir')) throw new UsageError(`--exec ${verb}: {dir} is for fetch alone`)
+  if (verb !== 'start' && places.has('lossy')) throw new UsageError(`--exec ${verb}: {lossy} is for start alone`)
   if (nodes > 1 && !['node', 'host', 'port'].some(p => places.has(p)))
     throw new UsageError(`--exec ${verb}: which node? Its command says none of {node}, {host}, {port}`)
   return [verb, command]
 }
 
-/** The command for one node. `{dir}` becomes one quoted word, so it must not be inside quotes. */
+/** The command for one node. `{dir}` and `{lossy}` become quoted words, so they must not be inside quotes. */
 export function commandFor(template: string, target: Target): string {
   if (!isHost(target.host)) throw new UsageError(`"${oneLine(target.host)}" is no name of a host.`)
   return template.replace(PLACE, (_, place: keyof Target) => {
-    const value = String(target[place] ?? '')
-    return place === 'dir' ? `'${value.replaceAll("'", "'\\''")}'` : value
+    if (place === 'lossy') return (target.lossy ?? []).map(quoted).join(' ')
+    return place === 'dir' ? quoted(target.dir ?? '') : String(target[place])
   })
+}
+
+function quoted(word: string): string {
+  return `'${word.replaceAll("'", "'\\''")}'`
 }
 
 /** Runs a command with /bin/sh. After `withinMs` it is ended with everything that it has started. Never rejects. */

@@ -30,7 +30,6 @@ export function attachedContract(runs: EngineName | undefined): EngineContract {
       links: NOT_OURS,
       disk: NOT_OURS,
       clock: NOT_OURS,
-      'power-loss': NOT_OURS,
       'crash-points': NOT_OURS,
       plants: NOT_OURS,
       members: NOT_OURS,

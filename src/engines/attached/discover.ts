@@ -1,15 +1,15 @@
+import {lookup} from 'node:dns/promises'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
 import {DESCRIBE_QUORUM} from '../../client/quorum.ts'
-import {apiVersions} from '../../client/versions.ts'
 import {type AttachedNode, nodeOfBroker, type Runs} from '../../contracts/attached.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
 import type {Address} from '../../io/ports.ts'
 import {isHost} from './command.ts'
 
-const PORTS = {clock: nodeClock, network: nodeNetwork}
+const PORTS = {clock: nodeClock, network: nodeNetwork, foreign: {}}
 /** Brokers in KRaft mode support this API. The embedded broker does not, because its members change in another way. */
 const UNREGISTER_BROKER = 64
 const BROKER_MAX = 9_998
@@ -28,7 +28,7 @@ export async function discover(bootstrap: readonly Address[], withinMs: number):
     for (const at of bootstrap) {
       try {
         await cluster.refresh([], withinMs, cluster.to(at))
-        const apis = await apiVersions(cluster.to(at), withinMs)
+        const apis = await cluster.to(at).versions(withinMs)
         const runs = runsOf(apis, cluster.clusterId)
         return {...nodesOf(cluster.brokers), runs}
       } catch (error) {
@@ -44,6 +44,21 @@ export async function discover(bootstrap: readonly Address[], withinMs: number):
     EXIT.environment,
     `No broker answers: ${silent.map(s => oneLine(s)).join('; ')}.`,
   )
+}
+
+/**
+ * Clients go on to the addresses that brokers advertise. A sentence for each that this machine cannot resolve, as the
+ * name of a container.
+ */
+export async function unresolvable(
+  {nodes, shift}: Discovered,
+  resolve: (host: string) => Promise<unknown> = lookup,
+): Promise<string[]> {
+  const found = await Promise.allSettled(nodes.map(({host}) => resolve(host)))
+  return nodes
+    .filter((_, i) => found[i].status === 'rejected')
+    .map(({node, host, port}) => `Broker ${node - (shift ?? 0)} calls itself ${host}:${port}`)
+    .map(who => `${who}, which this machine cannot resolve (advertised.listeners).`)
 }
 
 /** What the brokers run, by the APIs that they support and by the form of their cluster's id. */

@@ -3,6 +3,7 @@ import {oneLine} from '../../base/one-line.ts'
 import type {AttachedOptions, ExecVerb} from '../../contracts/attached.ts'
 import type {EngineOptions} from '../../contracts/engine.ts'
 import type {AttachedEngine} from '../engine.ts'
+import {withLibrary} from '../preloaded.ts'
 import {ForeignAttendance} from './attendance.ts'
 import {commandFor, runCommand} from './command.ts'
 
@@ -24,7 +25,9 @@ export const attached: AttachedEngine = {
     if (why !== undefined) throw new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `n/a here: ${why}.`)
     const {exec, cwd, shift = 0} = optionsOf(options)
     const broker = node.node - shift
-    const command = commandFor(exec[verb] ?? '', {node: broker, ...node.kafka, dir})
+    // Which program follows is not known: the library is the one for this machine.
+    const lossy = verb === 'start' ? await withLibrary(node, process.execPath) : []
+    const command = commandFor(exec[verb] ?? '', {node: broker, ...node.kafka, dir, lossy})
     const ran = await runCommand(command, {cwd, withinMs: verb === 'fetch' ? FETCH_MS : WITHIN_MS, signal})
     return {...ran, command}
   },

@@ -1,6 +1,6 @@
 import {join} from 'node:path'
 import {stringify} from 'smol-toml'
-import type {NodeConfig} from '../../contracts/node-config.ts'
+import {listensAt, type NodeConfig} from '../../contracts/node-config.ts'
 
 /** `raft-cluster`: everything is in flags (2.5.0) · `start`: there is a configuration file. */
 export type Generation = 'raft-cluster' | 'start'
@@ -24,8 +24,11 @@ export async function generationOf(binary: string): Promise<Generation | string>
   return generationIn(asked.all)
 }
 
-/** The ports of one node, relative to its Kafka port. The server itself chooses the one for its WAL, ten above. */
-export const ABOVE = {raft: 100, admin: 2, metrics: 3, wal: 10} as const
+/**
+ * The ports of one node, relative to its Kafka port. The server itself chooses the one for its WAL, ten above. Where a
+ * door of the lab stands at one of them, the node listens `door` above it.
+ */
+export const ABOVE = {raft: 100, admin: 2, metrics: 3, wal: 10, door: 1} as const
 
 /** Further ports of the newer server, which cannot be changed: so only one such cluster can run on a machine. */
 export function fixedPorts(node: number): number[] {
@@ -36,12 +39,13 @@ const HOST = '127.0.0.1'
 
 export function flagArgs(node: NodeConfig): string[] {
   const {port} = node.kafka
+  const own = listensAt(node)
   const peers = node.peers.map(p => `${p.node}@${addressOf(p.raft)}`).join(',')
   return [
     '--bind-addr',
     HOST,
     '--kafka-port',
-    String(port),
+    String(own.kafka.port),
     '--admin-port',
     String(port + ABOVE.admin),
     '--metrics-port',
@@ -54,7 +58,7 @@ export function flagArgs(node: NodeConfig): string[] {
     dataOf(node),
     'raft-cluster',
     '--raft-addr',
-    addressOf(node.raft),
+    addressOf(own.raft),
     '--peers',
     peers,
     '--bootstrap',
@@ -63,7 +67,6 @@ export function flagArgs(node: NodeConfig): string[] {
 
 /** The configuration file of the newer server. */
 export function configFile(node: NodeConfig): string {
-  const own = addressesOf(node)
   const members = [node, ...node.peers].sort((a, b) => a.node - b.node)
   return stringify({
     enabled: true,
@@ -71,8 +74,8 @@ export function configFile(node: NodeConfig): string {
     data_dir: dataOf(node),
     replication_factor: node.settings['default.replication.factor'],
     min_insync_replicas: node.settings['min.insync.replicas'],
-    bind: own,
-    advertise: own,
+    bind: addressesOf(listensAt(node)),
+    advertise: addressesOf(node),
     peers: members.map(member => ({id: member.node, ...addressesOf(member)})),
   })
 }
@@ -81,8 +84,9 @@ function addressesOf({kafka, raft}: Pick<NodeConfig['peers'][number], 'kafka' | 
   return {kafka: `${HOST}:${kafka.port}`, wal: `${HOST}:${kafka.port + ABOVE.wal}`, raft: addressOf(raft)}
 }
 
-export function fileArgs(config: string): string[] {
-  return ['start', '--config', config, '--bind', HOST, '--advertise', HOST]
+/** Without a port behind `--advertise` the server sends its clients to 9092. */
+export function fileArgs(node: NodeConfig, config: string): string[] {
+  return ['start', '--config', config, '--bind', HOST, '--advertise', addressesOf(node).kafka]
 }
 
 export function dataOf(node: NodeConfig): string {

@@ -22,7 +22,7 @@ export const contract: EngineContract = {
     leaderWithinMs: 10_000,
   },
   cannot: {
-    links: 'its nodes dial each other at the addresses that they are given, on ports that follow from their own',
+    'client-links': 'chronik-server 2.5.0 tells its clients the port on which it listens itself: they pass by the lab',
     disk: OWN,
     clock: OWN,
     'crash-points': OWN,

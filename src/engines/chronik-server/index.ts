@@ -12,7 +12,13 @@ import {contract} from './contract.ts'
 export const chronikServer: Engine = {
   name: 'chronik-server',
   contract,
-  ports: {kafka: 39_092, raftOffset: ABOVE.raft, step: 21, more: [ABOVE.admin, ABOVE.metrics, ABOVE.wal]},
+  ports: {
+    kafka: 39_092,
+    raftOffset: ABOVE.raft,
+    step: 21,
+    more: [ABOVE.admin, ABOVE.metrics, ABOVE.wal, ...[0, ABOVE.wal, ABOVE.raft].map(door => door + ABOVE.door)],
+    doors: {listensAbove: ABOVE.door, raftSpeaks: 'http2', more: [ABOVE.wal]},
+  },
   async availability(options) {
     try {
       const {binary, generation} = await findServer(options)
@@ -22,14 +28,14 @@ export const chronikServer: Engine = {
       return {name: 'chronik-server', available: false, found: '', missing: (error as Error).message}
     }
   },
-  prepare: node => mkdirSync(dataOf(node), {recursive: true, mode: 0o700}),
+  prepare: node => void mkdirSync(dataOf(node), {recursive: true, mode: 0o700}),
   async launch(node, {dir, options}) {
     const {binary, generation} = await findServer(options)
     const how = {command: binary, env: {RUST_LOG: 'info'}, guarded: true, launcher: isScript(binary)}
     if (generation === 'raft-cluster') return keepsUnsynced(node, {...how, args: flagArgs(node)})
     const file = join(dir, `node${node.node}.conf`)
     writeFileSync(file, configFile(node), {mode: 0o600})
-    return keepsUnsynced(node, {...how, args: fileArgs(file)})
+    return keepsUnsynced(node, {...how, args: fileArgs(node, file)})
   },
   attend: (node, life) => new ServerAttendance(node, life),
 }

@@ -25,7 +25,7 @@ const ANSWER_MS = 3_000
  */
 const LEADERLESS_MS = 5_000
 const STARTED_MS = 20_000
-const PORTS = {clock: nodeClock, network: nodeNetwork}
+const PORTS = {clock: nodeClock, network: nodeNetwork, foreign: {}}
 
 /**
  * One process of a Kafka node. Its role in the quorum is in its log once a change is durable; its leader reports how

@@ -44,6 +44,8 @@ export interface KafkaInstall {
   version: string
   archive: string
   hasArchive: boolean
+  /** Where a log directory is kept as this release formats it. */
+  formatted: string
 }
 
 /**
@@ -68,8 +70,16 @@ export function findKafka(options: EngineOptions): KafkaInstall {
       `No Kafka in ${home}: a distribution, or a folder of jars, is given by --kafka-home DIR or KAFKA_HOME.`,
       {next: 'chronik engine install kafka'},
     )
-  const archive = join(cacheDir(), `kafka-${archiveName(java, jars)}.jsa`)
-  return {java, jars, version: versionIn(jars), archive, hasArchive: existsSync(archive)}
+  const cached = join(cacheDir(), `kafka-${archiveName(java, jars)}`)
+  const archive = `${cached}.jsa`
+  return {
+    java,
+    jars,
+    version: versionIn(jars),
+    archive,
+    hasArchive: existsSync(archive),
+    formatted: `${cached}.formatted`,
+  }
 }
 
 /** An archive is only valid for one Java and one list of jars. */

@@ -1,4 +1,4 @@
-import {existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {pathToFileURL} from 'node:url'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
@@ -8,7 +8,8 @@ import {keepsUnsynced} from '../preloaded.ts'
 import {KafkaAttendance} from './attendance.ts'
 import {contract} from './contract.ts'
 import {findKafka, type KafkaInstall} from './find.ts'
-import {LOG4J2, metaProperties, serverProperties} from './properties.ts'
+import {format} from './format.ts'
+import {LOG4J2, serverProperties} from './properties.ts'
 
 /** Small heaps and a quick compiler: these nodes run for an experiment, not for a year. */
 const JVM_FLAGS = [
@@ -24,7 +25,13 @@ const JVM_FLAGS = [
 export const kafka: Engine = {
   name: 'kafka',
   contract,
-  ports: {kafka: 29_092, raftOffset: 1, step: 20, more: [2, 3], behindDoors: 2},
+  ports: {
+    kafka: 29_092,
+    raftOffset: 1,
+    step: 20,
+    more: [2, 3],
+    doors: {listensAbove: 2, raftSpeaks: 'kafka', more: []},
+  },
   async availability(options) {
     try {
       const {java, jars, version, hasArchive} = findKafka(options)
@@ -35,8 +42,7 @@ export const kafka: Engine = {
       return {name: 'kafka', available: false, found: '', missing: messageOf(error), next}
     }
   },
-  /** Kafka's own `format` writes the same when every voter is named in the properties. */
-  prepare(node) {
+  async prepare(node, {options}) {
     const data = dataOf(node)
     if (data.includes(','))
       throw new ChronikError(
@@ -46,16 +52,7 @@ export const kafka: Engine = {
       )
     if (existsSync(data)) return
     const {directoryId} = JSON.parse(readFileSync(join(node.dataDir, 'node.json'), 'utf8')) as NodeIdentity
-    // It has its name when it is whole: one without this file is never made again.
-    const draft = `${data}.new`
-    rmSync(draft, {recursive: true, force: true})
-    mkdirSync(draft, {mode: 0o700})
-    writeFileSync(
-      join(draft, 'meta.properties'),
-      metaProperties({clusterId: node.clusterId, node: node.node, directoryId}),
-      {mode: 0o600},
-    )
-    renameSync(draft, data)
+    await format(data, findKafka(options), {clusterId: node.clusterId, node: node.node, directoryId})
   },
   async launch(node, {dir, options}) {
     const install = findKafka(options)

@@ -1,14 +1,15 @@
 import {randomBytes} from 'node:crypto'
-import {existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {existsSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../contracts/node-config.ts'
 import {makeFolder, makeTemporaryFolder} from '../../io/node/make-folder.ts'
 import {onPath} from '../../io/node/on-path.ts'
 import {cacheDir, findJava, findKafka, installedHome, jarsIn, KAFKA_VERSION, type KafkaInstall} from './find.ts'
+import {format} from './format.ts'
 import {kafkaArgs} from './index.ts'
 import {STARTED} from './log.ts'
-import {LOG4J2, metaProperties, serverProperties} from './properties.ts'
+import {LOG4J2, serverProperties} from './properties.ts'
 
 const FETCH_MS = 300_000
 const ARCHIVE_MS = 60_000
@@ -124,9 +125,7 @@ async function recordClasses(
     settings: {...DEFAULT_SETTINGS, 'min.insync.replicas': 1, 'default.replication.factor': 1},
   }
   const data = join(dir, 'data')
-  mkdirSync(data)
-  const directoryId = randomBytes(16).toString('hex')
-  writeFileSync(join(data, 'meta.properties'), metaProperties({clusterId, node: 1, directoryId}))
+  await format(data, install, {clusterId, node: 1, directoryId: randomBytes(16).toString('hex')})
   writeFileSync(join(dir, 'log4j2.xml'), LOG4J2)
   writeFileSync(join(dir, 'server.properties'), serverProperties(node, data, {}))
   const draft = join(dir, 'classes.jsa')

@@ -1,5 +1,5 @@
 import {Buffer} from 'node:buffer'
-import type {NodeConfig} from '../../contracts/node-config.ts'
+import {listensAt, type NodeConfig} from '../../contracts/node-config.ts'
 
 /** An id as Kafka writes it: 16 bytes in base64url. `hex` has 32 digits. */
 export function kafkaUuid(hex: string): string {
@@ -55,7 +55,7 @@ export function serverProperties(node: NodeConfig, dataDir: string, own: Record<
   const all: Record<string, string> = {
     'process.roles': 'broker,controller',
     'node.id': String(node.node),
-    listeners: listeners(node.behindDoors ?? node),
+    listeners: listeners(listensAt(node)),
     'advertised.listeners': listeners(node),
     'controller.listener.names': 'CONTROLLER',
     'inter.broker.listener.name': 'PLAINTEXT',

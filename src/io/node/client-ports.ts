@@ -9,9 +9,11 @@ export interface Access {
   ca?: string
   /** With which it logs in. */
   login?: {username: string; password: string}
+  /** Present when somebody else wrote the brokers; `malformed` is told of answers that cannot be read. */
+  foreign?: {malformed?(what: string): void}
 }
 
 /** The ports of a client in this process. */
-export function clientPorts({ca, login}: Access): {clock: Clock; network: Network} & Pick<Access, 'login'> {
-  return {clock: nodeClock, network: ca === undefined ? nodeNetwork : tlsNetwork({ca}), login}
+export function clientPorts({ca, ...rest}: Access): {clock: Clock; network: Network} & Omit<Access, 'ca'> {
+  return {clock: nodeClock, network: ca === undefined ? nodeNetwork : tlsNetwork({ca}), ...rest}
 }

@@ -256,7 +256,7 @@ function textOf(path: string): string {
 }
 
 /** Node.js starts processes from its first thread. Some kernels do not tell. */
-function childrenOf(pid: number): number[] {
+export function childrenOf(pid: number): number[] {
   try {
     return textOf(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean).map(Number)
   } catch {

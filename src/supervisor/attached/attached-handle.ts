@@ -84,7 +84,9 @@ export class AttachedHandle extends NodeHandle {
   }
 
   refuses(action: Action): string | undefined {
-    const inside = action.do === 'kill' && (action.at !== undefined || action.powerLoss === true)
+    if (action.do === 'kill' && action.powerLoss && this.config.unsyncedDir === undefined)
+      return "nobody knows what these nodes have not synced (cluster attach --exec start='{lossy} PROGRAM')"
+    const inside = action.do === 'kill' && action.at !== undefined
     const needs = NEEDS[action.do]
     if (!needs || inside) return NOT_OURS
     if (action.do === 'kill' && (action.signal ?? 'SIGKILL') !== 'SIGKILL')

@@ -11,7 +11,7 @@ import type {ClusterSpec} from '../files/spec.ts'
 export const FETCHED = 'fetched'
 
 /** The specification of a cluster that the lab did not start; ids are drawn as for any other. */
-export function attachedSpec(name: string, attached: AttachedOptions): ClusterSpec {
+export function attachedSpec(name: string, attached: AttachedOptions, isLossy = false): ClusterSpec {
   const hex = (bytes: number): string => randomBytes(bytes).toString('hex')
   return {
     formatVersion: 1,
@@ -19,6 +19,7 @@ export function attachedSpec(name: string, attached: AttachedOptions): ClusterSp
     clusterId: hex(16),
     engine: 'attached',
     engineOptions: {attached},
+    ...(isLossy ? {disk: 'lossy'} : {}),
     seed: hex(3),
     secret: hex(32),
     createdWallMs: Date.now(),
@@ -35,6 +36,7 @@ export function attachedConfigs(dir: string, spec: ClusterSpec, {nodes}: Attache
     clusterName: spec.name,
     node,
     dataDir: dataDirOf(dir, spec, node),
+    ...(spec.disk ? {unsyncedDir: join(dir, `node${node}.unsynced`)} : {}),
     kafka: {host, port},
     raft: {host, port: 0},
     secret: spec.secret,

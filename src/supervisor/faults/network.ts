@@ -19,6 +19,8 @@ export interface NetworkContext {
   links: Links | undefined
   /** Said when there are no links that could be cut; undefined: they are direct because somebody wanted them so. */
   noLinks?: string
+  /** Why clients cannot be cut off; undefined: they can. */
+  whyNotClients?: string
   faults: FaultList
   nodes(): NodeId[]
   /** What is beaten regularly and has been silent for this long does not hear any more. */
@@ -40,6 +42,8 @@ export class NetworkFaults {
 
   async partition(action: Partition, chosen: NodeId[], by: Asker): Promise<Outcome> {
     const links = this.#links()
+    if (action.clients && this.#c.whyNotClients)
+      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `n/a here: ${this.#c.whyNotClients}.`)
     const groups = groupsOf(action, chosen, this.#c.nodes())
     const hold = cuts(groups, action)
     const fault = this.#c.faults.begin(

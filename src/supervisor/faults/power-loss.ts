@@ -23,11 +23,13 @@ export function mustBeLossy(spec: ClusterSpec): void {
 }
 
 /** Of each node it has to be known what it has not synced; asked before anything is done. */
-export function mustBeWitnessed(who: readonly NodeHandle[]): void {
+export function mustBeWitnessed(who: readonly NodeHandle[], {engine}: ClusterSpec): void {
   for (const {running, config} of who) {
     const {node, dataDir, unsyncedDir} = config
-    if (unsyncedDir === undefined || !isPreloaded(unsyncedDir)) continue
-    const why = whyUnwitnessed(dataDir, unsyncedDir, {isAlive: running})
+    if (unsyncedDir === undefined || engine === 'embedded') continue
+    const why = isPreloaded(unsyncedDir)
+      ? whyUnwitnessed(dataDir, unsyncedDir, {isAlive: running})
+      : 'the lab has not started it yet, so it runs without the library that keeps what is not synced'
     if (why === undefined) continue
     const message = `The power of n${node} cannot be cut, nothing was done: ${why}.`
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)

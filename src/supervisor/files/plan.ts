@@ -31,7 +31,7 @@ export interface SpecRequest {
 /** A new cluster's specification. Draws ids, finds ports; writes nothing. */
 export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec; notes: string[]}> {
   const foreign = request.engineOptions?.attached
-  if (foreign) return {spec: attachedSpec(request.name, foreign), notes: []}
+  if (foreign) return {spec: attachedSpec(request.name, foreign, request.disk === 'lossy'), notes: []}
   const count = request.nodes ?? 3
   const notes: string[] = []
   const engine = engineNamed(request.engine ?? 'embedded')
@@ -160,8 +160,8 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
   const at = (port: number): {host: string; port: number} => ({host: HOST, port})
   const {contract, ports} = engineNamed(spec.engine)
   const relayed = spec.settings.links === 'relay' && contract.cannot.links === undefined
-  const doorsBefore = relayed ? ports.behindDoors : undefined
-  const byAddresses = relayed && doorsBefore === undefined
+  const doors = relayed ? ports.doors : undefined
+  const byAddresses = relayed && !doors
   return spec.nodes.map(({id, directoryId, kafkaPort, raftPort}) => ({
     formatVersion: 1,
     clusterId: spec.clusterId,
@@ -173,9 +173,7 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
     kafka: at(kafkaPort),
     ...(byAddresses ? {kafkaListen: {path: kafkaPath(socketDir, id)}} : {}),
     raft: at(raftPort),
-    ...(doorsBefore === undefined
-      ? {}
-      : {behindDoors: {kafka: at(kafkaPort + doorsBefore), raft: at(raftPort + doorsBefore)}}),
+    ...(doors ? {doors} : {}),
     secret: spec.secret,
     ...(spec.security ? {security: spec.security} : {}),
     controlPath: join(socketDir, `n${id}.sock`),

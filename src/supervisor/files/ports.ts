@@ -10,10 +10,9 @@ import {portOwner} from '../processes/port-owner.ts'
 import type {ClusterSpec} from './spec.ts'
 
 const KAFKA_PORT = 9_092
-const RAFT_OFFSET = 100
 /** So far above the first choice a free block of ports is looked for. */
 const BLOCKS_BELOW = 21_000
-const BLOCK_STEP = 10
+const BLOCK_STEP = 1_000
 const FREE_FROM = 20_000
 const FREE_TO = 32_768
 /** So many are drawn at most; then whatever the system gives. */
@@ -34,7 +33,7 @@ export async function newPorts(
   const all = ({kafka, raft}: ReturnType<typeof block>): number[] => [...kafka, ...raft, ...besides(kafka, of)]
   // Ports that follow from others cannot be any free ones: a free block is looked for.
   if (request.newPorts && of.step === 1) {
-    const free = await freePorts(count * 2)
+    const free = await takeAny(count * 2)
     return {kafka: free.slice(0, count), raft: free.slice(count)}
   }
   if (request.basePort !== undefined) {
@@ -45,20 +44,33 @@ export async function newPorts(
       await needPort(port, `n${(i % count) + 1}, ${i < count ? 'kafka' : 'raft'}`)
     return wanted
   }
-  const first = request.newPorts ? of.kafka + BLOCK_STEP * RAFT_OFFSET : of.kafka
-  for (let base = first; base < first + BLOCKS_BELOW; base += base === KAFKA_PORT ? 10_000 : BLOCK_STEP * RAFT_OFFSET) {
+  for (const base of request.newPorts ? drawnBases(Math.max(...all(block(0)))) : usualBases(of.kafka)) {
     const wanted = block(base)
-    const free = await Promise.all(all(wanted).map(isToHave))
-    if (!free.every(Boolean)) continue
+    if (!(await take(all(wanted)))) continue
     if (base !== of.kafka && !request.newPorts)
       notes.push(
         `Port ${of.kafka} and its neighbours are in use: Kafka ports from ${base}, Raft ports from ${wanted.raft[0]}.`,
       )
     return wanted
   }
-  const free = await freePorts(count * 2)
+  if (of.step > 1) throw new ChronikError('CHRONIK_PORT', EXIT.environment, 'No block of ports is free.')
+  const free = await takeAny(count * 2)
   notes.push('No block of ports is free: any free ports were taken.')
   return {kafka: free.slice(0, count), raft: free.slice(count)}
+}
+
+/** Ports that people can remember: 9092, 19092, 20092, … */
+function* usualBases(first: number): Generator<number> {
+  for (let base = first; base < first + BLOCKS_BELOW; base += base === KAFKA_PORT ? 10_000 : BLOCK_STEP) yield base
+}
+
+function* drawnBases(width: number): Generator<number> {
+  for (let tries = 0; tries < FREE_TRIES; tries++) yield randomInt(FREE_FROM, FREE_TO - width)
+}
+
+export async function withNewPorts(spec: ClusterSpec): Promise<ClusterSpec> {
+  const {kafka, raft} = await newPorts(spec.nodes.length, {newPorts: true}, engineNamed(spec.engine).ports, [])
+  return {...spec, nodes: spec.nodes.map((n, i) => ({...n, kafkaPort: kafka[i], raftPort: raft[i]}))}
 }
 
 /** What nodes listen on besides, by their Kafka ports. */
@@ -70,10 +82,10 @@ function besides(kafka: readonly number[], of: EnginePorts): number[] {
  * Throws, with who has it as far as that can be seen, unless a port can be listened on. Asked for every port before
  * anything is started.
  */
-async function needPort(port: number, what: string): Promise<void> {
+async function needPort(port: number, what: string, flag = '--base-port 19092'): Promise<void> {
   const why = await whyNotFree(port)
   if (why === undefined) return
-  const next = {next: 'chronik cluster up --base-port 19092'}
+  const next = {next: `chronik cluster up ${flag}`}
   if (why !== 'EADDRINUSE')
     throw new ChronikError(
       'CHRONIK_PORT',
@@ -91,13 +103,15 @@ async function needPort(port: number, what: string): Promise<void> {
  * take that long.
  */
 export async function needPorts(spec: ClusterSpec, patienceMs: number): Promise<void> {
-  const ports = portsOf(spec)
-  const areFree = async (): Promise<boolean> => {
-    for (const {port} of ports) if (!(await isFree(port))) return false
-    return true
-  }
-  if (patienceMs > 0) await given.until(areFree, {withinMs: patienceMs, everyMs: 20})
-  for (const {port, what} of ports) await needPort(port, what)
+  if (await takePorts(spec, patienceMs)) return
+  for (const {port, what} of portsOf(spec)) await needPort(port, what, '--new-ports')
+}
+
+/** Claims the ports of a stored cluster; false when somebody else has one of them. */
+export async function takePorts(spec: ClusterSpec, patienceMs: number): Promise<boolean> {
+  const ports = portsOf(spec).map(({port}) => port)
+  if (patienceMs === 0) return take(ports)
+  return (await given.until(() => take(ports), {withinMs: patienceMs, everyMs: 20})) ?? false
 }
 
 function portsOf(spec: ClusterSpec): Array<{port: number; what: string}> {
@@ -187,6 +201,30 @@ export function claimPorts(spec: ClusterSpec): void {
 
 const claims = new Map<number, Socket>()
 
+/**
+ * Claims all of these ports, or none. The claim comes before the look at whether they are free: of two clusters that
+ * start at the same moment, the system gives it to one.
+ */
+async function take(ports: readonly number[]): Promise<boolean> {
+  const taken = new Map<number, Socket>()
+  for (const port of ports) {
+    const socket = claims.has(port) ? undefined : await claimed(port)
+    if (socket) taken.set(port, socket)
+    if ((socket || claims.has(port)) && (await isFree(port))) continue
+    await Promise.all([...taken.values()].map(release))
+    return false
+  }
+  for (const [port, socket] of taken) claims.set(port, socket)
+  return true
+}
+
+async function takeAny(count: number): Promise<number[]> {
+  for (;;) {
+    const ports = await freePorts(count)
+    if (await take(ports)) return ports
+  }
+}
+
 function claim(port: number, failed: () => void): Socket {
   const socket = createSocket('udp4').unref()
   // Another program's, or another cluster's that was given the same ports by hand: there is nothing to claim.
@@ -196,9 +234,20 @@ function claim(port: number, failed: () => void): Socket {
 }
 
 /** Does the supervisor of another cluster keep this port for a node that is down? */
-function isClaimed(port: number): Promise<boolean> {
+async function isClaimed(port: number): Promise<boolean> {
+  const socket = await claimed(port)
+  if (socket) await release(socket)
+  return !socket
+}
+
+/** Undefined: somebody else has claimed it. */
+function claimed(port: number): Promise<Socket | undefined> {
   return new Promise(resolve => {
-    const socket = claim(port, () => resolve(true))
-    socket.once('listening', () => socket.close(() => resolve(false)))
+    const socket: Socket = claim(port, () => socket.close(() => resolve(undefined)))
+    socket.once('listening', () => resolve(socket))
   })
+}
+
+function release(socket: Socket): Promise<void> {
+  return new Promise(resolve => socket.close(resolve))
 }

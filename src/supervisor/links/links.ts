@@ -2,12 +2,13 @@ import type {NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {LinkShape} from '../../contracts/action.ts'
 import type {LinkView} from '../../contracts/faults.ts'
-import type {NodeConfig} from '../../contracts/node-config.ts'
+import type {Doors, NodeConfig} from '../../contracts/node-config.ts'
+import {childrenOf} from '../../io/node/given-time.ts'
 import {whoDialled} from '../processes/port-owner.ts'
 import {type Dialler, Door} from './door.ts'
 import {OwnAddress, type Place} from './entrance.ts'
 import type {Lane} from './lane.ts'
-import {type Probed, probeKafka, probePeer} from './probe.ts'
+import {type Probed, probeHttp2, probeKafka, probePeer} from './probe.ts'
 import {Relay} from './relay.ts'
 
 const PROBE_MS = 400
@@ -36,6 +37,7 @@ export interface LinkHold {
 interface Link {
   from: NodeId | 'clients'
   to: NodeId
+  /** Through doors: to the Kafka port, to the Raft port, and to the further ones. */
   relays: Relay[]
   /** `to` answers on the connections that `from` has opened. Otherwise nothing goes back on them but their end. */
   hasAnswers: boolean
@@ -56,7 +58,7 @@ export class Links {
 
   /** Undefined when the nodes talk to each other directly. */
   static of(configs: readonly NodeConfig[], random: Random): Links | undefined {
-    return configs.every(c => c.kafkaListen ?? c.behindDoors) ? new Links(configs, random) : undefined
+    return configs.every(c => c.kafkaListen ?? c.doors) ? new Links(configs, random) : undefined
   }
 
   readonly #random: Random
@@ -76,7 +78,7 @@ export class Links {
     this.#configs.clear()
     for (const config of configs) this.#configs.set(config.node, config)
     for (const config of configs) {
-      if (config.behindDoors) this.#throughDoors(config, config.behindDoors)
+      if (config.doors) this.#throughDoors(config, config.doors)
       else this.#byAddresses(config)
     }
     const isGone = (node: NodeId | 'clients'): boolean => node !== 'clients' && !this.#configs.has(node)
@@ -107,12 +109,12 @@ export class Links {
     }
   }
 
-  #throughDoors({node, kafka, raft, peers}: NodeConfig, behind: NonNullable<NodeConfig['behindDoors']>): void {
+  #throughDoors({node, kafka, raft, peers}: NodeConfig, {listensAbove, more}: Doors): void {
     if (this.#free.has(node)) return
-    const doors = [
-      {door: new Door(kafka, port => this.#dialler(port, kafka.port)), to: behind.kafka},
-      {door: new Door(raft, port => this.#dialler(port, raft.port)), to: behind.raft},
-    ]
+    const doors = [kafka, raft, ...more.map(above => ({...kafka, port: kafka.port + above}))].map(at => ({
+      door: new Door(at, port => this.#dialler(port, at.port)),
+      to: {...at, port: at.port + listensAbove},
+    }))
     const relays = (who: Dialler): Relay[] =>
       doors.map(({door, to}) => new Relay(door.for(who), to, this.#random, {isPatient: true}))
     this.#free.set(node, [...relays(node), ...relays('lab')])
@@ -120,7 +122,8 @@ export class Links {
   }
 
   async #dialler(from: number, to: number): Promise<Dialler> {
-    const nodes = [...this.#processes()]
+    // A launcher script may have started the program.
+    const nodes = [...this.#processes()].flatMap(([node, pid]) => withDescendants(pid).map(of => [node, of] as const))
     const pid = await whoDialled({from, to}, [process.pid, ...nodes.map(([, pid]) => pid)])
     if (pid === process.pid) return 'lab'
     return nodes.find(([, of]) => of === pid)?.[0] ?? 'clients'
@@ -160,15 +163,8 @@ export class Links {
     const ofNodes = links.filter(({from}) => from !== 'clients')
     return Promise.all(
       [...ofNodes, ...ofClients].map(async (link): Promise<LinkView> => {
-        const {relays, from, to, hasAnswers} = link
-        const config = this.#configs.get(to) as NodeConfig
-        const probed = await Promise.all(
-          relays.map(relay =>
-            hasAnswers
-              ? probeKafka(relay, (config.security ? TLS_TRIPS : 1) * patience(relay), config.security?.ca)
-              : probePeer(relay, config, to, patience(relay)),
-          ),
-        )
+        const {from, to} = link
+        const probed = await Promise.all(probes(link, this.#configs.get(to) as NodeConfig))
         const faults = [...this.#holds.values()].filter(hold => concerns(hold, link)).map(hold => hold.fault)
         return {from, to, ...inWords(probed), faults}
       }),
@@ -203,10 +199,23 @@ export class Links {
   }
 }
 
+/** Further ports behind doors speak protocols of their own, and are not asked: their lanes are set with the others. */
+function probes({relays: [first, toRaft], to, hasAnswers}: Link, config: NodeConfig): Array<Promise<Probed>> {
+  if (!hasAnswers) return [probePeer(first, config, to, patience(first))]
+  const {doors, security} = config
+  const ofKafka = probeKafka(first, (security ? TLS_TRIPS : 1) * patience(first), security?.ca)
+  if (!doors) return [ofKafka]
+  return [ofKafka, (doors.raftSpeaks === 'kafka' ? probeKafka : probeHttp2)(toRaft, patience(toRaft))]
+}
+
 function has(hold: LinkHold, from: Link['from'], to: Link['from']): boolean {
   if (from === 'clients') return hold.clientsIn.includes(to as NodeId)
   if (to === 'clients') return hold.clientsOut.includes(from)
   return hold.links.some(([a, b]) => a === from && b === to)
+}
+
+function withDescendants(pid: number): number[] {
+  return [pid, ...childrenOf(pid).flatMap(withDescendants)]
 }
 
 /** What clients send and what they get is one link. */

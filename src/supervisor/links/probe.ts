@@ -52,6 +52,15 @@ export function probeKafka(relay: Relay, withinMs: number, ca?: string): Promise
   })
 }
 
+/** Greets a server of HTTP/2 (RFC 9113, 3.4) with empty settings, which it has to acknowledge. */
+export function probeHttp2(relay: Relay, withinMs: number): Promise<Probed> {
+  const settings = (flags: number): Uint8Array => Uint8Array.of(0, 0, 0, 4, flags, 0, 0, 0, 0)
+  return probe(relay, withinMs, {
+    bytes: concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), settings(0)]),
+    answered: got => Buffer.from(got).includes(Buffer.from(settings(1))) || undefined,
+  })
+}
+
 function probe(relay: Relay, withinMs: number, question: Question): Promise<Probed> {
   const swallowed = (): number => relay.forth.swallowedBytes + relay.back.swallowedBytes
   const before = swallowed()

@@ -145,8 +145,8 @@ export abstract class NodeHandle {
     this.asOfWallMs = Date.now()
     // Some lives tell how far they are in nothing but such answers, and others wait for that. An answer without news
     // wakes nobody: whoever asks when something changed would ask for ever.
-    if (!isDeepStrictEqual(before?.groups, live.groups) || !isDeepStrictEqual(before?.refused, live.refused))
-      this.events.changed()
+    const parts = ['refused', 'groups', ...(live.groups.length === 0 ? (['partitions'] as const) : [])] as const
+    if (parts.some(part => !isDeepStrictEqual(before?.[part], live[part]))) this.events.changed()
   }
 
   protected change(change: GroupChange): void {

@@ -1,4 +1,4 @@
-import {closeSync, openSync, readSync, renameSync, statSync, truncateSync} from 'node:fs'
+import {closeSync, renameSync, statSync, truncateSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Duplex} from 'node:stream'
 import {execa} from 'execa'
@@ -13,6 +13,7 @@ import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
 import {given} from '../../io/node/given-time.ts'
 import {GUARD_DISMISSED, guarded} from '../../io/node/guarded.ts'
 import {signalTree} from '../../io/node/signal-tree.ts'
+import {lastLines} from './last-lines.ts'
 import {type NodeEvents, NodeHandle} from './node-handle.ts'
 import {isAlive, isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
 import type {ProcessList} from './process-list.ts'
@@ -26,7 +27,6 @@ const LOG_LOOK_MS = 1_000
 /** How long the system may take to hold a process still. */
 const STOPPED_MS = 1_000
 const DYING_MS = 1_000
-const LAST_LINES_BYTES = 4_096
 const INJECT_MS = 2_000
 /** The recovery of large logs may take minutes. Who is not ready then never will be, and other orders wait for it. */
 const READY_MS = 600_000
@@ -120,7 +120,7 @@ export class ProcessHandle extends NodeHandle {
   /** Spawns the process. */
   async start(o?: {dieAt: string; by: string}): Promise<ReadyLine> {
     await this.events.starting()
-    this.#engine.prepare(this.config, this.#cluster)
+    await this.#engine.prepare(this.config, this.#cluster)
     const launch = await this.#engine.launch(o ? {...this.config, dieAt: o.dieAt} : this.config, this.#cluster)
     this.#guarded = launch.guarded
     this.#launcher = launch.launcher === true
@@ -235,17 +235,7 @@ export class ProcessHandle extends NodeHandle {
 
   /** What this life printed last, for people. */
   lastLines(count: number): string[] {
-    try {
-      const {size} = statSync(this.logFile)
-      const from = Math.max(this.logFrom, size - LAST_LINES_BYTES)
-      const bytes = Buffer.alloc(size - from)
-      const fd = openSync(this.logFile, 'r')
-      const got = readSync(fd, bytes, 0, bytes.length, from)
-      closeSync(fd)
-      return bytes.toString('utf8', 0, got).split('\n').filter(Boolean).slice(-count)
-    } catch {
-      return []
-    }
+    return lastLines(this.logFile, this.logFrom, count)
   }
 
   #ended(how: string): void {

@@ -36,7 +36,7 @@ async function killNow(action: Kill, cluster: Cluster, order: Order): Promise<Ou
   const {by} = order
   if (action.powerLoss) mustBeLossy(cluster.spec)
   const who = await cluster.chosen(action.who)
-  if (action.powerLoss) mustBeWitnessed(who)
+  if (action.powerLoss) mustBeWitnessed(who, cluster.spec)
   startAgainAfter(action.forMs, 'kill', who, cluster, by)
   const facts: Fact[] = []
   const say = (fact: Fact): void => {

@@ -1,6 +1,8 @@
 import type {Index} from '../../base/ids.ts'
 import type {Asker} from '../../contracts/action.ts'
+import {hidesQuorum} from '../../contracts/attached.ts'
 import type {Outcome} from '../../contracts/fact.ts'
+import {isInSync} from '../../contracts/node-state.ts'
 import {readNode} from '../../inspect/node.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -38,11 +40,17 @@ export async function startOne(n: NodeHandle, cluster: Cluster, by: Asker, patie
   const line = await cluster.boot(n)
   if ('failed' in line) throw diedStarting(n, line.failed)
   const upMs = Math.round(performance.now() - begunMs)
+  const known = cluster.losses.forGood.length
+  const losses = cluster.losses.started(n)
   const end = await cluster.until(howItEnds(n, cluster), patienceMs)
   const afterMs = Math.round(performance.now() - begunMs)
+  losses.push(...cluster.losses.forGood.slice(known).filter(loss => loss.node === node))
   return {
     effect: {node, effect: 'started', ...(n.id ? {pid: n.id.pid} : {}), afterMs, event: event.number},
-    facts: [startedFact(n, group, {end, upMs, afterMs, onDisk})],
+    facts: [
+      startedFact(n, group, {end, upMs, afterMs, onDisk}),
+      ...losses.map(loss => ({fact: 'loss' as const, ...loss})),
+    ],
   }
 }
 
@@ -57,6 +65,7 @@ function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' 
     if (n.otherDisk || n.live?.refused.some(r => r.group === group)) return 'refused'
     // Without a quorum nobody leads, however long that is waited for.
     if (cluster.nodes.filter(other => other.running && !other.paused).length < cluster.quorum) return 'no quorum'
+    if (hidesQuorum(cluster.spec.engineOptions?.attached)) return n.live && isInSync(n.live) ? 'caught up' : undefined
     const leader = cluster.leader(group)
     const own = n.group(group)
     const theirs = leader?.node.group(group)

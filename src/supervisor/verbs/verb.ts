@@ -8,6 +8,7 @@ import type {FaultList} from '../faults/list.ts'
 import type {NetworkFaults} from '../faults/network.ts'
 import type {ClusterSpec} from '../files/spec.ts'
 import type {Journal} from '../journal.ts'
+import type {Losses} from '../losses.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 
 type Of<D extends Action['do']> = Extract<Action, {do: D}>
@@ -37,6 +38,7 @@ export interface Cluster {
   readonly spec: ClusterSpec
   readonly dir: string
   readonly journal: Journal
+  readonly losses: Losses
   readonly nodes: readonly NodeHandle[]
   readonly random: Random
   readonly faults: FaultList

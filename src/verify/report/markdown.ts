@@ -21,6 +21,7 @@ export function markdownReport(report: Report): string {
     report.startedAt,
   ]
   out.push(facts.join(' · '), '')
+  for (const finding of report.findings ?? []) out.push(text(finding), '')
   if (report.error) out.push(`The run ended early: ${text(report.error.message)}`, '')
 
   const bad = notPassed(verdictsOf(report))

@@ -35,6 +35,8 @@ export interface Report {
   /** Milliseconds by name: electionMs, writesStoodMs, rejoinMs, restartMs, upMs. */
   times: Record<string, number>
   load?: LoadReport
+  /** What is wrong with the broker and changes no verdict, a sentence each: answers that are malformed. */
+  findings?: string[]
   /** Why the run ended before the lab did. */
   error?: {code: string; message: string; exitCode: number; next?: string}
   /** The command that repeats it. */

@@ -114,7 +114,7 @@ function shownLine({label, text}: NumberedVerdict['lines'][number], look: Look):
 }
 
 /** Where to begin, after a run in which more than one check did not pass. */
-export function beginHere(report: Report, look: Look): string[] {
+function beginHere(report: Report, look: Look): string[] {
   const first = firstFailure(report.steps)
   if (!first || report.counts.failed + report.counts.unknown === 1) return []
   const shows = first.lines.filter(l => l.label === 'cause' || l.label === 'see')
@@ -133,7 +133,7 @@ function firstWithItsText(lines: NumberedVerdict['lines']): NumberedVerdict['lin
 }
 
 /** Before (disk) and after (node): every node's HardState of the metadata group. */
-export function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
+function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
   if (table.length === 0) return []
   const cell = (h: {term: number; vote?: number; commit?: number} | undefined, none: string): string =>
     (h ? hardStateWords(h) : none).padEnd(26)
@@ -145,6 +145,12 @@ export function tableLines(table: readonly BeforeAfter[], look: Look): string[] 
       return `${`n${node}`.padEnd(6)}${cell(before, 'none')}${cell(after, 'not asked')}${word}`
     }),
   ]
+}
+
+/** What follows the last step. */
+export function afterSteps(report: Report, look: Look): string[] {
+  const findings = (report.findings ?? []).map(text => `${look.paint('NOTE', 'warn')}  ${oneLine(text)}`)
+  return [...tableLines(report.table, look), ...findings, ...beginHere(report, look)]
 }
 
 /** The page that a person reads, and how to open it. */
@@ -182,7 +188,7 @@ export function reportLines(report: Report, look: Look): string[] {
     first ??= firstFailure([step])
     lines.push(...stepLines(step, look, first))
   }
-  lines.push(...tableLines(report.table, look), ...beginHere(report, look))
+  lines.push(...afterSteps(report, look))
   if (report.error) lines.push(oneLine(report.error.message))
   if (report.result !== 'pass') lines.push(reportWords(look))
   if (report.interrupted) lines.push(interruptedLine(report, look))

@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it, vi} from 'vitest'
 import {newSpec} from '../../../src/supervisor/files/plan.ts'
-import {claimPorts, freePorts, needPorts, portsOfOneMore} from '../../../src/supervisor/files/ports.ts'
+import {claimPorts, freePorts, needPorts, newPorts, portsOfOneMore} from '../../../src/supervisor/files/ports.ts'
 import {type ClusterSpec, readSpec} from '../../../src/supervisor/files/spec.ts'
 import {portOwner} from '../../../src/supervisor/processes/port-owner.ts'
 
@@ -125,7 +125,7 @@ describe('ports', () => {
     let next: number
     // Again when something else listens on the port behind the last one.
     do {
-      spec = (await newSpec({name: 'x', newPorts: true})).spec
+      spec = (await newSpec({name: 'x', basePort: await freeBase()})).spec
       next = spec.nodes[0].kafkaPort
       beside = {...spec, nodes: [{...spec.nodes[0], kafkaPort: next - 1, raftPort: next - 3}]}
     } while ((await portsOfOneMore(beside)).kafkaPort !== next)
@@ -133,6 +133,12 @@ describe('ports', () => {
     expect((await portsOfOneMore(beside)).kafkaPort).not.toBe(next)
     // By its own supervisor each is listened on as ever.
     await needPorts(spec, 0)
+  })
+
+  it('clusters that look for a block at the same moment get one each', async () => {
+    const of = {kafka: await freeBase(), raftOffset: 100, step: 1, more: []}
+    const blocks = await Promise.all([1, 2, 3].map(() => newPorts(3, {}, of, [])))
+    expect(new Set(blocks.flatMap(block => block.kafka)).size).toBe(9)
   })
 
   it('the owner of a port is found by number; a port that nobody listens on has none', async () => {

@@ -127,6 +127,7 @@ function why(report: Report, facts: PageFacts): string {
   const failed = of('fail')
   const unknown = of('unknown')
   const out: string[] = []
+  for (const finding of report.findings ?? []) out.push(`<p class="hint">${text(finding)}</p>`)
   if (report.error) out.push(`<p class="error">The run ended early: ${text(report.error.message)}</p>`)
   if (failed.length > 0) {
     out.push('<h2 id="why-h">Why it failed</h2>')

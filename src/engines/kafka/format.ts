@@ -1,0 +1,70 @@
+import {cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {ChronikError, EXIT} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {makeTemporaryFolder} from '../../io/node/make-folder.ts'
+import type {KafkaInstall} from './find.ts'
+import {kafkaUuid, metaProperties} from './properties.ts'
+
+const FORMAT_MS = 300_000
+/** The tool asks for the configuration of a node. It starts none, and nothing of this gets into what is kept. */
+const ANY_NODE = `process.roles=broker,controller
+node.id=1
+listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093
+controller.listener.names=CONTROLLER
+controller.quorum.voters=1@127.0.0.1:9093
+log.dirs=data
+`
+
+/**
+ * Makes `data` the log directory of a new node, as `kafka-storage format` does: with the features that this release
+ * switches on in new clusters. The tool takes seconds, and what it writes differs from node to node in
+ * `meta.properties` alone, so its work is kept in the cache.
+ */
+export async function format(
+  data: string,
+  install: KafkaInstall,
+  identity: Parameters<typeof metaProperties>[0],
+): Promise<void> {
+  // It gets its name when it is whole: one that is there is never made again.
+  const draft = `${data}.new`
+  rmSync(draft, {recursive: true, force: true})
+  mkdirSync(draft, {mode: 0o700})
+  if (existsSync(install.formatted)) cpSync(install.formatted, draft, {recursive: true})
+  else {
+    await runStorageTool(install, draft)
+    keep(draft, install.formatted)
+  }
+  writeFileSync(join(draft, 'meta.properties'), metaProperties(identity), {mode: 0o600})
+  renameSync(draft, data)
+}
+
+async function runStorageTool({java, jars}: KafkaInstall, into: string): Promise<void> {
+  const {execa} = await import('execa')
+  const cwd = makeTemporaryFolder('chronik-kafka-format-')
+  try {
+    writeFileSync(join(cwd, 'node.properties'), ANY_NODE)
+    const tool = ['-XX:TieredStopAtLevel=1', '-XX:-UsePerfData', '-cp', join(jars, '*'), 'kafka.tools.StorageTool']
+    const words = ['format', '--cluster-id', kafkaUuid('1'.repeat(32)), '--config', 'node.properties']
+    const done = await execa(java, [...tool, ...words], {cwd, stdin: 'ignore', timeout: FORMAT_MS, reject: false})
+    if (done.failed) {
+      const why = oneLine(done.stderr?.split('\n')[0] || done.shortMessage || '')
+      throw new ChronikError('CHRONIK_FORMAT', EXIT.environment, `Kafka did not format a log directory: ${why}`)
+    }
+    rmSync(join(cwd, 'data', 'meta.properties'))
+    cpSync(join(cwd, 'data'), into, {recursive: true})
+  } finally {
+    rmSync(cwd, {recursive: true, force: true})
+  }
+}
+
+function keep(made: string, place: string): void {
+  const draft = `${place}.${process.pid}`
+  try {
+    cpSync(made, draft, {recursive: true})
+    renameSync(draft, place)
+  } catch {
+    // Another node was first, or the cache cannot be written: then the next node runs the tool again.
+    if (existsSync(draft)) rmSync(draft, {recursive: true})
+  }
+}

@@ -1,0 +1,27 @@
+import {stripVTControlCharacters} from 'node:util'
+import {oneLine} from '../base/one-line.ts'
+import type {Asker} from '../contracts/action.ts'
+import type {NodeView} from '../contracts/supervisor-protocol.ts'
+import {SupervisorClient} from './client.ts'
+import {lastLines} from './processes/last-lines.ts'
+import {readSupervisor} from './registry.ts'
+
+const ANSWER_MS = 1_000
+const LINE_MAX = 200
+
+/** The nodes of a cluster that is being started; none while its supervisor does not answer. */
+export async function startingNodes(dir: string, who: Asker): Promise<NodeView[]> {
+  try {
+    const client = await SupervisorClient.connect(readSupervisor(dir)?.socket ?? '', who, {timeoutMs: ANSWER_MS})
+    return (await client.snapshot().finally(() => client.close())).nodes
+  } catch {
+    return []
+  }
+}
+
+/** `n2 up, candidate at term 9; it printed last: …` */
+export function lastHeard({id, state, role, term, logFile, logFrom}: NodeView): string {
+  const [line] = lastLines(logFile, logFrom, 1)
+  const printed = line ? `last: ${oneLine(stripVTControlCharacters(line)).slice(0, LINE_MAX)}` : 'nothing'
+  return `n${id} ${state}${role ? `, ${role} at term ${term}` : ''}; it printed ${printed}`
+}

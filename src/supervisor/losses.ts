@@ -1,0 +1,72 @@
+import type {GroupName, Index, NodeId} from '../base/ids.ts'
+import type {Loss} from '../contracts/fact.ts'
+import {lossInWords} from '../contracts/facts-in-words.ts'
+import type {GroupState, LogTold} from '../contracts/node-state.ts'
+import type {Journal} from './journal.ts'
+import type {NodeHandle} from './processes/node-handle.ts'
+
+type Watched = Pick<NodeHandle, 'config' | 'group' | 'told'>
+type Before = Pick<GroupState, 'term' | 'vote' | 'commit'>
+
+/**
+ * What nodes lose of the metadata group while they are down. The embedded broker refuses a damaged log by itself. Other
+ * brokers go on from whatever they find, so what they recover is compared with what they had told before they died.
+ */
+export class Losses {
+  readonly #group: GroupName
+  readonly #journal: Pick<Journal, 'add'>
+  readonly #before = new Map<NodeId, Before>()
+  /** Committed entries that a node has lost, until it has fetched them again. */
+  readonly #lacked = new Map<Watched, {from: Index; to: Index}>()
+  /** What no node will get back. */
+  readonly forGood: Loss[] = []
+
+  constructor(group: GroupName, journal: Pick<Journal, 'add'>) {
+    this.#group = group
+    this.#journal = journal
+  }
+
+  died(n: Watched): void {
+    const state = n.group(this.#group)
+    if (state) this.#before.set(n.config.node, {term: state.term, vote: state.vote, commit: state.commit})
+  }
+
+  /** A node is up again: what it has lost. */
+  started(n: Watched): Loss[] {
+    const {node} = n.config
+    const [before, told] = [this.#before.get(node), n.told()]
+    const losses = before && told ? compare(node, before, told) : []
+    for (const loss of losses) {
+      this.#tell(loss)
+      if (loss.lost === 'entries') this.#lacked.set(n, loss)
+    }
+    this.look()
+    return losses
+  }
+
+  /** Followers take their leader's log: what a node lacks when it is elected, all of them lose. */
+  look(): void {
+    for (const [n, {from, to}] of this.#lacked) {
+      const state = n.group(this.#group)
+      if (state?.role === 'leader') {
+        const loss: Loss = {lost: 'for good', node: n.config.node, from, to}
+        this.forGood.push(loss)
+        this.#tell(loss)
+        this.#lacked.clear()
+      } else if (state && state.commit >= to) this.#lacked.delete(n)
+    }
+  }
+
+  #tell(loss: Loss): void {
+    this.#journal.add('node', lossInWords(loss), {node: loss.node})
+  }
+}
+
+function compare(node: NodeId, {term, vote, commit}: Before, {hardState, entries}: LogTold): Loss[] {
+  const losses: Loss[] = []
+  if (hardState && hardState.term < term) losses.push({lost: 'term', node, term, vote})
+  const last = entries?.lastIndex
+  if (last !== undefined && commit > 0 && last < commit)
+    losses.push({lost: 'entries', node, from: last + 1, to: commit})
+  return losses
+}

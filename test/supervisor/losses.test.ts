@@ -1,0 +1,46 @@
+import {describe, expect, it, vi} from 'vitest'
+import {lossInWords} from '../../src/contracts/facts-in-words.ts'
+import type {NodeConfig} from '../../src/contracts/node-config.ts'
+import type {GroupState, LogTold} from '../../src/contracts/node-state.ts'
+import {Losses} from '../../src/supervisor/losses.ts'
+
+/** n2 dies with term 3, a vote for n1 and commit 40, and comes back with this. */
+function restarted({term, lastIndex}: {term: number; lastIndex: number}) {
+  const losses = new Losses('meta/0', {add: vi.fn()})
+  const state = {role: 'follower', term: 3, vote: 1, commit: 40} as GroupState
+  const told = {hardState: {term}, entries: {lastIndex}} as LogTold
+  const node = {config: {node: 2} as NodeConfig, group: () => state, told: () => told}
+  losses.died(node)
+  state.commit = 0
+  const tells = (change: Partial<GroupState>): string[] => {
+    Object.assign(state, change)
+    losses.look()
+    return losses.forGood.map(lossInWords)
+  }
+  return {said: losses.started(node).map(lossInWords), tells}
+}
+
+describe('what a node has lost while it was down', () => {
+  it('nothing, when it recovers what it had', () => {
+    const {said, tells} = restarted({term: 3, lastIndex: 40})
+    expect([...said, ...tells({role: 'leader'})]).toEqual([])
+  })
+
+  it('its term and its vote', () => {
+    expect(restarted({term: 0, lastIndex: 45}).said).toEqual([
+      'n2 has FORGOTTEN term 3 and its vote for n1: it can vote a second time in that term',
+    ])
+  })
+
+  it('committed entries that it fetches again are not lost to the cluster', () => {
+    const {said, tells} = restarted({term: 3, lastIndex: 20})
+    expect(said).toEqual(['n2 came back without the committed metadata entries 21 to 40'])
+    expect([...tells({commit: 40}), ...tells({role: 'leader'})]).toEqual([])
+  })
+
+  it('they are, when it is elected first', () => {
+    expect(restarted({term: 3, lastIndex: 20}).tells({role: 'leader'})).toEqual([
+      'LOST: the committed metadata entries 21 to 40 are gone, for n2 was elected without them',
+    ])
+  })
+})
