@@ -164,6 +164,20 @@ class VarintCursor {
   }
 
   next(end: number): number {
+    // Nearly all have one or two bytes, and need no floating point.
+    if (this.at + 1 < end) {
+      const first = this.#bytes[this.at]
+      const second = first < 0x80 ? 0 : this.#bytes[this.at + 1]
+      if (second < 0x80) {
+        this.at += first < 0x80 ? 1 : 2
+        const zigzag = (first & 0x7f) | (second << 7)
+        return (zigzag >>> 1) ^ -(zigzag & 1)
+      }
+    }
+    return this.#long(end)
+  }
+
+  #long(end: number): number {
     let value = 0
     let scale = 1
     for (let n = 0; n < 10 && this.at < end; n++) {
@@ -241,6 +255,24 @@ export function* iterateRecords(bytes: Uint8Array, from = 0): Generator<KafkaRec
   if (header.compression !== 'none') return
   const end = Math.min(bytes.length, from + header.bytes)
   yield* recordsIn(bytes.subarray(Math.min(from + BATCH_HEADER_BYTES, end), end), header)
+}
+
+/** Can as many records be read in an uncompressed batch as its header says? Makes no object for them. */
+export function hasItsRecords(batch: Uint8Array, {recordCount}: BatchHeader): boolean {
+  const varints = new VarintCursor(batch, BATCH_HEADER_BYTES)
+  for (let n = 0; n < recordCount; n++) {
+    const length = varints.next(batch.length)
+    const end = varints.at + length
+    if (length < 6 || end > batch.length) return false
+    // Attributes, timestamp, offset, key and value.
+    varints.at++
+    varints.next(end)
+    varints.next(end)
+    varints.skipBytes(end)
+    varints.skipBytes(end)
+    varints.at = end
+  }
+  return !varints.failed
 }
 
 /** The records of a batch, unpacked if need be, up to the first that cannot be read. */

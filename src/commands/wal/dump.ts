@@ -21,7 +21,8 @@ import {isWanted, kindsOf, rangeOf, type Selection} from './selection.ts'
 import {keepHeapSmall} from './small-heap.ts'
 import {dumpSnapshots, snapshotWords} from './snapshots.ts'
 import {reloadGroup, type WalSource, walSources} from './sources.ts'
-import {Totals} from './totals.ts'
+import {readTail} from '../../inspect/tail.ts'
+import {Totals, tailLine} from './totals.ts'
 import {type TailSeen, WalTail} from './wal-tail.ts'
 
 /** However long a record is: so much of it is shown as hex. */
@@ -139,6 +140,12 @@ export default class WalDump extends BaseCommand {
       await this.print(shown, source, width)
     }
     const width = atWidth(Math.max(0, ...files.map(f => f.bytes)))
+    const end = readTail(nodeFiles, files, {count: this.#flags.tail ?? 0, walk, isWanted: s => isWanted(s, selection)})
+    if (end) {
+      for (const shown of end.pieces) await show(shown)
+      if (!this.asJson) await this.#printer.line(tailLine(end))
+      return
+    }
     for (const {path, bytes} of files) {
       let before: Seen | undefined
       let found = false

@@ -5,7 +5,9 @@ import type {NodeId} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import {type Codecs, loadCodec, plainCodecs} from '../../formats/kafka/codecs.ts'
 import type {BatchHeader} from '../../formats/record-batch.ts'
-import {FileWindow} from '../../inspect/file-window.ts'
+import {readTail} from '../../inspect/tail.ts'
+import {tailLine} from './totals.ts'
+import {FileWindow, WINDOW_BYTES} from '../../inspect/file-window.ts'
 import {
   type KafkaFile,
   kafkaFiles,
@@ -117,12 +119,13 @@ async function dumpLog(file: KafkaFile, codecs: Codecs, printer: Printer, o: Kaf
   let unsound = 0
   let torn = 0
   const held: string[][] = []
-  for (const seen of walkKafka(window)) {
+  const end = readTail(nodeFiles, [file], {count: o.tail ?? 0, walk: walkKafka, isWanted: seen => isWanted(seen, o)})
+  for (const seen of end?.pieces.map(piece => piece.seen) ?? walkKafka(window)) {
     if (seen.seen === 'batch') batches++
     else if (seen.end) torn++
     else unsound++
     const lines: string[] = []
-    const opened = seen.seen === 'batch' ? await open(file, seen, codecs, metadata) : {records: [], why: undefined}
+    const opened = seen.seen === 'batch' ? await open(window, seen, codecs, metadata) : {records: [], why: undefined}
     if (seen.seen === 'batch') {
       if (isPacked(seen.header)) completeHeader(seen.header, opened.records)
       records += seen.header.recordCount
@@ -142,6 +145,7 @@ async function dumpLog(file: KafkaFile, codecs: Codecs, printer: Printer, o: Kaf
   }
   for (const lines of held) for (const line of lines) await printer.line(line)
   if (o.json || o.at !== undefined) return
+  if (end) return printer.line(tailLine(end))
   const words = [
     `${formatCount(batches)} batches`,
     `${formatCount(records)} records`,
@@ -173,18 +177,19 @@ function completeHeader(header: BatchHeader, records: readonly RecordSaid[]): vo
 /** A metadata log in a folder of another name: its first record that is not a control record tells. */
 async function looksLikeMetadata(file: KafkaFile, codecs: Codecs): Promise<boolean> {
   let looked = 0
-  for (const seen of walkKafka(new FileWindow(nodeFiles, file.path, Math.min(file.bytes, 1 << 20)))) {
+  const window = new FileWindow(nodeFiles, file.path, Math.min(file.bytes, WINDOW_BYTES))
+  for (const seen of walkKafka(window)) {
     if (++looked > 50) return false
     if (seen.seen !== 'batch' || seen.header.control) continue
-    const {records, why} = await open(file, seen, codecs, true)
+    const {records, why} = await open(window, seen, codecs, true)
     return why === undefined && records.length > 0 && records.every(r => r.type !== undefined && r.why === undefined)
   }
   return false
 }
 
-async function open(file: KafkaFile, seen: KafkaSeen & {seen: 'batch'}, codecs: Codecs, metadata: boolean) {
+async function open(window: FileWindow, seen: KafkaSeen & {seen: 'batch'}, codecs: Codecs, metadata: boolean) {
   await needed(seen, codecs)
-  const all = batchBytes(file, seen)
+  const all = batchBytes(window, seen)
   return typeof all === 'string' ? {records: [], why: all} : recordsOf(all, seen.header, codecs, metadata)
 }
 
@@ -193,10 +198,12 @@ async function needed({header}: KafkaSeen & {seen: 'batch'}, codecs: Codecs): Pr
   if (header.compression !== undefined && !(header.compression in codecs)) await loadCodec(codecs, header.compression)
 }
 
-function batchBytes(file: KafkaFile, {at, bytes}: KafkaSeen): Uint8Array | string {
+/** Valid until the window is asked for another place. */
+function batchBytes(window: FileWindow, {at, bytes}: KafkaSeen): Uint8Array | string {
+  if (bytes <= WINDOW_BYTES) return window.view(at, bytes)
   if (bytes > OPENED_BYTES_MAX) return `${formatCount(bytes)} bytes are too many to be opened`
   const all = new Uint8Array(bytes)
-  return all.subarray(0, nodeFiles.readAt(file.path, at, all))
+  return all.subarray(0, nodeFiles.readAt(window.path, at, all))
 }
 
 function isWanted(seen: KafkaSeen, {at, offsets}: KafkaSelection): boolean {
@@ -315,7 +322,8 @@ export async function checkKafka(files: readonly KafkaSource[]): Promise<KafkaCh
 
 async function checkLog(check: KafkaCheck, codecs: Codecs): Promise<void> {
   const {file} = check
-  for (const seen of walkKafka(new FileWindow(nodeFiles, file.path, file.bytes))) {
+  const window = new FileWindow(nodeFiles, file.path, file.bytes)
+  for (const seen of walkKafka(window)) {
     const {at, bytes} = seen
     if (seen.seen === 'unsound') {
       // A snapshot is renamed into place when it is whole: no crash leaves one torn. A whole batch with a wrong CRC is
@@ -329,7 +337,7 @@ async function checkLog(check: KafkaCheck, codecs: Codecs): Promise<void> {
     const {baseOffset, lastOffsetDelta} = seen.header
     check.offsets = {first: check.offsets?.first ?? baseOffset, last: baseOffset + lastOffsetDelta}
     await needed(seen, codecs)
-    const all = batchBytes(file, seen)
+    const all = batchBytes(window, seen)
     const {records, why} = typeof all === 'string' ? {records: 0, why: all} : countRecords(all, seen.header, codecs)
     check.records += isPacked(seen.header) ? records : seen.header.recordCount
     if (why !== undefined) check.faulty.push({at, bytes, why, torn: false})

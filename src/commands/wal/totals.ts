@@ -1,5 +1,6 @@
 import {basename} from 'node:path'
-import {formatCount} from '../../base/units.ts'
+import type {Tail} from '../../inspect/tail.ts'
+import {formatBytes, formatCount} from '../../base/units.ts'
 import type {GroupReading} from '../../inspect/reading.ts'
 import type {Seen} from '../../inspect/walk.ts'
 import {sanitise} from '../render/sanitise.ts'
@@ -58,6 +59,11 @@ export class Totals {
     } else if (damage.length === 0 && torn.length === 0) said.push('no torn tail')
     return said
   }
+}
+
+/** The last line where only the end of a log was read. */
+export function tailLine({readBytes, allBytes}: Tail<unknown>): string {
+  return `read the last ${formatBytes(readBytes)} of ${formatBytes(allBytes)}, CRCs right there (chronik wal verify checks it all)`
 }
 
 function place(file: string, at: number): string {

@@ -7,7 +7,7 @@ import {readSnapshotFooterRecord} from '../../formats/kafka/generated/snapshot-f
 import {readSnapshotHeaderRecord} from '../../formats/kafka/generated/snapshot-header-record.ts'
 import {readVotersRecord} from '../../formats/kafka/generated/voters-record.ts'
 import {WireReader} from '../../formats/kafka/wire.ts'
-import {BATCH_HEADER_BYTES, type BatchHeader, type KafkaRecord, recordsIn} from '../../formats/record-batch.ts'
+import {BATCH_HEADER_BYTES, type BatchHeader, hasItsRecords, type KafkaRecord, recordsIn} from '../../formats/record-batch.ts'
 import {oldRecords} from './old-messages.ts'
 
 /** A record of a Kafka log, with its meaning if that is known. */
@@ -61,6 +61,8 @@ export function recordsOf(
  * How many records a complete batch has; `why` when it cannot be unpacked, or the number is not the one in its header.
  */
 export function countRecords(bytes: Uint8Array, header: BatchHeader, codecs: Codecs): {records: number; why?: string} {
+  if (header.magic === 2 && header.compression === 'none' && hasItsRecords(bytes, header))
+    return {records: header.recordCount}
   let records = 0
   const why = eachRecord(bytes, header, codecs, () => records++)
   return why === undefined ? {records} : {records, why}

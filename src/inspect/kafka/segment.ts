@@ -18,9 +18,9 @@ const CRC_FROM = 21
 const BATCH_BYTES_MAX = 1 << 30
 
 /** Reads a segment, or a snapshot, which has the same batches. After damage it continues with the next sound batch. */
-export function* walkKafka(window: FileWindow): Generator<KafkaSeen> {
+export function* walkKafka(window: FileWindow, from = 0): Generator<KafkaSeen> {
   let before: BatchHeader | undefined
-  for (let at = 0; at < window.size; ) {
+  for (let at = from; at < window.size; ) {
     const found = batchAt(window, at)
     if (found.sound) {
       const {header} = found
@@ -63,6 +63,8 @@ function batchAt(window: FileWindow, at: number): At {
     return {sound: false, why: `length ${header.bytes - 12}`}
   if (header.bytes > left)
     return {sound: false, why: `${header.bytes - left} of its ${header.bytes} bytes are missing`, begun: true}
+  // The window slides to the beginning of the batch, where its records are read next.
+  window.view(at, header.bytes)
   const computed = crcOf(window, at + CRC_FROM, header.bytes - CRC_FROM)
   if (computed !== header.crc)
     return {sound: false, why: `CRC-32C ${hex32(header.crc)} should be ${hex32(computed)}`, header}
