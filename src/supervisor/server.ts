@@ -11,6 +11,7 @@ import type {SupervisorReply, SupervisorRequest} from '../contracts/supervisor-p
 import {given} from '../io/node/given-time.ts'
 import {readLines} from '../io/node/read-lines.ts'
 import type {Controller} from './controller.ts'
+import {newestState} from './newest-state.ts'
 import {requestOf} from './request.ts'
 
 const CLIENTS_MAX = 64
@@ -19,10 +20,6 @@ const OPEN_MAX = 1_000
 /** Longer than the longest wait inside of an action: a leader (30 s), then nodes that catch up (30 s), then a grace. */
 const REQUEST_MS = 120_000
 const UNREAD_BYTES_MAX = 64 * 1024 * 1024
-/** A client that has more than this to read is told nothing newer of the state until it has read it. */
-const STATE_BYTES_WAITING_MAX = 1024 * 1024
-/** Under load nodes tell of changes hundreds of times a second, and a snapshot has all groups of all nodes. */
-const STATE_EVERY_MS = 20
 
 export interface ServerEvents {
   /** All nodes are down, as this client wanted: the supervisor ends. */
@@ -76,6 +73,11 @@ export class Server {
     let who: Asker = {name: 'somebody', pid: 0}
     const send = (reply: SupervisorReply): void => {
       if (socket.destroyed) return
+      // Changes of groups come many at a time, and leave in one write.
+      if ('group' in reply && socket.writableCorked === 0) {
+        socket.cork()
+        setImmediate(() => socket.uncork())
+      }
       if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy()
       else socket.write(`${JSON.stringify(reply)}\n`)
     }
@@ -189,7 +191,7 @@ export class Server {
         if (request.from !== undefined) for (const event of c.journal.from(request.from)) send({event})
         undo.push(
           c.journal.listen(event => send({event})),
-          c.onChange(newestState(socket, () => send({changed: c.snapshot()}))),
+          c.onChange(newestState(socket, {now: () => c.snapshot(), tell: changed => send({changed})})),
           c.onGroup(group => send({group})),
         )
         await c.ask(undefined)
@@ -222,32 +224,6 @@ export class Server {
         throw new ChronikError('CHRONIK_PROTOCOL', EXIT.labState, 'The supervisor does not know this call.')
     }
   }
-}
-
-/**
- * Tells a client of changes as fast as it reads, and not more often than anybody can use it. A snapshot is the state,
- * not its history: the newest follows when its time has come, and those before it are not missed.
- */
-function newestState(socket: net.Socket, tell: () => void): () => void {
-  let waits = false
-  let toldMs = Number.NEGATIVE_INFINITY
-  const later = (): void => {
-    waits = false
-    look()
-  }
-  const look = (): void => {
-    if (waits) return
-    const now = performance.now()
-    const leftMs = toldMs + STATE_EVERY_MS - now
-    waits = leftMs > 0 || socket.writableLength > STATE_BYTES_WAITING_MAX
-    if (leftMs > 0) setTimeout(later, leftMs).unref()
-    else if (waits) socket.once('drain', later)
-    else {
-      toldMs = now
-      tell()
-    }
-  }
-  return look
 }
 
 /** How long an action is meant to last. */

@@ -1,7 +1,8 @@
 import {spawn} from 'node:child_process'
 import {afterEach, describe, expect, it, vi} from 'vitest'
 import {nodeClock} from '../../src/io/node/clock.ts'
-import {type CpuTime, cpuTimeOf, GivenTime} from '../../src/io/node/given-time.ts'
+import {type CpuTime, cpuTimeOf} from '../../src/io/node/cpu-time.ts'
+import {GivenTime} from '../../src/io/node/given-time.ts'
 
 const clocks: GivenTime[] = []
 afterEach(() => {

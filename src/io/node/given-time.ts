@@ -1,8 +1,8 @@
-import {closeSync, openSync, readdirSync, readSync} from 'node:fs'
 import {performance} from 'node:perf_hooks'
 import {setTimeout as pause} from 'node:timers/promises'
 import {busyWords} from '../../base/units.ts'
 import {TIMER_MS_MAX} from './clock.ts'
+import {type CpuTime, cpuTimeOf, forgetThreads} from './cpu-time.ts'
 
 /** How often (ms) the processes are checked. */
 const LOOK_EVERY_MS = 100
@@ -12,15 +12,6 @@ const STEP_MS = 0.0001
 const LINGERS = 10
 /** A machine may withhold so many times a limit, and no more. */
 export const WITHHELD_TIMES_MAX = 9
-
-/** The CPU time of a process since it began, summed over its threads. */
-export interface CpuTime {
-  ranMs: number
-  /** How long it could have run, but no CPU was free. */
-  waitedMs: number
-  /** The processes that it has started. */
-  children: readonly number[]
-}
 
 /**
  * A clock for limits. On a quiet machine it goes as every other clock. While the watched processes (this one, and all
@@ -174,6 +165,7 @@ export class GivenTime {
   /** Looks at nobody any more. */
   stop(): void {
     clearInterval(this.#timer)
+    forgetThreads()
     this.#timer = undefined
     this.#idleLooks = 0
     this.#pace = 1
@@ -200,66 +192,3 @@ export class GivenTime {
 
 /** The clock of this process. */
 export const given = new GivenTime()
-
-/** Undefined for a process that has ended, and where the system does not tell. */
-export function cpuTimeOf(pid: number): CpuTime | undefined {
-  try {
-    const time = {ranMs: 0, waitedMs: 0}
-    for (const thread of threadsOf(pid)) {
-      const times = timesOf(pid, thread)
-      if (!times) continue
-      time.ranMs += times[0] / 1e6
-      time.waitedMs += times[1] / 1e6
-    }
-    return Number.isFinite(time.ranMs + time.waitedMs) ? {...time, children: childrenOf(pid)} : undefined
-  } catch {
-    threads.delete(pid)
-    return undefined
-  }
-}
-
-/** Undefined for a thread that has ended since they were listed. The first one lives as long as its process. */
-function timesOf(pid: number, thread: string): number[] | undefined {
-  try {
-    return textOf(`/proc/${pid}/task/${thread}/schedstat`).split(' ', 2).map(Number)
-  } catch (error) {
-    if (thread === String(pid)) throw error
-    return undefined
-  }
-}
-
-/** How long (ms) the threads of a process count as known. Listing them costs as much as reading their times. */
-const THREADS_KNOWN_MS = 1_000
-const threads = new Map<number, {ids: readonly string[]; atMs: number}>()
-
-function threadsOf(pid: number): readonly string[] {
-  const known = threads.get(pid)
-  const atMs = performance.now()
-  if (known && atMs - known.atMs < THREADS_KNOWN_MS) return known.ids
-  // Those that nobody looks at any more may have ended.
-  for (const [other, {atMs: listedMs}] of threads) if (atMs - listedMs >= THREADS_KNOWN_MS) threads.delete(other)
-  const ids = readdirSync(`/proc/${pid}/task`)
-  threads.set(pid, {ids, atMs})
-  return ids
-}
-
-const CONTENT = Buffer.alloc(16 * 1024)
-
-/** For short files of the system, whose size is not known before: three calls to it instead of five. */
-function textOf(path: string): string {
-  const fd = openSync(path, 'r')
-  try {
-    return CONTENT.toString('latin1', 0, readSync(fd, CONTENT, 0, CONTENT.length, 0))
-  } finally {
-    closeSync(fd)
-  }
-}
-
-/** Node.js starts processes from its first thread. Some kernels do not tell. */
-export function childrenOf(pid: number): number[] {
-  try {
-    return textOf(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean).map(Number)
-  } catch {
-    return []
-  }
-}

@@ -1,10 +1,11 @@
 import {Kafka, logLevel, Partitioners} from 'kafkajs'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import type {Access} from '../../io/node/client-ports.ts'
-import {teachCodecs, UnreadableBatch} from './codecs.ts'
+import {UnreadableBatch} from './codecs.ts'
+import {mendKafkajs} from './kafkajs-mends.ts'
 import {securedKafkajs} from './secured.ts'
 
-teachCodecs()
+mendKafkajs()
 
 /** The client of kafkajs that reads as a member of a group. It logs nothing. */
 export function kafkaClient(bootstrap: readonly string[], access: Access): Kafka {

@@ -1,16 +1,12 @@
 import {type Admin, type Consumer, Kafka, logLevel, type Producer} from 'kafkajs'
-import apiVersions from 'kafkajs/src/protocol/requests/apiVersions/index.js'
 import type {NodeId, Offset} from '../../base/ids.ts'
 import {Aborted} from '../../client/aborted.ts'
 import type {Access} from '../../io/node/client-ports.ts'
-import {teachCodecs} from './codecs.ts'
 import {createTopic} from './create-topic.ts'
+import {mendKafkajs} from './kafkajs-mends.ts'
 import {securedKafkajs} from './secured.ts'
 
-teachCodecs()
-// Every broker answers version 0 alike. chronik-server 2.5.0 has the fields of later versions in another order, so that
-// kafkajs would read an empty list.
-apiVersions.versions = ['0']
+mendKafkajs()
 
 /** A topic is created, and known with its leaders, within this time. */
 const CREATED_MS = 10_000

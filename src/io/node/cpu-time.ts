@@ -1,0 +1,108 @@
+import {closeSync, openSync, readdirSync, readSync} from 'node:fs'
+import {performance} from 'node:perf_hooks'
+import {openFilesMax} from './open-files.ts'
+
+/** The CPU time of a process since it began, summed over its threads. */
+export interface CpuTime {
+  ranMs: number
+  /** How long it could have run, but no CPU was free. */
+  waitedMs: number
+  /** The processes that it has started. */
+  children: readonly number[]
+}
+
+/** How long (ms) the threads of a process count as known. Listing them costs more than reading their times. */
+const THREADS_KNOWN_MS = 1_000
+/** So does opening their files, which therefore stay open that long: at most this part of what a process may open. */
+const OPEN_SHARE = 1 / 16
+const CONTENT = Buffer.alloc(16 * 1024)
+
+interface Thread {
+  id: string
+  /** Its `schedstat`, while that is kept open. */
+  fd?: number
+}
+
+const threads = new Map<number, {all: readonly Thread[]; atMs: number}>()
+let mayStayOpen: number | undefined
+
+/** Undefined for a process that has ended, and where the system does not tell. */
+export function cpuTimeOf(pid: number): CpuTime | undefined {
+  try {
+    const time = {ranMs: 0, waitedMs: 0}
+    for (const thread of threadsOf(pid)) {
+      const times = timesOf(pid, thread)
+      if (!times) continue
+      time.ranMs += times[0] / 1e6
+      time.waitedMs += times[1] / 1e6
+    }
+    return Number.isFinite(time.ranMs + time.waitedMs) ? {...time, children: childrenOf(pid)} : undefined
+  } catch {
+    forget(pid)
+    return undefined
+  }
+}
+
+/** Node.js and shells start processes from their first thread. Some kernels do not tell. */
+export function childrenOf(pid: number): number[] {
+  try {
+    return textOf(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean).map(Number)
+  } catch {
+    return []
+  }
+}
+
+/** Closes every file that was kept open. */
+export function forgetThreads(): void {
+  for (const pid of threads.keys()) forget(pid)
+}
+
+/** Undefined for a thread that has ended since they were listed. The first one lives as long as its process. */
+function timesOf(pid: number, thread: Thread): number[] | undefined {
+  const path = `/proc/${pid}/task/${thread.id}/schedstat`
+  mayStayOpen ??= Math.floor((openFilesMax() ?? 0) * OPEN_SHARE)
+  try {
+    if (thread.fd === undefined && mayStayOpen > 0) {
+      thread.fd = openSync(path, 'r')
+      mayStayOpen--
+    }
+    return (thread.fd === undefined ? textOf(path) : textIn(thread.fd)).split(' ', 2).map(Number)
+  } catch (error) {
+    if (thread.id === String(pid)) throw error
+    return undefined
+  }
+}
+
+function threadsOf(pid: number): readonly Thread[] {
+  const known = threads.get(pid)
+  const atMs = performance.now()
+  if (known && atMs - known.atMs < THREADS_KNOWN_MS) return known.all
+  // Those that nobody looks at any more may have ended.
+  for (const [other, {atMs: listedMs}] of threads) if (atMs - listedMs >= THREADS_KNOWN_MS) forget(other)
+  const all = readdirSync(`/proc/${pid}/task`).map(id => ({id}))
+  threads.set(pid, {all, atMs})
+  return all
+}
+
+function forget(pid: number): void {
+  for (const {fd} of threads.get(pid)?.all ?? []) {
+    if (fd === undefined) continue
+    closeSync(fd)
+    mayStayOpen = (mayStayOpen ?? 0) + 1
+  }
+  threads.delete(pid)
+}
+
+/** For short files of the system, whose size is not known before: three calls to it instead of five. */
+function textOf(path: string): string {
+  const fd = openSync(path, 'r')
+  try {
+    return textIn(fd)
+  } finally {
+    closeSync(fd)
+  }
+}
+
+function textIn(fd: number): string {
+  return CONTENT.toString('latin1', 0, readSync(fd, CONTENT, 0, CONTENT.length, 0))
+}

@@ -1,0 +1,55 @@
+import type net from 'node:net'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+
+/** A client that has more than this to read is told nothing newer of the state until it has read it. */
+const BYTES_WAITING_MAX = 1024 * 1024
+/** Under load nodes tell of changes hundreds of times a second, and a snapshot has all groups of all nodes. */
+const LOOK_EVERY_MS = 20
+/** While only logs grow, a snapshot follows after this long, and a millisecond more for each replica in it. */
+const PROGRESS_MS = {least: 100, most: 2_000}
+
+/**
+ * Tells a client of changes as fast as it reads, and not more often than anybody can use it. A snapshot is the state,
+ * not its history: the newest follows when its time has come, and those before it are not missed.
+ */
+export function newestState(
+  socket: Pick<net.Socket, 'once' | 'writableLength'>,
+  state: {now(): ClusterSnapshot; tell(snapshot: ClusterSnapshot): void},
+): () => void {
+  let waits = false
+  let told = {atMs: Number.NEGATIVE_INFINITY, outline: ''}
+  const later = (): void => {
+    waits = false
+    look()
+  }
+  const look = (): void => {
+    if (waits) return
+    waits = true
+    if (socket.writableLength > BYTES_WAITING_MAX) {
+      socket.once('drain', later)
+      return
+    }
+    const [snapshot, atMs] = [state.now(), performance.now()]
+    const outline = outlineOf(snapshot)
+    const leftMs = told.atMs + (outline === told.outline ? progressMs(snapshot) : LOOK_EVERY_MS) - atMs
+    if (leftMs > 0) {
+      setTimeout(later, Math.min(leftMs, LOOK_EVERY_MS)).unref()
+      return
+    }
+    waits = false
+    told = {atMs, outline}
+    state.tell(snapshot)
+  }
+  return look
+}
+
+/** What must not wait: who runs, who leads, and what is in force. */
+function outlineOf({nodes, faults, health, heldBy}: ClusterSnapshot): string {
+  const each = nodes.map(n => [n.id, n.state, n.sinceWallMs, n.live?.incarnation, n.role, n.term, n.serving])
+  return JSON.stringify([each, faults, health, heldBy])
+}
+
+function progressMs({nodes}: ClusterSnapshot): number {
+  const replicas = nodes.reduce((sum, n) => sum + (n.live?.groups.length ?? 0), 0)
+  return Math.min(PROGRESS_MS.most, PROGRESS_MS.least + replicas)
+}
