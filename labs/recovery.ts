@@ -131,7 +131,10 @@ export default lab(
     await step('leader killed, another leads', async () => {
       const old: NodeHandle = await cluster.leader()
       const killed = await old.kill()
-      const elected = await cluster.seen(electedAfter(killed, [old.id]), within)
+      const elected = await cluster.seen(electedAfter(killed, [old.id]), {
+        // The order has waited for the election already.
+        withinMs: Math.max(1_000, cluster.patienceMs - (killed.doneAtMs - killed.atMs)),
+      })
       await load.acknowledged(20, {...within, what: 'under the new leader'})
       await old.disk()
       await old.start()

@@ -12,6 +12,8 @@ export default lab(
   {
     name: 'transactions',
     steps: 6,
+    // Apache Kafka takes some ten seconds for each of the fourteen restarts.
+    withinMs: 600_000,
     cluster: {nodesMin: 3},
     proves: 'A transaction is read as a whole or not at all, whoever dies between its calls.',
   },

@@ -21,7 +21,7 @@ export class EntrySums implements FoldListener {
     this.#above = above
   }
 
-  append({index, crc32}: EntryFound): void {
+  append({index, crc32}: Pick<EntryFound, 'index' | 'crc32'>): void {
     if (index < this.#from) {
       // The replaced entries are so old that their own sums are gone, so the sum of their block is not known any more.
       for (const block of [...this.#blocks.keys()]) if ((block + 1) * BLOCK >= index) this.#blocks.delete(block)

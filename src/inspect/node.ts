@@ -24,7 +24,7 @@ const PUT_ASIDE = /\.deleted-([^/]+)$/
  */
 export function readNode(files: ReadOnlyFiles, dataDir: string, o: {sums?: AboveWhich} = {}): GroupReading[] {
   const name = namer(dataDir)
-  if (isKafkaNode(files, dataDir)) return readKafkaNode(files, dataDir, name)
+  if (isKafkaNode(files, dataDir)) return readKafkaNode(files, dataDir, name, o.sums)
   const readings: GroupReading[] = []
   const owned = isOwned(files, plain(dataDir))
   for (const place of groupPlaces(files, dataDir)) {

@@ -186,10 +186,13 @@ export class LabCluster implements Cluster {
   }
 
   kill(who: Selector, how: {losesAll?: boolean} = {}): Promise<Ordered> {
-    if (!this.losesPower) return this.act({do: 'kill', who})
+    // Another engine may never elect a leader again: it is not waited for longer than its contract allows.
+    const patience = this.#opaqueTopics ? {patienceMs: this.patienceMs} : {}
+    if (!this.losesPower) return this.act({do: 'kill', who, ...patience})
     return this.act({
       do: 'kill',
       who,
+      ...patience,
       powerLoss: true,
       ...(how.losesAll ? {losesAll: true} : {seed: this.#random.u32().toString(16)}),
     })

@@ -11,6 +11,7 @@ export const LACKS = 'CHRONIK_NO_COMMAND'
 
 /** Of a node that the lab did not start no more than this is copied. */
 const COPIED_BYTES_MAX = 2 * 1024 ** 3
+const QUORUM = 'brokers that answer DescribeQuorum'
 const OWN_STATE = "each node's own word: over the Kafka protocol the leader alone speaks, for all of them"
 
 /** What a cluster that the lab did not start cannot show, with what it would need. Undefined: it is the lab's own. */
@@ -30,7 +31,7 @@ export function lackingOf({attached, nodes}: Pick<ClusterSnapshot, 'attached' | 
     ...(commands === '' ? {} : {faults: commands, starts: commands}),
     ...(files === '' ? {} : {disks: `files of ${files} (cluster attach --node-dir N=PATH, or --exec fetch='CMD')`}),
     ...(logs === '' ? {} : {told: `the log of ${logs} (cluster attach --node-log N=PATH)`}),
-    ...(attached.runs ? {} : {changes: 'brokers that answer DescribeQuorum'}),
+    ...(attached.runs ? {} : {changes: QUORUM, L8r: QUORUM}),
   }
 }
 

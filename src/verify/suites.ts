@@ -2,7 +2,7 @@ import {existsSync} from 'node:fs'
 import {extname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {packageRoot} from '../base/package-root.ts'
-import type {EngineName} from '../contracts/engine.ts'
+import {contractOf} from '../engines/index.ts'
 
 export interface Suite {
   name: string
@@ -12,6 +12,8 @@ export interface Suite {
   needs?: string
   /** It is about the logs, the members or the recovery of the embedded broker, and says nothing of another one. */
   embeddedOnly?: true
+  /** It rests on what acks=all promises. */
+  needsAcksAll?: true
 }
 
 /** The suites by name; there are no synonyms. Which of them are built in is seen by `dist/labs`. */
@@ -29,6 +31,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: 'transactions',
     proves: 'a transaction is read as a whole or not at all, whoever dies between its calls',
+    needsAcksAll: true,
   },
   {
     name: 'snapshots',
@@ -57,6 +60,7 @@ export const SUITES: readonly Suite[] = [
     name: 'power-loss',
     proves: 'what was acknowledged survives deaths and power losses, as far as the engine promises that',
     needs: 'disks that lose what was not synced',
+    needsAcksAll: true,
   },
   {name: 'network', proves: 'partitions lose no acknowledged write', needs: 'links that can be cut'},
   {
@@ -82,9 +86,12 @@ function builtInPath(name: string): string {
   return join(packageRoot(), 'dist', 'labs', `${name}.mjs`)
 }
 
-/** Whether a suite, or a lab of somebody's own, says anything about such a broker. */
-export function appliesTo(lab: LabModule, engine: EngineName): boolean {
-  return lab.foreign === true || engine === 'embedded' || !SUITES.find(s => s.name === lab.name)?.embeddedOnly
+/** Why a suite says nothing about such a broker; undefined: it does, as every lab of somebody's own may. */
+export function whyNotFor(lab: Pick<LabModule, 'name' | 'foreign'>, engine: string): string | undefined {
+  const suite = lab.foreign || engine === 'embedded' ? undefined : SUITES.find(s => s.name === lab.name)
+  if (suite?.embeddedOnly) return 'about what the embedded broker alone stores and does'
+  const lacksAcks = suite?.needsAcksAll && contractOf({engine}).rules.loadAcks !== 'all'
+  return lacksAcks ? 'about acks=all, and this engine is loaded with acks=1' : undefined
 }
 
 export function isBuiltIn(name: string): boolean {

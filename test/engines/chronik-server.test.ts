@@ -189,7 +189,7 @@ describe('chronik-server: one life of a node', () => {
     expect(line(reading.told?.hardState?.at ?? 0)).toMatch(/Recovered HardState: term=1, vote=1, commit=0/)
     expect(reading.told?.entries).toMatchObject({entries: 43, firstIndex: 1, lastIndex: 23})
     expect(reading.told?.leaderships.map(l => line(l.at))).toEqual([expect.stringMatching(/became leader at term 2/)])
-    expect(log.toString()).toContain('RUST_LOG=info')
+    expect(log.toString()).toContain('RUST_LOG=warn,raft=info')
   })
 
   it('one that crashes at its start has told what it recovered first', async () => {

@@ -7,6 +7,8 @@ import {encodeBatch} from '../../src/formats/record-batch.ts'
 import {readClientRecords} from '../../src/inspect/client-records.ts'
 import {readNode} from '../../src/inspect/node.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
+import {logsMatch} from '../../src/judge/checks/logs.ts'
+import {emptyEvidence} from '../../src/judge/evidence.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 
 const LOG = '__cluster_metadata-0/00000000000000000000.log'
@@ -79,5 +81,23 @@ describe('inspect: the directory of a Kafka node, in the words of a Raft group',
     mkdirSync(join(dir, 'data/alone-0'))
     writeFileSync(join(dir, 'data/alone-0/00000000000000000000.log'), batch)
     expect(readClientRecords(nodeFiles, dir, new Set(['first']))).toMatchObject([{group: 'alone/0', offset: 0}])
+  })
+})
+
+describe('the metadata logs of two Kafka nodes', () => {
+  const judged = (...folders: string[]) => {
+    const disks = folders.map((folder, n) => {
+      const groups = readNode(nodeFiles, join(projectRoot, 'test/fixtures/kafka', folder), {sums: () => 0})
+      return {node: n + 1, dir: folder, after: `life ${n}`, copiedAtMs: 1, groups, records: []}
+    })
+    return logsMatch.judge(
+      {...emptyEvidence(), disks},
+      {nodes: [1, 2], quorum: 2, replicas: 2, leaderWithinMs: 1, losesUnsynced: false},
+    )
+  }
+
+  it('match when they are copies, and differ between two clusters', () => {
+    expect(judged('static/n1', 'static/n1').result).toBe('pass')
+    expect(judged('static/n1', 'dynamic/n1').result).toBe('fail')
   })
 })

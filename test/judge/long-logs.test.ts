@@ -12,7 +12,7 @@ function copy(node: number, o: {other?: number; firstIndex?: number; lastIndex?:
   const sums = new EntrySums(Number.POSITIVE_INFINITY)
   for (let index = firstIndex; index <= lastIndex; index++) {
     const crc32 = index === o.other ? 1 : index * 31
-    sums.append({index, term: 1, type: 0, at: 0, bytes: 0, dataAt: 0, dataBytes: 0, tag: -1, crc32})
+    sums.append({index, crc32})
   }
   const hardState = {term: 1, vote: 1, commit: lastIndex, file: 'f', at: 0, bytes: 1}
   const terms = [{from: firstIndex, term: 1}]

@@ -187,7 +187,7 @@ describe("the supervisor's socket", () => {
       told = run
       return () => undefined
     }
-    controller.snapshot = () => ({version: state.version, ...more}) as never
+    controller.snapshot = () => ({nodes: [], version: state.version, ...more}) as never
     return state
   }
 
@@ -199,7 +199,7 @@ describe("the supervisor's socket", () => {
     slow.socket.pause()
     while (state.version < 500) state.change()
     slow.socket.resume()
-    const last = `{"changed":{"version":${state.version},`
+    const last = `{"changed":{"nodes":[],"version":${state.version},`
     await until(async () => slow.lines.some(l => l.startsWith(last)), {what: 'the newest is told', withinMs: 20_000})
     expect(slow.lines.length).toBeLessThan(50)
   })
@@ -211,7 +211,7 @@ describe("the supervisor's socket", () => {
     await until(async () => client.lines.length > 0, {what: 'it is subscribed', withinMs: 20_000})
     const before = client.lines.length
     while (state.version < 100) state.change()
-    await until(async () => client.lines.at(-1) === '{"changed":{"version":100}}', {
+    await until(async () => client.lines.at(-1) === '{"changed":{"nodes":[],"version":100}}', {
       what: 'the last state',
       withinMs: 20_000,
     })

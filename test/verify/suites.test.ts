@@ -1,16 +1,17 @@
 import {describe, expect, it} from 'vitest'
-import {appliesTo, SUITES} from '../../src/verify/suites.ts'
+import {SUITES, whyNotFor} from '../../src/verify/suites.ts'
 
 const lab = (name: string, foreign?: true) => ({name, path: '', typed: name, ...(foreign ? {foreign} : {})})
 
 describe('a suite', () => {
   it('is run on every broker of which it says something', () => {
-    const on = (engine: 'embedded' | 'kafka') => SUITES.filter(s => appliesTo(lab(s.name), engine)).map(s => s.name)
+    const on = (engine: string) => SUITES.filter(s => !whyNotFor(lab(s.name), engine)).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
-    expect(on('kafka')).toEqual(['recovery', 'transactions', 'power-loss', 'network'])
+    expect(on('kafka')).toEqual(['recovery', 'transactions', 'power-loss', 'network', 'chaos'])
+    expect(on('chronik-server')).toEqual(['recovery', 'network', 'chaos'])
   })
 
   it("of somebody's own is always run, whatever it is called", () => {
-    expect(appliesTo(lab('raft', true), 'kafka')).toBe(true)
+    expect(whyNotFor(lab('raft', true), 'kafka')).toBeUndefined()
   })
 })

@@ -16,7 +16,7 @@ import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../ve
 import {makeRunDir} from '../../verify/runs.ts'
 import {selfTest, selfTestFailed} from '../../verify/self-test.ts'
 import {several, widthOf} from '../../verify/several.ts'
-import {appliesTo, findLab, isBuiltIn, type LabModule, SUITES} from '../../verify/suites.ts'
+import {findLab, isBuiltIn, type LabModule, SUITES, whyNotFor} from '../../verify/suites.ts'
 import {BaseCommand, whole} from '../base.ts'
 import {chosenEngines, engineFlags} from '../engine-choice.ts'
 import {clearLine, LiveRun} from '../live-run.ts'
@@ -158,10 +158,14 @@ export default class Verify extends BaseCommand {
   /** Every suite on every engine to which it applies; the others are named at once, and not begun. */
   #applicable(jobs: readonly Job[], engines: Engines): Array<Job & Engines[number]> {
     const all = jobs.flatMap(job => engines.map(e => ({...job, ...e})))
-    const applies = all.filter(t => appliesTo(t.lab, t.engine ?? 'embedded'))
-    const others = all.filter(t => !applies.includes(t)).map(t => `${t.lab.name} (${t.engine})`)
-    if (others.length === 0) return all
-    const why = `n/a: ${others.join(', ')}: about what the embedded broker alone stores and does.`
+    const reasons = all.map(t => whyNotFor(t.lab, t.engine ?? 'embedded'))
+    const applies = all.filter((_, i) => reasons[i] === undefined)
+    if (applies.length === all.length) return all
+    const named = (reason: string): string[] =>
+      all.flatMap((t, i) => (reasons[i] === reason ? `${t.lab.name} (${t.engine})` : []))
+    const why = [...new Set(reasons)]
+      .flatMap(reason => (reason ? `n/a: ${named(reason).join(', ')}: ${reason}.` : []))
+      .join('\n')
     if (applies.length === 0)
       throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, why, {next: 'chronik verify ls'})
     this.note(why)

@@ -1,15 +1,17 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {listPlants} from '../../verify/plants.ts'
-import {isBuiltIn, SUITES} from '../../verify/suites.ts'
+import {isBuiltIn, SUITES, whyNotFor} from '../../verify/suites.ts'
 import {BaseCommand} from '../base.ts'
+import {engineFlags} from '../engine-choice.ts'
 import {columns} from '../terminal.ts'
 
 export default class VerifyLs extends BaseCommand {
   static override summary = 'List the suites, or with --plants the planted bugs.'
-  static override usage = '[--plants]'
+  static override usage = '[-e ENGINE | --plants]'
   static override examples = ['chronik verify ls', 'chronik verify ls --plants']
   static override flags = {
+    engine: {...engineFlags.engine, summary: 'only the suites that apply to this broker'},
     plants: Flags.boolean({summary: 'list the planted bugs, and the check that has to catch each'}),
   }
 
@@ -26,7 +28,8 @@ export default class VerifyLs extends BaseCommand {
         )
       return EXIT.ok
     }
-    const suites = SUITES.map(s => ({...s, exists: isBuiltIn(s.name)}))
+    const applying = SUITES.filter(s => whyNotFor(s, flags.engine ?? 'embedded') === undefined)
+    const suites = applying.map(s => ({...s, exists: isBuiltIn(s.name)}))
     if (this.asJson) for (const suite of suites) this.json(suite)
     else
       this.out(

@@ -8,6 +8,9 @@ import {ServerAttendance} from './attendance.ts'
 import {ABOVE, configFile, dataOf, fileArgs, flagArgs, type Generation, generationOf} from './command-line.ts'
 import {contract} from './contract.ts'
 
+/** What its Raft does, and warnings. At `info` the other modules print kilobytes for every write. */
+const RUST_LOG = 'warn,raft=info,chronik_raft=info,chronik_server::raft=info,chronik_wal::raft=info'
+
 /** The Rust server that chronik's framing and log phrases come from. The user provides the program. */
 export const chronikServer: Engine = {
   name: 'chronik-server',
@@ -31,7 +34,7 @@ export const chronikServer: Engine = {
   prepare: node => void mkdirSync(dataOf(node), {recursive: true, mode: 0o700}),
   async launch(node, {dir, options}) {
     const {binary, generation} = await findServer(options)
-    const how = {command: binary, env: {RUST_LOG: 'info'}, guarded: true, launcher: isScript(binary)}
+    const how = {command: binary, env: {RUST_LOG}, guarded: true, launcher: isScript(binary)}
     if (generation === 'raft-cluster') return keepsUnsynced(node, {...how, args: flagArgs(node)})
     const file = join(dir, `node${node.node}.conf`)
     writeFileSync(file, configFile(node), {mode: 0o600})

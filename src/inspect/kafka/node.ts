@@ -2,6 +2,7 @@ import {fromUtf8} from '../../base/bytes.ts'
 import type {Index} from '../../base/ids.ts'
 import {BATCH_HEADER_BYTES, iterateRecords} from '../../formats/record-batch.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
+import {EntrySums} from '../entry-sums.ts'
 import {FileWindow} from '../file-window.ts'
 import type {GroupReading, HardStateFound, RecordFound} from '../reading.ts'
 import {type KafkaFile, kafkaFiles, readQuorumState} from './files.ts'
@@ -25,15 +26,22 @@ function logDirOf(files: ReadOnlyFiles, dataDir: string): string | undefined {
 
 /**
  * Reads every log of a Kafka node in the terms of a Raft group: offset for index, leader epoch for term, and
- * `quorum-state` for the HardState (without a commit). Topic partitions have no vote and no term of their own.
+ * `quorum-state` for the HardState (without a commit). Topic partitions have no vote and no term of their own. With
+ * `sumsAbove`, each entry of the metadata log gets the checksum of its batch, which followers copy as it is.
  */
-export function readKafkaNode(files: ReadOnlyFiles, dataDir: string, name: (path: string) => string): GroupReading[] {
+export function readKafkaNode(
+  files: ReadOnlyFiles,
+  dataDir: string,
+  name: (path: string) => string,
+  sumsAbove?: (group: string, topicId: undefined) => Index,
+): GroupReading[] {
   const logDir = logDirOf(files, dataDir) ?? dataDir
   const found: GroupReading[] = []
   for (const folder of files.list(logDir).sort()) {
     const group = groupOf(folder)
     if (group === undefined || files.stat(`${logDir}/${folder}`)?.kind !== 'directory') continue
-    found.push(readPartition(files, `${logDir}/${folder}`, group, name))
+    const sums = sumsAbove && isMetadata(group) ? new EntrySums(sumsAbove(group, undefined)) : undefined
+    found.push(readPartition(files, `${logDir}/${folder}`, group, name, sums))
   }
   return found.sort((a, b) => Number(isMetadata(b.group)) - Number(isMetadata(a.group)))
 }
@@ -48,7 +56,13 @@ function groupOf(folder: string): string | undefined {
   return match ? `${match[1]}/${match[2]}` : undefined
 }
 
-function readPartition(files: ReadOnlyFiles, dir: string, group: string, name: (path: string) => string): GroupReading {
+function readPartition(
+  files: ReadOnlyFiles,
+  dir: string,
+  group: string,
+  name: (path: string) => string,
+  sums: EntrySums | undefined,
+): GroupReading {
   const own = kafkaFiles(files, dir)
   const segments = own.filter(f => f.kind === 'segment')
   const snapshot = newestSnapshot(own)
@@ -69,7 +83,12 @@ function readPartition(files: ReadOnlyFiles, dir: string, group: string, name: (
     files: segments.map(s => ({file: name(s.path), bytes: s.bytes})),
   }
   for (const [i, segment] of segments.entries())
-    readSegment(files, segment, reading, name(segment.path), {last: i === segments.length - 1, raft: isMetadata(group)})
+    readSegment(files, segment, reading, name(segment.path), {
+      last: i === segments.length - 1,
+      raft: isMetadata(group),
+      sums,
+    })
+  if (sums) reading.sums = sums.found
   if (isMetadata(group)) quorumState(files, `${dir}/quorum-state`, reading, name)
   return reading
 }
@@ -79,7 +98,7 @@ function readSegment(
   segment: KafkaFile,
   reading: GroupReading,
   file: string,
-  o: {last: boolean; raft: boolean},
+  o: {last: boolean; raft: boolean; sums: EntrySums | undefined},
 ): void {
   const window = new FileWindow(files, segment.path, segment.bytes)
   for (const seen of walkKafka(window)) {
@@ -104,6 +123,8 @@ function readSegment(
     if (reading.terms.at(-1)?.term !== term) reading.terms.push({from: baseOffset, term})
     if (!o.raft || bytes > BATCH_BYTES_MAX) continue
     const {records, why} = recordsOf(window.view(at, bytes).slice(), seen.header, {}, true)
+    // No CRC covers a base offset, so a hole may be of any size. A log that has one is not compared.
+    if (reading.holes.length === 0) for (const {offset} of records) o.sums?.append({index: offset, crc32: header.crc})
     const odd = why ?? records.find(r => r.why !== undefined)?.why
     if (odd !== undefined) reading.undecodable.push({file, at, bytes, why: odd})
   }

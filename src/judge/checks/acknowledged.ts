@@ -14,7 +14,7 @@ import {
 } from '../evidence.ts'
 import {replicasOf} from '../replicas.ts'
 import {wasSeenDeleted} from '../topics-gone.ts'
-import {fail, type Judgement, pass, unknown} from '../verdict.ts'
+import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
 import {changeCite, count, nodeWords, some} from '../words.ts'
 import {distinct, newestCopies, termAt} from './disk.ts'
 
@@ -168,6 +168,8 @@ function onDisks(
       (o.offset ?? 0) >= (gone.get(`${o.topic}/${o.partition}`) ?? 0) &&
       !wasDeleted(`${o.topic}/${o.partition}`, topicOrders),
   )
+  if (sends.length === 0 && acks === -1 && about.engine?.rules.loadAcks === '1')
+    return notApplicable('this engine is loaded with acks=1, which promises no quorum')
   if (sends.length === 0)
     return unknown({
       expected,

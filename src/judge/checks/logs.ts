@@ -91,7 +91,8 @@ export const logsMatch: Check = {
       const told = toldCommitted(changes, copy)
       for (const reading of groups) {
         if (!reading.sums || !isWhole(reading)) continue
-        const commit = Math.max(reading.hardState?.commit ?? 0, told.get(reading.group) ?? 0)
+        // Kafka's first entry has the index 0.
+        const commit = Math.max(reading.hardState?.commit ?? -1, told.get(reading.group) ?? -1)
         const log = {node, dir, reading, sums: {...reading.sums}, commit}
         logs.set(reading.group, [...(logs.get(reading.group) ?? []), log])
       }
