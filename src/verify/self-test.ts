@@ -1,3 +1,4 @@
+import {cpusAllowed} from '../io/node/cpus-allowed.ts'
 import type {NumberedVerdict} from './host-protocol.ts'
 import {type Change, listChanges} from './plants.ts'
 import type {Report} from './report/report.ts'
@@ -9,7 +10,8 @@ import {findLab} from './suites.ts'
 
 /** A bug that needs luck gets so many runs. */
 const TRIES = 8
-const AT_ONCE = 2
+/** On less than a CPU, two clusters would spend most of it on their heartbeats. */
+const atOnce = (): number => (cpusAllowed() < 1 ? 1 : 2)
 
 export interface PlantTried extends Sought {
   name: string
@@ -100,7 +102,7 @@ export async function selfTest(
     }
   })
   const done: SelfTest = {plants: [], controls: [], vacuous: [], notSought: []}
-  await several([...plants, ...controls], AT_ONCE, o.stopped, job => job())
+  await several([...plants, ...controls], atOnce(), o.stopped, job => job())
   const named = new Set(SOUGHT.map(row => row.checks[0]))
   return {
     plants: done.plants.filter(Boolean),
