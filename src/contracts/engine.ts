@@ -49,7 +49,7 @@ export interface EngineRules {
   /**
    * Each broker names itself alone in its metadata, and knows only the topics that it was asked to create. The one that
    * leads the metadata group refuses writes to partitions that it says it leads. So clients are given the address of
-   * one follower.
+   * one follower, unless the brokers turn out to name each other, as those of a later release may.
    */
   brokersStandAlone?: boolean
   /**

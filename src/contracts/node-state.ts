@@ -168,6 +168,8 @@ export interface NodeLive {
   wal?: WalFigures
   /** Milliseconds since each other node was last heard of; absent for those that never were. */
   heardMs?: Record<number, number>
+  /** How many brokers it names to clients; only of engines whose brokers may stand alone. */
+  brokersNamed?: number
   residentBytes: number
 }
 

@@ -3,7 +3,8 @@ import type {LogLine, LogTold} from '../contracts/node-state.ts'
 import {type Line, logLines} from './log-lines.ts'
 
 const BEGAN = /Starting Raft WAL recovery from "/
-const EMPTY = /No Raft WAL directory found - starting with empty state/
+const EMPTY = /No (Raft WAL directory|WAL files) found - starting with empty state/
+const NO_HARD_STATE = /No HardState recovered - starting with default/
 const ENTRIES = /Recovered (\d{1,15}) Raft entries \(index (\d{1,15})-(\d{1,15})\)/
 const HARD_STATE = /Recovered HardState: term=(\d{1,15}), vote=(\d{1,15}), commit=(\d{1,15})/
 const LEADER = /became leader at term (\d{1,15})/
@@ -42,6 +43,7 @@ export class RecoveryReader {
     if (hardState) told.hardState = {...line, term: hardState[0], vote: hardState[1], commit: hardState[2]}
     else if (entries) told.entries = {...line, entries: entries[0], firstIndex: entries[1], lastIndex: entries[2]}
     else if (leader) told.leaderships.push({...line, term: Number(leader[1])})
+    else if (NO_HARD_STATE.test(text)) told.hardState = {...line, term: 0, vote: 0, commit: 0}
     else if (EMPTY.test(text)) {
       told.hardState = {...line, term: 0, vote: 0, commit: 0}
       told.entries = {...line, entries: 0, firstIndex: 1, lastIndex: 0}

@@ -72,7 +72,7 @@ function scanV2(window: FileWindow, at: number): Scanned {
   if (at + bytes > window.size) return missing()
   const computed = crcOver(window, at + HEADER_BYTES, at + bytes, headCrc(2, flag))
   if (computed === undefined) return {found: 'short', why: 'the file shrank while it was read'}
-  if (computed !== stored)
+  if (computed !== stored && !(flag === WalKind.Unmarked && crcWithLength(window, at, bytes) === stored))
     return {found: 'unsound', why: `CRC ${hex32(stored)} should be ${hex32(computed)}`, bytes, crc32: stored, flag}
   const dataAt = at + 22 + topicBytes
   const last = dataAt + dataBytes
@@ -92,6 +92,11 @@ function scanV2(window: FileWindow, at: number): Scanned {
     recordCount: window.i32(last + 16),
   }
   return {found: 'record', record}
+}
+
+/** Later releases of chronik-server count the length into the CRC, where 2.5.0 counts it as 0. */
+function crcWithLength(window: FileWindow, at: number, bytes: number): number | undefined {
+  return crcOver(window, at + HEADER_BYTES, at + bytes, crc32(window.view(at, 8)))
 }
 
 function scanV1(window: FileWindow, at: number): Scanned {

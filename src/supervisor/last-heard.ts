@@ -1,4 +1,3 @@
-import {stripVTControlCharacters} from 'node:util'
 import {oneLine} from '../base/one-line.ts'
 import type {Asker} from '../contracts/action.ts'
 import type {NodeView} from '../contracts/supervisor-protocol.ts'
@@ -22,6 +21,6 @@ export async function startingNodes(dir: string, who: Asker): Promise<NodeView[]
 /** `n2 up, candidate at term 9; it printed last: …` */
 export function lastHeard({id, state, role, term, logFile, logFrom}: NodeView): string {
   const [line] = lastLines(logFile, logFrom, 1)
-  const printed = line ? `last: ${oneLine(stripVTControlCharacters(line)).slice(0, LINE_MAX)}` : 'nothing'
+  const printed = line ? `last: ${oneLine(line).slice(0, LINE_MAX)}` : 'nothing'
   return `n${id} ${state}${role ? `, ${role} at term ${term}` : ''}; it printed ${printed}`
 }

@@ -134,7 +134,8 @@ export function picture(
 
 /** The nodes whose addresses clients are given. */
 function served({brokersStandAlone, nodes}: Pictured, leader: NodeHandle | undefined): readonly NodeHandle[] {
-  const follower = brokersStandAlone ? nodes.find(n => n.running && !n.paused && n !== leader) : undefined
+  const areAlone = brokersStandAlone && nodes.every(n => (n.live?.brokersNamed ?? 1) <= 1)
+  const follower = areAlone ? nodes.find(n => n.running && !n.paused && n !== leader) : undefined
   return follower ? [follower] : nodes
 }
 

@@ -4,7 +4,7 @@ import {SeededRandom} from '../base/random.ts'
 import {type Action, faultNames, type LinkShape, type Selector} from '../contracts/action.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import type {LinkView} from '../contracts/faults.ts'
-import {isInSync, type NodeLive} from '../contracts/node-state.ts'
+import {type GroupState, isInSync, type NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
 import {recordsByLog} from '../inspect/client-records.ts'
@@ -443,13 +443,16 @@ export class LabCluster implements Cluster {
         if (leaderOf(state.readings, state.snapshot.group) === undefined) return undefined
         target = commits(state.readings)
       }
-      const own = state.readings.find(r => r.node === id)?.live
+      const {live: own, source} = state.readings.find(r => r.node === id) ?? {}
+      // A log names no leader: who is in the leader's term follows it.
+      const {leaderTerm} = state.snapshot
+      const follows = (g: GroupState): boolean => g.leader !== 0 || (source === 'log' && g.term === leaderTerm)
       const replicas = replicasOfEach(state.readings)
       if (!own || !speaksOf(own, stillThere(held, state), replicas)) return undefined
       for (const [address, index] of target) {
         const here = own.groups.find(g => addressOf(g) === address)
         if (!here && !replicas.get(address)?.includes(id)) continue
-        if (!here || Math.min(here.synced, here.commit, here.applied) < index || here.leader === 0) return undefined
+        if (!here || Math.min(here.synced, here.commit, here.applied) < index || !follows(here)) return undefined
       }
       this.#book.caughtUp(id, own.incarnation)
       return state

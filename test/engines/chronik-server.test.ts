@@ -189,7 +189,7 @@ describe('chronik-server: one life of a node', () => {
     expect(line(reading.told?.hardState?.at ?? 0)).toMatch(/Recovered HardState: term=1, vote=1, commit=0/)
     expect(reading.told?.entries).toMatchObject({entries: 43, firstIndex: 1, lastIndex: 23})
     expect(reading.told?.leaderships.map(l => line(l.at))).toEqual([expect.stringMatching(/became leader at term 2/)])
-    expect(log.toString()).toContain('RUST_LOG=warn,raft=info')
+    expect(log.toString()).toContain('RUST_LOG=error,raft=info')
   })
 
   it('one that crashes at its start has told what it recovered first', async () => {
@@ -204,6 +204,11 @@ describe('chronik-server: one life of a node', () => {
     const reading = await handle.ask()
     expect(reading).toMatchObject({why: 'n2 is CRASHED', told: {hardState: {term: 1, vote: 1, commit: 0}}})
     expect(reading.incarnation).not.toBe('')
+  })
+
+  it('one that finds no HardState in its log begins at term 0, without a vote', () => {
+    const log = 'Starting Raft WAL recovery from "data"\nNo HardState recovered - starting with default\n'
+    expect(readRecovery(Buffer.from(log), 'n')?.hardState).toMatchObject({term: 0, vote: 0, commit: 0})
   })
 
   it('only the last recovery of a log counts, colours or not', () => {

@@ -58,3 +58,8 @@ describe('inspect: files of another writer (no marks, no kinds)', () => {
     }
   })
 })
+
+it('the log of chronik-server 2.10.4, whose checksums cover the length, is sound', () => {
+  const [reading] = readNode(nodeFiles, join(import.meta.dirname, '../fixtures/chronik-server/v2.10.4/wal_0_0.log'))
+  expect(reading).toMatchObject({hardState: {term: 1, vote: 3, commit: 1}, entries: 1, damage: [], torn: []})
+})

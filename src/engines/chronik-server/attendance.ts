@@ -150,6 +150,6 @@ export class ServerAttendance implements Attendance {
   }
 
   #live(): NodeLive {
-    return this.#reporter.live(this.#group(), this.#topics)
+    return {...this.#reporter.live(this.#group(), this.#topics), brokersNamed: this.#broker.brokers.size}
   }
 }

@@ -8,8 +8,8 @@ import {ServerAttendance} from './attendance.ts'
 import {ABOVE, configFile, dataOf, fileArgs, flagArgs, type Generation, generationOf} from './command-line.ts'
 import {contract} from './contract.ts'
 
-/** What its Raft does, and warnings. At `info` the other modules print kilobytes for every write. */
-const RUST_LOG = 'warn,raft=info,chronik_raft=info,chronik_server::raft=info,chronik_wal::raft=info'
+/** What its Raft does, and errors. The other modules would print kilobytes for every write. */
+const RUST_LOG = 'error,raft=info,chronik_raft=info,chronik_server::raft=info,chronik_wal::raft=info'
 
 /** The Rust server that chronik's framing and log phrases come from. The user provides the program. */
 export const chronikServer: Engine = {

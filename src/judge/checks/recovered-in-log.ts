@@ -47,11 +47,18 @@ export function hardStateLines(all: readonly SaidWrongly[]): VerdictLine[] {
   }
   const phantom = all.find(tookPhantoms)
   if (phantom) lines.push(...labelled('cause', phantomCause(phantom)))
+  else if (all.some(foundNone)) lines.push(...labelled('cause', FOUND_NONE))
   const again = votesAgain(all)
   if (again) lines.push(...labelled('so', again))
   const shown = all.find(wentBack) ?? all.find(p => p.onDisk.hardState)
   if (shown?.onDisk.hardState) lines.push({label: 'see', text: seeCommand(shown.disk.dir, shown.onDisk.hardState)})
   return lines
+}
+
+const FOUND_NONE = 'the node started as if no HardState had ever been written'
+
+function foundNone(wrong: SaidWrongly): boolean {
+  return wentBack(wrong) && wrong.log.hardState?.term === 0
 }
 
 function wentBack({onDisk, log}: SaidWrongly): boolean {
@@ -61,7 +68,8 @@ function wentBack({onDisk, log}: SaidWrongly): boolean {
 /** The reason in one sentence, if the bytes explain what was recovered. */
 export function hardStateCause(all: readonly SaidWrongly[]): string | undefined {
   const phantom = all.find(tookPhantoms)
-  return phantom && phantomCause(phantom)
+  if (phantom) return phantomCause(phantom)
+  return all.some(foundNone) ? FOUND_NONE : undefined
 }
 
 function phantomCause({onDisk}: SaidWrongly): string {

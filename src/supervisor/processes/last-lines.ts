@@ -1,4 +1,5 @@
 import {closeSync, openSync, readSync, statSync} from 'node:fs'
+import {stripVTControlCharacters} from 'node:util'
 
 const READ_BYTES = 16_384
 /** A line of a stack trace. The cause stands above them. */
@@ -13,7 +14,7 @@ export function lastLines(logFile: string, from: number, count: number): string[
     const fd = openSync(logFile, 'r')
     const got = readSync(fd, bytes, 0, bytes.length, at)
     closeSync(fd)
-    const lines = bytes.toString('utf8', 0, got).split('\n')
+    const lines = stripVTControlCharacters(bytes.toString('utf8', 0, got)).split('\n')
     return lines.filter(line => line !== '' && !FRAME.test(line)).slice(-count)
   } catch {
     return []
