@@ -2,6 +2,7 @@ import type {NodeId, Offset, Term} from '../base/ids.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {Acl} from '../formats/acl.ts'
 import type {Login} from '../formats/kafka/plain-login.ts'
+import type {Configurable} from '../formats/metadata-command.ts'
 import type {PartitionState} from '../formats/partition-state.ts'
 import type {Quota, QuotaChange} from '../formats/quota.ts'
 import type {BatchRefusal} from '../formats/record-batch.ts'
@@ -31,6 +32,9 @@ export interface Backend {
   addPartitions(name: string, count: number, assignment?: NodeId[][], validateOnly?: boolean): Promise<Refusal>
   /** `change` makes the new configurations from the present ones; it may be called more than once. */
   configureTopic(name: string, change: (configs: Configs) => Configs): Promise<Refusal>
+  readonly configs: DynamicConfigsView
+  /** Like `configureTopic`. */
+  configure(of: Configurable, name: string, change: (configs: Configs) => Configs): Promise<Refusal>
   /** Settles when the order is committed; the replicas follow. Undefined: the reassignment under way ends. */
   reassign(topic: string, partition: number, replicas: NodeId[] | undefined): Promise<Refusal>
   /** The folder of this node's logs. */
@@ -58,6 +62,15 @@ export interface Backend {
   /** They are kept for clients that ask; nobody is slowed by them. */
   quotas(): readonly Quota[]
   changeQuotas(changes: QuotaChange[]): Promise<Refusal>
+}
+
+/** What clients have configured. The name of a broker is its number; the empty name stands for all brokers. */
+export interface DynamicConfigsView {
+  get(of: Configurable, name: string): Configs
+  /** Those for which something is set. */
+  names(of: Configurable): string[]
+  /** The topic's own configurations, over the defaults that were set for this broker. Internal topics take none. */
+  ofTopic(topic: {name: string; configs: Configs}, node: NodeId): Configs
 }
 
 export interface AclChange {

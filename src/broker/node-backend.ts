@@ -4,6 +4,7 @@ import type {NodeConfig} from '../contracts/node-config.ts'
 import {ownLogin} from '../contracts/security.ts'
 import type {Acl} from '../formats/acl.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
+import type {Configurable} from '../formats/metadata-command.ts'
 import type {Quota, QuotaChange} from '../formats/quota.ts'
 import type {Io} from '../io/ports.ts'
 import type {
@@ -12,6 +13,7 @@ import type {
   Configs,
   CreateTopic,
   CredentialChange,
+  DynamicConfigsView,
   KafkaErrorCode,
   LogDir,
   Logins,
@@ -22,12 +24,14 @@ import type {
   UserCredentials,
 } from './backend.ts'
 import type {MetadataMachine, NewCommand} from './metadata/machine.ts'
-import {TopicChanges} from './metadata/topic-changes.ts'
+import {NOT_IN_TIME, TopicChanges} from './metadata/topic-changes.ts'
 import type {Topics} from './partition/topics.ts'
 import {Waits} from './waits.ts'
 
 const PRODUCER_IDS_A_BLOCK = 1_000
 const WITHIN_MS = 10_000
+/** How often a change is computed anew because another one came first. */
+const TRIES = 10
 /** How long a login waits for the first users of a new cluster. */
 const FIRST_USERS_MS = 5_000
 
@@ -100,6 +104,20 @@ export class NodeBackend implements Backend {
     return this.#changes.configure(name, change)
   }
 
+  get configs(): DynamicConfigsView {
+    return this.#machine.image.configs
+  }
+
+  async configure(of: Configurable, name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
+    for (let n = 0; n < TRIES; n++) {
+      const was = this.configs.get(of, name)
+      const applied = await this.#machine.propose({do: 'configure', of, name, was, configs: change(was)}, WITHIN_MS)
+      if (!applied) break
+      if (applied.done) return {error: 0}
+    }
+    return NOT_IN_TIME
+  }
+
   reassign(topic: string, partition: number, replicas: NodeId[] | undefined): Promise<Refusal> {
     return this.#changes.reassign(topic, partition, replicas)
   }
@@ -136,9 +154,7 @@ export class NodeBackend implements Backend {
 
   async #committed(command: NewCommand): Promise<Refusal> {
     const applied = await this.#machine.propose(command, WITHIN_MS)
-    return applied
-      ? {error: 0}
-      : {error: KafkaError.REQUEST_TIMED_OUT, message: 'the metadata group did not commit in time'}
+    return applied ? {error: 0} : NOT_IN_TIME
   }
 
   /** To be called when committed commands have changed the metadata. */

@@ -10,6 +10,9 @@ export const CONTEXT_LOG_START = Uint8Array.of(2)
 export const CONTEXT_METADATA = Uint8Array.of(3)
 export const CONTEXT_COMPACTION = Uint8Array.of(4)
 
+/** What has configurations besides topics. */
+export type Configurable = 'broker' | 'group'
+
 /**
  * A command of the metadata group: UTF-8 JSON, keys in the order below, no spaces. The proposer recognizes its command
  * by `id` (16 random hex digits). Every decision (ids, assignments, id blocks) is in the command, so that all nodes
@@ -53,6 +56,8 @@ export type MetadataCommand = {id: string} & (
       was: Record<string, string>
       configs: Record<string, string>
     }
+  /** The same for a group, for a broker by its number, or for all brokers by the empty name. */
+  | {do: 'configure'; of: Configurable; name: string; was: Record<string, string>; configs: Record<string, string>}
   /** Other nodes get a partition. Only when it is still assigned to `was`. */
   | {do: 'reassign'; topic: string; topicId: string; partition: number; was: NodeId[]; replicas: NodeId[]}
   /** The members of the partition's group are those that it is assigned to. */
@@ -99,6 +104,7 @@ const WHOLE: Record<MetadataCommand['do'], (c: Fields) => boolean> = {
   'delete-topic': ofTopic,
   'add-partitions': c => ofTopic(c) && whole(c.from) && nodeLists(c.replicas),
   'configure-topic': c => ofTopic(c) && texts(c.was) && texts(c.configs),
+  configure: c => (c.of === 'broker' || c.of === 'group') && text(c.name) && texts(c.was) && texts(c.configs),
   reassign: c => ofTopic(c) && whole(c.partition) && nodes(c.was) && nodes(c.replicas),
   'end-reassignment': c => ofTopic(c) && whole(c.partition) && nodes(c.replicas),
   'producer-ids': c => whole(c.node) && whole(c.count),
@@ -148,6 +154,8 @@ export function describeMetadataCommand(bytes: Uint8Array): string {
       return `add partitions to topic ${command.topic}, which has ${command.from + command.replicas.length} then`
     case 'configure-topic':
       return `configure topic ${command.topic}`
+    case 'configure':
+      return command.name === '' ? 'configure all brokers' : `configure ${command.of} ${command.name}`
     case 'reassign':
       return `reassign ${command.topic}/${command.partition} to ${inWords(command.replicas)}`
     case 'end-reassignment':

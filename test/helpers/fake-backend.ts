@@ -22,6 +22,7 @@ import type {
   UserCredentials,
 } from '../../src/broker/backend.ts'
 import {AclList} from '../../src/broker/metadata/acl-list.ts'
+import {DynamicConfigs} from '../../src/broker/metadata/dynamic-configs.ts'
 import {QuotaList} from '../../src/broker/metadata/quota-list.ts'
 import {DecidedRecords} from '../../src/broker/partition/decided-records.ts'
 import {type Permit, Producers} from '../../src/broker/partition/producers.ts'
@@ -29,6 +30,7 @@ import {Transactions} from '../../src/broker/partition/transactions.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../../src/contracts/node-config.ts'
 import type {Acl} from '../../src/formats/acl.ts'
 import {KafkaError} from '../../src/formats/kafka/errors.ts'
+import type {Configurable} from '../../src/formats/metadata-command.ts'
 import type {Quota, QuotaChange} from '../../src/formats/quota.ts'
 import {type BatchRefusal, checkBatch, readBatchHeader, stampBatch} from '../../src/formats/record-batch.ts'
 import {readMarker} from '../../src/formats/transaction-marker.ts'
@@ -266,6 +268,13 @@ export class FakeBackend implements Backend {
 
   async changeAcls({add = [], remove = []}: AclChange): Promise<Refusal> {
     this.list.change(remove, add)
+    return {error: 0}
+  }
+
+  readonly configs = new DynamicConfigs()
+
+  async configure(of: Configurable, name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
+    this.configs.set(of, name, change(this.configs.get(of, name)))
     return {error: 0}
   }
 

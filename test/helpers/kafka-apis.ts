@@ -8,6 +8,8 @@ import * as alterConfigsRequest from '../../src/formats/kafka/generated/alter-co
 import * as alterConfigsResponse from '../../src/formats/kafka/generated/alter-configs-response.ts'
 import * as alterPartitionReassignmentsRequest from '../../src/formats/kafka/generated/alter-partition-reassignments-request.ts'
 import * as alterPartitionReassignmentsResponse from '../../src/formats/kafka/generated/alter-partition-reassignments-response.ts'
+import * as alterReplicaLogDirsRequest from '../../src/formats/kafka/generated/alter-replica-log-dirs-request.ts'
+import * as alterReplicaLogDirsResponse from '../../src/formats/kafka/generated/alter-replica-log-dirs-response.ts'
 import * as alterUserScramCredentialsRequest from '../../src/formats/kafka/generated/alter-user-scram-credentials-request.ts'
 import * as alterUserScramCredentialsResponse from '../../src/formats/kafka/generated/alter-user-scram-credentials-response.ts'
 import * as apiVersionsRequest from '../../src/formats/kafka/generated/api-versions-request.ts'
@@ -46,6 +48,8 @@ import * as describeProducersRequest from '../../src/formats/kafka/generated/des
 import * as describeProducersResponse from '../../src/formats/kafka/generated/describe-producers-response.ts'
 import * as describeQuorumRequest from '../../src/formats/kafka/generated/describe-quorum-request.ts'
 import * as describeQuorumResponse from '../../src/formats/kafka/generated/describe-quorum-response.ts'
+import * as describeTopicPartitionsRequest from '../../src/formats/kafka/generated/describe-topic-partitions-request.ts'
+import * as describeTopicPartitionsResponse from '../../src/formats/kafka/generated/describe-topic-partitions-response.ts'
 import * as describeTransactionsRequest from '../../src/formats/kafka/generated/describe-transactions-request.ts'
 import * as describeTransactionsResponse from '../../src/formats/kafka/generated/describe-transactions-response.ts'
 import * as describeUserScramCredentialsRequest from '../../src/formats/kafka/generated/describe-user-scram-credentials-request.ts'
@@ -98,6 +102,8 @@ import * as syncGroupRequest from '../../src/formats/kafka/generated/sync-group-
 import * as syncGroupResponse from '../../src/formats/kafka/generated/sync-group-response.ts'
 import * as txnOffsetCommitRequest from '../../src/formats/kafka/generated/txn-offset-commit-request.ts'
 import * as txnOffsetCommitResponse from '../../src/formats/kafka/generated/txn-offset-commit-response.ts'
+import * as updateFeaturesRequest from '../../src/formats/kafka/generated/update-features-request.ts'
+import * as updateFeaturesResponse from '../../src/formats/kafka/generated/update-features-response.ts'
 import * as writeTxnMarkersRequest from '../../src/formats/kafka/generated/write-txn-markers-request.ts'
 import * as writeTxnMarkersResponse from '../../src/formats/kafka/generated/write-txn-markers-response.ts'
 import {WireReader, WireWriter} from '../../src/formats/kafka/wire.ts'
@@ -388,6 +394,15 @@ export const APIS = {
     read: alterConfigsResponse.readAlterConfigsResponse,
     writeResponse: alterConfigsResponse.writeAlterConfigsResponse,
   }),
+  AlterReplicaLogDirs: of({
+    key: 34,
+    flexible: alterReplicaLogDirsRequest.alterReplicaLogDirsRequestFlexible,
+    versions: alterReplicaLogDirsRequest.alterReplicaLogDirsRequestVersions,
+    write: alterReplicaLogDirsRequest.writeAlterReplicaLogDirsRequest,
+    readRequest: alterReplicaLogDirsRequest.readAlterReplicaLogDirsRequest,
+    read: alterReplicaLogDirsResponse.readAlterReplicaLogDirsResponse,
+    writeResponse: alterReplicaLogDirsResponse.writeAlterReplicaLogDirsResponse,
+  }),
   DescribeLogDirs: of({
     key: 35,
     flexible: describeLogDirsRequest.describeLogDirsRequestFlexible,
@@ -514,6 +529,15 @@ export const APIS = {
     read: describeQuorumResponse.readDescribeQuorumResponse,
     writeResponse: describeQuorumResponse.writeDescribeQuorumResponse,
   }),
+  UpdateFeatures: of({
+    key: 57,
+    flexible: updateFeaturesRequest.updateFeaturesRequestFlexible,
+    versions: updateFeaturesRequest.updateFeaturesRequestVersions,
+    write: updateFeaturesRequest.writeUpdateFeaturesRequest,
+    readRequest: updateFeaturesRequest.readUpdateFeaturesRequest,
+    read: updateFeaturesResponse.readUpdateFeaturesResponse,
+    writeResponse: updateFeaturesResponse.writeUpdateFeaturesResponse,
+  }),
   DescribeCluster: of({
     key: 60,
     flexible: describeClusterRequest.describeClusterRequestFlexible,
@@ -576,6 +600,15 @@ export const APIS = {
     readRequest: listConfigResourcesRequest.readListConfigResourcesRequest,
     read: listConfigResourcesResponse.readListConfigResourcesResponse,
     writeResponse: listConfigResourcesResponse.writeListConfigResourcesResponse,
+  }),
+  DescribeTopicPartitions: of({
+    key: 75,
+    flexible: describeTopicPartitionsRequest.describeTopicPartitionsRequestFlexible,
+    versions: describeTopicPartitionsRequest.describeTopicPartitionsRequestVersions,
+    write: describeTopicPartitionsRequest.writeDescribeTopicPartitionsRequest,
+    readRequest: describeTopicPartitionsRequest.readDescribeTopicPartitionsRequest,
+    read: describeTopicPartitionsResponse.readDescribeTopicPartitionsResponse,
+    writeResponse: describeTopicPartitionsResponse.writeDescribeTopicPartitionsResponse,
   }),
 }
 

@@ -16,10 +16,11 @@ import {describeCluster} from './handlers/cluster.ts'
 import {describeConfigs, listConfigResources} from './handlers/configs.ts'
 import {credentialApis} from './handlers/credentials.ts'
 import {electLeaders} from './handlers/elections.ts'
+import {featuresOf, updateFeatures} from './handlers/features.ts'
 import {fetch} from './handlers/fetch.ts'
 import {groupDeletions} from './handlers/group-deletions.ts'
 import {groupApis} from './handlers/groups.ts'
-import {describeLogDirs} from './handlers/log-dirs.ts'
+import {alterReplicaLogDirs, describeLogDirs} from './handlers/log-dirs.ts'
 import {metadata} from './handlers/metadata.ts'
 import {listOffsets, offsetForLeaderEpoch} from './handlers/offsets.ts'
 import {alterPartitionReassignments, createPartitions, listPartitionReassignments} from './handlers/partitions.ts'
@@ -28,6 +29,7 @@ import {describeQuorum} from './handlers/quorum.ts'
 import {quotaApis} from './handlers/quotas.ts'
 import {deleteRecords} from './handlers/records.ts'
 import {SASL_AUTHENTICATE, SASL_HANDSHAKE, saslApis} from './handlers/sasl.ts'
+import {describeTopicPartitions} from './handlers/topic-partitions.ts'
 import {createTopics, deleteTopics} from './handlers/topics.ts'
 import {transactionReads} from './handlers/transaction-reads.ts'
 import {txnOffsetCommit} from './handlers/transactional-offsets.ts'
@@ -102,6 +104,9 @@ export class Dispatch {
       incrementalAlterConfigs,
       listConfigResources,
       describeLogDirs,
+      alterReplicaLogDirs,
+      describeTopicPartitions,
+      updateFeatures,
       createPartitions,
       alterPartitionReassignments,
       listPartitionReassignments,
@@ -189,16 +194,6 @@ export class Dispatch {
     // The header of an ApiVersions response never has tagged fields, because its reader may not know them.
     const reply = answer ? respond(correlationId, flexible && key !== API_VERSIONS, answer) : {}
     return login.failed ? {...reply, close: LOGIN_FAILED} : reply
-  }
-}
-
-/** The consumer group protocol is in force. KIP-1022: before version 4, no feature could be told that may be off. */
-function featuresOf(version: number): versionResponses.ApiVersionsResponseInit {
-  const name = 'group.version'
-  return {
-    supportedFeatures: version < 4 ? [] : [{name, minVersion: 0, maxVersion: 1}],
-    finalizedFeatures: [{name, minVersionLevel: 1, maxVersionLevel: 1}],
-    finalizedFeaturesEpoch: 0,
   }
 }
 

@@ -5,8 +5,9 @@ import type {Acl} from '../../formats/acl.ts'
 import type {MetadataCommand} from '../../formats/metadata-command.ts'
 import type {Quota} from '../../formats/quota.ts'
 import {SCRAM_MECHANISMS} from '../../formats/scram.ts'
-import type {UserCredentials} from '../backend.ts'
+import type {Configs, UserCredentials} from '../backend.ts'
 import {AclList} from './acl-list.ts'
+import {DynamicConfigs, type StoredConfigs} from './dynamic-configs.ts'
 import {QuotaList} from './quota-list.ts'
 
 export interface Broker {
@@ -53,6 +54,7 @@ export class MetadataImage {
   readonly retired = new Map<NodeId, string>()
   readonly acls = new AclList()
   readonly quotas = new QuotaList()
+  readonly configs = new DynamicConfigs()
   /** How users prove who they are. */
   readonly credentials = new Map<string, UserCredentials>()
   /** Credentials were changed at least once: the first users have been there. */
@@ -77,6 +79,12 @@ export class MetadataImage {
   /** The known directory of this node; undefined when it never registered. */
   directoryOf(node: NodeId): string | undefined {
     return this.#present(node) ?? this.retired.get(node)
+  }
+
+  /** What is set for a topic on this node, by itself or as a default; undefined when there is no such topic. */
+  configsOf(name: string, node: NodeId): Configs | undefined {
+    const topic = this.topics.get(name)
+    return topic && this.configs.ofTopic(topic, node)
   }
 
   #present(node: NodeId): string | undefined {
@@ -166,11 +174,14 @@ export class MetadataImage {
       case 'configure-topic': {
         const topic = this.#named(command)
         if (!topic) return {done: false, why: 'missing'}
-        if (JSON.stringify(sorted(topic.configs)) !== JSON.stringify(sorted(command.was)))
-          return {done: false, why: 'changed'}
+        if (!sameConfigs(topic.configs, command.was)) return {done: false, why: 'changed'}
         topic.configs = command.configs
         return {done: true, topic}
       }
+      case 'configure':
+        if (!sameConfigs(this.configs.get(command.of, command.name), command.was)) return {done: false, why: 'changed'}
+        this.configs.set(command.of, command.name, command.configs)
+        return {done: true}
       case 'reassign': {
         const {partition, was} = command
         const topic = this.#named(command)
@@ -277,9 +288,9 @@ export class MetadataImage {
   /** The whole image as UTF-8 JSON: the same on every node that applied the same entries. */
   canonical(): Uint8Array {
     const quotas = this.quotas.all
+    const dynamic = this.configs.all
     const state: ImageState = {
-      // An earlier reader would lose quotas, or users and access control lists.
-      formatVersion: quotas.length > 0 ? 3 : this.hasUsers || this.acls.all.length > 0 ? 2 : 1,
+      formatVersion: this.#formatVersion(),
       brokers: [...this.brokers.values()].sort((a, b) => a.node - b.node),
       topics: [...this.topics.values()]
         .sort(byName)
@@ -302,8 +313,16 @@ export class MetadataImage {
       acls: this.acls.all.length > 0 ? this.acls.all : undefined,
       credentials: this.hasUsers ? [...this.credentials].sort(byKey).map(inOrder) : undefined,
       quotas: quotas.length > 0 ? quotas : undefined,
+      configs: dynamic.length > 0 ? dynamic : undefined,
     }
     return utf8(JSON.stringify(state))
+  }
+
+  /** The lowest one whose readers lose nothing of this image. */
+  #formatVersion(): ImageState['formatVersion'] {
+    if (this.configs.all.length > 0) return 4
+    if (this.quotas.all.length > 0) return 3
+    return this.hasUsers || this.acls.all.length > 0 ? 2 : 1
   }
 
   /** SHA-256 over the canonical form, hex. */
@@ -314,19 +333,20 @@ export class MetadataImage {
   /** Restores an image from the bytes of `canonical`. Throws when they are not one; then nothing has changed. */
   restore(bytes: Uint8Array): void {
     const state = JSON.parse(fromUtf8(bytes)) as ImageState
-    if (![1, 2, 3].includes(state?.formatVersion))
+    if (![1, 2, 3, 4].includes(state?.formatVersion))
       throw new Error(`a metadata state of format version ${state?.formatVersion}`)
     const {brokers, deleted, nextProducerId, topics} = state
     if (![brokers, topics, deleted].every(Array.isArray) || !Number.isSafeInteger(nextProducerId))
       throw new Error('no metadata state')
-    const {voters, admitted = [], retired = [], acls = [], credentials, quotas = []} = state
-    if (![voters ?? [], admitted, retired, acls, credentials ?? [], quotas].every(Array.isArray))
+    const {voters, admitted = [], retired = [], acls = [], credentials, quotas = [], configs = []} = state
+    if (![voters ?? [], admitted, retired, acls, credentials ?? [], quotas, configs].every(Array.isArray))
       throw new Error('no metadata state')
     for (const known of [this.brokers, this.topics, this.topicsById, this.deleted]) known.clear()
     for (const known of [this.#admitted, this.retired, this.credentials]) known.clear()
     this.acls.clear()
     this.acls.change([], acls)
     this.quotas.restore(quotas)
+    this.configs.restore(configs)
     this.hasUsers = credentials !== undefined
     for (const [user, known] of credentials ?? []) this.credentials.set(user, known)
     this.#voters = voters
@@ -343,8 +363,8 @@ export class MetadataImage {
 }
 
 interface ImageState {
-  /** 2 and 3: with what came after the first version and must not be passed over. */
-  formatVersion: 1 | 2 | 3
+  /** Above 1: with what came after the first version and must not be passed over. */
+  formatVersion: 1 | 2 | 3 | 4
   brokers: Broker[]
   topics: Topic[]
   deleted: string[]
@@ -359,6 +379,8 @@ interface ImageState {
   credentials?: Array<[user: string, known: UserCredentials]>
   /** Present when there are some. */
   quotas?: readonly Quota[]
+  /** Of brokers and groups; present when there are some. */
+  configs?: readonly StoredConfigs[]
 }
 
 function pairs(map: ReadonlyMap<NodeId, string>): Array<[NodeId, string]> {
@@ -385,6 +407,10 @@ function inOrder([user, known]: [string, UserCredentials]): [string, UserCredent
 }
 
 const byName = (a: Topic, b: Topic): number => (a.name < b.name ? -1 : 1)
+
+function sameConfigs(a: Configs, b: Configs): boolean {
+  return JSON.stringify(sorted(a)) === JSON.stringify(sorted(b))
+}
 
 function sorted(configs: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(configs).sort(([a], [b]) => (a < b ? -1 : 1)))

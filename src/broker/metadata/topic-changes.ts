@@ -171,7 +171,7 @@ export function endReassignment(machine: MetadataMachine, topic: Topic, partitio
   return machine.propose({do: 'end-reassignment', topic: topic.name, topicId: topic.id, partition, replicas}, WITHIN_MS)
 }
 
-const NOT_IN_TIME: Refusal = {
+export const NOT_IN_TIME: Refusal = {
   error: KafkaError.REQUEST_TIMED_OUT,
   message: 'the metadata group did not commit in time',
 }

@@ -1,7 +1,7 @@
 import {keepsValues} from '../../base/ids.ts'
 import type {NodeSettings} from '../../contracts/node-config.ts'
 import type {Io} from '../../io/ports.ts'
-import type {MetadataImage} from '../metadata/image.ts'
+import type {Configs} from '../backend.ts'
 import {type CompactionPolicy, compactionPolicy, compacts} from './compaction-rule.ts'
 import type {PartitionReplica} from './partition.ts'
 import {deletesOld, type RetentionPolicy} from './retention-rule.ts'
@@ -22,7 +22,7 @@ const AGELESS = {maxLagMs: Number.POSITIVE_INFINITY, deleteRetentionMs: Number.P
 export class Retention {
   readonly #io: Pick<Io, 'clock' | 'log'>
   readonly #settings: NodeSettings
-  readonly #image: MetadataImage
+  readonly #configsOf: (topic: string) => Configs | undefined
   readonly #replicas: () => Iterable<PartitionReplica>
   #ahead: number
   #stopped = false
@@ -30,12 +30,12 @@ export class Retention {
   constructor(
     io: Pick<Io, 'clock' | 'log'>,
     settings: NodeSettings,
-    image: MetadataImage,
+    configsOf: (topic: string) => Configs | undefined,
     replicas: () => Iterable<PartitionReplica>,
   ) {
     this.#io = io
     this.#settings = settings
-    this.#image = image
+    this.#configsOf = configsOf
     this.#replicas = replicas
     this.#ahead = io.clock.wallMs() - io.clock.monotonicMs()
     this.#later()
@@ -74,12 +74,12 @@ export class Retention {
   }
 
   #compaction(topic: string): CompactionPolicy | undefined {
-    const configs = this.#image.topics.get(topic)?.configs
+    const configs = this.#configsOf(topic)
     return configs && !keepsValues(topic) && compacts(configs) ? compactionPolicy(configs) : undefined
   }
 
   #policy(topic: string): RetentionPolicy | undefined {
-    const configs = this.#image.topics.get(topic)?.configs
+    const configs = this.#configsOf(topic)
     if (!configs || keepsValues(topic) || !deletesOld(configs)) return undefined
     return {
       retentionMs: Number(configs['retention.ms'] ?? this.#settings['retention.ms']),

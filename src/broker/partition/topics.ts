@@ -234,7 +234,7 @@ export class Topics {
     // Read at each use, because it may be changed at any time.
     const image = this.#image
     const config = (name: string): number | undefined => {
-      const value = image.topics.get(topic.name)?.configs[name]
+      const value = image.configsOf(topic.name, node)?.[name]
       return value === undefined ? undefined : Number(value)
     }
     const replica = new PartitionReplica(
@@ -266,9 +266,7 @@ export class Topics {
       },
       get segmentMs() {
         // What is to be compacted soon has to be in an older segment by then.
-        const lagMs = compacts(image.topics.get(topic.name)?.configs ?? {})
-          ? config('max.compaction.lag.ms')
-          : undefined
+        const lagMs = compacts(image.configsOf(topic.name, node) ?? {}) ? config('max.compaction.lag.ms') : undefined
         return lagMs === undefined
           ? config('segment.ms')
           : Math.min(lagMs, config('segment.ms') ?? settings['segment.ms'])

@@ -61,7 +61,7 @@ async function setAnew(asker: Asker, topic: string): Promise<void> {
     return (await asker.ask(CALLS.AlterConfigs, request)).responses[0]?.errorCode
   }
   asker.same('configurations of no topic', await alter(TOPIC, 'nowhere'), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
-  asker.same('configurations of a broker', await alter(BROKER, '1'), KafkaError.INVALID_REQUEST)
+  asker.same('configurations of no broker', await alter(BROKER, '99'), KafkaError.INVALID_REQUEST)
   asker.same('configurations of something else', await alter(9, topic), KafkaError.INVALID_REQUEST)
   asker.same('all configurations of a topic', await alter(TOPIC, topic), 0)
   const {configResources} = await asker.ask(CALLS.ListConfigResources, {resourceTypes: [BROKER]})

@@ -88,6 +88,41 @@ describe('administration of topics', () => {
     expect(await ask([], 0)).toEqual([])
   })
 
+  it('DescribeTopicPartitions: page by page each partition comes once, and no topic is created', async () => {
+    backend.topic('bills', 3)
+    const pages = async (responsePartitionLimit: number): Promise<string[]> => {
+      let page = await client.ask('DescribeTopicPartitions', {responsePartitionLimit})
+      const all = [page]
+      while (page.nextCursor) {
+        page = await client.ask('DescribeTopicPartitions', {responsePartitionLimit, cursor: page.nextCursor})
+        all.push(page)
+      }
+      return all.map(({topics}) => topics.map(t => `${t.name} ${t.partitions.map(p => p.partitionIndex)}`).join(' '))
+    }
+    expect(await pages(2)).toEqual(['bills 0,1', 'bills 2 orders 0', 'orders 1'])
+    expect(await pages(3)).toEqual(['bills 0,1,2', 'orders 0,1'])
+    expect(await pages(5)).toEqual(['bills 0,1,2 orders 0,1'])
+    const {topics} = await client.ask('DescribeTopicPartitions', {topics: [{name: 'a b'}, {name: 'none'}]})
+    expect(topics.map(t => t.errorCode)).toEqual([E.INVALID_TOPIC, E.UNKNOWN_TOPIC_OR_PARTITION])
+  })
+
+  it('AlterReplicaLogDirs: a replica stays in the one folder that there is', async () => {
+    const dirs = ['/data', '/other'].map(path => ({path, topics: [{name: 'orders', partitions: [0, 7]}]}))
+    const {results} = await client.ask('AlterReplicaLogDirs', {dirs})
+    const codes = results.flatMap(t => t.partitions.map(p => p.errorCode))
+    expect(codes).toEqual([0, E.REPLICA_NOT_AVAILABLE, E.LOG_DIR_NOT_FOUND, E.LOG_DIR_NOT_FOUND])
+  })
+
+  it.each([
+    ['group.version', 1, 0],
+    ['group.version', 0, E.INVALID_UPDATE_VERSION],
+    ['transaction.version', 2, E.INVALID_UPDATE_VERSION],
+  ])('UpdateFeatures: %s at level %i is answered with %i', async (feature, maxVersionLevel, errorCode) => {
+    expect(await client.ask('UpdateFeatures', {featureUpdates: [{feature, maxVersionLevel}]})).toMatchObject({
+      errorCode,
+    })
+  })
+
   it('DescribeLogDirs: all replicas of the node, or those that are asked for', async () => {
     const ask = async (topics: Array<{topic: string; partitions: number[]}> | null) =>
       (await client.ask('DescribeLogDirs', {topics})).results[0]

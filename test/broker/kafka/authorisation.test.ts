@@ -55,6 +55,15 @@ describe('authorisation', () => {
     ])
   })
 
+  it('a page of partitions names no topic that may not be described, not even as the next one', async () => {
+    await allow(TYPE.TOPIC, 'orders', OP.DESCRIBE)
+    const page = await alice.ask('DescribeTopicPartitions', {responsePartitionLimit: 1})
+    const orders = {name: 'orders', topicAuthorizedOperations: 2 ** OP.DESCRIBE}
+    expect(page).toMatchObject({topics: [orders], nextCursor: null})
+    const {topics} = await alice.ask('DescribeTopicPartitions', {topics: [{name: 'secret'}, {name: 'nowhere'}]})
+    expect(topics).toMatchObject(Array(2).fill({errorCode: TOPIC_AUTHORIZATION_FAILED, partitions: []}))
+  })
+
   it('who may only describe neither reads nor writes', async () => {
     await allow(TYPE.TOPIC, 'orders', OP.DESCRIBE)
     const topic = {name: 'orders', topic: 'orders', partitions: [{partition: 0, partitionIndex: 0, timestamp: -1}]}

@@ -93,7 +93,7 @@ describe('configurations of topics', () => {
     expect([...(await ask(['segment.ms'])).keys()]).toEqual(['segment.ms'])
     const broker = await describeConfigs({}, BROKER, '1')
     expect(broker.get('num.partitions')).toMatchObject({value: '3', readOnly: true, configSource: 4})
-    expect(broker.get('log.cleanup.policy')).toMatchObject({value: 'delete', readOnly: true, configSource: 5})
+    expect(broker.get('log.cleanup.policy')).toMatchObject({value: 'delete', readOnly: false, configSource: 5})
   })
 
   describe('in force', () => {

@@ -152,6 +152,16 @@ describe('groups with the consumer protocol', () => {
     expect(await b.beat()).toBe(E.UNKNOWN_MEMBER_ID)
   })
 
+  it('a group has the session and the heartbeats that were configured for it', async () => {
+    backend.configs.set('group', 'g', {'consumer.session.timeout.ms': '600', 'consumer.heartbeat.interval.ms': '50'})
+    const a = new Member(client, 'a')
+    await settle(a)
+    const beat = {groupId: 'g', memberId: 'a', memberEpoch: a.epoch}
+    expect(await client.ask('ConsumerGroupHeartbeat', beat)).toMatchObject({heartbeatIntervalMs: 50})
+    await backend.clock.advance(600)
+    expect(await a.beat()).toBe(E.UNKNOWN_MEMBER_ID)
+  })
+
   it('who does not give up its partitions within the rebalance timeout is out', async () => {
     const [a, b] = [new Member(client, 'a'), new Member(client, 'b')]
     await settle(a)

@@ -24,7 +24,7 @@ const marker = (committed: boolean): Uint8Array => encodeMarker({...PRODUCER, co
 describe('the groups of a partition', () => {
   it('an earlier marker of the same producer brings no offset of its open transaction into force', () => {
     const backend = new FakeBackend()
-    const around = {metadata: backend.metadata, patterns: new TopicPatterns()}
+    const around = {configs: backend.configs, metadata: backend.metadata, patterns: new TopicPatterns()}
     const shard = new GroupShard(id => new Group(id, backend.clock, around, async () => 0))
     const places = (): string[] => [...(shard.groups.get('g')?.offsets.keys() ?? [])]
     const open = {

@@ -45,7 +45,12 @@ describe('retention', () => {
       compact: (policy: CompactionPolicy) => compacted.push([topic, policy]),
     })) as unknown as PartitionReplica[]
     const log = (_level: string, line: string): void => void lines.push(line)
-    retention = new Retention({clock, log}, DEFAULT_SETTINGS, image, () => replicas)
+    retention = new Retention(
+      {clock, log},
+      DEFAULT_SETTINGS,
+      topic => image.configsOf(topic, 1),
+      () => replicas,
+    )
   })
 
   const own = {retentionMs: 5, retentionBytes: 7}

@@ -1,7 +1,7 @@
 import type {NodeSettings} from '../../../contracts/node-config.ts'
 
 /** The types of configurations by their numbers in Kafka's protocol (KIP-226). */
-export const ConfigType = {BOOLEAN: 1, STRING: 2, INT: 3, LONG: 5, DOUBLE: 6, LIST: 7} as const
+export const ConfigType = {UNKNOWN: 0, BOOLEAN: 1, STRING: 2, INT: 3, LONG: 5, DOUBLE: 6, LIST: 7} as const
 
 export interface Definition {
   type: number
@@ -15,7 +15,15 @@ export interface Definition {
   documentation: string
 }
 
-const LONGEST = '9223372036854775807'
+export type Definitions = Readonly<Record<string, Definition>>
+
+/** Why a configuration cannot have this value, or undefined. One without a definition takes every text. */
+export function valueError(definitions: Definitions, name: string, value: string | null): string | undefined {
+  if (value !== null && (!Object.hasOwn(definitions, name) || definitions[name].accepts(value))) return undefined
+  return `${name.slice(0, 100)} cannot be ${value === null ? 'null' : `"${value.slice(0, 100)}"`}`
+}
+
+export const LONGEST = '9223372036854775807'
 const INT_MAX = 2_147_483_647
 
 function whole(min: number, max: number = Number.POSITIVE_INFINITY): (value: string) => boolean {
@@ -27,14 +35,14 @@ const oneOf =
     words.includes(value)
 const boolean = oneOf('true', 'false')
 /** Kept and shown as Kafka shows it, without an effect. */
-const idle = (what: string): string => `${what} It is kept and shown, and has no effect here.`
+export const idle = (what: string): string => `${what} It is kept and shown, and has no effect here.`
 
-const int = (min: number, max = INT_MAX) => ({type: ConfigType.INT, accepts: whole(min, max)})
-const long = (min: number) => ({type: ConfigType.LONG, accepts: whole(min)})
+export const int = (min: number, max = INT_MAX) => ({type: ConfigType.INT, accepts: whole(min, max)})
+export const long = (min: number) => ({type: ConfigType.LONG, accepts: whole(min)})
 const flag = {type: ConfigType.BOOLEAN, accepts: boolean, byDefault: 'false'}
 
 /** The configurations that Apache Kafka 4.4 has for topics. */
-export const TOPIC_CONFIGS: Readonly<Record<string, Definition>> = {
+export const TOPIC_CONFIGS: Definitions = {
   'cleanup.policy': {
     type: ConfigType.LIST,
     byDefault: 'delete',

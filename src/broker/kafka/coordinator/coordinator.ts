@@ -32,7 +32,7 @@ export class GroupCoordinator {
       (partition, epoch) => {
         // Not in a later term: what is written rests on what was read in this one.
         const append: Append = records => this.#append(partition, records, {epoch})
-        const around = {metadata: backend.metadata, patterns: this.patterns}
+        const around = {configs: backend.configs, metadata: backend.metadata, patterns: this.patterns}
         return new GroupShard(id => new Group(id, backend.io.clock, around, append), rules.offsetsWait)
       },
       rules,

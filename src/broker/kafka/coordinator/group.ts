@@ -1,5 +1,7 @@
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import type {Clock} from '../../../io/ports.ts'
+import type {Backend} from '../../backend.ts'
+import {groupTimes} from '../configs/group-configs.ts'
 import {ClassicGroup} from './classic/group.ts'
 import {type Joined, type JoinRequest, notJoined} from './classic/member.ts'
 import type {Surroundings} from './consumer/decisions.ts'
@@ -28,7 +30,7 @@ export class Group {
   readonly consumer: ConsumerGroup
   readonly #append: Append
 
-  constructor(id: string, clock: Clock, around: Surroundings, append: Append) {
+  constructor(id: string, clock: Clock, around: Surroundings & Pick<Backend, 'configs'>, append: Append) {
     this.id = id
     this.#append = append
     this.classic = new ClassicGroup(clock, (generation, type, stand) =>
@@ -37,6 +39,7 @@ export class Group {
     this.consumer = new ConsumerGroup({
       ...around,
       clock,
+      sessionMs: () => groupTimes(around.configs.get('group', id)).sessionMs,
       isClassic: () => this.classic.members > 0,
       persist: async records => {
         const former = this.classic.generation > 0 ? [tombstone(groupRecord(id, 0, ''))] : []

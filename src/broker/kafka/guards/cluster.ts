@@ -1,6 +1,8 @@
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import type {AlterClientQuotasRequest} from '../../../formats/kafka/generated/alter-client-quotas-request.ts'
 import type {AlterClientQuotasResponseInit} from '../../../formats/kafka/generated/alter-client-quotas-response.ts'
+import type {AlterReplicaLogDirsRequest} from '../../../formats/kafka/generated/alter-replica-log-dirs-request.ts'
+import type {AlterReplicaLogDirsResponseInit} from '../../../formats/kafka/generated/alter-replica-log-dirs-response.ts'
 import type {AlterUserScramCredentialsRequest} from '../../../formats/kafka/generated/alter-user-scram-credentials-request.ts'
 import type {AlterUserScramCredentialsResponseInit} from '../../../formats/kafka/generated/alter-user-scram-credentials-response.ts'
 import type {CreateAclsRequest} from '../../../formats/kafka/generated/create-acls-request.ts'
@@ -11,6 +13,7 @@ import type {DescribeClusterRequest} from '../../../formats/kafka/generated/desc
 import type {DescribeClusterResponseInit} from '../../../formats/kafka/generated/describe-cluster-response.ts'
 import type {ElectLeadersRequest} from '../../../formats/kafka/generated/elect-leaders-request.ts'
 import type {ElectLeadersResponseInit} from '../../../formats/kafka/generated/elect-leaders-response.ts'
+import {GROUP, TOPIC} from '../configs/resources.ts'
 import {type Guard, type May, OPERATION, ofCluster, parted} from './guard.ts'
 import {clusterOperationsOf} from './operations.ts'
 
@@ -54,9 +57,17 @@ export const alterQuotas: Guard<AlterClientQuotasRequest, AlterClientQuotasRespo
   ({entries}, errorCode) => ({entries: entries.map(({entity}) => ({errorCode, errorMessage, entity}))}),
 )
 
-/** Kafka's numbers of what has configurations; all others are of the cluster. */
-const TOPIC = 2
-const GROUP = 32
+export const alterLogDirs: Guard<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponseInit> = ofCluster(
+  OPERATION.ALTER,
+  ({dirs}, errorCode) => ({
+    results: dirs
+      .flatMap(dir => dir.topics)
+      .map(({name, partitions}) => ({
+        topicName: name,
+        partitions: partitions.map(partitionIndex => ({partitionIndex, errorCode})),
+      })),
+  }),
+)
 
 interface Resource {
   resourceType: number

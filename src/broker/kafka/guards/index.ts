@@ -38,6 +38,7 @@ export const GUARDS: ReadonlyMap<number, AnyGuard> = new Map<number, AnyGuard>([
   [31, cluster.deleteAcls],
   [32, cluster.describeConfigs],
   [33, cluster.alterConfigs],
+  [34, cluster.alterLogDirs],
   [35, cluster.toDescribe],
   [37, topics.createPartitions],
   [42, groups.deleteGroups],
@@ -51,6 +52,7 @@ export const GUARDS: ReadonlyMap<number, AnyGuard> = new Map<number, AnyGuard>([
   [50, cluster.toDescribe],
   [51, cluster.alterCredentials],
   [55, cluster.toDescribe],
+  [57, cluster.toAlter],
   [60, cluster.describeCluster],
   [61, records.describeProducers],
   [65, transactions.describeTransactions],
@@ -58,6 +60,7 @@ export const GUARDS: ReadonlyMap<number, AnyGuard> = new Map<number, AnyGuard>([
   [68, groups.consumerGroupHeartbeat],
   [69, groups.consumerGroupDescribe],
   [74, cluster.toDescribeConfigs],
+  [75, topics.describeTopicPartitions],
 ])
 
 /** Versions, and the login itself. */

@@ -5,6 +5,8 @@ import type {CreateTopicsRequest} from '../../../formats/kafka/generated/create-
 import type {CreateTopicsResponseInit} from '../../../formats/kafka/generated/create-topics-response.ts'
 import type {DeleteTopicsRequest} from '../../../formats/kafka/generated/delete-topics-request.ts'
 import type {DeleteTopicsResponseInit} from '../../../formats/kafka/generated/delete-topics-response.ts'
+import type {DescribeTopicPartitionsRequest} from '../../../formats/kafka/generated/describe-topic-partitions-request.ts'
+import type {DescribeTopicPartitionsResponseInit} from '../../../formats/kafka/generated/describe-topic-partitions-response.ts'
 import type {MetadataRequest} from '../../../formats/kafka/generated/metadata-request.ts'
 import type {MetadataResponseInit} from '../../../formats/kafka/generated/metadata-response.ts'
 import {type Guard, isUnknownId, OPERATION, parted, topicNameOf, withRefused} from './guard.ts'
@@ -98,3 +100,20 @@ export const createPartitions: Guard<CreatePartitionsRequest, CreatePartitionsRe
     ),
   }
 }
+
+/** Its handler has to know which topics a client may see: a page must not end with the name of another one. */
+export type SeeingDescription = DescribeTopicPartitionsRequest & {sees?(topic: string): boolean}
+
+export const describeTopicPartitions: Guard<SeeingDescription, DescribeTopicPartitionsResponseInit> = (
+  request,
+  may,
+) => ({
+  request: {...request, sees: name => may.topic(OPERATION.DESCRIBE, name)},
+  answer: response => ({
+    ...response,
+    topics: response?.topics?.map(t => ({
+      ...t,
+      topicAuthorizedOperations: operationsOf('topic', !t.errorCode, operation => may.topic(operation, t.name ?? '')),
+    })),
+  }),
+})

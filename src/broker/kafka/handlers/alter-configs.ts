@@ -5,9 +5,8 @@ import * as stepRequests from '../../../formats/kafka/generated/incremental-alte
 import * as stepResponses from '../../../formats/kafka/generated/incremental-alter-configs-response.ts'
 import type {Backend, Configs, Refusal} from '../../backend.ts'
 import {api} from '../api.ts'
-import {ConfigType, TOPIC_CONFIGS} from '../configs/definitions.ts'
-import {topicConfig, topicConfigError} from '../configs/topic-configs.ts'
-import {BROKER, TOPIC} from './configs.ts'
+import {ConfigType, valueError} from '../configs/definitions.ts'
+import {type Resource, resourceOf} from '../configs/resources.ts'
 
 /** The operations of IncrementalAlterConfigs (KIP-339). */
 const SET = 0
@@ -21,7 +20,7 @@ interface Step {
   value: string | null
 }
 
-/** Sets all configurations of a topic: those that are not named become the defaults again. */
+/** Sets all configurations of a resource: those that are not named become the defaults again. */
 export const alterConfigs = api<alterRequests.AlterConfigsRequest, alterResponses.AlterConfigsResponseInit>({
   key: 33,
   name: 'AlterConfigs',
@@ -65,54 +64,49 @@ async function alter(
   steps: readonly Step[],
   {anew, validateOnly}: {anew: boolean; validateOnly: boolean},
 ): Promise<Refusal> {
-  // Tools remove throttles that nobody has set when they are done.
-  if (resourceType === BROKER && steps.every(s => s.operation === DELETE)) return {error: 0}
-  if (resourceType === BROKER)
-    return {
-      error: KafkaError.INVALID_REQUEST,
-      message: 'the settings of a broker are those that its cluster was created with',
-    }
-  if (resourceType !== TOPIC)
-    return {error: KafkaError.INVALID_REQUEST, message: `no resources of type ${resourceType} can be configured`}
   if (new Set(steps.map(s => s.name)).size < steps.length)
     return {error: KafkaError.INVALID_REQUEST, message: 'a configuration is named twice'}
-  const topic = backend.metadata.topic(resourceName)
-  if (topic) {
-    const wrong = wrongIn(backend, topic.configs, steps, anew)
-    if (wrong) return wrong
-    if (validateOnly) return {error: 0}
-  }
-  return backend.configureTopic(resourceName, configs => changed(backend, configs, steps, anew))
+  await backend.metadata.caughtUp()
+  const resource = resourceOf(backend, resourceType, resourceName)
+  if ('error' in resource) return resource
+  const wrong = wrongIn(resource, steps, anew)
+  if (wrong) return wrong
+  return validateOnly ? {error: 0} : resource.configure(configs => changed(resource, anew ? {} : configs, steps))
 }
 
-function wrongIn(backend: Backend, now: Configs, steps: readonly Step[], anew: boolean): Refusal | undefined {
+function wrongIn(resource: Resource, steps: readonly Step[], anew: boolean): Refusal | undefined {
+  const {definitions} = resource
+  const invalid = (message: string | undefined): Refusal | undefined =>
+    message === undefined ? undefined : {error: KafkaError.INVALID_CONFIG, message}
   for (const {name, operation, value} of steps) {
-    if (!Object.hasOwn(TOPIC_CONFIGS, name))
-      return {error: KafkaError.INVALID_CONFIG, message: topicConfigError(name, value)}
+    const refused = Object.hasOwn(definitions, name) ? undefined : resource.refuses(name)
+    if (refused) return refused
     if (operation < SET || operation > SUBTRACT)
       return {error: KafkaError.INVALID_REQUEST, message: `operation ${operation} is unknown`}
-    if (operation >= APPEND && TOPIC_CONFIGS[name].type !== ConfigType.LIST)
-      return {error: KafkaError.INVALID_CONFIG, message: `${name} is no list`}
-    if (operation !== DELETE && value === null)
-      return {error: KafkaError.INVALID_CONFIG, message: `${name} cannot be null`}
+    if (operation >= APPEND && definitions[name]?.type !== ConfigType.LIST)
+      return invalid(`${name.slice(0, 100)} is no list`)
+    if (operation !== DELETE && value === null) return invalid(valueError(definitions, name, value))
   }
-  const then = changed(backend, now, steps, anew)
+  const then = changed(resource, anew ? {} : resource.own, steps)
   for (const {name} of steps) {
-    const message = Object.hasOwn(then, name) ? topicConfigError(name, then[name]) : undefined
-    if (message) return {error: KafkaError.INVALID_CONFIG, message}
+    const message = Object.hasOwn(then, name) ? valueError(definitions, name, then[name]) : undefined
+    if (message) return invalid(message)
   }
-  return undefined
+  return invalid(resource.conflict?.(then))
 }
 
-function changed(backend: Backend, now: Configs, steps: readonly Step[], anew: boolean): Record<string, string> {
-  const configs: Record<string, string> = anew ? {} : {...now}
+function changed(resource: Resource, now: Configs, steps: readonly Step[]): Configs {
+  const configs = {...now}
+  const words = (text?: string | null): string[] => (text ?? '').split(',').flatMap(w => w.trim() || [])
+  const present = (name: string): string[] => words(now[name] ?? resource.shown().find(c => c.name === name)?.value)
   for (const {name, operation, value} of steps) {
-    const words = (text: string): string[] => text.split(',').flatMap(w => w.trim() || [])
-    const present = words(topicConfig(name, configs, backend.settings))
-    const given = words(value ?? '')
+    const given = words(value)
     if (operation === DELETE) delete configs[name]
-    else if (operation === APPEND) configs[name] = [...new Set([...present, ...given])].join()
-    else if (operation === SUBTRACT) configs[name] = present.filter(w => !given.includes(w)).join()
+    else if (operation === APPEND) configs[name] = [...new Set([...present(name), ...given])].join()
+    else if (operation === SUBTRACT)
+      configs[name] = present(name)
+        .filter(w => !given.includes(w))
+        .join()
     else configs[name] = value ?? ''
   }
   return configs

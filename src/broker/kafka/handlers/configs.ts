@@ -5,11 +5,8 @@ import * as listRequests from '../../../formats/kafka/generated/list-config-reso
 import * as listResponses from '../../../formats/kafka/generated/list-config-resources-response.ts'
 import type {Backend} from '../../backend.ts'
 import {api} from '../api.ts'
-import {brokerConfigs, type ShownConfig, topicConfigs} from '../configs/topic-configs.ts'
-
-/** The types of resources that have configurations. */
-export const TOPIC = 2
-export const BROKER = 4
+import {BROKER, GROUP, resourceOf, TOPIC} from '../configs/resources.ts'
+import type {ShownConfig} from '../configs/shown.ts'
 
 export const describeConfigs = api<requests.DescribeConfigsRequest, responses.DescribeConfigsResponseInit>({
   key: 32,
@@ -19,6 +16,8 @@ export const describeConfigs = api<requests.DescribeConfigsRequest, responses.De
   read: requests.readDescribeConfigsRequest,
   write: responses.writeDescribeConfigsResponse,
   async answer(request, {backend}) {
+    // They may just have been changed on another node.
+    await backend.metadata.caughtUp()
     return {
       results: request.resources.map(({resourceType, resourceName, configurationKeys}) => {
         const found = configsOf(backend, resourceType, resourceName)
@@ -30,10 +29,11 @@ export const describeConfigs = api<requests.DescribeConfigsRequest, responses.De
           resourceName,
           configs: found
             .filter(c => !named || named.has(c.name))
-            .map(({documentation, name, source, synonyms, type, value}) => ({
+            .map(({documentation, name, readOnly = false, source, synonyms, type, value}) => ({
               name,
               value,
-              readOnly: resourceType === BROKER,
+              readOnly,
+              isSensitive: value === null,
               configSource: source,
               synonyms: request.includeSynonyms ? synonyms : [],
               configType: type,
@@ -50,16 +50,10 @@ function configsOf(
   type: number,
   name: string,
 ): ShownConfig[] | {errorCode: number; errorMessage: string} {
-  if (type === TOPIC) {
-    const topic = backend.metadata.topic(name)
-    return topic
-      ? topicConfigs(topic.configs, backend.settings)
-      : {errorCode: KafkaError.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: `no topic ${name.slice(0, 249)}`}
-  }
-  if (type !== BROKER) return {errorCode: KafkaError.INVALID_REQUEST, errorMessage: `no resources of type ${type}`}
-  return name === '' || name === String(backend.node)
-    ? brokerConfigs(backend.settings)
-    : {errorCode: KafkaError.INVALID_REQUEST, errorMessage: `this is node ${backend.node}: ask the node itself`}
+  if (type === BROKER && name !== '' && name !== String(backend.node))
+    return {errorCode: KafkaError.INVALID_REQUEST, errorMessage: `this is node ${backend.node}: ask the node itself`}
+  const resource = resourceOf(backend, type, name)
+  return 'error' in resource ? {errorCode: resource.error, errorMessage: resource.message ?? ''} : resource.shown()
 }
 
 /** Version 0 asks for the resources of client metrics alone (KIP-714), which do not exist here. */
@@ -80,10 +74,12 @@ export const listConfigResources = api<
     const wanted = (type: number): boolean => resourceTypes.length === 0 || resourceTypes.includes(type)
     const topics = wanted(TOPIC) ? [...backend.metadata.topics()].map(t => t.name) : []
     const brokers = wanted(BROKER) ? backend.metadata.brokers().map(b => String(b.node)) : []
+    const groups = wanted(GROUP) ? backend.configs.names('group') : []
     return {
       configResources: [
         ...topics.map(resourceName => ({resourceName, resourceType: TOPIC})),
         ...brokers.map(resourceName => ({resourceName, resourceType: BROKER})),
+        ...groups.map(resourceName => ({resourceName, resourceType: GROUP})),
       ],
     }
   },

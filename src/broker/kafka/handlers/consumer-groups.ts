@@ -6,6 +6,7 @@ import * as beatRequests from '../../../formats/kafka/generated/consumer-group-h
 import * as beatResponses from '../../../formats/kafka/generated/consumer-group-heartbeat-response.ts'
 import type {MetadataView} from '../../backend.ts'
 import {type Api, api} from '../api.ts'
+import {groupTimes} from '../configs/group-configs.ts'
 import {ASSIGNORS, preferredAssignor} from '../coordinator/consumer/assignors.ts'
 import type {Beat} from '../coordinator/consumer/decisions.ts'
 import {isRefused} from '../coordinator/consumer/group.ts'
@@ -16,8 +17,6 @@ import type {SeeingHeartbeat} from '../guards/groups.ts'
 import {hostOf} from '../guards/guard.ts'
 import {operationsOf} from '../guards/operations.ts'
 
-/** Brokers tell members how often to come. Kafka's 5 s are too long for a lab: a rebalance takes two heartbeats. */
-const HEARTBEAT_MS = 1_000
 /** Names are stored with lengths of 16 bits, and each letter may take 3 bytes. */
 const NAME_LENGTH_MAX = 10_000
 /** From this version on, members choose their ids (KIP-1082). */
@@ -72,7 +71,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
       return {
         memberId,
         memberEpoch: beaten.epoch,
-        heartbeatIntervalMs: HEARTBEAT_MS,
+        heartbeatIntervalMs: groupTimes(backend.configs.get('group', request.groupId)).heartbeatMs,
         assignment: isTold ? {topicPartitions: byTopic(beaten.assigned)} : null,
       }
     },

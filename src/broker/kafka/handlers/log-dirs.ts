@@ -1,3 +1,6 @@
+import {KafkaError} from '../../../formats/kafka/errors.ts'
+import * as alterRequests from '../../../formats/kafka/generated/alter-replica-log-dirs-request.ts'
+import * as alterResponses from '../../../formats/kafka/generated/alter-replica-log-dirs-response.ts'
 import * as requests from '../../../formats/kafka/generated/describe-log-dirs-request.ts'
 import * as responses from '../../../formats/kafka/generated/describe-log-dirs-response.ts'
 import {api} from '../api.ts'
@@ -21,5 +24,32 @@ export const describeLogDirs = api<requests.DescribeLogDirsRequest, responses.De
     }
     const named = [...topics].map(([name, of]) => ({name, partitions: of}))
     return {results: [{errorCode: 0, logDir: path, topics: named, usableBytes: freeBytes}]}
+  },
+})
+
+/** As on a Kafka with one folder: a replica is where it is wanted, or there is no such folder. */
+export const alterReplicaLogDirs = api<
+  alterRequests.AlterReplicaLogDirsRequest,
+  alterResponses.AlterReplicaLogDirsResponseInit
+>({
+  key: 34,
+  name: 'AlterReplicaLogDirs',
+  versions: alterRequests.alterReplicaLogDirsRequestVersions,
+  flexible: alterRequests.alterReplicaLogDirsRequestFlexible,
+  read: alterRequests.readAlterReplicaLogDirsRequest,
+  write: alterResponses.writeAlterReplicaLogDirsResponse,
+  async answer({dirs}, {backend}) {
+    const own = await backend.logDir()
+    const errorOf = (path: string, topic: string, partition: number): number => {
+      if (path !== own.path) return KafkaError.LOG_DIR_NOT_FOUND
+      return backend.partition(topic, partition) ? 0 : KafkaError.REPLICA_NOT_AVAILABLE
+    }
+    const results = dirs.flatMap(({path, topics}) =>
+      topics.map(({name, partitions}) => ({
+        topicName: name,
+        partitions: partitions.map(p => ({partitionIndex: p, errorCode: errorOf(path, name, p)})),
+      })),
+    )
+    return {results}
   },
 })

@@ -82,7 +82,7 @@ function append(
     return refuse(known ? KafkaError.NOT_LEADER_OR_FOLLOWER : KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   }
   if (!records || records.length === 0) return refuse(KafkaError.INVALID_RECORD, 'no record batch')
-  const policy = batchPolicy(topic.configs, backend.settings)
+  const policy = batchPolicy(backend.configs.ofTopic(topic, backend.node), backend.settings)
   if (records.length > policy.bytesMax)
     return refuse(KafkaError.MESSAGE_TOO_LARGE, `${records.length} bytes, ${policy.bytesMax} may be in a batch`)
   const bad = partition.refusalOf(records)

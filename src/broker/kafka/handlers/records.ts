@@ -40,7 +40,7 @@ async function deleteBefore(backend: Backend, topic: string, index: number, offs
   if (!view?.partitions.some(p => p.partition === index)) return refusal(index, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   // As in Kafka, clients cannot delete records of internal topics, nor of topics that are only compacted.
   if (topic.startsWith('__')) return refusal(index, KafkaError.INVALID_TOPIC)
-  if (!deletesOld(view.configs)) return refusal(index, KafkaError.POLICY_VIOLATION)
+  if (!deletesOld(backend.configs.ofTopic(view, backend.node))) return refusal(index, KafkaError.POLICY_VIOLATION)
   const partition = backend.partition(topic, index)
   if (!partition) return refusal(index, KafkaError.NOT_LEADER_OR_FOLLOWER)
   const done = await partition.deleteBefore(offset)

@@ -56,7 +56,7 @@ export const createTopics = api<createRequests.CreateTopicsRequest, createRespon
           errorMessage: null,
           numPartitions: partitions.length,
           replicationFactor: partitions[0]?.replicas.length ?? -1,
-          configs: topicConfigs(configs, backend.settings).map(({name: config, value, source}) => ({
+          configs: topicConfigs(backend, {name, configs}).map(({name: config, value, source}) => ({
             name: config,
             value,
             readOnly: false,

@@ -5,8 +5,6 @@ import type {ConsumerRecord} from './records.ts'
 import {MEMBER_STATE, type Standing} from './standing.ts'
 import {Draft, GroupState} from './state.ts'
 
-/** How long a member may be silent, as in Kafka. Brokers decide that for all members. */
-const SESSION_MS = 45_000
 /** When what could not be written is tried again. */
 const AGAIN_MS = 1_000
 
@@ -19,6 +17,8 @@ interface Timers {
 
 interface Host extends Surroundings {
   clock: Clock
+  /** How long a member may be silent. */
+  sessionMs(): number
   /** Writes all or nothing. Returns 0, or the error when this node no longer coordinates the group. */
   persist(records: readonly ConsumerRecord[]): Promise<number>
   /** Has it members that speak the classic protocol? */
@@ -121,7 +121,9 @@ export class ConsumerGroup {
   #alive(id: string): void {
     const timers = this.#timers.get(id)
     timers?.session.cancel()
-    const session = this.#host.clock.after(SESSION_MS, () => this.#expire(id, () => this.#hasSession(id, session)))
+    const session = this.#host.clock.after(this.#host.sessionMs(), () =>
+      this.#expire(id, () => this.#hasSession(id, session)),
+    )
     this.#timers.set(id, {...timers, session})
   }
 
