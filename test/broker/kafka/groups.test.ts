@@ -227,6 +227,7 @@ describe('consumer groups', () => {
     const error = async (over: RequestOf<'JoinGroup'>) => (await client.ask('JoinGroup', joining(over))).errorCode
     expect(await error({sessionTimeoutMs: 1})).toBe(E.INVALID_SESSION_TIMEOUT)
     expect(await error({sessionTimeoutMs: 2_000_000})).toBe(E.INVALID_SESSION_TIMEOUT)
+    expect(await error({groupId: '', sessionTimeoutMs: 0})).toBe(E.INVALID_GROUP_ID)
     expect(await error({protocols: []})).toBe(E.INCONSISTENT_GROUP_PROTOCOL)
     expect(await error({protocolType: ''})).toBe(E.INCONSISTENT_GROUP_PROTOCOL)
     expect(await error({memberId: 'who'})).toBe(E.UNKNOWN_MEMBER_ID)
@@ -558,6 +559,8 @@ describe('consumer groups', () => {
       [0, 0],
     ])
     expect(await described('nobody', 5)).toMatchObject({errorCode: 0, groupState: 'Dead'})
+    const asked = await client.ask('DescribeGroups', {groups: ['nobody'], includeAuthorizedOperations: true}, 5)
+    expect(asked.groups[0].authorizedOperations).toBeGreaterThan(0)
     expect(await described('nobody')).toMatchObject({errorCode: E.GROUP_ID_NOT_FOUND})
     expect(await described('')).toMatchObject({errorCode: E.INVALID_GROUP_ID})
   })

@@ -43,6 +43,13 @@ describe('quotas', () => {
     expect(await shown([{entityType: 'client-id', matchType: 1}])).toEqual([])
   })
 
+  it('an answer names the client before the user, as those of Kafka do', async () => {
+    const {entries} = await client.ask('AlterClientQuotas', {
+      entries: [{entity: entityOf({user: 'u', 'client-id': 'a'})}],
+    })
+    expect(entries[0].entity.map(e => e.entityType)).toEqual(['client-id', 'user'])
+  })
+
   it('are refused for nobody, for unknown kinds, and with values that cannot be', async () => {
     expect(await set({}, 'producer_byte_rate', 1)).toBe(E.INVALID_REQUEST)
     expect(await set({planet: 'x'}, 'producer_byte_rate', 1)).toBe(E.INVALID_REQUEST)

@@ -47,13 +47,14 @@ export function groupReads(coordinator: GroupCoordinator): Api[] {
     read: describeRequests.readDescribeGroupsRequest,
     write: describeResponses.writeDescribeGroupsResponse,
     async answer(request, {version}) {
+      const authorizedOperations = operationsOf('group', request.includeAuthorizedOperations)
       const one = async (groupId: string): Promise<describeResponses.DescribedGroupInit> => {
         const current = await coordinator.readable(groupId)
         const known = coordinator.group(groupId, 'known')
         const group = current || typeof known === 'number' ? known : KafkaError.NOT_COORDINATOR
         if (typeof group === 'number') return {groupId, errorCode: group}
         if (group?.type !== 'classic') {
-          if (version < UNKNOWN_IS_ERROR) return {groupId, groupState: 'Dead'}
+          if (version < UNKNOWN_IS_ERROR) return {groupId, groupState: 'Dead', authorizedOperations}
           const errorMessage = group ? `${groupId} does not speak the classic protocol` : `no group ${groupId}`
           return {groupId, groupState: 'Dead', errorCode: KafkaError.GROUP_ID_NOT_FOUND, errorMessage}
         }
@@ -71,7 +72,7 @@ export function groupReads(coordinator: GroupCoordinator): Api[] {
             memberMetadata: m.metadata,
             memberAssignment: m.assignment,
           })),
-          authorizedOperations: operationsOf('group', request.includeAuthorizedOperations),
+          authorizedOperations,
         }
       }
       return {groups: await Promise.all(request.groups.map(one))}

@@ -83,6 +83,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
       const names = [request.groupId, request.protocolType, request.groupInstanceId, clientId]
       if ([...names, ...request.protocols.map(p => p.name)].some(name => (name?.length ?? 0) > NAME_LENGTH_MAX))
         return refuse(KafkaError.INVALID_REQUEST)
+      if (request.groupId === '') return refuse(KafkaError.INVALID_GROUP_ID)
       const {sessionTimeoutMs} = request
       if (sessionTimeoutMs < SESSION_MS_MIN || sessionTimeoutMs > SESSION_MS_MAX)
         return refuse(KafkaError.INVALID_SESSION_TIMEOUT)

@@ -79,16 +79,18 @@ const alterQuotas = api<alterRequests.AlterClientQuotasRequest, alterResponses.A
       entries: entries.map(({entity}, n) => ({
         errorCode: refused[n] === undefined ? done.error : KafkaError.INVALID_REQUEST,
         errorMessage: refused[n] ?? done.message ?? null,
-        entity,
+        entity: byType(entity),
       })),
     }
   },
 })
 
+function byType(entity: Entry['entity']): Entry['entity'] {
+  return [...entity].sort((a, b) => (a.entityType < b.entityType ? -1 : 1))
+}
+
 function changesOf({entity, ops}: Entry): QuotaChange[] {
-  const parts = entity
-    .map(({entityName, entityType}) => ({type: entityType, name: entityName}))
-    .sort((a, b) => (a.type < b.type ? -1 : 1))
+  const parts = byType(entity).map(({entityName, entityType}) => ({type: entityType, name: entityName}))
   return ops.map(({key, remove, value}) => (remove ? {entity: parts, key} : {entity: parts, key, value}))
 }
 
