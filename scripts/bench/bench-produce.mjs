@@ -19,6 +19,7 @@ import {
   until,
   withCluster,
 } from './measure.mjs'
+import {transactionCosts} from './transactions.mjs'
 
 const RUNS = 5
 const RUN_MS = 2_000
@@ -59,6 +60,11 @@ export default async function produce() {
       } finally {
         for (const child of relay.children) child.stdin.end()
       }
+      const brokers = nodesOf(here).map(n => n.kafka)
+      await transactionCosts(brokers, [
+        {topic: 'p1', partitions: 1, count: 1},
+        {topic: 'p6', partitions: 6, count: LOADS[0].count},
+      ])
       javaProducer(here)
     }),
   )
