@@ -1,9 +1,6 @@
 import type {Offset} from '../../base/ids.ts'
 
-/**
- * Errors that a client history can show. There are no transactions, so anomalies of transactions (G0, G1c, G2 and
- * others) do not apply.
- */
+/** Errors that a client history can show. Those that only transactions have are in checks/transactions.ts. */
 export type AnomalyKind =
   /** One offset had two values. */
   | 'inconsistent-offsets'
