@@ -4,18 +4,13 @@ import {Kafka, logLevel} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {OFFSETS_TOPIC} from '../../src/base/ids.ts'
 import {partitionOf} from '../../src/broker/kafka/coordinator/shards.ts'
-import {findKafka, type KafkaInstall} from '../../src/engines/kafka/find.ts'
+import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {installedKafka} from '../helpers/installed-kafka.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 const WITHIN = {withinMs: 120_000}
-const kafka = ((): KafkaInstall | undefined => {
-  try {
-    return findKafka({})
-  } catch {
-    return undefined
-  }
-})()
+const kafka = installedKafka()
 
 describe('the consumer group protocol', {timeout: 400_000}, () => {
   let nodes: Nodes

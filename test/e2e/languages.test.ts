@@ -2,22 +2,17 @@ import {execFileSync, spawnSync} from 'node:child_process'
 import {mkdirSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
-import {findKafka, type KafkaInstall} from '../../src/engines/kafka/find.ts'
+import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
 import type {Report} from '../../src/verify/report/report.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
+import {installedKafka} from '../helpers/installed-kafka.ts'
 
 const home = new Home()
 afterAll(() => home.remove(), 60_000)
 
 const programs = join(projectRoot, 'test', 'e2e', 'programs')
 const hasPython = spawnSync('python3', ['-c', 'import kafka']).status === 0
-const kafka = ((): KafkaInstall | undefined => {
-  try {
-    return findKafka({})
-  } catch {
-    return undefined
-  }
-})()
+const kafka = installedKafka()
 
 /** One instance bills orders while `steps` happen. Gives what its report does not let pass, with the reasons. */
 async function trial(steps: string, program: readonly string[], cwd = home.dir): Promise<string[]> {

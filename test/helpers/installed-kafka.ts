@@ -1,0 +1,10 @@
+import {findKafka, type KafkaInstall} from '../../src/engines/kafka/find.ts'
+
+/** Java and the jars of Apache Kafka; undefined where one of them is missing. */
+export function installedKafka(): KafkaInstall | undefined {
+  try {
+    return findKafka({})
+  } catch {
+    return undefined
+  }
+}
