@@ -325,7 +325,7 @@ export const APIS = {
   EndTxn: of({
     key: 26,
     flexible: endTxnRequest.endTxnRequestFlexible,
-    versions: {first: 0, last: 4},
+    versions: endTxnRequest.endTxnRequestVersions,
     write: endTxnRequest.writeEndTxnRequest,
     readRequest: endTxnRequest.readEndTxnRequest,
     read: endTxnResponse.readEndTxnResponse,
@@ -343,7 +343,7 @@ export const APIS = {
   TxnOffsetCommit: of({
     key: 28,
     flexible: txnOffsetCommitRequest.txnOffsetCommitRequestFlexible,
-    versions: {first: 0, last: 4},
+    versions: {first: 0, last: 5},
     write: txnOffsetCommitRequest.writeTxnOffsetCommitRequest,
     readRequest: txnOffsetCommitRequest.readTxnOffsetCommitRequest,
     read: txnOffsetCommitResponse.readTxnOffsetCommitResponse,

@@ -116,7 +116,7 @@ describe('administration of topics', () => {
   it.each([
     ['group.version', 1, 0],
     ['group.version', 0, E.INVALID_UPDATE_VERSION],
-    ['transaction.version', 2, E.INVALID_UPDATE_VERSION],
+    ['share.version', 1, E.INVALID_UPDATE_VERSION],
   ])('UpdateFeatures: %s at level %i is answered with %i', async (feature, maxVersionLevel, errorCode) => {
     expect(await client.ask('UpdateFeatures', {featureUpdates: [{feature, maxVersionLevel}]})).toMatchObject({
       errorCode,

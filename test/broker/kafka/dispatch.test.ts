@@ -133,8 +133,14 @@ describe('Kafka APIs', () => {
 
   it('ApiVersions tells that there is the consumer group protocol, as far as its version can (KIP-1022)', async () => {
     const told = await client.ask('ApiVersions', full('ApiVersions'))
-    expect(told.supportedFeatures).toEqual([{name: 'group.version', minVersion: 0, maxVersion: 1}])
-    expect(told.finalizedFeatures).toEqual([{name: 'group.version', minVersionLevel: 1, maxVersionLevel: 1}])
+    expect(told.supportedFeatures).toEqual([
+      {name: 'group.version', minVersion: 0, maxVersion: 1},
+      {name: 'transaction.version', minVersion: 0, maxVersion: 2},
+    ])
+    expect(told.finalizedFeatures).toEqual([
+      {name: 'group.version', minVersionLevel: 1, maxVersionLevel: 1},
+      {name: 'transaction.version', minVersionLevel: 2, maxVersionLevel: 2},
+    ])
     expect(told.finalizedFeaturesEpoch).toBe(0)
     expect((await client.ask('ApiVersions', full('ApiVersions'), 3)).supportedFeatures).toEqual([])
   })

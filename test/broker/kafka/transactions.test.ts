@@ -1,4 +1,7 @@
 import {beforeEach, describe, expect, it} from 'vitest'
+import {partitionOf} from '../../../src/broker/kafka/coordinator/shards.ts'
+import {transactionRecord} from '../../../src/broker/kafka/transactions/records.ts'
+import {begun} from '../../../src/broker/kafka/transactions/transaction.ts'
 import {KafkaError as E} from '../../../src/formats/kafka/errors.ts'
 import {encodeBatch, iterateRecords, readBatchHeader} from '../../../src/formats/record-batch.ts'
 import {readMarker} from '../../../src/formats/transaction-marker.ts'
@@ -18,8 +21,10 @@ interface Producer {
 describe('transactions', () => {
   let backend: FakeBackend
   let client: KafkaClient
+  let produceVersion: number
 
   beforeEach(async () => {
+    produceVersion = 9
     backend = new FakeBackend()
     client = new KafkaClient(backend)
     for (const topic of [STATE, OFFSETS]) backend.topic(topic, 3)
@@ -47,11 +52,15 @@ describe('transactions', () => {
       transactional: true,
     })
     const topicData = [{name: 'orders', partitionData: [{index, records}]}]
-    const answer = await client.ask('Produce', {transactionalId: 't', acks: -1, timeoutMs: 9_000, topicData}, 9)
+    const answer = await client.ask(
+      'Produce',
+      {transactionalId: 't', acks: -1, timeoutMs: 9_000, topicData},
+      produceVersion,
+    )
     return answer.responses[0].partitionResponses[0].errorCode
   }
 
-  const end = async (producer: Producer, committed = true, version?: number) =>
+  const end = async (producer: Producer, committed = true, version = 4) =>
     (await client.ask('EndTxn', {transactionalId: 't', committed, ...producer}, version)).errorCode
 
   /** What a consumer sees: the values below the last stable offset, without those of aborted transactions. */
@@ -205,7 +214,7 @@ describe('transactions', () => {
     await write(producer, 'b', 1)
     const other = backend.replica('orders', 1)
     other.refuses = {error: E.NOT_LEADER_OR_FOLLOWER}
-    const ending = client.begin('EndTxn', {transactionalId: 't', committed: true, ...producer})
+    const ending = client.begin('EndTxn', {transactionalId: 't', committed: true, ...producer}, 4)
     await client.settled()
     expect([await committed(0), await committed(1)]).toEqual([['a'], []])
     await restart(6)
@@ -223,7 +232,7 @@ describe('transactions', () => {
     const commit = async (offset: number, over: RequestOf<'TxnOffsetCommit'> = {}) => {
       const topics = [{name: 'orders', partitions: [{partitionIndex: 0, committedOffset: offset}]}]
       const request = {transactionalId: 't', groupId: 'g', ...producer, topics, ...over}
-      return (await client.ask('TxnOffsetCommit', request)).topics[0].partitions[0].errorCode
+      return (await client.ask('TxnOffsetCommit', request, 4)).topics[0].partitions[0].errorCode
     }
     const offsets = async (requireStable = false) => {
       const topics = [{name: 'orders', partitionIndexes: [0]}]
@@ -302,5 +311,82 @@ describe('transactions', () => {
       expect(await refused(over)).toBe(E.INVALID_REQUEST)
     expect(await refused({}, STATE)).toBe(E.INVALID_TOPIC)
     expect(backend.replica('orders').batches).toEqual([])
+  })
+
+  describe('with an epoch for each transaction (KIP-890)', () => {
+    beforeEach(() => {
+      produceVersion = 12
+    })
+
+    const next = (producer: Producer, committed = true) =>
+      client.ask('EndTxn', {transactionalId: 't', committed, ...producer}, 5)
+
+    it('writes add their partitions, and what comes late of one transaction does nothing to the next', async () => {
+      const first = await begin()
+      expect(await Promise.all([write(first, 'a'), write(first, 'b', 1)])).toEqual([0, 0])
+      const second = await next(first)
+      expect(second).toMatchObject({errorCode: 0, producerId: first.producerId, producerEpoch: 1})
+      expect(await write(second, 'aborted')).toBe(0)
+      for (const index of [0, 1]) expect(await write(first, 'late', index, 1)).toBe(E.INVALID_PRODUCER_EPOCH)
+      expect((await next(first)).errorCode).toBe(E.PRODUCER_FENCED)
+      expect((await next(second, false)).producerEpoch).toBe(2)
+      expect([await committed(0), await committed(1)]).toEqual([['a'], ['b']])
+    })
+
+    it('an end that is asked for again has the same answer, from the next coordinator too', async () => {
+      const first = await begin()
+      await write(first, 'a')
+      const second = await next(first)
+      await restart(9)
+      expect(await next(first)).toEqual({...second, errorCode: 0})
+      expect((await next(first, false)).errorCode).toBe(E.INVALID_TXN_STATE)
+      expect((await next(second)).errorCode).toBe(E.INVALID_TXN_STATE)
+    })
+
+    it('a producer that was fenced is not given the epoch of its successor', async () => {
+      const [old, young] = [await begin(), await begin()]
+      await add(young)
+      await end(young)
+      await restart(9)
+      expect((await next(old)).errorCode).toBe(E.PRODUCER_FENCED)
+    })
+
+    it('an abort before any write has arrived keeps those writes out', async () => {
+      const first = await begin()
+      expect((await next(first, false)).producerEpoch).toBe(1)
+      expect(await write(first, 'late')).toBe(E.INVALID_PRODUCER_EPOCH)
+    })
+
+    it('what took too long cannot be committed; its producer aborts, and goes on', async () => {
+      const first = await begin()
+      await write(first, 'slow')
+      await backend.clock.advance(TIMEOUT_MS)
+      expect((await next(first)).errorCode).toBe(E.PRODUCER_FENCED)
+      expect(await write(await next(first, false), 'a')).toBe(0)
+    })
+
+    it('offsets add their group', async () => {
+      const first = await begin()
+      const topics = [{name: 'orders', partitionIndexes: [0], partitions: [{partitionIndex: 0, committedOffset: 5}]}]
+      await client.ask('TxnOffsetCommit', {transactionalId: 't', groupId: 'g', ...first, topics}, 5)
+      await next(first)
+      const {groups} = await client.ask('OffsetFetch', {groups: [{groupId: 'g', topics}]}, 8)
+      expect(groups[0].topics[0].partitions[0].committedOffset).toBe(5)
+    })
+
+    it('after the last epoch the producer goes on with another id, however often it asks', async () => {
+      const last = {...begun(undefined, undefined, 7, TIMEOUT_MS), producerEpoch: 32_766}
+      const records = [{...transactionRecord('t', last, 1), timestamp: 1}]
+      await backend.replica(STATE, partitionOf('t')).append(encodeBatch({records}), -1, {internal: true})
+      await restart(9)
+      await write(last, 'a')
+      const renewed = await next(last)
+      expect(renewed).toMatchObject({errorCode: 0, producerId: 1_000, producerEpoch: 0})
+      await restart(10)
+      expect(await next(last)).toEqual(renewed)
+      await write(renewed, 'b')
+      await next(renewed)
+      expect(await committed()).toEqual(['a', 'b'])
+    })
   })
 })

@@ -4,15 +4,18 @@ import * as requests from '../../../formats/kafka/generated/update-features-requ
 import * as responses from '../../../formats/kafka/generated/update-features-response.ts'
 import {api} from '../api.ts'
 
-/** The one feature: the consumer group protocol is in force. */
-const FEATURE = 'group.version'
-const LEVEL = 1
+/** In force: the consumer group protocol (KIP-848), and an epoch for each transaction (KIP-890). */
+const LEVELS: ReadonlyMap<string, number> = new Map([
+  ['group.version', 1],
+  ['transaction.version', 2],
+])
 
 /** For an answer to ApiVersions. KIP-1022: before version 4, no feature could be told that may be off. */
 export function featuresOf(version: number): ApiVersionsResponseInit {
   return {
-    supportedFeatures: version < 4 ? [] : [{name: FEATURE, minVersion: 0, maxVersion: LEVEL}],
-    finalizedFeatures: [{name: FEATURE, minVersionLevel: LEVEL, maxVersionLevel: LEVEL}],
+    supportedFeatures:
+      version < 4 ? [] : [...LEVELS].map(([name, level]) => ({name, minVersion: 0, maxVersion: level})),
+    finalizedFeatures: [...LEVELS].map(([name, level]) => ({name, minVersionLevel: level, maxVersionLevel: level})),
     finalizedFeaturesEpoch: 0,
   }
 }
@@ -26,7 +29,7 @@ export const updateFeatures = api<requests.UpdateFeaturesRequest, responses.Upda
   read: requests.readUpdateFeaturesRequest,
   write: responses.writeUpdateFeaturesResponse,
   async answer({featureUpdates}) {
-    const levelOf = (feature: string): number => (feature === FEATURE ? LEVEL : 0)
+    const levelOf = (feature: string): number => LEVELS.get(feature) ?? 0
     const other = featureUpdates.find(u => u.maxVersionLevel !== levelOf(u.feature))
     if (!other) return {errorMessage: null, results: featureUpdates.map(({feature}) => ({feature, errorMessage: null}))}
     const errorMessage = `${other.feature.slice(0, 100)} stays at level ${levelOf(other.feature)} on this broker`

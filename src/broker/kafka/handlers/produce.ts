@@ -12,6 +12,8 @@ import {within} from '../within.ts'
 const BY_ID = 13
 /** From this version on, zstd batches may be sent (KIP-110). */
 const ZSTD = 7
+/** From this version on, a write adds its partition to the transaction (KIP-890). */
+const ADDS_ITSELF = 12
 
 type Answered = responses.PartitionProduceResponseInit
 
@@ -108,8 +110,9 @@ function append(
     })
   const {transactionalId} = request
   if (transactionalId === null) return take()
-  const {producerEpoch, producerId} = readBatchHeader(records)
-  return verification.whenKnown(partition, {transactionalId, producerId, producerEpoch}, known => {
+  const {producerEpoch, producerId, transactional} = readBatchHeader(records)
+  const verifyOnly = version < ADDS_ITSELF || !transactional
+  return verification.whenKnown(partition, {transactionalId, producerId, producerEpoch, verifyOnly}, known => {
     if (!('error' in known)) return take(known)
     // Producers know this one from the time before transactions.
     const fenced = known.error === KafkaError.PRODUCER_FENCED

@@ -7,8 +7,10 @@ import type {GroupCoordinator} from '../coordinator/coordinator.ts'
 import {partitionOf} from '../coordinator/shards.ts'
 import type {Verification} from '../transactions/verification.ts'
 
-/** Later versions belong to a protocol that is not spoken here (KIP-890). */
-const VERSIONS = {...requests.txnOffsetCommitRequestVersions, last: 4}
+/** From this version on, the offsets add their group to the transaction (KIP-890). */
+const ADDS_ITSELF = 5
+/** Later versions name topics by their ids. */
+const VERSIONS = {...requests.txnOffsetCommitRequestVersions, last: 5}
 
 /** Offsets that a consumer group commits as a part of a producer's transaction. */
 export function txnOffsetCommit(groups: GroupCoordinator, verification: Verification): Api {
@@ -19,7 +21,7 @@ export function txnOffsetCommit(groups: GroupCoordinator, verification: Verifica
     flexible: requests.txnOffsetCommitRequestFlexible,
     read: requests.readTxnOffsetCommitRequest,
     write: responses.writeTxnOffsetCommitResponse,
-    async answer(request, {backend}) {
+    async answer(request, {backend, version}) {
       const {groupId, producerEpoch, producerId, transactionalId} = request
       const offsets = request.topics.flatMap(t =>
         t.partitions.map(p => ({
@@ -33,10 +35,11 @@ export function txnOffsetCommit(groups: GroupCoordinator, verification: Verifica
       const all = (error: number): number[] => offsets.map(() => error)
       const wrong = await mayCommit(groups, request)
       const log = backend.partition(OFFSETS_TOPIC, partitionOf(groupId))
+      const producer = {transactionalId, producerId, producerEpoch, verifyOnly: version < ADDS_ITSELF}
       const errors =
         wrong || !log
           ? all(wrong || KafkaError.NOT_COORDINATOR)
-          : await verification.whenKnown(log, {transactionalId, producerId, producerEpoch}, known =>
+          : await verification.whenKnown(log, producer, known =>
               'error' in known
                 ? all(
                     known.error === KafkaError.NOT_ENOUGH_REPLICAS ? KafkaError.COORDINATOR_NOT_AVAILABLE : known.error,

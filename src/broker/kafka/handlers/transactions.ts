@@ -20,8 +20,8 @@ import type {Identity} from '../transactions/transaction.ts'
 
 /** From this version of AddPartitionsToTxn on, one request has many transactions. Only brokers use it. */
 const MANY = 4
-/** EndTxn 5 belongs to a protocol in which every transaction has its own epoch (KIP-890). It is not spoken here. */
-const END_VERSIONS = {...endRequests.endTxnRequestVersions, last: 4}
+/** From this version of EndTxn on, every transaction has its own epoch (KIP-890). */
+const OWN_EPOCH = 5
 
 /** What older clients know of a producer that was fenced. */
 function forVersion(error: number, version: number, knowsFenced: number): number {
@@ -144,11 +144,15 @@ export function transactionApis(
   const end = api<endRequests.EndTxnRequest, endResponses.EndTxnResponseInit>({
     key: 26,
     name: 'EndTxn',
-    versions: END_VERSIONS,
+    versions: endRequests.endTxnRequestVersions,
     flexible: endRequests.endTxnRequestFlexible,
     read: endRequests.readEndTxnRequest,
     write: endResponses.writeEndTxnResponse,
     async answer(request, {version}) {
+      if (version >= OWN_EPOCH) {
+        const next = await coordinator.endWithEpoch(request.transactionalId, request, request.committed)
+        return typeof next === 'number' ? {errorCode: next} : next
+      }
       const error = await coordinator.end(request.transactionalId, request, request.committed)
       return {errorCode: forVersion(error, version, 2)}
     },

@@ -12,10 +12,13 @@ import {
   begun,
   ended,
   ending,
+  endingWithEpoch,
   type Identity,
   isEnding,
+  isUsedUp,
   mayBegin,
   needsId,
+  renewed,
   type Transaction,
   withPlaces,
 } from './transaction.ts'
@@ -101,11 +104,21 @@ export class TransactionCoordinator {
 
   /** Settles when these partitions take part in the producer's transaction, which this may begin. */
   async add(id: string, producer: Identity, places: readonly string[]): Promise<number> {
-    const found = await this.#of(id, producer)
-    if (typeof found === 'number') return found
-    const {entry, shard, transaction} = found
-    if (transaction.state === 'Ongoing' && places.every(place => transaction.places.includes(place))) return 0
-    return this.#store(shard, id, entry, transaction, withPlaces(transaction, places, this.#backend.io.clock.wallMs()))
+    for (;;) {
+      const found = await this.#of(id, producer)
+      if (typeof found === 'number') return found
+      const {entry, shard, transaction} = found
+      if (transaction.state === 'Ongoing' && places.every(place => transaction.places.includes(place))) return 0
+      // The leaders of several partitions ask at once, and another one was first.
+      if (entry.busy) continue
+      return this.#store(
+        shard,
+        id,
+        entry,
+        transaction,
+        withPlaces(transaction, places, this.#backend.io.clock.wallMs()),
+      )
+    }
   }
 
   /** Does this partition take part in the producer's open transaction? */
@@ -127,6 +140,31 @@ export class TransactionCoordinator {
     const error = await this.#store(shard, id, entry, transaction, ending(transaction, committed, false))
     if (!error) await this.#idle(id, this.#untilMs())
     return error
+  }
+
+  /**
+   * Ends a transaction and its epoch, and gives the producer the next one (KIP-890). Not before all partitions have
+   * their markers: the producer writes to them next, without asking here.
+   */
+  async endWithEpoch(id: string, producer: Identity, committed: boolean): Promise<Identity | number> {
+    const found = await this.#idle(id, this.#untilMs())
+    if (typeof found === 'number') return found
+    const {entry, shard} = found
+    const before = entry?.transaction
+    if (!entry || !before) return KafkaError.INVALID_PRODUCER_ID_MAPPING
+    let next = endingWithEpoch(before, producer, committed)
+    if (typeof next === 'number') return next
+    if (next !== before) {
+      const over = (await this.#store(shard, id, entry, before, next)) || (await this.#idle(id, this.#untilMs()))
+      if (typeof over === 'number') return over
+      if (isUsedUp(next)) return this.endWithEpoch(id, producer, committed)
+    } else if (isUsedUp(before)) {
+      const allocated = await this.#backend.allocateProducerId()
+      next = renewed(before, allocated.producerId)
+      const error = allocated.error || (await this.#store(shard, id, entry, before, next))
+      if (error) return error
+    }
+    return {producerId: next.producerId, producerEpoch: next.producerEpoch}
   }
 
   /** Undefined: nobody has used this transactional id. */

@@ -6,12 +6,14 @@ import {
 } from '../../../formats/kafka/generated/transaction-log-value.ts'
 import {WireReader, WireWriter} from '../../../formats/kafka/wire.ts'
 import type {KeyAndValue} from '../coordinator/key-and-value.ts'
-import {STATES, type Transaction} from './transaction.ts'
+import {endedItsEpoch, formerIdentity, STATES, type Transaction} from './transaction.ts'
 
 /** Records of `__transaction_state`, in Kafka's own formats. */
 const KEY = 0
 /** The first version with the previous producer id. */
 const VALUE = 1
+/** The version of a transaction whose epoch ends with it. */
+const OWN_EPOCH = 2
 
 export function transactionRecord(id: string, transaction: Transaction, nowMs: number): KeyAndValue {
   const key = new WireWriter(64)
@@ -29,6 +31,7 @@ export function transactionRecord(id: string, transaction: Transaction, nowMs: n
     transactionPartitions: byTopic(places).map(({topic, partitions}) => ({topic, partitionIds: partitions})),
     transactionLastUpdateTimestampMs: Math.round(nowMs),
     transactionStartTimestampMs: Math.round(startedMs),
+    clientTransactionVersion: endedItsEpoch(transaction) ? OWN_EPOCH : 0,
   }
   writeTransactionLogValue(w, fields, VALUE)
   return {key: key.written(), value: w.written()}
@@ -49,7 +52,7 @@ export function readTransactionRecord(
     producerId: v.producerId,
     producerEpoch: v.producerEpoch,
     previousProducerId: v.previousProducerId,
-    lastEpoch: -1,
+    lastEpoch: v.clientTransactionVersion === OWN_EPOCH ? formerIdentity(v).producerEpoch : -1,
     timeoutMs: v.transactionTimeoutMs,
     state: STATES[v.transactionStatus] ?? 'Dead',
     places: (v.transactionPartitions ?? []).flatMap(t => t.partitionIds.map(p => groupName(t.topic, p))),

@@ -1,3 +1,5 @@
+import {KafkaError} from '../../../formats/kafka/errors.ts'
+
 /** The states by their names in Kafka's protocol; their places are the numbers in its log. */
 export const STATES = [
   'Empty',
@@ -24,7 +26,7 @@ export interface Identity {
 export interface Transaction extends Identity {
   /** The producer id before this one, whose epochs were used up; -1: there was none. */
   previousProducerId: number
-  /** The epoch from which its owner came to this one; -1: not known. It is not in the log. */
+  /** The epoch from which its owner came to this one; -1: not known. In the log only where an end raised it. */
   lastEpoch: number
   timeoutMs: number
   state: TransactionState
@@ -95,7 +97,10 @@ export function withPlaces(transaction: Transaction, places: readonly string[], 
   }
 }
 
-/** `fence`: its producer cannot go on, because it was silent for too long or another one begins. */
+/**
+ * `fence`: its epoch ends with it. Its producer was silent for too long, another one begins, or it takes a new epoch
+ * for each transaction.
+ */
 export function ending(transaction: Transaction, committed: boolean, fence: boolean): Transaction {
   const state = committed ? 'PrepareCommit' : 'PrepareAbort'
   const {producerEpoch} = transaction
@@ -107,4 +112,47 @@ export function ending(transaction: Transaction, committed: boolean, fence: bool
 export function ended(transaction: Transaction): Transaction {
   const state = transaction.state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort'
   return {...transaction, state, places: [], startedMs: -1}
+}
+
+/** The transaction is decided, and its epoch has ended with it. */
+export function endedItsEpoch({lastEpoch, state}: Transaction): boolean {
+  return lastEpoch >= 0 && state !== 'Empty'
+}
+
+/** Who the producer was before the end of a transaction gave it this epoch. */
+export function formerIdentity(now: Identity & {previousProducerId: number}): Identity {
+  return now.producerEpoch === 0
+    ? {producerId: now.previousProducerId, producerEpoch: EPOCH_LAST}
+    : {producerId: now.producerId, producerEpoch: now.producerEpoch - 1}
+}
+
+/** Its epoch is only good for markers. */
+export function isUsedUp({producerEpoch}: Identity): boolean {
+  return producerEpoch > EPOCH_LAST
+}
+
+/** The same outcome under a producer id that has all its epochs left. */
+export function renewed(transaction: Transaction, producerId: number): Transaction {
+  return {...transaction, producerId, producerEpoch: 0, previousProducerId: transaction.producerId}
+}
+
+/**
+ * What becomes of a request to end a transaction together with its epoch (KIP-890): the error, the transaction that
+ * ends, or the same one when it has ended so already.
+ */
+export function endingWithEpoch(
+  transaction: Transaction,
+  producer: Identity,
+  committed: boolean,
+): Transaction | number {
+  const {producerEpoch, producerId, state} = transaction
+  const former = endedItsEpoch(transaction) ? formerIdentity(transaction) : undefined
+  if (former?.producerId === producer.producerId && former.producerEpoch === producer.producerEpoch) {
+    if (committed === (state === 'CompleteCommit')) return transaction
+    return committed ? KafkaError.PRODUCER_FENCED : KafkaError.INVALID_TXN_STATE
+  }
+  if (producerId !== producer.producerId) return KafkaError.INVALID_PRODUCER_ID_MAPPING
+  if (producerEpoch !== producer.producerEpoch || isUsedUp(producer)) return KafkaError.PRODUCER_FENCED
+  // An abort needs no open transaction: the write that would open it may still be on its way.
+  return committed && state !== 'Ongoing' ? KafkaError.INVALID_TXN_STATE : ending(transaction, committed, true)
 }

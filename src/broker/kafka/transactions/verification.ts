@@ -33,6 +33,8 @@ const PASSING: ReadonlySet<number> = new Set([
 /** A transactional producer, with its transactional id. */
 export interface TransactionalProducer extends Identity {
   transactionalId: string
+  /** It has added the partition to its transaction itself. Otherwise its first write there does that. */
+  verifyOnly: boolean
 }
 
 /**
@@ -90,13 +92,15 @@ export class Verification {
   }
 
   async #once(producer: TransactionalProducer, topic: string, partition: number, withinMs: number): Promise<number> {
-    const {transactionalId} = producer
+    const {transactionalId, verifyOnly} = producer
     const broker = this.#coordinator.coordinatorOf(transactionalId)
     if (!broker) return KafkaError.COORDINATOR_NOT_AVAILABLE
     if (broker.node === this.#backend.node)
-      return this.#coordinator.includes(transactionalId, producer, [groupName(topic, partition)])
+      return this.#coordinator[verifyOnly ? 'includes' : 'add'](transactionalId, producer, [
+        groupName(topic, partition),
+      ])
     const request: AddPartitionsToTxnRequestInit = {
-      transactions: [{...producer, verifyOnly: true, topics: [{name: topic, partitions: [partition]}]}],
+      transactions: [{...producer, topics: [{name: topic, partitions: [partition]}]}],
     }
     const answer = await askBroker(this.#backend, broker, ADD_PARTITIONS, request, withinMs)
     const [result] = answer?.resultsByTransaction ?? []
