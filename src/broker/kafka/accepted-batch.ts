@@ -17,6 +17,14 @@ import {maxMessageBytes} from './configs/topic-configs.ts'
 /** A compressed batch may grow to so many times the size limit of batches, but not beyond the limit of readers. */
 const GROWS_MAX = 32
 
+/** So that an answer stays small, however many records were packed into a batch. */
+const CULPRITS_MAX = 10_000
+
+interface Refused extends BatchRefusal {
+  /** The places in the batch of the records for which it is refused (KIP-467). */
+  culprits?: number[]
+}
+
 /** What a topic wants of the batches that it takes. */
 export interface BatchPolicy {
   bytesMax: number
@@ -64,7 +72,7 @@ export function afterLookingInside<T>(
   partition: Partition,
   batch: Uint8Array,
   policy: BatchPolicy,
-  append: (accepted: Uint8Array | BatchRefusal) => T | Promise<T>,
+  append: (accepted: Uint8Array | Refused) => T | Promise<T>,
 ): T | Promise<T> {
   const before = busy.get(partition)
   const {compression} = readBatchHeader(batch)
@@ -81,11 +89,7 @@ export function afterLookingInside<T>(
   })
 }
 
-async function lookInside(
-  backend: Backend,
-  batch: Uint8Array,
-  policy: BatchPolicy,
-): Promise<Uint8Array | BatchRefusal> {
+async function lookInside(backend: Backend, batch: Uint8Array, policy: BatchPolicy): Promise<Uint8Array | Refused> {
   const header = readBatchHeader(batch)
   const {compression = 'none', recordCount} = header
   const packed = batch.subarray(BATCH_HEADER_BYTES)
@@ -104,23 +108,37 @@ async function lookInside(
     const refused = checkRecords(records, recordCount)
     if (refused) return refused
   }
-  if (policy.keyed)
-    for (const {key, offset} of recordsIn(records, {...header, baseOffset: 0}))
-      if (!key)
-        return {error: KafkaError.INVALID_RECORD, message: `record ${offset} has no key, and the topic is compacted`}
-  if (policy.timestamps) {
-    const now = backend.io.clock.wallMs()
-    const {afterMs, beforeMs} = policy.timestamps
-    for (const {timestamp} of recordsIn(records, header))
-      if (timestamp < now - beforeMs || timestamp > now + afterMs)
-        return {
-          error: KafkaError.INVALID_TIMESTAMP,
-          message: `timestamp ${timestamp} is too far from ${Math.round(now)}`,
-        }
+  if (policy.keyed || policy.timestamps) {
+    const refused = refusedRecords(recordsIn(records, header), policy, backend.io.clock.wallMs())
+    if (refused) return refused
   }
   const wanted = policy.compression ?? compression
   if (wanted === compression) return batch
   const repacked = wanted === 'none' ? records : await backend.io.pack(wanted, records, policy.level)
   // Without the codec, the batch stays as its producer packed it.
   return repacked ? repackBatch(batch, wanted, repacked) : batch
+}
+
+/** Why the first record that the topic does not take is refused, and which others are. */
+function refusedRecords(
+  records: ReturnType<typeof recordsIn>,
+  {keyed, timestamps}: BatchPolicy,
+  nowMs: number,
+): Refused | undefined {
+  let first: BatchRefusal | undefined
+  const culprits: number[] = []
+  let at = -1
+  for (const {key, timestamp} of records) {
+    at++
+    if (keyed && !key)
+      first ??= {error: KafkaError.INVALID_RECORD, message: `record ${at} has no key, and the topic is compacted`}
+    else if (timestamps && (timestamp < nowMs - timestamps.beforeMs || timestamp > nowMs + timestamps.afterMs))
+      first ??= {
+        error: KafkaError.INVALID_TIMESTAMP,
+        message: `timestamp ${timestamp} is too far from ${Math.round(nowMs)}`,
+      }
+    else continue
+    if (culprits.push(at) === CULPRITS_MAX) break
+  }
+  return first && {...first, culprits}
 }

@@ -112,6 +112,15 @@ describe('configurations of topics', () => {
       expect([...iterateRecords(stored)].map(r => r.timestamp)).toEqual([now, now])
     })
 
+    it('a batch that is refused for some of its records names each of them (KIP-467)', async () => {
+      const named = async (configs: Record<string, string>, batch: Uint8Array) =>
+        (await produce(configs, batch)).recordErrors.map(e => e.batchIndex)
+      const records = [undefined, utf8('k'), undefined].map(key => ({key, timestamp: 1}))
+      expect(await named({'cleanup.policy': 'compact'}, encodeBatch({records}))).toEqual([0, 2])
+      const now = backend.clock.wallMs()
+      expect(await named({'message.timestamp.after.max.ms': '1000'}, at(now, now + 2_000))).toEqual([1])
+    })
+
     it('a timestamp too far from the clock of the leader is refused; without a limit each is taken', async () => {
       const now = backend.clock.wallMs()
       const after = {'message.timestamp.after.max.ms': '1000'}

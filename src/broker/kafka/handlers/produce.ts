@@ -93,7 +93,10 @@ function append(
     return refuse(KafkaError.UNSUPPORTED_COMPRESSION_TYPE, 'zstd needs a newer version of Produce')
   const take = (options?: AppendOptions): Answered | Promise<Answered> =>
     afterLookingInside(backend, partition, records, policy, accepted => {
-      if ('error' in accepted) return refuse(accepted.error, accepted.message)
+      if ('error' in accepted) {
+        const recordErrors = accepted.culprits?.map(batchIndex => ({batchIndex}))
+        return {...refuse(accepted.error, accepted.message), recordErrors}
+      }
       const appendedMs = policy.appendTime ? Math.round(backend.io.clock.wallMs()) : -1
       if (policy.appendTime) stampAppendTime(accepted, appendedMs)
       return partition.append(accepted, acks, options).then(done =>
