@@ -71,6 +71,7 @@ describe('authorisation', () => {
     expect(listed.topics[0].partitions[0].errorCode).toBe(0)
     const read = await alice.ask('Fetch', {topics: [topic]}, 12)
     expect(read.responses[0].partitions[0].errorCode).toBe(TOPIC_AUTHORIZATION_FAILED)
+    expect(read.responses[0].partitions[0].records, 'librdkafka cannot read null here').toHaveLength(0)
     const record = {name: 'orders', partitionData: [{index: 0, records: null}]}
     const written = await alice.ask('Produce', {acks: -1, topicData: [record]}, 9)
     expect(written.responses[0].partitionResponses[0].errorCode).toBe(TOPIC_AUTHORIZATION_FAILED)

@@ -47,7 +47,12 @@ export const fetch: Guard<FetchRequest, FetchResponseInit> = (request, may, {bac
   const refused = denied.map(({topic, topicId, partitions}) => ({
     topic,
     topicId,
-    partitions: partitions.map(({partition}) => ({partitionIndex: partition, errorCode, highWatermark: -1})),
+    partitions: partitions.map(({partition}) => ({
+      partitionIndex: partition,
+      errorCode,
+      highWatermark: -1,
+      records: [],
+    })),
   }))
   return {
     // What is refused is told at once: nothing is waited for.
