@@ -40,6 +40,14 @@ describe('DeleteRecords', () => {
     expect((await ask('orders', [0, 0]))[1]).toEqual([1, E.NOT_LEADER_OR_FOLLOWER, -1])
   })
 
+  it('a request without a timeout waits for its commit', async () => {
+    backend.replica('orders', 0).hold = true
+    const asked = ask('orders', [0], 0)
+    await backend.clock.advance(100)
+    backend.replica('orders', 0).release()
+    expect(await asked).toEqual([[0, 0, 0]])
+  })
+
   it('what is not committed in time is answered as such; it may still happen', async () => {
     backend.replica('orders', 0).hold = true
     const asked = client.begin('DeleteRecords', {

@@ -6,6 +6,9 @@ import {deletesOld} from '../../partition/retention-rule.ts'
 import {api} from '../api.ts'
 import {within} from '../within.ts'
 
+/** With a timeout of 0, Kafka's leader still deletes its own records first. Here that takes a commit. */
+const COMMIT_MS = 5_000
+
 type Answered = responses.DeleteRecordsPartitionResultInit
 
 /** KIP-107: answered when the new log start is committed. */
@@ -20,7 +23,7 @@ export const deleteRecords = api<requests.DeleteRecordsRequest, responses.Delete
     const asked = request.topics.flatMap(({name, partitions}) => partitions.map(p => ({name, ...p})))
     const answered = await within(
       backend,
-      request.timeoutMs,
+      request.timeoutMs > 0 ? request.timeoutMs : COMMIT_MS,
       asked.map(({name, offset, partitionIndex}) => deleteBefore(backend, name, partitionIndex, offset)),
       n => refusal(asked[n].partitionIndex, KafkaError.REQUEST_TIMED_OUT),
     )
