@@ -5,8 +5,6 @@ import type {NodeId} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import {type Codecs, loadCodec, plainCodecs} from '../../formats/kafka/codecs.ts'
 import type {BatchHeader} from '../../formats/record-batch.ts'
-import {readTail} from '../../inspect/tail.ts'
-import {tailLine} from './totals.ts'
 import {FileWindow, WINDOW_BYTES} from '../../inspect/file-window.ts'
 import {
   type KafkaFile,
@@ -18,6 +16,7 @@ import {
 import {countRecords, type RecordSaid, recordsOf} from '../../inspect/kafka/records.ts'
 import {type KafkaSeen, walkKafka} from '../../inspect/kafka/segment.ts'
 import {readSideFile} from '../../inspect/kafka/side-files.ts'
+import {readTail} from '../../inspect/tail.ts'
 import type {FaultyBytes} from '../../inspect/verify.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {groupOf} from '../nodes.ts'
@@ -25,6 +24,7 @@ import type {Printer} from '../render/printer.ts'
 import {sanitise, shortened} from '../render/sanitise.ts'
 import {tildePath} from '../status-table.ts'
 import {NODE_WORD, nodeDirs} from './sources.ts'
+import {tailLine} from './totals.ts'
 
 const METADATA_LOG = '__cluster_metadata-0'
 const VALUE_SHOWN_MAX = 200

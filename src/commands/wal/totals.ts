@@ -1,7 +1,7 @@
 import {basename} from 'node:path'
-import type {Tail} from '../../inspect/tail.ts'
 import {formatBytes, formatCount} from '../../base/units.ts'
 import type {GroupReading} from '../../inspect/reading.ts'
+import type {Tail} from '../../inspect/tail.ts'
 import type {Seen} from '../../inspect/walk.ts'
 import {sanitise} from '../render/sanitise.ts'
 

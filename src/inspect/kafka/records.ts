@@ -7,7 +7,13 @@ import {readSnapshotFooterRecord} from '../../formats/kafka/generated/snapshot-f
 import {readSnapshotHeaderRecord} from '../../formats/kafka/generated/snapshot-header-record.ts'
 import {readVotersRecord} from '../../formats/kafka/generated/voters-record.ts'
 import {WireReader} from '../../formats/kafka/wire.ts'
-import {BATCH_HEADER_BYTES, type BatchHeader, hasItsRecords, type KafkaRecord, recordsIn} from '../../formats/record-batch.ts'
+import {
+  BATCH_HEADER_BYTES,
+  type BatchHeader,
+  hasItsRecords,
+  type KafkaRecord,
+  recordsIn,
+} from '../../formats/record-batch.ts'
 import {oldRecords} from './old-messages.ts'
 
 /** A record of a Kafka log, with its meaning if that is known. */
