@@ -216,8 +216,8 @@ export function someOf(groups: readonly string[]): string {
 
 export function lossInWords(loss: Loss): string {
   if (loss.lost === 'term') {
-    const vote = loss.vote ? ` and its vote for n${loss.vote}: it can vote a second time in that term` : ''
-    return `n${loss.node} has FORGOTTEN term ${loss.term}${vote}`
+    if (!loss.vote) return `n${loss.node} has FORGOTTEN what it had stored of term ${loss.term}`
+    return `n${loss.node} has FORGOTTEN its vote for n${loss.vote} in term ${loss.term}: it can vote a second time there`
   }
   const entries = `committed metadata entries ${loss.from} to ${loss.to}`
   return loss.lost === 'entries'

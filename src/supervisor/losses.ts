@@ -31,11 +31,11 @@ export class Losses {
     if (state) this.#before.set(n.config.node, {term: state.term, vote: state.vote, commit: state.commit})
   }
 
-  /** A node is up again: what it has lost. */
-  started(n: Watched): Loss[] {
+  /** A node is up again: what it has lost. `onDisk`: the group as it lay there before, where that can be read. */
+  started(n: Watched, onDisk?: {hardState?: object}): Loss[] {
     const {node} = n.config
     const [before, told] = [this.#before.get(node), n.told()]
-    const losses = before && told ? compare(node, before, told) : []
+    const losses = before && told ? compare(node, before, told, onDisk !== undefined && !onDisk.hardState) : []
     for (const loss of losses) {
       this.#tell(loss)
       if (loss.lost === 'entries') this.#lacked.set(n, loss)
@@ -62,9 +62,17 @@ export class Losses {
   }
 }
 
-function compare(node: NodeId, {term, vote, commit}: Before, {hardState, entries}: LogTold): Loss[] {
+/** Without its `quorum-state` Kafka takes the term from its log, which says nothing of a vote. */
+function compare(
+  node: NodeId,
+  {term, vote, commit}: Before,
+  {hardState, entries}: LogTold,
+  hasNoState: boolean,
+): Loss[] {
   const losses: Loss[] = []
-  if (hardState && hardState.term < term) losses.push({lost: 'term', node, term, vote})
+  const recoveredTerm = hasNoState ? 0 : (hardState?.term ?? term)
+  const lostVote = recoveredTerm === term && Boolean(vote) && hardState?.vote === 0
+  if (recoveredTerm < term || lostVote) losses.push({lost: 'term', node, term, vote})
   const last = entries?.lastIndex
   if (last !== undefined && commit > 0 && last < commit)
     losses.push({lost: 'entries', node, from: last + 1, to: commit})

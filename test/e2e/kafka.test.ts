@@ -1,5 +1,5 @@
 import {execFileSync} from 'node:child_process'
-import {readFileSync} from 'node:fs'
+import {readFileSync, rmSync, truncateSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {cacheDir} from '../../src/engines/kafka/find.ts'
@@ -37,7 +37,8 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
   it('verify recovery passes: every check, on every node', async () => {
     const out = join(home.dir, 'recovery')
     const run = await chronik('verify', 'recovery', '--engine', 'kafka', '--out', out)
-    expect(verdictsOf(report(out)).filter(v => v.result !== 'pass')).toEqual([])
+    const others = verdictsOf(report(out)).filter(v => v.result !== 'pass')
+    expect(others.map(v => v.because)).toEqual(['this engine has no named points to die at'])
     expect(run.code).toBe(0)
     expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
   })
@@ -74,6 +75,23 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     expect(back).toMatch(/can vote a second time in term \d+: the votes there are/)
     expect(cut).toMatch(/it found damage at 0+\.log@\d+ and cut its log/)
     expect(lost).toMatch(/entries \d+ to \d+ were committed, and are gone/)
+  })
+
+  it('it has the features of its release; start and status tell what its nodes have lost', async () => {
+    const said = async (...args: string[]) => (await chronik(...args, '-c', 'hurt')).stdout
+    const file = (node: number, name: string) => join(home.clusters, `hurt/node${node}/data/__cluster_metadata-0`, name)
+    await said('cluster', 'up', '--engine', 'kafka', '--new-ports')
+    expect(await said('wal', 'dump', '1')).toContain('eligible.leader.replicas.version')
+    await said('kill', '--all')
+    expect(await said('start')).not.toMatch(/FORGOTTEN|without|LOST/)
+    await said('kill', '2')
+    rmSync(file(2, 'quorum-state'))
+    expect(await said('start')).toMatch(/n2 has FORGOTTEN/)
+    await said('kill', '--all')
+    for (const node of [1, 2, 3]) truncateSync(file(node, '00000000000000000000.log'), 1_000)
+    expect(await said('start')).toMatch(/came back without the committed metadata entries/)
+    expect(await said('status')).toMatch(/DEGRADED.*LOST: the committed metadata entries \d+ to \d+ are gone/s)
+    await said('cluster', 'purge', '--yes')
   })
 
   it('verify recovery goes through on a Kafka that the lab was only told of; what it cannot show is unknown', async () => {

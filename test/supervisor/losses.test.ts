@@ -5,10 +5,10 @@ import type {GroupState, LogTold} from '../../src/contracts/node-state.ts'
 import {Losses} from '../../src/supervisor/losses.ts'
 
 /** n2 dies with term 3, a vote for n1 and commit 40, and comes back with this. */
-function restarted({term, lastIndex}: {term: number; lastIndex: number}) {
+function restarted({term, vote, lastIndex}: {term: number; vote?: number; lastIndex: number}, onDisk?: object) {
   const losses = new Losses('meta/0', {add: vi.fn()})
   const state = {role: 'follower', term: 3, vote: 1, commit: 40} as GroupState
-  const told = {hardState: {term}, entries: {lastIndex}} as LogTold
+  const told = {hardState: {term, vote}, entries: {lastIndex}} as LogTold
   const node = {config: {node: 2} as NodeConfig, group: () => state, told: () => told}
   losses.died(node)
   state.commit = 0
@@ -17,7 +17,7 @@ function restarted({term, lastIndex}: {term: number; lastIndex: number}) {
     losses.look()
     return losses.forGood.map(lossInWords)
   }
-  return {said: losses.started(node).map(lossInWords), tells}
+  return {said: losses.started(node, onDisk).map(lossInWords), tells}
 }
 
 describe('what a node has lost while it was down', () => {
@@ -26,9 +26,13 @@ describe('what a node has lost while it was down', () => {
     expect([...said, ...tells({role: 'leader'})]).toEqual([])
   })
 
-  it('its term and its vote', () => {
-    expect(restarted({term: 0, lastIndex: 45}).said).toEqual([
-      'n2 has FORGOTTEN term 3 and its vote for n1: it can vote a second time in that term',
+  it.each([
+    ['with its term', {term: 2}, undefined],
+    ['within its term', {term: 3, vote: 0}, undefined],
+    ['with the file that held it', {term: 3}, {}],
+  ])('its vote, %s', (_, recovered, onDisk) => {
+    expect(restarted({...recovered, lastIndex: 45}, onDisk).said).toEqual([
+      'n2 has FORGOTTEN its vote for n1 in term 3: it can vote a second time there',
     ])
   })
 

@@ -34,14 +34,15 @@ export async function startOne(n: NodeHandle, cluster: Cluster, by: Asker, patie
   const {metadataGroup: group, journal} = cluster
   if (n.running) return alreadyThere(n)
   // What lies on its disk, read by the second reader before the node touches it.
-  const onDisk = readNode(nodeFiles, dataDir).find(g => g.group === group)?.hardState
+  const stored = readNode(nodeFiles, dataDir).find(g => g.group === group)
+  const onDisk = stored?.hardState
   const begunMs = performance.now()
   const event = journal.add('node', `n${node} start by ${by.name} (pid ${by.pid})`, {node})
   const line = await cluster.boot(n)
   if ('failed' in line) throw diedStarting(n, line.failed)
   const upMs = Math.round(performance.now() - begunMs)
   const known = cluster.losses.forGood.length
-  const losses = cluster.losses.started(n)
+  const losses = cluster.losses.started(n, stored)
   const end = await cluster.until(howItEnds(n, cluster), patienceMs)
   const afterMs = Math.round(performance.now() - begunMs)
   losses.push(...cluster.losses.forGood.slice(known).filter(loss => loss.node === node))
