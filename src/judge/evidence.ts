@@ -183,6 +183,8 @@ export interface WindowRecord {
   toMs: number
   acknowledged: number
   wanted: number
+  /** Present when others took enough: the partitions that took no write. `acknowledged` is then one too few. */
+  idle?: GroupName[]
 }
 
 /** All evidence that checks may use. A lab collects it, and checks only read it. */

@@ -25,6 +25,12 @@ describe('one suite on several engines', () => {
     expect(rows.every(r => r.length === 3 && r.every(cell => cell !== ''))).toBe(true)
   })
 
+  it('a check that has another number on each engine is one row', () => {
+    const steps = kafka().steps.map(s => ({...s, checks: s.checks.map(c => ({...c, number: `${c.number}0`}))}))
+    const {rows} = sideBySide([{...kafka(), steps}, kafka()])
+    expect(rows).toEqual(sideBySide([kafka(), kafka()]).rows)
+  })
+
   it('is part of the sum of the runs, in Markdown and in HTML', () => {
     const summary = {
       schema: 1 as const,

@@ -256,7 +256,8 @@ export const writesGoOn: Check = {
     const earlier = history.some(
       o => o.do === 'send' && o.result === 'ok' && (o.endedAtMs ?? Number.POSITIVE_INFINITY) < first.fromMs,
     )
-    const seen = short.map(w => `${w.acknowledged} ${w.what} in ${Math.round(w.toMs - w.fromMs)} ms`).join(', ')
+    const got = (w: (typeof short)[number]): string => (w.idle ? `none by ${w.idle.join(' ')}` : `${w.acknowledged}`)
+    const seen = short.map(w => `${got(w)} ${w.what} in ${Math.round(w.toMs - w.fromMs)} ms`).join(', ')
     if (!earlier)
       return unknown({expected, seen, because: 'no write had been acknowledged before either: there was no load'})
     const none = withoutQuorum(deathsOf(e), about.nodes, about.quorum)

@@ -260,7 +260,9 @@ export class SteadyLoad implements Load {
     await this.#waitFor(enough, o.withinMs)
     // Enough in number, and one partition without any: that is not enough.
     const acknowledged = enough() ? seen() : Math.min(seen(), n - 1)
-    this.#world.window({what: o.what ?? 'in the window', fromMs, toMs: this.#world.now(), acknowledged, wanted: n})
+    const idle = this.#acknowledgedOn.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
+    const window = {what: o.what ?? 'in the window', fromMs, toMs: this.#world.now(), acknowledged, wanted: n}
+    this.#world.window(acknowledged < seen() ? {...window, idle} : window)
     return acknowledged
   }
 

@@ -1,4 +1,6 @@
+import {worst} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
+import type {NumberedVerdict} from '../host-protocol.ts'
 import type {Report, SideBySide} from './report.ts'
 import {seconds, TIME_WORDS} from './text.ts'
 
@@ -28,7 +30,7 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
     row(`n${node} before (disk)`, r => stateWords(of(r)?.before))
     row(`n${node} after (node)`, r => stateWords(of(r)?.after))
   }
-  for (const title of failedTitles(reports)) row(title, r => resultOf(r, title))
+  for (const [key, name] of notPassed(reports)) row(name, r => resultOf(r, key))
   return {columns: reports.map(r => r.cluster?.engine ?? 'none'), rows}
 }
 
@@ -40,15 +42,18 @@ function stateWords(state: Parameters<typeof hardStateWords>[0] | undefined): st
   return state ? hardStateWords(state) : NOT_MEASURED
 }
 
-/** Checks that did not pass somewhere, as `3.2 title`. */
-function failedTitles(reports: readonly Report[]): string[] {
-  const found = reports
-    .flatMap(r => r.steps.flatMap(s => s.checks))
-    .filter(c => c.result === 'fail' || c.result === 'unknown')
-  return [...new Set(found.map(c => `${c.number} ${c.title}`))]
+/** A check is known by its step and its title: its number depends on the checks that apply to the engine. */
+function checksOf(report: Report): Array<NumberedVerdict & {key: string}> {
+  return report.steps.flatMap(step => step.checks.map(check => ({...check, key: `${step.title} ${check.title}`})))
 }
 
-function resultOf(report: Report, title: string): string {
-  const check = report.steps.flatMap(s => s.checks).find(c => `${c.number} ${c.title}` === title)
-  return check?.result ?? NOT_MEASURED
+/** Checks that did not pass somewhere, as `3.2 title`. */
+function notPassed(reports: readonly Report[]): Map<string, string> {
+  const found = reports.flatMap(checksOf).filter(c => c.result === 'fail' || c.result === 'unknown')
+  return new Map(found.map(c => [c.key, `${c.number} ${c.title}`]))
+}
+
+function resultOf(report: Report, key: string): string {
+  const results = checksOf(report).flatMap(c => (c.key === key ? c.result : []))
+  return results.length > 1 ? worst(results) : (results[0] ?? NOT_MEASURED)
 }
