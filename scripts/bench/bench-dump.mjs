@@ -10,6 +10,7 @@ const RUNS = 5
 const JAVA = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData', '-Xshare:auto']
 
 export default async function bench() {
+  await inScratch(async dir => tail(dir))
   const home = process.env.KAFKA_HOME
   const libs = [home, home && join(home, 'libs')].find(dir => dir && existsSync(dir) && hasTools(dir))
   if (spawnSync('java', ['-version']).status !== 0 || !libs) {
@@ -24,7 +25,7 @@ export default async function bench() {
       ['records of 64 KiB', 1 / 16, ['dump'], ['--print-data-log'], '5 ×'],
     ]) {
       const file = join(dir, '00000000000000000000.log')
-      const made = segment(file, mb)
+      const {records} = made('kafka-log.ts', file, mb)
       const runs = []
       for (let n = 0; n < RUNS; n++)
         runs.push({
@@ -38,20 +39,28 @@ export default async function bench() {
         aim,
       )
       row('  each', `${(a / 1_000).toFixed(2)} s, ${(b / 1_000).toFixed(2)} s`)
-      row('  records', `${Math.round(made.records / (a / 1_000)).toLocaleString('en')}/s`)
+      row('  records', `${Math.round(records / (a / 1_000)).toLocaleString('en')}/s`)
     }
   })
+}
+
+/** The end of a log of the embedded broker of 1 GB, beside a program that does nothing. */
+function tail(dir) {
+  made('wal-log.ts', 'fill', dir, 1_024)
+  const timed = (...words) => median(Array.from({length: RUNS}, () => timeOf(process.execPath, words)))
+  const [ours, floor] = [timed(chronikPath, 'wal', 'dump', join(dir, 'g'), '--tail', '5'), timed('-e', '0')]
+  row('wal dump --tail 5 of 1 GB', `${(ours / 1_000).toFixed(2)} s, ${(ours / floor).toFixed(1)} × node -e 0`, '0.5 s')
 }
 
 function hasTools(dir) {
   return readdirSync(dir).some(name => /^kafka-tools-\d.*\.jar$/.test(name))
 }
 
-/** kafka-log.ts, run as it stands. */
-function segment(...args) {
+/** A script that makes a log, run as it stands. */
+function made(name, ...args) {
   const tsx = join(root, 'node_modules', 'tsx', 'dist', 'loader.mjs')
-  const script = join(root, 'scripts', 'bench', 'kafka-log.ts')
+  const script = join(root, 'scripts', 'bench', name)
   const done = spawnSync(process.execPath, ['--import', tsx, script, ...args.map(String)], {encoding: 'utf8'})
-  if (done.status !== 0) throw new Error(`kafka-log exited ${done.status}\n${done.stderr}`)
+  if (done.status !== 0) throw new Error(`${name} exited ${done.status}\n${done.stderr}`)
   return JSON.parse(done.stdout)
 }
