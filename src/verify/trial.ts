@@ -208,7 +208,24 @@ export class TrialRun implements Trial {
       await this.cluster.disks()
       const wasLoaded = this.#book.evidence.history.some(o => o.do === 'send' && o.result === 'ok')
       await this.check(...DISKS_HOLD, ...(wasLoaded ? (['acknowledged-on-quorum'] as const) : []))
+      // Another broker may be so broken that no lab gets as far as the restart of all.
+      if (this.#about().engine) await this.#judgeRestart()
     })
+  }
+
+  async #judgeRestart(): Promise<void> {
+    const {cluster} = this
+    // The lab may have left links cut.
+    await cluster.heal()
+    const orderedMs = this.now()
+    // Nodes that crash at their start are judged with the others.
+    await cluster.start({role: 'all'}).catch((error: Partial<ChronikError>) => {
+      if (error.code !== 'CHRONIK_NODE_FAILED') throw error
+    })
+    await cluster.seen(s => s.changes.some(c => c.role === 'leader' && c.atMs > orderedMs), {
+      withinMs: cluster.patienceMs,
+    })
+    await this.check(...RESTARTS_HOLD, 'leader-elected')
   }
 
   #wasDamaged(): boolean {
@@ -390,6 +407,8 @@ export class TrialRun implements Trial {
     const {beganMs, beganWallMs, mark: _, betweenSteps: __, ...rest} = step
     const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
     report.result = worstOfStep(report.checks.map(c => c.result))
+    // The checks that it did not get to might have failed.
+    if (report.result === 'pass' && this.signal.aborted) report.result = 'unknown'
     this.#steps.push(report)
     this.#say({say: 'stepDone', step: report})
     this.#stepOver?.({passed: report.result === 'pass'})

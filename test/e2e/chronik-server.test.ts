@@ -6,6 +6,8 @@ import {until} from '../helpers/nodes.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
+const fake = join(projectRoot, 'test/engines/fake-chronik-server.mjs')
+writeFileSync(join(home.dir, 'recovery.log'), '')
 
 /** A launcher script that lists the commands of 2.5.0, and otherwise does this. */
 function launcher(name: string, does: string): string[] {
@@ -21,9 +23,21 @@ describe('a stand-in for chronik-server', () => {
     for (const n of [1, 2, 3]) expect(done.stderr).toContain(`n${n} starting; it printed last: waiting for a lock`)
   })
 
+  it('when a lab cannot go on, a restart of all is judged: its nodes lead the same term again', async () => {
+    const waits = `async ({cluster}) => {
+      await cluster.restart({role: 'all'})
+      await cluster.leader()
+      await cluster.until(() => false, {withinMs: 1})
+    }`
+    const source = `import {lab} from 'chronik/lab'\nexport default lab({name: 'waits', proves: 'Nothing.'}, ${waits})`
+    writeFileSync(join(home.dir, 'waits.ts'), source)
+    const engine = launcher('again', `exec '${process.execPath}' '${fake}' "$@"`).slice(-4)
+    const done = await home.run(['verify', './waits.ts', ...engine])
+    expect(done.code).toBe(1)
+    expect(done.stdout).toMatch(/FAIL +2\.\d+ +a leader is elected after the fault/)
+  })
+
   it('a partition cuts what a node replicates, though a script has started it; clients cannot be cut', async () => {
-    writeFileSync(join(home.dir, 'recovery.log'), '')
-    const fake = join(projectRoot, 'test/engines/fake-chronik-server.mjs')
     await home.ok(...launcher('cut', `'${process.execPath}' '${fake}' "$@" --replicate`))
     const heard = (from: number): number =>
       readFileSync(join(home.clusters, 'cut/node2.log'), 'utf8').split(`replicated by n${from}`).length

@@ -15,7 +15,10 @@ function node(id: number): NodeHandle {
 }
 
 /** Runs a lab against a cluster that is not there, as the suite host does; gives what it said. */
-async function judged(run: (trial: Trial, book: EvidenceBook) => Promise<unknown>): Promise<NumberedVerdict[]> {
+async function judged(
+  run: (trial: Trial, book: EvidenceBook) => Promise<unknown>,
+  host: Partial<ConstructorParameters<typeof TrialRun>[0]> = {},
+): Promise<NumberedVerdict[]> {
   const nodes = [node(1), node(2), node(3)]
   const book = new EvidenceBook(() => performance.now())
   const cluster = {
@@ -47,6 +50,7 @@ async function judged(run: (trial: Trial, book: EvidenceBook) => Promise<unknown
     failFast: false,
     busy: () => 'this machine is busy',
     say: () => undefined,
+    ...host,
   })
   const border = new LabBorder()
   try {
@@ -245,4 +249,20 @@ describe('the border between a lab and chronik', () => {
       expect(verdicts.map(v => v.result)).toEqual(['pass', 'pass'])
     })
   })
+})
+
+it('a step that is cut off has not passed, though its checks so far have', async () => {
+  const limit = new AbortController()
+  const steps: string[] = []
+  await judged(
+    async ({step, check}) => {
+      await step('whole', async () => check.that('it holds', true))
+      await step('cut off', async () => {
+        check.that('it holds', true)
+        limit.abort()
+      })
+    },
+    {signal: limit.signal, say: line => void (line.say === 'stepDone' && steps.push(line.step.result))},
+  )
+  expect(steps).toEqual(['pass', 'unknown'])
 })

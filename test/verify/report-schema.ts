@@ -67,6 +67,7 @@ export const reportSchema = z.strictObject({
   counts: z.strictObject({passed: count, failed: count, unknown: count, notApplicable: count}),
   interrupted: z.boolean(),
   interruptedIn: count.optional(),
+  findings: z.array(z.string()).optional(),
   cluster: z
     .strictObject({
       scratch: z.boolean(),
