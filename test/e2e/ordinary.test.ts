@@ -43,10 +43,14 @@ describe(`ordinary uses, seed ${seed}`, {timeout: whole ? 1_200_000 : 600_000}, 
       }
       const cluster = await ownCluster(home, use, env)
       try {
-        const before = await cluster.topics()
+        // Brokers make two topics of their own for the first transaction, which nobody can delete.
+        const mayStay = (topic: string): boolean =>
+          use.what === 'transactions' && /"(__consumer_offsets|__transaction_state)"/.test(topic)
+        const topics = async (): Promise<string[]> => (await cluster.topics()).filter(topic => !mayStay(topic))
+        const before = await topics()
         if (use.what === 'commands') await tryCommands(cluster, use)
         else await passes('verify', use.what, '-c', cluster.name, '--yes', ...powerLoss)
-        expect(await cluster.topics(), 'its topics are what they were').toEqual(before)
+        expect(await topics(), 'its topics are what they were').toEqual(before)
         expect(await cluster.health(), 'all its nodes run').toBe('HEALTHY')
       } finally {
         await cluster.purge()

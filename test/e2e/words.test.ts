@@ -288,7 +288,7 @@ describe('bad moments, and every line on stderr is ours', {timeout: 240_000}, ()
     expect(up.code).toBe(4)
     expect(up.stderr).toMatch(
       new RegExp(
-        `^Port ${spec.nodes[0].kafkaPort} \\(n1, kafka\\) is in use by pid ${process.pid} \\(.*\\)\\. Try: chronik cluster up --base-port 19092\\n$`,
+        `^Port ${spec.nodes[0].kafkaPort} \\(n1, kafka\\) is in use by pid ${process.pid} \\(.*\\)\\. Try: chronik cluster up --new-ports\\n$`,
       ),
     )
     await new Promise(done => server.close(done))
