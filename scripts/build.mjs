@@ -51,9 +51,29 @@ const programs = (existsSync('src/programs') ? readdirSync('src/programs') : [])
   .filter(f => f.endsWith('.ts'))
   .map(f => f.slice(0, -3))
 
+// Large packages that few starts need are files of their own: inside of a program, every start would parse them.
+const SELDOM = {re2js: 'patterns', '@peculiar/x509': 'certificates'}
+const seldomApart = {
+  name: 'seldom apart',
+  setup: bundler =>
+    bundler.onResolve({filter: new RegExp(`^(${Object.keys(SELDOM).join('|')})$`)}, ({path}) => ({
+      path: `./${SELDOM[path]}.mjs`,
+      external: true,
+    })),
+}
+await build({
+  ...common,
+  mainFields: ['module', 'main'],
+  entryPoints: Object.entries(SELDOM).map(([name, out]) => ({in: name, out})),
+})
+
 // Each long-running program is one file: it starts by itself, without the rest of the package.
 const alone = programs.filter(name => name !== 'cli' && wanted(name))
-await Promise.all(alone.map(name => build({...common, entryPoints: [`src/programs/${name}.ts`]})))
+// Under virtual time nothing may wait for a real file.
+const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart])
+await Promise.all(
+  alone.map(name => build({...common, plugins: pluginsOf(name), entryPoints: [`src/programs/${name}.ts`]})),
+)
 
 if (wanted('second-client') && existsSync('src/verify/load/second-client.ts'))
   await build({

@@ -102,6 +102,8 @@ describe('package', () => {
         'dist/labs/*.mjs',
         'dist/node-planted.mjs',
         'dist/node.mjs',
+        'dist/certificates.mjs',
+        'dist/patterns.mjs',
         'dist/report/page.css',
         'dist/report/page.js',
         'dist/second-client.mjs',
@@ -119,7 +121,7 @@ describe('package', () => {
         'package.json',
       ].sort(),
     )
-    expect(statSync(tarball).size).toBeLessThan(3_200_000)
+    expect(statSync(tarball).size).toBeLessThan(3_000_000)
     // A compiler that slips into the bundle of every command is 7 MB to read at each start.
     expect([...sizes].filter(([name, size]) => name.startsWith('dist/chunks/') && size > 1_500_000)).toEqual([])
   })
