@@ -2,6 +2,7 @@ import {readdirSync, readFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
+import {generate} from '../../src/sim/generate.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Schedule} from '../../src/sim/schedule.ts'
 
@@ -14,4 +15,8 @@ describe('regressions', () => {
       const schedule = JSON.parse(readFileSync(join(folder, name), 'utf8')) as Schedule
       expect((await runSchedule({schedule})).violations).toEqual([])
     }, 60_000)
+})
+
+it('sim: the first leader of a topic that changed while a stalled disk made its log is not accused (L7q)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 1_117})})).violations).toEqual([])
 })

@@ -33,13 +33,6 @@ function mayHaveMoved(group: Group, seen: Seen): boolean {
   return group.queued || seen.queued || seen.newLeader || group.asleep !== seen.asleep || group.applied !== seen.applied
 }
 
-/** Who leads the group from its beginning, as the metadata says; undefined: its members elect somebody. */
-function firstLeaderOf({look}: Life, {name, topicId}: Group): NodeId | undefined {
-  const {partition, topic} = splitGroupName(name)
-  const known = look?.image.topics.get(topic)
-  return known?.led && !known.born && known.id === topicId ? known.replicas[partition][0] : undefined
-}
-
 /**
  * What must hold for the state of a running node, after each event that was about it: terms, commits, leaders, members
  * and what was applied.
@@ -52,6 +45,11 @@ export class Running {
   readonly #shown = new WeakMap<PartitionReplica, {epoch: Term; offset: number}>()
   /** The topic that each process knew by each name at the last check. */
   readonly #knows = new WeakMap<Life, Map<string, string>>()
+  /**
+   * By topic id, the replicas of topics that each process knew to have leaders from the beginning. A topic may be
+   * deleted or reassigned while a slow disk still creates its logs.
+   */
+  readonly #ledFirst = new WeakMap<Life, Map<string, ReadonlyArray<readonly NodeId[]>>>()
   /** Called for every change of role. */
   became: (life: Life, role: string, group: GroupName) => void = () => {}
 
@@ -63,6 +61,7 @@ export class Running {
     const {look} = life
     if (!look || !life.alive) return
     this.#knowsNow(life, look)
+    this.#noteFirstLeaders(life, look)
     if (this.#known.bad.isWiped(life.machine)) {
       for (const {name, raft} of look.groups())
         if (raft.role === 'leader')
@@ -80,6 +79,17 @@ export class Running {
       const {machine} = group
       if (machine instanceof PartitionReplica && machine.leading && group.leading) this.#highWatermark(life, machine)
     }
+  }
+
+  #noteFirstLeaders(life: Life, {image}: NodeLook): void {
+    if (!this.#ledFirst.has(life)) this.#ledFirst.set(life, new Map())
+    const known = this.#ledFirst.get(life)
+    for (const {id, led, born, replicas} of image.topics.values()) if (led && !born) known?.set(id, replicas)
+  }
+
+  /** Who leads the group from its beginning, as the metadata said; undefined: its members elect somebody. */
+  #firstLeaderOf(life: Life, {name, topicId}: Group): NodeId | undefined {
+    return this.#ledFirst.get(life)?.get(topicId)?.[splitGroupName(name).partition]?.[0]
   }
 
   /** A node only answers for the topic that it knows by the name. */
@@ -204,7 +214,7 @@ export class Running {
       return false
     }
     // Every log of the group begins with this vote, also one that is not there yet: another vote of that term is D5.
-    if (term === 1 && firstLeaderOf(life, group) === machine.id)
+    if (term === 1 && this.#firstLeaderOf(life, group) === machine.id)
       for (const voter of group.voters)
         this.#known.vote(this.#known.machines[voter - 1], is, term, machine.id, 'as it begins')
     if (!decides(group.configuration, has))
