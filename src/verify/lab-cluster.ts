@@ -154,7 +154,8 @@ export class LabCluster implements Cluster {
 
   async leader(group?: GroupName, except: readonly NodeHandle[] = []): Promise<NodeHandle> {
     const others = (r: NodeReading): boolean => !except.some(n => n.id === r.node)
-    const find = hidesQuorum(this.#snapshot.attached) ? leaderByPartitions : leaderOf
+    const isPartition = this.#opaqueTopics && group !== undefined && group !== this.#snapshot.group
+    const find = isPartition ? leaderOfPartition : hidesQuorum(this.#snapshot.attached) ? leaderOfMost : leaderOf
     return this.node(
       await this.until(s => find(s.readings.filter(others), group ?? s.snapshot.group), {
         withinMs: this.patienceMs,
@@ -596,12 +597,16 @@ function leaderOf(readings: readonly NodeReading[], name: GroupName): NodeId | u
   return found?.node
 }
 
-/** Where no quorum is seen: the leader of this partition, or the broker that leads most of them. */
-function leaderByPartitions(readings: readonly NodeReading[], name: GroupName): NodeId | undefined {
+/** Where partitions are no Raft groups: the broker that names itself as the leader. */
+function leaderOfPartition(readings: readonly NodeReading[], name: GroupName): NodeId | undefined {
+  return readings.find(r => r.live?.partitions.some(p => `${p.topic}/${p.partition}` === name && p.leader === r.node))
+    ?.node
+}
+
+/** Where no quorum is seen: the broker that leads most partitions. */
+function leaderOfMost(readings: readonly NodeReading[]): NodeId | undefined {
   const all = readings[0]?.live?.partitions ?? []
-  const named = all.find(p => `${p.topic}/${p.partition}` === name)
   const nodes = readings.map(r => r.node)
-  if (named) return nodes.find(node => node === named.leader)
   const led = (node: NodeId): number => all.filter(p => p.leader === node).length
   return nodes.sort((a, b) => led(b) - led(a))[0]
 }

@@ -43,6 +43,11 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
   })
 
+  it('verify transactions passes: the leaders of its partitions are found', {timeout: 1_200_000}, async () => {
+    const run = await chronik('verify', 'transactions', '--engine', 'kafka')
+    expect(run.code, run.stdout).toBe(0)
+  })
+
   it('verify power-loss: what was acknowledged is lost when all lose their power, unless it was synced', {
     timeout: 600_000,
   }, async () => {
