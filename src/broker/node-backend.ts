@@ -24,14 +24,12 @@ import type {
   UserCredentials,
 } from './backend.ts'
 import type {MetadataMachine, NewCommand} from './metadata/machine.ts'
-import {NOT_IN_TIME, TopicChanges} from './metadata/topic-changes.ts'
+import {NOT_IN_TIME, TopicChanges, TRIES} from './metadata/topic-changes.ts'
 import type {Topics} from './partition/topics.ts'
 import {Waits} from './waits.ts'
 
 const PRODUCER_IDS_A_BLOCK = 1_000
 const WITHIN_MS = 10_000
-/** How often a change is computed anew because another one came first. */
-const TRIES = 10
 /** How long a login waits for the first users of a new cluster. */
 const FIRST_USERS_MS = 5_000
 

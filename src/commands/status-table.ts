@@ -83,7 +83,7 @@ function commitWords({live}: NodeView): [string, string] {
 }
 
 function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
-  const none = hidesQuorum(s.attached) ? 'its brokers tell of no quorum' : 'no leader'
+  const none = hidesQuorum(s.attached) ? 'leader unknown (no DescribeQuorum)' : 'no leader'
   const leader = s.leader === 0 ? none : `n${s.leader} leads, term ${s.leaderTerm}`
   const word = s.health === 'DEGRADED' && s.up < s.nodes.length ? `DEGRADED ${s.up} of ${s.nodes.length}` : s.health
   const parts = [

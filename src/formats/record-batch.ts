@@ -257,24 +257,6 @@ export function* iterateRecords(bytes: Uint8Array, from = 0): Generator<KafkaRec
   yield* recordsIn(bytes.subarray(Math.min(from + BATCH_HEADER_BYTES, end), end), header)
 }
 
-/** Can as many records be read in an uncompressed batch as its header says? Makes no object for them. */
-export function hasItsRecords(batch: Uint8Array, {recordCount}: BatchHeader): boolean {
-  const varints = new VarintCursor(batch, BATCH_HEADER_BYTES)
-  for (let n = 0; n < recordCount; n++) {
-    const length = varints.next(batch.length)
-    const end = varints.at + length
-    if (length < 6 || end > batch.length) return false
-    // Attributes, timestamp, offset, key and value.
-    varints.at++
-    varints.next(end)
-    varints.next(end)
-    varints.skipBytes(end)
-    varints.skipBytes(end)
-    varints.at = end
-  }
-  return !varints.failed
-}
-
 /** The records of a batch, unpacked if need be, up to the first that cannot be read. */
 export function* recordsIn(
   bytes: Uint8Array,

@@ -31,6 +31,7 @@ import {Copies} from './copies.ts'
 import type {EvidenceBook} from './evidence-book.ts'
 import {nemesis} from './lab-nemesis.ts'
 import {lacks, whyUnreadable} from './lacking.ts'
+import {leaderOf, leaderOfMost, leaderOfPartition} from './leaders.ts'
 import {after} from './load/after.ts'
 import {LogsBefore} from './logs-before.ts'
 import {DeadNodeFiles} from './node-files.ts'
@@ -584,31 +585,6 @@ function stillThere(held: readonly GroupReading[], {readings, snapshot}: Cluster
   const leader = leaderOf(readings, snapshot.group)
   const live = readings.find(r => r.node === leader)?.live
   return live ? held.filter(g => !lacksTopicOf(live, g)) : held
-}
-
-/** Who serves as leader of a group, by its own answer; the one of the highest term. */
-function leaderOf(readings: readonly NodeReading[], name: GroupName): NodeId | undefined {
-  let found: {node: NodeId; term: number} | undefined
-  for (const r of readings) {
-    const group = r.live?.groups.find(g => g.group === name)
-    if (group?.role === 'leader' && group.serving && group.term > (found?.term ?? -1))
-      found = {node: r.node, term: group.term}
-  }
-  return found?.node
-}
-
-/** Where partitions are no Raft groups: the broker that names itself as the leader. */
-function leaderOfPartition(readings: readonly NodeReading[], name: GroupName): NodeId | undefined {
-  return readings.find(r => r.live?.partitions.some(p => `${p.topic}/${p.partition}` === name && p.leader === r.node))
-    ?.node
-}
-
-/** Where no quorum is seen: the broker that leads most partitions. */
-function leaderOfMost(readings: readonly NodeReading[]): NodeId | undefined {
-  const all = readings[0]?.live?.partitions ?? []
-  const nodes = readings.map(r => r.node)
-  const led = (node: NodeId): number => all.filter(p => p.leader === node).length
-  return nodes.sort((a, b) => led(b) - led(a))[0]
 }
 
 function commits(readings: readonly NodeReading[]): Map<GroupAddress, Index> {

@@ -9,7 +9,7 @@ import type {MetadataMachine, NewCommand} from './machine.ts'
 const PARTITIONS_MAX = 1_000
 const WITHIN_MS = 10_000
 /** How often a change is computed anew because another one came first. */
-const TRIES = 10
+export const TRIES = 10
 
 /** Changes topics as clients ask for it: checks, decides who gets which replicas, and commits that in the metadata. */
 export class TopicChanges {

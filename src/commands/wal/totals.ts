@@ -63,7 +63,7 @@ export class Totals {
 
 /** The last line where only the end of a log was read. */
 export function tailLine({readBytes, allBytes}: Tail<unknown>): string {
-  return `read the last ${formatBytes(readBytes)} of ${formatBytes(allBytes)}, CRCs right there (chronik wal verify checks it all)`
+  return `read the last ${formatBytes(readBytes)} of ${formatBytes(allBytes)}, all CRCs ok (chronik wal verify reads the rest)`
 }
 
 function place(file: string, at: number): string {

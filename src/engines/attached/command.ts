@@ -1,5 +1,6 @@
 import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {shellWord} from '../../base/shell-word.ts'
 import {EXEC_VERBS, type ExecVerb} from '../../contracts/attached.ts'
 import {signalTree} from '../../io/node/signal-tree.ts'
 
@@ -58,17 +59,13 @@ export function parseExec(text: string, nodes: number): [ExecVerb, string] {
   return [verb, command]
 }
 
-/** The command for one node. `{dir}` and `{lossy}` become quoted words, so they must not be inside quotes. */
+/** The command for one node. `{dir}` and `{lossy}` are quoted where they need it, so they must not be inside quotes. */
 export function commandFor(template: string, target: Target): string {
   if (!isHost(target.host)) throw new UsageError(`"${oneLine(target.host)}" is no name of a host.`)
   return template.replace(PLACE, (_, place: keyof Target) => {
-    if (place === 'lossy') return (target.lossy ?? []).map(quoted).join(' ')
-    return place === 'dir' ? quoted(target.dir ?? '') : String(target[place])
+    if (place === 'lossy') return (target.lossy ?? []).map(shellWord).join(' ')
+    return place === 'dir' ? shellWord(target.dir ?? '') : String(target[place])
   })
-}
-
-function quoted(word: string): string {
-  return `'${word.replaceAll("'", "'\\''")}'`
 }
 
 /** Runs a command with /bin/sh. After `withinMs` it is ended with everything that it has started. Never rejects. */

@@ -10,7 +10,7 @@ import {WireReader} from '../../formats/kafka/wire.ts'
 import {
   BATCH_HEADER_BYTES,
   type BatchHeader,
-  hasItsRecords,
+  checkRecords,
   type KafkaRecord,
   recordsIn,
 } from '../../formats/record-batch.ts'
@@ -67,7 +67,9 @@ export function recordsOf(
  * How many records a complete batch has; `why` when it cannot be unpacked, or the number is not the one in its header.
  */
 export function countRecords(bytes: Uint8Array, header: BatchHeader, codecs: Codecs): {records: number; why?: string} {
-  if (header.magic === 2 && header.compression === 'none' && hasItsRecords(bytes, header))
+  // Most batches are as their producer wrote them, which can be checked without an object for each record.
+  const isPlain = header.magic === 2 && header.compression === 'none'
+  if (isPlain && checkRecords(bytes.subarray(BATCH_HEADER_BYTES), header.recordCount) === undefined)
     return {records: header.recordCount}
   let records = 0
   const why = eachRecord(bytes, header, codecs, () => records++)

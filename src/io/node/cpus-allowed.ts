@@ -1,8 +1,8 @@
-import {readFileSync} from 'node:fs'
 import {availableParallelism} from 'node:os'
+import {kernelText} from './kernel-text.ts'
 
 /** How many CPUs this process may keep busy: fewer than there are, and maybe a part of one, in a container. */
-export function cpusAllowed(read = textOf): number {
+export function cpusAllowed(read = kernelText): number {
   const quotas = read('/proc/self/cgroup')
     .split('\n')
     .flatMap(line => {
@@ -14,7 +14,7 @@ export function cpusAllowed(read = textOf): number {
 }
 
 /** No positive number where there is no limit. Control groups of version 2 name no controllers. */
-function quotaOf(controllers: string | undefined, group: string, read: typeof textOf): number {
+function quotaOf(controllers: string | undefined, group: string, read: typeof kernelText): number {
   if (controllers === '') {
     const [quota, period] = read(`/sys/fs/cgroup${group}/cpu.max`).split(' ').map(Number)
     return quota / period
@@ -22,12 +22,4 @@ function quotaOf(controllers: string | undefined, group: string, read: typeof te
   if (!controllers?.split(',').includes('cpu')) return 0
   const [quota, period] = ['quota', 'period'].map(name => Number(read(`/sys/fs/cgroup/cpu${group}/cpu.cfs_${name}_us`)))
   return quota / period
-}
-
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return ''
-  }
 }

@@ -45,9 +45,8 @@ export function hardStateLines(all: readonly SaidWrongly[]): VerdictLine[] {
       {label: '', text: `node  ${said(log).padEnd(26)}  ${log.hardState ? placeOf(log, log.hardState) : ''}`.trimEnd()},
     )
   }
-  const phantom = all.find(tookPhantoms)
-  if (phantom) lines.push(...labelled('cause', phantomCause(phantom)))
-  else if (all.some(foundNone)) lines.push(...labelled('cause', FOUND_NONE))
+  const cause = hardStateCause(all)
+  if (cause) lines.push(...labelled('cause', cause))
   const again = votesAgain(all)
   if (again) lines.push(...labelled('so', again))
   const shown = all.find(wentBack) ?? all.find(p => p.onDisk.hardState)
@@ -55,7 +54,7 @@ export function hardStateLines(all: readonly SaidWrongly[]): VerdictLine[] {
   return lines
 }
 
-const FOUND_NONE = 'the node started as if no HardState had ever been written'
+export const FOUND_NO_HARD_STATE = 'the node started as if no HardState had ever been written'
 
 function foundNone(wrong: SaidWrongly): boolean {
   return wentBack(wrong) && wrong.log.hardState?.term === 0
@@ -69,7 +68,7 @@ function wentBack({onDisk, log}: SaidWrongly): boolean {
 export function hardStateCause(all: readonly SaidWrongly[]): string | undefined {
   const phantom = all.find(tookPhantoms)
   if (phantom) return phantomCause(phantom)
-  return all.some(foundNone) ? FOUND_NONE : undefined
+  return all.some(foundNone) ? FOUND_NO_HARD_STATE : undefined
 }
 
 function phantomCause({onDisk}: SaidWrongly): string {

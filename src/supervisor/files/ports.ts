@@ -208,7 +208,7 @@ const claims = new Map<number, Socket>()
 async function take(ports: readonly number[]): Promise<boolean> {
   const taken = new Map<number, Socket>()
   for (const port of ports) {
-    const socket = claims.has(port) ? undefined : await claimed(port)
+    const socket = claims.has(port) ? undefined : await tryClaim(port)
     if (socket) taken.set(port, socket)
     if ((socket || claims.has(port)) && (await isFree(port))) continue
     await Promise.all([...taken.values()].map(release))
@@ -235,13 +235,13 @@ function claim(port: number, failed: () => void): Socket {
 
 /** Does the supervisor of another cluster keep this port for a node that is down? */
 async function isClaimed(port: number): Promise<boolean> {
-  const socket = await claimed(port)
+  const socket = await tryClaim(port)
   if (socket) await release(socket)
   return !socket
 }
 
 /** Undefined: somebody else has claimed it. */
-function claimed(port: number): Promise<Socket | undefined> {
+function tryClaim(port: number): Promise<Socket | undefined> {
   return new Promise(resolve => {
     const socket: Socket = claim(port, () => socket.close(() => resolve(undefined)))
     socket.once('listening', () => resolve(socket))

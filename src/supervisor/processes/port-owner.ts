@@ -1,7 +1,8 @@
 import {execFile, execFileSync} from 'node:child_process'
-import {readdirSync, readFileSync} from 'node:fs'
+import {readdirSync} from 'node:fs'
 import {promisify} from 'node:util'
 import {filesOfProcess} from '../../io/node/files-of-process.ts'
+import {kernelText} from '../../io/node/kernel-text.ts'
 
 export interface PortOwner {
   pid: number
@@ -17,7 +18,7 @@ export function portOwner(port: number): PortOwner | undefined {
     const sockets = socketsOf(({local, state}) => state === LISTEN && local === port)
     const pids = readdirSync('/proc').filter(name => /^\d+$/.test(name))
     const pid = sockets.size > 0 ? pids.find(pid => holds(Number(pid), sockets)) : undefined
-    return pid === undefined ? undefined : {pid: Number(pid), command: textOf(`/proc/${pid}/comm`).trim()}
+    return pid === undefined ? undefined : {pid: Number(pid), command: kernelText(`/proc/${pid}/comm`).trim()}
   } catch {
     return undefined
   }
@@ -53,7 +54,7 @@ function socketsOf(wanted: (row: TcpRow) => boolean): Set<string> {
   const portOf = (address: string): number => Number.parseInt(address.slice(address.lastIndexOf(':') + 1), 16)
   const found = new Set<string>()
   for (const table of ['/proc/net/tcp', '/proc/net/tcp6'])
-    for (const line of textOf(table).split('\n').slice(1)) {
+    for (const line of kernelText(table).split('\n').slice(1)) {
       const [, local, remote, state, , , , , , inode] = line.trim().split(/\s+/)
       if (inode && wanted({local: portOf(local), remote: portOf(remote), state})) found.add(`socket:[${inode}]`)
     }
@@ -79,12 +80,4 @@ async function diallerByLsof(from: number, to: number, pids: readonly number[]):
     else if (line.includes(`:${from}->`) && line.endsWith(`:${to}`)) return pid
   }
   return undefined
-}
-
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return ''
-  }
 }
