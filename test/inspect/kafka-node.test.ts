@@ -1,9 +1,9 @@
 import {cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
-import {join} from 'node:path'
+import {join, resolve} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
-import {encodeBatch} from '../../src/formats/record-batch.ts'
+import {encodeBatch, readBatchHeader, stampAppendTime} from '../../src/formats/record-batch.ts'
 import {readClientRecords} from '../../src/inspect/client-records.ts'
 import {readNode} from '../../src/inspect/node.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
@@ -87,7 +87,7 @@ describe('inspect: the directory of a Kafka node, in the words of a Raft group',
 describe('the metadata logs of two Kafka nodes', () => {
   const judged = (...folders: string[]) => {
     const disks = folders.map((folder, n) => {
-      const groups = readNode(nodeFiles, join(projectRoot, 'test/fixtures/kafka', folder), {sums: () => 0})
+      const groups = readNode(nodeFiles, resolve(projectRoot, 'test/fixtures/kafka', folder), {sums: () => 0})
       return {node: n + 1, dir: folder, after: `life ${n}`, copiedAtMs: 1, groups, records: []}
     })
     return logsMatch.judge(
@@ -99,5 +99,12 @@ describe('the metadata logs of two Kafka nodes', () => {
   it('match when they are copies, and differ between two clusters', () => {
     expect(judged('static/n1', 'static/n1').result).toBe('pass')
     expect(judged('static/n1', 'dynamic/n1').result).toBe('fail')
+  })
+
+  it('differ when one batch has other bytes, at the same offset and epoch', () => {
+    const log = readFileSync(join(dir, 'data', LOG))
+    stampAppendTime(log.subarray(0, readBatchHeader(log).bytes), 1)
+    writeFileSync(join(dir, 'data', LOG), log)
+    expect(judged('static/n1', dir)).toMatchObject({result: 'fail', seen: expect.stringContaining('other bytes')})
   })
 })

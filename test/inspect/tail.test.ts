@@ -49,6 +49,7 @@ describe('the end of a long log', () => {
 
   it.each([
     ['is short', segment(0, 20)],
+    ['has just under 8 MiB', segment(0, 80)],
     ['is torn', LONG.subarray(0, -5)],
     ['ends in a value that is a log itself', concat([LONG, segment(300, 1, segment(900, 20))])],
   ])('a log that %s is left to a reader that comes from its beginning', (_, log) => {
