@@ -55,7 +55,7 @@ async function whyNoTransactions(cluster: Cluster): Promise<string | undefined> 
 }
 
 /** So that most kills find a transaction open, and transactions cost little. */
-const TRANSACTION_OPEN_MS = 50
+const TRANSACTION_OPEN_MS = 250
 
 /** How many entries the metadata log gets while a death is waited for, on any machine. */
 const ENTRIES_SOON = 100

@@ -20,14 +20,19 @@ const PUT_ASIDE = /\.deleted-([^/]+)$/
 /**
  * Reads every group in a node's data directory, sorted by folder. `dataDir` may also be its `wal` folder, the folder of
  * one group, or one segment file; files are named relative to it. With `sums`, memory grows with what a log has above
- * the index that it returns.
+ * the index that it returns. With `only`, the logs of other groups are not read.
  */
-export function readNode(files: ReadOnlyFiles, dataDir: string, o: {sums?: AboveWhich} = {}): GroupReading[] {
+export function readNode(
+  files: ReadOnlyFiles,
+  dataDir: string,
+  o: {sums?: AboveWhich; only?: GroupName} = {},
+): GroupReading[] {
   const name = namer(dataDir)
   if (isKafkaNode(files, dataDir)) return readKafkaNode(files, dataDir, name, o.sums)
   const readings: GroupReading[] = []
   const owned = isOwned(files, plain(dataDir))
   for (const place of groupPlaces(files, dataDir)) {
+    if (o.only !== undefined && place.group !== o.only) continue
     const topicId = owned ? topicIdOf(files, place) : undefined
     const sums = o.sums && new EntrySums(o.sums(place.group, topicId))
     const {reading, marked} = readGroup(files, place, name, sums)

@@ -2,6 +2,9 @@
 import {createInterface} from 'node:readline'
 import type {HostRequest} from '../verify/host-protocol.ts'
 import {runSuite} from '../verify/suite-host.ts'
+import {optimiseLater} from './shared/optimise-later.ts'
+
+optimiseLater()
 
 const stop = new AbortController()
 let running = false

@@ -323,7 +323,10 @@ export interface LoadSpec {
    * without it follow.
    */
   transactions?: number
-  /** Each transaction stays open so long (0) before it ends: there are fewer of them, and a fault finds one open. */
+  /**
+   * Each transaction stays open so long (0) before it ends: there are fewer of them, and a fault finds one open. While
+   * `load.committed` waits, they are committed at once.
+   */
   transactionOpenMs?: number
   /** Only idempotent producers: each repeats its write until it is answered. */
   idempotent?: true

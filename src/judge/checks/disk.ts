@@ -211,6 +211,7 @@ export const oneVoteATerm: Check = {
   title: 'no node voted twice in a term, and every vote given is on its disk',
   needs: ['disks'],
   judge: (e, about) => {
+    const elections = e.changes.filter(c => c.votes)
     let given = 0
     return judgeGroups(
       raftLogs(e.disks, about),
@@ -224,7 +225,7 @@ export const oneVoteATerm: Check = {
         return `${records} in ${count(groups.length, 'log')}${told}`
       },
       (disk, group) => {
-        const counted = votesGiven(e, disk, group)
+        const counted = votesGiven({...e, changes: elections}, disk, group)
         given += counted.length
         return [...votesKept(disk, group), ...counted.flatMap(c => (c.kept ? [] : [c.found]))]
       },

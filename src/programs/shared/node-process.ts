@@ -15,6 +15,7 @@ import {NodeRandom} from '../../io/node/random.ts'
 import {tlsNetwork} from '../../io/node/tls.ts'
 import type {Io} from '../../io/ports.ts'
 import {armAt, crashPoints, injectFault} from './inside.ts'
+import {optimiseLater} from './optimise-later.ts'
 import {pack} from './pack.ts'
 import {unpacker} from './unpack.ts'
 
@@ -85,6 +86,7 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
       stopAsked: stop,
       injectFault: (order: InsideOrder) => injectFault(order, {disk, clock, points}),
     }
+    optimiseLater()
     node = await runNode(io, config, parts, facts)
     tell({ready: {pid: process.pid, controlPath: config.controlPath, ...node.ready}})
   } catch (thrown) {

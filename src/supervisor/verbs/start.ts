@@ -34,7 +34,7 @@ export async function startOne(n: NodeHandle, cluster: Cluster, by: Asker, patie
   const {metadataGroup: group, journal} = cluster
   if (n.running) return alreadyThere(n)
   // What lies on its disk, read by the second reader before the node touches it.
-  const stored = readNode(nodeFiles, dataDir).find(g => g.group === group)
+  const stored = readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
   const onDisk = stored?.hardState
   const begunMs = performance.now()
   const event = journal.add('node', `n${node} start by ${by.name} (pid ${by.pid})`, {node})

@@ -4,7 +4,9 @@ import {classifyFailure} from './classify.ts'
 import type {HistoryFile} from './history-file.ts'
 import type {KafkaClients} from './kafkajs.ts'
 
-const ASK_EVERY_MS = 60
+const ASK_EVERY_MS = 200
+/** After a question that was not answered: the first answer of a new coordinator tells the most. */
+const AGAIN_MS = 60
 const ANSWER_WITHIN_MS = 2_000
 
 interface AskerWorld {
@@ -20,7 +22,7 @@ export class GroupAsker {
   readonly #group: string
   readonly #world: AskerWorld
   #admin: Admin | undefined
-  #stopping = false
+  readonly #stop = new AbortController()
   #asking: Promise<void> | undefined
 
   constructor(group: string, world: AskerWorld) {
@@ -33,10 +35,8 @@ export class GroupAsker {
   }
 
   async #ask(): Promise<void> {
-    while (!this.#stopping) {
-      await this.#question()
-      await after(ASK_EVERY_MS)
-    }
+    const {signal} = this.#stop
+    while (!signal.aborted) await after((await this.#question()) ? ASK_EVERY_MS : AGAIN_MS, signal)
   }
 
   /** Asks for the offset of each partition. False: there was no answer. */
@@ -66,9 +66,9 @@ export class GroupAsker {
   /** Asks once more, until it is answered. */
   async stop(untilMs: number): Promise<void> {
     const {now} = this.#world
-    this.#stopping = true
+    this.#stop.abort()
     await Promise.race([this.#asking, after(untilMs - now())])
-    while (!(await this.#question()) && now() < untilMs) await after(ASK_EVERY_MS)
+    while (!(await this.#question()) && now() < untilMs) await after(AGAIN_MS)
   }
 }
 

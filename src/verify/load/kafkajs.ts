@@ -266,8 +266,9 @@ export class PartitionReader {
     await this.#cluster.connect()
   }
 
+  /** Returns at once. kafkajs closes the connection when a fetch that is under way has its answer. */
   async disconnect(): Promise<void> {
-    await this.#cluster.disconnect()
+    this.#cluster.disconnect().catch(() => undefined)
   }
 
   logStart(topic: string, partition: number): Promise<Offset> {

@@ -177,11 +177,13 @@ export class SteadyLoad implements Load {
       this.#groups.push(
         new LoadGroup(`${own}-group-${n}`, {...world, partitions: this.#partitions, fromBeginning: !this.#found}),
       )
-    await Promise.all(this.#groups.map(group => group.start()))
+    await Promise.all([
+      ...this.#groups.map(group => group.start()),
+      spec.transactions && this.#transact(clients, spec.transactions, spec.transactionOpenMs ?? 0),
+    ])
     for (const [i, p] of producers.entries()) this.#workers.push(this.#produce(p, producers.length, i))
     for (const r of readers) this.#workers.push(this.#read(r))
     if (spec.keys) await this.#compact(clients, spec.keys)
-    if (spec.transactions) await this.#transact(clients, spec.transactions, spec.transactionOpenMs ?? 0)
   }
 
   /** What is written in transactions has a topic of its own: it always begins with this load. */
@@ -303,6 +305,7 @@ export class SteadyLoad implements Load {
   }
 
   async stop(): Promise<History> {
+    this.#stopping = true
     await Promise.all([this.#transactions?.end(), this.#table?.end(DRAIN_WITHIN_MS)])
     await this.#halt()
     const {history} = this.#world

@@ -25,8 +25,8 @@ export interface MoverWorld {
   random: Random
   /** Appears in every value. */
   tag: string
-  /** It waits so long before it ends a transaction. */
-  openMs: number
+  /** Settles when a transaction has been open long enough. True: it is to be committed, because somebody waits. */
+  staysOpen(): Promise<boolean>
   input: {topic: string; partition: number; from: Offset}
   output: {topic: string; partitions: number}
   /** It comes to this call of a transaction, and may be held there. */
@@ -58,6 +58,8 @@ export class Mover {
   #lives = 0
   #transactions = 0
   #next: Offset
+  /** It has fetched the records before this offset. */
+  #readUpTo: Offset = 0
   #stopping = false
   /** Offsets that were committed, but perhaps not by everybody who has to know: until the next transaction begins. */
   #unsettled: Operation | undefined
@@ -114,10 +116,10 @@ export class Mover {
 
   /** False: nothing came of it, for want of input or for an error. */
   async #move(): Promise<boolean> {
-    const {clients, history, input, openMs, output, random} = this.#world
+    const {clients, history, input, output, random} = this.#world
     const taken = await this.#taken()
     if (taken === 0) return false
-    const commits = random.below(ABORTS_EVERY) > 0
+    const aborts = random.below(ABORTS_EVERY) === 0
     const first = random.below(output.partitions)
     const written = Math.max(Math.min(2, output.partitions), random.below(output.partitions + 1))
     const partitions = Array.from({length: written}, (_, n) => (first + n) % output.partitions)
@@ -150,7 +152,7 @@ export class Mover {
       open.offsets = history.invoke({...what, do: 'commit'})
       const topics = [{topic, partitions: [{partition, offset: String(offset)}]}]
       await transaction.sendOffsets({consumerGroupId: group, topics})
-      if (openMs > 0) await after(openMs)
+      const commits = (await this.#world.staysOpen()) || !aborts
       await comesTo(commits ? 'commit' : 'abort')
       if (commits) {
         asked = true
@@ -185,8 +187,11 @@ export class Mover {
     const {clients, input, random} = this.#world
     try {
       this.#reader ??= await clients.reader(`input-of-${this.id}`)
-      const {records} = await this.#reader.fetch(input.topic, input.partition, this.#next, INPUT_WAIT_MS)
-      return Math.min(records.length, 1 + random.below(TAKEN_MAX))
+      if (this.#readUpTo <= this.#next) {
+        const {records} = await this.#reader.fetch(input.topic, input.partition, this.#next, INPUT_WAIT_MS)
+        this.#readUpTo = this.#next + records.length
+      }
+      return Math.min(this.#readUpTo - this.#next, 1 + random.below(TAKEN_MAX))
     } catch {
       if (this.#reader) void clients.drop(this.#reader)
       this.#reader = undefined

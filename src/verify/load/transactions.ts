@@ -13,7 +13,8 @@ import type {KafkaClients, PartitionReader} from './kafkajs.ts'
 import {Mover, TRANSACTION_TIMEOUT_MS} from './mover.ts'
 
 const READ_EVERY_MS = 40
-const READ_WAIT_MS = 100
+/** A broker answers as soon as it has a record to show, so a long wait hides nothing. */
+const READ_WAIT_MS = 500
 const AGAIN_MS = 30
 
 export interface TransactionsWorld {
@@ -25,7 +26,7 @@ export interface TransactionsWorld {
   seed: number
   /** A new leader may take so long. */
   patienceMs: number
-  /** Each transaction stays open so long before it ends. */
+  /** Each transaction stays open so long before it ends, unless the lab waits for its end. */
   openMs: number
   /** What the movers read, and where each partition of it begins. */
   input: {topic: string; begins: readonly Offset[]}
@@ -46,8 +47,9 @@ export class TransactionalLoad {
   readonly #holds: Hold[] = []
   readonly #watching = new Set<(mover: Mover, committed: boolean, error?: string) => void>()
   #moving: Array<Promise<void>> = []
-  #reading: Array<Promise<void>> = []
   #stopping = false
+  /** Aborted while the lab waits for the end of a transaction. */
+  #leisure = new AbortController()
   #left = 0
   /** So long a transaction may stay open after the end, until its coordinator aborts it. */
   #openAfterEndMs = LEFT_OPEN_MS
@@ -58,7 +60,7 @@ export class TransactionalLoad {
   }
 
   async start(movers: number): Promise<void> {
-    const {clients, history, input, now, openMs, output, seed, tag} = this.#world
+    const {clients, history, input, now, output, seed, tag} = this.#world
     this.#began = {wallMs: performance.now(), ms: now()}
     for (let n = 0; n < movers; n++) {
       const partition = n % input.begins.length
@@ -66,7 +68,7 @@ export class TransactionalLoad {
         history,
         clients,
         now,
-        openMs,
+        staysOpen: () => this.#staysOpen(),
         tag: `${tag}.t${n}`,
         random: new SeededRandom(`${seed} ${n}`),
         input: {topic: input.topic, partition, from: input.begins[partition]},
@@ -89,7 +91,7 @@ export class TransactionalLoad {
         }),
       ),
     )
-    this.#reading = readers.map(r => this.#read(r))
+    for (const reader of readers) void this.#read(reader)
     this.#moving = this.#movers.map(mover => mover.run())
     for (const asker of this.#askers) asker.start()
   }
@@ -166,11 +168,14 @@ export class TransactionalLoad {
     let seen = 0
     const {now, signal} = this.#world
     const untilMs = now() + withinMs
+    const enough = new AbortController()
     const watch = (_: Mover, committed: boolean): void => {
-      if (committed) seen++
+      if (committed && ++seen >= n) enough.abort()
     }
     this.#watching.add(watch)
-    while (seen < n && now() < untilMs && !signal.aborted) await after(AGAIN_MS)
+    this.#leisure.abort()
+    while (seen < n && now() < untilMs && !signal.aborted) await after(AGAIN_MS, enough.signal)
+    this.#leisure = new AbortController()
     this.#watching.delete(watch)
     return seen
   }
@@ -183,13 +188,13 @@ export class TransactionalLoad {
   async end(): Promise<void> {
     const {now, patienceMs} = this.#world
     for (const mover of this.#movers) mover.stop()
+    this.#leisure.abort()
     this.#holds.length = 0
     await Promise.race([Promise.all(this.#moving), after(patienceMs)])
     const untilMs = now() + patienceMs
     const ended = await Promise.all(this.#movers.map(mover => mover.end(untilMs)))
     if (ended.includes(false)) this.#openAfterEndMs = TRANSACTION_TIMEOUT_MS
     this.#stopping = true
-    await Promise.race([Promise.all(this.#reading), after(patienceMs)])
   }
 
   /** Reads everything that is committed, and asks for the offsets of the groups. */
@@ -204,6 +209,13 @@ export class TransactionalLoad {
       ),
       ...this.#askers.map(asker => asker.stop(untilMs)),
     ])
+  }
+
+  async #staysOpen(): Promise<boolean> {
+    if (this.#world.openMs === 0) return false
+    const {signal} = this.#leisure
+    await after(this.#world.openMs, signal)
+    return signal.aborted
   }
 
   async #comesTo(call: TransactionCall, mover: Mover, partitions: readonly number[]): Promise<void> {
