@@ -71,8 +71,12 @@ await build({
 const alone = programs.filter(name => name !== 'cli' && wanted(name))
 // Under virtual time nothing may wait for a real file.
 const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart])
+const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host']
 await Promise.all(
-  alone.map(name => build({...common, plugins: pluginsOf(name), entryPoints: [`src/programs/${name}.ts`]})),
+  alone.map(name => {
+    const options = {...common, plugins: pluginsOf(name), entryPoints: [`src/programs/${name}.ts`]}
+    return STARTED_OFTEN.includes(name) ? buildWithLauncher(name, options) : build(options)
+  }),
 )
 
 if (wanted('second-client') && existsSync('src/verify/load/second-client.ts'))
@@ -120,6 +124,21 @@ async function build(options) {
       const folder = /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0]
       if (folder && bytesInOutput > 0) bundled.add(folder)
     }
+}
+
+// The program as the function that src/programs/shared/launch.ts calls. A script has no import() of its own.
+async function buildWithLauncher(name, options) {
+  await build({
+    ...options,
+    format: 'cjs',
+    outExtension: {},
+    define: {...options.define, 'import.meta.url': '__url'},
+    banner: {js: '(function(require,__import,__url){"use strict";'},
+    footer: {js: '})'},
+  })
+  const file = `dist/${name}.js`
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/(?<![.\w$])import\(/g, '__import('))
+  await build({...common, banner: {}, entryPoints: {[name]: 'src/programs/shared/launch.ts'}})
 }
 
 // What report.html carries inside: one script and one style sheet, as text.

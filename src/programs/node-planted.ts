@@ -17,5 +17,5 @@ if (first === '--list' || first === '--list-all') {
     process.stderr.write(`No planted bug "${name}".\n`)
     process.exit(2)
   }
-  await startNodeProgram(planted({parts}))
+  void startNodeProgram(planted({parts}))
 }

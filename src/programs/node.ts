@@ -2,4 +2,4 @@
 import {defaultBrokerParts} from '../broker/parts.ts'
 import {startNodeProgram} from './shared/node-process.ts'
 
-await startNodeProgram(defaultBrokerParts)
+void startNodeProgram(defaultBrokerParts)

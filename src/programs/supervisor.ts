@@ -4,4 +4,4 @@ import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
 import {optimiseLater} from './shared/optimise-later.ts'
 
 optimiseLater()
-await runSupervisor(JSON.parse(process.argv[2] ?? '') as SupervisorOrder)
+void runSupervisor(JSON.parse(process.argv[2] ?? '') as SupervisorOrder)

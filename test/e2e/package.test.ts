@@ -100,7 +100,9 @@ describe('package', () => {
         'dist/lab.d.ts',
         'dist/lab.mjs',
         'dist/labs/*.mjs',
+        'dist/node-planted.js',
         'dist/node-planted.mjs',
+        'dist/node.js',
         'dist/node.mjs',
         'dist/certificates.mjs',
         'dist/patterns.mjs',
@@ -108,7 +110,9 @@ describe('package', () => {
         'dist/report/page.js',
         'dist/second-client.mjs',
         'dist/sim-worker.mjs',
+        'dist/suite-host.js',
         'dist/suite-host.mjs',
+        'dist/supervisor.js',
         'dist/supervisor.mjs',
         'dist/types/**',
         'native/build.sh',
@@ -127,7 +131,7 @@ describe('package', () => {
   })
 
   it('names no path of the machine that built it', () => {
-    for (const name of names.filter(n => n.endsWith('.mjs') || n.endsWith('.json')))
+    for (const name of names.filter(n => /\.(m?js|json)$/.test(n)))
       expect(readFileSync(join(projectRoot, name), 'utf8').includes(projectRoot), name).toBe(false)
   })
 

@@ -1,0 +1,64 @@
+// A lab starts the same program again and again, and V8 would parse it every time. So the first start keeps V8's
+// bytecode in a file, as Python does in __pycache__. Without that file a program only starts more slowly.
+import {accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {basename, dirname, join} from 'node:path'
+import {setFlagsFromString} from 'node:v8'
+import {Script} from 'node:vm'
+import {crc32} from 'node:zlib'
+
+/**
+ * A cache file begins with a CRC-32 of the source and the bytecode together. V8 compares only the length of the source,
+ * and would run damaged bytecode.
+ */
+const CRC_BYTES = 4
+
+/** Compiles a script. Its cache lies in `cache/` beside it: whoever can change the one can change the other. */
+export function compileCached(filename: string): Script {
+  const bytes = readFileSync(filename)
+  const source = bytes.toString()
+  const sourceCrc = crc32(bytes)
+  const file = join(dirname(filename), 'cache', `${basename(filename)}-${process.version}-${process.arch}`)
+  const cachedData = readCache(file, sourceCrc)
+  const cached = cachedData && new Script(source, {filename, cachedData})
+  if (cached && !cached.cachedDataRejected) return cached
+  if (!canWriteTo(dirname(file))) return cached ?? new Script(source, {filename})
+  // Every function, not only those that this start happens to call.
+  setFlagsFromString('--no-lazy')
+  const script = new Script(source, {filename})
+  setFlagsFromString('--lazy')
+  writeCache(file, sourceCrc, script.createCachedData())
+  return script
+}
+
+function readCache(file: string, sourceCrc: number): Buffer | undefined {
+  try {
+    const stored = readFileSync(file)
+    const bytecode = stored.subarray(CRC_BYTES)
+    return stored.readUInt32LE() === crc32(bytecode, sourceCrc) ? bytecode : undefined
+  } catch {
+    return undefined
+  }
+}
+
+function canWriteTo(folder: string): boolean {
+  try {
+    mkdirSync(folder, {recursive: true})
+    accessSync(folder, constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Nodes start side by side, so each writes a file of its own and renames it. */
+function writeCache(file: string, sourceCrc: number, bytecode: Buffer): void {
+  const crc = Buffer.alloc(CRC_BYTES)
+  crc.writeUInt32LE(crc32(bytecode, sourceCrc))
+  const own = `${file}.${process.pid}`
+  try {
+    writeFileSync(own, Buffer.concat([crc, bytecode]))
+    renameSync(own, file)
+  } catch {
+    rmSync(own, {force: true})
+  }
+}
