@@ -1,5 +1,6 @@
 import type {NodeId, Offset, Term} from '../base/ids.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
+import type {SecurityProtocol} from '../contracts/security.ts'
 import type {Acl} from '../formats/acl.ts'
 import type {Login} from '../formats/kafka/plain-login.ts'
 import type {Configurable} from '../formats/metadata-command.ts'
@@ -48,8 +49,7 @@ export interface Backend {
   onLeadership(run: (topic: string, partition: number, serving: boolean, epoch: Term) => void): void
   /** The node's disk is full: new records are refused with KAFKA_STORAGE_ERROR. */
   readonly diskFull: boolean
-  /** What clients speak here, in Kafka's words: `security.protocol`. */
-  readonly protocol: 'PLAINTEXT' | 'SSL' | 'SASL_SSL'
+  readonly protocol: SecurityProtocol
   /** Absent: nobody has to log in. */
   readonly logins?: Logins
   /** The users that this node knows of. */

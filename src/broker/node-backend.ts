@@ -1,7 +1,7 @@
 import type {NodeId, Term} from '../base/ids.ts'
 import {sharedCall} from '../base/shared-call.ts'
 import type {NodeConfig} from '../contracts/node-config.ts'
-import {ownLogin} from '../contracts/security.ts'
+import {ownLogin, protocolOf} from '../contracts/security.ts'
 import type {Acl} from '../formats/acl.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import type {Configurable} from '../formats/metadata-command.ts'
@@ -68,7 +68,7 @@ export class NodeBackend implements Backend {
     this.#changes = new TopicChanges(io.random, config.settings, machine, view)
     this.#dataDir = config.dataDir
     this.#waits = new Waits(io.clock)
-    this.protocol = config.security ? (config.security.users ? 'SASL_SSL' : 'SSL') : 'PLAINTEXT'
+    this.protocol = protocolOf(config.security)
     this.authorizes = config.security?.level === 'acl'
     if (config.security?.users)
       this.logins = {own: ownLogin(config.secret), credentials: user => this.#credentialsOf(user)}

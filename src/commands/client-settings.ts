@@ -1,5 +1,6 @@
 import {join} from 'node:path'
 import type {KafkaConfig} from 'kafkajs'
+import {tlsOf} from '../contracts/security.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {keptSecurity} from '../supervisor/access.ts'
 import {CA_FILE, clientFiles} from '../supervisor/files/client-files.ts'
@@ -8,8 +9,8 @@ import {columns} from './terminal.ts'
 /** What a client has to set for a cluster whose ports are guarded; for programs. */
 export interface ClientSettings {
   level: string
-  /** The file with the certificate to trust, PEM. */
-  ca: string
+  /** The file with the certificate to trust, PEM. Absent without TLS. */
+  ca?: string
   /** Of Java's clients, and the file that has them; for the first of the users, when there are some. */
   properties: Record<string, string>
   propertiesFile: string
@@ -27,10 +28,10 @@ export function clientSettings(snapshot: ClusterSnapshot): ClientSettings | unde
   const [{path: propertiesFile, properties, user}] = files
   return {
     level,
-    ca: join(snapshot.dir, CA_FILE),
+    ...(tlsOf(kept) && {ca: join(snapshot.dir, CA_FILE)}),
     properties,
     propertiesFile,
-    kafkajs: {ssl: {ca: [ca]}, ...(user ? {sasl: {mechanism: 'scram-sha-512', ...user}} : {})},
+    kafkajs: {...(tlsOf(kept) && {ssl: {ca: [ca]}}), ...(user ? {sasl: {mechanism: 'scram-sha-512', ...user}} : {})},
     ...(user ? {users: files.flatMap(f => (f.user ? [{...f.user, propertiesFile: f.path}] : []))} : {}),
   }
 }
@@ -42,7 +43,11 @@ export function clientLines({bootstrap}: ClusterSnapshot, settings: ClientSettin
   const [user] = users
   const sasl =
     user && kafkajs.sasl && `{mechanism: 'scram-sha-512', username: '${user.username}', password: '${user.password}'}`
-  const options = [`brokers: [${brokers}]`, `ssl: {ca: [readFileSync('${ca}', 'utf8')]}`, sasl ? `sasl: ${sasl}` : []]
+  const options = [
+    `brokers: [${brokers}]`,
+    ca ? `ssl: {ca: [readFileSync('${ca}', 'utf8')]}` : [],
+    sasl ? `sasl: ${sasl}` : [],
+  ]
   const rows = [
     ['kafkajs', `new Kafka({${options.flat().join(', ')}})`],
     ['Java', `${propertiesFile}:`],

@@ -62,6 +62,11 @@ export interface NodeSettings {
    * benchmarks.
    */
   links: 'relay' | 'direct'
+  /**
+   * `kept`: clients may create and read access control lists on a cluster without `--security acl`, where they refuse
+   * nobody. Absent in clusters of earlier versions.
+   */
+  acls?: 'off' | 'kept'
   /** How much one write and sync may gather: entries, bytes and time (docs/formats.md). */
   'wal.profile': 'low' | 'medium' | 'high' | 'ultra'
   'segment.bytes': number
@@ -84,6 +89,7 @@ export interface NodeSettings {
 export const DEFAULT_SETTINGS: NodeSettings = {
   timing: 'normal',
   links: 'relay',
+  acls: 'off',
   'wal.profile': 'low',
   'segment.bytes': 250_000_000,
   'segment.ms': 1_800_000,

@@ -14,6 +14,8 @@ export type SecurityLevel = (typeof SECURITY_LEVELS)[number]
  */
 export interface ClusterSecurity {
   level: SecurityLevel
+  /** False: connections are not encrypted, and nobody uses the certificates. */
+  tls?: false
   /** The certificate that clients trust; PEM. Its key was thrown away once it had signed the other one. */
   ca: string
   /** What the nodes show, and its private key; PEM. */
@@ -21,6 +23,19 @@ export interface ClusterSecurity {
   key: string
   /** The first users, as they were created; whoever changes a password does that in the metadata. Absent with `tls`. */
   users?: FirstUser[]
+}
+
+/** The keys that connections are encrypted with; undefined when they are not. */
+export function tlsOf(security: ClusterSecurity | undefined): ClusterSecurity | undefined {
+  return security?.tls === false ? undefined : security
+}
+
+/** What clients speak, in Kafka's words: `security.protocol`. */
+export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
+
+export function protocolOf(security: ClusterSecurity | undefined): SecurityProtocol {
+  const transport = tlsOf(security) ? 'SSL' : 'PLAINTEXT'
+  return security?.users ? `SASL_${transport}` : transport
 }
 
 export interface FirstUser {

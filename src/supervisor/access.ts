@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {type ClusterSecurity, ownLogin} from '../contracts/security.ts'
+import {type ClusterSecurity, ownLogin, tlsOf} from '../contracts/security.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import type {Access} from '../io/node/client-ports.ts'
 import {readSpec} from './files/spec.ts'
@@ -14,7 +14,7 @@ export function accessTo(snapshot: Guarded & Pick<ClusterSnapshot, 'engine'>, fo
   if (snapshot.engine !== 'embedded') return {foreign}
   const kept = keptSecurity(snapshot)
   if (!kept) return {}
-  return {ca: kept.ca, ...(kept.users ? {login: ownLogin(kept.secret)} : {})}
+  return {...(tlsOf(kept) ? {ca: kept.ca} : {}), ...(kept.users ? {login: ownLogin(kept.secret)} : {})}
 }
 
 /** The keys and first users of a cluster. Undefined: its ports are open to anybody. */

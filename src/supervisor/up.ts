@@ -127,7 +127,7 @@ export async function scratch(
 }
 
 function orderOf(r: UpRequest, dir: string): SupervisorOrder {
-  const {nodes, engine, engineOptions, plant, disk, security, seed, basePort, newPorts, settings} = r
+  const {nodes, engine, engineOptions, plant, disk, security, noTls, seed, basePort, newPorts, settings} = r
   return {
     dir,
     wait: r.wait ?? true,
@@ -139,6 +139,7 @@ function orderOf(r: UpRequest, dir: string): SupervisorOrder {
       plant,
       disk,
       security,
+      noTls,
       seed,
       basePort,
       newPorts,
@@ -171,6 +172,10 @@ function checkAsked(r: UpRequest, spec: ClusterSpec): void {
     throw other(
       `${name} was created with ${spec.security ? `--security ${spec.security.level}` : 'open ports'}; you asked for ${r.security}.`,
       `chronik cluster up -c ${r.security} --security ${r.security}`,
+    )
+  if (r.security !== undefined && Boolean(r.noTls) !== (spec.security?.tls === false))
+    throw other(
+      `${name} was created ${r.noTls ? 'with TLS; you asked for --no-tls' : 'with --no-tls; you asked for TLS'}.`,
     )
   if (r.basePort !== undefined && r.basePort !== spec.nodes[0]?.kafkaPort)
     throw other(`${name} has Kafka ports from ${spec.nodes[0]?.kafkaPort}; you asked for ${r.basePort}.`)

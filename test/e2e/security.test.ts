@@ -270,3 +270,41 @@ describe('a cluster with access control lists', {timeout: 120_000}, () => {
     expect((await home.ok('topic', 'ls', '--json')).stdout).toContain('secret')
   })
 })
+
+describe('clusters without TLS', {timeout: 120_000}, () => {
+  const home = new Home()
+  afterAll(() => home.remove(), 60_000)
+
+  it('--no-tls: clients log in over plain connections, and the lab does too', async () => {
+    const up: Up = JSON.parse((await home.ok(...UP, '--security', 'sasl', '--no-tls')).stdout)
+    expect(Object.keys(up.security.kafkajs)).toEqual(['sasl'])
+    expect(readFileSync(up.security.propertiesFile, 'utf8')).toMatch(/^security.protocol=SASL_PLAINTEXT\nsasl/)
+    await home.ok('topic', 'create', 'orders')
+    expect(await topicsSeenBy(up, up.security.kafkajs)).toEqual(['orders'])
+    await expect(topicsSeenBy(up, {})).rejects.toThrow()
+    await home.ok('cluster', 'down')
+    expect((await home.run(['cluster', 'up', '--security', 'sasl'])).stderr).toContain('created with --no-tls')
+    expect((await home.run(['cluster', 'up', '--no-tls'])).code).toBe(2)
+  })
+
+  it('--set acls=kept: anybody may create lists and read them, and they refuse nobody', async () => {
+    const up: Up = JSON.parse((await home.ok(...UP, '-c', 'kept', '-n', '1', '--set', 'acls=kept')).stdout)
+    const denial = {
+      resourceType: AclResourceTypes.TOPIC,
+      resourceName: '*',
+      resourcePatternType: ResourcePatternTypes.LITERAL,
+      principal: 'User:*',
+      host: '*',
+      operation: AclOperationTypes.ALL,
+      permissionType: AclPermissionTypes.DENY,
+    }
+    const admin = new Kafka({...QUIET, brokers: up.bootstrap}).admin()
+    try {
+      await admin.createAcls({acl: [denial]})
+      expect((await admin.describeAcls(denial)).resources).toHaveLength(1)
+      expect(await admin.createTopics({topics: [{topic: 'orders'}]})).toBe(true)
+    } finally {
+      await admin.disconnect()
+    }
+  })
+})

@@ -23,7 +23,7 @@ export default class ClusterUp extends BaseCommand {
   static override summary =
     'Create a cluster, or start one that `down` stopped. Returns when every partition has a leader.'
   static override usage =
-    '[-n N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
+    '[-n N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
   static override examples = ['chronik cluster up', 'chronik cluster up -c five -n 5 --set timing=calm']
   static override flags = {
     nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes (3)'}),
@@ -53,6 +53,7 @@ export default class ClusterUp extends BaseCommand {
       options: SECURITY_LEVELS,
       summary: 'guard the Kafka ports, and print what clients have to set: docs/security.md',
     })(),
+    'no-tls': Flags.boolean({summary: 'with --security sasl or acl: logins without encryption (SASL_PLAINTEXT)'}),
     plant: Flags.string({helpValue: 'NAME', summary: 'run brokers with this planted bug (verify ls --plants)'}),
     scratch: Flags.boolean({
       summary: 'a cluster for whoever calls: it runs until the caller ends, and leaves nothing behind',
@@ -68,6 +69,8 @@ export default class ClusterUp extends BaseCommand {
     const {engine, engineOptions, settings} = await chosenEngine(flags)
     if (flags.security !== undefined && (engine ?? 'embedded') !== 'embedded')
       throw new UsageError('--security is for --engine embedded')
+    if (flags['no-tls'] && flags.security !== 'sasl' && flags.security !== 'acl')
+      throw new UsageError('--no-tls is for --security sasl or --security acl')
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const abort = new AbortController()
     const progress = new ProgressLine(
@@ -89,6 +92,7 @@ export default class ClusterUp extends BaseCommand {
       plant,
       disk: flags.disk,
       security: flags.security,
+      noTls: flags['no-tls'],
       seed: flags.seed,
       basePort: flags['base-port'],
       newPorts: flags['new-ports'],

@@ -2,22 +2,10 @@ import {readFileSync, writeSync} from 'node:fs'
 import {ChronikError, EXIT, type ExitCode, messageOf} from '../../base/errors.ts'
 import {type RunningNode, runNode} from '../../broker/node.ts'
 import type {BrokerParts} from '../../broker/parts.ts'
-import type {InsideOrder} from '../../contracts/inside.ts'
 import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/node-config.ts'
-import {FaultyDisk} from '../../io/faulty-disk.ts'
-import {nodeClock} from '../../io/node/clock.ts'
-import {NodeDisk} from '../../io/node/disk.ts'
-import {LossyDisk} from '../../io/node/lossy-disk.ts'
-import {MovedClock} from '../../io/node/moved-clock.ts'
-import {nodeNetwork} from '../../io/node/network.ts'
 import {openFilesMax} from '../../io/node/open-files.ts'
-import {NodeRandom} from '../../io/node/random.ts'
-import {tlsNetwork} from '../../io/node/tls.ts'
-import type {Io} from '../../io/ports.ts'
-import {armAt, crashPoints, injectFault} from './inside.ts'
+import {ioOfNode} from './node-io.ts'
 import {optimiseLater} from './optimise-later.ts'
-import {pack} from './pack.ts'
-import {unpacker} from './unpack.ts'
 
 /** Wires a broker to this process: real ports, signals, standard input, the line that says ready. */
 export async function startNodeProgram(parts: BrokerParts): Promise<void> {
@@ -61,30 +49,13 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
     process.stdin.resume()
   }
   try {
-    const disk = new FaultyDisk(new NodeDisk(config.dataDir), nodeClock)
-    const clock = new MovedClock(nodeClock)
-    const points = crashPoints(line => log('WARN', line))
-    armAt(points, config.dieAt)
-    const lossy = config.unsyncedDir ? new LossyDisk(disk, config.dataDir, config.unsyncedDir) : disk
-    const sides = {peers: config.raft, clients: config.kafkaListen ?? config.kafka}
-    const io: Io = {
-      clock,
-      random: new NodeRandom(),
-      disk: points.disk(lossy),
-      network: points.network(nodeNetwork, sides),
-      ...(config.security ? {clients: points.network(tlsNetwork(config.security), sides)} : {}),
-      unpack: unpacker(),
-      pack,
-      log,
-      exit: end,
-      point: () => undefined,
-    }
+    const {io, injectFault} = ioOfNode(config, log, end)
     const facts = {
       pid: process.pid,
       residentBytes: () => process.memoryUsage.rss(),
       openFilesMax: openFilesMax(),
       stopAsked: stop,
-      injectFault: (order: InsideOrder) => injectFault(order, {disk, clock, points}),
+      injectFault,
     }
     optimiseLater()
     node = await runNode(io, config, parts, facts)

@@ -1,6 +1,6 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import type {ClusterSecurity, FirstUser} from '../../contracts/security.ts'
+import {type ClusterSecurity, type FirstUser, protocolOf, tlsOf} from '../../contracts/security.ts'
 
 /** In the folder of a cluster whose ports are guarded: the certificate that its clients are told to trust. */
 export const CA_FILE = 'ca.pem'
@@ -12,14 +12,15 @@ export interface ClientFile {
   user?: FirstUser
 }
 
-export function clientFiles(dir: string, {users}: Pick<ClusterSecurity, 'users'>): ClientFile[] {
+export function clientFiles(dir: string, security: ClusterSecurity): ClientFile[] {
+  const {users} = security
   const trust = {'ssl.truststore.type': 'PEM', 'ssl.truststore.location': join(dir, CA_FILE)}
-  if (!users) return [{path: join(dir, 'client.properties'), properties: {'security.protocol': 'SSL', ...trust}}]
+  const connection = {'security.protocol': protocolOf(security), ...(tlsOf(security) && trust)}
+  if (!users) return [{path: join(dir, 'client.properties'), properties: connection}]
   return users.map(user => ({
     path: join(dir, `${user.username}.properties`),
     properties: {
-      'security.protocol': 'SASL_SSL',
-      ...trust,
+      ...connection,
       'sasl.mechanism': 'SCRAM-SHA-512',
       'sasl.jaas.config': `org.apache.kafka.common.security.scram.ScramLoginModule required username="${user.username}" password="${user.password}";`,
     },
@@ -30,7 +31,7 @@ export function clientFiles(dir: string, {users}: Pick<ClusterSecurity, 'users'>
 /** Made anew at each start, because the folder may have been moved. */
 export function writeClientFiles(dir: string, security: ClusterSecurity | undefined): void {
   if (!security) return
-  writeFileSync(join(dir, CA_FILE), security.ca, {mode: 0o600})
+  if (tlsOf(security)) writeFileSync(join(dir, CA_FILE), security.ca, {mode: 0o600})
   for (const {path, properties} of clientFiles(dir, security)) {
     const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`)
     writeFileSync(path, lines.join(''), {mode: 0o600})

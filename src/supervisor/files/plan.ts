@@ -22,6 +22,7 @@ export interface SpecRequest {
   plant?: string
   disk?: 'plain' | 'lossy'
   security?: SecurityLevel
+  noTls?: boolean
   seed?: string
   basePort?: number
   newPorts?: boolean
@@ -51,7 +52,7 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
       ...(request.disk === 'lossy' ? {disk: 'lossy'} : {}),
       seed: request.seed ?? hex(3),
       secret: hex(32),
-      ...(level ? {security: await newSecurity(level, clusterId)} : {}),
+      ...(level ? {security: {...(await newSecurity(level, clusterId)), ...(request.noTls && {tls: false})}} : {}),
       createdWallMs: Date.now(),
       nodes: Array.from({length: count}, (_, i) => ({
         id: i + 1,

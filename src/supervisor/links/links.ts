@@ -3,6 +3,7 @@ import type {Random} from '../../base/random.ts'
 import type {LinkShape} from '../../contracts/action.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 import type {Doors, NodeConfig} from '../../contracts/node-config.ts'
+import {tlsOf} from '../../contracts/security.ts'
 import {childrenOf} from '../../io/node/cpu-time.ts'
 import {whoDialled} from '../processes/port-owner.ts'
 import {type Dialler, Door} from './door.ts'
@@ -202,8 +203,9 @@ export class Links {
 /** Further ports behind doors speak protocols of their own, and are not asked: their lanes are set with the others. */
 function probes({relays: [first, toRaft], to, hasAnswers}: Link, config: NodeConfig): Array<Promise<Probed>> {
   if (!hasAnswers) return [probePeer(first, config, to, patience(first))]
-  const {doors, security} = config
-  const ofKafka = probeKafka(first, (security ? TLS_TRIPS : 1) * patience(first), security?.ca)
+  const {doors} = config
+  const keys = tlsOf(config.security)
+  const ofKafka = probeKafka(first, (keys ? TLS_TRIPS : 1) * patience(first), keys?.ca)
   if (!doors) return [ofKafka]
   return [ofKafka, (doors.raftSpeaks === 'kafka' ? probeKafka : probeHttp2)(toRaft, patience(toRaft))]
 }

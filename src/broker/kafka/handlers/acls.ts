@@ -16,8 +16,10 @@ import * as deleteRequests from '../../../formats/kafka/generated/delete-acls-re
 import * as deleteResponses from '../../../formats/kafka/generated/delete-acls-response.ts'
 import * as describeRequests from '../../../formats/kafka/generated/describe-acls-request.ts'
 import * as describeResponses from '../../../formats/kafka/generated/describe-acls-response.ts'
+import type {Backend} from '../../backend.ts'
 import {type Api, api} from '../api.ts'
 
+const keepsAcls = ({authorizes, settings}: Backend): boolean => authorizes || settings.acls === 'kept'
 const DISABLED = {errorCode: KafkaError.SECURITY_DISABLED, errorMessage: 'No Authorizer is configured.'}
 const NAME_MAX = 1_000
 
@@ -29,7 +31,7 @@ const describeAcls = api<describeRequests.DescribeAclsRequest, describeResponses
   read: describeRequests.readDescribeAclsRequest,
   write: describeResponses.writeDescribeAclsResponse,
   answer: async (filter, {backend}) => {
-    if (!backend.authorizes) return DISABLED
+    if (!keepsAcls(backend)) return DISABLED
     await backend.metadata.caughtUp()
     const resources = new Map<string, {of: Acl; acls: Acl[]}>()
     for (const acl of backend.acls()) {
@@ -64,7 +66,7 @@ const createAcls = api<createRequests.CreateAclsRequest, createResponses.CreateA
   read: createRequests.readCreateAclsRequest,
   write: createResponses.writeCreateAclsResponse,
   answer: async ({creations}, {backend}) => {
-    if (!backend.authorizes) return {results: creations.map(() => DISABLED)}
+    if (!keepsAcls(backend)) return {results: creations.map(() => DISABLED)}
     const asked = creations.map(({permissionType: permission, resourcePatternType: patternType, ...rest}) => {
       const acl: Acl = {...rest, patternType, permission}
       return {acl, why: whyNot(acl)}
@@ -106,7 +108,7 @@ const deleteAcls = api<deleteRequests.DeleteAclsRequest, deleteResponses.DeleteA
   read: deleteRequests.readDeleteAclsRequest,
   write: deleteResponses.writeDeleteAclsResponse,
   answer: async ({filters}, {backend}) => {
-    if (!backend.authorizes) return {filterResults: filters.map(() => DISABLED)}
+    if (!keepsAcls(backend)) return {filterResults: filters.map(() => DISABLED)}
     await backend.metadata.caughtUp()
     const all = backend.acls()
     const found = filters.map((filter: AclFilter) => all.filter(acl => matches(filter, acl)))

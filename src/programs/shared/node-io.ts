@@ -1,0 +1,44 @@
+import type {InsideOrder} from '../../contracts/inside.ts'
+import type {NodeConfig} from '../../contracts/node-config.ts'
+import {tlsOf} from '../../contracts/security.ts'
+import {FaultyDisk} from '../../io/faulty-disk.ts'
+import {nodeClock} from '../../io/node/clock.ts'
+import {NodeDisk} from '../../io/node/disk.ts'
+import {LossyDisk} from '../../io/node/lossy-disk.ts'
+import {MovedClock} from '../../io/node/moved-clock.ts'
+import {nodeNetwork} from '../../io/node/network.ts'
+import {NodeRandom} from '../../io/node/random.ts'
+import {tlsNetwork} from '../../io/node/tls.ts'
+import type {Io} from '../../io/ports.ts'
+import {armAt, crashPoints, injectFault} from './inside.ts'
+import {pack} from './pack.ts'
+import {unpacker} from './unpack.ts'
+
+interface NodeIo {
+  io: Io
+  injectFault(order: InsideOrder): ReturnType<typeof injectFault>
+}
+
+/** The real disk, clock and network of a node, each wrapped so that the lab can put a fault into it. */
+export function ioOfNode(config: NodeConfig, log: Io['log'], exit: Io['exit']): NodeIo {
+  const disk = new FaultyDisk(new NodeDisk(config.dataDir), nodeClock)
+  const clock = new MovedClock(nodeClock)
+  const points = crashPoints(line => log('WARN', line))
+  armAt(points, config.dieAt)
+  const lossy = config.unsyncedDir ? new LossyDisk(disk, config.dataDir, config.unsyncedDir) : disk
+  const sides = {peers: config.raft, clients: config.kafkaListen ?? config.kafka}
+  const keys = tlsOf(config.security)
+  const io: Io = {
+    clock,
+    random: new NodeRandom(),
+    disk: points.disk(lossy),
+    network: points.network(nodeNetwork, sides),
+    ...(keys ? {clients: points.network(tlsNetwork(keys), sides)} : {}),
+    unpack: unpacker(),
+    pack,
+    log,
+    exit,
+    point: () => undefined,
+  }
+  return {io, injectFault: order => injectFault(order, {disk, clock, points})}
+}
