@@ -331,7 +331,7 @@ class Node implements RunningNode {
     const {clusterId, kafka, node, raft} = this.#config
     const {kafkaPort, raftPort} = this.ready
     const now = this.#io.clock.monotonicMs()
-    const {topics} = this.#machine.image
+    const {image} = this.#machine
     return {
       node,
       clusterId,
@@ -343,10 +343,12 @@ class Node implements RunningNode {
       monotonicMs: now,
       kafka: {host: kafka.host, port: kafkaPort},
       raft: {host: raft.host, port: raftPort},
-      groups: [...this.#groups.all()].map(g => g.state()),
+      groups: [...this.#groups.all()].map(g =>
+        image.isFormer(g.name, node) ? {...g.state(), former: true} : g.state(),
+      ),
       refused: this.#groups.refused,
       partitions: [...this.#topics.replicas()].map(p => p.state()),
-      topics: [...topics.values()].map(t => ({name: t.name, id: t.id, partitions: t.replicas.length})),
+      topics: [...image.topics.values()].map(t => ({name: t.name, id: t.id, partitions: t.replicas.length})),
       connections: this.#kafka?.connections() ?? 0,
       wal: this.#groups.walFigures(),
       heardMs: this.#leaders.heardMs(),

@@ -107,6 +107,8 @@ export interface GroupState extends MembersInForce {
    * neither votes nor campaigns.
    */
   rebuilding?: true
+  /** A reassignment took this replica away. The node keeps its log, but gets no new entries. */
+  former?: true
   /** SHA-256 (hex) of the applied state, if the state machine has one. */
   stateHash?: string
   /** Absent for engines that report it only in their log (`LogTold`). */

@@ -8,7 +8,7 @@ export function snapshotForGroup(
   group: string,
 ): ClusterSnapshot {
   if (group === METADATA_GROUP || group === snapshot.group) return snapshot
-  const states = new Map(readings.map(r => [r.node, r.live?.groups.find(g => g.group === group)]))
+  const states = new Map(readings.map(r => [r.node, r.live?.groups.find(g => g.group === group && !g.former)]))
   const leader = [...states]
     .filter(([, g]) => g?.role === 'leader')
     .sort((a, b) => (b[1]?.term ?? 0) - (a[1]?.term ?? 0))[0]

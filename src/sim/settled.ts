@@ -40,7 +40,7 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
       if (known.isDeleted(is)) return `${machine.name} has not put ${is} aside`
       open.add(is)
       if (group.serving) serving.add(is)
-      if (bad.isDamaged(machine.id, group.name)) continue
+      if (bad.isDamaged(machine.id, group.name) || look.image.isFormer(group.name, machine.id)) continue
       const at = applied.get(is) ?? new Set()
       applied.set(is, at.add(group.applied))
     }

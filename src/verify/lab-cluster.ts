@@ -183,7 +183,7 @@ export class LabCluster implements Cluster {
     )
     // Kafka's brokers follow the metadata without being members of its group.
     const follows = (id: NodeId): boolean =>
-      readings.some(r => r.node === id && r.live?.groups.some(g => g.group === group))
+      readings.some(r => r.node === id && r.live?.groups.some(g => g.group === group && !g.former))
     return this.nodes.filter(n => members.includes(n.id) || follows(n.id))
   }
 
@@ -453,7 +453,7 @@ export class LabCluster implements Cluster {
       if (!own || !speaksOf(own, stillThere(held, state), replicas)) return undefined
       for (const [address, index] of target) {
         const here = own.groups.find(g => addressOf(g) === address)
-        if (!here && !replicas.get(address)?.includes(id)) continue
+        if ((!here || here.former) && !replicas.get(address)?.includes(id)) continue
         if (!here || Math.min(here.synced, here.commit, here.applied) < index || !follows(here)) return undefined
       }
       this.#book.caughtUp(id, own.incarnation)

@@ -38,7 +38,7 @@ export class SharedLogs {
     this.#nodes = nodes
     this.#read = read
     for (const {node, groups} of nodes)
-      for (const {group, commit, synced, firstIndex} of groups) {
+      for (const {group, commit, synced, firstIndex} of groups.filter(g => !g.former)) {
         const part: SharedPart = this.#parts.get(group) ?? {from: 0, to: Number.POSITIVE_INFINITY, toldBy: []}
         part.from = Math.max(part.from, firstIndex)
         part.to = Math.min(part.to, commit, synced)

@@ -2,14 +2,17 @@ import {expect, it} from 'vitest'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Schedule, Scheduled} from '../../src/sim/schedule.ts'
 
-/** orders/0 gets replicas on all nodes while it is written to, and while nodes die or are cut off. */
-function growing(seed: number): Schedule {
+/** The replicas that orders/0 is given, one list after the other. */
+const ORDERS = {
+  'gets more replicas': ['1 2 3 4', '4 3 2 1', '2 1 4 3'],
+  'moves to other nodes and back': ['2 3 4', '4 1 3', '1 2 3'],
+  'loses all the replicas that it had': ['4', '1 2', '3'],
+}
+
+/** orders/0 is reassigned while it is written to, and while nodes die or are cut off. */
+function reassigned(seed: number, lists: readonly string[]): Schedule {
   const list: Scheduled[] = []
-  const orders = [
-    [1, 2, 3, 4],
-    [4, 3, 2, 1],
-    [2, 1, 4, 3],
-  ]
+  const orders = lists.map(nodes => nodes.split(' ').map(Number))
   for (const [n, replicas] of orders.entries()) {
     const atMs = 800 + 2_000 * n
     // An order may get lost with the node that was asked, so it is given twice.
@@ -36,8 +39,14 @@ function growing(seed: number): Schedule {
   }
 }
 
-it.each([1, 2, 3])('sim: a partition that gets more replicas, among faults, loses nothing (seed %i)', async seed => {
-  const {acknowledged, violations} = await runSchedule({schedule: growing(seed)})
-  expect(violations).toEqual([])
-  expect(acknowledged).toBeGreaterThan(20)
-}, 120_000)
+const CASES = Object.entries(ORDERS).flatMap(([what, lists]) => [1, 2, 3].map(seed => [what, seed, lists] as const))
+
+it.each(CASES)(
+  'sim: a partition that %s, among faults, loses nothing (seed %i)',
+  async (_, seed, lists) => {
+    const {acknowledged, violations} = await runSchedule({schedule: reassigned(seed, lists)})
+    expect(violations).toEqual([])
+    expect(acknowledged).toBeGreaterThan(20)
+  },
+  120_000,
+)

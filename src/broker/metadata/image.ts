@@ -1,6 +1,6 @@
 import {fromUtf8, utf8} from '../../base/bytes.ts'
 import {sha256Hex} from '../../base/hash.ts'
-import type {NodeId} from '../../base/ids.ts'
+import {type GroupName, type NodeId, splitGroupName} from '../../base/ids.ts'
 import type {Acl} from '../../formats/acl.ts'
 import type {MetadataCommand} from '../../formats/metadata-command.ts'
 import type {Quota} from '../../formats/quota.ts'
@@ -34,6 +34,11 @@ export interface Topic {
   sizes?: Array<[partition: number, replicas: number]>
   /** The partitions that are being reassigned, with the replicas that each had before. */
   moving?: Array<[partition: number, before: NodeId[]]>
+  /**
+   * The replicas that reassignments took away. Their nodes keep the log open: the group needs them until its members
+   * have changed, and a node that gets the replica back must remember its votes.
+   */
+  former?: Array<[partition: number, node: NodeId]>
 }
 
 /** The result of a command, which is the same on every replica. */
@@ -85,6 +90,14 @@ export class MetadataImage {
   configsOf(name: string, node: NodeId): Configs | undefined {
     const topic = this.topics.get(name)
     return topic && this.configs.ofTopic(topic, node)
+  }
+
+  /** Has a finished reassignment taken this node's replica of the partition away? */
+  isFormer(group: GroupName, node: NodeId): boolean {
+    const {topic, partition} = splitGroupName(group)
+    const {former = [], moving = []} = this.topics.get(topic) ?? {}
+    const isLeaving = moving.some(([p, before]) => p === partition && before.includes(node))
+    return !isLeaving && former.some(([p, on]) => p === partition && on === node)
   }
 
   #present(node: NodeId): string | undefined {
@@ -190,6 +203,8 @@ export class MetadataImage {
         if (replicas.join() !== was.join()) return {done: false, why: 'changed'}
         topic.born ??= topic.replicas.map(r => [...r])
         topic.replicas[partition] = this.#staying(command.replicas)
+        topic.former = [...(topic.former ?? []), ...replicas.map((node): [number, NodeId] => [partition, node])]
+        this.#pruneFormer(topic)
         const sizes = (topic.sizes ?? []).filter(([p]) => p !== partition)
         topic.sizes = [...sizes, [partition, command.replicas.length] as [number, number]].sort(([a], [b]) => a - b)
         // When it is reassigned again meanwhile, the first replicas are still those to go back to.
@@ -275,6 +290,13 @@ export class MetadataImage {
         topic.born ??= topic.replicas.map(r => [...r])
         topic.replicas[partition] = moved
       }
+    for (const topic of this.topics.values()) this.#pruneFormer(topic)
+  }
+
+  /** A node is no former replica when it has the replica again, or has left the cluster. */
+  #pruneFormer(topic: Topic): void {
+    const left = topic.former?.filter(([p, node]) => !topic.replicas[p].includes(node) && !this.retired.has(node))
+    topic.former = left?.length ? left : undefined
   }
 
   /** How many replicas each registered broker has. */
@@ -294,7 +316,7 @@ export class MetadataImage {
       brokers: [...this.brokers.values()].sort((a, b) => a.node - b.node),
       topics: [...this.topics.values()]
         .sort(byName)
-        .map(({apart, born, configs, id, led, moving, name, replicas, sizes}) => ({
+        .map(({apart, born, configs, former, id, led, moving, name, replicas, sizes}) => ({
           name,
           id,
           replicas,
@@ -304,6 +326,7 @@ export class MetadataImage {
           led,
           moving,
           sizes,
+          former,
         })),
       deleted: [...this.deleted].sort(),
       nextProducerId: this.#nextProducerId,
@@ -320,6 +343,7 @@ export class MetadataImage {
 
   /** The lowest one whose readers lose nothing of this image. */
   #formatVersion(): ImageState['formatVersion'] {
+    if ([...this.topics.values()].some(topic => topic.former)) return 5
     if (this.configs.all.length > 0) return 4
     if (this.quotas.all.length > 0) return 3
     return this.hasUsers || this.acls.all.length > 0 ? 2 : 1
@@ -333,7 +357,7 @@ export class MetadataImage {
   /** Restores an image from the bytes of `canonical`. Throws when they are not one; then nothing has changed. */
   restore(bytes: Uint8Array): void {
     const state = JSON.parse(fromUtf8(bytes)) as ImageState
-    if (![1, 2, 3, 4].includes(state?.formatVersion))
+    if (![1, 2, 3, 4, 5].includes(state?.formatVersion))
       throw new Error(`a metadata state of format version ${state?.formatVersion}`)
     const {brokers, deleted, nextProducerId, topics} = state
     if (![brokers, topics, deleted].every(Array.isArray) || !Number.isSafeInteger(nextProducerId))
@@ -364,7 +388,7 @@ export class MetadataImage {
 
 interface ImageState {
   /** Above 1: with what came after the first version and must not be passed over. */
-  formatVersion: 1 | 2 | 3 | 4
+  formatVersion: 1 | 2 | 3 | 4 | 5
   brokers: Broker[]
   topics: Topic[]
   deleted: string[]

@@ -130,26 +130,22 @@ export class TopicChanges {
     return {error: KafkaError.REQUEST_TIMED_OUT, message: `others change topic ${name} all the time`}
   }
 
-  /**
-   * Gives a partition more replicas, or another first one. None is taken away: its log would stay on the disk of a node
-   * that has no part in the group any more.
-   */
-  async reassign(name: string, partition: number, replicas: NodeId[] | undefined): Promise<Refusal> {
+  /** Gives a partition other replicas. Without `to`, it goes back to those from before the reassignment under way. */
+  async reassign(name: string, partition: number, to: NodeId[] | undefined): Promise<Refusal> {
     await this.#view.caughtUp()
     const topic = this.#machine.image.topics.get(name)
     const was = topic?.replicas[partition]
     if (!topic || !was) return unknown(`${name}/${partition}`)
+    const replicas = to ?? topic.moving?.find(([p]) => p === partition)?.[1]
     if (!replicas)
-      return topic.moving?.some(([p]) => p === partition)
-        ? {error: KafkaError.INVALID_REQUEST, message: 'a reassignment that adds replicas cannot be taken back'}
-        : {error: KafkaError.NO_REASSIGNMENT_IN_PROGRESS, message: `${name}/${partition} is not being reassigned`}
+      return {error: KafkaError.NO_REASSIGNMENT_IN_PROGRESS, message: `${name}/${partition} is not being reassigned`}
     const wanted = byHand(new Map([[0, replicas]]), this.#nodes())
     if ('error' in wanted) return wanted
-    const gone = was.filter(node => !replicas.includes(node)).map(node => `n${node}`)
-    if (gone.length > 0)
+    const forgetful = replicas.find(node => hasForgotten(topic, partition, node))
+    if (forgetful !== undefined)
       return {
         error: KafkaError.INVALID_REPLICA_ASSIGNMENT,
-        message: `${gone.join(' and ')} would lose the replica of ${name}/${partition}: replicas can only be added`,
+        message: `n${forgetful} was one of the first replicas of ${name}/${partition}, on a disk that was replaced since`,
       }
     if (replicas.join() === was.join()) return {error: 0}
     return this.#commit(name, {do: 'reassign', topic: name, topicId: topic.id, partition, was: [...was], replicas})
@@ -163,6 +159,15 @@ export class TopicChanges {
       ? {error: KafkaError.INVALID_REQUEST, message: `topic ${name} was changed meanwhile`}
       : unknown(name)
   }
+}
+
+/**
+ * Was this node a first replica, and has no log of the partition any more? A new log begins with the first voters, so
+ * the node would take the partition for new, and could lead it beside its real leader.
+ */
+function hasForgotten({born, former = [], replicas}: Topic, partition: number, node: NodeId): boolean {
+  const hasLog = replicas[partition].includes(node) || former.some(([p, on]) => p === partition && on === node)
+  return !hasLog && (born?.[partition]?.includes(node) ?? false)
 }
 
 /** To be called when a partition is on the replicas that it was reassigned to. */

@@ -67,8 +67,11 @@ export class Topics {
     return open.replicas.get(partition)
   }
 
+  /** Without those that a reassignment took away. */
   *replicas(): Iterable<PartitionReplica> {
-    for (const {replicas} of this.#open.values()) yield* replicas.values()
+    for (const {replicas} of this.#open.values())
+      for (const replica of replicas.values())
+        if (!this.#image.isFormer(replica.group.name, this.#config.node)) yield replica
   }
 
   stop(): void {
@@ -148,9 +151,13 @@ export class Topics {
     )
   }
 
-  #mine({replicas, born}: Topic): Array<{partition: number; replicas: NodeId[]}> {
+  #mine({replicas, born, former = []}: Topic): Array<{partition: number; replicas: NodeId[]}> {
+    const {node, directoryId} = this.#config
+    // A new disk first gets metadata from before it was admitted. The replicas in it were those of the old disk.
+    if (directoryId !== undefined && (this.#image.directoryOf(node) ?? directoryId) !== directoryId) return []
+    const kept = new Set(former.flatMap(([partition, on]) => (on === node ? [partition] : [])))
     return replicas.flatMap((now, partition) =>
-      now.includes(this.#config.node) ? [{partition, replicas: born?.[partition] ?? now}] : [],
+      now.includes(node) || kept.has(partition) ? [{partition, replicas: born?.[partition] ?? now}] : [],
     )
   }
 
@@ -244,7 +251,9 @@ export class Topics {
         get minInsyncReplicas() {
           const configured = config('min.insync.replicas') ?? settings['min.insync.replicas']
           // More replicas than at the beginning may have been ordered, and none may be there yet.
-          return replicas.length < 3 ? Math.min(configured, 1) : Math.min(configured, replicas.length)
+          const ordered = image.topics.get(topic.name)?.sizes?.find(([p]) => p === partition)?.[1]
+          const size = Math.min(replicas.length, ordered ?? replicas.length)
+          return Math.min(configured, size < 3 ? 1 : size)
         },
         replicaLagTimeMaxMs: settings['replica.lag.time.max.ms'],
         rules: this.#parts.partition,

@@ -67,8 +67,9 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
     count(`at rest: ${scene.name}`)
   }
   const notAtRest = (): string[] =>
-    machines.flatMap(({life}) =>
+    machines.flatMap(({id, life}) =>
       [...(life?.look?.groups() ?? [])].flatMap(group => {
+        if (life?.look?.image.isFormer(group.name, id)) return []
         const waits = waitsFor(group)
         if (waits !== undefined) return `${life?.name} leads ${group.name}, and waits for n${waits}`
         return group.asleep ? [] : `${life?.name} ${group.name} is awake`

@@ -105,8 +105,6 @@ async function changeLeader(asker: Asker, topic: string): Promise<void> {
   asker.same('an end of no reassignment', await reassign(null), KafkaError.NO_REASSIGNMENT_IN_PROGRESS)
   asker.same('a reassignment to n99', await reassign([99]), KafkaError.INVALID_REPLICA_ASSIGNMENT)
   if (before.replicas.length < 2) return
-  const [first] = before.replicas
-  asker.same('a reassignment that takes a replica away', await reassign([first]), KafkaError.INVALID_REPLICA_ASSIGNMENT)
   const turned = [...before.replicas].reverse()
   asker.same('a reassignment to the same replicas', await reassign(turned), 0)
   asker.same('election of another first replica', await elect(topic, 0), 0)

@@ -112,7 +112,9 @@ export class Members {
     this.#quorumWithout(id, helps)
     const readings = await this.#readings()
     if (!helps) this.#groupsWithout(id, readings)
-    const had = new Set([METADATA_GROUP, ...replicasOf(id, readings), ...(node.replacing ?? [])])
+    // A partition that only this node has moves to another one, and stays there.
+    const shared = replicasOf(id, readings).filter(group => readings.some(r => replicasIn(r, group).length > 1))
+    const had = new Set([METADATA_GROUP, ...shared, ...(node.replacing ?? [])])
     node.replacing = [...had]
     writeSpec(dir, spec)
     journal.add('cluster', `n${id} is replaced ${this.#by}`, {node: id, data: {groups: node.replacing}})
@@ -234,7 +236,7 @@ export class Members {
     const up = new Set(this.#w.nodes.filter(n => n.state === 'up' && n.config.node !== id).map(n => n.config.node))
     const stuck = new Set<GroupName>()
     for (const {live} of readings)
-      for (const {group, voters} of live?.groups ?? [])
+      for (const {group, voters} of live?.groups.filter(g => !g.former) ?? [])
         if (voters.includes(id) && voters.filter(v => up.has(v)).length < Math.floor(voters.length / 2) + 1)
           stuck.add(group)
     if (stuck.size === 0) return

@@ -192,7 +192,7 @@ async function caughtUp(n: NodeHandle, groups: readonly GroupName[], withinMs: n
       const {live} = await n.ask()
       left = groups.filter(name => {
         const state = live?.groups.find(g => g.group === name)
-        return !state || state.rebuilding
+        return !state || (state.rebuilding && !state.former)
       })
       return left.length === 0 || !n.running
     },
