@@ -1,6 +1,5 @@
-import {execFile, execFileSync} from 'node:child_process'
 import {readdirSync} from 'node:fs'
-import {promisify} from 'node:util'
+import {execa, execaSync} from 'execa'
 import {filesOfProcess} from '../../io/node/files-of-process.ts'
 import {kernelText} from '../../io/node/kernel-text.ts'
 
@@ -9,7 +8,7 @@ export interface PortOwner {
   command: string
 }
 
-const LSOF = {encoding: 'utf8', timeout: 3_000} as const
+const LSOF = {stdin: 'ignore', timeout: 3_000} as const
 
 /** Who listens on a TCP port of this machine, as far as this user may see that. */
 export function portOwner(port: number): PortOwner | undefined {
@@ -67,13 +66,13 @@ function holds(pid: number, sockets: ReadonlySet<string>): boolean {
 
 function listenerByLsof(port: number): PortOwner | undefined {
   const args = ['-nP', `-iTCP:${port}`, '-sTCP:LISTEN', '-Fpc']
-  const text = execFileSync('lsof', args, {...LSOF, stdio: ['ignore', 'pipe', 'ignore']})
+  const text = execaSync('lsof', args, LSOF).stdout
   const pid = /^p(\d+)$/m.exec(text)?.[1]
   return pid === undefined ? undefined : {pid: Number(pid), command: /^c(.*)$/m.exec(text)?.[1] ?? ''}
 }
 
 async function diallerByLsof(from: number, to: number, pids: readonly number[]): Promise<number | undefined> {
-  const {stdout} = await promisify(execFile)('lsof', ['-nP', '-a', '-p', pids.join(','), `-iTCP:${from}`, '-Fpn'], LSOF)
+  const {stdout} = await execa('lsof', ['-nP', '-a', '-p', pids.join(','), `-iTCP:${from}`, '-Fpn'], LSOF)
   let pid: number | undefined
   for (const line of stdout.split('\n')) {
     if (line.startsWith('p')) pid = Number(line.slice(1))

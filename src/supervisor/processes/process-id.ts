@@ -20,10 +20,7 @@ export function startTimeOf(pid: number): string | undefined {
     }
   }
   try {
-    const text = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-    })
+    const text = askPs('stat=,lstart=', pid)
     return text.trim() === '' || text.startsWith('Z') ? undefined : text.trim().replace(/^\S+\s+/, '')
   } catch {
     return undefined
@@ -37,14 +34,15 @@ export function isStopped({pid}: ProcessId): boolean {
       const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
       return stat.slice(stat.lastIndexOf(')') + 2).startsWith('T')
     }
-    const text = execFileSync('ps', ['-o', 'stat=', '-p', String(pid)], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-    })
-    return text.startsWith('T')
+    return askPs('stat=', pid).startsWith('T')
   } catch {
     return false
   }
+}
+
+/** Where there is no /proc. Without execa, because every command loads this file, and most start no process. */
+function askPs(fields: string, pid: number): string {
+  return execFileSync('ps', ['-o', fields, '-p', String(pid)], {encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore']})
 }
 
 export function isAlive(id: ProcessId): boolean {
