@@ -46,9 +46,10 @@ export interface GroupReading {
   torn: Array<Place & {why: string}>
   /**
    * Bytes that nobody may cut. `chain`: a segment is missing, or the head or seal between two. `fold`: every byte is
-   * sound, but the records contradict each other.
+   * sound, but the records contradict each other. `unflushed`: behind the recovery point of a log of Kafka, where a
+   * power loss may take any page.
    */
-  damage: Array<Place & {why: string; chain?: true; fold?: true}>
+  damage: Array<Place & {why: string; chain?: true; fold?: true; unflushed?: true}>
   /** Records whose payload cannot be decoded as their kind, or would be encoded differently. */
   undecodable: Array<Place & {why: string}>
   files: Array<{file: string; bytes: number}>

@@ -49,6 +49,8 @@ describe(`ordinary uses, seed ${seed}`, {timeout: whole ? 1_200_000 : 600_000}, 
         const topics = async (): Promise<string[]> => (await cluster.topics()).filter(topic => !mayStay(topic))
         const before = await topics()
         if (use.what === 'commands') await tryCommands(cluster, use)
+        else if (use.what === 'compaction' && use.cluster === 'kept from 0e96de8')
+          await expect(cluster.run(['verify', use.what, '--yes'])).rejects.toThrow(/n\/a .*cleaned every 30 s/)
         else await passes('verify', use.what, '-c', cluster.name, '--yes', ...powerLoss)
         expect(await topics(), 'its topics are what they were').toEqual(before)
         expect(await cluster.health(), 'all its nodes run').toBe('HEALTHY')

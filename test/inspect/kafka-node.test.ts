@@ -7,9 +7,11 @@ import {encodeBatch, readBatchHeader, stampAppendTime} from '../../src/formats/r
 import {readClientRecords} from '../../src/inspect/client-records.ts'
 import {readNode} from '../../src/inspect/node.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
+import {framesSound} from '../../src/judge/checks/disk.ts'
 import {logsMatch} from '../../src/judge/checks/logs.ts'
 import {emptyEvidence} from '../../src/judge/evidence.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {about, disk, evidence} from '../judge/evidence.ts'
 
 const LOG = '__cluster_metadata-0/00000000000000000000.log'
 let dir: string
@@ -81,6 +83,25 @@ describe('inspect: the directory of a Kafka node, in the words of a Raft group',
     mkdirSync(join(dir, 'data/alone-0'))
     writeFileSync(join(dir, 'data/alone-0/00000000000000000000.log'), batch)
     expect(readClientRecords(nodeFiles, dir, new Set(['first']))).toMatchObject([{group: 'alone/0', offset: 0}])
+  })
+})
+
+describe('zeros in the middle of a log of Kafka', () => {
+  it.each([
+    ['pass', 'a power loss, behind the recovery point', true, 1],
+    ['fail', 'a power loss, before the recovery point', true, 2],
+    ['fail', 'a kill, which loses no page', false, 1],
+  ])('%s after %s', (result, _, losesUnsynced, recoveryPoint) => {
+    const [first, lost, last] = [0, 1, 2].map(baseOffset => {
+      const batch = Buffer.from(encodeBatch({records: [{value: utf8('a'), timestamp: 0}]}))
+      batch.writeBigInt64BE(BigInt(baseOffset))
+      return batch
+    })
+    mkdirSync(join(dir, 'data/holed-0'))
+    writeFileSync(join(dir, 'data/holed-0/00000000000000000000.log'), Buffer.concat([first, lost.fill(0), last]))
+    writeFileSync(join(dir, 'data/recovery-point-offset-checkpoint'), `0\n1\nholed 0 ${recoveryPoint}\n`)
+    const disks = [disk(1, {groups: readNode(nodeFiles, dir)})]
+    expect(framesSound.judge(evidence({disks}), {...about, losesUnsynced}).result).toBe(result)
   })
 })
 

@@ -71,6 +71,19 @@ describe('acknowledged from page caches', () => {
     expect(shown(lostPower([1, 80], [3, 80]))).toBe('fail')
   })
 
+  it('a producer is told that it is out of order: allowed when its batch before went with the power', () => {
+    const refused = {
+      ...send(2, 'b', 70),
+      result: 'info',
+      offset: undefined,
+      error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
+    } as const
+    const told = (o: About) => runCheck(findCheck('H4')!, evidence({history: [HISTORY[0], refused]}), o, '').result
+    expect(told(lostPower([1, 50], [3, 50]))).toBe('not applicable')
+    expect(told(lostPower([1, 5], [3, 5]))).toBe('fail')
+    expect(told(lostPower([1, 80], [3, 80]))).toBe('fail')
+  })
+
   it('on the disks, a node that lost its power may lack what it had; the others may not', () => {
     const disks = [1, 2, 3].map(node => disk(node))
     const onDisks = (o: About) => runCheck(findCheck('D7')!, evidence({history: HISTORY, disks}), o, '').result

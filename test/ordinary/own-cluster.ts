@@ -44,7 +44,8 @@ export async function ownCluster(home: Home, use: Use, env: NodeJS.ProcessEnv): 
     return cluster
   }
   const disk = use.power === 'can be cut' ? ['--disk', 'lossy'] : []
-  await run(['cluster', 'up', '-n', String(use.nodes), '--engine', use.engine, '--new-ports', ...disk])
+  const cleaning = use.what === 'compaction' ? ['--set', 'log.retention.check.interval.ms=100'] : []
+  await run(['cluster', 'up', '-n', String(use.nodes), '--engine', use.engine, '--new-ports', ...disk, ...cleaning])
   await run(['topic', 'create', TOPIC, '--replication-factor', String(use.replication)])
   const records = use.cluster === 'two million records' ? RECORDS[use.cluster] : RECORDS.new
   await run(['produce', TOPIC], lines(records))

@@ -8,6 +8,7 @@ import type {GroupReading, HardStateFound, RecordFound} from '../reading.ts'
 import {type KafkaFile, kafkaFiles, readQuorumState} from './files.ts'
 import {recordsOf} from './records.ts'
 import {walkKafka} from './segment.ts'
+import {readSideFile} from './side-files.ts'
 
 const METADATA = '__cluster_metadata-0'
 const BATCH_BYTES_MAX = 128 << 20
@@ -37,13 +38,23 @@ export function readKafkaNode(
 ): GroupReading[] {
   const logDir = logDirOf(files, dataDir) ?? dataDir
   const found: GroupReading[] = []
+  const points = recoveryPoints(files, logDir)
   for (const folder of files.list(logDir).sort()) {
     const group = groupOf(folder)
     if (group === undefined || files.stat(`${logDir}/${folder}`)?.kind !== 'directory') continue
     const sums = sumsAbove && isMetadata(group) ? new EntrySums(sumsAbove(group, undefined)) : undefined
-    found.push(readPartition(files, `${logDir}/${folder}`, group, name, sums))
+    const recoveryPoint = isMetadata(group) ? Number.POSITIVE_INFINITY : (points.get(group) ?? 0)
+    found.push(readPartition(files, `${logDir}/${folder}`, group, name, {sums, recoveryPoint}))
   }
   return found.sort((a, b) => Number(isMetadata(b.group)) - Number(isMetadata(a.group)))
+}
+
+/** For each partition, the first offset that Kafka may not have flushed. At a start it cuts off damage from there on. */
+function recoveryPoints(files: ReadOnlyFiles, logDir: string): Map<string, Index> {
+  const path = `${logDir}/recovery-point-offset-checkpoint`
+  const said = files.stat(path) && readSideFile(files, path, 'offset checkpoint')
+  const rows = typeof said === 'object' ? said.shown : []
+  return new Map(rows.map(({topic, partition, offset}) => [`${topic}/${partition}`, Number(offset)]))
 }
 
 function isMetadata(group: string): boolean {
@@ -61,7 +72,7 @@ function readPartition(
   dir: string,
   group: string,
   name: (path: string) => string,
-  sums: EntrySums | undefined,
+  {sums, recoveryPoint}: {sums: EntrySums | undefined; recoveryPoint: Index},
 ): GroupReading {
   const own = kafkaFiles(files, dir)
   const segments = own.filter(f => f.kind === 'segment')
@@ -87,6 +98,7 @@ function readPartition(
       last: i === segments.length - 1,
       raft: isMetadata(group),
       sums,
+      recoveryPoint,
     })
   if (sums) reading.sums = sums.found
   if (isMetadata(group)) quorumState(files, `${dir}/quorum-state`, reading, name)
@@ -98,7 +110,7 @@ function readSegment(
   segment: KafkaFile,
   reading: GroupReading,
   file: string,
-  o: {last: boolean; raft: boolean; sums: EntrySums | undefined},
+  o: {last: boolean; raft: boolean; sums: EntrySums | undefined; recoveryPoint: Index},
 ): void {
   const window = new FileWindow(files, segment.path, segment.bytes)
   for (const seen of walkKafka(window)) {
@@ -106,7 +118,7 @@ function readSegment(
     if (seen.seen === 'unsound') {
       const place = {file, at, bytes, why: seen.why}
       if (o.last && seen.end) reading.torn.push(place)
-      else reading.damage.push(place)
+      else reading.damage.push(reading.lastIndex + 1 >= o.recoveryPoint ? {...place, unflushed: true} : place)
       continue
     }
     const {header} = seen

@@ -85,12 +85,12 @@ export const framesSound: Check = {
   id: 'D1',
   title: 'every record on disk is framed and checksummed',
   needs: ['disks'],
-  judge: ({disks}) =>
+  judge: ({disks}, {losesUnsynced}) =>
     judgeGroups(
       disks,
       'no damage; torn bytes only where a crash may leave them',
       groups => {
-        const torn = groups.flatMap(g => g.torn)
+        const torn = groups.flatMap(g => [...g.torn, ...g.damage.filter(d => d.unflushed)])
         const tail =
           torn.length === 0 ? 'no torn tail' : `${torn.reduce((n, t) => n + t.bytes, 0)} torn bytes at the end`
         return `${count(
@@ -99,7 +99,9 @@ export const framesSound: Check = {
         )} in ${count(groups.length, 'log')}, ${tail}`
       },
       (disk, group) =>
-        group.damage.map(d => ({node: disk.node, group: group.group, dir: disk.dir, place: d, words: d.why})),
+        group.damage
+          .filter(d => !(losesUnsynced && d.unflushed))
+          .map(d => ({node: disk.node, group: group.group, dir: disk.dir, place: d, words: d.why})),
     ),
 }
 

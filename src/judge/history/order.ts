@@ -9,14 +9,19 @@ const OUT_OF_ORDER = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
  * next one (KIP-98).
  */
 export function refusedRetries(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
+  /** The last acknowledged send of each process: the batch that a broker has forgotten when it refuses the next. */
+  const acknowledged = new Map<string, number>()
   for (const at of p.sends) {
-    const {acks, error, idempotent, number, process, value} = c.history[at]
-    if (!idempotent || acks !== -1 || error !== OUT_OF_ORDER) continue
+    const {acks, error, idempotent, number, process, result, value} = c.history[at]
+    if (!idempotent || acks !== -1) continue
+    if (result === 'ok') acknowledged.set(process, number)
+    if (error !== OUT_OF_ORDER) continue
+    const before = acknowledged.get(process)
     anomalies.add('retry-refused', () => ({
       key: p.key,
       value,
       text: `${process} sent ${value} to ${p.key} and was told that it is out of order`,
-      operations: [number],
+      operations: before === undefined ? [number] : [before, number],
     }))
   }
 }

@@ -3,8 +3,11 @@ import {programPath} from '../../base/package-root.ts'
 import type {KafkaClients} from './kafkajs.ts'
 import type {LoadProducer} from './load-producer.ts'
 
-/** After these kafkajs goes on asking the node that it asked before. */
-const ASKS_THE_SAME: ReadonlySet<string> = new Set(['KafkaJSRequestTimeoutError', 'LEADER_NOT_AVAILABLE'])
+/**
+ * After these kafkajs goes on asking the node that it asked before. A plain `Error` is "Broker not connected": a broker
+ * that was starting answered ApiVersions too late, and kafkajs never asks again on that connection.
+ */
+const ASKS_THE_SAME: ReadonlySet<string> = new Set(['KafkaJSRequestTimeoutError', 'LEADER_NOT_AVAILABLE', 'Error'])
 
 export async function kafkajsProducer(clients: KafkaClients, name: string, idempotent: boolean): Promise<LoadProducer> {
   const producer = await clients.producer(name, idempotent)
