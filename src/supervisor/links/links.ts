@@ -5,7 +5,8 @@ import type {LinkView} from '../../contracts/faults.ts'
 import type {Doors, NodeConfig} from '../../contracts/node-config.ts'
 import {tlsOf} from '../../contracts/security.ts'
 import {childrenOf} from '../../io/node/cpu-time.ts'
-import {whoDialled} from '../processes/port-owner.ts'
+import {type Connection, whoDialled} from '../processes/port-owner.ts'
+import {Diallers} from './diallers.ts'
 import {type Dialler, Door} from './door.ts'
 import {OwnAddress, type Place} from './entrance.ts'
 import type {Lane} from './lane.ts'
@@ -55,6 +56,7 @@ export class Links {
   /** No fault concerns them: what a node says to itself, and what the lab asks it. */
   readonly #free = new Map<NodeId, Relay[]>()
   readonly #holds = new Map<string, LinkHold>()
+  readonly #diallers = new Diallers(connections => this.#whoDialled(connections))
   #processes: () => ReadonlyMap<NodeId, number> = () => new Map()
 
   /** Undefined when the nodes talk to each other directly. */
@@ -113,7 +115,7 @@ export class Links {
   #throughDoors({node, kafka, raft, peers}: NodeConfig, {listensAbove, more}: Doors): void {
     if (this.#free.has(node)) return
     const doors = [kafka, raft, ...more.map(above => ({...kafka, port: kafka.port + above}))].map(at => ({
-      door: new Door(at, port => this.#dialler(port, at.port)),
+      door: new Door(at, from => this.#diallers.of({from, to: at.port})),
       to: {...at, port: at.port + listensAbove},
     }))
     const relays = (who: Dialler): Relay[] =>
@@ -122,12 +124,11 @@ export class Links {
     for (const from of ['clients' as const, ...peers.map(p => p.node)]) this.#link(from, node, () => relays(from))
   }
 
-  async #dialler(from: number, to: number): Promise<Dialler> {
+  async #whoDialled(connections: readonly Connection[]): Promise<Dialler[]> {
     // A launcher script may have started the program.
     const nodes = [...this.#processes()].flatMap(([node, pid]) => withDescendants(pid).map(of => [node, of] as const))
-    const pid = await whoDialled({from, to}, [process.pid, ...nodes.map(([, pid]) => pid)])
-    if (pid === process.pid) return 'lab'
-    return nodes.find(([, of]) => of === pid)?.[0] ?? 'clients'
+    const pids = await whoDialled(connections, [process.pid, ...nodes.map(([, pid]) => pid)])
+    return pids.map(pid => (pid === process.pid ? 'lab' : (nodes.find(([, of]) => of === pid)?.[0] ?? 'clients')))
   }
 
   /** A node's process is about to be started: who dials it waits from here on, and is let through when it is `up`. */

@@ -14,54 +14,60 @@ const LSOF = {stdin: 'ignore', timeout: 3_000} as const
 export function portOwner(port: number): PortOwner | undefined {
   try {
     if (process.platform !== 'linux') return listenerByLsof(port)
-    const sockets = socketsOf(({local, state}) => state === LISTEN && local === port)
+    const sockets = tcpSockets().filter(({local, state}) => state === LISTEN && local === port)
     const pids = readdirSync('/proc').filter(name => /^\d+$/.test(name))
-    const pid = sockets.size > 0 ? pids.find(pid => holds(Number(pid), sockets)) : undefined
+    const pid = sockets.length > 0 ? pids.find(pid => holds(Number(pid), sockets)) : undefined
     return pid === undefined ? undefined : {pid: Number(pid), command: kernelText(`/proc/${pid}/comm`).trim()}
   } catch {
     return undefined
   }
 }
 
-/**
- * Which of these processes has dialled port `to` of this machine, from port `from`; undefined: none of them, as far as
- * this user may see that.
- */
+/** A TCP connection within this machine, by its two ports. */
+export interface Connection {
+  from: number
+  to: number
+}
+
+/** For each connection, which of these processes has dialled; undefined: none of them, as far as this user may see. */
 export async function whoDialled(
-  {from, to}: {from: number; to: number},
+  connections: readonly Connection[],
   pids: readonly number[],
-): Promise<number | undefined> {
-  try {
-    if (process.platform !== 'linux') return await diallerByLsof(from, to, pids)
-    const sockets = socketsOf(({local, remote}) => local === from && remote === to)
-    return pids.find(pid => holds(pid, sockets))
-  } catch {
-    return undefined
-  }
+): Promise<Array<number | undefined>> {
+  if (process.platform !== 'linux')
+    return Promise.all(connections.map(({from, to}) => diallerByLsof(from, to, pids).catch(() => undefined)))
+  const owners = new Map(pids.flatMap(pid => filesOfProcess(pid).map(name => [name, pid] as const)))
+  const owned = tcpSockets().filter(({name}) => owners.has(name))
+  return connections.map(({from, to}) => {
+    const socket = owned.find(({local, remote}) => local === from && remote === to)
+    return socket && owners.get(socket.name)
+  })
 }
 
 const LISTEN = '0A'
+/** A row of /proc/net/tcp: both ports, the state and the inode. Closed connections, most of the rows, have inode 0. */
+const TCP_ROW = /^ *\d+: \w+:(\w+) \w+:(\w+) (\w+)(?: +\S+){5} +([1-9]\d*)/gm
 
-interface TcpRow {
+interface TcpSocket {
+  /** As an open file is called. */
+  name: string
   local: number
   remote: number
   state: string
 }
 
-/** The sockets of such connections, by the names that open files have. */
-function socketsOf(wanted: (row: TcpRow) => boolean): Set<string> {
-  const portOf = (address: string): number => Number.parseInt(address.slice(address.lastIndexOf(':') + 1), 16)
-  const found = new Set<string>()
-  for (const table of ['/proc/net/tcp', '/proc/net/tcp6'])
-    for (const line of kernelText(table).split('\n').slice(1)) {
-      const [, local, remote, state, , , , , , inode] = line.trim().split(/\s+/)
-      if (inode && wanted({local: portOf(local), remote: portOf(remote), state})) found.add(`socket:[${inode}]`)
-    }
-  return found
+function tcpSockets(): TcpSocket[] {
+  const tables = kernelText('/proc/net/tcp') + kernelText('/proc/net/tcp6')
+  return Array.from(tables.matchAll(TCP_ROW), ([, local, remote, state, inode]) => ({
+    name: `socket:[${inode}]`,
+    local: Number.parseInt(local, 16),
+    remote: Number.parseInt(remote, 16),
+    state,
+  }))
 }
 
-function holds(pid: number, sockets: ReadonlySet<string>): boolean {
-  return filesOfProcess(pid).some(name => sockets.has(name))
+function holds(pid: number, sockets: readonly TcpSocket[]): boolean {
+  return filesOfProcess(pid).some(name => sockets.some(socket => socket.name === name))
 }
 
 function listenerByLsof(port: number): PortOwner | undefined {

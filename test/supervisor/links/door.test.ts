@@ -3,6 +3,7 @@ import {once} from 'node:events'
 import net from 'node:net'
 import {afterEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../src/base/random.ts'
+import {Diallers} from '../../../src/supervisor/links/diallers.ts'
 import {type Dialler, Door} from '../../../src/supervisor/links/door.ts'
 import {Relay} from '../../../src/supervisor/links/relay.ts'
 import {whoDialled} from '../../../src/supervisor/processes/port-owner.ts'
@@ -99,7 +100,18 @@ describe('who dialled', () => {
     closing.push(() => socket.destroy())
     const connection = {from: socket.remotePort ?? 0, to: port}
     const pid = child.pid ?? 0
-    expect(await whoDialled(connection, [process.pid, pid])).toBe(pid)
-    expect(await whoDialled(connection, [process.pid])).toBe(undefined)
+    expect(await whoDialled([{from: 1, to: port}, connection], [process.pid, pid])).toEqual([undefined, pid])
+    expect(await whoDialled([connection], [process.pid])).toEqual([undefined])
+  })
+
+  it('is looked up once for all connections that come during a look', async () => {
+    const looks: number[] = []
+    const diallers = new Diallers(async connections => {
+      looks.push(connections.length)
+      return connections.map(({from}) => from)
+    })
+    const ports = [1, 2, 3, 4, 5]
+    expect(await Promise.all(ports.map(from => diallers.of({from, to: 9_092})))).toEqual(ports)
+    expect(looks).toEqual([1, 4])
   })
 })

@@ -1,0 +1,42 @@
+import {setTimeout as pause} from 'node:timers/promises'
+import type {Connection} from '../processes/port-owner.ts'
+import type {Dialler} from './door.ts'
+
+/** After a look, the relays get as much time as it took, up to this. */
+const REST_MS_MAX = 50
+
+type Look = (connections: readonly Connection[]) => Promise<Dialler[]>
+
+/**
+ * Tells the doors of a cluster who has dialled. One look answers for all connections that wait, because a look at the
+ * system's sockets stops every relay for some 25 ms. With a look for each, brokers that connect all at once would time
+ * out, and connect again, without end.
+ */
+export class Diallers {
+  readonly #look: Look
+  readonly #waiting: Array<{connection: Connection; tell(who: Dialler): void}> = []
+  #isLooking = false
+
+  constructor(look: Look) {
+    this.#look = look
+  }
+
+  of(connection: Connection): Promise<Dialler> {
+    return new Promise(tell => {
+      this.#waiting.push({connection, tell})
+      if (!this.#isLooking) void this.#answerAll()
+    })
+  }
+
+  async #answerAll(): Promise<void> {
+    this.#isLooking = true
+    while (this.#waiting.length > 0) {
+      const asked = this.#waiting.splice(0)
+      const begunMs = performance.now()
+      const found = await this.#look(asked.map(a => a.connection))
+      for (const [at, {tell}] of asked.entries()) tell(found[at])
+      await pause(Math.min(performance.now() - begunMs, REST_MS_MAX))
+    }
+    this.#isLooking = false
+  }
+}
