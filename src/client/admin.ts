@@ -108,10 +108,10 @@ export async function addPartitions(
   return (await cluster.any().ask(CREATE_PARTITIONS, wanted, withinMs)).results[0]?.errorCode ?? -1
 }
 
-/** Orders that a partition gets these replicas. Returns the error code of the broker that was asked. */
+/** Orders that a partition gets these replicas; null cancels such an order. Returns the broker's error code. */
 export async function reassign(
   cluster: KafkaCluster,
-  {partition, replicas, topic}: {topic: string; partition: number; replicas: NodeId[]},
+  {partition, replicas, topic}: {topic: string; partition: number; replicas: NodeId[] | null},
   withinMs: number,
 ): Promise<number> {
   const partitions = [{partitionIndex: partition, replicas}]

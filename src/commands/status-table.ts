@@ -65,7 +65,7 @@ export function statusTable(
     ...table.map((line, i) => (i === 0 ? line : tinted(line, snapshot.nodes[i - 1], o.colour ?? false))),
   ]
   lines.push(
-    `group ${snapshot.group}   quorum ${snapshot.quorum} of ${snapshot.nodes.length}   data ${tildePath(snapshot.dir)}`,
+    `group ${snapshot.group}   quorum ${snapshot.quorum} of ${snapshot.voters ?? snapshot.nodes.length}   data ${tildePath(snapshot.dir)}`,
   )
   for (const n of snapshot.nodes)
     if (n.detail && n.detail.length > DETAIL_MAX && !o.wide && n.state !== 'refused')

@@ -28,5 +28,9 @@ export function snapshotForGroup(
       serving: g?.serving,
     }
   })
-  return {...snapshot, group, leader: leader?.[0] ?? 0, leaderTerm: leader?.[1]?.term ?? 0, nodes}
+  // A partition may have fewer replicas than the cluster has nodes. Who has applied most knows the newest voters.
+  const [newest] = [...states.values()].flatMap(g => g ?? []).sort((a, b) => b.applied - a.applied)
+  const voters = newest?.voters.length
+  const majority = voters ? {voters, quorum: Math.floor(voters / 2) + 1} : {}
+  return {...snapshot, ...majority, group, leader: leader?.[0] ?? 0, leaderTerm: leader?.[1]?.term ?? 0, nodes}
 }

@@ -125,6 +125,8 @@ export interface ClusterSnapshot {
   disk?: 'lossy'
   /** How the Kafka ports are guarded. Absent: they are open to anybody. */
   security?: SecurityLevel
+  /** How many nodes vote in `group`. Absent: all do. */
+  voters?: number
   dir: string
   version: string
   supervisorPid: number

@@ -78,7 +78,7 @@ function drawn(model: Model, size: Size, rows: number): Line[] {
 }
 
 function groupRow(model: Model, shown: ClusterSnapshot, width: number, format: Format): Line {
-  const quorum = `quorum ${shown.quorum} of ${shown.nodes.length}`
+  const quorum = `quorum ${shown.quorum} of ${shown.voters ?? shown.nodes.length}`
   const refused = unwritableWords(model)
   if (model.gone) {
     const text = ` group ${shown.group}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u brings it up, '}q leaves`

@@ -2,6 +2,9 @@ import {readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {type Admin, type ITopicConfig, Kafka, logLevel} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {reassign} from '../../src/client/admin.ts'
+import {KafkaCluster} from '../../src/client/metadata.ts'
+import {clientPorts} from '../../src/io/node/client-ports.ts'
 import {Home} from '../helpers/chronik.ts'
 
 const LINES = Array.from({length: 50}, (_, n) => `line ${n}\n`).join('')
@@ -14,6 +17,7 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
   const home = new Home()
   let kafka: Kafka
   let dir: string
+  let brokers: string[]
 
   async function asAdmin<T>(work: (admin: Admin) => Promise<T>): Promise<T> {
     const admin = kafka.admin()
@@ -29,6 +33,10 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
 
   async function move(topic: string, replicas: number[]): Promise<void> {
     await order(topic, replicas)
+    await isOn(topic, replicas)
+  }
+
+  async function isOn(topic: string, replicas: number[]): Promise<void> {
     const shown = (): Promise<unknown> =>
       asAdmin(async admin => {
         const [partition] = (await admin.fetchTopicMetadata({topics: [topic]})).topics[0].partitions
@@ -46,7 +54,8 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
     const setting = `snapshot.interval.entries=${SNAPSHOT_EVERY}`
     const up = JSON.parse((await home.ok('cluster', 'up', '-n', '5', '--set', setting, '--new-ports', '--json')).stdout)
     dir = up.dir
-    kafka = new Kafka({brokers: up.bootstrap, logLevel: logLevel.NOTHING, connectionTimeout: 10_000})
+    brokers = up.bootstrap
+    kafka = new Kafka({brokers, logLevel: logLevel.NOTHING, connectionTimeout: 10_000})
     await asAdmin(admin => admin.createTopics({topics: [on('three', [1, 2, 3]), on('one', [1])]}))
     await write('three')
     await write('one')
@@ -61,6 +70,21 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
       await write(topic)
       expect(await read(topic, 100)).toBe(LINES + LINES)
     }
+    expect((await home.ok('status', '-t', 'three')).stdout).toContain('quorum 2 of 3')
+  })
+
+  it('stays where it is when a move to a dead node is cancelled', async () => {
+    await order('one', [2])
+    const [host, port] = brokers[3].split(':')
+    const client = new KafkaCluster(clientPorts({}), [{host, port: Number(port)}], 'test')
+    try {
+      expect(await reassign(client, {topic: 'one', partition: 0, replicas: null}, SOON.timeout)).toBe(0)
+    } finally {
+      client.close()
+    }
+    await isOn('one', [4])
+    await home.ok('start')
+    expect((await home.ok('kill', '--leader', '-t', 'three')).stdout).toContain('quorum 2 of 3')
     await home.ok('start')
   })
 

@@ -1,5 +1,6 @@
 import {setTimeout} from 'node:timers/promises'
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import type {NodeId} from '../../base/ids.ts'
 import {formatDuration} from '../../base/units.ts'
 import {type Action, inOneWord, type NodeEffect} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
@@ -45,10 +46,11 @@ async function killNow(action: Kill, cluster: Cluster, order: Order): Promise<Ou
   }
   const group = action.who.group ?? cluster.metadataGroup
   const led = cluster.leader(group)
+  const replicas = group === cluster.metadataGroup ? undefined : led?.node.group(group)?.voters
   const orderedMs = performance.now()
   const did = await allDone(who.map(n => killOne(n, {group, led, action, cluster, order, say})))
   const diedWallMs = Date.now()
-  await whatFollows(who, {group, led, orderedMs, patienceMs: action.patienceMs ?? LEADER_MS, cluster, say})
+  await whatFollows(who, {group, replicas, led, orderedMs, patienceMs: action.patienceMs ?? LEADER_MS, cluster, say})
   await Promise.all(who.map(n => n.filesFetched))
   if (action.powerLoss) {
     const seed = action.seed ?? cluster.random.u32().toString(16)
@@ -102,12 +104,22 @@ async function killOne(
 /** Another leader, when one was killed and enough nodes are left; or that they are too few. */
 async function whatFollows(
   who: readonly NodeHandle[],
-  o: {group: string; led?: Led; orderedMs: number; patienceMs: number; cluster: Cluster; say(fact: Fact): void},
+  o: {
+    group: string
+    replicas?: readonly NodeId[]
+    led?: Led
+    orderedMs: number
+    patienceMs: number
+    cluster: Cluster
+    say(fact: Fact): void
+  },
 ): Promise<void> {
-  const {group, led, orderedMs, patienceMs, cluster, say} = o
-  const running = cluster.nodes.filter(n => n.running && !n.paused).length
-  const counts = {quorum: cluster.quorum, nodes: cluster.nodes.length}
-  if (running < cluster.quorum) {
+  const {group, replicas, led, orderedMs, patienceMs, cluster, say} = o
+  // A partition may have fewer replicas than the cluster has nodes.
+  const voters = cluster.nodes.filter(n => replicas?.includes(n.config.node) ?? true)
+  const running = voters.filter(n => n.running && !n.paused).length
+  const counts = {quorum: replicas ? Math.floor(replicas.length / 2) + 1 : cluster.quorum, nodes: voters.length}
+  if (running < counts.quorum) {
     say({fact: 'no quorum', running, ...counts})
     return
   }
