@@ -18,6 +18,11 @@ export default lab(
     proves: 'A transaction is read as a whole or not at all, whoever dies between its calls.',
   },
   async ({cluster, load, check, step, note}) => {
+    if (cluster.losesPower && cluster.syncsOnlyWith) {
+      const why = `this engine may lose a part of a transaction with its power; cluster up --set ${cluster.syncsOnlyWith}`
+      check.notApplicable('a transaction is there as a whole or not at all', why)
+      return
+    }
     const within = {withinMs: cluster.patienceMs}
     const goesOn = async (what: string): Promise<void> => {
       const committed = await load.committed(SOME, within)

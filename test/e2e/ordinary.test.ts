@@ -6,7 +6,7 @@ import {cacheDir} from '../../src/engines/kafka/find.ts'
 import {kafka} from '../../src/engines/kafka/index.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {ownCluster, tryCommands} from '../ordinary/own-cluster.ts'
-import {everyPair, inWords, type Use} from '../ordinary/uses.ts'
+import {everyPair, inWords, settingsFor, type Use} from '../ordinary/uses.ts'
 
 // `npm test` tries a few quick uses, others after each change of the sources; `npm run test:long -- --part ordinary`
 // tries them all.
@@ -38,7 +38,10 @@ describe(`ordinary uses, seed ${seed}`, {timeout: whole ? 1_200_000 : 600_000}, 
     it.skipIf(use.engine === 'kafka' && !hasKafka)(inWords(use), async () => {
       const powerLoss = use.power === 'can be cut' ? ['--power-loss'] : []
       if (use.cluster === 'scratch') {
-        await passes('verify', use.what, '-n', String(use.nodes), '--engine', use.engine, ...powerLoss)
+        const args = ['verify', use.what, '-n', String(use.nodes), '--engine', use.engine, ...powerLoss]
+        if (use.what === 'transactions' && settingsFor(use).length > 0)
+          expect((await home.run(args, {env})).stdout).toMatch(/n\/a .*flush.messages=1/)
+        else await passes(...args)
         return
       }
       const cluster = await ownCluster(home, use, env)

@@ -1,9 +1,9 @@
 import {execFileSync} from 'node:child_process'
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
-import {createServer} from 'node:net'
 import {join} from 'node:path'
+import {freePorts} from '../../src/supervisor/files/ports.ts'
 import {type Home, projectRoot} from '../helpers/chronik.ts'
-import type {Use} from './uses.ts'
+import {settingsFor, type Use} from './uses.ts'
 
 const KEPT = join(projectRoot, 'test/fixtures/compat/0e96de8/cluster-kept.tgz')
 const TOPIC = 'orders'
@@ -44,8 +44,17 @@ export async function ownCluster(home: Home, use: Use, env: NodeJS.ProcessEnv): 
     return cluster
   }
   const disk = use.power === 'can be cut' ? ['--disk', 'lossy'] : []
-  const cleaning = use.what === 'compaction' ? ['--set', 'log.retention.check.interval.ms=100'] : []
-  await run(['cluster', 'up', '-n', String(use.nodes), '--engine', use.engine, '--new-ports', ...disk, ...cleaning])
+  await run([
+    'cluster',
+    'up',
+    '-n',
+    String(use.nodes),
+    '--engine',
+    use.engine,
+    '--new-ports',
+    ...disk,
+    ...settingsFor(use),
+  ])
   await run(['topic', 'create', TOPIC, '--replication-factor', String(use.replication)])
   const records = use.cluster === 'two million records' ? RECORDS[use.cluster] : RECORDS.new
   await run(['produce', TOPIC], lines(records))
@@ -96,18 +105,4 @@ async function unpackKept(home: Home): Promise<void> {
   const ports = await freePorts(cluster.nodes.length * 2)
   for (const node of cluster.nodes) [node.kafkaPort, node.raftPort] = ports.splice(0, 2)
   writeFileSync(file, JSON.stringify(cluster))
-}
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({length: count}, () => createServer())
-  const ports = await Promise.all(
-    servers.map(
-      server =>
-        new Promise<number>(resolve =>
-          server.listen(0, '127.0.0.1', () => resolve((server.address() as {port: number}).port)),
-        ),
-    ),
-  )
-  await Promise.all(servers.map(server => new Promise(resolve => server.close(resolve))))
-  return ports
 }

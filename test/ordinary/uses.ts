@@ -70,6 +70,12 @@ export function everyPair(seed: number): Use[] {
   return uses
 }
 
+/** The settings without which the suite would not apply to this cluster. */
+export function settingsFor({engine, power, what}: Use): string[] {
+  if (what === 'compaction') return ['--set', 'log.retention.check.interval.ms=100']
+  return what === 'transactions' && engine === 'kafka' && power === 'can be cut' ? ['--set', 'flush.messages=1'] : []
+}
+
 export function inWords(u: Use): string {
   const power = u.power === 'can be cut' ? ', power can be cut' : ''
   const where = u.cluster === 'scratch' ? 'a scratch cluster' : `a cluster (${u.cluster}), replication ${u.replication}`
