@@ -140,8 +140,8 @@ describe('tidy', () => {
   })
 
   it('execa starts every process', () => {
-    // These ask the system about processes, in every command: execa would take longer to load than they take.
-    const asking = ['src/supervisor/processes/port-owner.ts', 'src/supervisor/processes/process-id.ts']
+    // It asks the system about processes in every command: execa would take longer to load than that takes.
+    const asking = ['src/supervisor/processes/process-id.ts']
     expect(files.filter(file => imports.get(file)?.includes('node:child_process'))).toEqual(asking)
   })
 

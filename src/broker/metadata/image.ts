@@ -281,7 +281,7 @@ export class MetadataImage {
   /** Gives every partition the replicas that `move` returns. A partition that would have none keeps those it has. */
   #moveReplicas(move: (replicas: NodeId[], size: number) => NodeId[]): void {
     // Sorted by name, because each move affects the next one, and an image from a snapshot has another order.
-    for (const topic of [...this.topics.values()].sort(byName))
+    for (const topic of [...this.topics.values()].sort(byName)) {
       for (const [partition, replicas] of topic.replicas.entries()) {
         const size =
           topic.sizes?.find(([p]) => p === partition)?.[1] ?? (topic.born ?? topic.replicas)[partition].length
@@ -290,7 +290,8 @@ export class MetadataImage {
         topic.born ??= topic.replicas.map(r => [...r])
         topic.replicas[partition] = moved
       }
-    for (const topic of this.topics.values()) this.#pruneFormer(topic)
+      this.#pruneFormer(topic)
+    }
   }
 
   /** A node is no former replica when it has the replica again, or has left the cluster. */

@@ -49,7 +49,7 @@ export function readKafkaNode(
   return found.sort((a, b) => Number(isMetadata(b.group)) - Number(isMetadata(a.group)))
 }
 
-/** For each partition, the first offset that Kafka may not have flushed. At a start it cuts off damage from there on. */
+/** For each partition, the first offset that Kafka may not have flushed. A start cuts off damage from there on. */
 function recoveryPoints(files: ReadOnlyFiles, logDir: string): Map<string, Index> {
   const path = `${logDir}/recovery-point-offset-checkpoint`
   const said = files.stat(path) && readSideFile(files, path, 'offset checkpoint')
