@@ -1,4 +1,5 @@
 import {METADATA_GROUP} from '../base/ids.ts'
+import {majorityOf} from '../base/majority.ts'
 import type {ClusterSnapshot, NodeReading} from './supervisor-protocol.ts'
 
 /** The same snapshot of the cluster for another group: its role, term, … come from the newest answers of the nodes. */
@@ -31,6 +32,6 @@ export function snapshotForGroup(
   // A partition may have fewer replicas than the cluster has nodes. Who has applied most knows the newest voters.
   const [newest] = [...states.values()].flatMap(g => g ?? []).sort((a, b) => b.applied - a.applied)
   const voters = newest?.voters.length
-  const majority = voters ? {voters, quorum: Math.floor(voters / 2) + 1} : {}
+  const majority = voters ? {voters, quorum: majorityOf(voters)} : {}
   return {...snapshot, ...majority, group, leader: leader?.[0] ?? 0, leaderTerm: leader?.[1]?.term ?? 0, nodes}
 }

@@ -1,3 +1,4 @@
+import {majorityOf} from '../base/majority.ts'
 import {runCheck} from '../judge/check.ts'
 import {CHECKS} from '../judge/checks/index.ts'
 import type {About, EvidenceSet} from '../judge/evidence.ts'
@@ -48,7 +49,7 @@ export class Verdicts {
     const {nodes, topics} = this.#host.schedule
     const about: About = {
       nodes: this.#host.nodes(),
-      quorum: Math.floor(nodes / 2) + 1,
+      quorum: majorityOf(nodes),
       replicas: topics[0]?.replicationFactor ?? nodes,
       leaderWithinMs: HEALED_WITHIN / 1_000,
       losesUnsynced: true,

@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
+import {majorityOf} from '../base/majority.ts'
 import type {Random} from '../base/random.ts'
 import {formatAge} from '../base/units.ts'
 import type {Action, Asker, Selector} from '../contracts/action.ts'
@@ -152,7 +153,7 @@ export class Controller implements Cluster {
   #touch(): void {
     this.losses.look()
     if (this.leader(this.metadataGroup)) this.#leaderSeenMs = performance.now()
-    if (this.#scheduled) return
+    if (this.#scheduled || this.#changed.size === 0) return
     this.#scheduled = true
     setImmediate(() => {
       this.#scheduled = false
@@ -320,7 +321,7 @@ export class Controller implements Cluster {
   }
 
   get quorum(): number {
-    return Math.floor(this.nodes.length / 2) + 1
+    return majorityOf(this.nodes.length)
   }
 
   async chosen(who: Selector): Promise<NodeHandle[]> {

@@ -1,4 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
+import {majorityOf} from '../base/majority.ts'
 import {packageVersion} from '../base/package-root.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import type {Loss} from '../contracts/fact.ts'
@@ -97,7 +98,7 @@ export function picture(
   faults: readonly Fault[],
 ): ClusterSnapshot {
   const leaderLast = leader?.node.group(group)?.lastIndex
-  const quorum = Math.floor(c.nodes.length / 2) + 1
+  const quorum = majorityOf(c.nodes.length)
   const nodes = c.nodes.map(n =>
     view(n, group, leaderLast, faults, isCutOff(n.config.node, c.nodes.length, quorum, faults)),
   )

@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
+import {majorityOf} from '../base/majority.ts'
 import type {Random} from '../base/random.ts'
 import type {Selector} from '../contracts/action.ts'
 
@@ -24,7 +25,7 @@ export function select(who: Selector, picture: Picture, random: Random): NodeId[
     return [...new Set(who.nodes)]
   }
   const {nodes, leader, running} = picture
-  const quorum = Math.floor(nodes.length / 2) + 1
+  const quorum = majorityOf(nodes.length)
   const needLeader = (): NodeId => {
     if (leader !== 0) return leader
     throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${picture.leaderless}.`, {next: 'chronik start'})

@@ -3,6 +3,7 @@ import {basename, join, resolve} from 'node:path'
 import {performance} from 'node:perf_hooks'
 import {UsageError} from '../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
+import {majorityOf} from '../base/majority.ts'
 import {oneLine} from '../base/one-line.ts'
 import {contract as chronikServer} from '../engines/chronik-server/contract.ts'
 import {contract as kafka} from '../engines/kafka/contract.ts'
@@ -132,7 +133,7 @@ class DirectoryTrial {
     tell({say: 'cluster', cluster})
     const about: About = {
       nodes,
-      quorum: Math.floor(nodes.length / 2) + 1,
+      quorum: majorityOf(nodes.length),
       replicas: nodes.length,
       leaderWithinMs: engine === 'kafka' ? kafka.rules.leaderWithinMs : LEADER_WITHIN_MS,
       losesUnsynced: false,

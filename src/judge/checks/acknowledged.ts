@@ -1,4 +1,5 @@
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import {majorityOf} from '../../base/majority.ts'
 import {membersInWords} from '../../base/members-in-words.ts'
 import type {MembersInForce} from '../../contracts/node-state.ts'
 import {allowedLoss, lostPower} from '../allowed-loss.ts'
@@ -22,7 +23,7 @@ export const acknowledgedOnQuorum: Check = {
   id: 'D7',
   title: 'every acknowledged record, and all that was told as committed, is on the disks of a quorum',
   needs: ['disks', 'history'],
-  judge: (e, about) => committedShort(e, about) ?? onDisks(e, about, -1, replicas => Math.floor(replicas / 2) + 1),
+  judge: (e, about) => committedShort(e, about) ?? onDisks(e, about, -1, majorityOf),
 }
 
 /**
@@ -54,7 +55,7 @@ function committedShort({changes, disks, readings, topicOrders}: EvidenceSet, ab
       (log?.damage.length ?? 0) > 0 || log?.rebuilding === true
     const lacking = logs.filter(l => voters.includes(l.node) && !has(l) && !isBroken(l))
     // Where somebody else deletes a topic, a node that was dead then still has its log.
-    if (voters.length - lacking.length < Math.floor(voters.length / 2) + 1 && !wasSeenDeleted(there, readings))
+    if (voters.length - lacking.length < majorityOf(voters.length) && !wasSeenDeleted(there, readings))
       short.push({change, term, on, voters})
   }
   if (short.length === 0) return undefined

@@ -1,5 +1,6 @@
 import {BLOCK, blockSum} from '../../base/block-sum.ts'
 import {type GroupName, type Index, METADATA_GROUP, type NodeId, type Term} from '../../base/ids.ts'
+import {majorityOf} from '../../base/majority.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import type {LogSums} from '../../inspect/reading.ts'
 import type {Check} from '../check.ts'
@@ -276,12 +277,12 @@ export const minorityCannotCommit: Check = {
     const expected =
       'while no quorum of the replicas of a partition lived, no write with acks=all to it was acknowledged that was sent then'
     const deaths = deathsOf({faults, starts, changes, readings})
-    const quorum = Math.floor(about.replicas / 2) + 1
+    const quorum = majorityOf(about.replicas)
     const windowsOf = (partition: GroupName): ReturnType<typeof withoutQuorum> => {
       const replicas = replicasOf(readings, partition)
       // The replicas are not known, but so few nodes were alive that they cannot have been a quorum.
       if (!replicas) return withoutQuorum(deaths, about.nodes, quorum)
-      return withoutQuorum(deaths, replicas, Math.floor(replicas.length / 2) + 1)
+      return withoutQuorum(deaths, replicas, majorityOf(replicas.length))
     }
     const writes = history.filter(o => o.do === 'send' && (o.acks ?? -1) === -1)
     const windows = new Map(distinct(writes.map(partitionOf)).map(partition => [partition, windowsOf(partition)]))

@@ -1,6 +1,7 @@
 import {randomBytes} from 'node:crypto'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {type GroupName, groupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
+import {majorityOf} from '../../base/majority.ts'
 import type {Asker, NodeEffect} from '../../contracts/action.ts'
 import type {Fact, MembersFact, Outcome} from '../../contracts/fact.ts'
 import {inWords, someOf} from '../../contracts/facts-in-words.ts'
@@ -169,7 +170,7 @@ export class Members {
       group: METADATA_GROUP,
       voters: this.#w.spec.nodes.map(n => n.id),
       afterMs,
-      quorum: Math.floor(length / 2) + 1,
+      quorum: majorityOf(length),
       nodes: length,
     }
     this.#say(fact)
@@ -217,8 +218,8 @@ export class Members {
   #quorumWithout(id: NodeId, itHelps: boolean): void {
     const stay = this.#w.nodes.filter(n => n.config.node !== id)
     const able = stay.filter(n => n.state === 'up')
-    const needed = Math.floor(stay.length / 2) + 1
-    const both = Math.max(needed, Math.floor(this.#w.nodes.length / 2) + 1 - Number(itHelps))
+    const needed = majorityOf(stay.length)
+    const both = Math.max(needed, majorityOf(this.#w.nodes.length) - Number(itHelps))
     if (stay.length > 0 && able.length >= both) return
     const others = stay.map(n => `n${n.config.node} is ${n.state}`).join(', ')
     throw new ChronikError(
@@ -237,8 +238,7 @@ export class Members {
     const stuck = new Set<GroupName>()
     for (const {live} of readings)
       for (const {group, voters} of live?.groups.filter(g => !g.former) ?? [])
-        if (voters.includes(id) && voters.filter(v => up.has(v)).length < Math.floor(voters.length / 2) + 1)
-          stuck.add(group)
+        if (voters.includes(id) && voters.filter(v => up.has(v)).length < majorityOf(voters.length)) stuck.add(group)
     if (stuck.size === 0) return
     const message = `Without n${id}, which is ${this.#node(id).state}, there is no quorum of ${someOf([...stuck])}: what only its disk holds would be lost.`
     throw new ChronikError('CHRONIK_NO_QUORUM', EXIT.labState, message, {next: 'chronik start'})

@@ -1,6 +1,7 @@
 import {setTimeout} from 'node:timers/promises'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {majorityOf} from '../../base/majority.ts'
 import {formatDuration} from '../../base/units.ts'
 import {type Action, inOneWord, type NodeEffect} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
@@ -118,7 +119,7 @@ async function whatFollows(
   // A partition may have fewer replicas than the cluster has nodes.
   const voters = cluster.nodes.filter(n => replicas?.includes(n.config.node) ?? true)
   const running = voters.filter(n => n.running && !n.paused).length
-  const counts = {quorum: replicas ? Math.floor(replicas.length / 2) + 1 : cluster.quorum, nodes: voters.length}
+  const counts = {quorum: replicas ? majorityOf(replicas.length) : cluster.quorum, nodes: voters.length}
   if (running < counts.quorum) {
     say({fact: 'no quorum', running, ...counts})
     return
