@@ -66,6 +66,8 @@ export class Life implements Owner {
   readonly bornAt: Micros
   crashPoint: CrashPoint | undefined
   diskFaults: DiskFault[] = []
+  /** How many of its calls to the disk a fault is holding up. */
+  stalledCalls = 0
   stopping = false
   /** It is the first process with this disk. */
   first = false
@@ -323,7 +325,9 @@ export class Machine implements Host {
       const {call, path, bytes} = doing
       const fault = this.#faultOf(life, call, path)
       const stall = typeof fault?.what === 'object' ? fault.what.stallMs * 1_000 : 0
+      if (stall > 0) life.stalledCalls++
       this.#world.schedule(this.#delay(call) + stall, life, call, path, bytes, () => {
+        if (stall > 0) life.stalledCalls--
         const point = this.#pointReached(life, call, path)
         if (point && point.when !== 'after') {
           if (point.when === 'inside') doing.part?.(this.#streams.of('part', this.id).below(1_000))

@@ -34,6 +34,7 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
     }
     const {look, node} = machine.life ?? {}
     if (!look || !node || machine.life?.stopping) return `${machine.name} is not up`
+    if (machine.life?.stalledCalls) return `the disk of ${machine.name} still stalls`
     const open = new Set<string>()
     for (const group of look.groups()) {
       const is = identityOf(group)

@@ -10,6 +10,7 @@ import {SCENES} from '../../src/sim/at-rest/visit.ts'
 import {Watcher} from '../../src/sim/at-rest/watcher.ts'
 import {generate} from '../../src/sim/generate.ts'
 import {runSchedule} from '../../src/sim/run.ts'
+import type {Fault, Schedule} from '../../src/sim/schedule.ts'
 
 const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
 
@@ -18,6 +19,24 @@ describe('a cluster at rest', () => {
     const {reached, violations} = await runSchedule({schedule, scenes: SCENES})
     expect(violations).toEqual([])
     for (const {name} of SCENES) expect(reached.get(`at rest: ${name}`), name).toBe(1)
+  }, 120_000)
+
+  const withFaults = (atMs: number, faultOf: (node: number) => Fault): Schedule => {
+    const faults = Array.from({length: schedule.nodes}, (_, i) => ({atMs, ...faultOf(i + 1)}))
+    return {...schedule, list: [...schedule.list, ...faults].sort((a, b) => a.atMs - b.atMs)}
+  }
+
+  it('sim: his records do not expire on nodes whose clocks are a day ahead', async () => {
+    const ahead = withFaults(1_000, who => ({do: 'clock-jump', who, byMs: 86_400_000}))
+    const settings = {...ahead.settings, 'log.retention.check.interval.ms': 10}
+    expect((await runSchedule({schedule: {...ahead, settings}, scenes: SCENES})).violations).toEqual([])
+  }, 120_000)
+
+  it('sim: he does not come while a disk still stalls', async () => {
+    // n9 has applied all that the others have, while its last sync has not returned.
+    const drawn = generate({seed: 231})
+    const list = drawn.list.map(f => (f.do === 'disk-stall' && f.who === 9 ? {...f, skip: 6, stallMs: 5_000} : f))
+    expect((await runSchedule({schedule: {...drawn, list}})).violations).toEqual([])
   }, 120_000)
 
   it('sim: a broker that appends a repeated batch again is seen by him (L8)', async () => {

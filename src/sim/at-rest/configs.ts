@@ -1,12 +1,13 @@
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {RETENTION_MS} from './topics.ts'
 
 const TOPIC = 2
 const BROKER = 4
 const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
 
-/** Changes configurations of a topic whose `retention.ms` is 600000, and reads them from every broker. */
+/** Changes configurations of a topic that `createTopic` has made, and reads them from every broker. */
 export async function changeConfigs(asker: Asker, topic: string): Promise<void> {
   const shown = async (name: string, node = asker.nodes[0]): Promise<unknown> => {
     const resources = [{resourceType: TOPIC, resourceName: topic, configurationKeys: [name]}]
@@ -29,7 +30,7 @@ export async function changeConfigs(asker: Asker, topic: string): Promise<void> 
   for (const [step, right] of wrong) asker.same(`configuration ${step}`, await alter(step), right)
   const twice = await alter(['retention.ms', SET, '1'], ['retention.ms', SET, '2'])
   asker.same('a configuration named twice', twice, KafkaError.INVALID_REQUEST)
-  asker.same('retention.ms as it was made', await shown('retention.ms'), 'retention.ms=600000 of 1')
+  asker.same('retention.ms as it was made', await shown('retention.ms'), `retention.ms=${RETENTION_MS} of 1`)
   const changed = await alter(['retention.ms', DELETE, null], ['cleanup.policy', APPEND, 'compact'])
   asker.same('a change of configurations', changed, 0)
   for (const node of asker.nodes) {

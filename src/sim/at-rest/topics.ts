@@ -5,11 +5,13 @@ import {CALLS} from './calls.ts'
 /** Its creation is committed, then each replica syncs a log for each partition. */
 const CREATED_MS = 1_000
 const UNKNOWN_ID = 'f'.repeat(32)
+/** A year: no record expires, however far a fault has moved the clock of its node. */
+export const RETENTION_MS = 365 * 24 * 3_600_000
 
 /** Creates a topic of three partitions, which every broker knows then. */
 export async function createTopic(asker: Asker, topic: string): Promise<void> {
   const {nodes, replicas} = asker
-  const configs = [{name: 'retention.ms', value: '600000'}]
+  const configs = [{name: 'retention.ms', value: String(RETENTION_MS)}]
   const topics = [{name: topic, numPartitions: 3, replicationFactor: replicas, configs}]
   const made = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs: CREATED_MS}, asker.any(), CREATED_MS)
   const [{errorCode, numPartitions, replicationFactor, topicId}] = made.topics
