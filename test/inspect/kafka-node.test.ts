@@ -99,7 +99,8 @@ describe('zeros in the middle of a log of Kafka', () => {
     })
     mkdirSync(join(dir, 'data/holed-0'))
     writeFileSync(join(dir, 'data/holed-0/00000000000000000000.log'), Buffer.concat([first, lost.fill(0), last]))
-    writeFileSync(join(dir, 'data/recovery-point-offset-checkpoint'), `0\n1\nholed 0 ${recoveryPoint}\n`)
+    const others = Array.from({length: 1_000}, (_, partition) => `other ${partition} 0\n`).join('')
+    writeFileSync(join(dir, 'data/recovery-point-offset-checkpoint'), `0\n1001\n${others}holed 0 ${recoveryPoint}\n`)
     const disks = [disk(1, {groups: readNode(nodeFiles, dir)})]
     expect(framesSound.judge(evidence({disks}), {...about, losesUnsynced}).result).toBe(result)
   })

@@ -52,7 +52,7 @@ export function readKafkaNode(
 /** For each partition, the first offset that Kafka may not have flushed. A start cuts off damage from there on. */
 function recoveryPoints(files: ReadOnlyFiles, logDir: string): Map<string, Index> {
   const path = `${logDir}/recovery-point-offset-checkpoint`
-  const said = files.stat(path) && readSideFile(files, path, 'offset checkpoint')
+  const said = files.stat(path) && readSideFile(files, path, 'offset checkpoint', Number.POSITIVE_INFINITY)
   const rows = typeof said === 'object' ? said.shown : []
   return new Map(rows.map(({topic, partition, offset}) => [`${topic}/${partition}`, Number(offset)]))
 }

@@ -35,8 +35,13 @@ const BYTES_MAX = 64 << 20
 /** How many entries are shown. */
 const SHOWN_MAX = 1_000
 
-/** A text when the file is not sound. */
-export function readSideFile(files: ReadOnlyFiles, path: string, kind: SideFileKind): SideFileSaid | string {
+/** A text when the file is not sound. `rowsMax`: how many rows of a checkpoint are wanted. */
+export function readSideFile(
+  files: ReadOnlyFiles,
+  path: string,
+  kind: SideFileKind,
+  rowsMax = SHOWN_MAX,
+): SideFileSaid | string {
   const size = files.stat(path)?.size ?? 0
   if (size > BYTES_MAX) return `${size} bytes are too many for ${aOrAn(kind)}`
   const room = new Uint8Array(size)
@@ -62,7 +67,7 @@ export function readSideFile(files: ReadOnlyFiles, path: string, kind: SideFileK
       return producerSnapshot(bytes)
     case 'partition.metadata':
     case 'offset checkpoint':
-      return textLines(fromUtf8(bytes), kind)
+      return textLines(fromUtf8(bytes), kind, rowsMax)
   }
 }
 
@@ -121,7 +126,11 @@ function producerSnapshot(bytes: Uint8Array): SideFileSaid | string {
   return {entries, shown}
 }
 
-function textLines(text: string, kind: 'partition.metadata' | 'offset checkpoint'): SideFileSaid | string {
+function textLines(
+  text: string,
+  kind: 'partition.metadata' | 'offset checkpoint',
+  rowsMax: number,
+): SideFileSaid | string {
   const lines = text.split('\n').filter(line => line !== '')
   const shown: SideFileSaid['shown'] = []
   if (kind === 'partition.metadata') {
@@ -140,5 +149,5 @@ function textLines(text: string, kind: 'partition.metadata' | 'offset checkpoint
     if (!match) return `a line that names no offset: ${row.slice(0, 80)}`
     shown.push({topic: match[1], partition: Number(match[2]), offset: Number(match[3])})
   }
-  return {entries: rows.length, shown: shown.slice(0, SHOWN_MAX)}
+  return {entries: rows.length, shown: shown.slice(0, rowsMax)}
 }
