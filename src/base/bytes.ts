@@ -4,6 +4,24 @@ export const EMPTY = new Uint8Array(0)
 
 const TWO_32 = 4294967296
 
+const SLAB_BYTES = 16 * 1024
+let slab = new ArrayBuffer(0)
+let slabUsed = 0
+
+/**
+ * Zeroed bytes for something that is sent and forgotten. An ArrayBuffer is dear to make and to collect, so small
+ * requests share one. Whoever keeps such bytes keeps all of that buffer alive.
+ */
+export function shortLivedBytes(length: number): Uint8Array {
+  if (length > SLAB_BYTES / 4) return new Uint8Array(length)
+  if (slabUsed + length > slab.byteLength) {
+    slab = new ArrayBuffer(SLAB_BYTES)
+    slabUsed = 0
+  }
+  slabUsed += length
+  return new Uint8Array(slab, slabUsed - length, length)
+}
+
 export function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }

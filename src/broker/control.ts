@@ -27,7 +27,8 @@ export class Control {
   readonly #clients = new Set<Connection>()
   readonly #watchers = new Set<Connection>()
   #listener: Listener | undefined
-  #news: Uint8Array[] = []
+  /** Lines that wait for the next `flush`. */
+  #news = ''
 
   constructor(events: ControlEvents) {
     this.#events = events
@@ -45,13 +46,13 @@ export class Control {
 
   /** Watchers are told with the next `flush`: many groups may change in one turn. */
   changed(change: GroupChange): void {
-    if (this.#watchers.size > 0) this.#news.push(encode({change}))
+    if (this.#watchers.size > 0) this.#news += lineOf({change})
   }
 
   flush(): void {
     if (this.#news.length === 0) return
-    const news = this.#news
-    this.#news = []
+    const news = [Buffer.from(this.#news)]
+    this.#news = ''
     for (const watcher of this.#watchers) {
       if (watcher.bufferedBytes() > UNREAD_BYTES_MAX) watcher.reset()
       else watcher.write(news)
@@ -146,5 +147,9 @@ function bug(thrown: unknown): ErrorShape {
 }
 
 function encode(reply: NodeReply): Uint8Array {
-  return utf8(`${JSON.stringify(reply)}\n`)
+  return utf8(lineOf(reply))
+}
+
+function lineOf(reply: NodeReply): string {
+  return `${JSON.stringify(reply)}\n`
 }

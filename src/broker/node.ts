@@ -249,9 +249,11 @@ class Node implements RunningNode {
         this.#peers.flush()
         this.#control.flush()
       },
-      changed: change => {
-        this.#control.changed({sequence: ++this.#sequence, ...change})
-        const group = this.#groups.get(change.group)
+      changed: news => {
+        const {clock} = this.#io
+        const when = {sequence: ++this.#sequence, monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs()}
+        this.#control.changed(Object.assign(when, news))
+        const group = this.#groups.get(news.group)
         if (group) this.#reconfiguration.check(group)
         this.#view.leadersChanged()
       },

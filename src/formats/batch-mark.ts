@@ -1,4 +1,4 @@
-import {EMPTY} from '../base/bytes.ts'
+import {EMPTY, shortLivedBytes} from '../base/bytes.ts'
 import type {Index} from '../base/ids.ts'
 import {ProtobufReader, ProtobufWriter, varintSize} from './protobuf.ts'
 import {walRecordSize} from './wal-record.ts'
@@ -51,7 +51,7 @@ export function encodeBatchMark(
     const left = batchBytes - recordBytes - walRecordSize(topicBytes, plain)
     const filler = left === 0 ? 0 : fillerFor(left)
     if (filler !== undefined) {
-      const w = new ProtobufWriter(plain + left + 10)
+      const w = new ProtobufWriter(shortLivedBytes(plain + left + 10))
       w.bytesField(1, mark.logId)
       w.numberField(2, mark.at)
       w.numberField(3, batchBytes)

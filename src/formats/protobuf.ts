@@ -20,8 +20,9 @@ export class ProtobufWriter {
   #bytes: Uint8Array
   #at = 0
 
-  constructor(capacity = 256) {
-    this.#bytes = new Uint8Array(capacity)
+  /** `room`: the bytes to begin with, or how many. */
+  constructor(room: number | Uint8Array = 256) {
+    this.#bytes = typeof room === 'number' ? new Uint8Array(room) : room
   }
 
   get length(): number {

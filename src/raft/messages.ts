@@ -7,7 +7,9 @@ const NO_ENTRIES: Entry[] = []
 
 /** A message with every field at its zero, and an array of its own for entries. */
 export function emptyMessage(type: MessageType): Message {
-  return {...newMessage(type, 0), entries: []}
+  const message = newMessage(type, 0)
+  message.entries = []
+  return message
 }
 
 /** A message to send. All fields are set, so that every message has the same shape (V8 is faster with that). */

@@ -290,6 +290,10 @@ class OpenLog implements GroupLog {
     return this.#snapshot ?? 'pending'
   }
 
+  release(index: Index): void {
+    this.#tail.release(index)
+  }
+
   async append(unit: WriteUnit, voted?: () => void): Promise<void> {
     const {snapshot} = unit
     if (snapshot) this.#tail.restart(snapshot.metadata.index + 1)

@@ -4,6 +4,8 @@ import {type Entry, EntryType, entrySize} from '../formats/eraftpb.ts'
 
 /** About what an entry takes without its payload. */
 const ENTRY_BYTES = 100
+/** So much stays after a release: a follower that becomes leader sends its newest entries first. */
+const BYTES_NOT_RELEASED = 64 * 1024
 const GONE: Entry = {type: EntryType.Normal, term: 0, index: 0, data: EMPTY, context: EMPTY}
 
 /**
@@ -97,6 +99,13 @@ export class TailCache {
       this.#head = 0
     }
     return before - this.#bytes
+  }
+
+  /** Drops entries up to `index`, but not the newest few. */
+  release(index: Index): void {
+    if (this.#bytes <= BYTES_NOT_RELEASED) return
+    const last = this.#first + this.#entries.length - this.#head - 1
+    this.#budget.took(this, -this.give(this.#bytes - BYTES_NOT_RELEASED, Math.max(1, last - index)))
   }
 
   /** The log begins anew after a snapshot. */

@@ -44,6 +44,8 @@ export interface GroupLog extends RaftStorage {
    * after `low` by now.
    */
   read(low: Index, high: Index, bytesMax: number): Promise<Entry[]>
+  /** The entries up to `index` are synced, and will hardly be read again: they need not stay in memory. */
+  release(index: Index): void
   /**
    * The segments, oldest first: their size, and the index of the first entry in each, or of the next later one when it
    * holds none. `shortened`: it was begun to shorten the log, not because the one before was full or old.

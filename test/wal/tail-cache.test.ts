@@ -72,3 +72,14 @@ test('tail cache: a log is closed, its memory is free', () => {
   tail.close()
   expect(budget.bytes).toBe(0)
 })
+
+test('tail cache: a release frees old entries, but none after its index and not the newest', () => {
+  const budget = new TailBudget(MORE)
+  const tail = new TailCache(budget, 1)
+  tail.append(entries(1, 100, 9_900))
+  tail.release(10)
+  expect([tail.slice(10, 11, MORE), tail.slice(11, 101, MORE)?.length]).toEqual([undefined, 90])
+  tail.release(100)
+  expect([tail.slice(94, 95, MORE), tail.slice(95, 101, MORE)?.length]).toEqual([undefined, 6])
+  expect(budget.bytes).toBe(60_000)
+})

@@ -510,6 +510,8 @@ export class Group implements QuiescentGroup {
         this.#apply(entries)
         this.raft.step(done)
         this.#compaction?.applied()
+        // Only leaders are asked for entries that they have applied.
+        if (this.raft.role === 'follower') this.log.release(Math.min(this.applied, this.#syncedHere))
       }
     }
     this.#noteCaughtUp()
@@ -577,7 +579,8 @@ export class Group implements QuiescentGroup {
       sent = [...sent, ...votes]
       this.#host.scheduleTurn(this)
     }
-    const appended = this.log.append({...unit, hardState}, votes.length > 0 ? voted : undefined)
+    const stored = hardState === unit.hardState ? unit : {...unit, hardState}
+    const appended = this.log.append(stored, votes.length > 0 ? voted : undefined)
     void appended.then(() => {
       if (this.#closed) return
       if (unit.snapshot) this.#install(unit.snapshot)
@@ -694,7 +697,7 @@ export class Group implements QuiescentGroup {
     this.#ledWhenTold = leading
     this.#tellsAll = false
     const votes = elected ? [...this.#votes.from].sort((a, b) => a - b) : undefined
-    this.#host.changed(this, {...now, votes, members})
+    this.#host.changed(this, votes || members ? {...now, votes, members} : now)
   }
 
   #members(): MembersInForce {

@@ -1,6 +1,6 @@
 import {type GroupAddress, type GroupName, type NodeId, splitGroupName} from '../../base/ids.ts'
 import type {NodeSettings} from '../../contracts/node-config.ts'
-import type {GroupChange, RefusedGroup, WalFigures} from '../../contracts/node-state.ts'
+import type {RefusedGroup, WalFigures} from '../../contracts/node-state.ts'
 import type {Io} from '../../io/ports.ts'
 import {createRawNode} from '../../raft/raw-node.ts'
 import type {Message} from '../../raft/types.ts'
@@ -45,7 +45,7 @@ export interface GroupsEvents {
   heard(from: NodeId, led: Led | undefined): void
   /** The turn is over: messages may leave. */
   flush(): void
-  changed(change: Omit<GroupChange, 'sequence'>): void
+  changed(news: GroupNews): void
   full(full: boolean): void
 }
 
@@ -509,8 +509,7 @@ export class Groups {
   #changed(group: Group, news: GroupNews): void {
     this.#quiescence.leadershipChanged(group)
     this.#waits.recheck()
-    const {clock} = this.#io
-    this.#events.changed({monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs(), ...news})
+    this.#events.changed(news)
   }
 
   /**

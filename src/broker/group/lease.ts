@@ -1,4 +1,4 @@
-import {viewOf} from '../../base/bytes.ts'
+import {shortLivedBytes, viewOf} from '../../base/bytes.ts'
 import type {Index, NodeId, Term} from '../../base/ids.ts'
 import {isTransferCampaign} from '../../raft/elections.ts'
 import {type Message, MessageType} from '../../raft/types.ts'
@@ -179,7 +179,7 @@ function stampOf({context}: Message): number | undefined {
 }
 
 function stamped(nowMs: number, context: Uint8Array | undefined): Uint8Array {
-  const bytes = new Uint8Array(STAMP_BYTES + (context?.length ?? 0))
+  const bytes = shortLivedBytes(STAMP_BYTES + (context?.length ?? 0))
   viewOf(bytes).setFloat64(0, nowMs)
   if (context) bytes.set(context, STAMP_BYTES)
   return bytes

@@ -46,6 +46,7 @@ export class Client {
   #unreadTimer: Cancellable | undefined
   #idleTimer: Cancellable
   #heardAt: number
+  #answersSoon = false
   #paused = false
   /** The client will send nothing more. */
   #ended = false
@@ -186,7 +187,7 @@ export class Client {
       Object.assign(slot, reply)
       slot.done = true
       this.#answersBytes += slot.bytes?.length ?? 0
-      this.#answer()
+      this.#answerSoon()
     }
     this.#host.dispatch
       .handle(frame, this.connection.remote, this.#login)
@@ -200,6 +201,16 @@ export class Client {
     this.#closing = true
     this.#slots.push({done: true, ...reply})
     this.#answer()
+  }
+
+  /** One commit often settles several requests: their answers leave in one write. */
+  #answerSoon(): void {
+    if (this.#answersSoon) return
+    this.#answersSoon = true
+    void Promise.resolve().then(() => {
+      this.#answersSoon = false
+      if (!this.#closed) this.#answer()
+    })
   }
 
   #answer(): void {

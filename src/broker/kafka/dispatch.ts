@@ -1,3 +1,4 @@
+import {shortLivedBytes} from '../../base/bytes.ts'
 import {messageOf} from '../../base/errors.ts'
 import {SUPER_USERS} from '../../contracts/security.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
@@ -198,7 +199,7 @@ export class Dispatch {
 }
 
 function respond(correlationId: number, tagged: boolean, body: (w: WireWriter) => void): Reply {
-  const w = new WireWriter(512)
+  const w = new WireWriter(shortLivedBytes(256))
   w.int32(0)
   w.int32(correlationId)
   if (tagged) w.tagged()

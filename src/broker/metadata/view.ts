@@ -8,6 +8,27 @@ import type {Leaders} from '../peers/leaders.ts'
 import {FirstLeaders} from './first-leaders.ts'
 import type {MetadataImage, Topic} from './image.ts'
 
+/** Finds the leaders of the partitions when they are first asked for: every Produce needs only the configurations. */
+class LazyTopicView implements TopicView {
+  readonly name: string
+  readonly id: string
+  readonly configs: TopicView['configs']
+  readonly #find: () => PartitionView[]
+  #found: PartitionView[] | undefined
+
+  constructor({name, id, configs}: Topic, find: () => PartitionView[]) {
+    this.name = name
+    this.id = id
+    this.configs = configs
+    this.#find = find
+  }
+
+  get partitions(): PartitionView[] {
+    this.#found ??= this.#find()
+    return this.#found
+  }
+}
+
 /** The metadata as clients see it, with the leaders that are known here. */
 export class ImageView implements MetadataView {
   readonly #config: NodeConfig
@@ -112,10 +133,10 @@ export class ImageView implements MetadataView {
   }
 
   #view(topic: Topic): TopicView {
-    const {name, id, configs} = topic
-    const alive = this.alive()
-    const partitions = topic.replicas.map((r, partition) => this.#partition(topic, partition, r, alive))
-    return {name, id, configs, partitions}
+    return new LazyTopicView(topic, () => {
+      const alive = this.alive()
+      return topic.replicas.map((replicas, partition) => this.#partition(topic, partition, replicas, alive))
+    })
   }
 
   #partition(topic: Topic, partition: number, replicas: NodeId[], alive: ReadonlySet<NodeId>): PartitionView {

@@ -12,7 +12,7 @@ import {BatchIndex} from './batch-index.ts'
 import {ordered} from './compaction-rule.ts'
 import {KeptBatches} from './kept-batches.ts'
 import {LastValues} from './last-values.ts'
-import {Producers} from './producers.ts'
+import {Producers, producerBatchOf} from './producers.ts'
 import {defaultPartitionRules, type PartitionRules} from './rules.ts'
 import {Transactions} from './transactions.ts'
 
@@ -92,7 +92,7 @@ export class AppliedState {
     const remembers = rules.remembers(entry.index, recovered)
     if (header.control) this.#end(entry.data, remembers)
     else {
-      if (remembers) this.producers.add({...header, count}, header.baseOffset)
+      if (remembers) this.producers.add(producerBatchOf(header), header.baseOffset)
       if (header.transactional) this.transactions.begin(header.producerId, header.baseOffset)
     }
     this.values?.apply(entry.data)

@@ -21,7 +21,7 @@ import {beginning} from './compact-log.ts'
 import {Compacting, type CompactingHost} from './compacting.ts'
 import type {CompactionPolicy} from './compaction-rule.ts'
 import {Gate} from './gate.ts'
-import type {Permit, ProducersOverlay} from './producers.ts'
+import {type Permit, type ProducersOverlay, producerBatchOf} from './producers.ts'
 import {type RetentionPolicy, wantedLogStart} from './retention-rule.ts'
 import {type Acks, defaultPartitionRules, type PartitionRules} from './rules.ts'
 import {newestTimestamp, offsetForTimestamp} from './time-search.ts'
@@ -361,7 +361,7 @@ export class PartitionReplica implements Partition, StateMachine {
     }
     const header = readBatchHeader(batch, 0)
     const count = header.lastOffsetDelta + 1
-    const producer = {...header, count}
+    const producer = producerBatchOf(header)
     const marker = header.control ? readMarker(batch) : undefined
     const check = marker ? overlay.checkEnd(marker) : this.#rules.sequence(overlay.check(producer))
     if (check !== 'fresh') {

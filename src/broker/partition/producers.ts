@@ -18,6 +18,12 @@ export interface ProducerBatch {
   maxTimestamp?: number
 }
 
+/** Field by field: V8 is slow at spreading a header, and every replica does this for every batch. */
+export function producerBatchOf(header: Omit<ProducerBatch, 'count'> & {lastOffsetDelta: number}): ProducerBatch {
+  const {producerId, producerEpoch, baseSequence, lastOffsetDelta, transactional, maxTimestamp} = header
+  return {producerId, producerEpoch, baseSequence, count: lastOffsetDelta + 1, transactional, maxTimestamp}
+}
+
 export interface KnownBatch {
   firstSequence: number
   lastSequence: number

@@ -1,5 +1,5 @@
 import {ByteQueue} from '../../base/byte-queue.ts'
-import {EMPTY, utf8} from '../../base/bytes.ts'
+import {EMPTY, shortLivedBytes, utf8} from '../../base/bytes.ts'
 import {crc32} from '../../base/crc32.ts'
 import type {GroupAddress} from '../../base/ids.ts'
 import {PROBE_KIND} from '../../contracts/peer-probe.ts'
@@ -24,7 +24,7 @@ export const FrameKind = {Hello: 0, Raft: 1, Forward: 2, Heartbeat: 3, Probe: PR
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind]
 
 export function encodeFrame(kind: FrameKind, body: Uint8Array): Uint8Array {
-  const frame = new Uint8Array(HEADER + 1 + body.length)
+  const frame = shortLivedBytes(HEADER + 1 + body.length)
   frame[HEADER] = kind
   frame.set(body, HEADER + 1)
   writeHeader(frame, 1 + body.length, crc32(frame.subarray(HEADER)))
@@ -96,26 +96,21 @@ export class RaftFrame {
   /** Returns the pieces of the whole frame, and begins an empty one. */
   take(): Uint8Array[] {
     const written = this.#scratch.written()
-    if (this.#cuts.length === 0 && written.length <= COPIED_BYTES_MAX) {
-      const frame = encodeFrame(FrameKind.Raft, written)
-      this.#scratch.reset()
-      return [frame]
-    }
-    const header = new Uint8Array(HEADER + 1)
-    header[HEADER] = FrameKind.Raft
-    const pieces: Uint8Array[] = [header]
+    const copy = shortLivedBytes(HEADER + 1 + written.length)
+    copy[HEADER] = FrameKind.Raft
+    copy.set(written, HEADER + 1)
+    const pieces: Uint8Array[] = []
     let from = 0
     for (const {upTo, elsewhere} of this.#cuts) {
-      if (upTo > from) pieces.push(written.subarray(from, upTo))
-      pieces.push(elsewhere)
-      from = upTo
+      pieces.push(copy.subarray(from, HEADER + 1 + upTo), elsewhere)
+      from = HEADER + 1 + upTo
     }
-    if (written.length > from) pieces.push(written.subarray(from))
-    let crc = crc32(header.subarray(HEADER))
+    if (from < copy.length) pieces.push(from === 0 ? copy : copy.subarray(from))
+    let crc = crc32(pieces[0].subarray(HEADER))
     for (let i = 1; i < pieces.length; i++) crc = crc32(pieces[i], crc)
-    writeHeader(header, 1 + this.length, crc)
-    // The connection owns the pieces now.
-    this.#scratch = new ProtobufWriter(INITIAL_SCRATCH)
+    writeHeader(copy, 1 + this.length, crc)
+    if (written.length > SCRATCH_BYTES_KEPT) this.#scratch = new ProtobufWriter(INITIAL_SCRATCH)
+    else this.#scratch.reset()
     this.#cuts = []
     this.#elsewhere = 0
     return pieces
@@ -123,8 +118,8 @@ export class RaftFrame {
 }
 
 const INITIAL_SCRATCH = 512
-/** A frame up to this size becomes one piece: most have only heartbeats and answers. */
-const COPIED_BYTES_MAX = 4_096
+/** A scratch buffer that has grown beyond this is given up after its frame. */
+const SCRATCH_BYTES_KEPT = 64 * 1024
 
 /** The size of a length-delimited field with a one-byte tag. */
 function fieldSize(bytes: number): number {

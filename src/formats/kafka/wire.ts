@@ -191,8 +191,9 @@ export class WireWriter {
   #view: DataView
   #at = 0
 
-  constructor(capacity = 512) {
-    this.#bytes = new Uint8Array(capacity)
+  /** `room`: the bytes to begin with, or how many. */
+  constructor(room: number | Uint8Array = 512) {
+    this.#bytes = typeof room === 'number' ? new Uint8Array(room) : room
     this.#view = viewOf(this.#bytes)
   }
 

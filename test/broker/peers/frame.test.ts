@@ -83,7 +83,7 @@ test('peer frame: any byte of it changed, the stream is unusable', () => {
 test('peer frame: a length of 0 or above the limit, the stream is unusable', () => {
   const frame = encodeFrame(FrameKind.Forward, new Uint8Array(3))
   for (const length of [0, FRAME_BYTES_MAX + 1]) {
-    new DataView(frame.buffer).setUint32(0, length)
+    new DataView(frame.buffer, frame.byteOffset).setUint32(0, length)
     expect(new FrameReader().push(frame, () => {})).toBe(`a frame of ${length} bytes`)
   }
 })
