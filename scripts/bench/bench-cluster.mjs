@@ -54,6 +54,8 @@ async function leaderDeaths(here) {
   const all = []
   for (let i = 0; i < RUNS; i++) {
     const bootstraps = bootstrapsOf(here)
+    // Before the writers begin: this call blocks, and they would take that for a gap.
+    const before = nodesOf(here)
     const acknowledged = Array.from({length: PARTITIONS}, () => [])
     const writers = acknowledged.map((times, partition) =>
       producePartition({
@@ -66,7 +68,6 @@ async function leaderDeaths(here) {
       }),
     )
     await until('a write on every partition', () => acknowledged.every(times => times.length > 20))
-    const before = nodesOf(here)
     await chronikAside('kill', '--leader', ...here)
     const killed = before.find(n => n.role === 'leader')
     await until('writes on every partition again', () =>
