@@ -95,6 +95,7 @@ if (only.length === 0 || only.includes('cli')) {
     ...common,
     // oclif and ink go by names. A call for each function that is made is nothing for the long-running programs.
     keepNames: true,
+    minifyIdentifiers: true,
     splitting: true,
     chunkNames: 'chunks/[name]-[hash]',
     entryPoints: {
@@ -138,7 +139,10 @@ async function buildWithLauncher(name, options) {
   })
   const file = `dist/${name}.js`
   writeFileSync(file, readFileSync(file, 'utf8').replace(/(?<![.\w$])import\(/g, '__import('))
-  await build({...common, banner: {}, entryPoints: {[name]: 'src/programs/shared/launch.ts'}})
+  const entryPoints = {[name]: 'src/programs/shared/launch.ts'}
+  await build({...common, format: 'cjs', outExtension: {'.js': '.cjs'}, banner: {}, entryPoints})
+  // A supervisor that outlives an upgrade starts its nodes by this name.
+  if (name.startsWith('node')) writeFileSync(`dist/${name}.mjs`, `import './${name}.cjs'\n`)
 }
 
 // What report.html carries inside: one script and one style sheet, as text.

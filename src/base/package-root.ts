@@ -32,6 +32,8 @@ export function packageVersion(): string {
 
 /** Path of a built program (`node`, `node-planted`, `supervisor`, `suite-host`). */
 export function programPath(name: string): string {
+  const launcher = join(packageRoot(), 'dist', `${name}.cjs`)
+  if (existsSync(launcher)) return launcher
   const path = join(packageRoot(), 'dist', `${name}.mjs`)
   if (!existsSync(path))
     throw new ChronikError('CHRONIK_NOT_BUILT', EXIT.environment, `${path} is missing: this checkout is not built`, {

@@ -1,9 +1,9 @@
 // `chronik`: finds the command that is meant, and runs it. Only one command's module is ever loaded.
-import {Config} from '@oclif/core'
+import type {Config} from '@oclif/core'
 import {ExitError} from '@oclif/core/errors'
 import {UsageError} from '../base/errors.ts'
-import {packageRoot} from '../base/package-root.ts'
 import {reported} from '../commands/base.ts'
+import {configFor} from '../commands/config.ts'
 import {HELP_PAGES} from '../commands/help/pages.ts'
 import {commandHelp, topicHelp} from '../commands/help/render.ts'
 import {ROOT_HELP, rootFooter} from '../commands/help/root.ts'
@@ -28,7 +28,7 @@ async function main(argv: string[]): Promise<void> {
   const first = argv[0]
   if (first === undefined || (argv.length === 1 && (first === 'help' || HELP_FLAGS.has(first)))) return rootHelp()
   if (first === 'help' && HELP_PAGES[argv[1]] && argv.length === 2) return print(HELP_PAGES[argv[1]]())
-  const config = await Config.load({root: packageRoot(), version: undefined})
+  const config = await configFor(first)
   const wantsHelp = first === 'help' || words.some(word => HELP_FLAGS.has(word))
   const typed = first === 'help' ? argv.slice(1) : argv
   const {command, rest, plain} = find(config, typed)

@@ -1,4 +1,4 @@
-// One broker: `node dist/node.mjs CONFIG_FILE`.
+// One broker: `node dist/node.cjs CONFIG_FILE`.
 import {defaultBrokerParts} from '../broker/parts.ts'
 import {startNodeProgram} from './shared/node-process.ts'
 

@@ -4,7 +4,7 @@ import type {HostRequest} from '../verify/host-protocol.ts'
 import {runSuite} from '../verify/suite-host.ts'
 import {optimiseLater} from './shared/optimise-later.ts'
 
-optimiseLater()
+optimiseLater({forMs: 20_000})
 
 const stop = new AbortController()
 let running = false

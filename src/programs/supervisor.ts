@@ -1,7 +1,7 @@
-// The supervisor of one cluster: `node dist/supervisor.mjs ORDER` (JSON, see supervisor/main.ts). Started by commands,
+// The supervisor of one cluster: `node dist/supervisor.cjs ORDER` (JSON, see supervisor/main.ts). Started by commands,
 // detached.
 import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
 import {optimiseLater} from './shared/optimise-later.ts'
 
-optimiseLater()
+optimiseLater({forMs: 10_000})
 void runSupervisor(JSON.parse(process.argv[2] ?? '') as SupervisorOrder)

@@ -100,8 +100,10 @@ describe('package', () => {
         'dist/lab.d.ts',
         'dist/lab.mjs',
         'dist/labs/*.mjs',
+        'dist/node-planted.cjs',
         'dist/node-planted.js',
         'dist/node-planted.mjs',
+        'dist/node.cjs',
         'dist/node.js',
         'dist/node.mjs',
         'dist/certificates.mjs',
@@ -111,9 +113,9 @@ describe('package', () => {
         'dist/second-client.mjs',
         'dist/sim-worker.mjs',
         'dist/suite-host.js',
-        'dist/suite-host.mjs',
+        'dist/suite-host.cjs',
         'dist/supervisor.js',
-        'dist/supervisor.mjs',
+        'dist/supervisor.cjs',
         'dist/types/**',
         'native/build.sh',
         'native/calls.c',
@@ -131,7 +133,7 @@ describe('package', () => {
   })
 
   it('names no path of the machine that built it', () => {
-    for (const name of names.filter(n => /\.(m?js|json)$/.test(n)))
+    for (const name of names.filter(n => /\.([cm]?js|json)$/.test(n)))
       expect(readFileSync(join(projectRoot, name), 'utf8').includes(projectRoot), name).toBe(false)
   })
 

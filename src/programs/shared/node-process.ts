@@ -1,11 +1,11 @@
 import {readFileSync, writeSync} from 'node:fs'
-import {ChronikError, EXIT, type ExitCode, messageOf} from '../../base/errors.ts'
+import {ChronikError, type ErrorShape, EXIT, type ExitCode, messageOf, systemCode} from '../../base/errors.ts'
 import {type RunningNode, runNode} from '../../broker/node.ts'
 import type {BrokerParts} from '../../broker/parts.ts'
 import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/node-config.ts'
 import {openFilesMax} from '../../io/node/open-files.ts'
+import {sizeHeapOfNode} from './heap-of-node.ts'
 import {ioOfNode} from './node-io.ts'
-import {optimiseLater} from './optimise-later.ts'
 
 /** Wires a broker to this process: real ports, signals, standard input, the line that says ready. */
 export async function startNodeProgram(parts: BrokerParts): Promise<void> {
@@ -57,16 +57,21 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
       stopAsked: stop,
       injectFault,
     }
-    optimiseLater()
     node = await runNode(io, config, parts, facts)
+    sizeHeapOfNode()
     tell({ready: {pid: process.pid, controlPath: config.controlPath, ...node.ready}})
   } catch (thrown) {
-    const shape =
-      thrown instanceof ChronikError
-        ? thrown.toShape()
-        : {code: 'CHRONIK_NODE_FAILED', message: messageOf(thrown), exitCode: EXIT.environment}
+    const shape = whyNotStarted(thrown)
     log('ERROR', shape.message)
     tell({failed: shape})
     end(shape.exitCode)
   }
+}
+
+function whyNotStarted(thrown: unknown): ErrorShape {
+  if (thrown instanceof ChronikError) return thrown.toShape()
+  // For a unix socket that is in the way, Node.js names the port -1.
+  const isPortTaken = systemCode(thrown) === 'EADDRINUSE' && (thrown as {port: number}).port > 0
+  const code = isPortTaken ? 'CHRONIK_PORT_IN_USE' : 'CHRONIK_NODE_FAILED'
+  return {code, message: messageOf(thrown), exitCode: EXIT.environment}
 }
