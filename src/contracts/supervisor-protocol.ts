@@ -110,6 +110,9 @@ export interface NodeView {
 /** The detail of `refused` for a node whose data directory is not the one that the others know. */
 export const ANOTHER_DISK = 'another disk'
 
+/** The detail of `CRASHED` for a node that could not start, because another program listens on one of its ports. */
+export const PORT_TAKEN = 'a port is taken'
+
 export interface ClusterSnapshot {
   cluster: string
   clusterId: string

@@ -66,6 +66,8 @@ export interface ExitRecord {
   asked: boolean
   /** All that was seen is that it does not answer. */
   silent?: true
+  /** It could not start, because another program had one of its ports. */
+  portTaken?: true
   event?: EventNumber
 }
 

@@ -3,7 +3,7 @@ import type {GroupName, NodeId} from '../base/ids.ts'
 import type {Action, ActionResult} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
-import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+import {type ClusterSnapshot, type NodeReading, PORT_TAKEN} from '../contracts/supervisor-protocol.ts'
 import {
   type DiskReading,
   type EvidenceSet,
@@ -84,6 +84,7 @@ export class EvidenceBook {
         how,
         asked,
         ...(silent ? {silent} : {}),
+        ...(node.detail === PORT_TAKEN ? {portTaken: true} : {}),
       })
     }
   }

@@ -1,7 +1,8 @@
 import {once} from 'node:events'
 import net from 'node:net'
+import {join} from 'node:path'
 import {afterAll, describe, expect, it, onTestFinished} from 'vitest'
-import {Home} from '../helpers/chronik.ts'
+import {Home, projectRoot} from '../helpers/chronik.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
@@ -9,6 +10,13 @@ afterAll(() => home.remove())
 async function up(...words: string[]): Promise<string[]> {
   return JSON.parse((await home.ok('cluster', 'up', '--json', ...words)).stdout).bootstrap
 }
+
+it('a port that is taken while its node is down accuses nobody', async () => {
+  const run = await home.run(['verify', join(projectRoot, 'test/e2e/labs/port-taken.ts')])
+  expect(run.stdout).toContain('a port is taken')
+  expect(run.stdout).toContain(' 0 failed')
+  expect(run.code).toBe(4)
+})
 
 describe('the ports of a stored cluster', () => {
   it('stay while they are free; when one is taken, --new-ports moves the cluster with its records', async () => {

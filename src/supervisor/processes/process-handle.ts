@@ -6,7 +6,7 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
-import {ANOTHER_DISK, type NodeStateWord} from '../../contracts/supervisor-protocol.ts'
+import {ANOTHER_DISK, type NodeStateWord, PORT_TAKEN} from '../../contracts/supervisor-protocol.ts'
 import type {Engine, EngineCluster} from '../../engines/engine.ts'
 import {within} from '../../engines/within.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
@@ -77,6 +77,8 @@ export class ProcessHandle extends NodeHandle {
   #launcher = false
   /** It was asked to end, and did not in its grace. */
   #graceIsOver = false
+  /** It has said that it cannot start, because one of its ports is in use. */
+  #portTaken = false
 
   constructor(
     dir: string,
@@ -134,6 +136,7 @@ export class ProcessHandle extends NodeHandle {
     const child = started(command, args, {log, env, cwd: this.#dir})
     closeSync(log)
     this.#child = child
+    this.#portTaken = false
     this.expectKilled(o?.by)
     this.paused = false
     this.startedMs = performance.now()
@@ -179,6 +182,7 @@ export class ProcessHandle extends NodeHandle {
       return {failed}
     }
     if ('failed' in first) {
+      this.#portTaken = first.failed.code === 'CHRONIK_PORT_IN_USE'
       // It has said why, and is on its way out.
       await within(this.#exited, DYING_MS)
       if (this.running && this.id) this.#send(this.id, 'SIGKILL')
@@ -260,7 +264,7 @@ export class ProcessHandle extends NodeHandle {
     if (asked !== undefined && isForced)
       this.become('killed', `${asked}: SIGTERM was not enough for ${this.#graceMs / 1_000} s`)
     else if (asked !== undefined) this.become(this.#expectedState, asked)
-    else this.become('CRASHED', how)
+    else this.become('CRASHED', this.#portTaken ? PORT_TAKEN : how)
     this.events.exited(how, asked)
   }
 
