@@ -6,6 +6,7 @@ import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/
 import {openFilesMax} from '../../io/node/open-files.ts'
 import {sizeHeapOfNode} from './heap-of-node.ts'
 import {ioOfNode} from './node-io.ts'
+import {optimiseLater} from './optimise-later.ts'
 
 /** Wires a broker to this process: real ports, signals, standard input, the line that says ready. */
 export async function startNodeProgram(parts: BrokerParts): Promise<void> {
@@ -59,6 +60,7 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
     }
     node = await runNode(io, config, parts, facts)
     sizeHeapOfNode()
+    optimiseLater({forMs: 5_000})
     tell({ready: {pid: process.pid, controlPath: config.controlPath, ...node.ready}})
   } catch (thrown) {
     const shape = whyNotStarted(thrown)
