@@ -8,7 +8,7 @@ import {given} from '../io/node/given-time.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {ClusterSpec} from '../supervisor/files/spec.ts'
 import {type ClusterEntry, type ClusterPlace, connect, locate, readCluster} from '../supervisor/registry.ts'
-import {explained, flagValue, printable} from './errors.ts'
+import {explained, flagValue} from './errors.ts'
 import type {Screen} from './live-run.ts'
 import {withInvocation} from './spelling.ts'
 import {wantsColour} from './terminal.ts'
@@ -294,13 +294,4 @@ function typedOnce(
     seen.add(token.flag)
   }
   return seen
-}
-
-/** One error, printed; gives the exit code. */
-export function reported(thrown: unknown, argv: readonly string[]): ExitCode {
-  const error = explained(thrown)
-  const end = argv.indexOf('--')
-  const json = (end < 0 ? argv : argv.slice(0, end)).includes('--json')
-  process.stderr.write(printable(error, json))
-  return error.exitCode
 }

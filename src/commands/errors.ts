@@ -1,6 +1,14 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {ChronikError, type ErrorShape, EXIT, environmentError, messageOf, UsageError} from '../base/errors.ts'
+import {
+  ChronikError,
+  type ErrorShape,
+  EXIT,
+  type ExitCode,
+  environmentError,
+  messageOf,
+  UsageError,
+} from '../base/errors.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {nearest} from './help/nearest.ts'
@@ -81,7 +89,7 @@ function unknownFlag(typed: string, flags: readonly string[], help: string): Usa
 }
 
 /** What goes to stderr: one or two lines for people, one JSON object for programs. */
-export function printable(error: ChronikError, json: boolean): string {
+function printable(error: ChronikError, json: boolean): string {
   let shape: ErrorShape = error.toShape()
   if (error.exitCode === EXIT.bug) {
     const trace = keepTrace(error)
@@ -112,4 +120,13 @@ function keepTrace(error: ChronikError): string {
   } catch {
     return 'none could be written (set DEBUG=1 to see it)'
   }
+}
+
+/** One error, printed; gives the exit code. */
+export function reported(thrown: unknown, argv: readonly string[]): ExitCode {
+  const error = explained(thrown)
+  const end = argv.indexOf('--')
+  const json = (end < 0 ? argv : argv.slice(0, end)).includes('--json')
+  process.stderr.write(printable(error, json))
+  return error.exitCode
 }

@@ -45,7 +45,7 @@ export default class Sim extends BaseCommand {
     nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes (3; every fourth seed takes 3 to 9)'}),
     for: duration({summary: 'simulated time of a seed (20s)'}),
     faults: Flags.string({helpValue: 'LIST', summary: 'only these kinds of faults, with commas between'}),
-    scenario: Flags.string({helpValue: 'NAME', summary: 'check only this invariant'}),
+    scenario: Flags.string({helpValue: 'NAME', summary: 'run every seed in this scenario'}),
     plant: Flags.string({
       helpValue: 'NAME',
       summary: 'run brokers with this planted bug, which has to be found (verify ls --plants)',

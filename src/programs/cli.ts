@@ -1,9 +1,7 @@
 // `chronik`: finds the command that is meant, and runs it. Only one command's module is ever loaded.
 import type {Config} from '@oclif/core'
-import {ExitError} from '@oclif/core/errors'
 import {UsageError} from '../base/errors.ts'
-import {reported} from '../commands/base.ts'
-import {configFor} from '../commands/config.ts'
+import {reported} from '../commands/errors.ts'
 import {HELP_PAGES} from '../commands/help/pages.ts'
 import {commandHelp, topicHelp} from '../commands/help/render.ts'
 import {ROOT_HELP, rootFooter} from '../commands/help/root.ts'
@@ -28,6 +26,8 @@ async function main(argv: string[]): Promise<void> {
   const first = argv[0]
   if (first === undefined || (argv.length === 1 && (first === 'help' || HELP_FLAGS.has(first)))) return rootHelp()
   if (first === 'help' && HELP_PAGES[argv[1]] && argv.length === 2) return print(HELP_PAGES[argv[1]]())
+  // Only now: the first page of help needs nothing of oclif.
+  const {configFor} = await import('../commands/config.ts')
   const config = await configFor(first)
   const wantsHelp = first === 'help' || words.some(word => HELP_FLAGS.has(word))
   const typed = first === 'help' ? argv.slice(1) : argv
@@ -70,6 +70,7 @@ function print(text: string): void {
 try {
   await main(process.argv.slice(2))
 } catch (error) {
+  const {ExitError} = await import('../commands/config.ts')
   const code = error instanceof ExitError ? error.oclif.exit : undefined
   process.exitCode = code ?? reported(error, process.argv.slice(2))
 }
