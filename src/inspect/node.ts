@@ -28,7 +28,7 @@ export function readNode(
   o: {sums?: AboveWhich; only?: GroupName} = {},
 ): GroupReading[] {
   const name = namer(dataDir)
-  if (isKafkaNode(files, dataDir)) return readKafkaNode(files, dataDir, name, o.sums)
+  if (isKafkaNode(files, dataDir)) return readKafkaNode(files, dataDir, name, o)
   const readings: GroupReading[] = []
   const owned = isOwned(files, plain(dataDir))
   for (const place of groupPlaces(files, dataDir)) {

@@ -86,6 +86,11 @@ describe('inspect: the directory of a Kafka node, in the words of a Raft group',
   })
 })
 
+it('of a Kafka node, only the group that is asked for is read', () => {
+  mkdirSync(join(dir, 'data/asked-0'))
+  expect(readNode(nodeFiles, dir, {only: 'asked/0'}).map(g => g.group)).toEqual(['asked/0'])
+})
+
 describe('zeros in the middle of a log of Kafka', () => {
   it.each([
     ['pass', 'a power loss, behind the recovery point', true, 1],

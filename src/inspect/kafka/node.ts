@@ -28,13 +28,13 @@ function logDirOf(files: ReadOnlyFiles, dataDir: string): string | undefined {
 /**
  * Reads every log of a Kafka node in the terms of a Raft group: offset for index, leader epoch for term, and
  * `quorum-state` for the HardState (without a commit). Topic partitions have no vote and no term of their own. With
- * `sumsAbove`, each entry of the metadata log gets the checksum of its batch, which followers copy as it is.
+ * `sums`, each entry of the metadata log gets the checksum of its batch, which followers copy as it is.
  */
 export function readKafkaNode(
   files: ReadOnlyFiles,
   dataDir: string,
   name: (path: string) => string,
-  sumsAbove?: (group: string, topicId: undefined) => Index,
+  {sums: sumsAbove, only}: {sums?: (group: string, topicId: undefined) => Index; only?: string} = {},
 ): GroupReading[] {
   const logDir = logDirOf(files, dataDir) ?? dataDir
   const found: GroupReading[] = []
@@ -42,6 +42,7 @@ export function readKafkaNode(
   for (const folder of files.list(logDir).sort()) {
     const group = groupOf(folder)
     if (group === undefined || files.stat(`${logDir}/${folder}`)?.kind !== 'directory') continue
+    if (only !== undefined && group !== only) continue
     const sums = sumsAbove && isMetadata(group) ? new EntrySums(sumsAbove(group, undefined)) : undefined
     const recoveryPoint = isMetadata(group) ? Number.POSITIVE_INFINITY : (points.get(group) ?? 0)
     found.push(readPartition(files, `${logDir}/${folder}`, group, name, {sums, recoveryPoint}))
