@@ -25,8 +25,8 @@ export interface MoverWorld {
   random: Random
   /** Appears in every value. */
   tag: string
-  /** Settles when a transaction has been open long enough. True: it is to be committed, because somebody waits. */
-  staysOpen(): Promise<boolean>
+  /** Settles when a transaction has been open long enough. `mustCommit`: the lab waits for a commit. */
+  keepOpen(): Promise<{mustCommit: boolean}>
   input: {topic: string; partition: number; from: Offset}
   output: {topic: string; partitions: number}
   /** It comes to this call of a transaction, and may be held there. */
@@ -152,7 +152,7 @@ export class Mover {
       open.offsets = history.invoke({...what, do: 'commit'})
       const topics = [{topic, partitions: [{partition, offset: String(offset)}]}]
       await transaction.sendOffsets({consumerGroupId: group, topics})
-      const commits = (await this.#world.staysOpen()) || !aborts
+      const commits = (await this.#world.keepOpen()).mustCommit || !aborts
       await comesTo(commits ? 'commit' : 'abort')
       if (commits) {
         asked = true

@@ -49,7 +49,7 @@ export class TransactionalLoad {
   #moving: Array<Promise<void>> = []
   #stopping = false
   /** Aborted while the lab waits for the end of a transaction. */
-  #leisure = new AbortController()
+  #hurry = new AbortController()
   #left = 0
   /** So long a transaction may stay open after the end, until its coordinator aborts it. */
   #openAfterEndMs = LEFT_OPEN_MS
@@ -68,7 +68,7 @@ export class TransactionalLoad {
         history,
         clients,
         now,
-        staysOpen: () => this.#staysOpen(),
+        keepOpen: () => this.#keepOpen(),
         tag: `${tag}.t${n}`,
         random: new SeededRandom(`${seed} ${n}`),
         input: {topic: input.topic, partition, from: input.begins[partition]},
@@ -173,9 +173,9 @@ export class TransactionalLoad {
       if (committed && ++seen >= n) enough.abort()
     }
     this.#watching.add(watch)
-    this.#leisure.abort()
+    this.#hurry.abort()
     while (seen < n && now() < untilMs && !signal.aborted) await after(AGAIN_MS, enough.signal)
-    this.#leisure = new AbortController()
+    this.#hurry = new AbortController()
     this.#watching.delete(watch)
     return seen
   }
@@ -188,7 +188,7 @@ export class TransactionalLoad {
   async end(): Promise<void> {
     const {now, patienceMs} = this.#world
     for (const mover of this.#movers) mover.stop()
-    this.#leisure.abort()
+    this.#hurry.abort()
     this.#holds.length = 0
     await Promise.race([Promise.all(this.#moving), after(patienceMs)])
     const untilMs = now() + patienceMs
@@ -211,11 +211,11 @@ export class TransactionalLoad {
     ])
   }
 
-  async #staysOpen(): Promise<boolean> {
-    if (this.#world.openMs === 0) return false
-    const {signal} = this.#leisure
+  async #keepOpen(): Promise<{mustCommit: boolean}> {
+    if (this.#world.openMs === 0) return {mustCommit: false}
+    const {signal} = this.#hurry
     await after(this.#world.openMs, signal)
-    return signal.aborted
+    return {mustCommit: signal.aborted}
   }
 
   async #comesTo(call: TransactionCall, mover: Mover, partitions: readonly number[]): Promise<void> {
