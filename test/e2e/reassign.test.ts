@@ -88,6 +88,11 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
     await home.ok('start')
   })
 
+  it('is still open on a node that it has left and that was restarted, so no vote is forgotten', async () => {
+    const inMemory = async (): Promise<string> => (await home.run(['hardstate', '1', '-t', 'three'])).stdout
+    await expect.poll(inMemory, SOON).toMatch(/ same$/m)
+  })
+
   it('leaves logs behind for which a verification accuses nobody', async () => {
     await home.ok('verify', 'recovery', '-c', 'default', '--yes')
   })
