@@ -32,29 +32,33 @@ export default lab(
     const within = {withinMs: 2 * cluster.patienceMs}
     let made = 0
     /**
-     * Creates and deletes topics, through each node in turn, until `until` is settled. Requests that a dead node does
-     * not answer do not matter.
+     * Creates and deletes topics with a replica on the victim, through each node in turn, until it dies at the point.
+     * Requests that a dead node does not answer do not matter.
      */
-    const stirred = async <T>(until: Promise<T>, how: {keeps?: boolean; shortens?: boolean} = {}): Promise<T> => {
+    const stirred = async (
+      victim: NodeHandle,
+      point: string,
+      how: {keeps?: boolean; shortens?: boolean} = {},
+    ): ReturnType<Way> => {
+      const dying = victim.dieAt(point, REACHED)
       let over = false
       const stirring = (async () => {
         while (!over) {
           const name = `stir-${seed.toString(36)}-${++made}`
-          await topics.create(name, cluster.nodes[made % cluster.nodes.length])
+          await topics.create(name, cluster.nodes[made % cluster.nodes.length], {on: victim})
           if (how.shortens) await topics.shorten(name, {records: 40})
           if (!how.keeps) await topics.remove(name, cluster.nodes[(made + 1) % cluster.nodes.length])
         }
       })()
       try {
-        return await until
+        return await dying
       } finally {
         over = true
         await stirring
       }
     }
 
-    const running: Way = (victim, point) => stirred(victim.dieAt(point, REACHED))
-    const shortening: Way = (victim, point) => stirred(victim.dieAt(point, REACHED), {shortens: true})
+    const shortening: Way = (victim, point) => stirred(victim, point, {shortens: true})
     const starting: Way = async (victim, point) => {
       await victim.kill()
       return victim.dieAt(point, REACHED)
@@ -64,7 +68,7 @@ export default lab(
       (first: string): Way =>
       async (victim, point) => {
         // Topics are kept: the next start finds what was begun for them.
-        const died = await stirred(victim.dieAt(first, REACHED), {keeps: true})
+        const died = await stirred(victim, first, {keeps: true})
         return died && victim.dieAt(point, REACHED)
       }
     const torn =
@@ -184,7 +188,7 @@ export default lab(
     for (const [i, {name}] of cluster.crashPoints.entries())
       await step(name, () => {
         if (name.startsWith('groups-log.create')) return listLost(name)
-        const way = WAYS.find(([points]) => points.test(name))?.[1] ?? running
+        const way = WAYS.find(([points]) => points.test(name))?.[1] ?? stirred
         return dieAndComeBack(name, i % 3 === 2, way)
       })
 

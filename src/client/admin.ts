@@ -76,6 +76,8 @@ export interface NewTopic {
   topic: string
   partitions: number
   replicationFactor: number
+  /** The nodes of every partition; absent: the brokers choose. */
+  replicas?: NodeId[]
   /** Configurations of Kafka, by name. */
   configs?: Readonly<Record<string, string>>
 }
@@ -85,11 +87,16 @@ export interface NewTopic {
  * answer came.
  */
 export async function createTopic(cluster: KafkaCluster, wanted: NewTopic, withinMs: number): Promise<number> {
-  const {topic: name, partitions: numPartitions, replicationFactor} = wanted
+  const {topic: name, partitions: numPartitions, replicationFactor, replicas: brokerIds} = wanted
+  const assignments =
+    brokerIds && Array.from({length: numPartitions}, (_, partitionIndex) => ({partitionIndex, brokerIds}))
+  const placed = assignments
+    ? {numPartitions: -1, replicationFactor: -1, assignments}
+    : {numPartitions, replicationFactor}
   const configs = Object.entries(wanted.configs ?? {}).map(([name, value]) => ({name, value}))
   const answer = await cluster
     .any()
-    .ask(CREATE_TOPICS, {topics: [{name, numPartitions, replicationFactor, configs}], timeoutMs: withinMs}, withinMs)
+    .ask(CREATE_TOPICS, {topics: [{name, ...placed, configs}], timeoutMs: withinMs}, withinMs)
   return answer.topics[0]?.errorCode ?? -1
 }
 

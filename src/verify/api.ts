@@ -424,12 +424,12 @@ export interface Check {
 export interface Topics {
   /**
    * True when it was acknowledged. A topic of `partitions` (1), on as many nodes as the cluster's default says, with
-   * configurations of Kafka: `{'flush.messages': '1'}`.
+   * configurations of Kafka: `{'flush.messages': '1'}`. The node `on` has a replica of each partition.
    */
   create(
     name: string,
     through: NodeHandle,
-    o?: {partitions?: number; configs?: Record<string, string>},
+    o?: {partitions?: number; configs?: Record<string, string>; on?: NodeHandle},
   ): Promise<boolean>
   remove(name: string, through: NodeHandle): Promise<boolean>
   /**

@@ -177,7 +177,9 @@ const topics: Rules<Topics> = {
   create: {
     name: text,
     through: handle,
-    o: z.strictObject({partitions: some.optional(), configs: z.record(text, text).optional()}).optional(),
+    o: z
+      .strictObject({partitions: some.optional(), configs: z.record(text, text).optional(), on: handle.optional()})
+      .optional(),
   },
   remove: {name: text, through: handle},
   shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},

@@ -50,17 +50,25 @@ export class LabTopics implements Topics {
   create(
     name: string,
     through: NodeHandle,
-    o: {partitions?: number; configs?: Record<string, string>} = {},
+    o: {partitions?: number; configs?: Record<string, string>; on?: NodeHandle} = {},
   ): Promise<boolean> {
     const partitions = o.partitions ?? 1
+    const replicas = o.on && this.#replicasWith(o.on.id)
     this.#creates(name)
     return this.#order('create', name, partitions, through, cluster =>
       createTopic(
         cluster,
-        {topic: name, partitions, replicationFactor: this.#replicas(), configs: o.configs},
+        {topic: name, partitions, replicationFactor: this.#replicas(), replicas, configs: o.configs},
         ANSWER_WITHIN_MS,
       ),
     )
+  }
+
+  /** This node and the next ones that are up. Undefined when the brokers have no choice anyway. */
+  #replicasWith(node: NodeId): NodeId[] | undefined {
+    const up = this.#nodes()
+    const inTurn = [node, ...up.filter(n => n > node), ...up.filter(n => n < node)]
+    return inTurn.length > this.#replicas() ? inTurn.slice(0, this.#replicas()).sort((a, b) => a - b) : undefined
   }
 
   remove(name: string, through: NodeHandle): Promise<boolean> {
