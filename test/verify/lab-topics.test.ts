@@ -43,7 +43,7 @@ describe('orders about topics', () => {
   it('a topic that is to lie on a node gets that node and the next ones that are up', async () => {
     const asked: unknown[] = []
     broker = await fakeBroker({
-      CreateTopics: request => {
+      CreateTopics: (_at, request) => {
         asked.push(request)
         return {topics: [{name: 't', errorCode: 0}]}
       },
