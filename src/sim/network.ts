@@ -64,6 +64,8 @@ export class SimNetwork implements Carrier {
   readonly #hosts = new Map<string, Host>()
   readonly #connections = new Set<Socket>()
   sniffer: Sniffer | undefined
+  /** When the last bytes arrive that a cut or a slow link has held up. A link is healed before that. */
+  heldUpUntil = 0
   /** Called for each frame that arrived in part. */
   torn: () => void = () => {}
   /** Called for each batch with a flipped bit. */
@@ -290,6 +292,7 @@ export class SimNetwork implements Carrier {
     if (chance(delays, 10)) delay += between(delays, 1_000, 15_000)
     const at = Math.max(this.#world.now + delay, sender.lastArrival)
     sender.lastArrival = at
+    if (late > 0 || shape.delayMs > 0) this.heldUpUntil = Math.max(this.heldUpUntil, at)
     this.#world.schedule(at - this.#world.now, hearer, kind, hearer ? sender.heardAs : sender.link, bytes, arrive)
   }
 

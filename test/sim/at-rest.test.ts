@@ -39,6 +39,10 @@ describe('a cluster at rest', () => {
     expect((await runSchedule({schedule: {...drawn, list}})).violations).toEqual([])
   }, 120_000)
 
+  it('sim: he does not come before a node that was cut off has heard its leader again', async () => {
+    expect((await runSchedule({schedule: generate({seed: 431})})).violations).toEqual([])
+  }, 120_000)
+
   it('sim: a broker that appends a repeated batch again is seen by him (L8)', async () => {
     const plant = plantOf('K12')
     if (!plant) throw new Error('no K12')

@@ -29,7 +29,8 @@ export interface AtRestHost {
  * groups fall asleep. Settles to what is wrong. `scenes`: what the user does; by default the seed draws one.
  */
 export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): Promise<string | undefined> {
-  const {clients, cluster, count, isOver, topic, unsettled} = host
+  const {clients, cluster, count, isOver, topic} = host
+  const unsettled = (): string | undefined => host.unsettled() ?? leftOfFaults(cluster)
   const {machines, streams, world} = cluster
   const until = async (within: number, fact: () => boolean): Promise<boolean> => {
     for (const end = world.now + within; !fact(); ) {
@@ -100,5 +101,15 @@ export function waitsFor({
     const underWay = member instanceof Progress ? member.inflights.count : 0
     if (paused || underWay > 0 || match !== lastIndex || next !== lastIndex + 1) return node
   }
+  return undefined
+}
+
+/** What may be left of a healed cut, although every group is served and all replicas have applied the same. */
+function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string | undefined {
+  if (world.now < network.heldUpUntil) return 'bytes that a fault has held up are still under way'
+  for (const {id, life} of machines)
+    for (const group of life?.look?.groups() ?? [])
+      if (group.leader === 0 && !life?.look?.image.isFormer(group.name, id))
+        return `${life?.name} knows no leader of ${group.name}`
   return undefined
 }
