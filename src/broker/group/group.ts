@@ -281,10 +281,15 @@ export class Group implements QuiescentGroup {
   }
 
   matched(node: NodeId): boolean {
-    // Not by `recentActive`, which begins anew with every election timeout: the group would hardly ever be at rest for
-    // long enough.
-    const since = this.#host.now() - this.#host.electionMs * this.#host.patience()
-    return this.#heardMs(node) >= since && this.raft.progress.get(node)?.state === 'replicate' && this.#matched(node)
+    return this.#answeredLately(node) && this.raft.progress.get(node)?.state === 'replicate' && this.#matched(node)
+  }
+
+  /**
+   * Has this follower answered within the last election timeout? The core's `recentActive` cannot tell: each check of
+   * the quorum clears it for all followers, until their next answer.
+   */
+  #answeredLately(node: NodeId): boolean {
+    return this.#heardMs(node) >= this.#host.now() - this.#host.electionMs * this.#host.patience()
   }
 
   heardLeader(): void {
@@ -380,7 +385,7 @@ export class Group implements QuiescentGroup {
     let best: NodeId = 0
     let most = -1
     for (const [node, p] of this.raft.progress)
-      if (node !== this.#node && node !== not && !p.learner && p.recentActive && p.match > most) {
+      if (node !== this.#node && node !== not && this.#canTakeOver(node) && p.match > most) {
         best = node
         most = p.match
       }
@@ -389,12 +394,17 @@ export class Group implements QuiescentGroup {
 
   /** Transfers the leadership to this voter, when it is there. */
   handOverTo(node: NodeId): boolean {
-    const progress = this.raft.progress.get(node)
-    if (this.#closed || this.raft.role !== 'leader' || !progress?.recentActive || progress.learner) return false
+    if (this.#closed || this.raft.role !== 'leader' || !this.#canTakeOver(node)) return false
     if (this.asleep) this.#host.wake(this)
     this.raft.transferLeader(node)
     this.#host.scheduleTurn(this)
     return true
+  }
+
+  /** Is this member a voter that answers? */
+  #canTakeOver(node: NodeId): boolean {
+    const progress = this.raft.progress.get(node)
+    return progress !== undefined && !progress.learner && (progress.recentActive || this.#answeredLately(node))
   }
 
   /** It follows a leader that relies on its promise. */

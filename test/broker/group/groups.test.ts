@@ -30,6 +30,27 @@ describe('groups: handing over what is led here', () => {
     await node.clock.advance(1)
     expect([node.group?.raft.role, settled]).toEqual(['leader', 1])
   })
+
+  /** A leader that has just checked its quorum: node 2 answered before that, node 3 never did. */
+  async function afterQuorumCheck(): Promise<OneGroup> {
+    const node = await OneGroup.open(new MemoryDisk(), 1)
+    await node.lead()
+    while (node.group?.raft.progress.get(2)?.recentActive) node.group.tick(false)
+    await quiet()
+    return node
+  }
+
+  it('finds the follower that answers, also right after the leader has checked its quorum', async () => {
+    const node = await afterQuorumCheck()
+    void node.groups.handOver()
+    await quiet()
+    expect(node.sentOf(MsgTimeoutNow).map(m => m.to)).toEqual([2])
+  })
+
+  it('takes the follower that is asked for then, unless it is silent', async () => {
+    const {group} = await afterQuorumCheck()
+    expect([group?.handOverTo(3), group?.handOverTo(2)]).toEqual([false, true])
+  })
 })
 
 describe('groups: the first leader of a new one', () => {
