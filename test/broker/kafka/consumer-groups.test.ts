@@ -4,72 +4,12 @@ import {SeededRandom} from '../../../src/base/random.ts'
 import {KafkaError as E} from '../../../src/formats/kafka/errors.ts'
 import {iterateRecords} from '../../../src/formats/record-batch.ts'
 import {FakeBackend} from '../../helpers/fake-backend.ts'
-import type {RequestOf, ResponseOf} from '../../helpers/kafka-apis.ts'
+import {Member, REBALANCE_MS} from '../../helpers/group-members.ts'
+import type {RequestOf} from '../../helpers/kafka-apis.ts'
 import {KafkaClient} from '../../helpers/kafka-client.ts'
 
 const OFFSETS = '__consumer_offsets'
 const SESSION_MS = 45_000
-const REBALANCE_MS = 30_000
-
-/** A consumer that does what its coordinator tells it. */
-class Member {
-  readonly #client: KafkaClient
-  id: string
-  epoch = 0
-  /** What it reads, as `ID/0`. */
-  owned = new Set<string>()
-  /** It has to say what it reads. */
-  #changed = true
-  #missed = false
-  readonly #wants: RequestOf<'ConsumerGroupHeartbeat'>
-
-  constructor(client: KafkaClient, id: string, wants: RequestOf<'ConsumerGroupHeartbeat'> = {}) {
-    this.#client = client
-    this.id = id
-    this.#wants = {groupId: 'g', rebalanceTimeoutMs: REBALANCE_MS, subscribedTopicNames: ['orders'], ...wants}
-  }
-
-  get partitions(): number[] {
-    return [...this.owned].map(place => Number(place.split('/')[1])).sort()
-  }
-
-  request(): RequestOf<'ConsumerGroupHeartbeat'> {
-    const topics = new Map<string, number[]>()
-    for (const place of this.owned) {
-      const [topicId, partition] = place.split('/')
-      topics.set(topicId, [...(topics.get(topicId) ?? []), Number(partition)])
-    }
-    const topicPartitions = [...topics].map(([topicId, partitions]) => ({topicId, partitions}))
-    const {groupId, instanceId} = this.#wants
-    const same = {groupId, instanceId, memberId: this.id, memberEpoch: this.epoch}
-    if (this.epoch === 0 || this.#missed) return {...this.#wants, ...same, topicPartitions}
-    return {...same, topicPartitions: this.#changed ? topicPartitions : null}
-  }
-
-  /** An answer did not arrive: it says everything again. */
-  miss(): void {
-    this.#missed = true
-  }
-
-  take(answer: ResponseOf<'ConsumerGroupHeartbeat'>): void {
-    this.#missed = false
-    if (answer.errorCode) {
-      this.epoch = 0
-      this.owned.clear()
-      return
-    }
-    this.epoch = answer.memberEpoch
-    this.#changed = answer.assignment !== null
-    if (!answer.assignment) return
-    this.owned = new Set(answer.assignment.topicPartitions.flatMap(t => t.partitions.map(p => `${t.topicId}/${p}`)))
-  }
-
-  async beat(over: RequestOf<'ConsumerGroupHeartbeat'> = {}): Promise<number> {
-    const answer = await this.#client.ask('ConsumerGroupHeartbeat', {...this.request(), ...over})
-    this.take(answer)
-    return answer.errorCode
-  }
-}
 
 describe('groups with the consumer protocol', () => {
   let backend: FakeBackend
@@ -356,6 +296,7 @@ describe('groups with the consumer protocol', () => {
     await client.ask('LeaveGroup', {groupId: 'g', memberId, members: [{memberId}]})
     await settle(a)
     expect([await types(), await committed()]).toEqual([['consumer Stable'], 5])
+    // Its bytes are no subscription, so the coordinator could not assign for it.
     expect((await classic()).errorCode).toBe(E.INCONSISTENT_GROUP_PROTOCOL)
     await changeCoordinator()
     expect([await types(), await committed()]).toEqual([['consumer Stable'], 5])

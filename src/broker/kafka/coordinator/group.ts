@@ -2,12 +2,15 @@ import {KafkaError} from '../../../formats/kafka/errors.ts'
 import type {Clock} from '../../../io/ports.ts'
 import type {Backend} from '../../backend.ts'
 import {groupTimes} from '../configs/group-configs.ts'
+import {CONSUMER_TYPE} from './classic/consumer-protocol.ts'
 import {ClassicGroup} from './classic/group.ts'
-import {type Joined, type JoinRequest, notJoined} from './classic/member.ts'
+import {type Joined, type JoinRequest, notJoined, type Synced, type SyncRequest} from './classic/member.ts'
 import type {Surroundings} from './consumer/decisions.ts'
 import {ConsumerGroup} from './consumer/group.ts'
 import {type ConsumerRecord, consumerRecord} from './consumer/records.ts'
 import {type KeyAndValue, tombstone} from './key-and-value.ts'
+import {ClassicMembers} from './mixed/classic-members.ts'
+import {downgraded, upgrade} from './mixed/conversion.ts'
 import {type CommittedOffset, groupRecord} from './records.ts'
 
 /** Writes all or nothing. Returns 0, or the error when this node no longer coordinates the group. */
@@ -20,19 +23,22 @@ const OF_EMPTY: readonly ConsumerRecord[] = [
 ]
 
 /**
- * A group: the offsets that it committed, and its members, who all speak one protocol. Who joins it when it has none
- * decides which.
+ * A group: the offsets that it committed, and its members. It has the consumer protocol as soon as one member speaks
+ * that, and goes back to the classic protocol when only classic members are left, or one joins it while it is empty.
  */
 export class Group {
   readonly id: string
   readonly offsets = new Map<string, CommittedOffset>()
   readonly classic: ClassicGroup
   readonly consumer: ConsumerGroup
+  readonly #classicMembers: ClassicMembers
+  readonly #metadata: Surroundings['metadata']
   readonly #append: Append
 
   constructor(id: string, clock: Clock, around: Surroundings & Pick<Backend, 'configs'>, append: Append) {
     this.id = id
     this.#append = append
+    this.#metadata = around.metadata
     this.classic = new ClassicGroup(clock, (generation, type, stand) =>
       append([groupRecord(id, generation, type, stand)]),
     )
@@ -41,13 +47,14 @@ export class Group {
       clock,
       sessionMs: () => groupTimes(around.configs.get('group', id)).sessionMs,
       isClassic: () => this.classic.members > 0,
-      persist: async records => {
+      upgrade: draft => upgrade(draft, this.classic, around.metadata),
+      persist: records => {
         const former = this.classic.generation > 0 ? [tombstone(groupRecord(id, 0, ''))] : []
-        const error = await append([...former, ...records.map(r => consumerRecord(id, r))])
-        if (!error && former.length > 0) this.classic.forget()
-        return error
+        return append([...former, ...records.map(r => consumerRecord(id, r))])
       },
+      persisted: () => this.classic.forget(),
     })
+    this.#classicMembers = new ClassicMembers(this.consumer, around)
   }
 
   get type(): 'classic' | 'consumer' {
@@ -64,26 +71,84 @@ export class Group {
     return !isUsed && this.classic.generation === 0 && this.type === 'classic'
   }
 
-  /** Joins with the classic protocol. */
-  async join(request: JoinRequest): Promise<Joined> {
-    const refuse = (error: number): Joined => notJoined(request.memberId, error)
-    if (this.consumer.isUsed) return refuse(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
-    if (this.type === 'classic') return this.classic.join(request)
-    const begun = await this.consumer.inTurn(async () => {
-      if (this.consumer.isUsed) return KafkaError.INCONSISTENT_GROUP_PROTOCOL
-      if (this.type === 'consumer') {
-        const error = await this.#append(this.#emptied())
-        if (error) return error
-        for (const record of OF_EMPTY) this.consumer.replay(record)
-      }
-      // Not awaited: it may wait for others, and no change of this group could be made meanwhile.
-      return {joined: this.classic.join(request)}
-    })
-    return typeof begun === 'number' ? refuse(begun) : begun.joined
+  // The calls of the classic protocol
+
+  join(request: JoinRequest): Promise<Joined> {
+    return this.#classicCall(
+      () => this.classic.join(request),
+      async () => {
+        if (this.consumer.state.members.size > 0) return this.#classicMembers.join(request)
+        const error = await this.#append(this.#consumerTombstones())
+        if (error) return notJoined(request.memberId, error)
+        this.consumer.clear()
+        return undefined
+      },
+    )
   }
 
-  #emptied(): KeyAndValue[] {
-    return OF_EMPTY.map(record => consumerRecord(this.id, record))
+  sync(request: SyncRequest): Promise<Synced> {
+    return this.#classicCall(
+      () => this.classic.sync(request),
+      async () => this.#classicMembers.sync(request),
+    )
+  }
+
+  heartbeat(memberId: string, instanceId: string | null, generation: number): Promise<number> {
+    // Its turn may take a while, and that is not the member's silence.
+    this.consumer.heardFrom(memberId)
+    return this.#classicCall(
+      () => this.classic.heartbeat(memberId, instanceId, generation),
+      async () => {
+        const error = this.#classicMembers.heartbeat(memberId, instanceId, generation)
+        return error === 0 && (await this.#downgrade()) ? undefined : error
+      },
+    )
+  }
+
+  leave(memberId: string, instanceId: string | null): Promise<number> {
+    return this.#classicCall(
+      () => this.classic.leave(memberId, instanceId),
+      () => this.#classicMembers.leave(memberId, instanceId),
+    )
+  }
+
+  /**
+   * Answers by the protocol that the group has once all earlier changes are written. `asConsumerGroup` returns
+   * undefined when it has made the group a classic one, which then answers.
+   */
+  async #classicCall<T>(
+    asClassicGroup: () => T | Promise<T>,
+    asConsumerGroup: () => Promise<T | undefined>,
+  ): Promise<T> {
+    if (this.type === 'classic' && !this.consumer.isUsed) return asClassicGroup()
+    // Who knows less of the topics than the members do would take partitions from them.
+    if (!this.#metadata.current()) await this.#metadata.caughtUp()
+    const {answer} = await this.consumer.inTurn(async () => {
+      const ofConsumerGroup = this.type === 'consumer' ? await asConsumerGroup() : undefined
+      // Not awaited: a classic group waits for other members, and no change could be made meanwhile.
+      return {answer: ofConsumerGroup ?? asClassicGroup()}
+    })
+    return answer
+  }
+
+  /** Goes back to the classic protocol if it can. True: it has. */
+  async #downgrade(): Promise<boolean> {
+    const {state} = this.consumer
+    const stand = downgraded(state, this.#metadata)
+    if (!stand) return false
+    const generation = groupRecord(this.id, state.epoch, CONSUMER_TYPE, stand)
+    if ((await this.#append([...this.#consumerTombstones(), generation])) || this.consumer.isDropped) return false
+    this.consumer.clear()
+    this.classic.takeBack(state.epoch, stand)
+    return true
+  }
+
+  /** The records that make the log forget the consumer protocol's state of this group. */
+  #consumerTombstones(): KeyAndValue[] {
+    const ofMembers = [...this.consumer.state.members.keys()].flatMap(id =>
+      (['member', 'target', 'standing'] as const).map((kind): ConsumerRecord => ({kind, id, value: undefined})),
+    )
+    return [...ofMembers, ...OF_EMPTY].map(record => consumerRecord(this.id, record))
   }
 
   /**
@@ -97,9 +162,9 @@ export class Group {
       const error = await this.#append([
         ...records,
         tombstone(groupRecord(this.id, 0, '')),
-        ...(type === 'consumer' ? this.#emptied() : []),
+        ...(type === 'consumer' ? this.#consumerTombstones() : []),
       ])
-      if (!error && type === 'consumer') for (const record of OF_EMPTY) this.consumer.replay(record)
+      if (!error && type === 'consumer') this.consumer.clear()
       return error
     })
   }
@@ -117,8 +182,9 @@ export class Group {
     if (this.type === 'classic') return this.classic.mayCommit(memberId, instanceId, generation, inTransaction)
     // Who has no epoch chooses its partitions itself.
     const error = generation < 0 && !this.consumer.isUsed ? 0 : this.#memberError(memberId, generation)
-    // Producers know the codes of the classic protocol alone.
-    return inTransaction && error === KafkaError.STALE_MEMBER_EPOCH ? KafkaError.ILLEGAL_GENERATION : error
+    // Producers and classic members know the codes of the classic protocol alone.
+    const isClassic = inTransaction || this.consumer.state.members.get(memberId)?.classic !== undefined
+    return isClassic && error === KafkaError.STALE_MEMBER_EPOCH ? KafkaError.ILLEGAL_GENERATION : error
   }
 
   /** May a member with this epoch read offsets? Without both, it is no member. */

@@ -8,8 +8,7 @@ import type {MetadataView} from '../../backend.ts'
 import {type Api, api} from '../api.ts'
 import {groupTimes} from '../configs/group-configs.ts'
 import {ASSIGNORS, preferredAssignor} from '../coordinator/consumer/assignors.ts'
-import type {Beat} from '../coordinator/consumer/decisions.ts'
-import {isRefused} from '../coordinator/consumer/group.ts'
+import {type Beat, isRefused} from '../coordinator/consumer/decisions.ts'
 import {byTopic, type Places, placesOf, samePlaces} from '../coordinator/consumer/places.ts'
 import type {GroupState} from '../coordinator/consumer/state.ts'
 import type {GroupCoordinator} from '../coordinator/coordinator.ts'
@@ -21,8 +20,8 @@ import {operationsOf} from '../guards/operations.ts'
 const NAME_LENGTH_MAX = 10_000
 /** From this version on, members choose their ids (KIP-1082). */
 const OWN_ID = 1
-/** The type of a member that speaks this protocol. */
-const CONSUMER = 1
+/** The type of a member, by the protocol that it speaks. */
+const MEMBER_TYPE = {classic: 0, consumer: 1}
 
 /** The consumer group protocol (KIP-848). */
 export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
@@ -168,7 +167,7 @@ function described(state: GroupState, metadata: MetadataView): describeResponses
         subscribedTopicRegex: m.expression,
         assignment: assignmentOf(assigned),
         targetAssignment: assignmentOf(state.target(memberId)),
-        memberType: CONSUMER,
+        memberType: m.classic ? MEMBER_TYPE.classic : MEMBER_TYPE.consumer,
       }
     }),
   }

@@ -132,7 +132,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group, assignment: NOTHING}
       if (!group) return {errorCode: KafkaError.UNKNOWN_MEMBER_ID, assignment: NOTHING}
-      const synced = await group.classic.sync({
+      const synced = await group.sync({
         memberId: request.memberId,
         instanceId: request.groupInstanceId,
         generation: request.generationId,
@@ -156,9 +156,8 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group}
       const {memberId, groupInstanceId, generationId} = request
-      return {
-        errorCode: group?.classic.heartbeat(memberId, groupInstanceId, generationId) ?? KafkaError.UNKNOWN_MEMBER_ID,
-      }
+      if (!group) return {errorCode: KafkaError.UNKNOWN_MEMBER_ID}
+      return {errorCode: await group.heartbeat(memberId, groupInstanceId, generationId)}
     },
   })
 
@@ -172,14 +171,16 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     async answer(request, {version}) {
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group}
-      const leaves = (memberId: string, instanceId: string | null): number =>
-        group?.classic.leave(memberId, instanceId) ?? KafkaError.UNKNOWN_MEMBER_ID
-      if (version < 3) return {errorCode: leaves(request.memberId, null)}
-      const members = request.members.map(({memberId, groupInstanceId}) => ({
-        memberId,
-        groupInstanceId,
-        errorCode: leaves(memberId, groupInstanceId),
-      }))
+      const leaves = async (memberId: string, instanceId: string | null): Promise<number> =>
+        group ? group.leave(memberId, instanceId) : KafkaError.UNKNOWN_MEMBER_ID
+      if (version < 3) return {errorCode: await leaves(request.memberId, null)}
+      const members = await Promise.all(
+        request.members.map(async ({memberId, groupInstanceId}) => ({
+          memberId,
+          groupInstanceId,
+          errorCode: await leaves(memberId, groupInstanceId),
+        })),
+      )
       return {errorCode: 0, members}
     },
   })

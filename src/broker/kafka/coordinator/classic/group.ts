@@ -1,6 +1,7 @@
 import {KafkaError} from '../../../../formats/kafka/errors.ts'
 import type {Cancellable, Clock} from '../../../../io/ports.ts'
 import {type Generation, NOBODY} from '../records.ts'
+import {CONSUMER_TYPE, readSubscription} from './consumer-protocol.ts'
 import {
   type Joined,
   type JoinRequest,
@@ -11,11 +12,12 @@ import {
   protocolOf,
   restoredMember,
   type Synced,
+  type SyncRequest,
   sameProtocols,
   settleJoin,
   settleSync,
+  sharedProtocols,
   storedMember,
-  subscriptionIn,
 } from './member.ts'
 
 /**
@@ -118,14 +120,18 @@ export class ClassicGroup {
   subscribed(): Set<string> | undefined {
     const topics = new Set<string>()
     if (this.#members.size === 0) return topics
-    if (this.protocolType !== 'consumer') return undefined
-    try {
-      for (const member of this.#members.values())
-        for (const {metadata} of member.protocols) for (const topic of subscriptionIn(metadata)) topics.add(topic)
-      return topics
-    } catch {
-      return undefined
+    if (this.protocolType !== CONSUMER_TYPE) return undefined
+    for (const {metadata} of [...this.#members.values()].flatMap(m => m.protocols)) {
+      const subscription = readSubscription(metadata)
+      if (!subscription) return undefined
+      for (const topic of subscription.topics) topics.add(topic)
     }
+    return topics
+  }
+
+  /** Its members with what they were assigned; undefined during a rebalance. */
+  stableMembers(): Array<Readonly<Member>> | undefined {
+    return this.state === 'Stable' ? [...this.#members.values()] : undefined
   }
 
   /** It has members, or will have those who were given an id. */
@@ -162,6 +168,13 @@ export class ClassicGroup {
       const {instanceId, sessionTimeoutMs} = member
       this.#alive(member, instanceId === null ? Math.min(RESUMED_MS, sessionTimeoutMs) : sessionTimeoutMs)
     }
+  }
+
+  /** Takes its members back from the consumer protocol. They rebalance, so that one of them knows that it leads. */
+  takeBack(generation: number, stand: Generation): void {
+    this.restore(generation, CONSUMER_TYPE, stand)
+    for (const member of this.#members.values()) this.#alive(member)
+    this.#prepare()
   }
 
   // Joining
@@ -262,11 +275,8 @@ export class ClassicGroup {
 
   #shares(request: JoinRequest): boolean {
     const former = request.instanceId === null ? undefined : this.#static.get(request.instanceId)
-    return request.protocols.some(p =>
-      [...this.#members.values()].every(
-        m => m.memberId === request.memberId || m.memberId === former || m.protocols.some(q => q.name === p.name),
-      ),
-    )
+    const others = [...this.#members.values()].filter(m => m.memberId !== request.memberId && m.memberId !== former)
+    return sharedProtocols([request, ...others]).length > 0
   }
 
   #prepare(): void {
@@ -341,9 +351,7 @@ export class ClassicGroup {
   /** The protocol that most members prefer, of those that all members know. */
   #choose(): string {
     const members = [...this.#members.values()]
-    const common = members[0].protocols
-      .map(p => p.name)
-      .filter(name => members.every(m => m.protocols.some(p => p.name === name)))
+    const common = sharedProtocols(members)
     const votes = new Map<string, number>()
     for (const m of members) {
       const vote = m.protocols.find(p => common.includes(p.name))?.name
@@ -411,14 +419,7 @@ export class ClassicGroup {
     return generation === this.generation ? 0 : KafkaError.ILLEGAL_GENERATION
   }
 
-  async sync(request: {
-    memberId: string
-    instanceId: string | null
-    generation: number
-    protocolType: string | null
-    protocol: string | null
-    assignments: ReadonlyArray<{memberId: string; assignment: Uint8Array}>
-  }): Promise<Synced> {
+  async sync(request: SyncRequest): Promise<Synced> {
     const {memberId, generation} = request
     const wrong = this.#check(memberId, request.instanceId, generation)
     if (wrong) return notSynced(wrong)

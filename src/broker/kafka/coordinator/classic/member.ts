@@ -1,8 +1,12 @@
 import type {MemberMetadata} from '../../../../formats/kafka/generated/group-metadata-value.ts'
-import {WireReader} from '../../../../formats/kafka/wire.ts'
 import type {Cancellable} from '../../../../io/ports.ts'
 
-export interface JoinRequest {
+/** The assignors that a member knows, the one that it prefers first, each with what it tells the leader. */
+export interface Offer {
+  protocols: ReadonlyArray<{name: string; metadata: Uint8Array}>
+}
+
+export interface JoinRequest extends Offer {
   /** Empty when it has none yet. */
   memberId: string
   /** The id for a member that has none. */
@@ -15,7 +19,6 @@ export interface JoinRequest {
   sessionTimeoutMs: number
   rebalanceTimeoutMs: number
   protocolType: string
-  protocols: ReadonlyArray<{name: string; metadata: Uint8Array}>
   /** A new member is given an id, and has to join again with it (KIP-394). */
   idRequired: boolean
   /** The client knows that a leader may be told not to assign (KIP-814). */
@@ -32,6 +35,17 @@ export interface Joined {
   skipAssignment: boolean
   /** For the leader only: the metadata of all members. */
   members: Array<{memberId: string; instanceId: string | null; metadata: Uint8Array}>
+}
+
+export interface SyncRequest {
+  memberId: string
+  instanceId: string | null
+  generation: number
+  /** Null in old versions, like `protocol`. */
+  protocolType: string | null
+  protocol: string | null
+  /** From the leader only. */
+  assignments: ReadonlyArray<{memberId: string; assignment: Uint8Array}>
 }
 
 export interface Synced {
@@ -76,7 +90,7 @@ export function settleSync(member: Member, synced: Synced): boolean {
   return syncing !== undefined
 }
 
-export function protocolOf(member: Member, name: string): Uint8Array {
+export function protocolOf(member: Offer, name: string): Uint8Array {
   return member.protocols.find(p => p.name === name)?.metadata ?? NOTHING
 }
 
@@ -113,7 +127,7 @@ export function restoredMember(m: MemberMetadata, protocolType: string, protocol
   }
 }
 
-export function sameProtocols(a: JoinRequest, b: JoinRequest): boolean {
+export function sameProtocols(a: Offer, b: Offer): boolean {
   return (
     a.protocols.length === b.protocols.length &&
     a.protocols.every(
@@ -122,9 +136,7 @@ export function sameProtocols(a: JoinRequest, b: JoinRequest): boolean {
   )
 }
 
-/** The topics in what a consumer says of itself: a version, then their names (ConsumerProtocolSubscription). */
-export function subscriptionIn(metadata: Uint8Array): string[] {
-  const r = new WireReader(metadata)
-  r.int16()
-  return Array.from({length: Math.max(0, r.int32())}, () => r.string(false))
+/** The names of the protocols that all these members know, in the order of the first member. */
+export function sharedProtocols([first, ...others]: readonly Offer[]): string[] {
+  return first.protocols.map(p => p.name).filter(name => others.every(m => m.protocols.some(p => p.name === name)))
 }

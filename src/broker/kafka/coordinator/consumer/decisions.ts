@@ -3,9 +3,10 @@ import {crc32c} from '../../../../base/crc32c.ts'
 import {keepsValues} from '../../../../base/ids.ts'
 import {KafkaError} from '../../../../formats/kafka/errors.ts'
 import type {MetadataView} from '../../../backend.ts'
+import {sameProtocols} from '../classic/member.ts'
 import {ASSIGNORS, preferredAssignor} from './assignors.ts'
 import {NOWHERE, type Places, samePlaces} from './places.ts'
-import type {StoredMember} from './records.ts'
+import type {ClassicMember, StoredMember} from './records.ts'
 import {AWAY, isOfMember, MEMBER_STATE, nextStanding, type Standing} from './standing.ts'
 import type {Draft, GroupState} from './state.ts'
 import type {TopicPatterns} from './topic-pattern.ts'
@@ -31,6 +32,8 @@ export interface Beat {
   clientHost: string
   /** May the member know of this topic? */
   sees(topic: string): boolean
+  /** It stands for a JoinGroup of the classic protocol. */
+  classic?: ClassicMember
 }
 
 export interface Refused {
@@ -40,7 +43,7 @@ export interface Refused {
 
 /** What a group knows of the world. */
 export interface Surroundings {
-  metadata: Pick<MetadataView, 'topic' | 'topics' | 'current'>
+  metadata: Pick<MetadataView, 'topic' | 'topicById' | 'topics' | 'current' | 'caughtUp'>
   patterns: Pick<TopicPatterns, 'of'>
 }
 
@@ -74,7 +77,7 @@ export function beaten(draft: Draft, beat: Beat, around: Surroundings): Refused 
 }
 
 /** May this member join? A static one takes the place that it had. */
-function admit(draft: Draft, {instanceId, memberId}: Beat): Refused | undefined {
+function admit(draft: Draft, {classic, instanceId, memberId}: Beat): Refused | undefined {
   const {state} = draft
   const formerId = instanceId === null ? undefined : state.ofInstance(instanceId)
   if (formerId === undefined || formerId === memberId) {
@@ -82,7 +85,8 @@ function admit(draft: Draft, {instanceId, memberId}: Beat): Refused | undefined 
     return isFull ? refused(KafkaError.GROUP_MAX_SIZE_REACHED, `the group has ${MEMBERS_MAX} members`) : undefined
   }
   const former = state.standing(formerId)
-  if (former.epoch !== AWAY)
+  // In the classic protocol a static member never says that it leaves: its next process fences it.
+  if (former.epoch !== AWAY && !classic && !state.members.get(formerId)?.classic)
     return refused(KafkaError.UNRELEASED_INSTANCE_ID, `${instanceId} is used by the member ${formerId}`)
   draft.put({kind: 'member', id: memberId, value: state.members.get(formerId)})
   draft.put({kind: 'target', id: memberId, value: state.target(formerId)})
@@ -94,12 +98,14 @@ function admit(draft: Draft, {instanceId, memberId}: Beat): Refused | undefined 
 function refusalOf(state: GroupState, {epoch, instanceId, memberId, owned}: Beat): Refused | undefined {
   const unknown = unknownMember(state, memberId, instanceId)
   if (unknown) return unknown
+  if (state.members.get(memberId)?.classic)
+    return refused(KafkaError.UNKNOWN_MEMBER_ID, `${memberId} speaks the classic protocol`)
   const standing = state.standing(memberId)
   if (isOfMember(standing, epoch, owned ?? undefined)) return undefined
   return refused(KafkaError.FENCED_MEMBER_EPOCH, `the member has epoch ${standing.epoch}, not ${epoch}`)
 }
 
-function unknownMember(state: GroupState, memberId: string, instanceId: string | null): Refused | undefined {
+export function unknownMember(state: GroupState, memberId: string, instanceId: string | null): Refused | undefined {
   const holder = instanceId === null ? memberId : state.ofInstance(instanceId)
   if (holder === undefined || !state.members.has(holder))
     return refused(KafkaError.UNKNOWN_MEMBER_ID, `${instanceId ?? memberId} is not a member`)
@@ -117,11 +123,14 @@ function updated(was: StoredMember | undefined, beat: Beat): StoredMember {
     expression: (beat.expression ?? was?.expression) || null,
     rebalanceTimeoutMs: beat.rebalanceTimeoutMs ?? was?.rebalanceTimeoutMs ?? -1,
     assignor: beat.assignor ?? was?.assignor ?? null,
+    classic: beat.classic,
   }
 }
 
-function sameMember(a: StoredMember, b: StoredMember): boolean {
-  return (Object.keys(b) as Array<keyof StoredMember>).every(key => String(a[key]) === String(b[key]))
+function sameMember({classic: was, ...a}: StoredMember, {classic: now, ...b}: StoredMember): boolean {
+  const sameClassic =
+    was && now ? was.sessionTimeoutMs === now.sessionTimeoutMs && sameProtocols(was, now) : was === now
+  return sameClassic && (Object.keys(b) as Array<keyof typeof b>).every(key => String(a[key]) === String(b[key]))
 }
 
 /**
@@ -154,7 +163,7 @@ function forgetExpression(draft: Draft, expression: string | null | undefined): 
 }
 
 /** Changes with the ids and the numbers of partitions of all topics that the group reads. */
-function metadataHash(state: GroupState, {metadata}: Surroundings): number {
+export function metadataHash(state: GroupState, {metadata}: Pick<Surroundings, 'metadata'>): number {
   const topics = [...state.subscribed()].sort().map(name => metadata.topic(name))
   return crc32c(utf8(topics.map(t => (t ? `${t.id}:${t.partitions.length}` : '')).join()))
 }
@@ -187,7 +196,7 @@ export function left(draft: Draft, beat: Beat, around: Surroundings): Refused | 
   const {epoch, instanceId, memberId: id} = beat
   const unknown = unknownMember(draft.state, id, instanceId)
   if (unknown) return unknown
-  if (epoch !== AWAY || instanceId === null) return void removed(draft, id, around)
+  if (epoch !== AWAY || instanceId === null) return removed(draft, id, around)
   const {assigned, epoch: previousEpoch} = draft.state.standing(id)
   const value = {epoch: AWAY, previousEpoch, state: MEMBER_STATE.STABLE, assigned, revoking: NOWHERE}
   draft.put({kind: 'standing', id, value})
@@ -195,7 +204,7 @@ export function left(draft: Draft, beat: Beat, around: Surroundings): Refused | 
 }
 
 /** What it had is free. */
-export function removed(draft: Draft, id: string, around: Surroundings): void {
+export function removed(draft: Draft, id: string, around: Surroundings): undefined {
   const was = draft.state.members.get(id)
   for (const kind of ['member', 'target', 'standing'] as const) draft.put({kind, id, value: undefined})
   forgetExpression(draft, was?.expression)
@@ -204,6 +213,10 @@ export function removed(draft: Draft, id: string, around: Surroundings): void {
   draft.put({kind: 'group', id: '', value})
 }
 
-function refused(error: number, message: string): Refused {
+export function refused(error: number, message: string): Refused {
   return {error, message}
+}
+
+export function isRefused(answer: unknown): answer is Refused {
+  return typeof answer === 'object' && answer !== null && 'error' in answer
 }

@@ -1,6 +1,6 @@
 import {KafkaError} from '../../../../formats/kafka/errors.ts'
 import type {Cancellable, Clock} from '../../../../io/ports.ts'
-import {type Beat, beaten, left, type Refused, removed, type Surroundings} from './decisions.ts'
+import {type Beat, beaten, isRefused, left, type Refused, removed, type Surroundings} from './decisions.ts'
 import type {ConsumerRecord} from './records.ts'
 import {MEMBER_STATE, type Standing} from './standing.ts'
 import {Draft, GroupState} from './state.ts'
@@ -13,16 +13,24 @@ interface Timers {
   session: Cancellable
   /** Of the time that it has to give up partitions, in the epoch in which it was told. */
   revoking?: {epoch: number; timer: Cancellable}
+  /** Of the time that a classic member has for the call with which it must go on. */
+  expected?: {call: ClassicCall; timer: Cancellable}
 }
+
+type ClassicCall = 'JoinGroup' | 'SyncGroup'
 
 interface Host extends Surroundings {
   clock: Clock
-  /** How long a member may be silent. */
+  /** How long a member may be silent, unless it speaks the classic protocol and has said that itself. */
   sessionMs(): number
   /** Writes all or nothing. Returns 0, or the error when this node no longer coordinates the group. */
   persist(records: readonly ConsumerRecord[]): Promise<number>
-  /** Has it members that speak the classic protocol? */
+  /** To be called at once when the state has become what was written. */
+  persisted(): void
+  /** Is it a classic group with members? */
   isClassic(): boolean
+  /** Puts the members of that classic group into the draft, or says why it cannot. */
+  upgrade(draft: Draft): Refused | undefined
 }
 
 /**
@@ -69,6 +77,16 @@ export class ConsumerGroup {
     for (const id of [...this.#timers.keys()]) this.#forget(id)
   }
 
+  get isDropped(): boolean {
+    return this.#dropped
+  }
+
+  /** The log says nothing of it any more. */
+  clear(): void {
+    this.#state = new GroupState()
+    for (const id of [...this.#timers.keys()]) this.#forget(id)
+  }
+
   /** Runs when all earlier changes are done, and before every later one. */
   inTurn<T>(run: () => Promise<T>): Promise<T> {
     const done = this.#turn.then(run)
@@ -78,12 +96,14 @@ export class ConsumerGroup {
 
   async heartbeat(beat: Beat): Promise<Refused | Standing> {
     const joins = beat.epoch === 0
-    if (this.#timers.has(beat.memberId)) this.#alive(beat.memberId)
+    this.heardFrom(beat.memberId)
     if (joins) this.#joins++
     try {
       return await this.#change(draft => {
-        if (!joins && !draft.state.exists) return {error: KafkaError.GROUP_ID_NOT_FOUND, message: 'no such group'}
-        return beaten(draft, beat, this.#host)
+        const isClassic = this.#host.isClassic()
+        if (!joins && !isClassic && !draft.state.exists)
+          return {error: KafkaError.GROUP_ID_NOT_FOUND, message: 'no such group'}
+        return (joins && isClassic ? this.#host.upgrade(draft) : undefined) ?? beaten(draft, beat, this.#host)
       })
     } finally {
       if (joins) this.#joins--
@@ -94,36 +114,61 @@ export class ConsumerGroup {
     return this.#change(draft => left(draft, beat, this.#host))
   }
 
-  /** What is decided counts when it is in the log. */
   #change<T>(decide: (draft: Draft) => Refused | T): Promise<Refused | T> {
-    return this.inTurn(async () => {
-      if (this.#dropped) return notWritten(KafkaError.NOT_COORDINATOR)
-      if (this.#host.isClassic())
-        return {error: KafkaError.GROUP_ID_NOT_FOUND, message: 'its members speak the classic protocol'}
-      const draft = new Draft(this.#state)
-      const decided = decide(draft)
-      if (isRefused(decided) || draft.records.length === 0) return decided
-      const error = await this.#host.persist(draft.records)
-      if (error) return notWritten(error)
-      if (this.#dropped) return notWritten(KafkaError.NOT_COORDINATOR)
-      this.#state = draft.state
-      for (const id of new Set(draft.records.map(r => (r.kind === 'member' || r.kind === 'standing' ? r.id : ''))))
-        if (!this.#state.members.has(id)) this.#forget(id)
-        else {
-          if (!this.#timers.has(id)) this.#alive(id)
-          this.#watchRevoking(id)
-        }
-      return decided
-    })
+    return this.inTurn(() => this.decide(decide))
   }
 
-  /** The member was heard from: its session begins anew. */
+  /** To be called in its turn. What is decided counts when it is in the log. */
+  async decide<T>(decide: (draft: Draft) => Refused | T): Promise<Refused | T> {
+    if (this.#dropped) return notWritten(KafkaError.NOT_COORDINATOR)
+    const draft = new Draft(this.#state)
+    const decided = decide(draft)
+    if (isRefused(decided) || draft.records.length === 0) return decided
+    const error = await this.#host.persist(draft.records)
+    if (error) return notWritten(error)
+    if (this.#dropped) return notWritten(KafkaError.NOT_COORDINATOR)
+    this.#state = draft.state
+    this.#host.persisted()
+    for (const id of new Set(draft.records.map(r => (r.kind === 'member' || r.kind === 'standing' ? r.id : ''))))
+      if (!this.#state.members.has(id)) this.#forget(id)
+      else {
+        if (!this.#timers.has(id)) this.#alive(id)
+        this.#watchRevoking(id)
+      }
+    return decided
+  }
+
+  /** The session of this member begins anew, if it is one. */
+  heardFrom(id: string): void {
+    if (this.#timers.has(id)) this.#alive(id)
+  }
+
+  /**
+   * A classic member sends heartbeats from a thread of its own, also while its program hangs. So it is removed unless
+   * it makes this call within its rebalance timeout, counted from when it was first expected.
+   */
+  expectCall(id: string, call: ClassicCall): void {
+    const timers = this.#timers.get(id)
+    if (!timers || timers.expected?.call === call) return
+    timers.expected?.timer.cancel()
+    const timer = this.#host.clock.after(this.#state.members.get(id)?.rebalanceTimeoutMs ?? 0, () =>
+      this.#expire(id, () => this.#timers.get(id)?.expected?.timer === timer),
+    )
+    timers.expected = {call, timer}
+  }
+
+  called(id: string, call: ClassicCall): void {
+    const timers = this.#timers.get(id)
+    if (timers?.expected?.call !== call) return
+    timers.expected.timer.cancel()
+    timers.expected = undefined
+  }
+
   #alive(id: string): void {
     const timers = this.#timers.get(id)
     timers?.session.cancel()
-    const session = this.#host.clock.after(this.#host.sessionMs(), () =>
-      this.#expire(id, () => this.#hasSession(id, session)),
-    )
+    const ms = this.#state.members.get(id)?.classic?.sessionTimeoutMs ?? this.#host.sessionMs()
+    const session = this.#host.clock.after(ms, () => this.#expire(id, () => this.#hasSession(id, session)))
     this.#timers.set(id, {...timers, session})
   }
 
@@ -162,12 +207,9 @@ export class ConsumerGroup {
     const timers = this.#timers.get(id)
     timers?.session.cancel()
     timers?.revoking?.timer.cancel()
+    timers?.expected?.timer.cancel()
     this.#timers.delete(id)
   }
-}
-
-export function isRefused(answer: unknown): answer is Refused {
-  return typeof answer === 'object' && answer !== null && 'error' in answer
 }
 
 function notWritten(error: number): Refused {

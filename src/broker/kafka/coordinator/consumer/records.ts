@@ -11,6 +11,7 @@ import * as targetValues from '../../../../formats/kafka/generated/consumer-grou
 import * as epochKeys from '../../../../formats/kafka/generated/consumer-group-target-assignment-metadata-key.ts'
 import * as epochValues from '../../../../formats/kafka/generated/consumer-group-target-assignment-metadata-value.ts'
 import {WireReader, WireWriter} from '../../../../formats/kafka/wire.ts'
+import type {Offer} from '../classic/member.ts'
 import type {KeyAndValue} from '../key-and-value.ts'
 import {byTopic, type Places, placesOf} from './places.ts'
 import type {Standing} from './standing.ts'
@@ -29,6 +30,12 @@ export interface StoredMember {
   rebalanceTimeoutMs: number
   /** Null: it leaves that to the others. */
   assignor: string | null
+  /** Only of a member that speaks the classic protocol. */
+  classic?: ClassicMember
+}
+
+export interface ClassicMember extends Offer {
+  sessionTimeoutMs: number
 }
 
 /** What is stored of a group, by what it is about. All but the epochs have an id each: a member, or an expression. */
@@ -80,9 +87,10 @@ function writeValue(w: WireWriter, record: ConsumerRecord): void {
   else if (kind === 'targetEpoch')
     epochValues.writeConsumerGroupTargetAssignmentMetadataValue(w, {assignmentEpoch: value}, VALUE)
   else if (kind === 'member') {
-    const {assignor, expression, topics, ...same} = value
+    const {assignor, classic, expression, topics, ...same} = value
     const named = {subscribedTopicNames: topics, subscribedTopicRegex: expression, serverAssignor: assignor}
-    memberValues.writeConsumerGroupMemberMetadataValue(w, {...same, ...named}, VALUE)
+    const classicMemberMetadata = classic && {...classic, supportedProtocols: classic.protocols}
+    memberValues.writeConsumerGroupMemberMetadataValue(w, {...same, ...named, classicMemberMetadata}, VALUE)
   } else if (kind === 'target')
     targetValues.writeConsumerGroupTargetAssignmentMemberValue(w, {topicPartitions: byTopic(value)}, VALUE)
   else if (kind === 'standing')
@@ -140,7 +148,12 @@ export function readConsumerRecord(
 function readMember(r: WireReader): StoredMember {
   const {subscribedTopicNames, subscribedTopicRegex, serverAssignor, classicMemberMetadata, ...same} =
     memberValues.readConsumerGroupMemberMetadataValue(r, VALUE)
-  return {...same, topics: subscribedTopicNames, expression: subscribedTopicRegex, assignor: serverAssignor}
+  const member = {...same, topics: subscribedTopicNames, expression: subscribedTopicRegex, assignor: serverAssignor}
+  if (!classicMemberMetadata) return member
+  const {sessionTimeoutMs, supportedProtocols} = classicMemberMetadata
+  // Copied, because a view would keep all that was read with it in memory.
+  const protocols = supportedProtocols.map(({metadata, name}) => ({name, metadata: metadata.slice()}))
+  return {...member, classic: {sessionTimeoutMs, protocols}}
 }
 
 function readStanding(r: WireReader): Standing {
