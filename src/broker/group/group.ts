@@ -1,6 +1,6 @@
 import {type GroupAddress, type GroupName, groupAddress, type Index, type NodeId, type Term} from '../../base/ids.ts'
 import {membersInWords} from '../../base/members-in-words.ts'
-import type {GroupChange, GroupState, MembersInForce} from '../../contracts/node-state.ts'
+import type {GroupState} from '../../contracts/node-state.ts'
 import {
   type ConfChangeV2,
   type ConfState,
@@ -18,6 +18,7 @@ import {Compaction} from './compaction.ts'
 import {Lease} from './lease.ts'
 import {NOBODY, type QuiescentGroup} from './quiescence.ts'
 import {ReadBarrier} from './read-barrier.ts'
+import {type GroupNews, Reporter} from './reporter.ts'
 import type {GroupRules} from './rules.ts'
 import type {StateMachine} from './state-machine.ts'
 
@@ -86,33 +87,14 @@ export interface GroupParts {
   rebuild?: {until: Index; done(): Promise<void>}
 }
 
-const NOTHING: ReadonlySet<string> = new Set()
-
 /** How many times longer than others the first leader of a new log is waited for, while its node is alive. */
 const FIRST_PATIENCE = 10
-
-/** Do two reports of a group differ in any other field? */
-function differ(a: Told, b: Told, apartFrom: ReadonlySet<string>): boolean {
-  for (const key in a) if (a[key as keyof Told] !== b[key as keyof Told] && !apartFrom.has(key)) return true
-  return false
-}
 
 /** Messages that a replica ignores while its lost log is being rebuilt. */
 const ELECTION: ReadonlySet<number> = new Set([MessageType.MsgVote, MessageType.MsgPreVote, MessageType.MsgTimeoutNow])
 
 /** An answer to a candidate: it depends on the stored term and vote, but not on entries. */
 const isVote = ({type}: Message): boolean => type === MessageType.MsgVoteResp || type === MessageType.MsgPreVoteResp
-
-/** What watchers are told of a group. */
-export type GroupNews = Omit<GroupChange, 'sequence' | 'monotonicMs' | 'wallMs'>
-
-/** The part that watchers always get. It is compared with what they got last, so that no change is missed. */
-type Told = Omit<GroupNews, 'votes' | 'members'>
-
-/** These change with every write, so watchers are told at the next tick; other changes are told in the same turn. */
-const TOLD_BY_TICK: ReadonlySet<string> = new Set(['applied', 'lastIndex', 'lastTerm', 'synced'] satisfies Array<
-  keyof Told
->)
 
 /**
  * One Raft group of this node: connects the core, its log and its state machine. Messages that depend on nothing
@@ -139,13 +121,7 @@ export class Group implements QuiescentGroup {
   applied: Index = 0
   appliedTerm: Term = 0
   vote: NodeId
-  #told: Told
-  #toldMembers: ConfState
-  #ledWhenTold = false
-  /** A tick has found a change that no turn has told watchers. */
-  #tellsAll = false
-  /** Who voted for this node, and in which term. */
-  #votes: {term: Term; from: NodeId[]} = {term: 0, from: []}
+  readonly #reporter: Reporter
   readonly #reads: ReadBarrier
   readonly #compaction: Compaction | undefined
   #rebuild: GroupParts['rebuild']
@@ -193,8 +169,7 @@ export class Group implements QuiescentGroup {
     const earlier = parts.raft.term > 0 || !parts.log.report.born
     this.#lease = new Lease(host.promiseMs, earlier ? host.startedMs : undefined)
     this.#reads = new ReadBarrier(parts.raft, () => 2 * host.electionMs * host.patience())
-    this.#told = {...this.#news(), commit: 0, synced: 0, syncedTerm: 0}
-    this.#toldMembers = this.#configuration
+    this.#reporter = new Reporter(this)
   }
 
   /** It leads, and has applied an entry of its own term: so everything that was committed before is applied here. */
@@ -208,10 +183,10 @@ export class Group implements QuiescentGroup {
   }
 
   /**
-   * What is told of that. Where nodes wait for a CPU a lease runs out between two answers of the quorum, and clients
-   * are served after a round trip; there a leader is one that serves until it misses its quorum.
+   * What watchers are told of `serving`. Where nodes wait for a CPU a lease runs out between two answers of the quorum,
+   * and clients are served after a round trip; there a leader is one that serves until it misses its quorum.
    */
-  get #tellsServing(): boolean {
+  get countsAsServing(): boolean {
     return this.serving || (this.leading && this.#host.patience() > 1 && !this.#lease.isTransferring(this.raft.term))
   }
 
@@ -305,8 +280,7 @@ export class Group implements QuiescentGroup {
     this.asleep = true
     this.#sleepers = sleepers
     // While the group sleeps, no tick will check for changes.
-    this.#tellsAll = this.#hasNews()
-    if (this.#tellsAll) this.#host.scheduleTurn(this)
+    if (this.#reporter.lookForChanges()) this.#host.scheduleTurn(this)
   }
 
   wake(ticks: number): void {
@@ -353,8 +327,7 @@ export class Group implements QuiescentGroup {
       const silent = this.#lease.overdueTransfer(raft.term, this.#host.now(), 2 * this.#host.electionMs)
       if (silent !== undefined) this.handOver(silent)
     }
-    this.#tellsAll = this.#hasNews()
-    if (this.raft.hasReady() || !this.#reads.idle || this.#tellsAll) this.#host.scheduleTurn(this)
+    if (this.#reporter.lookForChanges() || this.raft.hasReady() || !this.#reads.idle) this.#host.scheduleTurn(this)
   }
 
   /**
@@ -431,7 +404,7 @@ export class Group implements QuiescentGroup {
     if (this.#rebuild && ELECTION.has(message.type)) return
     if (this.#lease.refuses(message, this.#host.monotonicMs())) return
     this.#lease.readAnswer(message)
-    this.#countVote(message)
+    this.#reporter.countVote(message)
     if (this.asleep) {
       const {term, leader, commit} = this.raft
       this.raft.step(message)
@@ -475,12 +448,6 @@ export class Group implements QuiescentGroup {
     })
   }
 
-  #countVote(message: Message): void {
-    if (message.type !== MessageType.MsgVoteResp || message.reject) return
-    if (message.term !== this.#votes.term) this.#votes = {term: message.term, from: []}
-    if (!this.#votes.from.includes(message.from)) this.#votes.from.push(message.from)
-  }
-
   campaign(): void {
     if (this.#closed || this.#rebuild) return
     this.#host.wake(this)
@@ -521,13 +488,14 @@ export class Group implements QuiescentGroup {
         this.raft.step(done)
         this.#compaction?.applied()
         // Only leaders are asked for entries that they have applied.
-        if (this.raft.role === 'follower') this.log.release(Math.min(this.applied, this.#syncedHere))
+        if (this.raft.role === 'follower') this.log.release(Math.min(this.applied, this.syncedHere))
       }
     }
     this.#noteCaughtUp()
     this.machine.afterTurn()
     this.#rebuilt()
-    this.#tell()
+    const news = this.#reporter.takeNews()
+    if (news) this.#host.changed(this, news)
     this.#reads.settle(this.applied, this.#host.now())
   }
 
@@ -620,7 +588,7 @@ export class Group implements QuiescentGroup {
   #deliver(messages: readonly Message[]): void {
     for (const message of messages)
       if (message.to === this.#node) {
-        this.#countVote(message)
+        this.#reporter.countVote(message)
         this.raft.step(message)
       } else this.#send(message)
   }
@@ -644,79 +612,8 @@ export class Group implements QuiescentGroup {
   }
 
   /** An entry that is being overwritten does not count, however sound its bytes are. */
-  get #syncedHere(): Index {
+  get syncedHere(): Index {
     return Math.min(this.log.syncedIndex, this.raft.stableIndex)
-  }
-
-  #news(): Told {
-    const {log, raft} = this
-    return {
-      group: this.name,
-      topicId: this.topicId || undefined,
-      role: raft.role,
-      leader: raft.leader,
-      term: raft.term,
-      vote: this.vote,
-      commit: raft.commit,
-      applied: this.applied,
-      lastIndex: raft.lastIndex,
-      lastTerm: raft.lastTerm,
-      synced: this.#syncedHere,
-      syncedTerm: log.syncedHardState.term,
-      serving: this.#tellsServing,
-    }
-  }
-
-  /**
-   * Has anything changed since watchers were told? Time alone can do that: a lease runs out. Every group that is awake
-   * asks with every tick, so nothing is built for it.
-   */
-  #hasNews(): boolean {
-    const {log, raft} = this
-    const told = this.#told
-    return (
-      this.#configuration !== this.#toldMembers ||
-      told.role !== raft.role ||
-      told.leader !== raft.leader ||
-      told.term !== raft.term ||
-      told.vote !== this.vote ||
-      told.commit !== raft.commit ||
-      told.applied !== this.applied ||
-      told.lastIndex !== raft.lastIndex ||
-      told.lastTerm !== raft.lastTerm ||
-      told.synced !== this.#syncedHere ||
-      told.syncedTerm !== log.syncedHardState.term ||
-      told.serving !== this.#tellsServing
-    )
-  }
-
-  #tell(): void {
-    const told = this.#told
-    const now = this.#news()
-    const {leading} = this
-    const configuration = this.#configuration
-    const members = configuration === this.#toldMembers ? undefined : this.#members()
-    // Committed entries that are synced here survive this process, so that is reported. Entries that wait for their
-    // commit are not yet.
-    const durable = Math.min(now.commit, now.synced) !== Math.min(told.commit, told.synced)
-    const later = this.#tellsAll ? NOTHING : TOLD_BY_TICK
-    if (!members && !durable && leading === this.#ledWhenTold && !differ(told, now, later)) return
-    const elected = now.role === 'leader' && told.role !== 'leader'
-    this.#told = now
-    this.#toldMembers = configuration
-    this.#ledWhenTold = leading
-    this.#tellsAll = false
-    const votes = elected ? [...this.#votes.from].sort((a, b) => a - b) : undefined
-    this.#host.changed(this, votes || members ? {...now, votes, members} : now)
-  }
-
-  #members(): MembersInForce {
-    const {voters, votersOutgoing, learners} = this.#configuration
-    return {
-      voters: [...voters],
-      votersOutgoing: votersOutgoing.length > 0 ? votersOutgoing : undefined,
-      learners: learners.length > 0 ? learners : undefined,
-    }
   }
 
   state(): GroupState {
@@ -725,10 +622,10 @@ export class Group implements QuiescentGroup {
     const match: Record<number, Index> = {}
     if (status.progress) for (const [node, p] of status.progress) match[node] = p.match
     return {
-      ...this.#news(),
+      ...this.#reporter.current(),
       vote: status.hardState.vote,
       firstIndex: log.firstIndex(),
-      ...this.#members(),
+      ...this.#reporter.members(),
       match: status.progress && match,
       rebuilding: this.#rebuild ? true : undefined,
       stateHash: this.machine.stateHash(),

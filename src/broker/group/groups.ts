@@ -16,10 +16,11 @@ import type {BrokerParts} from '../parts.ts'
 import {HEARTBEAT_TICKS, type Led} from '../peers/heartbeat.ts'
 import {Waits} from '../waits.ts'
 import {FullDisk} from './full-disk.ts'
-import {Group, type GroupHost, type GroupNews} from './group.ts'
+import {Group, type GroupHost} from './group.ts'
 import {Patience} from './patience.ts'
 import {Quiescence} from './quiescence.ts'
 import {emptyForRebuild, endRebuild, readRebuild} from './rebuild.ts'
+import type {GroupNews} from './reporter.ts'
 import type {StateMachine} from './state-machine.ts'
 
 const TICK_MS = 10
