@@ -260,10 +260,11 @@ export class Group implements QuiescentGroup {
   }
 
   /**
-   * Has this follower answered within the last election timeout? The core's `recentActive` cannot tell: each check of
-   * the quorum clears it for all followers, until their next answer.
+   * Has this follower answered within the last election timeout? Each check of the quorum clears the core's
+   * `recentActive` until the next answer, so the clock is asked, too. It cannot tell alone where ticks come late.
    */
   #answeredLately(node: NodeId): boolean {
+    if (this.raft.progress.get(node)?.recentActive) return true
     return this.#heardMs(node) >= this.#host.now() - this.#host.electionMs * this.#host.patience()
   }
 
@@ -376,8 +377,7 @@ export class Group implements QuiescentGroup {
 
   /** Is this member a voter that answers? */
   #canTakeOver(node: NodeId): boolean {
-    const progress = this.raft.progress.get(node)
-    return progress !== undefined && !progress.learner && (progress.recentActive || this.#answeredLately(node))
+    return this.raft.progress.get(node)?.learner === false && this.#answeredLately(node)
   }
 
   /** It follows a leader that relies on its promise. */

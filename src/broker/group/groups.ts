@@ -174,6 +174,7 @@ export class Groups {
         node,
         incarnation: at.incarnation,
         peers: at.peers,
+        tickMs: this.#tickMs,
         beatTicks: HEARTBEAT_TICKS,
         // It wakes before the time is over for which the echoes prove anything.
         staleMs: this.#tickMs * (LEASE_TICKS - 1),
@@ -491,7 +492,7 @@ export class Groups {
     this.#patience.tick(now)
     this.#factor = this.#patience.factor
     // A late tick counts once, however late it is.
-    this.#quiescence.tick()
+    this.#quiescence.tick(this.#patience.slackMs)
     // All groups that are led here send their heartbeats in the same tick, together with the node's: one write per
     // peer.
     const together = ++this.#ticks % HEARTBEAT_TICKS === 0

@@ -8,6 +8,8 @@ const WINDOW_MS = 5_000
 const TIMES = 3
 /** A leader is waited for until so many stalls in a row could explain its silence. */
 const STALLS_COVERED = 3
+/** The echo of a heartbeat may meet so many stalls: two at each of the two nodes. */
+const STALLS_OF_AN_ECHO = 4
 /** Even on a very busy machine, a dead leader has to be replaced. */
 const FACTOR_MAX = 6
 /** The quickest of so many answers counts: a stall delays one of them, a slow link all. */
@@ -82,11 +84,21 @@ export class Patience {
     else this.#told.delete(node)
   }
 
-  /** The factor for every wait for a leader or a quorum; 1 on a machine that is not busy, with quick links. */
-  get factor(): number {
+  /** How late the timers of the busiest node fire. */
+  get #latestMs(): number {
     let lateMs = this.lateMs
     for (const {ms} of this.#told.values()) lateMs = Math.max(lateMs, ms)
-    const busy = Math.min(FACTOR_MAX, 1 + (STALLS_COVERED * lateMs) / this.#electionMs)
+    return lateMs
+  }
+
+  /** How much later than usual a node's heartbeats may come before sleeping groups wake; 0 on a quiet machine. */
+  get slackMs(): number {
+    return Math.min(WINDOW_MS, STALLS_OF_AN_ECHO * this.#latestMs)
+  }
+
+  /** The factor for every wait for a leader or a quorum; 1 on a machine that is not busy, with quick links. */
+  get factor(): number {
+    const busy = Math.min(FACTOR_MAX, 1 + (STALLS_COVERED * this.#latestMs) / this.#electionMs)
     return Math.max(busy, (TRIPS_COVERED * this.#quorumMs) / this.#electionMs)
   }
 }

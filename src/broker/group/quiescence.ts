@@ -78,6 +78,10 @@ export interface QuiescenceHost<G extends QuiescentGroup> {
  * they prove is over, or when it hears that a follower woke: heartbeats arrive in order, and a missing number wakes
  * everything. A message that changes nothing (a vote refused because of the lease) does not wake a follower, because
  * that would start a timeout that the leader does not know of.
+ *
+ * On a busy machine heartbeats come late all the time. If each late one woke every group, their ticks would keep the
+ * node busy for ever. So there they may be late by as much as stalls explain. Waking later is safe: a follower only
+ * campaigns later, and a leader's lease ends by the clock, whether it sleeps or not.
  */
 export class Quiescence<G extends QuiescentGroup> {
   readonly #host: QuiescenceHost<G>
@@ -90,6 +94,9 @@ export class Quiescence<G extends QuiescentGroup> {
    * normal. Less than the shortest election timeout.
    */
   readonly #staleMs: number
+  /** What a busy machine adds to both limits. */
+  #slackMs = 0
+  readonly #tickMs: number
   readonly #beatTicks: number
   readonly #peers = new Map<NodeId, Peer>()
   readonly #awake = new Set<G>()
@@ -106,11 +113,19 @@ export class Quiescence<G extends QuiescentGroup> {
 
   constructor(
     host: QuiescenceHost<G>,
-    at: {node: NodeId; incarnation: string; peers: readonly NodeId[]; beatTicks: number; staleMs: number},
+    at: {
+      node: NodeId
+      incarnation: string
+      peers: readonly NodeId[]
+      tickMs: number
+      beatTicks: number
+      staleMs: number
+    },
   ) {
     this.#host = host
     this.#node = at.node
     this.#incarnation = at.incarnation
+    this.#tickMs = at.tickMs
     this.#beatTicks = at.beatTicks
     this.#missedTicks = 2 * at.beatTicks
     this.#staleMs = at.staleMs
@@ -188,14 +203,19 @@ export class Quiescence<G extends QuiescentGroup> {
     group.wake(ticks)
   }
 
-  /** One tick of the node. */
-  tick(): void {
-    const {now} = this.#host
+  /** One tick of the node. `slackMs`: how much later than usual heartbeats may come now. */
+  tick(slackMs = 0): void {
+    this.#slackMs = slackMs
+    const missedTicks = this.#missedTicks + slackMs / this.#tickMs
     for (const [node, peer] of this.#peers) {
       peer.silentTicks++
-      if (peer.alive && (peer.silentTicks >= this.#missedTicks || now() - peer.provenMs > this.#staleMs))
-        this.#lost(node, peer)
+      if (peer.alive && (peer.silentTicks >= missedTicks || !this.#echoes(peer))) this.#lost(node, peer)
     }
+  }
+
+  /** Has it echoed a recent heartbeat? */
+  #echoes({provenMs}: Peer): boolean {
+    return this.#host.now() - provenMs <= this.#staleMs + this.#slackMs
   }
 
   /** The connection to `node` broke, or its heartbeats stopped. */
@@ -308,8 +328,7 @@ export class Quiescence<G extends QuiescentGroup> {
       peer.provenMs = sentMs
       this.#host.answered(from, this.#host.now() - sentMs)
     }
-    const alive = this.#host.now() - peer.provenMs <= this.#staleMs
-    if (alive && !peer.alive) {
+    if (!peer.alive && this.#echoes(peer)) {
       peer.alive = true
       // It has echoed a heartbeat of this process, so the next one arrives, too. What earlier ones said may be lost.
       this.#ledChanged = true

@@ -25,12 +25,12 @@ describe('patience', () => {
 
   it('timers that are on time, or a little late, or late twice, change nothing', () => {
     ticks(...Array(100).fill(0), ...Array(100).fill(20), 5_000, 80)
-    expect([patience.lateMs, patience.factor]).toEqual([0, 1])
+    expect([patience.lateMs, patience.factor, patience.slackMs]).toEqual([0, 1, 0])
   })
 
   it('timers that come late time and again make it wait as long as three such stalls more', () => {
     ticks(100, 0, 100, 0, 400)
-    expect([patience.lateMs, patience.factor]).toEqual([100, 3])
+    expect([patience.lateMs, patience.factor, patience.slackMs]).toEqual([100, 3, 400])
   })
 
   it('it goes back when the machine has time again', () => {
@@ -70,7 +70,7 @@ describe('patience', () => {
   it('there is an end to it, whatever the machine does and a peer says', () => {
     ticks(9_000, 4_000, 900)
     patience.observe(2, Number.MAX_SAFE_INTEGER, now)
-    expect(patience.factor).toBe(6)
+    expect([patience.factor, patience.slackMs]).toEqual([6, 5_000])
   })
 })
 

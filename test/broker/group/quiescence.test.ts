@@ -89,7 +89,14 @@ class Net {
         answered: () => {},
         lateMs: () => 0,
       },
-      {node, incarnation, peers: [1, 2, 3].filter(n => n !== node), beatTicks: BEAT_TICKS, staleMs: 10 * TICK_MS},
+      {
+        node,
+        incarnation,
+        peers: [1, 2, 3].filter(n => n !== node),
+        tickMs: TICK_MS,
+        beatTicks: BEAT_TICKS,
+        staleMs: 10 * TICK_MS,
+      },
     )
     this.nodes.set(node, quiescence)
     quiescence.opened(group)
@@ -115,6 +122,16 @@ class Net {
     }
   }
 
+  /** On a busy machine: the nodes run one after the other, each for one tick and its heartbeat, after a stall. */
+  runInTurns(rounds: number, stallMs: number, slackMs: number): void {
+    for (let i = 0; i < rounds; i++)
+      for (const node of this.nodes.values()) {
+        this.now += stallMs / this.nodes.size
+        node.tick(slackMs)
+        node.beat()
+      }
+  }
+
   get asleep(): NodeId[] {
     return [...this.groups].filter(([, g]) => g.asleep).map(([node]) => node)
   }
@@ -132,6 +149,26 @@ test('quiescence: a group at rest, leader and followers sleep and stay so; nobod
   net.run(1_000)
   expect(net.asleep).toEqual([1, 2, 3])
   for (const node of net.nodes.values()) expect([...node.awake]).toEqual([])
+})
+
+test('quiescence: on a busy machine groups fall asleep and stay so, as far as stalls explain late heartbeats', () => {
+  const [patient, strict] = [new Net(), new Net()]
+  patient.runInTurns(20, 300, 4 * 300)
+  strict.runInTurns(20, 300, 0)
+  expect([patient.asleep, strict.asleep]).toEqual([[1, 2, 3], []])
+  const {heard} = patient.group(2)
+  patient.runInTurns(100, 300, 4 * 300)
+  expect([patient.asleep, patient.group(2).heard]).toEqual([[1, 2, 3], heard])
+})
+
+test('quiescence: on a busy machine the followers of a silent leader wake all the same, after the slack', () => {
+  const net = new Net()
+  net.runInTurns(20, 300, 4 * 300)
+  net.nodes.delete(1)
+  net.runInTurns(2, 300, 4 * 300)
+  expect(net.asleep).toEqual([1, 2, 3])
+  net.runInTurns(3, 300, 4 * 300)
+  expect(net.asleep).toEqual([1])
 })
 
 test('quiescence: entries not yet applied, or a live follower behind: nobody sleeps', () => {
