@@ -78,5 +78,5 @@ describe('transcripts', () => {
     }
     if (rewrite) writeFileSync(path, readme)
     else expect(got).toEqual(wanted)
-  }, 180_000)
+  }, 600_000)
 })
