@@ -1,5 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {Patience} from '../../../src/broker/group/patience.ts'
+import {encodeBeat} from '../../../src/broker/peers/heartbeat.ts'
 import {MessageType} from '../../../src/raft/types.ts'
 import {MemoryDisk} from '../../helpers/memory-disk.ts'
 import {OneGroup, quiet} from '../../helpers/one-group.ts'
@@ -126,5 +127,22 @@ describe('a group on a busy machine', () => {
     await node.clock.advance(2 * 3 * ELECTION_MS)
     expect(node.group?.raft.role).toBe('follower')
     expect(node.group?.state().serving).toBe(false)
+  })
+})
+
+describe('a sleeping follower whose leader is silent for 300 ms', () => {
+  it.each([
+    {lateMs: 0, asleep: false},
+    {lateMs: 200, asleep: true},
+  ])('is asleep afterwards: $asleep, when the timers of that node are $lateMs ms late', async ({asleep, lateMs}) => {
+    const node = await OneGroup.open(new MemoryDisk(), 2, {first: {vote: 1, leads: true}})
+    const group = node.group ?? expect.fail('no group')
+    node.groups.start()
+    await node.clock.advance(5 * TICK_MS)
+    await quiet()
+    node.groups.heartbeat(1, encodeBeat({i: 'leader', n: 1, e: 1, late: lateMs, rest: [[group.address, 1, 0]]}))
+    expect(group.asleep).toBe(true)
+    await node.clock.advance(300)
+    expect(group.asleep).toBe(asleep)
   })
 })
