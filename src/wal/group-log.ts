@@ -31,11 +31,11 @@ import {LogWriter} from './writer.ts'
 
 /**
  * Opens the log of a group: a new one, a recovered one, or none when it is damaged. What recovery read counts as synced
- * from here on.
+ * from here on. `isFirst`: the log is new, and there was no trace of an earlier one in its place.
  */
 export async function openGroupLog(
   options: GroupLogOptions,
-): Promise<{log: GroupLog; logId: Uint8Array} | {refused: Damage}> {
+): Promise<{log: GroupLog; logId: Uint8Array; isFirst: boolean} | {refused: Damage}> {
   const {dir, disk} = options
   await disk.makeDir(dir)
   const recovered = await recover(options)
@@ -69,7 +69,8 @@ export async function openGroupLog(
       born: true,
     })
     const state = {index: new EntryIndex(1), segments: [segment], head, snapshot: undefined, states: []}
-    return {log: new OpenLog(options, options.newLogId, state, report), logId: options.newLogId}
+    const log = new OpenLog(options, options.newLogId, state, report)
+    return {log, logId: options.newLogId, isFirst: recovered.leftOvers.length === 0}
   }
   const logId = options.logId as Uint8Array
   const {segments, index, rotation} = recovered
@@ -88,7 +89,7 @@ export async function openGroupLog(
   const log = new OpenLog(options, logId, {index, segments, head, snapshot, states}, report)
   // A crash in the middle of a snapshot may have left files.
   await log.removeUseless()
-  return {log, logId}
+  return {log, logId, isFirst: false}
 }
 
 /** The segment's directory and every directory above it up to the data directory. */

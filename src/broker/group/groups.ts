@@ -296,7 +296,8 @@ export class Groups {
         return this.refuse(spec.name, {file: `${spec.snapshotDir}/${snapshotName({index, term})}`, at: 0, why})
       }
     this.#resume(spec, opened.log)
-    const firstLeader = spec.first?.leads && opened.log.report.born && !rebuild ? spec.first.vote : undefined
+    // An unlisted log may be that of a topic whose deletion a crash interrupted. Term 1 has been led then.
+    const firstLeader = spec.first?.leads && opened.isFirst && !rebuild ? spec.first.vote : undefined
     const core = this.#parts.group.core({
       id: this.#node,
       storage: opened.log,

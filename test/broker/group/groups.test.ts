@@ -74,6 +74,15 @@ describe('groups: the first leader of a new one', () => {
     expect([moved.group?.raft.role, moved.group?.raft.term, moved.group?.vote]).toEqual(['follower', 1, 1])
   })
 
+  it('does not lead again when the node died in the deletion of the topic, which left the log unlisted', async () => {
+    const disk = new MemoryDisk()
+    const {groups} = await OneGroup.open(disk, 1, {first})
+    await groups.close('orders/0')
+    await groups.forget('orders')
+    const again = await OneGroup.open(disk, 1, {first})
+    expect([again.group?.raft.role, again.group?.raft.term, again.group?.vote]).toEqual(['follower', 1, 1])
+  })
+
   it('is voted for by the others, which vote for nobody else in that term', async () => {
     const node = await OneGroup.open(new MemoryDisk(), 2, {first})
     expect([node.group?.raft.leader, node.group?.vote, node.group?.leading]).toEqual([1, 1, false])
