@@ -17,6 +17,14 @@ describe('regressions', () => {
     }, 60_000)
 })
 
+it('sim: a node that died while it deleted a topic does not lead its first term again (L1)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 1_687})})).violations).toEqual([])
+}, 60_000)
+
+it('sim: writes at rest are not called late where each of them would begin a new segment (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 1_979})})).violations).toEqual([])
+}, 60_000)
+
 it('sim: the first leader of a topic that changed while a stalled disk made its log is not accused (L7q)', async () => {
   expect((await runSchedule({schedule: generate({seed: 1_117})})).violations).toEqual([])
 })

@@ -9,9 +9,9 @@ const UNKNOWN_ID = 'f'.repeat(32)
 export const RETENTION_MS = 365 * 24 * 3_600_000
 
 /** Creates a topic of three partitions, which every broker knows then. */
-export async function createTopic(asker: Asker, topic: string): Promise<void> {
+export async function createTopic(asker: Asker, topic: string, own: Record<string, number> = {}): Promise<void> {
   const {nodes, replicas} = asker
-  const configs = [{name: 'retention.ms', value: String(RETENTION_MS)}]
+  const configs = Object.entries({'retention.ms': RETENTION_MS, ...own}).map(([name, n]) => ({name, value: String(n)}))
   const topics = [{name: topic, numPartitions: 3, replicationFactor: replicas, configs}]
   const made = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs: CREATED_MS}, asker.any(), CREATED_MS)
   const [{errorCode, numPartitions, replicationFactor, topicId}] = made.topics

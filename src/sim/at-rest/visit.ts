@@ -18,6 +18,8 @@ export interface Visited {
 /** What a user may want of a new topic. Each is begun anew, so that a seed can do with one of them. */
 export interface Scene {
   name: string
+  /** What the topic is created with. */
+  configs?: Record<string, number>
   run(asker: Asker, visited: Visited): Promise<void>
 }
 
@@ -49,6 +51,8 @@ export const SCENES: readonly Scene[] = [
   {name: 'consumer groups are joined and left', run: (asker, {topic}) => belong(asker, topic)},
   {
     name: 'a leader is killed',
+    // Its writes are timed, and one that begins a new segment needs three syncs more.
+    configs: {'segment.bytes': 1024 * 1024},
     run: async (asker, {nodes, topic}) => {
       await writePromptly(asker, topic)
       await writeWithoutLeader(asker, topic, nodes)
@@ -62,7 +66,7 @@ export const SCENES: readonly Scene[] = [
  */
 export async function visit(asker: Asker, scene: Scene, visited: Visited): Promise<string | undefined> {
   try {
-    await createTopic(asker, visited.topic)
+    await createTopic(asker, visited.topic, scene.configs)
     await scene.run(asker, visited)
     return undefined
   } catch (error) {
