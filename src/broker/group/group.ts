@@ -260,8 +260,9 @@ export class Group implements QuiescentGroup {
   }
 
   /**
-   * Has this follower answered within the last election timeout? Each check of the quorum clears the core's
-   * `recentActive` until the next answer, so the clock is asked, too. It cannot tell alone where ticks come late.
+   * Has this follower answered within the last election timeout? There are two signs, and each has a gap. The core
+   * clears `recentActive` at each check of the quorum, until the next answer. The clock goes on while a busy machine
+   * holds this node up, so that an answer looks older than it is in ticks.
    */
   #answeredLately(node: NodeId): boolean {
     if (this.raft.progress.get(node)?.recentActive) return true

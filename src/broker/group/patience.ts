@@ -85,7 +85,7 @@ export class Patience {
   }
 
   /** How late the timers of the busiest node fire. */
-  get #latestMs(): number {
+  get #worstLateMs(): number {
     let lateMs = this.lateMs
     for (const {ms} of this.#told.values()) lateMs = Math.max(lateMs, ms)
     return lateMs
@@ -93,12 +93,12 @@ export class Patience {
 
   /** How much later than usual a node's heartbeats may come before sleeping groups wake; 0 on a quiet machine. */
   get slackMs(): number {
-    return Math.min(WINDOW_MS, STALLS_OF_AN_ECHO * this.#latestMs)
+    return Math.min(WINDOW_MS, STALLS_OF_AN_ECHO * this.#worstLateMs)
   }
 
   /** The factor for every wait for a leader or a quorum; 1 on a machine that is not busy, with quick links. */
   get factor(): number {
-    const busy = Math.min(FACTOR_MAX, 1 + (STALLS_COVERED * this.#latestMs) / this.#electionMs)
+    const busy = Math.min(FACTOR_MAX, 1 + (STALLS_COVERED * this.#worstLateMs) / this.#electionMs)
     return Math.max(busy, (TRIPS_COVERED * this.#quorumMs) / this.#electionMs)
   }
 }

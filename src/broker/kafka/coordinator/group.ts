@@ -7,7 +7,7 @@ import {ClassicGroup} from './classic/group.ts'
 import {type Joined, type JoinRequest, notJoined, type Synced, type SyncRequest} from './classic/member.ts'
 import type {Surroundings} from './consumer/decisions.ts'
 import {ConsumerGroup} from './consumer/group.ts'
-import {type ConsumerRecord, consumerRecord} from './consumer/records.ts'
+import {type ConsumerRecord, consumerRecord, memberTombstones} from './consumer/records.ts'
 import {type KeyAndValue, tombstone} from './key-and-value.ts'
 import {ClassicMembers} from './mixed/classic-members.ts'
 import {downgraded, upgrade} from './mixed/conversion.ts'
@@ -145,9 +145,7 @@ export class Group {
 
   /** The records that make the log forget the consumer protocol's state of this group. */
   #consumerTombstones(): KeyAndValue[] {
-    const ofMembers = [...this.consumer.state.members.keys()].flatMap(id =>
-      (['member', 'target', 'standing'] as const).map((kind): ConsumerRecord => ({kind, id, value: undefined})),
-    )
+    const ofMembers = [...this.consumer.state.members.keys()].flatMap(memberTombstones)
     return [...ofMembers, ...OF_EMPTY].map(record => consumerRecord(this.id, record))
   }
 

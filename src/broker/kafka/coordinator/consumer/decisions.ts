@@ -6,7 +6,7 @@ import type {MetadataView} from '../../../backend.ts'
 import {sameProtocols} from '../classic/member.ts'
 import {ASSIGNORS, preferredAssignor} from './assignors.ts'
 import {NOWHERE, type Places, samePlaces} from './places.ts'
-import type {ClassicMember, StoredMember} from './records.ts'
+import {type ClassicMember, memberTombstones, type StoredMember} from './records.ts'
 import {AWAY, isOfMember, MEMBER_STATE, nextStanding, type Standing} from './standing.ts'
 import type {Draft, GroupState} from './state.ts'
 import type {TopicPatterns} from './topic-pattern.ts'
@@ -90,7 +90,7 @@ function admit(draft: Draft, {classic, instanceId, memberId}: Beat): Refused | u
     return refused(KafkaError.UNRELEASED_INSTANCE_ID, `${instanceId} is used by the member ${formerId}`)
   draft.put({kind: 'member', id: memberId, value: state.members.get(formerId)})
   draft.put({kind: 'target', id: memberId, value: state.target(formerId)})
-  for (const kind of ['member', 'target', 'standing'] as const) draft.put({kind, id: formerId, value: undefined})
+  for (const record of memberTombstones(formerId)) draft.put(record)
   draft.put({kind: 'standing', id: memberId, value: {...former, epoch: 0, previousEpoch: 0}})
   return undefined
 }
@@ -206,7 +206,7 @@ export function left(draft: Draft, beat: Beat, around: Surroundings): Refused | 
 /** What it had is free. */
 export function removed(draft: Draft, id: string, around: Surroundings): undefined {
   const was = draft.state.members.get(id)
-  for (const kind of ['member', 'target', 'standing'] as const) draft.put({kind, id, value: undefined})
+  for (const record of memberTombstones(id)) draft.put(record)
   forgetExpression(draft, was?.expression)
   const {state} = draft
   const value = {epoch: state.epoch + 1, metadataHash: metadataHash(state, around)}

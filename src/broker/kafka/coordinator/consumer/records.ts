@@ -54,6 +54,11 @@ export type ConsumerRecord = {
   [K in keyof Stored]: {kind: K; id: string; value: Stored[K] | undefined}
 }[keyof Stored]
 
+/** The records that make the log forget a member. */
+export function memberTombstones(id: string): ConsumerRecord[] {
+  return (['member', 'target', 'standing'] as const).map(kind => ({kind, id, value: undefined}))
+}
+
 /** The versions of the keys: each says of what kind the record is, as in Kafka. */
 const KEY = {group: 3, member: 5, targetEpoch: 6, target: 7, standing: 8, expression: 16} as const
 const KIND = new Map<number, keyof Stored>(Object.entries(KEY).map(([kind, key]) => [key, kind as keyof Stored]))

@@ -58,10 +58,15 @@ export class ClassicMembers {
     this.#group.heardFrom(memberId)
     this.#group.expectCall(memberId, 'SyncGroup')
     return {
-      ...notJoined(memberId, 0),
+      error: 0,
+      memberId,
       generation: standing.epoch,
       protocolType: CONSUMER_TYPE,
       protocol: protocols[0].name,
+      // The coordinator assigns, so no member leads or learns of the others.
+      leader: '',
+      skipAssignment: false,
+      members: [],
     }
   }
 
