@@ -296,7 +296,8 @@ export class Groups {
         return this.refuse(spec.name, {file: `${spec.snapshotDir}/${snapshotName({index, term})}`, at: 0, why})
       }
     this.#resume(spec, opened.log)
-    // An unlisted log may be that of a topic whose deletion a crash interrupted. Term 1 has been led then.
+    // Only the first log in its place may lead term 1 without an election. A node that dies while it deletes a topic
+    // leaves a log that has led that term, and creates a new one when it replays the metadata.
     const firstLeader = spec.first?.leads && opened.isFirst && !rebuild ? spec.first.vote : undefined
     const core = this.#parts.group.core({
       id: this.#node,

@@ -9,9 +9,10 @@ const UNKNOWN_ID = 'f'.repeat(32)
 export const RETENTION_MS = 365 * 24 * 3_600_000
 
 /** Creates a topic of three partitions, which every broker knows then. */
-export async function createTopic(asker: Asker, topic: string, own: Record<string, number> = {}): Promise<void> {
+export async function createTopic(asker: Asker, topic: string, moreConfigs?: Record<string, number>): Promise<void> {
   const {nodes, replicas} = asker
-  const configs = Object.entries({'retention.ms': RETENTION_MS, ...own}).map(([name, n]) => ({name, value: String(n)}))
+  const values = {'retention.ms': RETENTION_MS, ...moreConfigs}
+  const configs = Object.entries(values).map(([name, value]) => ({name, value: String(value)}))
   const topics = [{name: topic, numPartitions: 3, replicationFactor: replicas, configs}]
   const made = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs: CREATED_MS}, asker.any(), CREATED_MS)
   const [{errorCode, numPartitions, replicationFactor, topicId}] = made.topics
