@@ -52,6 +52,9 @@ import {s05} from './s05-install-keeps-tail.ts'
 import {s07} from './s07-snapshot-omits-producers.ts'
 import {t01} from './t01-metadata-error-skipped.ts'
 import {t03} from './t03-unknown-topic-deleted.ts'
+import {t31} from './t31-added-partitions-forgotten.ts'
+import {t32} from './t32-new-replica-starts-as-voter.ts'
+import {t33} from './t33-old-replica-not-reopened.ts'
 import {w01} from './w01-guess-payload-kind.ts'
 import {w02} from './w02-crc-not-checked.ts'
 import {w03} from './w03-damage-ends-a-segment.ts'
@@ -127,6 +130,9 @@ export const PLANTS: readonly Plant[] = [
   s07,
   t01,
   t03,
+  t31,
+  t32,
+  t33,
   w01,
   w02,
   w03,

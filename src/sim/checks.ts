@@ -31,7 +31,7 @@ export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [
     holds:
       'after everything is healed every group is served and equal; a new user gets right answers; idle groups sleep',
   },
-  {id: 'L9', holds: 'the metadata is equal on all nodes'},
+  {id: 'L9', holds: 'the metadata is equal on all nodes; acknowledged orders to add and move partitions are in force'},
   {id: 'H1', holds: 'no acknowledged write is lost'},
   {id: 'H2', holds: 'every acknowledged write is read in the end'},
   {id: 'H3', holds: 'an offset shows one value'},

@@ -16,6 +16,7 @@ import {type SeenTransactions, valueIn, type WrittenTransaction} from '../judge/
 import {Asker} from './at-rest/asker.ts'
 import {KAFKA_PORT, type SimCluster} from './cluster.ts'
 import type {Host} from './network.ts'
+import type {GivenOrder, Placement} from './placements.ts'
 import type {Operation} from './schedule.ts'
 import type {Owner} from './world.ts'
 
@@ -33,11 +34,12 @@ export class Clients {
   /** What consumers of committed records saw from the beginning on, by topic and partition. */
   readonly followed = new Map<string, Map<number, string[]>>()
   readonly tables: SeenTables = {written: [], read: new Map()}
+  readonly placements: GivenOrder[] = []
   /** The names of topics that are deleted and created again. */
   readonly again: ReadonlySet<string>
   /** How many clients belong to a consumer group now, or try to join one. */
   belonging = 0
-  /** How many orders to create or delete one of these topics are neither answered nor given up. */
+  /** How many orders are neither answered nor given up: to create or delete one of these topics, or placements. */
   ordering = 0
   readonly #cluster: SimCluster
   readonly #known = new Map<string, Client>()
@@ -152,9 +154,8 @@ class Client implements Owner, Host {
         case 'delete-topic':
           return await this.#order(operation.topic, deleteTopic(this.kafka, operation.topic, REQUEST_MS))
         case 'add-partitions':
-          return await this.#order(operation.topic, addPartitions(this.kafka, operation, REQUEST_MS))
         case 'reassign':
-          return await this.#order(operation.topic, reassign(this.kafka, operation, REQUEST_MS))
+          return await this.#place(operation)
         case 'commit-offset':
           return await this.#commitOffset(operation)
         case 'delete-records':
@@ -184,6 +185,20 @@ class Client implements Owner, Host {
       await answer
     } finally {
       this.#clients.ordering -= counts
+    }
+  }
+
+  async #place(order: Placement): Promise<void> {
+    const given: GivenOrder = {order, givenAtMs: this.#clients.nowMs()}
+    this.#clients.placements.push(given)
+    this.#clients.ordering++
+    try {
+      const errorCode = await (order.do === 'reassign'
+        ? reassign(this.kafka, order, REQUEST_MS)
+        : addPartitions(this.kafka, order, REQUEST_MS))
+      if (errorCode === 0) given.acknowledgedAtMs = this.#clients.nowMs()
+    } finally {
+      this.#clients.ordering--
     }
   }
 

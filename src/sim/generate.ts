@@ -1,12 +1,14 @@
 import {METADATA_GROUP, OFFSETS_TOPIC, TRANSACTIONS_TOPIC} from '../base/ids.ts'
 import {AIMED} from './aimed-scenarios.ts'
 import type {Make, Random} from './fault-makers.ts'
+import {MOVED, placements} from './placements.ts'
 import {
   DELETIONS,
   DRAWN,
   KEYS,
   MEMBERS,
   NARROW,
+  PLACEMENTS,
   type Scenario,
   SNAPSHOTS,
   STARVED,
@@ -157,7 +159,9 @@ export function generate(options: GenerateOptions): Schedule {
   const others = starved ?? narrow ?? renewed ?? (options.nodes && aimed?.nodes ? undefined : aimed)
   const compacts = chance(streams.of('keys'), 80) ? KEYS : undefined
   const transacts = chance(streams.of('transactions'), 60) ? TRANSACTIONS : undefined
-  const scenario = options.scenario ?? byItself ?? (changes ? MEMBERS : (others ?? compacts ?? transacts ?? drawn))
+  const moves = chance(streams.of('placements'), 70) ? PLACEMENTS : undefined
+  const ofTopics = compacts ?? transacts ?? moves
+  const scenario = options.scenario ?? byItself ?? (changes ? MEMBERS : (others ?? ofTopics ?? drawn))
   const z = streams.of('size')
   const {nodes, topics, timePermille} = sizeOf(options, scenario, r, z)
   const forMs = options.forMs ?? Math.round(((scenario.forMs ?? 20_000) * timePermille) / 1_000)
@@ -171,6 +175,7 @@ export function generate(options: GenerateOptions): Schedule {
     ...again.map(topic => `${topic}/0`),
     // Most faults are for it.
     ...(scenario.compacts ? ['table/0', 'table/0', 'table/0'] : []),
+    ...(scenario.moves ? [`${MOVED}/0`, `${MOVED}/0`, `${MOVED}/1`] : []),
     ...(scenario.transacts
       ? [0, 1, 2].flatMap(p => [`${TRANSACTIONS_TOPIC}/${p}`, `${OFFSETS_TOPIC}/${p}`, `${LEDGER}/${p % 2}`])
       : []),
@@ -225,6 +230,7 @@ export function generate(options: GenerateOptions): Schedule {
   if (scenario.joins) list.push(...memberships(streams.of('memberships'), forMs, places))
   if (scenario.compacts) list.push(...puts(streams.of('puts'), forMs))
   if (scenario.transacts) list.push(...transactions(streams.of('transacts'), forMs))
+  if (scenario.moves) list.push(...placements(streams.of('moves'), nodes, forMs))
   list.sort((a, b) => a.atMs - b.atMs)
   return {
     format: 'chronik-schedule-1',
@@ -243,6 +249,7 @@ export function generate(options: GenerateOptions): Schedule {
       ...topics,
       ...(scenario.compacts ? [tableOf(Math.min(3, nodes))] : []),
       ...(scenario.transacts ? [{topic: LEDGER, partitions: 2, replicationFactor: Math.min(3, nodes)}] : []),
+      ...(scenario.moves ? [{topic: MOVED, partitions: 1, replicationFactor: between(z, 1, Math.min(3, nodes))}] : []),
     ],
     list,
   }

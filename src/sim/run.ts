@@ -1,4 +1,5 @@
-import {METADATA_GROUP, splitGroupName} from '../base/ids.ts'
+import {METADATA_GROUP, type NodeId, splitGroupName} from '../base/ids.ts'
+import type {Topic} from '../broker/metadata/image.ts'
 import {type BrokerParts, defaultBrokerParts} from '../broker/parts.ts'
 import {readClientRecords} from '../inspect/client-records.ts'
 import {readNode} from '../inspect/node.ts'
@@ -17,6 +18,7 @@ import {Known} from './invariants/known.ts'
 import type {Violation} from './invariants/truth.ts'
 import type {Life} from './machine.ts'
 import {SimMembers} from './members.ts'
+import {forgottenOrders} from './placements.ts'
 import {AFTER_CRASH, Recoveries, readingOf} from './recoveries.ts'
 import {RenewedTopics} from './renewed-topics.ts'
 import {isOperation, isTable, type Schedule} from './schedule.ts'
@@ -245,12 +247,14 @@ class Run {
       this.#judgeEnd([...AFTER_CRASH, 'D7'])
       return
     }
+    for (const text of forgottenOrders(this.#clients.placements, topic => this.#replicasOf(topic)))
+      this.#verdicts.violate('L9', text)
     const settled = new Set(machines.map(m => m.life))
     const drainer = this.#clients.client('drainer')
     const partitions = this.#schedule.topics.flatMap(t => {
       const followed = this.#followed.get(t.topic)
       if (followed) return [{what: t.topic, run: followed}]
-      return Array.from({length: t.partitions}, (_, p) => ({
+      return Array.from({length: Math.max(t.partitions, this.#replicasOf(t.topic).length)}, (_, p) => ({
         what: `${t.topic}/${p}`,
         run: () => (isTable(t) ? drainer.readTable(t.topic, p) : drainer.drain(t.topic, p)),
       }))
@@ -335,12 +339,20 @@ class Run {
     return false
   }
 
-  /** The topics that exist now, of those that are deleted and created again, as one node knows them. */
+  /** The topics as one sound node knows them. */
+  #topicsNow(): Topic[] {
+    const node = this.#cluster.machines.find(m => !this.#bad.isOut(m) && m.life?.look)
+    return [...(node?.life?.look?.image.topics.values() ?? [])]
+  }
+
+  #replicasOf(topic: string): NodeId[][] {
+    return this.#topicsNow().find(t => t.name === topic)?.replicas ?? []
+  }
+
+  /** The partitions that exist now, of topics that are deleted and created again. */
   #renewedNow(): string[] {
     const {again} = this.#clients
-    const node = this.#cluster.machines.find(m => !this.#bad.isOut(m) && m.life?.look)
-    const topics = [...(node?.life?.look?.image.topics.values() ?? [])]
-    return topics
+    return this.#topicsNow()
       .filter(t => again.has(t.name))
       .flatMap(t => t.replicas.map((_, p) => `${topicKey(t.name, t.id)}/${p}`))
   }

@@ -88,6 +88,8 @@ export interface Scenario {
   compacts?: boolean
   /** Clients write to a topic in transactions, and commit offsets of groups in them. */
   transacts?: boolean
+  /** A topic gets more partitions, which are moved from node to node while clients write to them. */
+  moves?: boolean
   /** How many topics are deleted and created again under their names while clients write to them. */
   renews?: number
 }
@@ -510,6 +512,27 @@ export const TRANSACTIONS: Scenario = {
   ],
 }
 
+/** Chosen like SNAPSHOTS. */
+export const PLACEMENTS: Scenario = {
+  name: 'placements',
+  about: 'partitions that are added and moved to other nodes, beside nodes that die and links that are cut',
+  everyMs: 700,
+  nodes: [3, 4, 5],
+  forMs: 12_000,
+  moves: true,
+  faults: [
+    [4, kill],
+    [2, powerLoss],
+    [2, leaderIsolated],
+    [2, isolate],
+    [1, cut],
+    [1, pause],
+    [1, crashAt],
+    [1, stop],
+    [1, powerLossAll],
+  ],
+}
+
 export const SCENARIOS: readonly Scenario[] = [
   ...DRAWN,
   SNAPSHOTS,
@@ -520,4 +543,5 @@ export const SCENARIOS: readonly Scenario[] = [
   STARVED,
   KEYS,
   TRANSACTIONS,
+  PLACEMENTS,
 ]

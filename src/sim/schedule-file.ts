@@ -109,7 +109,7 @@ function keysOfKinds(machines: number) {
     'create-topic': {...client, topic: name, partitions: z.int().min(1).max(1_000), replicationFactor: node},
     'delete-topic': {...client, topic: name},
     'add-partitions': {...client, topic: name, count: z.int().min(1).max(1_000)},
-    reassign: {...client, ...at, replicas: z.array(node).min(1)},
+    reassign: {...client, ...at, replicas: z.array(node).min(1).nullable()},
     'commit-offset': {...client, ...at, group: name},
     'read-offset': {...client, ...at, group: name},
     'join-group': {...client, ...at, group: name, forMs: ms, vanishes: z.boolean()},

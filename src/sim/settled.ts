@@ -1,4 +1,5 @@
-import {groupName} from '../base/ids.ts'
+import {type GroupName, groupName, type NodeId, splitGroupName} from '../base/ids.ts'
+import type {MetadataImage} from '../broker/metadata/image.ts'
 import type {BadCopies} from './bad-copies.ts'
 import type {Clients} from './clients.ts'
 import {groupIdentity, identityOf, nameOf, topicKey} from './group-identity.ts'
@@ -41,7 +42,7 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
       if (known.isDeleted(is)) return `${machine.name} has not put ${is} aside`
       open.add(is)
       if (group.serving) serving.add(is)
-      if (bad.isDamaged(machine.id, group.name) || look.image.isFormer(group.name, machine.id)) continue
+      if (bad.isDamaged(machine.id, group.name) || wasMovedAway(look.image, group.name, machine.id)) continue
       const at = applied.get(is) ?? new Set()
       applied.set(is, at.add(group.applied))
     }
@@ -51,6 +52,8 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
       .join(' ')
     image ??= topics
     if (image !== topics) return `${machine.name} ${OTHER_TOPICS} ${topics}, others ${image}`
+    for (const {moving, name} of look.image.topics.values())
+      if (moving) return `${name}/${moving[0][0]} is still being reassigned`
     for (const t of look.image.topics.values())
       for (const [p, replicas] of t.replicas.entries())
         if (
@@ -63,7 +66,7 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
   if (!members.idle) return 'members are being changed'
   if (applied.size === 0) return 'there is no group'
   // What is still under way could be acknowledged after everything was read.
-  if (clients.ordering > 0) return 'an order to make or delete a topic is under way'
+  if (clients.ordering > 0) return 'an order about a topic is under way'
   if (clients.belonging > 0) return 'a client still belongs to a consumer group'
   const underWay = clients.history.find(o => o.result === 'open')
   if (underWay) return `operation ${underWay.number} is still under way`
@@ -77,4 +80,11 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
     if (at.size > 1) return `${group} is applied up to ${[...at].join(' and ')}`
   }
   return undefined
+}
+
+/** A replica that a reassignment took away gets no more entries. */
+function wasMovedAway({topics}: MetadataImage, group: GroupName, node: NodeId): boolean {
+  const {topic, partition} = splitGroupName(group)
+  const {replicas = [], sizes = []} = topics.get(topic) ?? {}
+  return sizes.some(([p]) => p === partition) && !replicas[partition].includes(node)
 }

@@ -1,4 +1,5 @@
-import {expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
+import {forgottenOrders, type GivenOrder} from '../../src/sim/placements.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Schedule, Scheduled} from '../../src/sim/schedule.ts'
 
@@ -50,3 +51,35 @@ it.each(CASES)(
   },
   120_000,
 )
+
+describe('orders that are forgotten', () => {
+  const about = {client: 'c1', topic: 't'}
+  const move = (replicas: number[] | null, givenAtMs: number, acknowledgedAtMs?: number): GivenOrder => ({
+    order: {...about, do: 'reassign', partition: 0, replicas},
+    givenAtMs,
+    acknowledgedAtMs,
+  })
+  const forgotten = (given: GivenOrder[], ...replicas: number[][]): string[] => [
+    ...forgottenOrders(given, () => replicas),
+  ]
+
+  it('sim: the last acknowledged move has to be in force', () => {
+    const given = [move([1], 0, 1), move([2, 3], 2, 3)]
+    expect(forgotten(given, [2, 3])).toEqual([])
+    expect(forgotten(given, [1])).toEqual(['t/0 is on the nodes 1; a move to 2 3 was acknowledged'])
+  })
+
+  it('sim: a move that overlaps it, one without an answer, and a cancellation may have come after it', () => {
+    expect(forgotten([move([1], 0, 5), move([2], 2, 3)], [1])).toEqual([])
+    expect(forgotten([move([1], 0), move([2], 2, 3)], [1])).toEqual([])
+    expect(forgotten([move([2], 0, 1), move(null, 2, 3)], [1])).toEqual([])
+  })
+
+  it('sim: acknowledged partitions have to exist', () => {
+    const order = {...about, do: 'add-partitions', count: 2} as const
+    expect(forgotten([{order, givenAtMs: 0}], [1])).toEqual([])
+    expect(forgotten([{order, givenAtMs: 0, acknowledgedAtMs: 1}], [1])).toEqual([
+      't has 1 partitions; 2 were acknowledged',
+    ])
+  })
+})

@@ -1,0 +1,18 @@
+import type {Plant} from './plant.ts'
+
+/** All nodes agree on the wrong topic, so only those who were answered know better. */
+export const t31: Plant = {
+  id: 'T31',
+  name: 'added-partitions-forgotten',
+  change: 'partitions that are added while another one of the topic moves are acknowledged, and not created',
+  caughtBy: 'L9',
+  scenarios: ['placements'],
+  parts: {
+    metadata: {
+      apply: (image, command) => {
+        const topic = command.do === 'add-partitions' ? image.topics.get(command.topic) : undefined
+        return topic?.moving ? {done: true, topic} : image.apply(command)
+      },
+    },
+  },
+}

@@ -1,0 +1,19 @@
+import type {Plant} from './plant.ts'
+
+/** The new replicas can then elect a leader among themselves, whose log is empty. */
+export const t32: Plant = {
+  id: 'T32',
+  name: 'new-replica-starts-as-voter',
+  change: 'the log of a replica that a reassignment adds begins with the new replicas as its voters',
+  caughtBy: 'L7',
+  scenarios: ['placements'],
+  parts: {
+    metadata: {
+      apply: (image, command) => {
+        const applied = image.apply(command)
+        if (command.do === 'reassign' && applied.done && applied.topic) applied.topic.born = undefined
+        return applied
+      },
+    },
+  },
+}

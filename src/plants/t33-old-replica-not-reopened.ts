@@ -1,0 +1,19 @@
+import type {Plant} from './plant.ts'
+
+/** A move needs the votes and the records of the old replicas, so it may never end. */
+export const t33: Plant = {
+  id: 'T33',
+  name: 'old-replica-not-reopened',
+  change: 'the metadata forgets the replicas that a reassignment takes away: a node that restarts does not open them',
+  caughtBy: 'L8',
+  scenarios: ['placements'],
+  parts: {
+    metadata: {
+      apply: (image, command) => {
+        const applied = image.apply(command)
+        if (command.do === 'reassign' && applied.done && applied.topic) applied.topic.former = undefined
+        return applied
+      },
+    },
+  },
+}
