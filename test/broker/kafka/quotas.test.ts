@@ -43,6 +43,13 @@ describe('quotas', () => {
     expect(await shown([{entityType: 'client-id', matchType: 1}])).toEqual([])
   })
 
+  it('the values of an entity come in the order that Kafka has', async () => {
+    for (const key of ['producer_byte_rate', 'request_percentage', 'consumer_byte_rate']) await set({user: 'v'}, key, 1)
+    expect(await shown([{entityType: 'user', matchType: 0, match: 'v'}])).toEqual([
+      'user=v consumer_byte_rate:1 request_percentage:1 producer_byte_rate:1',
+    ])
+  })
+
   it('an answer names the client before the user, as those of Kafka do', async () => {
     const {entries} = await client.ask('AlterClientQuotas', {
       entries: [{entity: entityOf({user: 'u', 'client-id': 'a'})}],

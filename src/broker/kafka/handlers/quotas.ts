@@ -6,12 +6,12 @@ import * as describeResponses from '../../../formats/kafka/generated/describe-cl
 import type {QuotaChange, QuotaEntity} from '../../../formats/quota.ts'
 import {type Api, api} from '../api.ts'
 
-/** What can be set for whom. `whole`: no fractions. */
+/** What can be set for whom, in the order of Kafka's answers: programs compare with it. `whole`: no fractions. */
 const OF_CLIENTS: Readonly<Record<string, 'whole' | 'any'>> = {
-  producer_byte_rate: 'whole',
   consumer_byte_rate: 'whole',
-  request_percentage: 'any',
   controller_mutation_rate: 'any',
+  request_percentage: 'any',
+  producer_byte_rate: 'whole',
 }
 const KEYS: Readonly<Record<string, Readonly<Record<string, 'whole' | 'any'>>>> = {
   user: OF_CLIENTS,
@@ -56,7 +56,7 @@ const describeQuotas = api<
         .filter(({entity}) => isMeant(entity))
         .map(({entity, values}) => ({
           entity: entity.map(({name, type}) => ({entityType: type, entityName: name})),
-          values: Object.entries(values).map(([key, value]) => ({key, value})),
+          values: Object.keys(KEYS[entity[0].type]).flatMap(key => (key in values ? [{key, value: values[key]}] : [])),
         })),
     }
   },
