@@ -51,7 +51,7 @@ function typed(name: string, value: string): unknown {
     return value === 'true'
   }
   try {
-    return UNBOUNDED.has(name) && value === '-1' ? -1 : wholeNumber(value, 1, 2_147_483_647)
+    return UNBOUNDED.has(name) && value === '-1' ? -1 : wholeNumber(value, usual === 0 ? 0 : 1, 2_147_483_647)
   } catch (error) {
     throw new UsageError(`--set ${name}: ${(error as Error).message}`)
   }

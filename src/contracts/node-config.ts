@@ -84,6 +84,8 @@ export interface NodeSettings {
   'auto.create.topics.enable': boolean
   'replica.lag.time.max.ms': number
   'message.max.bytes': number
+  /** How long a login lasts; 0: as long as its connection. Absent in clusters of earlier versions. */
+  'connections.max.reauth.ms'?: number
 }
 
 export const DEFAULT_SETTINGS: NodeSettings = {
@@ -95,7 +97,8 @@ export const DEFAULT_SETTINGS: NodeSettings = {
   'segment.ms': 1_800_000,
   'retention.ms': 604_800_000,
   'retention.bytes': -1,
-  'log.retention.check.interval.ms': 30_000,
+  // As often as Kafka's cleaner looks for logs to compact: programs wait for that.
+  'log.retention.check.interval.ms': 15_000,
   'snapshot.interval.entries': 1_000,
   'min.insync.replicas': 2,
   'default.replication.factor': 3,
@@ -103,6 +106,7 @@ export const DEFAULT_SETTINGS: NodeSettings = {
   'auto.create.topics.enable': true,
   'replica.lag.time.max.ms': 1_500,
   'message.max.bytes': 1_048_588,
+  'connections.max.reauth.ms': 0,
 }
 
 /** What a node writes once to `readyFd` when it starts. */

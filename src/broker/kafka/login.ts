@@ -19,11 +19,16 @@ export interface LoginStep {
   error: number
   message?: string
   bytes?: Uint8Array
+  /** With the last step: within this time the client has to log in again. */
+  lastsMs?: number
 }
 
 /**
  * Who is at the other end of a connection, and how that is found out: SaslHandshake names the mechanism, then
  * SaslAuthenticate carries its messages. Where nobody has to log in, everybody is anonymous.
+ *
+ * With `connections.max.reauth.ms` a login expires. The client renews it on the same connection, as the same user and
+ * by the same mechanism (KIP-368).
  */
 export class Login {
   readonly #backend: Backend
@@ -32,6 +37,9 @@ export class Login {
   /** It failed: the connection ends with the answer that says so. */
   failed = false
   #mechanism: string | undefined
+  /** Between a handshake and the last message of its mechanism. */
+  #isUnderWay = false
+  #expiresAtMs: number | undefined
   #isBare = false
   #busy = false
   #scram: {user: string; exchange: ScramExchange} | undefined
@@ -46,21 +54,28 @@ export class Login {
     return this.#isBare && this.principal === undefined
   }
 
+  get hasExpired(): boolean {
+    return this.#expiresAtMs !== undefined && this.#backend.io.clock.monotonicMs() > this.#expiresAtMs
+  }
+
   handshake(mechanism: string, version: number): {error: number; mechanisms: string[]} {
-    if (this.principal !== undefined || this.#mechanism !== undefined)
-      return {error: KafkaError.ILLEGAL_SASL_STATE, mechanisms: []}
-    if (!MECHANISMS.includes(mechanism)) {
+    const mayBegin = this.principal === undefined || (this.#expiresAtMs !== undefined && version > 0)
+    if (this.#isUnderWay || !mayBegin) return {error: KafkaError.ILLEGAL_SASL_STATE, mechanisms: []}
+    const mechanisms = this.#mechanism === undefined ? MECHANISMS : [this.#mechanism]
+    if (!mechanisms.includes(mechanism)) {
       this.failed = true
-      return {error: KafkaError.UNSUPPORTED_SASL_MECHANISM, mechanisms: MECHANISMS}
+      return {error: KafkaError.UNSUPPORTED_SASL_MECHANISM, mechanisms}
     }
     this.#mechanism = mechanism
+    this.#isUnderWay = true
     this.#isBare = version === 0
-    return {error: KafkaError.NONE, mechanisms: MECHANISMS}
+    this.#scram = undefined
+    return {error: KafkaError.NONE, mechanisms}
   }
 
   async authenticate(bytes: Uint8Array): Promise<LoginStep> {
     const mechanism = this.#mechanism
-    if (this.principal !== undefined || mechanism === undefined || this.#busy)
+    if (!this.#isUnderWay || this.#busy)
       return {error: KafkaError.ILLEGAL_SASL_STATE, message: 'SaslAuthenticate comes after SaslHandshake, once'}
     this.#busy = true
     try {
@@ -107,8 +122,17 @@ export class Login {
     return {error: KafkaError.NONE, bytes: utf8(exchange.challenge)}
   }
 
-  #is(user: string, bytes?: Uint8Array): LoginStep {
-    this.principal = `User:${user}`
-    return {error: KafkaError.NONE, bytes}
+  /** Undefined: the connection is another user's. */
+  #is(user: string, bytes?: Uint8Array): LoginStep | undefined {
+    const principal = `User:${user}`
+    if ((this.principal ?? principal) !== principal) return undefined
+    this.principal = principal
+    this.#isUnderWay = false
+    const {io, logins, settings} = this.#backend
+    const lastsMs = settings['connections.max.reauth.ms']
+    // Nodes and the lab do not renew their logins.
+    if (!lastsMs || user === logins?.own.username) return {error: KafkaError.NONE, bytes}
+    this.#expiresAtMs = io.clock.monotonicMs() + lastsMs
+    return {error: KafkaError.NONE, bytes, lastsMs}
   }
 }

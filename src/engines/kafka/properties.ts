@@ -77,6 +77,7 @@ export function serverProperties(node: NodeConfig, dataDir: string, own: Record<
     'message.max.bytes': String(settings['message.max.bytes']),
     'log.segment.bytes': String(settings['segment.bytes']),
     'replica.lag.time.max.ms': String(settings['replica.lag.time.max.ms']),
+    'connections.max.reauth.ms': String(settings['connections.max.reauth.ms'] ?? 0),
     ...(settings.timing === 'calm' ? {} : QUICK),
     ...SMALL,
     ...own,

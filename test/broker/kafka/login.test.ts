@@ -72,6 +72,54 @@ describe('login', () => {
     expect(Buffer.from(bytes ?? []).toString()).toContain('SCRAM-SHA-256')
   })
 
+  it('without connections.max.reauth.ms it lasts, and cannot be repeated', async () => {
+    await plain('\0alice\0secret')
+    await backend.clock.advance(86_400_000)
+    expect((await topics()).close).toBeUndefined()
+    expect((await client.ask('SaslHandshake', {mechanism: 'PLAIN'}, 1)).errorCode).toBe(KafkaError.ILLEGAL_SASL_STATE)
+  })
+
+  describe('with connections.max.reauth.ms', () => {
+    beforeEach(() => {
+      backend.settings['connections.max.reauth.ms'] = 5_000
+    })
+
+    it('it expires after the time that its answer tells, unless it is renewed', async () => {
+      await client.ask('SaslHandshake', {mechanism: 'PLAIN'}, 1)
+      const {sessionLifetimeMs} = await client.ask('SaslAuthenticate', {authBytes: utf8('\0alice\0secret')})
+      expect(sessionLifetimeMs).toBe(5_000)
+      await backend.clock.advance(4_000)
+      expect((await plain('\0alice\0secret')).close).toBeUndefined()
+      await backend.clock.advance(5_000)
+      expect((await topics()).close).toBeUndefined()
+      await backend.clock.advance(1)
+      expect((await topics()).close).toBe('Metadata after its login has expired')
+    })
+
+    it('a user who was removed meanwhile cannot renew it', async () => {
+      await plain('\0alice\0secret')
+      backend.users.delete('alice')
+      expect((await plain('\0alice\0secret')).close).toBe('its login failed')
+    })
+
+    it('another user cannot renew it', async () => {
+      await plain('\0alice\0secret')
+      expect((await plain('\0__chronik\0own')).close).toBe('its login failed')
+    })
+
+    it('another mechanism cannot renew it', async () => {
+      await plain('\0alice\0secret')
+      const {close} = await client.raw(requestFrame('SaslHandshake', 1, {mechanism: 'SCRAM-SHA-512'}, 77, 'test'))
+      expect(close).toBe('its login failed')
+    })
+
+    it('that of nodes and the lab lasts', async () => {
+      await plain('\0__chronik\0own')
+      await backend.clock.advance(60_000)
+      expect((await topics()).close).toBeUndefined()
+    })
+  })
+
   it('where nobody has to log in, a login is out of place', async () => {
     const open = new KafkaClient(new FakeBackend())
     const {errorCode} = await open.ask('SaslHandshake', {mechanism: 'PLAIN'}, 1)

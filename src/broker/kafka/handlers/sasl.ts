@@ -32,11 +32,12 @@ const saslAuthenticate = api<
   read: authenticateRequests.readSaslAuthenticateRequest,
   write: authenticateResponses.writeSaslAuthenticateResponse,
   answer: async ({authBytes}, {login}) => {
-    const {error, message, bytes} = await login.authenticate(authBytes)
+    const {error, message, bytes, lastsMs} = await login.authenticate(authBytes)
     return {
       errorCode: error,
       errorMessage: error === KafkaError.NONE ? null : (message ?? null),
       authBytes: bytes ?? new Uint8Array(0),
+      sessionLifetimeMs: lastsMs ?? 0,
     }
   },
 })
