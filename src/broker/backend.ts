@@ -57,6 +57,8 @@ export interface Backend {
   changeCredentials(changes: readonly CredentialChange[]): Promise<Refusal>
   /** Are access control lists in force? */
   readonly authorizes: boolean
+  /** Is a resource that no list names open to everybody? Kafka's `allow.everyone.if.no.acl.found`. */
+  readonly allowsUnlisted: boolean
   acls(): readonly Acl[]
   changeAcls(change: AclChange): Promise<Refusal>
   /** They are kept for clients that ask; nobody is slowed by them. */

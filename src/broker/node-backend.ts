@@ -53,6 +53,7 @@ export class NodeBackend implements Backend {
   readonly protocol: Backend['protocol']
   readonly logins?: Logins
   readonly authorizes: boolean
+  readonly allowsUnlisted: boolean
   readonly #waits: Waits
   diskFull = false
 
@@ -69,7 +70,9 @@ export class NodeBackend implements Backend {
     this.#dataDir = config.dataDir
     this.#waits = new Waits(io.clock)
     this.protocol = protocolOf(config.security)
-    this.authorizes = config.security?.level === 'acl'
+    const isStrict = config.security?.level === 'acl'
+    this.allowsUnlisted = !isStrict && config.settings.acls === 'enforced'
+    this.authorizes = isStrict || this.allowsUnlisted
     if (config.security?.users)
       this.logins = {own: ownLogin(config.secret), credentials: user => this.#credentialsOf(user)}
   }

@@ -10,7 +10,7 @@ const UNBOUNDED = new Set(['retention.ms', 'retention.bytes'])
 const WORDS: Readonly<Record<string, readonly string[]>> = {
   timing: ['normal', 'calm'],
   links: ['relay', 'direct'],
-  acls: ['off', 'kept'],
+  acls: ['off', 'kept', 'enforced'],
   'wal.profile': Object.keys({low: 0, medium: 0, high: 0, ultra: 0} satisfies Record<NodeSettings['wal.profile'], 0>),
 }
 

@@ -63,10 +63,11 @@ export interface NodeSettings {
    */
   links: 'relay' | 'direct'
   /**
-   * `kept`: clients may create and read access control lists on a cluster without `--security acl`, where they refuse
-   * nobody. Absent in clusters of earlier versions.
+   * Access control lists on a cluster without `--security acl`. `kept`: clients may create and read them, and they
+   * refuse nobody. `enforced`: they decide about the resources that they name, and all others are open. Absent in
+   * clusters of earlier versions.
    */
-  acls?: 'off' | 'kept'
+  acls?: 'off' | 'kept' | 'enforced'
   /** How much one write and sync may gather: entries, bytes and time (docs/formats.md). */
   'wal.profile': 'low' | 'medium' | 'high' | 'ultra'
   'segment.bytes': number

@@ -24,7 +24,7 @@ export const OPERATION = {
 
 /** The only resource of the type CLUSTER. */
 export const CLUSTER_NAME = 'kafka-cluster'
-const ANYTHING = '*'
+export const ANYTHING = '*'
 const ANYBODY = 'User:*'
 
 export interface Acl {
@@ -63,6 +63,11 @@ export function isAllowed(acls: Iterable<Acl>, access: Access): boolean {
     } else allowed ||= named || (IMPLIED_BY.get(access.operation)?.includes(acl.operation) ?? false)
   }
   return allowed
+}
+
+/** Does any list name this resource, for whomever? */
+export function isListed(acls: readonly Acl[], resourceType: number, resourceName: string): boolean {
+  return acls.some(acl => isOfResource(acl, resourceType, resourceName))
 }
 
 function isOf({host, principal}: Acl, access: Pick<Access, 'host' | 'principal'>): boolean {

@@ -307,4 +307,32 @@ describe('clusters without TLS', {timeout: 120_000}, () => {
       await admin.disconnect()
     }
   })
+
+  it('--set acls=enforced: without logins, lists decide about what they name, and the rest is open', async () => {
+    const up: Up = JSON.parse((await home.ok(...UP, '-c', 'enforced', '--set', 'acls=enforced')).stdout)
+    const forAlice = {
+      resourceType: AclResourceTypes.TOPIC,
+      resourceName: 'secret',
+      resourcePatternType: ResourcePatternTypes.LITERAL,
+      principal: 'User:alice',
+      host: '*',
+      operation: AclOperationTypes.ALL,
+      permissionType: AclPermissionTypes.ALLOW,
+    }
+    const kafka = new Kafka({...QUIET, brokers: up.bootstrap})
+    const [admin, producer] = [kafka.admin(), kafka.producer()]
+    const send = (topic: string): Promise<unknown> => producer.send({topic, messages: [{value: 'x'}]})
+    try {
+      await admin.createTopics({topics: [{topic: 'orders'}, {topic: 'secret'}]})
+      await admin.createAcls({acl: [forAlice]})
+      await producer.connect()
+      await send('orders')
+      // A list that refuses more than before reaches the other nodes a little later.
+      await expect.poll(() => send('secret').catch(String), {timeout: 30_000}).toMatch(/Not authorized/)
+      await admin.createAcls({acl: [{...forAlice, principal: 'User:ANONYMOUS'}]})
+      await send('secret')
+    } finally {
+      await Promise.all([admin.disconnect(), producer.disconnect()])
+    }
+  })
 })

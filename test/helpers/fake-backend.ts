@@ -262,6 +262,7 @@ export class FakeBackend implements Backend {
 
   protocol: Backend['protocol'] = 'PLAINTEXT'
   authorizes = false
+  allowsUnlisted = false
   readonly list = new AclList()
 
   acls(): readonly Acl[] {

@@ -1,4 +1,12 @@
-import {CLUSTER_NAME, isAllowed, isAllowedSomewhere, OPERATION, RESOURCE_TYPE} from '../../../formats/acl.ts'
+import {
+  ANYTHING,
+  CLUSTER_NAME,
+  isAllowed,
+  isAllowedSomewhere,
+  isListed,
+  OPERATION,
+  RESOURCE_TYPE,
+} from '../../../formats/acl.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import type {Backend} from '../../backend.ts'
 
@@ -36,9 +44,12 @@ export function mayOf(backend: Backend, principal: string, remote: string): May 
     if (!isSo) may.hasRefused = true
     return isSo
   }
+  const isOpen = (resourceType: number, name: string): boolean =>
+    backend.allowsUnlisted && !isListed(backend.acls(), resourceType, name)
   const of =
     (resourceType: number) =>
     (operation: number, resourceName: string): boolean =>
+      isOpen(resourceType, resourceName) ||
       noted(isAllowed(backend.acls(), {...access, operation, resourceType, resourceName}))
   const cluster = of(RESOURCE_TYPE.CLUSTER)
   const may: May = {
@@ -48,6 +59,7 @@ export function mayOf(backend: Backend, principal: string, remote: string): May 
     transaction: of(RESOURCE_TYPE.TRANSACTIONAL_ID),
     cluster: operation => cluster(operation, CLUSTER_NAME),
     someTopic: operation =>
+      isOpen(RESOURCE_TYPE.TOPIC, ANYTHING) ||
       noted(isAllowedSomewhere(backend.acls(), {...access, operation, resourceType: RESOURCE_TYPE.TOPIC})),
   }
   return may
