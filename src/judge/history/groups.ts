@@ -46,7 +46,8 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
       const earlier = told?.offset ?? -1
       if (right && told && earlier >= 0 && earlier !== answer && (ended.get(answer) ?? -1) < told.invokedAtMs) {
         const {number} = told
-        anomalies.add('group-offset-regress', () => ({
+        // When this answer is the last commit, the earlier one was out of date, and nothing is lost.
+        anomalies.add(last?.offset === answer ? 'stale-group-offset' : 'group-offset-regress', () => ({
           key,
           offset: answer,
           text: `${o.group} was told offset ${earlier} in ${key}, and then ${answer < 0 ? 'that there is none' : answer}, which nobody had committed since`,

@@ -160,6 +160,15 @@ describe('anomalies', () => {
     })
   }
 
+  it('an old group offset before the newest one is stale, also when its commit was never answered', () => {
+    const {operations} = sent()
+      .did('commit', {group: 'g', offset: 1, result: 'info'})
+      .did('commit', {group: 'g', offset: 2})
+      .did('committed', {group: 'g', offset: 1})
+      .did('committed', {group: 'g', offset: 2})
+    expect(kinds(operations)).toEqual(['stale-group-offset'])
+  })
+
   it('a value that its clients sent twice is told, so that nobody judges duplicates by it', () => {
     expect(readHistory(sent().sent('a', undefined, {result: 'info'}).operations).sentTwice).toEqual(['a'])
   })
