@@ -50,8 +50,10 @@ function typed(name: string, value: string): unknown {
     if (value !== 'true' && value !== 'false') throw new UsageError(`--set ${name}=${value}: true or false`)
     return value === 'true'
   }
+  // A setting that is off by default may be set to 0 again.
+  const least = usual === 0 ? 0 : 1
   try {
-    return UNBOUNDED.has(name) && value === '-1' ? -1 : wholeNumber(value, usual === 0 ? 0 : 1, 2_147_483_647)
+    return UNBOUNDED.has(name) && value === '-1' ? -1 : wholeNumber(value, least, 2_147_483_647)
   } catch (error) {
     throw new UsageError(`--set ${name}: ${(error as Error).message}`)
   }

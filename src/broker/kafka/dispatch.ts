@@ -168,8 +168,10 @@ export class Dispatch {
       // was not advertised.
       return {close: `UNSUPPORTED_VERSION: API ${found ? `${found.name} ` : ''}${key} version ${version}`}
     }
-    if (login.principal === undefined && !BEFORE_LOGIN.includes(key)) return {close: `${found.name} before a login`}
-    if (login.hasExpired && !BEFORE_LOGIN.includes(key)) return {close: `${found.name} after its login has expired`}
+    if (!BEFORE_LOGIN.includes(key)) {
+      if (login.principal === undefined) return {close: `${found.name} before a login`}
+      if (login.hasExpired) return {close: `${found.name} after its login has expired`}
+    }
     const clientId = r.nullableString(false)
     const {principal = ''} = login
     const isGuarded = this.#backend.authorizes && !SUPER_USERS.includes(principal)

@@ -1,5 +1,6 @@
+import {createHash, createHmac, pbkdf2Sync} from 'node:crypto'
 import {beforeEach, describe, expect, it} from 'vitest'
-import {utf8} from '../../../src/base/bytes.ts'
+import {fromUtf8, utf8} from '../../../src/base/bytes.ts'
 import {KafkaError} from '../../../src/formats/kafka/errors.ts'
 import {credentialOf} from '../../../src/formats/scram.ts'
 import {FakeBackend} from '../../helpers/fake-backend.ts'
@@ -23,6 +24,19 @@ describe('login', () => {
   const plain = async (text: string) => {
     await client.ask('SaslHandshake', {mechanism: 'PLAIN'}, 1)
     return client.raw(requestFrame('SaslAuthenticate', 2, {authBytes: utf8(text)}, 77, 'test'))
+  }
+  /** Both messages of SCRAM-SHA-512 as alice sends them (RFC 5802); the answer to the last. */
+  const scram = async () => {
+    await client.ask('SaslHandshake', {mechanism: 'SCRAM-SHA-512'}, 1)
+    const first = 'n=alice,r=nonce'
+    const challenge = fromUtf8((await client.ask('SaslAuthenticate', {authBytes: utf8(`n,,${first}`)})).authBytes)
+    const last = `c=biws,${challenge.split(',')[0]}`
+    const salted = pbkdf2Sync('secret', 'salt', 4_096, 64, 'sha512')
+    const key = createHmac('sha512', salted).update('Client Key').digest()
+    const stored = createHash('sha512').update(key).digest()
+    const signature = createHmac('sha512', stored).update(`${first},${challenge},${last}`).digest()
+    const proof = Buffer.from(key.map((byte, i) => byte ^ signature[i])).toString('base64')
+    return client.ask('SaslAuthenticate', {authBytes: utf8(`${last},p=${proof}`)})
   }
   const topics = () => client.raw(requestFrame('Metadata', 12, {topics: null}, 77, 'test'))
 
@@ -94,6 +108,14 @@ describe('login', () => {
       expect((await topics()).close).toBeUndefined()
       await backend.clock.advance(1)
       expect((await topics()).close).toBe('Metadata after its login has expired')
+    })
+
+    it('by SCRAM it is renewed with a new challenge', async () => {
+      for (const _ of ['first', 'renewed']) {
+        expect(await scram()).toMatchObject({errorCode: KafkaError.NONE, sessionLifetimeMs: 5_000})
+        await backend.clock.advance(4_000)
+        expect((await topics()).close).toBeUndefined()
+      }
     })
 
     it('a user who was removed meanwhile cannot renew it', async () => {
