@@ -1,6 +1,7 @@
-import {readFileSync} from 'node:fs'
+import {cpSync, existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
+import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
 import {cacheDir} from '../../src/engines/kafka/find.ts'
 import {kafka} from '../../src/engines/kafka/index.ts'
@@ -22,6 +23,15 @@ describe(`ordinary uses, seed ${seed}`, {timeout: whole ? 1_200_000 : 600_000}, 
   let home: Home
   beforeAll(() => {
     home = new Home()
+  })
+  // The whole matrix takes an hour, and a failure may not come again: its evidence is kept.
+  afterEach(({task}) => {
+    if (whole && task.result?.state === 'fail' && existsSync(home.runs)) {
+      const kept = mkdtempSync(join(tmpdir(), 'chronik-failed-use-'))
+      cpSync(home.runs, kept, {recursive: true, verbatimSymlinks: true})
+      process.stderr.write(`The runs of "${task.name}" are kept in ${kept}\n`)
+    }
+    rmSync(home.runs, {recursive: true, force: true})
   })
   afterAll(async () => {
     await home.remove()
