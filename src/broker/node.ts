@@ -291,8 +291,11 @@ class Node implements RunningNode {
     await this.#control.listen(network, config.controlPath)
     this.#groups.start()
     clock.after(RESERVE_AFTER_MS, () => void this.#fillReserve())
-    const configsOf = (topic: string) => this.#machine.image.configsOf(topic, config.node)
-    this.#retention = new Retention(this.#io, config.settings, configsOf, () => this.#topics.replicas())
+    this.#retention = new Retention(this.#io, config.settings, {
+      topicConfigs: topic => this.#machine.image.configsOf(topic, config.node),
+      brokerConfigs: () => this.#machine.image.configs.ofBroker(config.node),
+      replicas: () => this.#topics.replicas(),
+    })
     // In a new cluster the first voter campaigns at once, instead of after a timeout.
     if (this.#metadata?.log.report.born && config.voters[0] === config.node) this.#metadata.campaign()
     if (!this.#metadata) return

@@ -98,8 +98,7 @@ export const DEFAULT_SETTINGS: NodeSettings = {
   'segment.ms': 1_800_000,
   'retention.ms': 604_800_000,
   'retention.bytes': -1,
-  // As often as Kafka's cleaner looks for logs to compact: programs wait for that.
-  'log.retention.check.interval.ms': 15_000,
+  'log.retention.check.interval.ms': 30_000,
   'snapshot.interval.entries': 1_000,
   'min.insync.replicas': 2,
   'default.replication.factor': 3,

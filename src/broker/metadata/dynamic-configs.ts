@@ -32,9 +32,14 @@ export class DynamicConfigs implements DynamicConfigsView {
     else this.#of[of].set(name, Object.fromEntries(entries))
   }
 
+  /** What was set for this broker, or else for all brokers. */
+  ofBroker(node: NodeId): Configs {
+    return {...this.get('broker', ''), ...this.get('broker', String(node))}
+  }
+
   ofTopic({name, configs}: {name: string; configs: Configs}, node: NodeId): Configs {
     if (this.#of.broker.size === 0 || keepsValues(name)) return configs
-    const ofBroker = {...this.get('broker', ''), ...this.get('broker', String(node))}
+    const ofBroker = this.ofBroker(node)
     const inForce = {...configs}
     for (const config in TOPIC_CONFIGS) {
       const {brokerName} = TOPIC_CONFIGS[config]

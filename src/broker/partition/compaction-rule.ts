@@ -2,6 +2,9 @@ import type {Index, Offset} from '../../base/ids.ts'
 import type {CompactionOrder} from '../../formats/compaction.ts'
 import type {CompactionState} from '../../formats/partition-state.ts'
 
+/** Kafka's default of `log.cleaner.backoff.ms`. Programs that wait for a compaction count on it. */
+export const CLEANER_BACKOFF_MS = 15_000
+
 /** Does `cleanup.policy` keep the newest record of each key? */
 export function compacts(configs: Readonly<Record<string, string>>): boolean {
   return (configs['cleanup.policy'] ?? '').includes('compact')

@@ -23,6 +23,7 @@ describe('retention', () => {
   let lines: string[]
   let asked: Array<[string, RetentionPolicy]>
   let compacted: Array<[string, CompactionPolicy]>
+  let image: MetadataImage
   let retention: Retention
 
   beforeEach(() => {
@@ -30,7 +31,7 @@ describe('retention', () => {
     lines = []
     asked = []
     compacted = []
-    const image = new MetadataImage()
+    image = new MetadataImage()
     const create = (topic: string, configs: Record<string, string>): void => {
       image.apply({id: '', do: 'create-topic', topic, topicId: topic, replicas: [[1]], configs})
     }
@@ -45,12 +46,11 @@ describe('retention', () => {
       compact: (policy: CompactionPolicy) => compacted.push([topic, policy]),
     })) as unknown as PartitionReplica[]
     const log = (_level: string, line: string): void => void lines.push(line)
-    retention = new Retention(
-      {clock, log},
-      DEFAULT_SETTINGS,
-      topic => image.configsOf(topic, 1),
-      () => replicas,
-    )
+    retention = new Retention({clock, log}, DEFAULT_SETTINGS, {
+      topicConfigs: topic => image.configsOf(topic, 1),
+      brokerConfigs: () => image.configs.ofBroker(1),
+      replicas: () => replicas,
+    })
   })
 
   const own = {retentionMs: 5, retentionBytes: 7}
@@ -67,13 +67,39 @@ describe('retention', () => {
       ['own', own],
       ['both', usual],
     ])
+    retention.stop()
+    await clock.advance(EVERY)
+    expect(asked).toHaveLength(3)
+  })
+
+  it('the cleaner looks after 15 s, and deletes nothing for its age', async () => {
+    await clock.advance(14_999)
+    expect(compacted).toEqual([])
+    await clock.advance(1)
     expect(compacted).toEqual([
       ['keyed', keyed],
       ['both', both],
     ])
-    retention.stop()
-    await clock.advance(EVERY)
-    expect(asked).toHaveLength(3)
+    expect(asked).toEqual([])
+  })
+
+  it.each([
+    ['1000', 10],
+    ['0', 200],
+  ])('with a log.cleaner.backoff.ms of %s it looks %i times in 10 s', async (backoff, looks) => {
+    image.configs.set('broker', '', {'log.cleaner.backoff.ms': backoff})
+    await clock.advance(15_000)
+    compacted.length = 0
+    await clock.advance(10_000)
+    expect(compacted.filter(([topic]) => topic === 'keyed')).toHaveLength(looks)
+  })
+
+  it('a retention check compacts, too', async () => {
+    image.configs.set('broker', '1', {'log.cleaner.backoff.ms': '9223372036854775807'})
+    await clock.advance(15_000)
+    compacted.length = 0
+    await clock.advance(EVERY - 15_000)
+    expect(compacted.map(([topic]) => topic)).toEqual(['keyed', 'both'])
   })
 
   it('hardening 39: after a clock that jumped ahead nothing is old until the next look, and that is said', async () => {
@@ -85,16 +111,16 @@ describe('retention', () => {
       ['both', {...usual, retentionMs: -1}],
     ])
     const ageless = {maxLagMs: Number.POSITIVE_INFINITY, deleteRetentionMs: Number.POSITIVE_INFINITY}
-    expect(compacted).toEqual([
-      ['keyed', {...keyed, ...ageless}],
-      ['both', {...both, ...ageless}],
-    ])
+    await clock.advance(EVERY - 1)
+    expect(new Map(compacted).size).toBe(2)
+    for (const [topic, policy] of compacted) expect(policy).toEqual({...(topic === 'both' ? both : keyed), ...ageless})
     expect(lines).toEqual([
       expect.stringMatching(/^the clock went 3600 s ahead at once: nothing is deleted for its age/),
     ])
     asked.length = 0
-    await clock.advance(EVERY)
+    await clock.advance(1)
     expect(asked[1]).toEqual(['own', own])
+    expect(compacted.at(-1)).toEqual(['both', both])
     clock.aheadMs = 0
     await clock.advance(EVERY)
     expect(lines).toHaveLength(1)

@@ -1,5 +1,6 @@
 import {DEFAULT_SETTINGS, type NodeSettings} from '../../../contracts/node-config.ts'
 import type {Backend} from '../../backend.ts'
+import {CLEANER_BACKOFF_MS} from '../../partition/compaction-rule.ts'
 import {ConfigType, type Definition, type Definitions, idle, int, LONGEST, long, TOPIC_CONFIGS} from './definitions.ts'
 import {ConfigSource, type ShownConfig, type ShownValue, shown, valueIn} from './shown.ts'
 
@@ -24,8 +25,8 @@ export const BROKER_CONFIGS: Definitions = {
   'num.replica.fetchers': threads(1, 'fetch from each leader'),
   'log.cleaner.backoff.ms': {
     ...long(0),
-    byDefault: '15000',
-    documentation: idle('How long the cleaner rests when no log is to be compacted.'),
+    byDefault: String(CLEANER_BACKOFF_MS),
+    documentation: 'How long the cleaner rests between two looks for logs to compact.',
   },
   'leader.replication.throttled.rate': rate('throttled replicas, on their leader'),
   'follower.replication.throttled.rate': rate('throttled replicas, on a follower'),
