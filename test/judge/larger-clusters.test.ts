@@ -62,6 +62,14 @@ describe('checks of a cluster with more nodes than a topic has replicas', () => 
     expect(judged('L8', {faults: [killed(1, 2)], starts, changes: [late]})).toMatch(/^fail: only after/)
   })
 
+  it('L8: a leader that died before the fault does not lead still, whatever it told last', () => {
+    const faults = [killed(1)]
+    const changes = [change(2, {role: 'leader', term: 3, atMs: 1, incarnation: 'old2'})]
+    const exits = [{node: 2, incarnation: 'old2', how: 'SIGABRT', asked: false}]
+    expect(judged('L8', {faults, changes})).toMatch(/^unknown: n2 leader .* already/)
+    expect(judged('L8', {faults, changes, exits})).toMatch(/^fail: none within/)
+  })
+
   it('D8e: a log that was moved to other nodes while its node was dead has to go, not to be opened', () => {
     const here = [disk(1, {groups: [onDisk(), onDisk({group: 't/0', dir: 'wal/t/0'})]})]
     const starts = [start(1)]

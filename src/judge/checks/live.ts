@@ -206,7 +206,8 @@ function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgemen
       nodes: [elected.node],
       cites: [changeCite(elected)],
     })
-  const leads = led.find(c => c.term === before && isLeft(c))
+  const lives = (c: PushedChange): boolean => !e.exits.some(exit => exit.incarnation === c.incarnation)
+  const leads = led.find(c => c.term === before && isLeft(c) && lives(c))
   if (!elected && leads && of.findLast(c => c.incarnation === leads.incarnation)?.role === 'leader')
     return unknown({
       expected,
@@ -349,7 +350,7 @@ export const rejoinedAsFollower: Check = {
     if (start.caughtUpAtMs === undefined)
       return fail({
         expected,
-        seen: `it is ${state.role} at term ${state.term} and has ${state.synced} of the entries up to ${state.commit}; it did not catch up in time`,
+        seen: `it is ${state.role} at term ${state.term} with its log up to ${state.synced} and commit ${state.commit}; it did not catch up in time`,
         nodes: [start.node],
         cites: [readingCite(last)],
       })
