@@ -25,7 +25,9 @@ export const start: Verb<'start'> = {
 
 /** The next thing may be a client of any partition. */
 export async function served(done: Outcome, cluster: Cluster, patienceMs = CAUGHT_UP_MS): Promise<Outcome> {
-  const groups = await unserved(cluster, patienceMs)
+  // A node that has not caught up has used up the time of the order.
+  const isLate = done.facts.some(f => f.fact === 'started' && f.is.now === 'up' && !f.is.caughtUp && !f.is.noQuorum)
+  const groups = await unserved(cluster, isLate ? 0 : patienceMs)
   return groups.length === 0 ? done : {...done, facts: [...done.facts, {fact: 'unserved', groups}]}
 }
 
