@@ -192,6 +192,18 @@ describe('chronik-server: one life of a node', () => {
     expect(log.toString()).toContain('RUST_LOG=error,raft=info')
   })
 
+  it('one that was restarted and waits for a leader has started, though its Kafka port is closed', async () => {
+    chmodSync(fake, 0o755)
+    copyFileSync(recovered, join(dir, 'recovery.log'))
+    writeFileSync(join(dir, 'leaderless'), '')
+    mkdirSync(join(dir, 'node2'))
+    vi.stubEnv('HOME', dir)
+    const [port] = await freePorts(1)
+    handle = serverOn(port)
+    expect('ready' in (await handle.start())).toBe(true)
+    expect((await handle.ask()).live?.groups).toMatchObject([{role: 'follower', serving: false}])
+  })
+
   it('one that crashes at its start has told what it recovered first', async () => {
     chmodSync(fake, 0o755)
     copyFileSync(recovered, join(dir, 'recovery.log'))

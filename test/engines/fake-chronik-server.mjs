@@ -36,9 +36,14 @@ function fix(answer) {
   answer.writeInt32BE(answer.length - 4 + 1, 0)
   return answer
 }
-server.listen(Number(after('--kafka-port')), '127.0.0.1', () => {
-  setTimeout(() => process.stdout.write(colour('became leader at term 2')), 50)
-})
+// Without a leader the real one keeps its Kafka port closed.
+if (existsSync(`${process.env.HOME}/leaderless`)) {
+  process.stdout.write(colour('Raft message loop started'))
+  setInterval(() => {}, 1_000)
+} else
+  server.listen(Number(after('--kafka-port')), '127.0.0.1', () => {
+    setTimeout(() => process.stdout.write(colour('became leader at term 2')), 50)
+  })
 
 // Its other ports: HTTP/2 for Raft, and the one on which the others replicate, ten above its Kafka port.
 if (words.includes('--replicate')) {

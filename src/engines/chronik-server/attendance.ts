@@ -17,12 +17,16 @@ const POLL_MS = 100
 const ANSWER_MS = 3_000
 const ROLE = /became (leader|follower|candidate) at term (\d{1,15})/
 const PERSISTED = /Persisted HardState: term=(\d{1,15}), vote=(\d{1,15}), commit=(\d{1,15})/
+const RAFT_RUNS = /Raft message loop started/
+/** A node that has a leader opens its Kafka port within a second. One that has none keeps it closed for 30 s. */
+const LEADERLESS_MS = 2_000
 const PORT_TAKEN = /Address already in use|AddrInUse/
 const PORTS = {clock: nodeClock, network: nodeNetwork}
 
 /**
  * One process of a chronik-server. It cannot be asked for term, vote and commit. They come from its log, as far as that
- * has them, and are marked with source `log`. It is ready when its Kafka port answers.
+ * has them, and are marked with source `log`. It is ready when its Kafka port answers, or when it has been restarted
+ * and waits for a leader.
  */
 export class ServerAttendance implements Attendance {
   readonly source = 'log'
@@ -37,6 +41,8 @@ export class ServerAttendance implements Attendance {
   #settleReady: (line: ReadyLine | undefined) => void = () => undefined
   #closed = false
   #asking = false
+  #answers = false
+  #leaderless: NodeJS.Timeout | undefined
   #role: RoleWord = 'follower'
   #term = 0
   #vote = 0
@@ -63,6 +69,7 @@ export class ServerAttendance implements Attendance {
   #line(line: Line): void {
     this.#reader.take(line)
     if (PORT_TAKEN.test(line.text)) this.#portTaken(line.text)
+    if (RAFT_RUNS.test(line.text)) this.#raftRuns()
     const role = ROLE.exec(line.text)
     const persisted = PERSISTED.exec(line.text)?.slice(1).map(Number)
     const {hardState} = this.#reader.result() ?? {}
@@ -76,6 +83,12 @@ export class ServerAttendance implements Attendance {
       this.#term = Number(role[2])
     } else return
     this.#tell()
+  }
+
+  /** Whether a restarted node finds a leader is for the checks to say, so its start does not wait for one. */
+  #raftRuns(): void {
+    const isRestart = (this.#reader.result()?.entries?.entries ?? 0) > 0
+    if (isRestart) this.#leaderless ??= setTimeout(() => this.#settleReady(this.#reporter.readyLine), LEADERLESS_MS)
   }
 
   #portTaken(text: string): void {
@@ -93,6 +106,10 @@ export class ServerAttendance implements Attendance {
     this.#asking = true
     try {
       this.#topics = await this.#broker.refresh(undefined, ANSWER_MS, this.#broker.to(this.#node.kafka))
+      if (!this.#answers) {
+        this.#answers = true
+        this.#tell()
+      }
       this.#settleReady(this.#reporter.readyLine)
       if (this.#reporter.watched && !this.#closed) this.#life.took(this.#live())
     } catch {
@@ -125,6 +142,7 @@ export class ServerAttendance implements Attendance {
     this.#tail.close()
     this.#closed = true
     clearInterval(this.#polling)
+    clearTimeout(this.#leaderless)
     this.#settleReady(undefined)
     this.#broker.close()
   }
@@ -145,7 +163,7 @@ export class ServerAttendance implements Attendance {
       lastIndex: last,
       synced: last,
       voters: [node, ...this.#node.peers.map(p => p.node)].sort((a, b) => a - b),
-      serving: leads,
+      serving: leads && this.#answers,
     }
   }
 
