@@ -17,6 +17,7 @@ export default lab(
   {
     name: 'chaos',
     steps: 3,
+    goesOn: true,
     cluster: {nodesMin: 3},
     withinMs: 600_000,
     proves:
@@ -68,7 +69,7 @@ export default lab(
       time('healedMs', now() - healed.atMs)
     })
 
-    await step('all killed, all restarted', async () => {
+    await step({title: 'all killed, all restarted', needsLeader: false}, async () => {
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await check('fault-happened', ...DISK_CHECKS)
@@ -86,7 +87,7 @@ export default lab(
       )
     })
 
-    await step('every acknowledged write', async () => {
+    await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS)
       note(

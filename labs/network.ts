@@ -2,6 +2,8 @@
 // nothing may be lost.
 import {type ClusterState, HISTORY_CHECKS, lab, type NodeHandle, type Ordered, type Undoable} from 'chronik/lab'
 
+const LEADS_ON = 'a leader of this engine does not step down for want of a quorum, and Raft does not demand it'
+
 /** Has a node reported after this order that it leads? Nodes that were cut off do not count. */
 function electedAfter(order: Ordered, cutOff: readonly number[]) {
   return (s: ClusterState) =>
@@ -22,6 +24,8 @@ export default lab(
   {
     name: 'network',
     steps: 6,
+    goesOn: true,
+    withinMs: 600_000,
     cluster: {nodesMin: 3},
     proves: 'Partitions lose no acknowledged write, leave one leader a term, and are over soon after they are healed.',
   },
@@ -54,14 +58,16 @@ export default lab(
       const old = await cluster.leader()
       const cut = await cutOff(old)
       const elected = await cluster.seen(electedAfter(cut, [old.id]), within)
-      const gaveUp = await cluster.seen(steppedDown(old.id), within)
+      const gaveUp = cluster.checksQuorum ? await cluster.seen(steppedDown(old.id), within) : undefined
       if (writes) await load.acknowledged(60, {...within, what: `beside n${old.id}`})
-      check.that('the one that is cut off leads no more', gaveUp !== undefined, {
-        expected: `n${old.id} tells, by itself, that it leads no more, within ${within.withinMs} ms`,
-        seen: gaveUp
-          ? `n${old.id} ${gaveUp.role} after ${Math.max(0, Math.round(gaveUp.atMs - cut.atMs))} ms`
-          : 'it did not',
-      })
+      if (!cluster.checksQuorum) check.notApplicable('the one that is cut off leads no more', LEADS_ON)
+      else
+        check.that('the one that is cut off leads no more', gaveUp !== undefined, {
+          expected: `n${old.id} tells, by itself, that it leads no more, within ${within.withinMs} ms`,
+          seen: gaveUp
+            ? `n${old.id} ${gaveUp.role} after ${Math.max(0, Math.round(gaveUp.atMs - cut.atMs))} ms`
+            : 'it did not',
+        })
       await check('leader-elected')
       if (elected) note(`another leads after ${Math.round(elected.atMs - cut.atMs)} ms`)
       time(`${name}Ms`, elected && elected.atMs - cut.atMs)
@@ -71,7 +77,11 @@ export default lab(
 
     await step('leader cut off, clients reach it', () => leaderCut('isolated', leader => leader.isolate()))
 
-    await step('leader hears nobody', () => leaderCut('deaf', leader => leader.isolate({oneWay: 'in'})))
+    // The others get its heartbeats, so they elect nobody until it steps down.
+    await step('leader hears nobody', async () => {
+      if (cluster.checksQuorum) await leaderCut('deaf', leader => leader.isolate({oneWay: 'in'}))
+      else check.notApplicable('a leader that hears nobody makes way', LEADS_ON)
+    })
 
     await step('nobody hears the leader', () => leaderCut('mute', leader => leader.isolate({oneWay: 'out'})))
 
@@ -85,11 +95,17 @@ export default lab(
 
     await step('each alone: no leader, then one', async () => {
       const cut = await cluster.partition(cluster.nodes.map(n => [n.id]))
-      const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && nobodyLeads(s), within)
-      check.that('nobody leads without a quorum', led !== undefined, {
-        expected: `within ${within.withinMs} ms no node serves as leader of the metadata`,
-        seen: led ? 'nobody leads' : 'somebody leads',
-      })
+      if (cluster.checksQuorum) {
+        const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && nobodyLeads(s), within)
+        check.that('nobody leads without a quorum', led !== undefined, {
+          expected: `within ${within.withinMs} ms no node serves as leader of the metadata`,
+          seen: led ? 'nobody leads' : 'somebody leads',
+        })
+      } else {
+        // So that the cut lasts as long as an election timeout.
+        await cluster.seen(s => s.changes.some(c => c.role === 'candidate' && c.atMs > cut.atMs), within)
+        check.notApplicable('nobody leads without a quorum', LEADS_ON)
+      }
       await healed(cut, cluster.nodes)
       await cluster.topics()
       await check(
@@ -102,7 +118,7 @@ export default lab(
       )
     })
 
-    await step('every acknowledged write', async () => {
+    await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS)
       note(

@@ -21,6 +21,9 @@ function saysAfter(order: Ordered, killed: readonly number[], roles: readonly st
 
 const electedAfter = (order: Ordered, killed: readonly number[]) => saysAfter(order, killed, ['leader'])
 
+/** A check of what is waited for only when a leader was elected. */
+const onlyIf = (elected: unknown, name: CheckName): CheckName[] => (elected ? [name] : [])
+
 /** The nodes, sorted by how many partitions they lead, most first. */
 function byLed(s: ClusterState): number[] {
   const led = new Map(s.snapshot.nodes.map(n => [n.id, 0]))
@@ -81,6 +84,9 @@ export default lab(
     name: 'recovery',
     phase: 4,
     steps: 8,
+    goesOn: true,
+    // A broken cluster lets most waits run out.
+    withinMs: 600_000,
     // Frequent snapshots, so that one happens during the run.
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': 20}},
     proves: 'Nodes that are killed come back with what lay on their disks, and nothing that was acknowledged is lost.',
@@ -135,18 +141,19 @@ export default lab(
         // The order has waited for the election already.
         withinMs: Math.max(1_000, cluster.patienceMs - (killed.doneAtMs - killed.atMs)),
       })
-      await load.acknowledged(20, {...within, what: 'under the new leader'})
+      if (elected) await load.acknowledged(20, {...within, what: 'under the new leader'})
       await old.disk()
       await old.start()
-      await cluster.seen(old.caughtUp, within)
+      // Without a leader there is nobody to catch up with.
+      if (elected) await cluster.seen(old.caughtUp, within)
       await check(
         'fault-happened',
         'leader-elected',
         'one-leader-a-term',
-        'writes-go-on',
+        ...onlyIf(elected, 'writes-go-on'),
         'hard-state-recovered',
         'entries-recovered',
-        'rejoined-and-caught-up',
+        ...onlyIf(elected, 'rejoined-and-caught-up'),
       )
       const stood = load.stoodMs(killed.atMs)
       if (elected) note(`election ${Math.round(elected.atMs - killed.atMs)} ms`)
@@ -297,7 +304,7 @@ export default lab(
       await allBack()
     }
 
-    await step('all killed, all restarted', async () => {
+    await step({title: 'all killed, all restarted', needsLeader: false}, async () => {
       // Only disks of the embedded broker can be made slow.
       if (cluster.losesPower && cluster.crashPoints.length > 0) await powerLost((await cluster.until(byLed, within))[0])
       await cluster.kill({role: 'all'})
@@ -306,9 +313,11 @@ export default lab(
       // Counted from the start: while the nodes were killed one after the other, the last ones may have elected a
       // leader that died, too.
       const elected = await cluster.seen(electedAfter(started, []), within)
-      await load.acknowledged(20, {...within, what: 'after the restart of all'})
-      await allBack()
-      await cluster.topics()
+      if (elected) {
+        await load.acknowledged(20, {...within, what: 'after the restart of all'})
+        await allBack()
+        await cluster.topics()
+      }
       const verdicts = await check(
         'fault-happened',
         'hard-state-recovered',
@@ -320,11 +329,11 @@ export default lab(
         'one-vote-a-term',
         'acknowledged-on-quorum',
         'leader-elected',
-        'writes-go-on',
+        ...onlyIf(elected, 'writes-go-on'),
         'one-leader-a-term',
         'term-never-falls',
         'commit-never-falls',
-        'same-topics',
+        ...onlyIf(elected, 'same-topics'),
         'nobody-died-alone',
       )
       const allowed = verdicts.find(v => v.check === 'D7' && v.result === 'not applicable')
@@ -333,7 +342,7 @@ export default lab(
       time('restartMs', elected && elected.atMs - started.atMs)
     })
 
-    await step('every acknowledged write', async () => {
+    await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const committed = await committedOne()
       const history = await load.stop()
       const verdicts = await check(...HISTORY_CHECKS)

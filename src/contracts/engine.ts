@@ -46,6 +46,8 @@ export interface EngineRules {
    * is healed.
    */
   cutOffNodesMislead: boolean
+  /** A leader that hears of no majority goes on leading, as in the Raft paper, until it hears of a higher term. */
+  leadsWithoutQuorum?: boolean
   /**
    * Each broker names itself alone in its metadata, and knows only the topics that it was asked to create. The one that
    * leads the metadata group refuses writes to partitions that it says it leads. So clients are given the address of

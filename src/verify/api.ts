@@ -56,6 +56,11 @@ export interface About {
   proves: string
   /** Damages files of nodes: only on a cluster of its own, never on one that is named with `-c`. */
   damages?: boolean
+  /**
+   * Each step needs no more than a cluster that runs. So on a cluster of the lab's own, a wait that runs out or a node
+   * that does not start ends one step, not the lab. Faults are healed and dead nodes started before the next one.
+   */
+  goesOn?: boolean
   /** How many steps it has, where it is known beforehand: for whoever shows how far it is. */
   steps?: number
   /** Ended after so many ms, when `--timeout` says nothing else; absent: 3 minutes. At most an hour. */
@@ -231,6 +236,8 @@ export interface Cluster {
    * write nothing until it is healed.
    */
   readonly cutOffNodesMislead: boolean
+  /** A leader that hears of no majority steps down by itself. Raft does not demand that. */
+  readonly checksQuorum: boolean
   /** The faults that this engine cannot be given, each with the reason. A nemesis leaves them out. */
   readonly cannot: EngineContract['cannot']
   /**
@@ -485,8 +492,11 @@ export interface Trial {
   topics: Topics
   load: Load
   check: Check
-  /** A numbered step. Checks belong to the step in which they are made. */
-  step(title: string, run: () => Promise<unknown>): Promise<void>
+  /**
+   * A numbered step. Checks belong to the step in which they are made. In a lab that `goesOn`, it is left out when a
+   * failure has left the cluster without a leader, unless it says `needsLeader: false`.
+   */
+  step(title: string | {title: string; needsLeader?: boolean}, run: () => Promise<unknown>): Promise<void>
   /** Drawn from the command line's `--seed`. */
   seed: number
   /** Aborted when the run is interrupted. */

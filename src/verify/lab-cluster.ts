@@ -64,6 +64,7 @@ export class LabCluster implements Cluster {
   #before = new LogsBefore([], false)
   readonly patienceMs: number
   readonly cutOffNodesMislead: boolean
+  readonly checksQuorum: boolean
   readonly cannot: Cluster['cannot']
   /** Its nodes tell of the metadata group alone. */
   readonly #opaqueTopics: boolean
@@ -106,6 +107,7 @@ export class LabCluster implements Cluster {
     this.cannot = cannot
     this.patienceMs = rules.leaderWithinMs
     this.cutOffNodesMislead = rules.cutOffNodesMislead
+    this.checksQuorum = !rules.leadsWithoutQuorum
     this.acks = rules.loadAcks
     this.#opaqueTopics = rules.opaqueTopics
     // In a cluster of somebody's own no lab writes into files; where power can be cut their ends may change.
@@ -157,9 +159,12 @@ export class LabCluster implements Cluster {
     const others = (r: NodeReading): boolean => !except.some(n => n.id === r.node)
     const isPartition = this.#opaqueTopics && group !== undefined && group !== this.#snapshot.group
     const find = isPartition ? leaderOfPartition : hidesQuorum(this.#snapshot.attached) ? leaderOfMost : leaderOf
+    const {nodes, quorum} = this.#snapshot
+    // Nobody but the lab starts a node of its own cluster that has crashed.
+    const isHopeless = this.isScratch && nodes.filter(n => n.state !== 'CRASHED').length < quorum
     return this.node(
       await this.until(s => find(s.readings.filter(others), group ?? s.snapshot.group), {
-        withinMs: this.patienceMs,
+        withinMs: isHopeless && group === undefined ? ANSWER_WITHIN_MS : this.patienceMs,
       }),
     )
   }

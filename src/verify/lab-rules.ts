@@ -54,6 +54,7 @@ export const ABOUT = z.strictObject({
   proves: text,
   phase: count.optional(),
   damages: flag.optional(),
+  goesOn: flag.optional(),
   steps: count.optional(),
   withinMs: ms.optional(),
   cluster: z
@@ -200,7 +201,10 @@ const app: Rules<App> = {
 }
 
 const trial: Omit<Rules<Trial>, 'check'> = {
-  step: {title: text, run: call},
+  step: {
+    title: z.union([text, z.strictObject({title: text, needsLeader: flag.optional()})], 'has to be a text'),
+    run: call,
+  },
   note: {text},
   time: {name: text, ms: number.optional()},
   now: {},

@@ -166,6 +166,8 @@ async function onCluster(
     again: '',
     title: lab.about.name,
     failFast: request.failFast,
+    // On a cluster of somebody's own, what failed stays as it is, to be looked at.
+    goesOn: lab.about.goesOn === true && !request.cluster,
     only: request.only,
     busy: () => busyWords(performance.now(), given.withheldMs),
     say: line => {
@@ -214,8 +216,8 @@ async function onCluster(
   } catch (thrown) {
     if (!signal.aborted) trial.failed(thrown)
     error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
-    if (!request.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
   }
+  if (!request.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
   trial.close()
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)

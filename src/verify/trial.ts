@@ -6,6 +6,7 @@ import type {About, EvidenceSet, WindowRecord} from '../judge/evidence.ts'
 import {fail, type Judgement, notApplicable, unknown, type Verdict, worst, worstOfStep} from '../judge/verdict.ts'
 import type {App, Check, Cluster, Load, Topics, Trial} from './api.ts'
 import type {EvidenceBook, Mark} from './evidence-book.ts'
+import {hasLeader, isOfTheCluster, SEEN_IN_TIME, startDead, tidyUp, waitedInVain} from './going-on.ts'
 import type {HostLine, NumberedVerdict, StepReport} from './host-protocol.ts'
 import {NotSeen} from './lab-cluster.ts'
 import {inPlace, messageInPlace} from './lab-place.ts'
@@ -65,6 +66,7 @@ export class TrialRun implements Trial {
   readonly #about: () => About
   readonly #again: string
   readonly #failFast: boolean
+  readonly #goesOn: boolean
   /** Of a lab without steps: the name of its only one. */
   readonly #title: string
   readonly #beganMs: number
@@ -81,8 +83,12 @@ export class TrialRun implements Trial {
   #open: OpenStep | undefined
   /** Said between steps: it belongs to the checks there, if there are any. */
   #noted: string[] = []
-  /** What ended a step ends the lab as well, and is told once. */
+  /** What ended a step may end the lab as well, and is told once. */
   #failure: unknown
+  /** The number of the step that `#failure` ended. */
+  #failedStep = 0
+  /** The last step that was not left out. */
+  #lastRun: StepReport | undefined
 
   constructor(o: {
     cluster: Cluster
@@ -96,6 +102,8 @@ export class TrialRun implements Trial {
     again: string
     title: string
     failFast: boolean
+    /** As `goesOn` of a lab. */
+    goesOn?: boolean
     /** Only these steps, by title. */
     only?: readonly string[]
     /** Why it may be the machine's fault when something could not be seen; undefined: it is not. */
@@ -113,6 +121,7 @@ export class TrialRun implements Trial {
     this.#about = o.about
     this.#again = o.again
     this.#failFast = o.failFast
+    this.#goesOn = o.goesOn ?? false
     this.#only = o.only
     this.#busy = o.busy ?? (() => undefined)
     this.#title = o.title
@@ -136,26 +145,47 @@ export class TrialRun implements Trial {
     return [...this.#steps, ...(this.#open ? [this.#open] : [])].flatMap(s => s.checks)
   }
 
-  step(title: string, run: () => Promise<unknown>): Promise<void> {
+  step(named: Parameters<Trial['step']>[0], run: () => Promise<unknown>): Promise<void> {
+    const {title, needsLeader = true} = typeof named === 'string' ? {title: named} : named
     if (this.#open?.betweenSteps) this.#finish(this.#open)
-    if (!this.#open) return this.#run(title, run)
+    if (!this.#open) return this.#run(title, run, needsLeader)
     const open = `"${this.#open.title}" is not over`
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, `step "${title}" was begun while ${open}: await each step`)
   }
 
-  async #run(title: string, run: () => Promise<unknown>): Promise<void> {
+  async #run(title: string, run: () => Promise<unknown>, needsLeader: boolean): Promise<void> {
     this.#goOn()
     if (this.#only && !this.#only.includes(title)) return
+    const failed = this.#goesOn && this.#lastRun?.result === 'fail' ? this.#lastRun : undefined
+    if (failed && !(await this.#mayFollow(failed, needsLeader))) return this.#leaveOut(title, failed)
     const step = this.#begin(title)
     try {
       await run()
     } catch (thrown) {
       this.failed(thrown)
-      if (!(thrown instanceof ChronikError && thrown.code === LACKS)) throw thrown
+      const isLacking = thrown instanceof ChronikError && thrown.code === LACKS
+      const goesOn = this.#goesOn && isOfTheCluster(thrown) && step.checks.some(c => c.result === 'fail')
+      if (!isLacking && !goesOn) throw thrown
     } finally {
       this.#judgeWaits()
       this.#finish(step)
+      this.#lastRun = this.#steps.at(-1)
     }
+  }
+
+  /** Gets the cluster ready for the step after one that failed. False: that step would lack its leader. */
+  async #mayFollow(failed: StepReport, needsLeader: boolean): Promise<boolean> {
+    const isFirstAfter = failed === this.#steps.at(-1)
+    if (isFirstAfter) await tidyUp(this.cluster)
+    return !needsLeader || hasLeader(this.cluster, {waits: isFirstAfter && !waitedInVain(failed)})
+  }
+
+  #leaveOut(title: string, failed: StepReport): void {
+    const step = this.#begin(title)
+    const seen = `no leader since step ${failed.number}`
+    const judgement = unknown({expected: 'a leader to begin with', seen, because: 'the step was left out'})
+    this.#add({...this.#own(title), ...judgement, isCertain: true})
+    this.#finish(step)
   }
 
   note(text: string): void {
@@ -178,6 +208,7 @@ export class TrialRun implements Trial {
   failed(thrown: unknown): void {
     if (thrown instanceof LabStopped || (thrown !== undefined && thrown === this.#failure)) return
     this.#failure = thrown
+    this.#failedStep = this.#steps.length + 1
     this.#judgeWaits()
     if (!isMistakeOfLab(thrown)) this.#addFailed(this.#wasDamaged() ? ALWAYS_HOLD : [...ALWAYS_HOLD, ...RESTARTS_HOLD])
     const seen = messageInPlace(thrown)
@@ -190,20 +221,22 @@ export class TrialRun implements Trial {
           : unknown({expected: 'the lab runs to its end', seen, because: 'the lab could not go on'})
     this.#add({
       check: 'E',
-      title: thrown instanceof NotSeen ? 'seen in time' : 'the lab goes on',
+      title: thrown instanceof NotSeen ? SEEN_IN_TIME : this.#goesOn ? 'the step runs to its end' : 'the lab goes on',
       again: this.#again,
       ...judgement,
-      isMistake: isMistakeOfLab(thrown),
+      isCertain: isMistakeOfLab(thrown),
     })
   }
 
   /**
    * A lab that could not go on is judged by what is there: every node is killed, and every disk is read. Not where the
-   * lab has damaged files itself.
+   * lab has damaged files itself, or has gone on to read the disks.
    */
   async judgeDisks(): Promise<void> {
     if (this.#failure === undefined || isMistakeOfLab(this.#failure) || this.#wasDamaged()) return
-    await this.step('could not go on: all killed, every disk read', async () => {
+    const since = this.#steps.slice(this.#failedStep).flatMap(s => s.checks)
+    if (since.some(c => c.check === CHECK_IDS['records-sound'])) return
+    await this.step({title: 'could not go on: all killed, every disk read', needsLeader: false}, async () => {
       await this.cluster.kill({role: 'all'})
       await this.cluster.disks()
       const wasLoaded = this.#book.evidence.history.some(o => o.do === 'send' && o.result === 'ok')
@@ -218,10 +251,7 @@ export class TrialRun implements Trial {
     // The lab may have left links cut.
     await cluster.heal()
     const orderedMs = this.now()
-    // Nodes that crash at their start are judged with the others.
-    await cluster.start({role: 'all'}).catch((error: Partial<ChronikError>) => {
-      if (error.code !== 'CHRONIK_NODE_FAILED') throw error
-    })
+    await startDead(cluster)
     await cluster.seen(s => s.changes.some(c => c.role === 'leader' && c.atMs > orderedMs), {
       withinMs: cluster.patienceMs,
     })
@@ -255,7 +285,7 @@ export class TrialRun implements Trial {
         seen: orders.join(', '),
         because: 'what came of it is not known: await it',
       }),
-      isMistake: true,
+      isCertain: true,
     })
   }
 
@@ -291,7 +321,7 @@ export class TrialRun implements Trial {
         const found = compared(a, b)
         const because = found.because && `${found.because}${inPlace()}`
         const isMistake = (notAValue(a) ?? notAValue(b)) !== undefined
-        return this.#add({...this.#own(title), ...found, because, isMistake})
+        return this.#add({...this.#own(title), ...found, because, isCertain: isMistake})
       },
       that: (title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}) => {
         const expected = shown(o?.expected ?? 'true')
@@ -301,7 +331,7 @@ export class TrialRun implements Trial {
         const unfit = Array.isArray(holds) ? 'was given a list: say what has to hold of it' : notAValue(holds)
         const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? 'it could not be seen' : ''
         const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
-        return this.#add({...this.#own(title), result, expected, seen, because, isMistake: unfit !== undefined})
+        return this.#add({...this.#own(title), result, expected, seen, because, isCertain: unfit !== undefined})
       },
       notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
       history: (title: string) => {
@@ -366,11 +396,11 @@ export class TrialRun implements Trial {
     return verdict
   }
 
-  /** `isMistake`: what is unknown is so because of how the lab is written, on every machine. */
-  #add({isMistake = false, ...found}: Verdict & {isMistake?: boolean}): Verdict {
+  /** `isCertain`: what is unknown would be so on every machine, such as through a mistake in the lab. */
+  #add({isCertain = false, ...found}: Verdict & {isCertain?: boolean}): Verdict {
     // Checks of chronik's own say themselves what they lacked.
     const noMajority = found.check === 'E' || found.check === 'H' ? this.#book.noMajority : undefined
-    const why = found.result === 'unknown' && !isMistake ? (noMajority ?? this.#busy()) : undefined
+    const why = found.result === 'unknown' && !isCertain ? (noMajority ?? this.#busy()) : undefined
     const verdict = why === undefined ? found : {...found, because: `${found.because}; ${why}`}
     if (this.#over) return verdict
     const step = this.#open ?? this.#begin(this.#title, true)

@@ -17,6 +17,7 @@ export const contract: EngineContract = {
     cutsAndFetchesAgain: false,
     highWatermarkMayLag: true,
     cutOffNodesMislead: true,
+    leadsWithoutQuorum: true,
     brokersStandAlone: true,
     loadAcks: '1',
     leaderWithinMs: 10_000,

@@ -1,0 +1,92 @@
+import {describe, expect, it} from 'vitest'
+import {ChronikError, EXIT} from '../../src/base/errors.ts'
+import type {App, Cluster, Load, Topics} from '../../src/verify/api.ts'
+import {EvidenceBook} from '../../src/verify/evidence-book.ts'
+import {NotSeen} from '../../src/verify/lab-cluster.ts'
+import {TrialRun} from '../../src/verify/trial.ts'
+import {about} from '../judge/evidence.ts'
+
+/** A lab on a cluster that is not there. `did`: what the lab and its host ordered and waited for. */
+function trialOf({goesOn = true, leads = true} = {}) {
+  const did: string[] = []
+  const steps: string[] = []
+  const cluster = {
+    patienceMs: 5_000,
+    heal: async () => did.push('heal'),
+    start: async () => did.push('start'),
+    kill: async () => did.push('kill'),
+    disks: async () => [],
+    seen: async (_: unknown, {withinMs}: {withinMs: number}) => {
+      did.push(`wait ${withinMs}`)
+      return leads || undefined
+    },
+  }
+  const trial = new TrialRun({
+    cluster: cluster as unknown as Cluster,
+    app: {} as App,
+    load: {} as Load,
+    topics: {} as Topics,
+    seed: 1,
+    signal: new AbortController().signal,
+    book: new EvidenceBook(() => performance.now()),
+    about: () => about,
+    again: '',
+    title: 'a lab',
+    failFast: false,
+    goesOn,
+    say: line => line.say === 'stepDone' && steps.push(`${line.step.title}: ${line.step.result}`),
+  })
+  const passes = async (): Promise<unknown> => trial.check.that('it holds', true)
+  const fails = async (): Promise<unknown> => trial.check.that('it holds', false)
+  return {trial, did, steps, passes, fails}
+}
+
+const runsOut = (): Promise<never> => Promise.reject(new NotSeen(5_000, 'n1 follower'))
+
+describe('a lab that goes on', () => {
+  it('does nothing between steps that pass', async () => {
+    const {trial, did, passes} = trialOf()
+    await trial.step('first', passes)
+    await trial.step('second', passes)
+    expect(did).toEqual([])
+  })
+
+  it('a wait that runs out ends its own step; faults are healed and nodes started before the next', async () => {
+    const {trial, did, steps, passes} = trialOf()
+    await trial.step('first', runsOut)
+    await trial.step('second', passes)
+    expect(steps).toEqual(['first: fail', 'second: pass'])
+    expect(did).toEqual(['heal', 'start', 'wait 0'])
+  })
+
+  it('without a leader it waits once, and runs only the steps that need none', async () => {
+    const {trial, did, steps, passes, fails} = trialOf({leads: false})
+    await trial.step('first', fails)
+    await trial.step('second', passes)
+    await trial.step('third', passes)
+    await trial.step({title: 'fourth', needsLeader: false}, passes)
+    expect(steps).toEqual(['first: fail', 'second: unknown', 'third: unknown', 'fourth: pass'])
+    expect(did).toEqual(['heal', 'start', 'wait 5000', 'wait 0'])
+    expect(trial.verdicts[2].seen).toBe('no leader since step 1')
+  })
+
+  it('has the disks read in the end, unless a later step has read them', async () => {
+    const [unread, read] = [trialOf(), trialOf()]
+    for (const {trial} of [unread, read]) await trial.step('first', runsOut)
+    await read.trial.step('second', () => read.trial.check('records-sound'))
+    for (const {trial} of [unread, read]) await trial.judgeDisks()
+    expect([unread.did.includes('kill'), read.did.includes('kill')]).toEqual([true, false])
+  })
+
+  it.each([
+    ['a mistake of the lab', new TypeError('x is not a function')],
+    ['a fault of the machine', new ChronikError('CHRONIK_PORT_IN_USE', EXIT.environment, 'port 9092 is taken')],
+    ['a start that failed though no check does', new ChronikError('CHRONIK_NODE_FAILED', EXIT.environment, 'no room')],
+  ])('is ended by %s', async (_, error) => {
+    await expect(trialOf().trial.step('first', () => Promise.reject(error))).rejects.toBe(error)
+  })
+
+  it('any other lab is ended by a wait that runs out', async () => {
+    await expect(trialOf({goesOn: false}).trial.step('first', runsOut)).rejects.toThrow(/not seen within/)
+  })
+})
