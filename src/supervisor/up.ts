@@ -16,6 +16,7 @@ import type {ClusterSpec} from './files/spec.ts'
 import {startingNodes} from './last-heard.ts'
 import type {SupervisorOrder, SupervisorSays} from './main.ts'
 import {type ClusterEntry, type ClusterPlace, connect, readCluster} from './registry.ts'
+import {limited} from './start-limit.ts'
 
 /** How the folder of a scratch cluster is called, in the temporary directory. */
 export const SCRATCH_PREFIX = 'chronik-scratch-'
@@ -50,6 +51,8 @@ function passedOn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 export interface UpRequest extends Omit<SpecRequest, 'name'> {
   place: ClusterPlace
   wait?: boolean
+  /** A start that takes longer is ended. Absent: no limit. */
+  withinMs?: number
   onProgress?(line: string): void
   /** What is worth a line of its own at once: somebody else is at it, and is waited for. */
   onWait?(line: string): void
@@ -81,7 +84,11 @@ export async function dryRun(r: UpRequest): Promise<string[]> {
 }
 
 /** Brings a cluster up: creates it, starts again what was stopped, or finds that it runs. */
-export async function up(r: UpRequest, who: Asker): Promise<UpResult> {
+export function up(r: UpRequest, who: Asker): Promise<UpResult> {
+  return limited(r, who, signal => bringUp({...r, signal}, who))
+}
+
+async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
   const begun = performance.now()
   const entry = readCluster(r.place)
   if (entry.spec) checkAsked(r, entry.spec)
@@ -120,7 +127,8 @@ export async function scratch(
   r.signal?.throwIfAborted()
   const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
-  const said = await startSupervisor({...orderOf(request, dir), ownerPid: process.pid}, request, [])
+  const order = {...orderOf(request, dir), ownerPid: process.pid}
+  const said = await limited(request, who, signal => startSupervisor(order, {...request, signal}, []))
   if ('busy' in said) throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `${dir} is in use by pid ${said.busy.pid}.`)
   const client = await SupervisorClient.connect(said.ready.socket, {...who, pid: process.pid})
   return {client, snapshot: await client.snapshot(), dir, tookMs: performance.now() - begun}
@@ -204,7 +212,7 @@ async function waitForOther(r: UpRequest, who: Asker, pid: number, begun: number
     },
     {withinMs: BUSY_MS, everyMs: 20},
   )
-  if (isOurTurn && !r.signal?.aborted) return {...(await up(r, who)), tookMs: performance.now() - begun}
+  if (isOurTurn && !r.signal?.aborted) return {...(await bringUp(r, who)), tookMs: performance.now() - begun}
   throw new ChronikError(
     'CHRONIK_BUSY',
     EXIT.labState,

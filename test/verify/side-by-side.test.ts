@@ -25,6 +25,11 @@ describe('one suite on several engines', () => {
     expect(rows.every(r => r.length === 3 && r.every(cell => cell !== ''))).toBe(true)
   })
 
+  it('an engine whose cluster never came up has its name', () => {
+    const stuck = {...kafka(), cluster: undefined, again: 'chronik verify recovery --engine chronik-server --seed 1'}
+    expect(sideBySide([kafka(), stuck]).columns).toEqual(['kafka', 'chronik-server'])
+  })
+
   it('a check that has another number on each engine is one row', () => {
     const steps = kafka().steps.map(s => ({...s, checks: s.checks.map(c => ({...c, number: `${c.number}0`}))}))
     const {rows} = sideBySide([{...kafka(), steps}, kafka()])

@@ -1,12 +1,11 @@
 import {Flags, type Interfaces} from '@oclif/core'
-import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {formatDuration} from '../../base/units.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
-import {given} from '../../io/node/given-time.ts'
-import {lastHeard, startingNodes} from '../../supervisor/last-heard.ts'
 import {readCluster} from '../../supervisor/registry.ts'
+import {FIRST_START_MS} from '../../supervisor/start-limit.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {dryRun, scratch, type UpRequest, type UpResult, up} from '../../supervisor/up.ts'
 import {plantNamed} from '../../verify/plants.ts'
@@ -16,8 +15,6 @@ import {clientLines, clientSettings} from '../client-settings.ts'
 import {chosenEngine, engineFlags} from '../engine-choice.ts'
 import {refusals} from '../refusals.ts'
 import {upTable} from '../status-table.ts'
-
-const FIRST_START_MS = 90_000
 
 export default class ClusterUp extends BaseCommand {
   static override summary =
@@ -111,25 +108,13 @@ export default class ClusterUp extends BaseCommand {
       else this.out(plan.join('\n'))
       return EXIT.ok
     }
-    if (flags.scratch) return this.#forCaller(request)
     // A stored cluster may have large logs to recover. Somebody else's program that does not even begin is stuck.
-    const mayBeStuck = engineOptions !== undefined && !readCluster(request.place).spec
-    const limitMs = this.typed.has('timeout') ? this.timeoutMs : mayBeStuck ? FIRST_START_MS : undefined
-    let heard: string[] = []
-    const giveUp = async (): Promise<void> => {
-      heard = (await startingNodes(request.place.dir, this.asker)).map(node => `\n  ${lastHeard(node)}`)
-      abort.abort('late')
-    }
-    const forgetLimit = limitMs === undefined ? undefined : given.after(limitMs, () => void giveUp())
+    const mayBeStuck = engineOptions !== undefined && (flags.scratch || !readCluster(request.place).spec)
+    const withinMs = this.typed.has('timeout') ? this.timeoutMs : mayBeStuck ? FIRST_START_MS : undefined
+    if (flags.scratch) return this.#forCaller({...request, withinMs})
     try {
-      const result = await up(request, this.asker).catch((error: unknown) => {
+      const result = await up({...request, withinMs}, this.asker).catch((error: unknown) => {
         progress.end()
-        if (abort.signal.reason === 'late')
-          throw new ChronikError(
-            'CHRONIK_TIMEOUT',
-            EXIT.unknown,
-            `${request.place.name} was not up within ${formatDuration(limitMs ?? 0)}: nothing was left running.${heard.join('')}`,
-          )
         if (abort.signal.aborted) this.leave(EXIT.interrupted, 'Interrupted: nothing was left running.')
         throw error
       })
@@ -143,7 +128,6 @@ export default class ClusterUp extends BaseCommand {
       if (!this.asJson) for (const line of refused) process.stderr.write(`${this.hint(line)}\n`)
       return refused.length > 0 ? EXIT.environment : EXIT.ok
     } finally {
-      forgetLimit?.()
       progress.end()
     }
   }

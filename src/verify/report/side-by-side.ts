@@ -31,7 +31,12 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
     row(`n${node} after (node)`, r => stateWords(of(r)?.after))
   }
   for (const [key, name] of notPassed(reports)) row(name, r => resultOf(r, key))
-  return {columns: reports.map(r => r.cluster?.engine ?? 'none'), rows}
+  return {columns: reports.map(engineOf), rows}
+}
+
+/** A run whose cluster never came up names its engine only in the command that repeats it. */
+function engineOf({cluster, again}: Report): string {
+  return cluster?.engine ?? /--engine (\S+)/.exec(again)?.[1] ?? 'embedded'
 }
 
 function timeWords(ms: number): string {

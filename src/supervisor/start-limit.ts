@@ -1,0 +1,32 @@
+import {ChronikError, EXIT} from '../base/errors.ts'
+import {formatDuration} from '../base/units.ts'
+import type {Asker} from '../contracts/action.ts'
+import {given} from '../io/node/given-time.ts'
+import {lastHeard, startingNodes} from './last-heard.ts'
+import type {ClusterPlace} from './registry.ts'
+
+/** Somebody else's broker whose new cluster of three nodes is not up by then is stuck. */
+export const FIRST_START_MS = 90_000
+
+/** Ends a start that takes longer than `withinMs`, if that is given, and says what each node printed last. */
+export async function limited<T>(
+  {place, signal, withinMs}: {place: ClusterPlace; signal?: AbortSignal; withinMs?: number},
+  who: Asker,
+  start: (signal: AbortSignal | undefined) => Promise<T>,
+): Promise<T> {
+  if (withinMs === undefined) return start(signal)
+  const late = new AbortController()
+  const giveUp = async (): Promise<void> => {
+    const heard = (await startingNodes(place.dir, who)).map(node => `\n  ${lastHeard(node)}`)
+    const message = `${place.name} was not up within ${formatDuration(withinMs)}: nothing was left running.`
+    late.abort(new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, `${message}${heard.join('')}`))
+  }
+  const forget = given.after(withinMs, () => void giveUp())
+  try {
+    return await start(signal ? AbortSignal.any([signal, late.signal]) : late.signal)
+  } catch (error) {
+    throw late.signal.aborted ? late.signal.reason : error
+  } finally {
+    forget()
+  }
+}
