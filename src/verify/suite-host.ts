@@ -187,6 +187,9 @@ async function onCluster(
     writeFileSync(join(request.runDir, 'plan.json'), `${JSON.stringify(plan(request, labCluster), null, 2)}\n`, {
       mode: 0o600,
     })
+  const judgeDisks = async (): Promise<void> => {
+    if (!request.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
+  }
   try {
     writePlan()
     await labCluster.watch()
@@ -214,11 +217,12 @@ async function onCluster(
     const border = new LabBorder()
     await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
     trial.forgot(border.forgotten())
+    if (lab.about.goesOn) await judgeDisks()
   } catch (thrown) {
     if (!signal.aborted) trial.failed(thrown)
     error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
+    await judgeDisks()
   }
-  if (!request.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
   trial.close()
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)
