@@ -52,9 +52,14 @@ describe('clusters of three to nine nodes', () => {
   it('sim: a leader that acknowledges before its disk has it is caught on six nodes', async () => {
     const plant = plantOf('R07')
     if (!plant) throw new Error('no R07')
-    const list = [{atMs: 2_500, do: 'power-loss-all', downMs: 100} as const, ...sixNodes().list]
-    const schedule = {...sixNodes(), list: list.sort((a, b) => a.atMs - b.atMs)}
-    const {violations} = await runSchedule({schedule, parts: planted(plant), eventsMax: 200_000})
-    expect(plant.caughtInSim).toContain(violations[0]?.check)
-  }, 60_000)
+    let caughtBy: string | undefined
+    // The power has to fail between an answer and its sync; any change of the broker moves those moments.
+    for (let atMs = 2_500; atMs < 3_500 && caughtBy === undefined; atMs += 70) {
+      const list = [{atMs, do: 'power-loss-all', downMs: 100} as const, ...sixNodes().list]
+      const schedule = {...sixNodes(), list: list.sort((a, b) => a.atMs - b.atMs)}
+      const {violations} = await runSchedule({schedule, parts: planted(plant), eventsMax: 200_000})
+      caughtBy = violations[0]?.check
+    }
+    expect(plant.caughtInSim).toContain(caughtBy)
+  }, 240_000)
 })

@@ -9,7 +9,7 @@ import {change, METADATA} from '../judge/evidence.ts'
  * Runs one step on a cluster in which n1 led when it was asked for, and n2 had taken over when it was cut off or
  * paused. Nothing changes any more. Gives what the lab compared itself.
  */
-async function judged({run}: Lab, title: string): Promise<Record<string, boolean | undefined>> {
+async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Promise<Record<string, unknown>> {
   const changes = [
     change(1, {role: 'leader', term: 3, atMs: 10}),
     change(2, {role: 'leader', term: 4, atMs: 80}),
@@ -19,11 +19,12 @@ async function judged({run}: Lab, title: string): Promise<Record<string, boolean
   const ordered = {atMs: 100, doneAtMs: 101, did: [], lines: [], next: [], undo: async () => ordered}
   const order = async () => ordered
   const node = {id: 1, isolate: order, pause: order, resume: order}
-  const found: Record<string, boolean | undefined> = {}
+  const found: Record<string, unknown> = {}
   const seen = async <T>(fact: Fact<T>) => (typeof fact === 'function' ? fact(state) : undefined) || undefined
   const trial = {
     cluster: {
       patienceMs: 1,
+      checksQuorum,
       nodes: [node],
       leader: async () => node,
       seen,
@@ -34,6 +35,9 @@ async function judged({run}: Lab, title: string): Promise<Record<string, boolean
     check: Object.assign(async () => [], {
       that: (what: string, holds: boolean | undefined) => {
         found[what] = holds
+      },
+      notApplicable: (what: string) => {
+        found[what] = 'n/a'
       },
     }),
     step: async (name: string, step: () => Promise<unknown>) => {
@@ -55,6 +59,15 @@ describe('suites whose leader changed between the question for it and what was d
 
   it('raft: another led already when it was paused', async () => {
     expect(await judged(raft, 'a leader paused, deposed, resumed')).toEqual({'another leads while it sleeps': true})
+  })
+})
+
+describe('network, on an engine whose leaders do not check their quorum', () => {
+  it.each([
+    ['leader cut off, clients reach it', 'the one that is cut off leads no more'],
+    ['leader hears nobody', 'a leader that hears nobody makes way'],
+  ])('%s: it need not step down', async (step, check) => {
+    expect(await judged(network, step, {checksQuorum: false})).toEqual({[check]: 'n/a'})
   })
 })
 

@@ -12,7 +12,9 @@ import {CONTROL, placesOf, SOUGHT} from '../../src/verify/sought.ts'
 function made(lab: string, step: string | undefined): string[] {
   const source = readFileSync(`labs/${lab}.ts`, 'utf8')
   const parts =
-    step === undefined ? [source] : source.split(/await step\(/).filter(part => part.startsWith(`'${step}'`))
+    step === undefined
+      ? [source]
+      : source.split(/await step\((?:\{title: )?/).filter(part => part.startsWith(`'${step}'`))
   expect(parts, `${lab}: ${step}`).toHaveLength(1)
   const groups = Object.entries({DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS}).flatMap(
     ([name, ids]): readonly string[] => (parts[0].includes(`...${name}`) ? ids : []),
