@@ -16,7 +16,7 @@ import {
 import type {RunRequest} from '../verify/run.ts'
 import {withInvocation} from './spelling.ts'
 import {tildePath} from './status-table.ts'
-import {painted} from './terminal.ts'
+import {painted, terminalColumns} from './terminal.ts'
 
 /** Where a command prints, and how. */
 export interface Screen {
@@ -81,6 +81,7 @@ export class LiveRun {
     return {
       paint: (text, tone) => painted(text, tone, this.#screen.colour),
       runPath: tildePath(ownFolder ? this.dir : join(runsRoot(), 'latest')),
+      columns: terminalColumns(),
     }
   }
 

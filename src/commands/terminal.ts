@@ -37,6 +37,11 @@ export function columns(rows: ReadonlyArray<readonly string[]>, right: ReadonlyS
     .join('\n')
 }
 
+/** How wide the terminal is; undefined when the output goes elsewhere, or the terminal does not say. */
+export function terminalColumns(): number | undefined {
+  return (process.stdout.isTTY && process.stdout.columns) || undefined
+}
+
 /** How wide a text is that has to fit any terminal. */
 export const WIDTH = 80
 

@@ -16,7 +16,7 @@ import type {ClusterSpec} from './files/spec.ts'
 import {startingNodes} from './last-heard.ts'
 import type {SupervisorOrder, SupervisorSays} from './main.ts'
 import {type ClusterEntry, type ClusterPlace, connect, readCluster} from './registry.ts'
-import {limited} from './start-limit.ts'
+import {withStartLimit} from './start-limit.ts'
 
 /** How the folder of a scratch cluster is called, in the temporary directory. */
 export const SCRATCH_PREFIX = 'chronik-scratch-'
@@ -85,7 +85,7 @@ export async function dryRun(r: UpRequest): Promise<string[]> {
 
 /** Brings a cluster up: creates it, starts again what was stopped, or finds that it runs. */
 export function up(r: UpRequest, who: Asker): Promise<UpResult> {
-  return limited(r, who, signal => bringUp({...r, signal}, who))
+  return withStartLimit(r, who, signal => bringUp({...r, signal}, who))
 }
 
 async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
@@ -128,7 +128,7 @@ export async function scratch(
   const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
   const order = {...orderOf(request, dir), ownerPid: process.pid}
-  const said = await limited(request, who, signal => startSupervisor(order, {...request, signal}, []))
+  const said = await withStartLimit(request, who, signal => startSupervisor(order, {...request, signal}, []))
   if ('busy' in said) throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `${dir} is in use by pid ${said.busy.pid}.`)
   const client = await SupervisorClient.connect(said.ready.socket, {...who, pid: process.pid})
   return {client, snapshot: await client.snapshot(), dir, tookMs: performance.now() - begun}

@@ -263,7 +263,7 @@ export interface Cluster {
   node(id: NodeId): NodeHandle
   /** The leader of a group (`__raft_metadata/0`), once there is one that serves, and is not one of those excepted. */
   leader(group?: GroupName, except?: readonly NodeHandle[]): Promise<NodeHandle>
-  /** One of its followers, drawn by the seed. */
+  /** One of its followers, drawn by the seed. If clients are given the address of one node alone, it is another. */
   follower(group?: GroupName): Promise<NodeHandle>
   /**
    * The nodes that hold a replica of a group (`__raft_metadata/0`, which all hold): of a topic's, three unless it was

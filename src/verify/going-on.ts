@@ -13,17 +13,15 @@ export function isOfTheCluster(thrown: unknown): boolean {
   return thrown instanceof ChronikError && OF_THE_CLUSTER.includes(thrown.code)
 }
 
-/** Starts every node that is dead. One that crashes at its start is left to the checks. */
-export async function startDead(cluster: Cluster): Promise<void> {
+/**
+ * Undoes what a step that failed has left behind: its faults, and nodes that are dead. One that crashes at its start is
+ * left to the checks.
+ */
+export async function tidyUp(cluster: Cluster): Promise<void> {
+  await cluster.heal()
   await cluster.start().catch((error: Partial<ChronikError>) => {
     if (error.code !== 'CHRONIK_NODE_FAILED') throw error
   })
-}
-
-/** Undoes what a step that failed has left behind: its faults, and nodes that are dead. */
-export async function tidyUp(cluster: Cluster): Promise<void> {
-  await cluster.heal()
-  await startDead(cluster)
 }
 
 /** The title of the verdict on a wait that ran out. */

@@ -32,6 +32,8 @@ export interface HostRequest {
   settings?: Record<string, number | string>
   /** The program that is put on trial. */
   app?: AppSpec & {nemesis?: NemesisSpec}
+  /** The user's limit for the whole run, which replaces the one for the start of a scratch cluster. */
+  withinMs?: number
   failFast: boolean
   /** Keep data and logs of the nodes even when all passed. */
   keepAlways: boolean

@@ -174,7 +174,15 @@ export class LabCluster implements Cluster {
     const up = new Set(this.#snapshot.nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])))
     const others = (await this.replicas(group)).filter(n => n !== leader && up.has(n.id))
     if (others.length === 0) throw new ChronikError('CHRONIK_LAB', EXIT.unknown, `no follower of ${group} is up`)
-    return others[this.#random.below(others.length)]
+    // Without the only node that clients know, writes would stop for a reason that is not the broker's.
+    const spare = others.filter(n => !this.#isOnlyAddress(n.id))
+    const drawn = spare.length > 0 ? spare : others
+    return drawn[this.#random.below(drawn.length)]
+  }
+
+  #isOnlyAddress(id: NodeId): boolean {
+    const {bootstrap, nodes} = this.#snapshot
+    return bootstrap.length === 1 && nodes.some(n => n.id === id && `${n.kafka.host}:${n.kafka.port}` === bootstrap[0])
   }
 
   async replicas(group: GroupName = this.#snapshot.group): Promise<NodeHandle[]> {

@@ -94,6 +94,7 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
     ...(request.only ? {only: request.only} : {}),
     ...(request.settings ? {settings: request.settings} : {}),
     ...(request.app ? {app: request.app} : {}),
+    ...(request.withinMs === undefined ? {} : {withinMs: request.withinMs}),
     failFast: request.failFast ?? false,
     keepAlways: request.keepAlways ?? false,
     who: request.who,

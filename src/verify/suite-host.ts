@@ -17,7 +17,7 @@ import {notApplicable, worst} from '../judge/verdict.ts'
 import {accessTo} from '../supervisor/access.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {connect} from '../supervisor/registry.ts'
-import {FIRST_START_MS} from '../supervisor/start-limit.ts'
+import {startLimitMs} from '../supervisor/start-limit.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 import {scratch} from '../supervisor/up.ts'
 import type {Lab} from './api.ts'
@@ -296,11 +296,10 @@ async function cluster(request: HostRequest, lab: Lab, signal: AbortSignal) {
     return {client, snapshot: await client.snapshot()}
   }
   const nodes = nodesOfScratch(request, lab)
-  const mayBeStuck = request.engine !== undefined && request.engine !== 'embedded'
   return scratch(
     {
       nodes,
-      ...(mayBeStuck && {withinMs: FIRST_START_MS * Math.ceil(nodes / 3)}),
+      withinMs: startLimitMs({engine: request.engine, nodes, typedMs: request.withinMs}),
       ...(request.engine ? {engine: request.engine, engineOptions: request.engineOptions ?? {}} : {}),
       ...(request.plant ? {plant: request.plant} : {}),
       ...(request.powerLoss ? {disk: 'lossy' as const} : {}),

@@ -6,7 +6,7 @@ import type {About, EvidenceSet, WindowRecord} from '../judge/evidence.ts'
 import {fail, type Judgement, notApplicable, unknown, type Verdict, worst, worstOfStep} from '../judge/verdict.ts'
 import type {App, Check, Cluster, Load, Topics, Trial} from './api.ts'
 import type {EvidenceBook, Mark} from './evidence-book.ts'
-import {hasLeader, isOfTheCluster, SEEN_IN_TIME, startDead, tidyUp, waitedInVain} from './going-on.ts'
+import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './going-on.ts'
 import type {HostLine, NumberedVerdict, StepReport} from './host-protocol.ts'
 import {NotSeen} from './lab-cluster.ts'
 import {inPlace, messageInPlace} from './lab-place.ts'
@@ -154,7 +154,7 @@ export class TrialRun implements Trial {
   }
 
   async #run(title: string, run: () => Promise<unknown>, needsLeader: boolean): Promise<void> {
-    this.#goOn()
+    this.#throwIfStopped()
     if (this.#only && !this.#only.includes(title)) return
     const failed = this.#goesOn && this.#lastRun?.result === 'fail' ? this.#lastRun : undefined
     if (failed && !(await this.#mayFollow(failed, needsLeader))) return this.#leaveOut(title, failed)
@@ -184,7 +184,7 @@ export class TrialRun implements Trial {
     const step = this.#begin(title)
     const seen = `no leader since step ${failed.number}`
     const judgement = unknown({expected: 'a leader to begin with', seen, because: 'the step was left out'})
-    this.#add({...this.#own(title), ...judgement, isCertain: true})
+    this.#add({...this.#own(title), ...judgement, onAnyMachine: true})
     this.#finish(step)
   }
 
@@ -224,7 +224,7 @@ export class TrialRun implements Trial {
       title: thrown instanceof NotSeen ? SEEN_IN_TIME : this.#goesOn ? 'the step runs to its end' : 'the lab goes on',
       again: this.#again,
       ...judgement,
-      isCertain: isMistakeOfLab(thrown),
+      onAnyMachine: isMistakeOfLab(thrown),
     })
   }
 
@@ -248,10 +248,8 @@ export class TrialRun implements Trial {
 
   async #judgeRestart(): Promise<void> {
     const {cluster} = this
-    // The lab may have left links cut.
-    await cluster.heal()
     const orderedMs = this.now()
-    await startDead(cluster)
+    await tidyUp(cluster)
     await cluster.seen(s => s.changes.some(c => c.role === 'leader' && c.atMs > orderedMs), {
       withinMs: cluster.patienceMs,
     })
@@ -285,7 +283,7 @@ export class TrialRun implements Trial {
         seen: orders.join(', '),
         because: 'what came of it is not known: await it',
       }),
-      isCertain: true,
+      onAnyMachine: true,
     })
   }
 
@@ -321,7 +319,7 @@ export class TrialRun implements Trial {
         const found = compared(a, b)
         const because = found.because && `${found.because}${inPlace()}`
         const isMistake = (notAValue(a) ?? notAValue(b)) !== undefined
-        return this.#add({...this.#own(title), ...found, because, isCertain: isMistake})
+        return this.#add({...this.#own(title), ...found, because, onAnyMachine: isMistake})
       },
       that: (title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}) => {
         const expected = shown(o?.expected ?? 'true')
@@ -331,7 +329,7 @@ export class TrialRun implements Trial {
         const unfit = Array.isArray(holds) ? 'was given a list: say what has to hold of it' : notAValue(holds)
         const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? 'it could not be seen' : ''
         const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
-        return this.#add({...this.#own(title), result, expected, seen, because, isCertain: unfit !== undefined})
+        return this.#add({...this.#own(title), result, expected, seen, because, onAnyMachine: unfit !== undefined})
       },
       notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
       history: (title: string) => {
@@ -396,11 +394,11 @@ export class TrialRun implements Trial {
     return verdict
   }
 
-  /** `isCertain`: what is unknown would be so on every machine, such as through a mistake in the lab. */
-  #add({isCertain = false, ...found}: Verdict & {isCertain?: boolean}): Verdict {
+  /** `onAnyMachine`: a busy machine is not why it is unknown. A mistake in the lab is such a case. */
+  #add({onAnyMachine = false, ...found}: Verdict & {onAnyMachine?: boolean}): Verdict {
     // Checks of chronik's own say themselves what they lacked.
     const noMajority = found.check === 'E' || found.check === 'H' ? this.#book.noMajority : undefined
-    const why = found.result === 'unknown' && !isCertain ? (noMajority ?? this.#busy()) : undefined
+    const why = found.result === 'unknown' && !onAnyMachine ? (noMajority ?? this.#busy()) : undefined
     const verdict = why === undefined ? found : {...found, because: `${found.because}; ${why}`}
     if (this.#over) return verdict
     const step = this.#open ?? this.#begin(this.#title, true)
@@ -444,7 +442,7 @@ export class TrialRun implements Trial {
     this.#stepOver?.({passed: report.result === 'pass'})
   }
 
-  #goOn(): void {
+  #throwIfStopped(): void {
     if (this.signal.aborted || this.#over) throw new LabStopped('interrupted')
     if (this.#failFast && this.verdicts.some(v => v.result === 'fail')) throw new LabStopped('a check failed')
   }

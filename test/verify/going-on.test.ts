@@ -86,6 +86,12 @@ describe('a lab that goes on', () => {
     await expect(trialOf().trial.step('first', () => Promise.reject(error))).rejects.toBe(error)
   })
 
+  it('and so does one in a step that has failed already', async () => {
+    const {trial, fails} = trialOf()
+    const error = new Error('no room for the copy of a disk')
+    await expect(trial.step('first', () => fails().then(() => Promise.reject(error)))).rejects.toBe(error)
+  })
+
   it('any other lab is ended by a wait that runs out', async () => {
     await expect(trialOf({goesOn: false}).trial.step('first', runsOut)).rejects.toThrow(/not seen within/)
   })

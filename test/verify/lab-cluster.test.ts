@@ -118,3 +118,31 @@ describe('a node that opens its groups one after the other', () => {
     expect(() => node.opened).toThrow('no copy of n1 was taken: n1.disk() comes first')
   })
 })
+
+describe('the follower that a lab is given', () => {
+  /** Whom twenty seeds draw, where n1 leads and clients are given these addresses. */
+  async function drawn(bootstrap: string[], up = [1, 2, 3]): Promise<number[]> {
+    const nodes = [1, 2, 3].map(id => ({id, state: up.includes(id) ? 'up' : 'killed', kafka: {host: 'h', port: id}}))
+    const snapshot = {engine: 'embedded', group: METADATA, nodes, bootstrap} as ClusterSnapshot
+    const leads = group({role: 'leader', serving: true, voters: [1, 2, 3]})
+    const client = {ask: async () => [reading(1, {groups: [leads]})]} as unknown as SupervisorClient
+    const {signal} = new AbortController()
+    const found = new Set<number>()
+    for (let seed = 1; seed <= 20; seed++) {
+      const book = new EvidenceBook(() => performance.now())
+      found.add(
+        (await new LabCluster({client, snapshot, book, runDir: '/', seed, signal, isScratch: true}).follower()).id,
+      )
+    }
+    return [...found].sort()
+  }
+
+  it('is any, where clients know all nodes', async () => {
+    expect(await drawn(['h:1', 'h:2', 'h:3'])).toEqual([2, 3])
+  })
+
+  it('is not the only node that clients know, unless there is no other', async () => {
+    expect(await drawn(['h:2'])).toEqual([3])
+    expect(await drawn(['h:2'], [1, 2])).toEqual([2])
+  })
+})

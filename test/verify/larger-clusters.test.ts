@@ -30,6 +30,7 @@ function five(orders: Record<number, Partial<GroupState>>) {
       engine: 'embedded',
       group: METADATA,
       nodes: NODES.map(id => ({id, state: 'up', incarnation: `new${id}`})),
+      bootstrap: NODES.map(id => `localhost:${9_091 + id}`),
     } as ClusterSnapshot,
     book,
     runDir: '/',

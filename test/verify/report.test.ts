@@ -80,6 +80,16 @@ describe('terminal', () => {
     expect(later.filter(line => line.length > 160)).toEqual([])
   })
 
+  it('on a narrow terminal what was found goes on below in whole words; commands stay on one line', () => {
+    const wide = reportLines(sample('fail'), look)
+    const narrow = reportLines(sample('fail'), {...look, columns: 60})
+    const words = (lines: string[]): string[] => lines.join(' ').split(/ +/)
+    expect(words(narrow)).toEqual(words(wide))
+    const findings = narrow.filter(line => /^(FAIL|\?{4}|First| )/.test(line) && !line.startsWith('      see'))
+    expect(findings.filter(line => line.length > 60)).toEqual([])
+    expect(narrow).toContain(wide.find(line => line.startsWith('      see')))
+  })
+
   it('an interrupted run says where, and what is left', () => {
     const report: Report = {...sample('pass'), interrupted: true, interruptedIn: 2, exitCode: 130}
     expect(interruptedLine(report, look)).toBe(

@@ -4,7 +4,7 @@ import {BaseCommand} from '../base.ts'
 import {reportedRun} from '../reported-run.ts'
 import {withInvocation} from '../spelling.ts'
 import {tildePath} from '../status-table.ts'
-import {painted} from '../terminal.ts'
+import {painted, terminalColumns} from '../terminal.ts'
 
 export default class ReportShow extends BaseCommand {
   static override summary = 'Print the report of a run. RUN is latest, an id or its beginning, or a folder.'
@@ -19,6 +19,7 @@ export default class ReportShow extends BaseCommand {
       for (const line of reportLines(run.report, {
         paint: (text, tone) => painted(text, tone, this.colour),
         runPath: tildePath(run.dir),
+        columns: terminalColumns(),
       }))
         this.out(withInvocation(line))
     return EXIT.ok

@@ -28,7 +28,7 @@ export const oneLeaderATerm: Check = {
       return pass({expected, seen: `${count(leaders.size, 'leadership')} seen, each of another term`})
     return fail({
       expected,
-      seen: some([...new Set(twice.map(([a, b]) => `${changeWords(a)} and n${b.node}`))]),
+      seen: some(distinct(twice.map(([a, b]) => `${changeWords(a)} and n${b.node}`))),
       nodes: distinct(twice.flatMap(([a, b]) => [a.node, b.node])),
       cites: twice.flatMap(pair => pair.map(c => changeCite(c))),
     })

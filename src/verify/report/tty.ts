@@ -15,6 +15,8 @@ export interface Look {
   paint(text: string, tone: Tone): string
   /** The run folder as it is typed. */
   runPath: string
+  /** How wide the terminal is. Undefined for a file or a pipe, where each finding stays on one line. */
+  columns?: number
 }
 
 const WORD: Record<Result, [string, Tone]> = {
@@ -71,7 +73,19 @@ export function stepLines(step: StepReport, look: Look, first: NumberedVerdict |
     const line = `${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  ${checks.padEnd(12)}${seconds(step.tookMs).padEnd(8)}${oneLine(step.note)}`
     return [`${look.paint(word, tone)}  ${line.trimEnd()}`]
   }
-  return bad.flatMap(v => (v === first ? verdictLines(v, look) : [verdictLine(v, look, first !== undefined)]))
+  return bad.flatMap(v => (v === first ? verdictLines(v, look) : verdictLine(v, look, first !== undefined)))
+}
+
+/** `text` behind `head`, which is `indent` columns wide. What the terminal would break goes on below, in whole words. */
+function fitted(head: string, indent: number, text: string, {columns}: Look): string[] {
+  if (columns === undefined || indent + text.length <= columns) return [`${head}${text}`]
+  const rows: string[] = []
+  for (const word of text.split(/ +/)) {
+    const last = rows.at(-1)
+    if (last !== undefined && indent + last.length + 1 + word.length <= columns) rows[rows.length - 1] += ` ${word}`
+    else rows.push(word)
+  }
+  return rows.map((row, i) => `${i === 0 ? head : ' '.repeat(indent)}${row}`)
 }
 
 function foundWords({because, check, expected, result, seen}: NumberedVerdict): string {
@@ -81,15 +95,19 @@ function foundWords({because, check, expected, result, seen}: NumberedVerdict): 
 }
 
 function verdictLines(v: NumberedVerdict, look: Look): string[] {
-  if (v.lines.length === 0) return [verdictLine(v, look, false)]
-  return [`${headOf(v, look)}${titleAndNodes(v)}`, ...v.lines.map(l => shownLine(l, look))]
+  if (v.lines.length === 0) return verdictLine(v, look, false)
+  return [...headed(v, titleAndNodes(v), look), ...v.lines.flatMap(l => shownLine(l, look))]
 }
 
 /** `isShort`: something failed before, so that this one is only named. */
-function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string {
-  if (v.result === 'fail' && v.lines.length > 0) return `${headOf(v, look)}${titleAndNodes(v)}`
-  const found = foundWords(v)
-  return `${headOf(v, look)}${oneLine(v.title).padEnd(44)} ${isShort ? shortened(found) : oneLine(found)}`
+function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string[] {
+  if (v.result === 'fail' && v.lines.length > 0) return headed(v, titleAndNodes(v), look)
+  const found = isShort ? shortened(foundWords(v)) : oneLine(foundWords(v))
+  const title = oneLine(v.title)
+  const lines = headed(v, `${title.padEnd(44)} ${found}`, look)
+  if (lines.length === 1) return lines
+  const indent = indentOf(v)
+  return [...headed(v, title, look), ...fitted(' '.repeat(indent), indent, found, look)]
 }
 
 /** Ends behind a whole word; the report has the rest. */
@@ -98,9 +116,13 @@ function shortened(text: string): string {
   return `${oneLine(text.slice(0, text.lastIndexOf(' ', SHORT)).slice(0, SHORT))} …`
 }
 
-function headOf(v: NumberedVerdict, look: Look): string {
+function headed(v: NumberedVerdict, text: string, look: Look): string[] {
   const [word, tone] = WORD[v.result]
-  return `${look.paint(word, tone)}  ${v.number}  `
+  return fitted(`${look.paint(word, tone)}  ${v.number}  `, indentOf(v), text, look)
+}
+
+function indentOf(v: NumberedVerdict): number {
+  return `FAIL  ${v.number}  `.length
 }
 
 function titleAndNodes(v: NumberedVerdict): string {
@@ -109,8 +131,11 @@ function titleAndNodes(v: NumberedVerdict): string {
   return `${oneLine(v.title)}${v.nodes.length > 0 ? `   ${v.nodes.map(n => `n${n}`).join(' ')}` : ''}`
 }
 
-function shownLine({label, text}: NumberedVerdict['lines'][number], look: Look): string {
-  return `      ${oneLine(label).padEnd(5)} ${oneLine(atRun(text, look.runPath))}`
+function shownLine({label, text}: NumberedVerdict['lines'][number], look: Look): string[] {
+  const head = `      ${oneLine(label).padEnd(5)} `
+  const shown = oneLine(atRun(text, look.runPath))
+  // A command stays whole, so that it can be copied.
+  return label === 'see' ? [`${head}${shown}`] : fitted(head, head.length, shown, look)
 }
 
 /** Where to begin, after a run in which more than one check did not pass. */
@@ -120,10 +145,9 @@ function beginHere(report: Report, look: Look): string[] {
   const shows = first.lines.filter(l => l.label === 'cause' || l.label === 'see')
   const found = shows.length > 0 ? shows : firstWithItsText(first.lines)
   const {failed} = report.counts
-  return [
-    `First ${failed > 1 ? `of ${failed} failures` : 'failure'}: ${first.number}  ${titleAndNodes(first)}${first.lines.length > 0 ? '' : `   ${oneLine(foundWords(first))}`}`,
-    ...found.map(l => shownLine(l, look)),
-  ]
+  const which = `${failed > 1 ? `of ${failed} failures` : 'failure'}: ${first.number}  ${titleAndNodes(first)}`
+  const what = first.lines.length > 0 ? '' : `   ${oneLine(foundWords(first))}`
+  return [...fitted('First ', 6, `${which}${what}`, look), ...found.flatMap(l => shownLine(l, look))]
 }
 
 /** The first line, and those below it that belong to it: they have no label. */
@@ -149,7 +173,9 @@ function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
 
 /** What follows the last step. */
 export function afterSteps(report: Report, look: Look): string[] {
-  const findings = (report.findings ?? []).map(text => `${look.paint('NOTE', 'warn')}  ${oneLine(text)}`)
+  const findings = (report.findings ?? []).flatMap(text =>
+    fitted(`${look.paint('NOTE', 'warn')}  `, 6, oneLine(text), look),
+  )
   return [...tableLines(report.table, look), ...findings, ...beginHere(report, look)]
 }
 
