@@ -79,6 +79,9 @@ const ENOUGH = 90
 /** Disks that are so slow that there are always unsynced writes when the power fails. */
 const SLOW_MS = 150
 
+/** How long the records are asked for when a leader has been waited for in vain just before. */
+const LAST_TRY_MS = 2_000
+
 export default lab(
   {
     name: 'recovery',
@@ -304,6 +307,7 @@ export default lab(
       await allBack()
     }
 
+    let hasNoLeader = false
     await step({title: 'all killed, all restarted', needsLeader: false}, async () => {
       // Only disks of the embedded broker can be made slow.
       if (cluster.losesPower && cluster.crashPoints.length > 0) await powerLost((await cluster.until(byLed, within))[0])
@@ -313,6 +317,7 @@ export default lab(
       // Counted from the start: while the nodes were killed one after the other, the last ones may have elected a
       // leader that died, too.
       const elected = await cluster.seen(electedAfter(started, []), within)
+      hasNoLeader = !elected
       if (elected) {
         await load.acknowledged(20, {...within, what: 'after the restart of all'})
         await allBack()
@@ -343,8 +348,8 @@ export default lab(
     })
 
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
-      const committed = await committedOne()
-      const history = await load.stop()
+      const committed = !hasNoLeader && (await committedOne())
+      const history = await load.stop(hasNoLeader ? {withinMs: LAST_TRY_MS} : undefined)
       const verdicts = await check(...HISTORY_CHECKS)
       if (noGroups === undefined) await check('group-offsets-kept')
       else check.notApplicable('an offset that a group committed is never older later', noGroups)

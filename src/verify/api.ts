@@ -407,8 +407,9 @@ export interface Load {
   stoodMs(sinceMs: number): number | undefined
   /**
    * Stops writing, reads every partition from its start to its high watermark, looks on the disks for what is missing.
+   * What is not read within `withinMs` (8 s) is unknown.
    */
-  stop(): Promise<History>
+  stop(o?: {withinMs: number}): Promise<History>
 }
 
 export interface Check {

@@ -36,5 +36,9 @@ export function waitedInVain(step: StepReport): boolean {
 /** Does a node lead the metadata group? One look without a wait accuses nobody: a step that is left out is unknown. */
 export async function hasLeader(cluster: Cluster, {waits}: {waits: boolean}): Promise<boolean> {
   const leads = (s: ClusterState): boolean => s.readings.some(r => s.of(r.node)?.serving)
-  return (await cluster.seen(leads, {withinMs: waits ? cluster.patienceMs : 0})) === true
+  // Nobody starts a node that has crashed again while this waits.
+  const isHopeless = ({snapshot: {nodes, quorum}}: ClusterState): boolean =>
+    nodes.filter(n => n.state !== 'CRASHED').length < quorum
+  const outcome = (s: ClusterState) => (isHopeless(s) ? 'no majority' : leads(s))
+  return (await cluster.seen(outcome, {withinMs: waits ? cluster.patienceMs : 0})) === true
 }

@@ -171,7 +171,7 @@ const load: Rules<Load> = {
   leaveOpen: {},
   committed: {n: count, o: within},
   stoodMs: {sinceMs: number},
-  stop: {},
+  stop: {o: within.optional()},
 }
 
 const topics: Rules<Topics> = {

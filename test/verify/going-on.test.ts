@@ -1,7 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import type {App, Cluster, Load, Topics} from '../../src/verify/api.ts'
+import type {App, Cluster, ClusterState, Load, Topics} from '../../src/verify/api.ts'
 import {EvidenceBook} from '../../src/verify/evidence-book.ts'
+import {hasLeader} from '../../src/verify/going-on.ts'
 import {NotSeen} from '../../src/verify/lab-cluster.ts'
 import {TrialRun} from '../../src/verify/trial.ts'
 import {about} from '../judge/evidence.ts'
@@ -95,4 +96,18 @@ describe('a lab that goes on', () => {
   it('any other lab is ended by a wait that runs out', async () => {
     await expect(trialOf({goesOn: false}).trial.step('first', runsOut)).rejects.toThrow(/not seen within/)
   })
+})
+
+it.each([
+  [['up', 'up', 'CRASHED'], 'waits on'],
+  [['up', 'CRASHED', 'CRASHED'], 'gives up'],
+])('with nodes that are %s and no leader, the wait for one %s', async (states, does) => {
+  const state = {snapshot: {quorum: 2, nodes: states.map(state => ({state}))}, readings: []} as unknown as ClusterState
+  let did = ''
+  const seen = async (fact: (s: ClusterState) => unknown): Promise<unknown> => {
+    did = fact(state) ? 'gives up' : 'waits on'
+    return fact(state) || undefined
+  }
+  expect(await hasLeader({seen} as unknown as Cluster, {waits: true})).toBe(false)
+  expect(did).toBe(does)
 })

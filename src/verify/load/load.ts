@@ -304,17 +304,17 @@ export class SteadyLoad implements Load {
     return longest
   }
 
-  async stop(): Promise<History> {
+  async stop({withinMs} = {withinMs: DRAIN_WITHIN_MS}): Promise<History> {
     this.#stopping = true
-    await Promise.all([this.#transactions?.end(), this.#table?.end(DRAIN_WITHIN_MS)])
+    await Promise.all([this.#transactions?.end(), this.#table?.end(withinMs)])
     await this.#halt()
     const {history} = this.#world
     if (this.#clients) {
       await Promise.all([
-        ...this.#acknowledgedOn.map((_, partition) => this.#drain(partition)),
-        ...this.#groups.map(group => group.stop(DRAIN_WITHIN_MS)),
+        ...this.#acknowledgedOn.map((_, partition) => this.#drain(partition, withinMs)),
+        ...this.#groups.map(group => group.stop(withinMs)),
         this.#transactions?.drain(),
-        this.#table?.drain(DRAIN_WITHIN_MS),
+        this.#table?.drain(withinMs),
       ])
       const missing = readHistory(history.operations).anomalies.filter(
         a => a.kind === 'lost-write' || a.kind === 'unseen',
@@ -442,11 +442,11 @@ export class SteadyLoad implements Load {
   }
 
   /** Everything that the load may have written to one partition, up to the high watermark. */
-  #drain(partition: number): Promise<void> {
+  #drain(partition: number, withinMs: number): Promise<void> {
     const {history, now, signal} = this.#world
     const world = {history, now, signal, clients: this.#clients as KafkaClients}
     const place = {topic: this.#topic, partition, from: this.#begins[partition] ?? 0}
-    return drain(world, place, {withinMs: DRAIN_WITHIN_MS})
+    return drain(world, place, {withinMs})
   }
 
   async #waitFor(done: () => boolean, withinMs: number): Promise<void> {

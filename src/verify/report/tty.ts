@@ -76,7 +76,7 @@ export function stepLines(step: StepReport, look: Look, first: NumberedVerdict |
   return bad.flatMap(v => (v === first ? verdictLines(v, look) : verdictLine(v, look, first !== undefined)))
 }
 
-/** `text` behind `head`, which is `indent` columns wide. What the terminal would break goes on below, in whole words. */
+/** `text` behind `head`, which is `indent` columns wide. What does not fit goes on below, in whole words. */
 function fitted(head: string, indent: number, text: string, {columns}: Look): string[] {
   if (columns === undefined || indent + text.length <= columns) return [`${head}${text}`]
   const rows: string[] = []
