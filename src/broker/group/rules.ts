@@ -38,5 +38,5 @@ export const defaultGroupRules: GroupRules = {
   listed: add => add(),
   snapshotOf: state => state,
   core: options => options,
-  tailBytesMax: () => 8 * 1024 * 1024,
+  tailBytesMax: () => 2 * 1024 * 1024,
 }

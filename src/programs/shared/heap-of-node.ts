@@ -1,12 +1,45 @@
-import {setFlagsFromString} from 'node:v8'
+import {getHeapStatistics, setFlagsFromString} from 'node:v8'
+import {runInNewContext} from 'node:vm'
+
+/** A node is busy when its buffers have grown or shrunk by `BUSY_BYTES` since the last look. */
+const LOOK_MS = {busy: 50, quiet: 250}
+const BUSY_BYTES = 32 * 1024
+const DEAD_BYTES_MIN = 4 * 1024 * 1024
 
 /**
- * A broker's objects are small and die young, but the buffers that they hold are large. A young generation that stays
- * small frees those buffers soon; an old generation with room to grow is seldom collected under load.
+ * An old generation with room to grow is seldom collected for the sake of its objects. The size of the young one has to
+ * be given at the start (engines/embedded.ts).
  *
  * To be called after the start: V8 refuses cached bytecode once a flag has changed, also that of Node.js itself.
  */
 export function sizeHeapOfNode(): void {
-  setFlagsFromString('--semi-space-growth-factor=1')
   setFlagsFromString('--heap-growing-percent=300')
+  collectOldBuffers()
+}
+
+/**
+ * Records that waited for a disk or a follower have reached the old generation, where V8 lets 64 MB of dead buffers
+ * gather before it looks. Here it is made to look after 4 MB, or later when a large heap makes looking dear.
+ */
+function collectOldBuffers(): void {
+  let collect: (() => void) | undefined
+  let leastBytes = Number.POSITIVE_INFINITY
+  let lastBytes = 0
+  const look = (): void => {
+    const {external_memory: bytes, used_heap_size: heapBytes} = getHeapStatistics()
+    const isBusy = Math.abs(bytes - lastBytes) > BUSY_BYTES
+    setTimeout(look, isBusy ? LOOK_MS.busy : LOOK_MS.quiet).unref()
+    lastBytes = bytes
+    leastBytes = Math.min(leastBytes, bytes)
+    if (bytes - leastBytes < Math.max(DEAD_BYTES_MIN, heapBytes / 3)) return
+    collect ??= collector()
+    collect()
+    leastBytes = Number.POSITIVE_INFINITY
+  }
+  look()
+}
+
+function collector(): () => void {
+  setFlagsFromString('--expose-gc')
+  return runInNewContext('gc') as () => void
 }
