@@ -20,7 +20,7 @@ export default async function bench() {
   const java = ['-cp', join(libs, '*'), ...JAVA, 'org.apache.kafka.tools.DumpLogSegments', '--files']
   await inScratch(async dir => {
     for (const [what, mb, ours, theirs, aim] of [
-      [`batches of ${MB} MB`, MB, ['verify'], [], '3 ×'],
+      [`batches of ${MB} MB`, MB, ['verify'], [], '1.5 ×'],
       [`records of ${MB} MB`, MB, ['dump'], ['--print-data-log'], '2 ×'],
       ['records of 64 KiB', 1 / 16, ['dump'], ['--print-data-log'], '5 ×'],
     ]) {

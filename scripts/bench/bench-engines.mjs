@@ -234,7 +234,7 @@ function table(seen) {
       row(
         `  ${figures === ours ? 'embedded, relays' : 'embedded, direct'}`,
         `${latency(figures, shown(figures, what, perSecond))} = ${times(figures, flush, what)} synced, ${times(figures, kafka, what)} not synced`,
-        load.partitions === 6 ? (load.bytes === 100 ? '4 × and 2 ×' : '4 × and 1.2 ×') : '',
+        load.partitions === 6 && load.bytes === 100 ? '1.5 × not synced' : '',
       )
     row('  Kafka, flush.messages=1', latency(flush, shown(flush, what, perSecond)))
     row('  Kafka', latency(kafka, shown(kafka, what, perSecond)))
@@ -243,7 +243,7 @@ function table(seen) {
     row(
       `one write of 100 B at a time, ${UNLOADED_PER_SECOND}/s: ${what.slice(-3)}`,
       SETUPS.map(({name}) => `${name} ${shown(seen.get(name), what, ms)}`).join('; '),
-      what === 'unloaded p50' ? 'under 2.5 ms' : '',
+      what === 'unloaded p99' ? "below Kafka's" : '',
     )
   for (const what of ['memory, idle', 'memory, after the load'])
     row(

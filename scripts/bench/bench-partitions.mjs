@@ -1,10 +1,11 @@
 // `npm run bench -- partitions`: how soon many partitions with three replicas are served, beside Apache Kafka in the same
-// run: after they were created, after `down` and `up`, and after all nodes were killed and started. Served means that
+// run: after they were created, after `up` of the stopped cluster, and after all nodes were killed and started. Served means that
 // every partition has a leader, which tells where its log ends. --count N partitions (1,000), --runs N rounds (1).
 import {areServed} from './kafka-wire.mjs'
 import {bootstrapsOf, chronikPath, ended, largestMegabytes, median, row, until, withCluster} from './measure.mjs'
 
 const SETUPS = {embedded: [], Kafka: ['--engine', 'kafka']}
+const AIMS = {created: '2 ×', 'up again': '5 s for 1,000'}
 const TOPIC = 'many'
 const WITHIN_MS = 300_000
 
@@ -22,7 +23,7 @@ export default async function partitions({count = 1_000, runs = 1} = {}) {
     const unit = what === 'memory of the largest node' ? 'MB' : 's'
     const shown = n => (n === undefined ? '-' : `${n.toFixed(unit === 's' ? 1 : 0)} ${unit}`)
     const ratio = ours === undefined || theirs === undefined ? '-' : `${(theirs / ours).toFixed(1)} ×`
-    row(`${count} partitions, ${what}`, `${shown(ours)}, Kafka ${shown(theirs)}: ${ratio}`)
+    row(`${count} partitions, ${what}`, `${shown(ours)}, Kafka ${shown(theirs)}: ${ratio}`, AIMS[what])
   }
 }
 
@@ -33,21 +34,21 @@ function add(figures, what, name, n) {
 }
 
 async function measured(here, count, tell) {
-  /** Seconds from the first order until every partition is served. */
-  const timed = async (what, ...orders) => {
+  const order = (...words) =>
+    ended(process.execPath, [chronikPath, ...words, ...here, '--timeout', `${WITHIN_MS / 1_000}s`], WITHIN_MS)
+  /** Seconds from the order until every partition is served. */
+  const timed = async (what, ...words) => {
     const begun = performance.now()
-    for (const order of orders) {
-      const words = [...order, ...here, '--timeout', `${WITHIN_MS / 1_000}s`]
-      await ended(process.execPath, [chronikPath, ...words], WITHIN_MS)
-    }
+    await order(...words)
     const [bootstrap] = bootstrapsOf(here)
     const served = () => areServed(bootstrap, TOPIC, count).catch(() => false)
     await until(`${count} partitions served`, served, WITHIN_MS)
     tell(what, (performance.now() - begun) / 1_000)
   }
-  const create = ['topic', 'create', TOPIC, '--partitions', `${count}`, '--replication-factor', '3']
-  await timed('created', create)
+  await timed('created', 'topic', 'create', TOPIC, '--partitions', `${count}`, '--replication-factor', '3')
   tell('memory of the largest node', largestMegabytes(here))
-  await timed('down and up', ['cluster', 'down'], ['cluster', 'up'])
-  await timed('all killed and started', ['kill', '--all'], ['start'])
+  tell('down', (await order('cluster', 'down')).ms / 1_000)
+  await timed('up again', 'cluster', 'up')
+  await order('kill', '--all')
+  await timed('started after a kill of all', 'start')
 }

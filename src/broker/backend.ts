@@ -172,18 +172,21 @@ export interface QuorumView {
   epoch: Term
   /** The index after the last committed one. */
   highWatermark: number
-  voters: Array<{
-    node: NodeId
-    /** 16 bytes, hex; all 0 until the node has registered. */
-    directoryId: string
-    end: number
-    /**
-     * Milliseconds since it was last heard from and known to have the leader's whole log; undefined: not since this
-     * leader began.
-     */
-    heardAgoMs?: number
-    caughtUpAgoMs?: number
-  }>
+  voters: QuorumMember[]
+  observers: QuorumMember[]
+}
+
+export interface QuorumMember {
+  node: NodeId
+  /** 16 bytes, hex; all 0 until the node has registered. */
+  directoryId: string
+  end: number
+  /**
+   * Milliseconds since it was last heard from and known to have the leader's whole log; undefined: not since this
+   * leader began.
+   */
+  heardAgoMs?: number
+  caughtUpAgoMs?: number
 }
 
 export interface CreateTopic {

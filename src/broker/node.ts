@@ -151,7 +151,7 @@ class Node implements RunningNode {
     this.#machine = new MetadataMachine({
       io,
       node,
-      voters: config.voters,
+      first: config,
       forward: (to, command) => this.#peers.forward(to, command),
       applied: () => {
         this.#topics.reconcile()
@@ -163,7 +163,7 @@ class Node implements RunningNode {
     const {image} = this.#machine
     this.#leaders = new Leaders(
       () => clock.monotonicMs(),
-      () => this.#groups.electionMs,
+      other => this.#groups.silenceMs(other),
     )
     const self = {directoryId: disk.identity.directoryId, incarnation: this.#incarnation}
     this.#peers = new Peers(io, config, self, this.#peerEvents())
@@ -220,6 +220,7 @@ class Node implements RunningNode {
       forwarded: (_from, command) => this.#machine.forwarded(command),
       heartbeat: (from, body) => this.#groups.heartbeat(from, body),
       snapshotSent: (group, to, ok) => this.#groups.snapshotSent(group, to, ok),
+      reached: node => this.#groups.reached(node),
       unreachable: node => this.#groups.unreachable(node),
       refused: node => {
         this.#io.log('INFO', `n${node} closed its connection and refuses a new one: it is dead`)
@@ -278,7 +279,7 @@ class Node implements RunningNode {
       refused: this.#groups.refused,
       image: this.#machine.image,
     })
-    this.#metadata = await openMetadata(this.#io, config.voters, this.#groups, this.#machine)
+    this.#metadata = await openMetadata(this.#io, config, this.#groups, this.#machine)
     const raftPort = await this.#peers.start()
     if (this.#metadata) {
       const limits = connectionLimits(this.#io, this.#facts.openFilesMax)
@@ -367,6 +368,7 @@ class Node implements RunningNode {
     this.#reconfiguration.stop()
     this.#io.log('INFO', 'stopping')
     this.#kafka?.close()
+    this.#groups.standBack()
     await this.#groups.handOver()
     this.#retention?.stop()
     this.#topics.stop()

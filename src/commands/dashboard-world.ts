@@ -3,6 +3,7 @@ import {basename, join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {execa} from 'execa'
 import type {NodeId} from '../base/ids.ts'
+import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
 import {packageRoot} from '../base/package-root.ts'
 import {clockTime} from '../base/units.ts'
@@ -126,7 +127,7 @@ export class DashboardWorld implements World {
 
   async down(client: SupervisorClient): Promise<string> {
     const {stopped} = await takeDown(client, 'stop', DOWN_MS)
-    return `${stopped.map(n => `n${n}`).join(' ')} stopped; ${this.#place.name} is down; its data and ports are kept`
+    return `${nodeNames(stopped)} stopped; ${this.#place.name} is down; its data and ports are kept`
   }
 
   #hereWords(): string[] {

@@ -1,6 +1,7 @@
 import type {Interfaces} from '@oclif/core'
 import {Flags} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../base/errors.ts'
+import {nodeNames} from '../base/node-names.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 import {BaseCommand} from './base.ts'
 import {openSession} from './open-session.ts'
@@ -43,7 +44,7 @@ export default class Dashboard extends BaseCommand {
     }
     const client = await this.supervisor()
     const {stopped} = await takeDown(client, 'stop', this.timeoutMs)
-    const who = stopped.length > 0 ? `${stopped.map(n => `n${n}`).join(' ')} stopped; ` : ''
+    const who = stopped.length > 0 ? `${nodeNames(stopped)} stopped; ` : ''
     this.out(`${who}${place.name} is down; its data and ports are kept`)
     return EXIT.ok
   }

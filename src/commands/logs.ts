@@ -1,6 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
+import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
 import {clockTime} from '../base/units.ts'
 import {snapshotForGroup} from '../contracts/snapshot-for-group.ts'
@@ -36,8 +37,7 @@ export default class Logs extends BaseCommand {
     const all = place.spec.nodes.map(n => n.id)
     const nodes = !who ? all : 'nodes' in who ? who.nodes : await this.byRole(who.role, all, groupOf(flags))
     const strange = nodes.find(id => !all.includes(id))
-    if (strange !== undefined)
-      throw new UsageError(`No node n${strange}: ${place.name} has ${all.map(n => `n${n}`).join(' ')}.`)
+    if (strange !== undefined) throw new UsageError(`No node n${strange}: ${place.name} has ${nodeNames(all)}.`)
     const since = flags.since === undefined ? 0 : sinceWallMs(flags.since, place.dir, Date.now())
     const sources = nodes.map(id => ({
       id,

@@ -119,6 +119,7 @@ function raftOf({raft}: NodeView): string | undefined {
 
 function role(n: NodeView): string {
   if (n.role === undefined) return '-'
+  if (n.observer) return 'observer'
   if (n.role === 'pre-candidate') return 'pre-vote'
   return n.role === 'leader' ? 'LEADER' : n.role
 }
@@ -146,6 +147,7 @@ export function statusJson(s: ClusterSnapshot): Record<string, unknown> {
       state: n.state,
       detail: n.detail,
       role: n.role ?? null,
+      observer: n.observer,
       term: n.term ?? null,
       vote: n.vote ?? null,
       commit: n.commit ?? null,

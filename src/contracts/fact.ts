@@ -77,6 +77,7 @@ export type MembersFact =
   | {fact: 'in no group'; node: NodeId; groups: GroupName[]}
   | {fact: 'data put aside'; node: NodeId; to: string; replaced: boolean}
   | {fact: 'empty disk'; node: NodeId; directoryId: string}
+  | {fact: 'observer of'; node: NodeId; group: GroupName}
   | {fact: 'voter of'; node: NodeId; groups: GroupName[]}
   | ({fact: 'members changed'; node: NodeId; how: string; group: GroupName; voters: NodeId[]; afterMs: number} & Quorum)
 

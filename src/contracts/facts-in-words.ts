@@ -1,5 +1,6 @@
 import {basename} from 'node:path'
 import type {NodeId} from '../base/ids.ts'
+import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
@@ -40,7 +41,7 @@ export function inWords(f: Fact): string[] {
     case 'no quorum':
       return [`${f.running} of ${f.nodes} nodes run: no quorum, which needs ${f.quorum}`]
     case 'condition holds':
-      return [`${f.when} holds of ${names(f.nodes)}`]
+      return [`${f.when} holds of ${nodeNames(f.nodes)}`]
     case 'died at point':
       return [
         `n${f.node} ${f.wasStarted ? 'was started and ' : ''}died at ${f.point} after ${formatDuration(f.afterMs)}`,
@@ -139,11 +140,13 @@ function ofMembers(f: MembersFact): string[] {
       return [`${n}: ${f.replaced ? 'what was on its disk is' : 'its data are'} in ${oneLine(f.to)}`]
     case 'empty disk':
       return [`${n} up with an empty disk, directory ${f.directoryId.slice(0, 8)}`]
+    case 'observer of':
+      return [`${n} is an observer of ${f.group}`]
     case 'voter of':
       return [`${n} is a voter of ${someOf(f.groups)}`]
     case 'members changed':
       return [
-        `${n} ${f.how} after ${f.afterMs} ms: voters of ${f.group} are ${names(f.voters)}, quorum ${f.quorum} of ${f.nodes}`,
+        `${n} ${f.how} after ${f.afterMs} ms: voters of ${f.group} are ${nodeNames(f.voters)}, quorum ${f.quorum} of ${f.nodes}`,
       ]
   }
 }
@@ -201,7 +204,6 @@ function lookAt(node: NodeId, {how, file, at, hit}: Damaged): string[] {
 }
 
 const ms = (time: number): string => `${Math.round(time)} ms`
-const names = (nodes: readonly NodeId[]): string => nodes.map(n => `n${n}`).join(' ')
 const quorumOf = ({quorum, nodes}: {quorum: number; nodes: number}): string => `        quorum ${quorum} of ${nodes}`
 const processOf = ({pid, address}: {pid?: number; address?: string}): string =>
   pid === undefined ? (address ?? '') : `pid ${pid}`

@@ -1,11 +1,12 @@
 import type {NodeId} from '../base/ids.ts'
+import type {FirstMembers} from './first-members.ts'
 import type {ClusterSecurity} from './security.ts'
 
 /**
  * How a node is started: a JSON file (mode 0600) whose path is the program's only argument. The lab writes it before
  * each start; the node never does.
  */
-export interface NodeConfig {
+export interface NodeConfig extends FirstMembers {
   formatVersion: 1
   clusterId: string
   clusterName: string
@@ -39,8 +40,6 @@ export interface NodeConfig {
     /** Its directory id, as far as the lab knows; the cluster's metadata knows better. */
     directoryId?: string
   }>
-  /** The first voters of the metadata group, with this node. */
-  voters: NodeId[]
   /**
    * The file descriptor for one JSON line that says whether the node is ready or refuses to start (`ReadyLine`).
    * Absent: no such line.

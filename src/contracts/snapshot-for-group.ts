@@ -20,6 +20,7 @@ export function snapshotForGroup(
     return {
       ...node,
       role: g?.role,
+      observer: undefined,
       term: g?.term,
       vote: g?.vote,
       commit: g?.commit,

@@ -81,6 +81,8 @@ export interface NodeView {
   /** When `state` last changed (wall clock, ms). */
   sinceWallMs: number
   role?: RoleWord
+  /** It follows without a vote, as most nodes of a large cluster do in the metadata group. */
+  observer?: true
   term?: Term
   vote?: NodeId
   commit?: Index

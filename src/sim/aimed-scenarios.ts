@@ -10,6 +10,7 @@ import {
   readError,
   repair,
 } from './fault-makers.ts'
+import {LARGE} from './large-scenarios.ts'
 import {DRAWN, SCENARIOS, type Scenario} from './scenarios.ts'
 import {between, oneOf, Streams} from './streams.ts'
 
@@ -356,7 +357,7 @@ export const AIMED: readonly Scenario[] = [
   },
 ]
 
-export const ALL_SCENARIOS: readonly Scenario[] = [...SCENARIOS, ...AIMED]
+export const ALL_SCENARIOS: readonly Scenario[] = [...SCENARIOS, ...AIMED, ...LARGE]
 
 export function scenarioNamed(name: string): Scenario | undefined {
   return ALL_SCENARIOS.find(s => s.name === name)

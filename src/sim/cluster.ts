@@ -1,5 +1,6 @@
 import {utf8} from '../base/bytes.ts'
 import type {BrokerParts} from '../broker/parts.ts'
+import {firstMembers} from '../contracts/first-members.ts'
 import {DEFAULT_SETTINGS, type NodeConfig, type NodeIdentity, type NodeSettings} from '../contracts/node-config.ts'
 import {Machine, type MachineEvents} from './machine.ts'
 import {SimNetwork} from './network.ts'
@@ -87,7 +88,7 @@ function configOf(node: number, nodes: number, settings: NodeSettings): NodeConf
         raft: {host: `n${other}`, port: RAFT_PORT},
         kafka: {host: `n${other}`, port: KAFKA_PORT},
       })),
-    voters: all,
+    ...firstMembers(all),
     exitOnStdinEnd: false,
     settings,
   }

@@ -1,6 +1,7 @@
 import {METADATA_GROUP, OFFSETS_TOPIC, TRANSACTIONS_TOPIC} from '../base/ids.ts'
 import {AIMED} from './aimed-scenarios.ts'
 import type {Make, Random} from './fault-makers.ts'
+import {LARGE} from './large-scenarios.ts'
 import {MOVED, placements} from './placements.ts'
 import {
   DELETIONS,
@@ -93,6 +94,9 @@ function* transactions(r: Random, forMs: number): Generator<Scheduled> {
 /** In how many of a thousand seeds nodes starve. */
 const STARVED_PERMILLE = 100
 
+/** In how many the cluster has hundreds of partitions, or more than nine nodes. */
+const LARGE_PERMILLE = 12
+
 /** These names are in three different partitions of `__consumer_offsets`, so each has its own coordinator. */
 const CONSUMER_GROUPS = ['p', 'q', 'r']
 
@@ -161,9 +165,13 @@ export function generate(options: GenerateOptions): Schedule {
   const transacts = chance(streams.of('transactions'), 60) ? TRANSACTIONS : undefined
   const moves = chance(streams.of('placements'), 70) ? PLACEMENTS : undefined
   const ofTopics = compacts ?? transacts ?? moves
-  const scenario = options.scenario ?? byItself ?? (changes ? MEMBERS : (others ?? ofTopics ?? drawn))
+  const l = streams.of('large')
+  const large = options.nodes === undefined && chance(l, LARGE_PERMILLE) ? oneOf(l, LARGE) : undefined
+  const scenario = options.scenario ?? large ?? byItself ?? (changes ? MEMBERS : (others ?? ofTopics ?? drawn))
   const z = streams.of('size')
   const {nodes, topics, timePermille} = sizeOf(options, scenario, r, z)
+  if (scenario.partitions)
+    topics.push({topic: 'wide', partitions: between(l, ...scenario.partitions), replicationFactor: Math.min(3, nodes)})
   const forMs = options.forMs ?? Math.round(((scenario.forMs ?? 20_000) * timePermille) / 1_000)
   const again = Array.from({length: scenario.renews ?? 0}, (_, n) => `again-${n}`)
   const places = topics.flatMap(({topic, partitions}) =>

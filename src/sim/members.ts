@@ -2,6 +2,7 @@ import {utf8} from '../base/bytes.ts'
 import {type GroupName, groupName, type Index, METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import type {Group} from '../broker/group/group.ts'
 import {METADATA_DIR, METADATA_SNAPSHOT_DIR} from '../broker/metadata/open.ts'
+import {isObserver} from '../contracts/first-members.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
 import {REBUILD_FILE, type Rebuild} from '../contracts/rebuild.ts'
 import {giveIdentity, type SimCluster} from './cluster.ts'
@@ -231,7 +232,7 @@ export class SimMembers {
       const leaders = this.#leaders()
       const all = [...this.#groups()].every(name => {
         const group = leaders.get(name)
-        return group && isSettled(group) && !group.voters.includes(id)
+        return group && this.#isSettled(group) && !isMember(group, id)
       })
       return all ? leaders : undefined
     })
@@ -241,9 +242,15 @@ export class SimMembers {
     return this.#until(() => {
       const leaders = this.#leaders()
       const group = leaders.get(METADATA_GROUP)
-      if (!group || !isSettled(group) || !group.voters.includes(id)) return undefined
+      if (!group || !this.#isSettled(group) || !isMember(group, id)) return undefined
       return this.#replicasOf(id).every(name => leaders.get(name)?.voters.includes(id)) ? true : undefined
     })
+  }
+
+  /** No change of its members is under way. Only observers of the metadata stay learners. */
+  #isSettled({name, configuration: {votersOutgoing, learners}}: Group): boolean {
+    const [{config}] = this.#cluster.all
+    return votersOutgoing.length === 0 && learners.every(node => name === METADATA_GROUP && isObserver(config, node))
   }
 
   /** The partitions and their replicas, by the newest metadata that a node has applied. */
@@ -290,8 +297,8 @@ export function hasOrder({disk}: Machine, group: GroupName): boolean {
   return disk.file(`${dirOf(group)}/${REBUILD_FILE}`) !== undefined
 }
 
-function isSettled({configuration: {votersOutgoing, learners}}: Group): boolean {
-  return votersOutgoing.length + learners.length === 0
+function isMember({voters, configuration}: Group, node: NodeId): boolean {
+  return voters.includes(node) || configuration.learners.includes(node)
 }
 
 function directoryOf(machine: Machine): string {

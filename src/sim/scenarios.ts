@@ -59,6 +59,8 @@ export interface Scenario {
   nodes?: readonly number[]
   /** With fewer nodes it makes no sense. */
   nodesMin?: number
+  /** A further topic has so many partitions, at least and at most. */
+  partitions?: readonly [number, number]
   /** How many machines can be added. */
   spares?: number
   forMs?: number

@@ -1,4 +1,5 @@
 import {z} from 'zod'
+import {NODES_MAX} from '../contracts/first-members.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import type {Fault, Operation, Schedule, Scheduled} from './schedule.ts'
 
@@ -141,7 +142,7 @@ function scheduleOf(machines: number): z.ZodType<Schedule> {
     format: z.literal(FORMAT),
     seed: z.int().min(0).max(4_294_967_295),
     scenario: z.string(),
-    nodes: z.int().min(1).max(9),
+    nodes: z.int().min(1).max(NODES_MAX),
     spares: z.int().min(0).max(9).optional(),
     forMs: ms,
     segmentBytes: z.int().min(1_024),

@@ -6,6 +6,7 @@ import {formatAge} from '../base/units.ts'
 import type {Action, Asker, Selector} from '../contracts/action.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
 import type {LinkView} from '../contracts/faults.ts'
+import {isObserver} from '../contracts/first-members.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
@@ -316,18 +317,22 @@ export class Controller implements Cluster {
   leaderless(group: string = this.metadataGroup): string {
     const forMs = performance.now() - this.#leaderSeenMs
     const since = group === this.metadataGroup && forMs >= 1_000 ? ` for ${formatAge(forMs)}` : ''
-    const why = whatTheyDo(this.nodes, group)
+    const why = whatTheyDo(group === this.metadataGroup ? this.voters : this.nodes, group)
     return `No leader of ${group}${since}: ${why}. Quorum needs ${this.quorum}`
   }
 
+  get voters(): NodeHandle[] {
+    return this.nodes.filter(n => !isObserver(this.spec, n.config.node))
+  }
+
   get quorum(): number {
-    return majorityOf(this.nodes.length)
+    return majorityOf(this.voters.length)
   }
 
   async chosen(who: Selector): Promise<NodeHandle[]> {
     const group = who.group ?? this.metadataGroup
     const byLeader = 'role' in who && ['leader', 'follower', 'followers'].includes(who.role)
-    const able = this.nodes.filter(n => n.running && !n.paused).length >= this.quorum
+    const able = this.voters.filter(n => n.running && !n.paused).length >= this.quorum
     if (byLeader && able && !this.leader(group)) await this.until(() => this.leader(group), ELECTION_MS)
     return this.#who(who)
   }
@@ -336,6 +341,7 @@ export class Controller implements Cluster {
     const group = who.group ?? this.metadataGroup
     const picture = {
       nodes: this.nodes.map(n => n.config.node),
+      voters: (group === this.metadataGroup ? this.voters : this.nodes).map(n => n.config.node),
       running: new Set(this.nodes.filter(n => n.running).map(n => n.config.node)),
       leader: this.leader(group)?.node.config.node ?? 0,
       group,

@@ -25,20 +25,20 @@ const FAULT_WORDS: Record<FaultKind, string> = {
 }
 
 /** One word for the whole cluster. `up`: nodes that run and are not cut off. */
-function health(up: number, quorum: number, nodes: readonly NodeView[], leader: boolean): ClusterHealth {
+function health(up: readonly NodeView[], quorum: number, nodes: readonly NodeView[], leader: boolean): ClusterHealth {
   if (!nodes.some(n => n.state === 'up')) return 'DOWN'
-  if (up < quorum) return 'NO QUORUM'
+  if (up.filter(n => !n.observer).length < quorum) return 'NO QUORUM'
   if (!leader) return 'NO LEADER'
-  return up < nodes.length ? 'DEGRADED' : 'HEALTHY'
+  return up.length < nodes.length ? 'DEGRADED' : 'HEALTHY'
 }
 
-/** Do partitions part this node from so many others that no quorum is left to it? */
-function isCutOff(node: NodeId, all: number, quorum: number, faults: readonly Fault[]): boolean {
+/** Do partitions part this node from so many voters that no quorum is left to it? */
+function isCutOff(node: NodeId, voters: readonly NodeId[], quorum: number, faults: readonly Fault[]): boolean {
   const cut = new Set<NodeId>()
   for (const {kind, undo} of faults)
     if (kind === 'partition' && 'release' in undo)
       for (const link of undo.release.links) if (link.includes(node)) cut.add(link[0] === node ? link[1] : link[0])
-  return all - cut.size < quorum
+  return voters.filter(voter => !cut.has(voter)).length < quorum
 }
 
 /** A node as the table shows it. */
@@ -83,6 +83,7 @@ interface Pictured {
   spec: ClusterSpec
   dir: string
   nodes: readonly NodeHandle[]
+  voters: readonly NodeHandle[]
   startedWallMs: number
   journal: Journal
   heldBy: {why: string} | undefined
@@ -98,11 +99,13 @@ export function picture(
   faults: readonly Fault[],
 ): ClusterSnapshot {
   const leaderLast = leader?.node.group(group)?.lastIndex
-  const quorum = majorityOf(c.nodes.length)
-  const nodes = c.nodes.map(n =>
-    view(n, group, leaderLast, faults, isCutOff(n.config.node, c.nodes.length, quorum, faults)),
-  )
-  const up = nodes.filter(n => n.state === 'up' && n.detail !== CUT_OFF).length
+  const voters = c.voters.map(n => n.config.node)
+  const quorum = majorityOf(voters.length)
+  const nodes = c.nodes.map((n): NodeView => {
+    const shown = view(n, group, leaderLast, faults, isCutOff(n.config.node, voters, quorum, faults))
+    return voters.includes(shown.id) ? shown : {...shown, observer: true}
+  })
+  const up = nodes.filter(n => n.state === 'up' && n.detail !== CUT_OFF)
   const lost = c.losses.forGood
   const word = health(up, quorum, nodes, leader !== undefined || hidesQuorum(c.spec.engineOptions?.attached))
   return {
@@ -113,13 +116,14 @@ export function picture(
     ...(c.spec.plant ? {plant: c.spec.plant} : {}),
     ...(c.spec.disk ? {disk: c.spec.disk} : {}),
     ...(c.spec.security ? {security: c.spec.security.level} : {}),
+    ...(voters.length < nodes.length ? {voters: voters.length} : {}),
     dir: c.dir,
     version: packageVersion(),
     supervisorPid: process.pid,
     startedWallMs: c.startedWallMs,
     health: word === 'HEALTHY' && lost.length > 0 ? 'DEGRADED' : word,
     ...(lost.length > 0 ? {lost} : {}),
-    up,
+    up: up.length,
     group,
     leader: leader?.node.config.node ?? 0,
     leaderTerm: leader?.term ?? 0,

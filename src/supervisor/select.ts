@@ -1,12 +1,15 @@
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
+import {nodeNames} from '../base/node-names.ts'
 import type {Random} from '../base/random.ts'
 import type {Selector} from '../contracts/action.ts'
 
 /** What is known of the nodes when a selector is looked at. */
 export interface Picture {
   nodes: NodeId[]
+  /** Those from which followers, a majority or a minority are taken: observers are left out. */
+  voters: NodeId[]
   /** Nodes whose process runs. */
   running: ReadonlySet<NodeId>
   /** Leader of the group meant; 0 when none. */
@@ -20,17 +23,17 @@ export interface Picture {
 export function select(who: Selector, picture: Picture, random: Random): NodeId[] {
   if ('nodes' in who) {
     const unknown = who.nodes.find(n => !picture.nodes.includes(n))
-    if (unknown !== undefined)
-      throw new UsageError(`No node n${unknown}: there are ${picture.nodes.map(n => `n${n}`).join(' ')}.`)
+    if (unknown !== undefined) throw new UsageError(`No node n${unknown}: there are ${nodeNames(picture.nodes)}.`)
     return [...new Set(who.nodes)]
   }
-  const {nodes, leader, running} = picture
-  const quorum = majorityOf(nodes.length)
+  const {nodes, voters, leader, running} = picture
+  const quorum = majorityOf(voters.length)
   const needLeader = (): NodeId => {
     if (leader !== 0) return leader
     throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${picture.leaderless}.`, {next: 'chronik start'})
   }
   const up = nodes.filter(n => running.has(n))
+  const voting = up.filter(n => voters.includes(n))
   const draw = (from: NodeId[], count: number): NodeId[] => {
     const left = [...from]
     return Array.from({length: Math.min(count, left.length)}, () => left.splice(random.below(left.length), 1)[0])
@@ -41,18 +44,18 @@ export function select(who: Selector, picture: Picture, random: Random): NodeId[
     case 'follower':
       needLeader()
       return draw(
-        up.filter(n => n !== leader),
+        voting.filter(n => n !== leader),
         1,
       )
     case 'followers':
       needLeader()
-      return up.filter(n => n !== leader)
+      return voting.filter(n => n !== leader)
     case 'random':
       return draw(up, 1)
     case 'minority':
-      return draw(up, nodes.length - quorum).sort((a, b) => a - b)
+      return draw(voting, voters.length - quorum).sort((a, b) => a - b)
     case 'majority':
-      return draw(up, quorum).sort((a, b) => a - b)
+      return draw(voting, quorum).sort((a, b) => a - b)
     case 'all':
       return nodes
   }

@@ -19,6 +19,8 @@ const LEAST: Size = {columns: 60, rows: 12}
 const LEAST_GUIDED: Size = {columns: 76, rows: 21}
 /** From here on partitions, load, events, WAL and log are shown at once. */
 const FULL: Size = {columns: 112, rows: 36}
+/** So many nodes are always shown then; more get a third of the rows at most. */
+const NODE_ROWS_FULL = 9
 const EVENT_ROWS_LEAST = 6
 const EVENT_ROWS_GUIDED = 3
 /** Events under the checks of `verify`. */
@@ -160,7 +162,8 @@ function helpRows(model: Model, width: number, height: number): Line[] {
 
 /** Nodes, partitions beside load, events, WAL, log. What is over goes to those that need it most. */
 function full(model: Model, shown: ClusterSnapshot, width: number, room: number): Line[] {
-  const table = [...nodeTable(model, shown, width, shown.nodes.length), groupRow(model, shown, width, 'full')]
+  const nodes = Math.min(shown.nodes.length, Math.max(NODE_ROWS_FULL, Math.floor(room / 3)))
+  const table = [...nodeTable(model, shown, width, nodes), groupRow(model, shown, width, 'full')]
   // Four titles, and four rows of partitions.
   const over = room - table.length - 4 - 4
   const more = Math.max(0, Math.min(Math.floor((over - 20) / 4), 8, partitionsOf(shown).length - 3))

@@ -22,7 +22,7 @@ export function roleWord(node: NodeView): string {
     case 'pre-candidate':
       return 'pre-vote'
     default:
-      return node.role
+      return node.observer ? 'observer' : node.role
   }
 }
 

@@ -262,7 +262,12 @@ async function nodesOf(request: HostRequest, lab: Lab): Promise<number> {
   if (!request.cluster) return nodesOfScratch(request, lab)
   const client = await connect(request.cluster, request.who)
   try {
-    return (await client.snapshot()).nodes.length
+    const {cluster, nodes} = await client.snapshot()
+    const observers = nodes.filter(n => n.observer).length
+    if (observers === 0) return nodes.length
+    throw new UsageError(
+      `Suites need a cluster in which every node votes; ${cluster} has ${observers} that only observe.`,
+    )
   } finally {
     client.close()
   }

@@ -37,7 +37,7 @@ export async function openGroupLog(
   options: GroupLogOptions,
 ): Promise<{log: GroupLog; logId: Uint8Array; isFirst: boolean} | {refused: Damage}> {
   const {dir, disk} = options
-  await disk.makeDir(dir)
+  if (!options.logId) await disk.makeDir(dir)
   const recovered = await recover(options)
   if (recovered.outcome === 'refused') return {refused: recovered.damage}
   if (recovered.outcome === 'birth') {

@@ -9,7 +9,8 @@ import {MIXED_PERMILLE} from '../../src/sim/size.ts'
 const SEEDS = 600
 const drawn = Array.from({length: SEEDS}, (_, n) => generate({seed: n + 1}))
 const factors = ({topics}: Schedule): number[] => topics.map(t => t.replicationFactor)
-const isMixed = (s: Schedule): boolean => s.topics.length > 1
+const isMixed = (s: Schedule): boolean => s.topics.length > 1 && !isLarge(s)
+const isLarge = (s: Schedule): boolean => s.topics.some(t => t.topic === 'wide')
 
 /** Six nodes with topics of one, three and five replicas, of which some die while all topics are written to. */
 function sixNodes(): Schedule {
@@ -62,4 +63,24 @@ describe('clusters of three to nine nodes', () => {
     }
     expect(plant.caughtInSim).toContain(caughtBy)
   }, 240_000)
+})
+
+describe('large clusters', () => {
+  it('sim: some seeds have hundreds of partitions, and some more than nine nodes', () => {
+    const large = drawn.filter(isLarge)
+    expect(large.some(s => s.topics.some(t => t.partitions >= 200))).toBe(true)
+    expect(large.some(s => s.nodes > 9)).toBe(true)
+  })
+
+  it('sim: after a restart of all, hundreds of partitions hold about one election each, and all are read', async () => {
+    const schedule = generate({seed: 1, scenario: scenarioNamed('many-partitions'), nodes: 3, faults: []})
+    const topics = [{topic: 'orders', partitions: 200, replicationFactor: 3}]
+    const list: Schedule['list'] = [{atMs: 2_000, do: 'restart-all', rolling: false, downMs: 100}]
+    const run = await runSchedule({schedule: {...schedule, topics, list}, scenes: []})
+    expect(run.violations).toEqual([])
+    const elections = run.reached.get('candidate') ?? 0
+    expect(elections).toBeGreaterThanOrEqual(200)
+    expect(elections).toBeLessThan(260)
+    expect(new Set(run.history.filter(o => o.final && o.result === 'ok').map(o => o.partition)).size).toBe(200)
+  }, 120_000)
 })

@@ -11,10 +11,11 @@ import {
   type Snapshot,
 } from '../../formats/eraftpb.ts'
 import {emptyMessage} from '../../raft/messages.ts'
-import {type Dropped, type Message, MessageType, type RawNode, type Ready} from '../../raft/types.ts'
+import {type Dropped, type Message, MessageType, type RawNode, type Ready, type Role} from '../../raft/types.ts'
 import type {GroupLog} from '../../wal/types.ts'
 import {HEARTBEAT_TICKS} from '../peers/heartbeat.ts'
 import {Compaction} from './compaction.ts'
+import type {ElectingGroup} from './election-turns.ts'
 import {Lease} from './lease.ts'
 import {NOBODY, type QuiescentGroup} from './quiescence.ts'
 import {ReadBarrier} from './read-barrier.ts'
@@ -22,7 +23,7 @@ import {type GroupNews, Reporter} from './reporter.ts'
 import type {GroupRules} from './rules.ts'
 import type {StateMachine} from './state-machine.ts'
 
-/** A voter as its leader sees it. */
+/** A member as its leader sees it. */
 export interface ReplicaSeen {
   node: NodeId
   /** The index after the last entry that it is known to have synced. */
@@ -57,6 +58,8 @@ export interface GroupHost {
   /** How long a leader relies on that: less, because its clock is another one. */
   leaseMs: number
   tickMs: number
+  /** The node is about to stop, and wants no leadership. */
+  standsBack(): boolean
   /** Does this other node answer heartbeats? */
   isAlive(node: NodeId): boolean
   /** How much longer than usual a leader is waited for, and a leader waits for its quorum. */
@@ -75,6 +78,8 @@ export interface GroupParts {
   machine: StateMachine
   /** The log is new, and this member leads it without an election. Undefined where there has to be one. */
   firstLeader?: NodeId
+  /** This node has the group's first replica. */
+  isPreferred: boolean
   /** After how many applied entries a snapshot shortens the log; undefined: not by their number. */
   snapshotEvery: number | undefined
   /** How many members make a majority of so many voters. */
@@ -100,7 +105,7 @@ const isVote = ({type}: Message): boolean => type === MessageType.MsgVoteResp ||
  * One Raft group of this node: connects the core, its log and its state machine. Messages that depend on nothing
  * unsynced leave at once. Those that promise something leave when the unit that they came with is synced.
  */
-export class Group implements QuiescentGroup {
+export class Group implements QuiescentGroup, ElectingGroup {
   readonly name: GroupName
   readonly address: GroupAddress
   /** Hex; empty for the metadata group. */
@@ -108,6 +113,7 @@ export class Group implements QuiescentGroup {
   readonly raft: RawNode
   readonly log: GroupLog
   readonly machine: StateMachine
+  readonly isPreferred: boolean
   readonly #host: GroupHost
   readonly #node: NodeId
   readonly #quorum: GroupParts['quorum']
@@ -129,6 +135,7 @@ export class Group implements QuiescentGroup {
   #closed = false
   /** The group neither ticks nor sends heartbeats: those of the nodes replace its own (broker/group/quiescence). */
   asleep = false
+  hasWriters = false
   /**
    * When (monotonic ms) each member was last known to have everything committed, in the newest term that was led here.
    */
@@ -149,6 +156,7 @@ export class Group implements QuiescentGroup {
     this.raft = parts.raft
     this.log = parts.log
     this.machine = parts.machine
+    this.isPreferred = parts.isPreferred
     this.#quorum = parts.quorum
     this.#rules = parts.rules
     this.#host = host
@@ -243,6 +251,10 @@ export class Group implements QuiescentGroup {
     return this.raft.leader
   }
 
+  get role(): Role {
+    return this.raft.role
+  }
+
   get quiescentIndex(): Index | undefined {
     const {raft, log} = this
     const {commit} = raft
@@ -272,14 +284,17 @@ export class Group implements QuiescentGroup {
   heardLeader(): void {
     const {leader, term} = this.raft
     const heartbeat = {...emptyMessage(MessageType.MsgHeartbeat), from: leader, to: this.#node, term}
-    this.raft.step(heartbeat)
     this.#lease.accepted(heartbeat, this.#host.monotonicMs())
+    // Its election timer has stood still since the last time.
+    if (this.asleep) return
+    this.raft.step(heartbeat)
     this.#awaited = 0
     this.#host.scheduleTurn(this)
   }
 
   fallAsleep(sleepers: ReadonlySet<NodeId>): void {
     this.asleep = true
+    this.hasWriters = false
     this.#sleepers = sleepers
     // While the group sleeps, no tick will check for changes.
     if (this.#reporter.lookForChanges()) this.#host.scheduleTurn(this)
@@ -295,7 +310,7 @@ export class Group implements QuiescentGroup {
     else this.#lease.promise(this.#host.monotonicMs() - ticks * this.#host.tickMs)
     this.asleep = false
     this.#sleepers = NOBODY
-    if (!this.#rebuild) for (let i = 0; i < ticks; i++) this.raft.tick()
+    if (this.#mayCampaign) for (let i = 0; i < ticks; i++) this.raft.tick()
     this.#host.scheduleTurn(this)
   }
 
@@ -319,7 +334,7 @@ export class Group implements QuiescentGroup {
     const {raft} = this
     raft.waitLonger(this.#host.patience() * (this.#host.isAlive(this.#awaited) ? FIRST_PATIENCE : 1))
     // A follower's ticks only count towards elections.
-    if (!this.#rebuild) raft.tick()
+    if (raft.role === 'leader' || this.#mayCampaign) raft.tick()
     if (raft.role === 'leader') {
       if (this.#led.term !== raft.term) this.#led = {term: raft.term, ticks: 0}
       this.#led.ticks++
@@ -381,11 +396,6 @@ export class Group implements QuiescentGroup {
     return this.raft.progress.get(node)?.learner === false && this.#answeredLately(node)
   }
 
-  /** It follows a leader that relies on its promise. */
-  get promised(): boolean {
-    return this.#lease.hasPromised(this.#host.monotonicMs())
-  }
-
   /** The leader is dead, so its followers need not wait for it. */
   forgetLeader(): void {
     this.#lease.endPromise()
@@ -403,6 +413,7 @@ export class Group implements QuiescentGroup {
   receive(message: Message): void {
     if (this.#closed) return
     if (this.#rebuild && ELECTION.has(message.type)) return
+    if (message.type === MessageType.MsgTimeoutNow && this.#host.standsBack()) return
     if (this.#lease.refuses(message, this.#host.monotonicMs())) return
     this.#lease.readAnswer(message)
     this.#reporter.countVote(message)
@@ -437,20 +448,29 @@ export class Group implements QuiescentGroup {
     for (const [node, p] of progress) if (p.match >= commit && p.recentActive) atMs.set(node, now)
   }
 
-  /** Every voter as this leader sees it; undefined when this node does not lead. */
+  /** Every voter and learner as this leader sees it; undefined when this node does not lead. */
   replicasSeen(): ReplicaSeen[] | undefined {
     if (!this.leading) return undefined
     const now = this.#host.now()
     const ago = (ms: number): number | undefined => (ms < 0 ? undefined : Math.max(0, now - ms))
-    return this.voters.map(node => {
+    return [...this.voters, ...this.#configuration.learners].map(node => {
       if (node === this.#node) return {node, end: this.raft.lastIndex + 1, heardAgoMs: 0, caughtUpAgoMs: 0}
       const end = (this.raft.progress.get(node)?.match ?? 0) + 1
       return {node, end, heardAgoMs: ago(this.#heardMs(node)), caughtUpAgoMs: ago(this.caughtUpMs(node))}
     })
   }
 
+  get #mayCampaign(): boolean {
+    return !this.#rebuild && !this.#host.standsBack()
+  }
+
+  campaignIfIdle(): void {
+    const {leader, role} = this.raft
+    if (leader === 0 && role === 'follower' && !this.#lease.hasPromised(this.#host.monotonicMs())) this.campaign()
+  }
+
   campaign(): void {
-    if (this.#closed || this.#rebuild) return
+    if (this.#closed || !this.#mayCampaign) return
     this.#host.wake(this)
     this.raft.campaign()
     this.#host.scheduleTurn(this)
@@ -459,6 +479,7 @@ export class Group implements QuiescentGroup {
   propose(data: Uint8Array, context: Uint8Array): {index: Index} | {dropped: Dropped} {
     if (this.#closed) return {dropped: 'removed'}
     if (this.asleep) this.#host.wake(this)
+    this.hasWriters = true
     const result = this.raft.propose(data, context)
     if ('index' in result) this.#host.scheduleTurn(this)
     return result

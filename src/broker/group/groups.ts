@@ -1,6 +1,7 @@
-import {type GroupAddress, type GroupName, type NodeId, splitGroupName} from '../../base/ids.ts'
+import {type GroupAddress, type GroupName, METADATA_GROUP, type NodeId, splitGroupName} from '../../base/ids.ts'
 import type {NodeSettings} from '../../contracts/node-config.ts'
 import type {RefusedGroup, WalFigures} from '../../contracts/node-state.ts'
+import {NO_CONF_STATE} from '../../formats/eraftpb.ts'
 import type {Io} from '../../io/ports.ts'
 import {createRawNode} from '../../raft/raw-node.ts'
 import type {Message} from '../../raft/types.ts'
@@ -15,6 +16,7 @@ import type {Damage, GroupLog, GroupLogOptions} from '../../wal/types.ts'
 import type {BrokerParts} from '../parts.ts'
 import {HEARTBEAT_TICKS, type Led} from '../peers/heartbeat.ts'
 import {Waits} from '../waits.ts'
+import {ElectionTurns} from './election-turns.ts'
 import {FullDisk} from './full-disk.ts'
 import {Group, type GroupHost} from './group.ts'
 import {Patience} from './patience.ts'
@@ -28,6 +30,8 @@ const CALM = 5
 const ELECTION_TICKS = 15
 /** An election timeout may end up to one tick early. */
 const PROMISE_TICKS = ELECTION_TICKS - 1
+/** How long a group may keep its turn for an election while others wait: the longest timeout, and a campaign. */
+const TURN_TICKS = 3 * ELECTION_TICKS
 /** How long a leader relies on a promise: less, because the clocks of two nodes may differ by a quarter. */
 const LEASE_TICKS = 11
 /**
@@ -35,6 +39,8 @@ const LEASE_TICKS = 11
  * lower limit.
  */
 const UNCOMMITTED_BYTES_MIN = 64 * 1024 * 1024
+/** About what it costs to wake 100 groups. A node with hundreds lets heartbeats be later by as much before it does. */
+const WAKING_100_MS = 25
 /** How many messages are kept for groups that this node does not have yet because they are being created. */
 const EARLY_MESSAGES_MAX = 256
 
@@ -58,7 +64,9 @@ export interface OpenGroup {
   partition: number
   dir: string
   snapshotDir: string
+  /** The members with which its log begins. */
   voters: readonly NodeId[]
+  learners?: readonly NodeId[]
   /** Every replica's log begins in term 1 with a vote for this one. Without it, the group elects its first leader. */
   first?: {vote: NodeId; leads: boolean}
   machine: StateMachine & {attach(group: Group): void}
@@ -91,12 +99,14 @@ export class Groups {
   #scheduled = false
   #early: Array<{to: GroupAddress; message: Message}> = []
   #ticks = 0
+  #standsBack = false
   #stopped = false
   /** Calls that wait until leaderships were transferred. */
   readonly #waits: Waits
   readonly #tickMs: number
   readonly #host: GroupHost
   readonly #quiescence: Quiescence<Group>
+  readonly #elections = new ElectionTurns<Group>()
   readonly #full: FullDisk
   readonly #patience: Patience
   /** The patience factor of the current tick. */
@@ -141,6 +151,7 @@ export class Groups {
       leaseMs: this.#tickMs * LEASE_TICKS,
       startedMs: io.clock.monotonicMs(),
       wake: group => this.#quiescence.wake(group),
+      standsBack: () => this.#standsBack,
       isAlive: node => this.#quiescence.isAlive(node),
       provenMs: node => this.#quiescence.provenMs(node),
       logsVerbosely: group => group === at.logsVerbosely,
@@ -185,6 +196,11 @@ export class Groups {
   /** Followers campaign when they have not heard their leader for so long; longer while the machine is busy. */
   get electionMs(): number {
     return this.#tickMs * ELECTION_TICKS * this.#factor
+  }
+
+  /** After how much silence (ms) a node has missed a heartbeat for certain, or is replaced as a leader. */
+  silenceMs(node: NodeId): number {
+    return Math.max(this.electionMs, this.#quiescence.usualSilenceMs(node) * this.#factor)
   }
 
   /** The list of the other nodes has changed. */
@@ -253,7 +269,7 @@ export class Groups {
       logId: this.#listing.listed(spec.name),
       newLogId,
       birthHardState: born && {term: born.term, vote: born.vote, commit: 0},
-      birthConfState: {voters: [...spec.voters], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false},
+      birthConfState: {...NO_CONF_STATE, voters: [...spec.voters], learners: [...(spec.learners ?? [])]},
       get segmentBytesMax() {
         return spec.segmentBytes ?? settings['segment.bytes']
       },
@@ -329,6 +345,7 @@ export class Groups {
       log: opened.log,
       machine: spec.machine,
       firstLeader,
+      isPreferred: spec.voters[0] === this.#node,
       snapshotEvery: spec.compacted ? this.#settings['snapshot.interval.entries'] : undefined,
       quorum: voters => this.#parts.raft.quorum(voters),
       rules: this.#parts.group,
@@ -393,6 +410,7 @@ export class Groups {
     if (!group) return
     this.#addressed.delete(group.address)
     this.#quiescence.closed(group)
+    this.#elections.closed(group)
     await group.close()
   }
 
@@ -429,6 +447,10 @@ export class Groups {
     for (const group of this.#groups.values()) group.memberRestarted(node)
   }
 
+  reached(node: NodeId): void {
+    this.#quiescence.reached(node)
+  }
+
   unreachable(node: NodeId): void {
     this.#quiescence.connectionLost(node)
     for (const group of this.#groups.values()) {
@@ -452,7 +474,8 @@ export class Groups {
       if (!others.includes(this.#node)) continue
       const rank = (others.indexOf(this.#node) + others.length - (group.raft.term % others.length)) % others.length
       this.#io.clock.after(rank * 4 * this.#tickMs, () => {
-        if (group.raft.leader === 0 && group.raft.role === 'follower' && !group.promised) group.campaign()
+        if (group.name === METADATA_GROUP) group.campaignIfIdle()
+        else if (group.leader === 0 && !group.closed) this.#elections.campaign(group)
       })
     }
   }
@@ -494,7 +517,7 @@ export class Groups {
     this.#patience.tick(now)
     this.#factor = this.#patience.factor
     // A late tick counts once, however late it is.
-    this.#quiescence.tick(this.#patience.slackMs)
+    this.#quiescence.tick(this.#patience.slackMs + Math.floor(this.#groups.size / 100) * WAKING_100_MS)
     // All groups that are led here send their heartbeats in the same tick, together with the node's: one write per
     // peer.
     const together = ++this.#ticks % HEARTBEAT_TICKS === 0
@@ -505,13 +528,16 @@ export class Groups {
       this.#lastBeatMs = now
       this.#quiescence.beat()
     }
-    for (const group of this.#quiescence.awake) group.tick(together)
+    this.#elections.tick(TURN_TICKS * this.#factor)
+    // The metadata group waits for no other.
+    for (const group of this.#quiescence.awake)
+      if (group.name === METADATA_GROUP || this.#elections.mayTick(group)) group.tick(together)
     if (beats && !this.#scheduled) this.#events.flush()
     this.#io.clock.after(this.#tickMs, () => this.#tick())
   }
 
   #changed(group: Group, news: GroupNews): void {
-    this.#quiescence.leadershipChanged(group)
+    this.#quiescence.changed(group)
     this.#waits.recheck()
     this.#events.changed(news)
   }
@@ -528,6 +554,11 @@ export class Groups {
     await this.#waits.until(gone, 2 * this.electionMs)
     const left = going.filter(group => group.raft.role === 'leader').length
     this.#io.log('INFO', `handed over ${going.length - left} of ${going.length} leaderships`)
+  }
+
+  /** This node is about to stop: it campaigns no more, not even when a leader asks it to. It still votes. */
+  standBack(): void {
+    this.#standsBack = true
   }
 
   async stop(): Promise<void> {

@@ -1,18 +1,17 @@
 import type {GroupAddress, Index, NodeId, Term} from '../../base/ids.ts'
 import {type Beat, encodeBeat, type Led, readBeat} from '../peers/heartbeat.ts'
+import {BeatPlan} from './beat-plan.ts'
 
 /**
  * For so many heartbeats a group must have had nothing to do before its leader offers to sleep, so that writers who
  * pause for a moment do not send it to sleep and wake it.
  */
 const REST_BEATS = 5
-/** Nobody has written to a group with an empty log, so it need not wait for the next write. */
-const restBeats = (index: Index): number => (index === 0 ? 0 : REST_BEATS)
+/** A group that is awake for an election, or because a node came or went, need not wait for a writer. */
+const restBeats = (group: QuiescentGroup): number => (group.hasWriters ? REST_BEATS : 0)
 /** How many sent heartbeats are remembered: over slow links their echoes come late, and tell how slow those are. */
 const BEATS_KEPT = 512
 export const NOBODY: ReadonlySet<NodeId> = new Set()
-/** After so many heartbeats, the whole list of led groups is sent again. */
-const TELL_LED_BEATS = 25
 
 /** The part of a group that quiescence uses. */
 export interface QuiescentGroup {
@@ -28,6 +27,8 @@ export interface QuiescentGroup {
    * Otherwise undefined.
    */
   readonly quiescentIndex: Index | undefined
+  /** Something was proposed here since the group last slept. */
+  readonly hasWriters: boolean
   /** Leaders only: does this follower have the whole log, and does it answer heartbeats? */
   matched(node: NodeId): boolean
   /** The leader was heard from: the election timeout begins anew. */
@@ -103,13 +104,12 @@ export class Quiescence<G extends QuiescentGroup> {
   #beat = 0
   readonly #sentMs = new Map<number, number>()
   readonly #atRest = new Map<G, {term: Term; index: Index; beats: number; slept: Set<NodeId>}>()
-  readonly #led = new Map<GroupAddress, Term>()
+  readonly #plan: BeatPlan
   /**
    * Sleeping followers, with the node whose heartbeats they rely on. When they wake, they may know another leader, or
    * none.
    */
   readonly #under = new Map<G, NodeId>()
-  #ledChanged = false
 
   constructor(
     host: QuiescenceHost<G>,
@@ -129,11 +129,13 @@ export class Quiescence<G extends QuiescentGroup> {
     this.#beatTicks = at.beatTicks
     this.#missedTicks = 2 * at.beatTicks
     this.#staleMs = at.staleMs
+    this.#plan = new BeatPlan(at.node, () => Array.from(host.groups(), group => group.voters))
     this.peers(at.peers)
   }
 
   /** The list of the other nodes has changed. */
   peers(nodes: readonly NodeId[]): void {
+    this.#plan.peers(nodes)
     for (const node of nodes)
       if (!this.#peers.has(node))
         this.#peers.set(node, {
@@ -160,13 +162,24 @@ export class Quiescence<G extends QuiescentGroup> {
 
   opened(group: G): void {
     this.#awake.add(group)
+    this.#plan.grouped(group.voters)
   }
 
   closed(group: G): void {
     this.#awake.delete(group)
     this.#atRest.delete(group)
     this.#under.delete(group)
-    if (this.#led.delete(group.address)) this.#ledChanged = true
+    this.#plan.leads(group.address, undefined)
+  }
+
+  /** A new connection to this node is open. It may be a new process, or have missed much. */
+  reached(node: NodeId): void {
+    this.#plan.tellAll(node, {atOnce: true})
+  }
+
+  /** How long (ms) this other node may be silent because it sends heartbeats seldom; 0 when it sends all. */
+  usualSilenceMs(node: NodeId): number {
+    return this.#plan.isNear(node) ? 0 : this.#plan.roundBeats * this.#beatTicks * this.#tickMs
   }
 
   /** When (monotonic ms) the newest heartbeat was sent that `node` is known to have received. */
@@ -179,16 +192,11 @@ export class Quiescence<G extends QuiescentGroup> {
     return this.#peers.get(node)?.alive ?? false
   }
 
-  /** This node leads the group, or no longer does: updates what heartbeats say of it. */
-  leadershipChanged(group: G): void {
+  /** Its leader or its members may be others: updates what heartbeats say of the group, and who gets them. */
+  changed(group: G): void {
+    this.#plan.grouped(group.voters)
     const term = group.leading ? group.term : undefined
-    if (this.#led.get(group.address) === term) return
-    this.#ledChanged = true
-    if (term !== undefined) {
-      this.#led.set(group.address, term)
-      return
-    }
-    this.#led.delete(group.address)
+    if (!this.#plan.leads(group.address, term) || term !== undefined) return
     this.#atRest.delete(group)
     for (const voter of group.voters) this.#peers.get(voter)?.wake.push(group.address)
   }
@@ -235,18 +243,17 @@ export class Quiescence<G extends QuiescentGroup> {
         this.wake(group, group.leading ? 0 : ticks)
   }
 
-  /** Sends a heartbeat to each peer; to be called every `beatTicks`. */
+  /** Sends a heartbeat to each peer that is to get this one; to be called every `beatTicks`. */
   beat(): void {
     const n = ++this.#beat
     this.#sentMs.set(n, this.#host.now())
     this.#sentMs.delete(n - BEATS_KEPT)
     const offers = this.#offers()
-    const led = this.#ledChanged || n % TELL_LED_BEATS === 1 ? [...this.#led] : undefined
-    this.#ledChanged = false
+    const planned = this.#plan.plan(n)
     const late = this.#host.lateMs()
     for (const [node, peer] of this.#peers) {
-      const body: Beat = {i: this.#incarnation, n, e: peer.heard}
-      if (led) body.led = led
+      if (!planned.has(node)) continue
+      const body: Beat = {i: this.#incarnation, n, e: peer.heard, ...planned.get(node)}
       if (late > 0) body.late = late
       const rest = offers.filter(o => o.voters.includes(node)).map(o => o.offer)
       if (rest.length > 0) body.rest = rest
@@ -273,7 +280,7 @@ export class Quiescence<G extends QuiescentGroup> {
       const rest = same ? known : {term: group.term, index, beats: 0, slept: new Set<NodeId>()}
       rest.beats++
       this.#atRest.set(group, rest)
-      if (rest.beats <= restBeats(index)) continue
+      if (rest.beats <= restBeats(group)) continue
       if (group.voters.length > 1) offers.push({voters: group.voters, offer: [group.address, rest.term, index]})
       else this.#sleep(group, rest.slept)
     }
@@ -318,6 +325,7 @@ export class Quiescence<G extends QuiescentGroup> {
     }
     peer.heard = beat.n
     peer.silentTicks = 0
+    this.#plan.heard(from, beat)
     // Before the echo is used: a group that woke no longer relies on what its node hears now.
     for (const name of beat.awoke ?? []) {
       const group = this.#host.group(name)
@@ -326,12 +334,12 @@ export class Quiescence<G extends QuiescentGroup> {
     const sentMs = this.#sentMs.get(beat.e)
     if (sentMs !== undefined && sentMs > peer.provenMs) {
       peer.provenMs = sentMs
-      this.#host.answered(from, this.#host.now() - sentMs)
+      if (this.#plan.isNear(from)) this.#host.answered(from, this.#host.now() - sentMs)
     }
     if (!peer.alive && this.#echoes(peer)) {
       peer.alive = true
       // It has echoed a heartbeat of this process, so the next one arrives, too. What earlier ones said may be lost.
-      this.#ledChanged = true
+      this.#plan.tellAll(from, {atOnce: false})
       // The node may have missed something while its groups here slept without it.
       for (const group of this.#host.groups())
         if (group.asleep && group.leading && group.voters.includes(from)) this.wake(group)
@@ -363,7 +371,7 @@ export class Quiescence<G extends QuiescentGroup> {
     const rest = group && this.#atRest.get(group)
     if (!group || !rest || rest.term !== term || rest.index !== index || group.asleep) return
     // The follower may have woken since it accepted such an old offer.
-    if (rest.beats <= restBeats(index)) return
+    if (rest.beats <= restBeats(group)) return
     rest.slept.add(from)
     const all = group.voters.every(v => v === this.#node || rest.slept.has(v) || !this.#peers.get(v)?.alive)
     if (!all || !group.leading || group.quiescentIndex !== index || group.term !== term || !this.#mayRest(group)) return

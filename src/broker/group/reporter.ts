@@ -10,12 +10,6 @@ export type GroupNews = Omit<GroupChange, 'sequence' | 'monotonicMs' | 'wallMs'>
 /** The part that watchers always get. It is compared with what they got last, so that no change is missed. */
 type Told = Omit<GroupNews, 'votes' | 'members'>
 
-/** These change with every write, so watchers are told at the next tick; other changes are told in the same turn. */
-const TOLD_BY_TICK: ReadonlySet<string> = new Set(['applied', 'lastIndex', 'lastTerm', 'synced'] satisfies Array<
-  keyof Told
->)
-const NOTHING: ReadonlySet<string> = new Set()
-
 /** The part of a group that is reported. */
 interface Reported {
   readonly name: GroupName
@@ -36,6 +30,8 @@ export class Reporter {
   #told: Told
   #toldMembers: ConfState
   #ledWhenTold = false
+  /** The last turn has left a change for the next tick. */
+  #hasUntold = false
   /** A tick has found a change that no turn has told watchers. */
   #tellsAll = false
   /** Who voted for this node, and in which term. */
@@ -84,52 +80,65 @@ export class Reporter {
   }
 
   /**
-   * Has anything changed since watchers were told? Then the next turn tells them. Time alone can do that: a lease runs
-   * out. Every group that is awake asks with every tick, so nothing is built for it.
+   * Has anything changed since watchers were told? Then the next turn tells them. Every group that is awake asks with
+   * every tick, so nothing is built for it.
    */
   lookForChanges(): boolean {
+    // Between turns, only time changes anything: a lease runs out.
+    this.#tellsAll ||= this.#hasUntold || this.#told.serving !== this.#group.countsAsServing
+    return this.#tellsAll
+  }
+
+  /** What watchers have to be told at the end of this turn, if anything. It counts as told from now on. */
+  takeNews(): GroupNews | undefined {
+    if (!this.#hasNewsForNow()) {
+      this.#hasUntold = this.#hasWrittenOrApplied()
+      const isDue = this.#hasUntold && this.#tellsAll
+      this.#tellsAll = false
+      if (!isDue) return undefined
+    }
+    const now = this.current()
+    const {configuration, leading} = this.#group
+    const members = configuration === this.#toldMembers ? undefined : this.members()
+    const elected = now.role === 'leader' && this.#told.role !== 'leader'
+    this.#told = now
+    this.#toldMembers = configuration
+    this.#ledWhenTold = leading
+    this.#hasUntold = false
+    this.#tellsAll = false
+    const votes = elected ? [...this.#votes.from].sort((a, b) => a - b) : undefined
+    return votes || members ? {...now, votes, members} : now
+  }
+
+  /** These changes are told in the turn that makes them. */
+  #hasNewsForNow(): boolean {
     const group = this.#group
     const {log, raft} = group
     const told = this.#told
-    this.#tellsAll =
+    return (
       group.configuration !== this.#toldMembers ||
       told.role !== raft.role ||
       told.leader !== raft.leader ||
       told.term !== raft.term ||
       told.vote !== group.vote ||
       told.commit !== raft.commit ||
-      told.applied !== group.applied ||
-      told.lastIndex !== raft.lastIndex ||
-      told.lastTerm !== raft.lastTerm ||
-      told.synced !== group.syncedHere ||
       told.syncedTerm !== log.syncedHardState.term ||
+      // Committed entries that are synced here survive this process. Entries that wait for their commit may not.
+      Math.min(told.commit, told.synced) !== Math.min(told.commit, group.syncedHere) ||
+      this.#ledWhenTold !== group.leading ||
       told.serving !== group.countsAsServing
-    return this.#tellsAll
+    )
   }
 
-  /** What watchers have to be told at the end of this turn, if anything. It counts as told from now on. */
-  takeNews(): GroupNews | undefined {
+  /** These change with every write, so watchers are told at the next tick. */
+  #hasWrittenOrApplied(): boolean {
+    const group = this.#group
     const told = this.#told
-    const now = this.current()
-    const {configuration, leading} = this.#group
-    const members = configuration === this.#toldMembers ? undefined : this.members()
-    // Committed entries that are synced here survive this process, so that is reported. Entries that wait for their
-    // commit are not yet.
-    const durable = Math.min(now.commit, now.synced) !== Math.min(told.commit, told.synced)
-    const later = this.#tellsAll ? NOTHING : TOLD_BY_TICK
-    if (!members && !durable && leading === this.#ledWhenTold && !differ(told, now, later)) return undefined
-    const elected = now.role === 'leader' && told.role !== 'leader'
-    this.#told = now
-    this.#toldMembers = configuration
-    this.#ledWhenTold = leading
-    this.#tellsAll = false
-    const votes = elected ? [...this.#votes.from].sort((a, b) => a - b) : undefined
-    return votes || members ? {...now, votes, members} : now
+    return (
+      told.applied !== group.applied ||
+      told.lastIndex !== group.raft.lastIndex ||
+      told.lastTerm !== group.raft.lastTerm ||
+      told.synced !== group.syncedHere
+    )
   }
-}
-
-/** Do two reports of a group differ in any other field? */
-function differ(a: Told, b: Told, apartFrom: ReadonlySet<string>): boolean {
-  for (const key in a) if (a[key as keyof Told] !== b[key as keyof Told] && !apartFrom.has(key)) return true
-  return false
 }

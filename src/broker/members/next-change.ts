@@ -6,25 +6,28 @@ import {ConfChangeTransition, ConfChangeType, type ConfChangeV2, type ConfState}
  * members are learners first. When all of them have what is committed, one joint change makes them voters and removes
  * the others (Raft paper 6, thesis 4.3); the group leaves the joint configuration by itself.
  *
- * `ready`: does this learner have what is committed?
+ * `ready`: does this learner have what is committed? `observers` are to be learners, and to stay so.
  */
 export function nextChange(
   {voters, votersOutgoing, learners, learnersNext}: ConfState,
   wanted: readonly NodeId[],
   ready: (learner: NodeId) => boolean,
+  observers: readonly NodeId[] = [],
 ): ConfChangeV2 | undefined {
   if (votersOutgoing.length > 0 || learnersNext.length > 0) return undefined
-  const stray = learners.find(node => !wanted.includes(node))
+  const members = [...wanted, ...observers]
+  const stray = learners.find(node => !members.includes(node))
   if (stray !== undefined) return alone(ConfChangeType.RemoveNode, stray)
-  const missing = wanted.find(node => !voters.includes(node) && !learners.includes(node))
+  const missing = members.find(node => !voters.includes(node) && !learners.includes(node))
   if (missing !== undefined) return alone(ConfChangeType.AddLearnerNode, missing)
-  if (!learners.every(ready)) return undefined
+  const coming = learners.filter(node => wanted.includes(node))
+  if (!coming.every(ready)) return undefined
   const gone = voters.filter(node => !wanted.includes(node))
-  if (learners.length + gone.length === 0 || wanted.length === 0) return undefined
+  if (coming.length + gone.length === 0 || wanted.length === 0) return undefined
   return {
     transition: ConfChangeTransition.JointImplicit,
     changes: [
-      ...learners.map(nodeId => ({type: ConfChangeType.AddNode, nodeId})),
+      ...coming.map(nodeId => ({type: ConfChangeType.AddNode, nodeId})),
       ...gone.map(nodeId => ({type: ConfChangeType.RemoveNode, nodeId})),
     ],
     context: new Uint8Array(0),

@@ -59,19 +59,21 @@ export class Reconfiguration {
     const wanted = group.raft.role === 'leader' && !group.closed ? this.#wanted(group.name) : undefined
     const {configuration} = group
     const {voters, votersOutgoing, learners} = configuration
-    if (!wanted || (votersOutgoing.length + learners.length === 0 && sameNodes(voters, wanted))) {
+    const observers = group.name === METADATA_GROUP ? this.#image.observers : []
+    if (!wanted || (votersOutgoing.length === 0 && sameNodes(learners, observers) && sameNodes(voters, wanted))) {
       this.#targets.delete(group)
       if (wanted) this.#endReassignment(group.name)
       return false
     }
     const targets = this.#targets.get(group) ?? new Map<NodeId, Index>()
     this.#targets.set(group, targets)
-    const change = nextChange(configuration, wanted, learner => {
+    const isReady = (learner: NodeId): boolean => {
       const target = targets.get(learner)
       const progress = group.raft.progress.get(learner)
       targets.set(learner, group.raft.commit)
       return target !== undefined && progress?.state === 'replicate' && progress.match >= target
-    })
+    }
+    const change = nextChange(configuration, wanted, isReady, observers)
     if (change) group.change(change)
     return true
   }

@@ -69,16 +69,24 @@ export class MetadataImage {
   readonly #bornVoters: readonly NodeId[]
   /** The wanted voters of the metadata group, once they differ from the first ones. */
   #voters: NodeId[] | undefined
+  /** Undefined in a cluster where every node votes. */
+  #observers: readonly NodeId[] | undefined
   #nextProducerId = 1_000
 
-  /** `voters`: the first ones of the metadata group. */
-  constructor(voters: readonly NodeId[] = []) {
+  /** The first members of the metadata group. */
+  constructor(voters: readonly NodeId[] = [], observers?: readonly NodeId[]) {
+    this.#observers = observers
     this.#bornVoters = voters
   }
 
   /** The wanted voters of the metadata group. Its leader makes the changes, step by step. */
   get voters(): readonly NodeId[] {
     return this.#voters ?? this.#bornVoters
+  }
+
+  /** The nodes that are to get the metadata without a vote. */
+  get observers(): readonly NodeId[] {
+    return this.#observers ?? []
   }
 
   /** The known directory of this node; undefined when it never registered. */
@@ -123,7 +131,9 @@ export class MetadataImage {
         if (this.retired.get(node) === directoryId) return {done: false, why: 'retired'}
         this.retired.delete(node)
         this.#admitted.set(node, directoryId)
-        this.#voters = [...new Set([...this.voters, node])].sort((a, b) => a - b)
+        const observes = this.#observers !== undefined && !this.#bornVoters.includes(node)
+        if (observes) this.#observers = including(this.observers, node)
+        this.#voters = observes ? [...this.voters] : including(this.voters, node)
         this.#moveReplicas((replicas, size) =>
           replicas.length < size && !replicas.includes(node) ? [...replicas, node] : replicas,
         )
@@ -136,13 +146,14 @@ export class MetadataImage {
           return {done: false, why: 'other directory'}
         const known = this.directoryOf(node)
         const left = this.voters.filter(v => v !== node)
-        if ((known === undefined && left.length === this.voters.length) || left.length === 0)
-          return {done: false, why: 'missing'}
+        const isMember = this.voters.includes(node) || this.observers.includes(node)
+        if ((known === undefined && !isMember) || left.length === 0) return {done: false, why: 'missing'}
         // A node that never registered has no known directory; if it is being admitted now, that comes too late.
         this.retired.set(node, directoryId ?? known ?? '')
         this.brokers.delete(node)
         this.#admitted.delete(node)
         this.#voters = left
+        this.#observers &&= this.#observers.filter(other => other !== node)
         const load = this.#load()
         this.#moveReplicas(replicas => {
           if (!replicas.includes(node)) return replicas
@@ -332,6 +343,7 @@ export class MetadataImage {
       deleted: [...this.deleted].sort(),
       nextProducerId: this.#nextProducerId,
       voters: this.#voters,
+      observers: this.#observers,
       admitted: this.#voters && pairs(this.#admitted),
       retired: this.#voters && pairs(this.retired),
       acls: this.acls.all.length > 0 ? this.acls.all : undefined,
@@ -344,6 +356,7 @@ export class MetadataImage {
 
   /** The lowest one whose readers lose nothing of this image. */
   #formatVersion(): ImageState['formatVersion'] {
+    if (this.#observers) return 6
     if ([...this.topics.values()].some(topic => topic.former)) return 5
     if (this.configs.all.length > 0) return 4
     if (this.quotas.all.length > 0) return 3
@@ -358,13 +371,15 @@ export class MetadataImage {
   /** Restores an image from the bytes of `canonical`. Throws when they are not one; then nothing has changed. */
   restore(bytes: Uint8Array): void {
     const state = JSON.parse(fromUtf8(bytes)) as ImageState
-    if (![1, 2, 3, 4, 5].includes(state?.formatVersion))
+    if (![1, 2, 3, 4, 5, 6].includes(state?.formatVersion))
       throw new Error(`a metadata state of format version ${state?.formatVersion}`)
     const {brokers, deleted, nextProducerId, topics} = state
     if (![brokers, topics, deleted].every(Array.isArray) || !Number.isSafeInteger(nextProducerId))
       throw new Error('no metadata state')
-    const {voters, admitted = [], retired = [], acls = [], credentials, quotas = [], configs = []} = state
-    if (![voters ?? [], admitted, retired, acls, credentials ?? [], quotas, configs].every(Array.isArray))
+    const {voters, observers, admitted = [], retired = [], acls = [], credentials, quotas = [], configs = []} = state
+    if (
+      ![voters ?? [], observers ?? [], admitted, retired, acls, credentials ?? [], quotas, configs].every(Array.isArray)
+    )
       throw new Error('no metadata state')
     for (const known of [this.brokers, this.topics, this.topicsById, this.deleted]) known.clear()
     for (const known of [this.#admitted, this.retired, this.credentials]) known.clear()
@@ -375,6 +390,7 @@ export class MetadataImage {
     this.hasUsers = credentials !== undefined
     for (const [user, known] of credentials ?? []) this.credentials.set(user, known)
     this.#voters = voters
+    this.#observers = observers
     for (const [node, directoryId] of admitted) this.#admitted.set(node, directoryId)
     for (const [node, directoryId] of retired) this.retired.set(node, directoryId)
     for (const broker of brokers) this.brokers.set(broker.node, broker)
@@ -389,7 +405,7 @@ export class MetadataImage {
 
 interface ImageState {
   /** Above 1: with what came after the first version and must not be passed over. */
-  formatVersion: 1 | 2 | 3 | 4 | 5
+  formatVersion: 1 | 2 | 3 | 4 | 5 | 6
   brokers: Broker[]
   topics: Topic[]
   deleted: string[]
@@ -398,6 +414,8 @@ interface ImageState {
   voters?: NodeId[]
   admitted?: Array<[NodeId, string]>
   retired?: Array<[NodeId, string]>
+  /** Present in a cluster that began with some. */
+  observers?: readonly NodeId[]
   /** Present when there are some. */
   acls?: readonly Acl[]
   /** Present once credentials were changed. */
@@ -406,6 +424,10 @@ interface ImageState {
   quotas?: readonly Quota[]
   /** Of brokers and groups; present when there are some. */
   configs?: readonly StoredConfigs[]
+}
+
+function including(nodes: readonly NodeId[], node: NodeId): NodeId[] {
+  return [...new Set([...nodes, node])].sort((a, b) => a - b)
 }
 
 function pairs(map: ReadonlyMap<NodeId, string>): Array<[NodeId, string]> {

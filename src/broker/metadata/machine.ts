@@ -1,4 +1,5 @@
 import type {NodeId} from '../../base/ids.ts'
+import type {FirstMembers} from '../../contracts/first-members.ts'
 import type {Entry} from '../../formats/eraftpb.ts'
 import {
   CONTEXT_METADATA,
@@ -17,8 +18,7 @@ const RETRY_MS = 150
 export interface MetadataHost {
   io: Pick<Io, 'clock' | 'random' | 'log'>
   node: NodeId
-  /** The first voters of the group. */
-  voters: readonly NodeId[]
+  first: FirstMembers
   /** Sends a command to another node, the leader. False: it cannot be reached. */
   forward(to: NodeId, command: Uint8Array): boolean
   /** Called when committed commands have changed the image. */
@@ -44,7 +44,7 @@ export class MetadataMachine implements StateMachine {
 
   constructor(host: MetadataHost) {
     this.#host = host
-    this.image = new MetadataImage(host.voters)
+    this.image = new MetadataImage(host.first.voters, host.first.observers)
   }
 
   attach(group: Group): void {

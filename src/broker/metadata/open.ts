@@ -1,4 +1,5 @@
-import {METADATA_GROUP, METADATA_TOPIC, type NodeId} from '../../base/ids.ts'
+import {METADATA_GROUP, METADATA_TOPIC} from '../../base/ids.ts'
+import type {FirstMembers} from '../../contracts/first-members.ts'
 import type {Io} from '../../io/ports.ts'
 import type {Group} from '../group/group.ts'
 import type {Groups} from '../group/groups.ts'
@@ -13,7 +14,7 @@ export const METADATA_SNAPSHOT_DIR = `wal/__meta/${METADATA_TOPIC}/snapshots`
  */
 export async function openMetadata(
   io: Pick<Io, 'disk' | 'log'>,
-  voters: readonly NodeId[],
+  {voters, observers}: FirstMembers,
   groups: Groups,
   machine: MetadataMachine,
 ): Promise<Group | undefined> {
@@ -28,6 +29,7 @@ export async function openMetadata(
     dir: METADATA_DIR,
     snapshotDir: METADATA_SNAPSHOT_DIR,
     voters,
+    learners: observers,
     machine,
     compacted: true,
   })

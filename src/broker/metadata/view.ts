@@ -76,12 +76,13 @@ export class ImageView implements MetadataView {
   }
 
   brokers(): BrokerView[] {
-    const {node, kafka, peers, voters} = this.#config
+    const {node, kafka, peers, voters, observers = []} = this.#config
+    const first = [...voters, ...observers]
     const known = new Map<NodeId, BrokerView>()
     // The first nodes of a cluster are shown before they register; those that leave are shown until others have
     // taken over.
     for (const {node: id, kafka: at} of [{node, kafka}, ...peers])
-      if (voters.includes(id) || this.#image.retired.has(id)) known.set(id, {node: id, host: at.host, port: at.port})
+      if (first.includes(id) || this.#image.retired.has(id)) known.set(id, {node: id, host: at.host, port: at.port})
     for (const broker of this.#image.brokers.values())
       known.set(broker.node, {node: broker.node, host: broker.host, port: broker.port})
     return [...known.values()].sort((a, b) => a.node - b.node)
@@ -101,11 +102,16 @@ export class ImageView implements MetadataView {
     const group = this.#group()
     const replicas = group?.replicasSeen()
     if (!group || !replicas) return undefined
+    const seen = replicas.map(r => ({
+      ...r,
+      directoryId: this.#image.brokers.get(r.node)?.directoryId ?? '0'.repeat(32),
+    }))
     return {
       leader: this.#config.node,
       epoch: group.term,
       highWatermark: group.raft.commit + 1,
-      voters: replicas.map(r => ({...r, directoryId: this.#image.brokers.get(r.node)?.directoryId ?? '0'.repeat(32)})),
+      voters: seen.filter(r => group.voters.includes(r.node)),
+      observers: seen.filter(r => !group.voters.includes(r.node)),
     }
   }
 

@@ -14,8 +14,10 @@ export interface Beat {
   e: number
   /** How late (ms) the sender's timers fire again and again (broker/group/patience); absent: they do not. */
   late?: number
-  /** The groups that the sender leads, when they have changed and from time to time. */
+  /** Groups that the sender leads: those that are new, and from time to time all. */
   led?: Array<[GroupAddress, Term]>
+  /** In a large cluster: the sender shares a group with the receiver, and wants every heartbeat. */
+  near?: true
   /** From a leader: these groups may sleep, if the receiver has them up to that index. */
   rest?: Array<[GroupAddress, Term, Index]>
   /** The receiver's offer was accepted: these groups sleep at the sender. */

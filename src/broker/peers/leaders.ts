@@ -9,14 +9,14 @@ const ALIVE_MS_MIN = 1_500
  */
 export class Leaders {
   readonly #now: () => number
-  readonly #electionMs: () => number
+  readonly #silenceMs: (node: NodeId) => number
   readonly #heardAt = new Map<NodeId, number>()
   readonly #leads = new Map<GroupAddress, {node: NodeId; term: Term}>()
 
-  /** `electionMs`: after how much silence at least a leader is replaced. */
-  constructor(now: () => number, electionMs: () => number) {
+  /** `silenceMs`: how long a node may be silent before anything follows from that. */
+  constructor(now: () => number, silenceMs: (node: NodeId) => number) {
     this.#now = now
-    this.#electionMs = electionMs
+    this.#silenceMs = silenceMs
   }
 
   heard(node: NodeId): void {
@@ -48,6 +48,6 @@ export class Leaders {
   /** Clients are told that a leader is dead only when its followers would replace it. */
   alive(node: NodeId): boolean {
     const silentMs = this.#now() - (this.#heardAt.get(node) ?? Number.NEGATIVE_INFINITY)
-    return silentMs < Math.max(ALIVE_MS_MIN, 2 * this.#electionMs())
+    return silentMs < Math.max(ALIVE_MS_MIN, 2 * this.#silenceMs(node))
   }
 }

@@ -52,6 +52,8 @@ export interface PeerEvents {
   heartbeat(from: NodeId, body: Uint8Array): string | undefined
   /** A snapshot was sent to this node, or could not be. */
   snapshotSent(group: GroupAddress, to: NodeId, ok: boolean): void
+  /** A new connection to this node is open. */
+  reached(node: NodeId): void
   /** Messages to this node are being lost. */
   unreachable(node: NodeId): void
   /** The node closed its connection and refuses a new one: it is dead. */
@@ -350,6 +352,7 @@ class Outgoing {
         this.#openedMs = this.#io.clock.monotonicMs()
         connection.write([this.#hello, ...this.#early.flat()])
         this.#early = []
+        this.#events.reached(this.#node)
       },
       data: () => undefined,
       closed: why => this.#closed(why),

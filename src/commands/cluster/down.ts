@@ -1,4 +1,5 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {nodeNames} from '../../base/node-names.ts'
 import {SupervisorClient} from '../../supervisor/client.ts'
 import {settle} from '../../supervisor/files/take-over.ts'
 import {notUp} from '../../supervisor/registry.ts'
@@ -31,7 +32,7 @@ export default class ClusterDown extends BaseCommand {
     const {stopped, notes} = await takeDown(client, 'stop', this.timeoutMs)
     if (this.asJson) this.json({cluster: place.name, stopped, notes})
     else {
-      const who = stopped.length > 0 ? `${stopped.map(n => `n${n}`).join(' ')} stopped; ` : ''
+      const who = stopped.length > 0 ? `${nodeNames(stopped)} stopped; ` : ''
       const left =
         place.spec.engine === 'attached'
           ? `${place.name} is not watched any more; its nodes go on, chronik did not start them`

@@ -2,6 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {formatDuration} from '../../base/units.ts'
+import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {readCluster} from '../../supervisor/registry.ts'
@@ -23,7 +24,7 @@ export default class ClusterUp extends BaseCommand {
     '[-n N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
   static override examples = ['chronik cluster up', 'chronik cluster up -c five -n 5 --set timing=calm']
   static override flags = {
-    nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes (3)'}),
+    nodes: whole({char: 'n', min: 1, max: NODES_MAX, summary: 'number of nodes (3); of more than 9, five vote'}),
     ...engineFlags,
     'base-port': whole({
       helpValue: 'P',

@@ -1,4 +1,6 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import type {NodeId} from '../../base/ids.ts'
+import {nodeNames} from '../../base/node-names.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 import {BaseCommand} from '../base.ts'
 import {columns} from '../terminal.ts'
@@ -13,7 +15,7 @@ export default class LinkLs extends BaseCommand {
     try {
       const links = await this.within(client.links(), 'chronik link ls')
       if (this.asJson) for (const link of links) this.json(link)
-      else this.out(matrix(links))
+      else this.out(linksInWords(links))
     } finally {
       client.close()
     }
@@ -21,9 +23,31 @@ export default class LinkLs extends BaseCommand {
   }
 }
 
-/** A row for who speaks, a column for who hears. */
-function matrix(links: readonly LinkView[]): string {
+/** A matrix of more nodes fits no terminal. */
+const COLUMNS_MAX = 9
+
+function linksInWords(links: readonly LinkView[]): string {
   const to = [...new Set(links.map(l => l.to))].sort((a, b) => a - b)
+  return to.length > COLUMNS_MAX ? exceptions(links) : matrix(links, to)
+}
+
+/** The links that do not simply pass, a row for all of one node that are alike. */
+function exceptions(links: readonly LinkView[]): string {
+  const odd = links.filter(link => link.seen !== 'passes' || link.faults.length > 0)
+  const rows = [...new Set(odd.map(link => link.from))].flatMap(from => {
+    const alike = new Map<string, NodeId[]>()
+    for (const link of odd.filter(one => one.from === from)) {
+      const seen = cell({...link, ms: undefined})
+      alike.set(seen, [...(alike.get(seen) ?? []), link.to])
+    }
+    return [...alike].map(([seen, to]) => [from === 'clients' ? from : `n${from}`, seen, nodeNames(to)])
+  })
+  const sum = `${links.length - odd.length} of ${links.length} links pass without a fault; --json has the time of each`
+  return rows.length === 0 ? sum : `${columns([['FROM', 'SEEN', 'TO'], ...rows])}\n${sum}`
+}
+
+/** A row for who speaks, a column for who hears. */
+function matrix(links: readonly LinkView[], to: readonly NodeId[]): string {
   const rows = [...to, 'clients' as const].map(from => [
     from === 'clients' ? from : `n${from}`,
     ...to.map(node => {

@@ -2,6 +2,7 @@ import {realpathSync, statSync} from 'node:fs'
 import {resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
+import {nodeNames} from '../../base/node-names.ts'
 import type {GroupPlace} from '../../inspect/group.ts'
 import {groupPlaces} from '../../inspect/node.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
@@ -77,7 +78,7 @@ export function walSources(
 }
 
 function noNode(cluster: string, node: NodeId, nodes: readonly NodeId[]): ChronikError {
-  if (nodes.length > 0) return new UsageError(`No node n${node}: ${cluster} has ${nodes.map(n => `n${n}`).join(' ')}.`)
+  if (nodes.length > 0) return new UsageError(`No node n${node}: ${cluster} has ${nodeNames(nodes)}.`)
   return new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `No cluster ${cluster}, so no n${node}.`, {
     next: 'chronik cluster up',
   })

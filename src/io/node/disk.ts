@@ -15,7 +15,7 @@ export class NodeDisk implements Disk {
   readonly #dirSyncs = new Map<string, DirSync>()
 
   constructor(root: string) {
-    this.#root = fs.realpathSync(root)
+    this.#root = fs.realpathSync.native(root)
   }
 
   #path(path: string): string {
@@ -35,7 +35,7 @@ export class NodeDisk implements Disk {
     if (this.#folders.has(parent)) return full
     let real: string
     try {
-      real = fs.realpathSync(parent)
+      real = fs.realpathSync.native(parent)
     } catch {
       // It does not exist: the call itself will report that.
       return full
@@ -52,10 +52,14 @@ export class NodeDisk implements Disk {
       const full = this.#unlinkedPath(path)
       fs.open(full, flags | O_NOFOLLOW, 0o600, (error, fd) => {
         if (error) return refuse(error)
-        fs.fstat(fd, (failed, stat) => {
-          if (!failed && stat.isFile()) return done(new NodeFile(fd, stat.size))
-          fs.close(fd, () => refuse(failed ?? systemError('EINVAL', path, `${path} is not a regular file`)))
-        })
+        try {
+          // What is known of an open file is in memory, so this waits for no disk.
+          const stat = fs.fstatSync(fd)
+          if (!stat.isFile()) throw systemError('EINVAL', path, `${path} is not a regular file`)
+          done(new NodeFile(fd, stat.size))
+        } catch (failed) {
+          fs.close(fd, () => refuse(failed))
+        }
       })
     })
   }
@@ -63,7 +67,11 @@ export class NodeDisk implements Disk {
   list(dir: string): Promise<string[]> {
     return new Promise((done, refuse) => {
       const full = this.#unlinkedPath(dir)
-      if (full !== this.#root && fs.lstatSync(full, {throwIfNoEntry: false})?.isSymbolicLink())
+      if (
+        full !== this.#root &&
+        !this.#folders.has(full) &&
+        fs.lstatSync(full, {throwIfNoEntry: false})?.isSymbolicLink()
+      )
         return refuse(systemError('ELOOP', dir, `${dir} is a link`))
       fs.readdir(full, (error, names) => {
         if (error && error.code !== 'ENOENT') refuse(error)
@@ -73,9 +81,10 @@ export class NodeDisk implements Disk {
   }
 
   async makeDir(dir: string): Promise<void> {
-    await fs.promises.mkdir(this.#unlinkedPath(dir), {recursive: true, mode: 0o700})
-    const real = await fs.promises.realpath(this.#path(dir))
-    if (real !== this.#path(dir)) throw systemError('ELOOP', dir, `${dir} leads through a link`)
+    const full = this.#unlinkedPath(dir)
+    await fs.promises.mkdir(full, {recursive: true, mode: 0o700})
+    if (fs.realpathSync.native(full) !== full) throw systemError('ELOOP', dir, `${dir} leads through a link`)
+    this.#folders.add(full)
   }
 
   /**
@@ -125,7 +134,12 @@ function syncFolder(path: string): Promise<void> {
   return new Promise((done, refuse) => {
     fs.open(path, O_RDONLY | O_NOFOLLOW, (error, fd) => {
       if (error) return refuse(error)
-      fs.fsync(fd, failed => fs.close(fd, () => (failed ? refuse(failed) : done())))
+      fs.fsync(fd, failed => {
+        // Nothing was written through it, so closing it waits for no disk.
+        fs.closeSync(fd)
+        if (failed) refuse(failed)
+        else done()
+      })
     })
   })
 }

@@ -1,4 +1,5 @@
 import type {NodeId} from '../../base/ids.ts'
+import {METADATA_GROUP} from '../../base/ids.ts'
 import {Progress} from '../../raft/progress.ts'
 import type {RawNode} from '../../raft/types.ts'
 import type {Clients} from '../clients.ts'
@@ -73,6 +74,8 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
         if (life?.look?.image.isFormer(group.name, id)) return []
         const waits = waitsFor(group)
         if (waits !== undefined) return `${life?.name} leads ${group.name}, and waits for n${waits}`
+        // Observers are told of their leader by its heartbeats.
+        if (group.name === METADATA_GROUP && life?.look?.image.observers.length) return []
         return group.asleep ? [] : `${life?.name} ${group.name} is awake`
       }),
     )

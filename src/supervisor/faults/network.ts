@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {nodeNames} from '../../base/node-names.ts'
 import type {Action, Asker, LinkShape} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {LinkView} from '../../contracts/faults.ts'
@@ -196,7 +197,7 @@ export function holdOf(fault: Fault): LinkHold {
 
 function needNodes(named: readonly NodeId[], all: readonly NodeId[]): void {
   const unknown = named.find(n => !all.includes(n))
-  if (unknown !== undefined) throw new UsageError(`No node n${unknown}: there are ${all.map(n => `n${n}`).join(' ')}.`)
+  if (unknown !== undefined) throw new UsageError(`No node n${unknown}: there are ${nodeNames(all)}.`)
 }
 
 /** The links that are shaped, and what they are called: `n1:n2`, or `n2 <-> n1 n3`. */
@@ -207,7 +208,7 @@ function linksOf({from, to, who}: Link, chosen: NodeId[], all: NodeId[]): {what:
     )
     if (pairs.length === 0) throw new UsageError('There is one node, and no link to another.')
     const others = all.filter(n => !chosen.includes(n))
-    const sides = [chosen, others].filter(side => side.length > 0).map(side => side.map(n => `n${n}`).join(' '))
+    const sides = [chosen, others].filter(side => side.length > 0).map(nodeNames)
     return {what: sides.join(' <-> '), pairs}
   }
   if (from === undefined || to === undefined) throw new UsageError('A link has two ends: 1:2')
@@ -247,7 +248,7 @@ function cuts(groups: NodeId[][], {oneWay, clients, groups: named}: Partition): 
 
 function inWords(groups: NodeId[][], {oneWay, clients}: Partition): string {
   const arrow = oneWay === 'in' ? ' <-/- ' : oneWay === 'out' ? ' -/-> ' : ' | '
-  const sides = groups.map(g => g.map(n => `n${n}`).join(' ')).join(arrow)
+  const sides = groups.map(nodeNames).join(arrow)
   return `${sides}${clients ? ', clients too' : ''}`
 }
 
@@ -262,7 +263,11 @@ function shapeText({latencyMs, jitterMs, lossPercent, bytesPerSecond}: LinkShape
     .join(', ')
 }
 
+/** As many links as nine nodes and their clients have are named one by one. */
+const NAMED_MAX = 81
+
 function list(views: readonly LinkView[]): string {
+  if (views.length > NAMED_MAX) return `${views.length} links`
   return views.map(v => `${v.from === 'clients' ? 'clients' : `n${v.from}`}→n${v.to}`).join(' ')
 }
 

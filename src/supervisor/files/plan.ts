@@ -1,9 +1,10 @@
 import {randomBytes} from 'node:crypto'
 import {existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {ChronikError, EXIT} from '../../base/errors.ts'
+import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
+import {ALL_VOTE_MAX, firstMembers, NODES_MAX} from '../../contracts/first-members.ts'
 import {DEFAULT_SETTINGS, type NodeConfig, type NodeIdentity, type NodeSettings} from '../../contracts/node-config.ts'
 import {type ClusterSecurity, PLAIN_USER, type SecurityLevel, SUPER_USER} from '../../contracts/security.ts'
 import {engineNamed} from '../../engines/index.ts'
@@ -36,6 +37,9 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
   const count = request.nodes ?? 3
   const notes: string[] = []
   const engine = engineNamed(request.engine ?? 'embedded')
+  const first = firstMembers(Array.from({length: count}, (_, i) => i + 1))
+  const most = engine.name === 'embedded' ? NODES_MAX : ALL_VOTE_MAX
+  if (count > most) throw new UsageError(`A new cluster of --engine ${engine.name} has at most ${most} nodes.`)
   const {kafka, raft} = await newPorts(count, request, engine.ports, notes)
   const hex = (bytes: number): string => randomBytes(bytes).toString('hex')
   const clusterId = hex(16)
@@ -60,8 +64,11 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
         kafkaPort: kafka[i],
         raftPort: raft[i],
       })),
+      ...(first.observers && first),
       settings: {
         ...DEFAULT_SETTINGS,
+        // The timers and heartbeats of so many processes would keep a laptop busy by themselves.
+        ...(first.observers && {timing: 'calm'}),
         'min.insync.replicas': count < 3 ? 1 : DEFAULT_SETTINGS['min.insync.replicas'],
         'default.replication.factor': Math.min(3, count),
         ...request.settings,
@@ -187,6 +194,7 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
         directoryId: n.directoryId,
       })),
     voters: spec.voters ?? spec.nodes.map(n => n.id),
+    observers: spec.observers,
     readyFd: 3,
     exitOnStdinEnd: true,
     settings: spec.settings,

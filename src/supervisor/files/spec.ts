@@ -15,7 +15,7 @@ export interface SpecNode {
   directoryId: string
   kafkaPort: number
   raftPort: number
-  /** It was made by `cluster add` and is no voter yet. */
+  /** It was made by `cluster add` and is no member yet. */
   joining?: true
   /** `cluster replace` is under way: the groups that it had. */
   replacing?: GroupName[]
@@ -40,6 +40,8 @@ export interface ClusterSpec {
   nodes: SpecNode[]
   /** Voters of the metadata group at its birth, once they are not simply all nodes. */
   voters?: NodeId[]
+  /** Nodes that had no vote in it at its birth. Absent: every node votes, also one that is added. */
+  observers?: NodeId[]
   /** The highest number that a node ever had, once it is not simply the last one's: none is given twice. */
   lastNodeId?: NodeId
   settings: NodeSettings

@@ -23,6 +23,8 @@ const DELAY_MS_MAX = 15_000
 /** A lost segment may have to be sent again a few times. */
 const PROBE_LOSS_MS = 3_000
 const PROBE_BYTES = 256
+/** So many links are measured at once. Thousands would wait for each other, and seem silent. */
+const PROBES_MAX = 100
 
 /** What one fault does to links: plain data, so that it can be journalled before it acts. */
 export interface LinkHold {
@@ -158,19 +160,21 @@ export class Links {
     for (const node of this.#configs.keys()) for (const relay of this.#to(node)) relay.close()
   }
 
-  /** Measures links, all at once: those of a fault, or every one. */
-  probe(of?: LinkHold): Promise<LinkView[]> {
+  /** Measures links: those of a fault, or every one. */
+  async probe(of?: LinkHold): Promise<LinkView[]> {
     const links = [...this.#links.values()].filter(link => !of || concerns(of, link))
-    const ofClients = links.filter(({from}) => from === 'clients')
-    const ofNodes = links.filter(({from}) => from !== 'clients')
-    return Promise.all(
-      [...ofNodes, ...ofClients].map(async (link): Promise<LinkView> => {
-        const {from, to} = link
-        const probed = await Promise.all(probes(link, this.#configs.get(to) as NodeConfig))
-        const faults = [...this.#holds.values()].filter(hold => concerns(hold, link)).map(hold => hold.fault)
-        return {from, to, ...inWords(probed), faults}
-      }),
-    )
+    const ordered = [...links.filter(({from}) => from !== 'clients'), ...links.filter(({from}) => from === 'clients')]
+    const views: LinkView[] = []
+    for (let at = 0; at < ordered.length; at += PROBES_MAX)
+      views.push(...(await Promise.all(ordered.slice(at, at + PROBES_MAX).map(link => this.#probe(link)))))
+    return views
+  }
+
+  async #probe(link: Link): Promise<LinkView> {
+    const {from, to} = link
+    const probed = await Promise.all(probes(link, this.#configs.get(to) as NodeConfig))
+    const faults = [...this.#holds.values()].filter(hold => concerns(hold, link)).map(hold => hold.fault)
+    return {from, to, ...inWords(probed), faults}
   }
 
   #to(node: NodeId): Relay[] {

@@ -5,6 +5,7 @@ import {majorityOf} from '../../base/majority.ts'
 import type {Asker, NodeEffect} from '../../contracts/action.ts'
 import type {Fact, MembersFact, Outcome} from '../../contracts/fact.ts'
 import {inWords, someOf} from '../../contracts/facts-in-words.ts'
+import {type FirstMembers, isObserver} from '../../contracts/first-members.ts'
 import type {MembersOrder} from '../../contracts/node-control.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
 import type {Rebuild} from '../../contracts/rebuild.ts'
@@ -162,22 +163,26 @@ export class Members {
 
   #done(node: NodeId, effect: string): Outcome {
     const afterMs = Math.round(performance.now() - this.#begunMs)
-    const {length} = this.#w.spec.nodes
+    const voters = this.#voters.map(n => n.config.node)
     const fact: MembersFact = {
       fact: 'members changed',
       node,
       how: effect,
       group: METADATA_GROUP,
-      voters: this.#w.spec.nodes.map(n => n.id),
+      voters,
       afterMs,
-      quorum: majorityOf(length),
-      nodes: length,
+      quorum: majorityOf(voters.length),
+      nodes: voters.length,
     }
     this.#say(fact)
     const event = this.#w.journal.add('cluster', inWords(fact).join(), {node})
     const pid = this.#w.nodes.find(n => n.config.node === node)?.id?.pid
     const did: NodeEffect = {node, effect, afterMs, event: event.number, ...(pid === undefined ? {} : {pid})}
     return {did: [did], facts: this.#facts}
+  }
+
+  get #voters(): NodeHandle[] {
+    return this.#w.nodes.filter(n => !isObserver(this.#w.spec, n.config.node))
   }
 
   #node(id: NodeId): NodeHandle {
@@ -216,17 +221,17 @@ export class Members {
 
   /** Those that stay must be able to decide alone, and together with those that were there before. */
   #quorumWithout(id: NodeId, itHelps: boolean): void {
-    const stay = this.#w.nodes.filter(n => n.config.node !== id)
+    const stay = this.#voters.filter(n => n.config.node !== id)
     const able = stay.filter(n => n.state === 'up')
     const needed = majorityOf(stay.length)
-    const both = Math.max(needed, majorityOf(this.#w.nodes.length) - Number(itHelps))
+    const both = Math.max(needed, majorityOf(this.#voters.length) - Number(itHelps))
     if (stay.length > 0 && able.length >= both) return
     const others = stay.map(n => `n${n.config.node} is ${n.state}`).join(', ')
     throw new ChronikError(
       'CHRONIK_NO_QUORUM',
       EXIT.labState,
       stay.length === 0
-        ? `n${id} is the only node.`
+        ? `n${id} is the only ${this.#w.nodes.length > 1 ? 'voter' : 'node'}.`
         : `Without n${id} there would be no quorum: ${others}; it needs ${both}.`,
       {next: stay.length === 0 ? 'chronik cluster add' : 'chronik start'},
     )
@@ -303,7 +308,7 @@ export class Members {
     let left: string[] = []
     const found = await this.#until(async () => {
       const readings = await this.#readings()
-      left = stillIn(id, readings)
+      left = stillIn(id, readings, this.#w.spec)
       return left.length > 0 ? undefined : new Map([...leadersIn(readings)].map(([group, {state}]) => [group, state]))
     })
     if (found) return found
@@ -311,6 +316,7 @@ export class Members {
   }
 
   async #voterOf(id: NodeId, groups: readonly GroupName[]): Promise<void> {
+    const {spec} = this.#w
     let left: GroupName[] = []
     const done = await this.#until(async () => {
       const readings = await this.#readings()
@@ -319,12 +325,15 @@ export class Members {
       left = groups.filter(group => {
         const state = leaders.get(group)?.state
         const here = own.find(g => g.group === group)
-        return !state || changing(state) || !state.voters.includes(id) || !here || here.rebuilding === true
+        return !state || changing(state, spec) || !isMember(state, id) || !here || here.rebuilding === true
       })
       return left.length === 0 ? true : undefined
     })
     if (!done) throw this.#late(`n${id} is no voter of ${someOf(left)} yet`)
-    this.#say({fact: 'voter of', node: id, groups: [...groups]})
+    const observes = isObserver(spec, id)
+    const voting = groups.filter(group => !observes || group !== METADATA_GROUP)
+    if (observes) this.#say({fact: 'observer of', node: id, group: METADATA_GROUP})
+    if (voting.length > 0) this.#say({fact: 'voter of', node: id, groups: voting})
   }
 
   #late(what: string): ChronikError {
@@ -341,7 +350,7 @@ export class Members {
  * The groups of which it is not known that they go on without this node. A group may be open nowhere just now, because
  * the others that have it are starting: then only the metadata tells that it is there.
  */
-export function stillIn(id: NodeId, readings: readonly NodeReading[]): GroupName[] {
+export function stillIn(id: NodeId, readings: readonly NodeReading[], first: Partial<FirstMembers> = {}): GroupName[] {
   const leaders = leadersIn(readings)
   const groups = new Set(
     readings.flatMap(({live}) => [
@@ -351,12 +360,17 @@ export function stillIn(id: NodeId, readings: readonly NodeReading[]): GroupName
   )
   return [...groups].filter(group => {
     const state = leaders.get(group)?.state
-    return !state || changing(state) || state.voters.includes(id)
+    return !state || changing(state, first) || isMember(state, id)
   })
 }
 
-function changing({votersOutgoing = [], learners = []}: GroupState): boolean {
-  return votersOutgoing.length + learners.length > 0
+/** A learner is about to become a voter, unless it is an observer of the metadata. */
+function changing({group, votersOutgoing = [], learners = []}: GroupState, first: Partial<FirstMembers>): boolean {
+  return votersOutgoing.length > 0 || learners.some(node => group !== METADATA_GROUP || !isObserver(first, node))
+}
+
+function isMember({voters, learners = []}: GroupState, node: NodeId): boolean {
+  return voters.includes(node) || learners.includes(node)
 }
 
 /** Of each group the state that its serving leader tells, and who that is. */

@@ -12,10 +12,10 @@ import type {ProcessId} from './process-id.ts'
 const ASK_MS = 2_000
 const MEMBERS_MS = 12_000
 /**
- * Groups are often made many at a time: one question for all of them. The answer is as long as there are groups, so a
- * node that makes a thousand is asked less often: after a millisecond for each that it has, within these limits.
+ * Groups are often made many at a time: one question for all of them. The answer is as long as there are groups, so it
+ * is put off as long as `stillMany` more appear in every `waitMs`.
  */
-const NEW_GROUPS_MS = {least: 100, most: 1_000}
+const NEW_GROUPS = {waitMs: 100, stillMany: 8}
 
 export interface NodeEvents {
   /** Something about the node is different: its state word, or what it told of itself. */
@@ -56,7 +56,10 @@ export abstract class NodeHandle {
   endedAfterMs = 0
   paused = false
   protected attendance: Attendance | undefined
-  #askingAgain = false
+  /** Groups that have told a change, and are in no whole answer yet. */
+  readonly #newGroups = new Set<string>()
+  /** The groups of `live` by name: a node may have thousands, and each of their changes looks one up. */
+  #named: {of: GroupState[]; byName: Map<string, GroupState>} | undefined
 
   constructor(config: NodeConfig, logFile: string, events: NodeEvents) {
     this.config = config
@@ -135,7 +138,10 @@ export abstract class NodeHandle {
   }
 
   group(name: string): GroupState | undefined {
-    return this.live?.groups.find(g => g.group === name)
+    if (!this.live) return undefined
+    const {groups} = this.live
+    if (this.#named?.of !== groups) this.#named = {of: groups, byName: new Map(groups.map(g => [g.group, g]))}
+    return this.#named.byName.get(name)
   }
 
   protected took(live: NodeLive): void {
@@ -160,7 +166,10 @@ export abstract class NodeHandle {
       Object.assign(group, {voters, votersOutgoing, learners})
       // It was the hash of what had been applied then.
       group.stateHash = undefined
-    } else this.#askAgain()
+    } else {
+      if (this.#newGroups.size === 0) this.#askAgain()
+      this.#newGroups.add(change.group)
+    }
     this.asOfWallMs = Date.now()
     this.events.group(change)
     this.events.changed()
@@ -168,14 +177,12 @@ export abstract class NodeHandle {
 
   /** A group was made since the node last told all: who its members are stands in a whole answer only. */
   #askAgain(): void {
-    if (this.#askingAgain) return
-    this.#askingAgain = true
-    const {least, most} = NEW_GROUPS_MS
-    const waitMs = Math.min(most, Math.max(least, this.live?.groups.length ?? 0))
+    const before = this.#newGroups.size
     setTimeout(() => {
-      this.#askingAgain = false
+      if (this.#newGroups.size - before >= NEW_GROUPS.stillMany) return this.#askAgain()
+      this.#newGroups.clear()
       void this.ask()
-    }, waitMs).unref()
+    }, NEW_GROUPS.waitMs).unref()
   }
 
   /** A fresh answer of the node, or why there is none. */

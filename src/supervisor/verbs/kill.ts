@@ -117,7 +117,7 @@ async function whatFollows(
 ): Promise<void> {
   const {group, replicas, led, orderedMs, patienceMs, cluster, say} = o
   // A partition may have fewer replicas than the cluster has nodes.
-  const voters = cluster.nodes.filter(n => replicas?.includes(n.config.node) ?? true)
+  const voters = replicas ? cluster.nodes.filter(n => replicas.includes(n.config.node)) : cluster.voters
   const running = voters.filter(n => n.running && !n.paused).length
   const counts = {quorum: replicas ? majorityOf(replicas.length) : cluster.quorum, nodes: voters.length}
   if (running < counts.quorum) {

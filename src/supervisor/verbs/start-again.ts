@@ -1,3 +1,4 @@
+import {nodeNames} from '../../base/node-names.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Asker} from '../../contracts/action.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -13,6 +14,6 @@ export function startAgainAfter(
 ): void {
   if (forMs === undefined) return
   const nodes = who.map(n => n.config.node)
-  const what = `${nodes.map(n => `n${n}`).join(' ')} start again in ${formatDuration(forMs)}`
+  const what = `${nodeNames(nodes)} start again in ${formatDuration(forMs)}`
   faults.begin({kind, what, nodes, forMs}, by, () => ({act: {do: 'start', who: {nodes}}}))
 }

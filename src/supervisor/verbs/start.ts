@@ -67,7 +67,7 @@ function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' 
     // A damaged log is not caught up by waiting.
     if (n.otherDisk || n.live?.refused.some(r => r.group === group)) return 'refused'
     // Without a quorum nobody leads, however long that is waited for.
-    if (cluster.nodes.filter(other => other.running && !other.paused).length < cluster.quorum) return 'no quorum'
+    if (cluster.voters.filter(other => other.running && !other.paused).length < cluster.quorum) return 'no quorum'
     if (hidesQuorum(cluster.spec.engineOptions?.attached)) return n.live && isInSync(n.live) ? 'caught up' : undefined
     const leader = cluster.leader(group)
     const own = n.group(group)

@@ -46,7 +46,8 @@ export interface Cluster {
   readonly inside: InsideFaults
   /** The group that holds topics and brokers: its leader is the cluster's. */
   readonly metadataGroup: GroupName
-  /** How many of its nodes have to run. */
+  /** The nodes that vote in the metadata group, and how many of them have to run. */
+  readonly voters: readonly NodeHandle[]
   readonly quorum: number
   /** It is being taken down. */
   readonly isOver: boolean

@@ -31,6 +31,18 @@ describe('groups: handing over what is led here', () => {
     expect([node.group?.raft.role, settled]).toEqual(['leader', 1])
   })
 
+  it.each([
+    ['takes it', false, 'candidate'],
+    ['that is about to stop does not take it, and does not campaign', true, 'follower'],
+  ])('a follower %s', async (_, isStopping, role) => {
+    const node = await OneGroup.open(new MemoryDisk(), 1)
+    await node.hear(MsgHeartbeat, {from: 2, term: 3})
+    if (isStopping) node.groups.standBack()
+    await node.hear(MsgTimeoutNow, {from: 2, term: 3})
+    if (isStopping) for (let tick = 0; tick < 100; tick++) node.group?.tick(false)
+    expect(node.group?.role).toBe(role)
+  })
+
   /** A leader that has just checked its quorum: node 2 answered before that, node 3 never did. */
   async function afterQuorumCheck(): Promise<OneGroup> {
     const node = await OneGroup.open(new MemoryDisk(), 1)

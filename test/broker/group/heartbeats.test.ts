@@ -29,6 +29,7 @@ function led(): {group: Group; core: {role: string; term: number; ticks: number}
     scheduleTurn: () => undefined,
     electionMs: 150,
     isAlive: () => false,
+    standsBack: () => false,
     patience: () => 1,
   } as unknown as GroupHost
   const parts = {

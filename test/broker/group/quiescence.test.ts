@@ -11,6 +11,7 @@ class FakeGroup implements QuiescentGroup {
   readonly address = 'a/0'
   readonly voters = [1, 2, 3]
   asleep = false
+  hasWriters = true
   term = 1
   leader: NodeId = 1
   quiescentIndex: number | undefined = 5
@@ -100,7 +101,7 @@ class Net {
     )
     this.nodes.set(node, quiescence)
     quiescence.opened(group)
-    quiescence.leadershipChanged(group)
+    quiescence.changed(group)
   }
 
   group(node: NodeId): FakeGroup {
@@ -149,6 +150,13 @@ test('quiescence: a group at rest, leader and followers sleep and stay so; nobod
   net.run(1_000)
   expect(net.asleep).toEqual([1, 2, 3])
   for (const node of net.nodes.values()) expect([...node.awake]).toEqual([])
+})
+
+test('quiescence: a group that nobody has written to sleeps sooner than one with writers', () => {
+  const [written, elected] = [new Net(), new Net()]
+  elected.group(1).hasWriters = false
+  for (const net of [written, elected]) net.run(4 * BEAT_TICKS)
+  expect([written.asleep, elected.asleep]).toEqual([[], [1, 2, 3]])
 })
 
 test('quiescence: on a busy machine groups fall asleep and stay so, as far as stalls explain late heartbeats', () => {
@@ -391,7 +399,7 @@ test('quiescence: a leader that stepped down wakes those that sleep under it', (
   const net = asleep()
   net.node(1).wake(net.group(1))
   net.group(1).leader = 0
-  net.node(1).leadershipChanged(net.group(1))
+  net.node(1).changed(net.group(1))
   net.run(2 * BEAT_TICKS)
   expect(net.asleep).toEqual([])
 })

@@ -22,6 +22,7 @@ it('DescribeQuorum: the leader tells how far each voter is and when it was heard
       {node: 2, directoryId: 'b'.repeat(32), end: 60, heardAgoMs: 20, caughtUpAgoMs: 500},
       {node: 3, directoryId: NOBODY, end: 1},
     ],
+    observers: [{node: 4, directoryId: NOBODY, end: 58}],
   }
   const now = backend.clock.wallMs()
   const seen = await ask()
@@ -39,6 +40,7 @@ it('DescribeQuorum: the leader tells how far each voter is and when it was heard
     [2, 'b'.repeat(32), 60, now - 20, now - 500],
     [3, NOBODY, 1, -1, -1],
   ])
+  expect(seen.observers.map(o => [o.replicaId, o.logEndOffset])).toEqual([[4, 58]])
   expect(seen.nodes.map(n => [n.nodeId, n.listeners[0].port])).toEqual([
     [1, 9_091],
     [2, 9_092],
@@ -60,7 +62,7 @@ it('DescribeQuorum: another broker passes the question on to the leader, and giv
   leader.opened()
   // What the leader would say to this request, which came over the wire.
   const there = new FakeBackend()
-  there.quorum = {leader: 2, epoch: 9, highWatermark: 60, voters: []}
+  there.quorum = {leader: 2, epoch: 9, highWatermark: 60, voters: [], observers: []}
   const answer = await new KafkaClient(there).raw(leader.answers()[0])
   leader.send(answer.bytes ?? new Uint8Array(0))
   await asked.done

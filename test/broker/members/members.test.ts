@@ -45,6 +45,31 @@ describe('members', () => {
   })
 })
 
+describe('observers', () => {
+  it('members: they become learners and stay so, also while another learner becomes a voter', () => {
+    const watched = state([1, 2], {learners: [6]})
+    expect(nextChange(watched, [1, 2], always, [6])).toBeUndefined()
+    expect(nextChange(watched, [1, 2], always, [6, 7])?.changes).toEqual([
+      {type: ConfChangeType.AddLearnerNode, nodeId: 7},
+    ])
+    const change = nextChange(state([1, 2], {learners: [3, 6]}), [1, 2, 3], node => node === 3, [6])
+    expect(change?.changes).toEqual([{type: ConfChangeType.AddNode, nodeId: 3}])
+  })
+
+  it('metadata: a new node observes, a voter that returns votes, and a snapshot keeps that', () => {
+    const image = new MetadataImage([1, 2, 3], [4, 5])
+    for (const node of [2, 4]) image.apply({id: 'a', do: 'retire-broker', node, returns: node === 2})
+    expect([image.voters, image.observers]).toEqual([[1, 3], [5]])
+    const restored = new MetadataImage([1, 2, 3], [4, 5])
+    restored.restore(image.canonical())
+    for (const node of [2, 6]) restored.apply({id: 'a', do: 'admit-broker', node, directoryId: `new${node}`})
+    expect([restored.voters, restored.observers]).toEqual([
+      [1, 2, 3],
+      [5, 6],
+    ])
+  })
+})
+
 describe('metadata: members', () => {
   const registered = (...nodes: number[]): MetadataImage => {
     const image = new MetadataImage([1, 2, 3])

@@ -74,6 +74,7 @@ describe('the peer port of n1', () => {
           return undefined
         },
         snapshotSent: () => undefined,
+        reached: () => undefined,
         unreachable: () => undefined,
         refused: () => undefined,
         restarted: node => void heard.push(`n${node} is another process`),

@@ -1,6 +1,7 @@
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import * as requests from '../../../formats/kafka/generated/describe-quorum-request.ts'
 import * as responses from '../../../formats/kafka/generated/describe-quorum-response.ts'
+import type {QuorumMember} from '../../backend.ts'
 import {api} from '../api.ts'
 
 /** The name of the metadata log in Kafka's protocol; here it is the group `__raft_metadata/0`. */
@@ -22,6 +23,13 @@ export const describeQuorum = api<requests.DescribeQuorumRequest, responses.Desc
     const quorum = backend.metadata.quorum()
     const now = backend.io.clock.wallMs()
     const at = (agoMs: number | undefined): number => (agoMs === undefined ? -1 : Math.round(now - agoMs))
+    const replica = (member: QuorumMember): responses.ReplicaStateInit => ({
+      replicaId: member.node,
+      replicaDirectoryId: member.directoryId,
+      logEndOffset: member.end,
+      lastFetchTimestamp: at(member.heardAgoMs),
+      lastCaughtUpTimestamp: at(member.caughtUpAgoMs),
+    })
     const partition = (topic: string, partitionIndex: number): responses.PartitionDataInit => {
       const refused = (errorCode: number) => ({partitionIndex, errorCode, leaderId: -1, leaderEpoch: -1})
       if (topic !== METADATA_LOG || partitionIndex !== 0) return refused(KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
@@ -31,13 +39,8 @@ export const describeQuorum = api<requests.DescribeQuorumRequest, responses.Desc
         leaderId: quorum.leader,
         leaderEpoch: quorum.epoch,
         highWatermark: quorum.highWatermark,
-        currentVoters: quorum.voters.map(v => ({
-          replicaId: v.node,
-          replicaDirectoryId: v.directoryId,
-          logEndOffset: v.end,
-          lastFetchTimestamp: at(v.heardAgoMs),
-          lastCaughtUpTimestamp: at(v.caughtUpAgoMs),
-        })),
+        currentVoters: quorum.voters.map(replica),
+        observers: quorum.observers.map(replica),
       }
     }
     return {
