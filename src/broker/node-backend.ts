@@ -57,7 +57,14 @@ export class NodeBackend implements Backend {
   readonly #waits: Waits
   diskFull = false
 
-  constructor(io: Io, config: NodeConfig, machine: MetadataMachine, view: MetadataView, topics: () => Topics) {
+  constructor(
+    io: Io,
+    config: NodeConfig,
+    machine: MetadataMachine,
+    view: MetadataView,
+    topics: () => Topics,
+    openFilesMax?: number,
+  ) {
     this.io = {...io, network: io.clients ?? io.network}
     this.#io = io
     this.node = config.node
@@ -66,7 +73,7 @@ export class NodeBackend implements Backend {
     this.metadata = view
     this.#machine = machine
     this.#topics = topics
-    this.#changes = new TopicChanges(io.random, config.settings, machine, view)
+    this.#changes = new TopicChanges({random: io.random, settings: config.settings, openFilesMax}, machine, view)
     this.#dataDir = config.dataDir
     this.#waits = new Waits(io.clock)
     this.protocol = protocolOf(config.security)

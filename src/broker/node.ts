@@ -202,7 +202,7 @@ class Node implements RunningNode {
       (topic, partition) => this.#topics.replica(topic, partition),
       () => this.#metadata,
     )
-    this.#backend = new NodeBackend(io, config, this.#machine, this.#view, () => this.#topics)
+    this.#backend = new NodeBackend(io, config, this.#machine, this.#view, () => this.#topics, facts.openFilesMax)
     this.#control = new Control({
       state: () => this.#state(),
       stop: () => facts.stopAsked(),

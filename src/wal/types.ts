@@ -129,6 +129,8 @@ export interface GroupLogOptions {
   checks: SegmentChecks
   /** Decides which log writes next; shared by all logs of a node. */
   turns: CommitTurns
+  /** Do other groups of the node wait for a turn to elect their leader? Absent: never. */
+  electionsWait?(): boolean
   /** Room for terms and votes on a full disk; shared by all logs of a node. */
   reserve: Reserve
   /**

@@ -9,6 +9,8 @@ import type {GroupLogOptions, WriteUnit} from './types.ts'
 
 /** With nothing to write for so long, an idle mark ends the file. */
 const IDLE_MS = 50
+/** While the node elects hundreds of leaders, the marks behind their votes would be a third of its syncs. */
+const IDLE_MS_IN_ELECTIONS = 5_000
 /** How often a full disk is tried again. */
 const FULL_RETRY_MS = 200
 
@@ -191,7 +193,11 @@ export class LogWriter {
     if (this.#whenClosed && isMarked) this.#endClosed()
     else if (this.#whenClosed) this.#queueForTurn()
     else if (isMarked) this.#enter({at: 'idle'})
-    else this.#enter({at: 'idle', until: this.#options.clock.after(IDLE_MS, () => this.#queueForTurn())})
+    else this.#enter({at: 'idle', until: this.#options.clock.after(this.#idleMs, () => this.#queueForTurn())})
+  }
+
+  get #idleMs(): number {
+    return this.#options.electionsWait?.() ? IDLE_MS_IN_ELECTIONS : IDLE_MS
   }
 
   /**

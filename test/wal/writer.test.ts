@@ -192,6 +192,18 @@ describe('idle and close', () => {
     expect(lab.clock.waiting).toBe(0)
   })
 
+  it('the idle mark waits for 5 s while other groups wait to elect their leaders', async () => {
+    const lab = new LogLab(undefined, {electionsWait: () => true})
+    const log = await lab.open()
+    await log.append(unit([entry(1)], STATE))
+    const {length} = lab.disk.bytes(segment(0))
+    await lab.clock.advance(4_999)
+    expect(lab.disk.bytes(segment(0))).toHaveLength(length)
+    await lab.clock.advance(1)
+    await drained()
+    expect(lab.disk.bytes(segment(0)).length).toBeGreaterThan(length)
+  })
+
   it('close waits for what is queued, leaves an idle mark, and closes every file', async () => {
     const lab = new LogLab(undefined, {segmentBytesMax: 1024})
     const log = await lab.open()

@@ -30,6 +30,11 @@ export class ElectionTurns<G extends ElectingGroup> {
   /** These wait an election timeout in their turn: another replica is more likely to campaign. */
   readonly #patient = new Set<G>()
 
+  /** Do groups wait for a turn? */
+  get areQueued(): boolean {
+    return this.#eager.size + this.#patient.size > 0
+  }
+
   /** May this group's timers run? One without a leader takes a turn that is free, or joins the queue. */
   mayTick(group: G): boolean {
     if (group.leader !== 0) return true
@@ -64,7 +69,7 @@ export class ElectionTurns<G extends ElectingGroup> {
    */
   tick(turnTicks: number): void {
     const eagerWait = this.#eager.size > 0
-    const othersWait = eagerWait || this.#patient.size > 0
+    const othersWait = this.areQueued
     for (const [group, ticks] of this.#turns) {
       const isOver = (othersWait && ticks >= turnTicks) || (eagerWait && group.role === 'follower')
       if (group.leader !== 0 || isOver) this.#turns.delete(group)

@@ -284,6 +284,7 @@ export class Groups {
       sidecars: spec.machine.resume !== undefined && !spec.compacted,
       checks: this.#checks,
       turns: this.#turns,
+      electionsWait: () => this.#elections.areQueued,
       listed: logId => this.#parts.group.listed(() => this.#listing.add(spec.name, logId)),
       fail: (error, file) => {
         this.#io.log('ERROR', `disk failed at ${file}: ${(error as Error).message}; this node ends`)

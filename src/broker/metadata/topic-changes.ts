@@ -6,7 +6,9 @@ import type {Configs, CreateTopic, MetadataView, Refusal, TopicView} from '../ba
 import type {Topic} from './image.ts'
 import type {MetadataMachine, NewCommand} from './machine.ts'
 
-const PARTITIONS_MAX = 1_000
+const PARTITIONS_MAX = 5_000
+/** Open files that a node needs beside its logs and its peers: clients, folders being synced, Node.js itself. */
+const OTHER_FILES = 128
 const WITHIN_MS = 10_000
 /** How often a change is computed anew because another one came first. */
 export const TRIES = 10
@@ -17,10 +19,17 @@ export class TopicChanges {
   readonly #settings: NodeSettings
   readonly #machine: MetadataMachine
   readonly #view: MetadataView
+  readonly #openFilesMax: number
 
-  constructor(random: Random, settings: NodeSettings, machine: MetadataMachine, view: MetadataView) {
-    this.#random = random
-    this.#settings = settings
+  /** `openFilesMax`: that of this node, which the lab has started like all others. */
+  constructor(
+    node: {random: Random; settings: NodeSettings; openFilesMax?: number},
+    machine: MetadataMachine,
+    view: MetadataView,
+  ) {
+    this.#random = node.random
+    this.#settings = node.settings
+    this.#openFilesMax = node.openFilesMax ?? Number.POSITIVE_INFINITY
     this.#machine = machine
     this.#view = view
   }
@@ -40,6 +49,8 @@ export class TopicChanges {
     const nodes = this.#nodes()
     const replicas = request.assignment ? byHand(request.assignment, nodes) : this.#spread(request, nodes)
     if ('error' in replicas) return replicas
+    const crowded = this.#withoutFiles(replicas)
+    if (crowded) return crowded
     const topicId = Array.from({length: 4}, () => this.#random.u32().toString(16).padStart(8, '0')).join('')
     if (request.validateOnly) {
       const partitions = replicas.map((r, partition) => ({partition, replicas: r, leader: 0, epoch: 0, isr: []}))
@@ -72,6 +83,20 @@ export class TopicChanges {
     return Array.from({length: partitions}, (_, p) =>
       Array.from({length: factor}, (_, r) => nodes[(first + p + r) % nodes.length]),
     )
+  }
+
+  /** Each replica keeps a file open, and a node that can open no more has to end. Undefined: these fit. */
+  #withoutFiles(added: readonly NodeId[][]): Refusal | undefined {
+    const room = this.#openFilesMax - OTHER_FILES - 2 * this.#nodes().length
+    const held = new Map<NodeId, number>(added.flat().map(node => [node, 0]))
+    for (const replicas of [added, ...Array.from(this.#machine.image.topics.values(), topic => topic.replicas)])
+      for (const node of replicas.flat()) if (held.has(node)) held.set(node, (held.get(node) ?? 0) + 1)
+    const [node, count] = [...held].find(([, count]) => count > room) ?? []
+    if (node === undefined) return undefined
+    return {
+      error: KafkaError.POLICY_VIOLATION,
+      message: `n${node} would hold ${count} replicas; ${this.#openFilesMax} open files (ulimit -n) are enough for ${Math.max(0, room)}`,
+    }
   }
 
   async delete(name: string): Promise<Refusal> {
@@ -110,6 +135,8 @@ export class TopicChanges {
           Array.from({length: factor}, (_, r) => nodes[(first + p + r) % nodes.length]),
         )
     if ('error' in replicas) return replicas
+    const crowded = this.#withoutFiles(replicas)
+    if (crowded) return crowded
     if (validateOnly) return {error: 0}
     return this.#commit(name, {do: 'add-partitions', topic: name, topicId: topic.id, from, replicas})
   }

@@ -16,8 +16,6 @@ import {type PartitionHost, PartitionReplica} from './partition.ts'
 
 /** How soon a full disk is tried again. */
 const FULL_RETRY_MS = 200
-/** How many logs are opened at a time. Writes of the groups that are open wait for the disk behind them. */
-const OPENING_MAX = 32000
 
 /**
  * Makes the replicas on this node's disk match the metadata. It compares the disk with the whole image, not with single
@@ -205,13 +203,9 @@ export class Topics {
     }
     const opened = this.#open.get(topic.name)?.replicas ?? new Map<number, PartitionReplica>()
     this.#open.set(topic.name, {id: topic.id, folder, replicas: opened})
-    const missing = mine.filter(at => !this.#isOpenOrRefused(topic, at.partition)).reverse()
+    const missing = mine.filter(at => !this.#isOpenOrRefused(topic, at.partition))
     // Waits for all, even if one fails: that one is tried again, and must not run twice at the same time.
-    const openNext = async (): Promise<void> => {
-      for (let at = missing.pop(); at && !this.#stopped; at = missing.pop())
-        await this.#openPartition(topic, at, opened)
-    }
-    const outcomes = await Promise.allSettled(Array.from({length: Math.min(OPENING_MAX, missing.length)}, openNext))
+    const outcomes = await Promise.allSettled(missing.map(async at => this.#openPartition(topic, at, opened)))
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
     this.#complete.set(topic.id, places)
   }

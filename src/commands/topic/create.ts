@@ -9,7 +9,7 @@ export default class TopicCreate extends KafkaCommand {
   static override examples = ['chronik topic create orders --partitions 6']
   static override args = {name: Args.string({required: true})}
   static override flags = {
-    partitions: whole({min: 1, max: 1_000, summary: 'number of partitions (3)'}),
+    partitions: whole({min: 1, max: 5_000, summary: 'number of partitions (3)'}),
     'replication-factor': whole({
       min: 1,
       max: 9,

@@ -5,6 +5,7 @@ import {systemError} from '../../base/errors.ts'
 import type {Disk, DiskFile} from '../ports.ts'
 
 const {O_CREAT, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR} = fs.constants
+const FOLDERS_OPEN_MAX = 32
 
 /** The files of one data directory. The directory itself may be a link; links in it are not followed. */
 export class NodeDisk implements Disk {
@@ -13,6 +14,8 @@ export class NodeDisk implements Disk {
   readonly #folders = new Set<string>()
   /** By path. */
   readonly #dirSyncs = new Map<string, DirSync>()
+  #syncing = 0
+  readonly #waitToSync: Array<() => void> = []
 
   constructor(root: string) {
     this.#root = fs.realpathSync.native(root)
@@ -101,12 +104,25 @@ export class NodeDisk implements Disk {
   }
 
   async #beginSync(path: string): Promise<void> {
-    const sync: DirSync = {running: syncFolder(path)}
+    const sync: DirSync = {running: this.#inTurn(() => syncFolder(path))}
     this.#dirSyncs.set(path, sync)
     try {
       await sync.running
     } finally {
       if (!sync.next) this.#dirSyncs.delete(path)
+    }
+  }
+
+  /** A folder is open while it is synced: a thousand at once would take as many descriptors again as their logs. */
+  async #inTurn(sync: () => Promise<void>): Promise<void> {
+    if (this.#syncing >= FOLDERS_OPEN_MAX) await new Promise<void>(go => this.#waitToSync.push(go))
+    else this.#syncing++
+    try {
+      await sync()
+    } finally {
+      const next = this.#waitToSync.shift()
+      if (next) next()
+      else this.#syncing--
     }
   }
 
