@@ -1,5 +1,5 @@
 // What `npm run bench -- engines` loads every engine with: Kafka's own producer, acks=all, as fast as it goes or at a rate.
-// Usage: java -cp … Produce BOOTSTRAP WARM_MS MEASURED_MS CELL…      a CELL: TOPIC:BYTES:PER_SECOND (0: as fast as it goes)
+// Usage: java -cp … Produce BOOTSTRAP WARM_MS MEASURED_MS CELL…      a CELL: TOPIC:BYTES:PER_SECOND[:MEASURED_MS] (0: as fast as it goes)
 // Prints a line a cell: acknowledged a second, then the 50th, 95th and 99th percentile of the time from send to acknowledgement in ms, of what was
 // acknowledged while it was measured; or why there is none.
 import java.time.Duration;
@@ -19,7 +19,8 @@ public class Produce {
     for (int n = 3; n < args.length; n++) {
       String said;
       try {
-        said = new Produce().cell(args[0], args[n].split(":"), warmNs, measuredNs);
+        String[] cell = args[n].split(":");
+        said = new Produce().cell(args[0], cell, warmNs, cell.length > 3 ? Long.parseLong(cell[3]) * 1_000_000 : measuredNs);
       } catch (Exception error) {
         said = "failed " + String.valueOf(error.getMessage()).replaceAll("\\s+", " ");
       }

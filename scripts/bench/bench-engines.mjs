@@ -36,6 +36,8 @@ const LOADS = [
 ]
 /** One write of 100 B at a time. */
 const UNLOADED_PER_SECOND = 50
+/** For so long at least: the 99th percentile of a hundred writes would be the slowest but one. */
+const UNLOADED_SECONDS_MIN = 12
 /** A broker that has just been started is slow: it is warmed up for this part of what is measured. */
 const WARM = 0.4
 
@@ -168,7 +170,7 @@ async function produce(here, {figures, classPath, seconds}) {
     .join(',')
   const cells = [
     ...LOADS.map(load => ({what: loadName(load), cell: `p${load.partitions}:${load.bytes}:0`})),
-    {what: 'unloaded', cell: `p1:100:${UNLOADED_PER_SECOND}`},
+    {what: 'unloaded', cell: `p1:100:${UNLOADED_PER_SECOND}:${Math.max(seconds, UNLOADED_SECONDS_MIN) * 1_000}`},
   ]
   const jvm = ['-Xms64m', '-Xmx256m', '-Dlog4j2.level=OFF', '-cp', classPath, 'Produce']
   const times = [bootstrap, `${Math.round(seconds * WARM * 1_000)}`, `${Math.round(seconds * 1_000)}`]

@@ -15,11 +15,6 @@ import type {Attendance, Engine, ProcessLife} from './engine.ts'
 /** The first line of a node is short. */
 const FIRST_LINE_BYTES_MAX = 65_536
 const WATCH_AGAIN_MS = 100
-/**
- * A broker's objects are small and die young, but the buffers that they hold are large. A young generation of 1 MB
- * frees those buffers soon.
- */
-const YOUNG_GENERATION = '--max-semi-space-size=1'
 /** With more, glibc keeps the memory that each of V8's helper threads has freed. */
 const ONE_ARENA = {MALLOC_ARENA_MAX: '1'}
 
@@ -51,7 +46,7 @@ export const embedded: Engine = {
     const file = join(dir, `node${node.node}.conf`)
     writeFileSync(file, JSON.stringify(node), {mode: 0o600})
     const args = plant ? [programPath('node-planted'), file, plant] : [programPath('node'), file]
-    return {command: process.execPath, args: [YOUNG_GENERATION, ...args], env: ONE_ARENA, guarded: false}
+    return {command: process.execPath, args, env: ONE_ARENA, guarded: false}
   },
   attend: (node, life) => new ControlSocket(node, life),
 }

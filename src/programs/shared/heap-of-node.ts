@@ -7,8 +7,7 @@ const BUSY_BYTES = 32 * 1024
 const DEAD_BYTES_MIN = 4 * 1024 * 1024
 
 /**
- * An old generation with room to grow is seldom collected for the sake of its objects. The size of the young one has to
- * be given at the start (engines/embedded.ts).
+ * An old generation with room to grow is seldom collected for the sake of its objects.
  *
  * To be called after the start: V8 refuses cached bytecode once a flag has changed, also that of Node.js itself.
  */
