@@ -34,13 +34,13 @@ function add(figures, what, name, n) {
 }
 
 async function measured(here, count, tell) {
+  const [bootstrap] = bootstrapsOf(here)
   const order = (...words) =>
     ended(process.execPath, [chronikPath, ...words, ...here, '--timeout', `${WITHIN_MS / 1_000}s`], WITHIN_MS)
   /** Seconds from the order until every partition is served. */
   const timed = async (what, ...words) => {
     const begun = performance.now()
     await order(...words)
-    const [bootstrap] = bootstrapsOf(here)
     const served = () => areServed(bootstrap, TOPIC, count).catch(() => false)
     await until(`${count} partitions served`, served, WITHIN_MS)
     tell(what, (performance.now() - begun) / 1_000)

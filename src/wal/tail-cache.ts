@@ -6,6 +6,10 @@ import {type Entry, EntryType, entrySize} from '../formats/eraftpb.ts'
 const ENTRY_BYTES = 100
 /** So much stays after a release: a follower that becomes leader sends its newest entries first. */
 const BYTES_NOT_RELEASED = 64 * 1024
+/** From this size on there is room for so many entries, in up to so many times the usual memory. */
+const LARGE_BYTES = 64 * 1024
+const ON_THEIR_WAY = 32
+const LARGE_TIMES = 4
 const GONE: Entry = {type: EntryType.Normal, term: 0, index: 0, data: EMPTY, context: EMPTY}
 
 /**
@@ -13,13 +17,21 @@ const GONE: Entry = {type: EntryType.Normal, term: 0, index: 0, data: EMPTY, con
  * longest ago drops its entries first.
  */
 export class TailBudget {
-  readonly #bytesMax: number
+  readonly #usualBytes: number
+  #bytesMax: number
   /** Ordered by their last append. */
   readonly #tails = new Set<TailCache>()
   #bytes = 0
 
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax
+  constructor(usualBytes: number) {
+    this.#usualBytes = usualBytes
+    this.#bytesMax = usualBytes
+  }
+
+  /** While entries are large there is more room, so that those on their way need not be read back to be applied. */
+  expect(entryBytes: number): void {
+    const wanted = Math.min(ON_THEIR_WAY * entryBytes, LARGE_TIMES * this.#usualBytes)
+    this.#bytesMax = entryBytes < LARGE_BYTES ? this.#usualBytes : Math.max(wanted, this.#usualBytes)
   }
 
   get bytes(): number {
@@ -80,6 +92,7 @@ export class TailCache {
       this.#entries.push(entry)
       this.#bytes += costOf(entry)
     }
+    this.#budget.expect(entries[entries.length - 1].data.length)
     this.#budget.took(this, this.#bytes - before)
   }
 

@@ -83,3 +83,12 @@ test('tail cache: a release frees old entries, but none after its index and not 
   expect([tail.slice(94, 95, MORE), tail.slice(95, 101, MORE)?.length]).toEqual([undefined, 6])
   expect(budget.bytes).toBe(60_000)
 })
+
+test('tail cache: large entries get four times the room, until small ones follow', () => {
+  const budget = new TailBudget(1_000_000)
+  const tail = new TailCache(budget, 1)
+  for (let index = 1; index <= 20; index++) tail.append(entries(index, 1, 490_000))
+  expect([tail.slice(12, 21, MORE), tail.slice(13, 21, MORE)?.length]).toEqual([undefined, 8])
+  tail.append(entries(21, 1, 100))
+  expect(budget.bytes).toBeLessThanOrEqual(1_000_000)
+})

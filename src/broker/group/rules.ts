@@ -26,7 +26,7 @@ export interface GroupRules {
   snapshotOf(state: Uint8Array): Uint8Array
   /** The options of the Raft core: sizes, ticks, random numbers. */
   core(options: RaftOptions): RaftOptions
-  /** Memory for the newest entries of all logs of a node; older ones are read from the disk. */
+  /** The usual memory for the newest entries of all logs of a node; older ones are read from the disk. */
   tailBytesMax(): number
 }
 
