@@ -45,8 +45,8 @@ export async function createWrongly(asker: Asker, other: string): Promise<void> 
     [{...one, name: '__own'}, KafkaError.INVALID_TOPIC],
     [{...one, name: other}, KafkaError.TOPIC_ALREADY_EXISTS],
     [{...one, numPartitions: 0}, KafkaError.INVALID_PARTITIONS],
-    [{...one, numPartitions: 1_001}, KafkaError.INVALID_PARTITIONS],
-    [{...one, numPartitions: 1_000}, 0],
+    [{...one, numPartitions: 5_001}, KafkaError.INVALID_PARTITIONS],
+    [{...one, numPartitions: 5_000}, 0],
     [{...one, replicationFactor: 0}, KafkaError.INVALID_REPLICATION_FACTOR],
     [{...one, replicationFactor: 99}, KafkaError.INVALID_REPLICATION_FACTOR],
     [{...one, replicationFactor: 1}, 0],
@@ -83,8 +83,8 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
   const tooMany = await add(topic, 4, {assignments})
   asker.same('two assignments for one partition', tooMany, KafkaError.INVALID_REPLICA_ASSIGNMENT)
   const isTried = {validateOnly: true}
-  asker.same('as many partitions as there may be', await add(topic, 1_000, {}, isTried), 0)
-  asker.same('one more', await add(topic, 1_001, {}, isTried), KafkaError.INVALID_PARTITIONS)
+  asker.same('as many partitions as there may be', await add(topic, 5_000, {}, isTried), 0)
+  asker.same('one more', await add(topic, 5_001, {}, isTried), KafkaError.INVALID_PARTITIONS)
   asker.same('a fourth partition', await add(topic, 4), 0)
   const {leader, replicas} = await asker.partition(topic, 3)
   asker.same('the leader of the fourth partition', leader, replicas[0])
