@@ -476,7 +476,9 @@ export class Groups {
       const rank = (others.indexOf(this.#node) + others.length - (group.raft.term % others.length)) % others.length
       this.#io.clock.after(rank * 4 * this.#tickMs, () => {
         if (group.name === METADATA_GROUP) group.campaignIfIdle()
-        else if (group.leader === 0 && !group.closed) this.#elections.campaign(group)
+        // Where groups wait for turns, the first voter's campaign may be yet to come: a second would split the votes.
+        else if (group.leader === 0 && !group.closed && (rank === 0 || !this.#elections.areQueued))
+          this.#elections.campaign(group)
       })
     }
   }
