@@ -93,6 +93,8 @@ export class LogWriter {
   #lastWrites = 0
   /** The file does not end with an idle mark. */
   #needsIdleMark = false
+  /** The last batch held more than an election writes: a vote, and the empty entry of a new leader. */
+  #endsWithData = false
   /** `close` was called: this ends its wait. */
   #whenClosed: (() => void) | undefined
   /** What `options.full` was told last. */
@@ -197,7 +199,7 @@ export class LogWriter {
   }
 
   get #idleMs(): number {
-    return this.#options.electionsWait?.() ? IDLE_MS_IN_ELECTIONS : IDLE_MS
+    return !this.#endsWithData && this.#options.electionsWait?.() ? IDLE_MS_IN_ELECTIONS : IDLE_MS
   }
 
   /**
@@ -434,6 +436,7 @@ export class LogWriter {
       await this.#files.append(piece)
     this.#files.noteHardState(hardState)
     this.units += batch.length
+    this.#endsWithData = entries.some(entry => entry.data.length > 0)
     this.#needsIdleMark = true
     this.#answer(batch)
   }

@@ -192,16 +192,21 @@ describe('idle and close', () => {
     expect(lab.clock.waiting).toBe(0)
   })
 
-  it('the idle mark waits for 5 s while other groups wait to elect their leaders', async () => {
+  it.each([
+    ['the empty entry of a new leader', 5_000, {...entry(1), data: new Uint8Array(0)}],
+    ['a record', 50, entry(1)],
+  ])('while other groups wait to elect their leaders, the idle mark behind %s waits for %d ms', async (_, ms, last) => {
     const lab = new LogLab(undefined, {electionsWait: () => true})
     const log = await lab.open()
-    await log.append(unit([entry(1)], STATE))
+    await log.append(unit([last], STATE))
     const {length} = lab.disk.bytes(segment(0))
-    await lab.clock.advance(4_999)
-    expect(lab.disk.bytes(segment(0))).toHaveLength(length)
-    await lab.clock.advance(1)
-    await drained()
-    expect(lab.disk.bytes(segment(0)).length).toBeGreaterThan(length)
+    const grownAfter = async (ms: number): Promise<boolean> => {
+      await drained()
+      await lab.clock.advance(ms)
+      await drained()
+      return lab.disk.bytes(segment(0)).length > length
+    }
+    expect([await grownAfter(ms - 1), await grownAfter(1)]).toEqual([false, true])
   })
 
   it('close waits for what is queued, leaves an idle mark, and closes every file', async () => {

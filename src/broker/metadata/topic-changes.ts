@@ -49,7 +49,7 @@ export class TopicChanges {
     const nodes = this.#nodes()
     const replicas = request.assignment ? byHand(request.assignment, nodes) : this.#spread(request, nodes)
     if ('error' in replicas) return replicas
-    const crowded = this.#withoutFiles(replicas)
+    const crowded = this.#refusalForOpenFiles(replicas)
     if (crowded) return crowded
     const topicId = Array.from({length: 4}, () => this.#random.u32().toString(16).padStart(8, '0')).join('')
     if (request.validateOnly) {
@@ -86,7 +86,7 @@ export class TopicChanges {
   }
 
   /** Each replica keeps a file open, and a node that can open no more has to end. Undefined: these fit. */
-  #withoutFiles(added: readonly NodeId[][]): Refusal | undefined {
+  #refusalForOpenFiles(added: readonly NodeId[][]): Refusal | undefined {
     const room = this.#openFilesMax - OTHER_FILES - 2 * this.#nodes().length
     const held = new Map<NodeId, number>(added.flat().map(node => [node, 0]))
     for (const replicas of [added, ...Array.from(this.#machine.image.topics.values(), topic => topic.replicas)])
@@ -135,7 +135,7 @@ export class TopicChanges {
           Array.from({length: factor}, (_, r) => nodes[(first + p + r) % nodes.length]),
         )
     if ('error' in replicas) return replicas
-    const crowded = this.#withoutFiles(replicas)
+    const crowded = this.#refusalForOpenFiles(replicas)
     if (crowded) return crowded
     if (validateOnly) return {error: 0}
     return this.#commit(name, {do: 'add-partitions', topic: name, topicId: topic.id, from, replicas})
