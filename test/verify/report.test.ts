@@ -90,6 +90,28 @@ describe('terminal', () => {
     expect(narrow).toContain(wide.find(line => line.startsWith('      see')))
   })
 
+  it('a short title and its finding do not run together where the columns between them do not fit', () => {
+    const report = sample('fail')
+    const [verdict] = report.steps.flatMap(step => step.checks).filter(c => c.result === 'fail')
+    Object.assign(verdict, {check: 'L8', title: 'rolling restart', seen: 'no leader since the second step', lines: []})
+    const lines = reportLines(report, {...look, columns: 80})
+    const at = lines.findIndex(line => line.endsWith('  rolling restart'))
+    expect(lines[at + 1].trim()).toBe('no leader since the second step')
+  })
+
+  it('after a crash, the other failures of its step are told with their causes', () => {
+    const linesAfter = (check: string): string[] => {
+      const report = sample('fail')
+      const step = report.steps.find(s => s.result === 'fail') as Report['steps'][number]
+      const failure = step.checks.find(c => c.result === 'fail') as (typeof step.checks)[number]
+      const second = {...failure, check: 'D8e', lines: [{label: 'cause', text: 'HardStates read as entries'}]}
+      step.checks = [{...failure, check}, second]
+      return reportLines(report, look)
+    }
+    expect(linesAfter('P5')).toContain('      cause HardStates read as entries')
+    expect(linesAfter('D8')).not.toContain('      cause HardStates read as entries')
+  })
+
   it('an interrupted run says where, and what is left', () => {
     const report: Report = {...sample('pass'), interrupted: true, interruptedIn: 2, exitCode: 130}
     expect(interruptedLine(report, look)).toBe(

@@ -1,4 +1,5 @@
 import {oneLine} from '../../base/one-line.ts'
+import {CHECK_IDS} from '../../judge/check-ids.ts'
 import type {Result} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../host-protocol.ts'
@@ -59,7 +60,7 @@ export function firstFailure(steps: readonly StepReport[]): NumberedVerdict | un
 
 /**
  * One line for a step that passed, and one for each check that did not. The first failure of a run is told with all
- * that shows it.
+ * that shows it. A crash does not say why it happened, so the other failures of its step are told in that way, too.
  */
 export function stepLines(step: StepReport, look: Look, first: NumberedVerdict | undefined): string[] {
   const bad = notPassed(step.checks)
@@ -73,7 +74,9 @@ export function stepLines(step: StepReport, look: Look, first: NumberedVerdict |
     const line = `${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  ${checks.padEnd(12)}${seconds(step.tookMs).padEnd(8)}${oneLine(step.note)}`
     return [`${look.paint(word, tone)}  ${line.trimEnd()}`]
   }
-  return bad.flatMap(v => (v === first ? verdictLines(v, look) : verdictLine(v, look, first !== undefined)))
+  const beginsWithCrash = first?.check === CHECK_IDS['nobody-died-alone'] && bad.includes(first)
+  const isInFull = (v: NumberedVerdict): boolean => v === first || (beginsWithCrash && v.result === 'fail')
+  return bad.flatMap(v => (isInFull(v) ? verdictLines(v, look) : verdictLine(v, look, first !== undefined)))
 }
 
 /** `text` behind `head`, which is `indent` columns wide. What does not fit goes on below, in whole words. */
@@ -104,9 +107,9 @@ function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string[]
   if (v.result === 'fail' && v.lines.length > 0) return headed(v, titleAndNodes(v), look)
   const found = isShort ? shortened(foundWords(v)) : oneLine(foundWords(v))
   const title = oneLine(v.title)
-  const lines = headed(v, `${title.padEnd(44)} ${found}`, look)
-  if (lines.length === 1) return lines
+  const beside = `${title.padEnd(44)} ${found}`
   const indent = indentOf(v)
+  if (indent + beside.length <= (look.columns ?? Infinity)) return headed(v, beside, look)
   return [...headed(v, title, look), ...fitted(' '.repeat(indent), indent, found, look)]
 }
 
