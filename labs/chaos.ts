@@ -29,7 +29,7 @@ export default lab(
      * every partition.
      */
     const within = {withinMs: 2 * cluster.patienceMs}
-    await load.start({acks: cluster.acks, producers: 2, rate: 300})
+    await load.start({acks: cluster.acks, producers: 2, rate: 300, crowd: true})
     await load.acknowledged(60, {...within, what: 'before any fault'})
 
     await step('random faults under load', async () => {
@@ -89,7 +89,7 @@ export default lab(
 
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS, ...history.crowdChecks)
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, once, in order`,
       )

@@ -24,7 +24,7 @@ export default lab(
       check.notApplicable('the newest value of each key stays', why)
       return
     }
-    await load.start({rate: 150, idempotent: true, keys: KEYS})
+    await load.start({rate: 150, idempotent: true, keys: KEYS, crowd: true})
     const table = load.table()
     const firstOf = (s: ClusterState): number =>
       Math.max(0, ...cluster.nodes.map(n => s.of(n.id, table)?.firstIndex ?? 0))
@@ -68,8 +68,8 @@ export default lab(
     })
 
     await step('the newest values', async () => {
-      await load.stop()
-      await check('newest-value-stays', ...HISTORY_CHECKS)
+      const history = await load.stop()
+      await check('newest-value-stays', ...HISTORY_CHECKS, ...history.crowdChecks)
     })
   },
 )

@@ -182,7 +182,7 @@ export default lab(
         expected: 'points of `chronik fault points`',
         seen: 'none: this engine is a program of its own',
       })
-    await load.start({acks: 'all', rate: 100})
+    await load.start({acks: 'all', rate: 100, crowd: true})
     await load.acknowledged(30, {...within, what: 'before any fault'})
     const beganMs = now()
     for (const [i, {name}] of cluster.crashPoints.entries())
@@ -217,7 +217,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS, ...history.crowdChecks)
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, once, in order`,
       )

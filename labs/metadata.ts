@@ -35,24 +35,14 @@ export default lab(
     const remove = async (name: string, through: NodeHandle): Promise<void> => {
       if (await topics.remove(name, through)) living.delete(name)
     }
-    /** Does every running node report exactly the topics that must exist, as far as that is known? */
-    const settled = ({readings, snapshot}: ClusterState): boolean => {
-      const told = readings.map(r => new Set(r.live?.topics.map(t => t.name) ?? []))
-      return (
-        told.length === snapshot.nodes.filter(n => n.state === 'up').length &&
-        told.every(names => [...living].every(name => names.has(name)) && names.size === told[0].size)
-      )
-    }
-    const look = async (): Promise<void> => {
-      await cluster.seen(settled, within)
-      await cluster.topics()
-    }
+    // The step that judges the load does not apply to a cluster of somebody's own.
+    if (cluster.isScratch) await load.start({acks: cluster.acks, rate: 150, crowd: true})
 
     await step('created and deleted through each node', async () => {
       const names: string[] = []
       for (const node of cluster.nodes) for (const partitions of [1, 3]) names.push(await create(node, partitions))
       for (const [i, node] of cluster.nodes.entries()) await remove(names[2 * ((i + 1) % cluster.nodes.length)], node)
-      await look()
+      await cluster.topics()
       await check('same-topics', 'topics-as-ordered', 'same-state')
       note(`${living.size} topics`)
     })
@@ -67,7 +57,7 @@ export default lab(
       await away.disk()
       await away.start()
       await cluster.seen(away.caughtUp, within)
-      await look()
+      await cluster.topics()
       await check(
         'fault-happened',
         'same-topics',
@@ -103,7 +93,7 @@ export default lab(
       if (isAnew) living.add(name)
       await cut.undo()
       await cluster.seen(away.caughtUp, within)
-      await look()
+      await cluster.topics()
       const ends = ({readings}: ClusterState) =>
         readings.flatMap(r => r.live?.partitions.filter(p => p.topic === name && p.leader > 0) ?? [])
       const served = await cluster.seen(
@@ -166,7 +156,7 @@ export default lab(
               : `${answers.length} of ${LATE_TRIES} tries count, ${stale.length} stale${stale.map(name => ` ${name}`).join('')}`,
         },
       )
-      await look()
+      await cluster.topics()
       await check('same-topics', 'topics-as-ordered', 'same-state')
     })
 
@@ -182,7 +172,7 @@ export default lab(
       await old.disk()
       await old.start()
       await cluster.seen(old.caughtUp, within)
-      await look()
+      await cluster.topics()
       await check(
         'fault-happened',
         'leader-elected',
@@ -215,7 +205,7 @@ export default lab(
       )
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      await look()
+      await cluster.topics()
       await check(
         'same-topics',
         'topics-as-ordered',
@@ -234,7 +224,6 @@ export default lab(
         check.notApplicable('nodes come and go under load', 'the nodes of a cluster of your own stay who they are')
         return
       }
-      await load.start({acks: cluster.acks})
       const acknowledged = (what: string) => load.acknowledged(40, {withinMs: 10_000, what})
       await acknowledged('before any change')
       const [added] = (await cluster.act({do: 'add'})).did
@@ -252,8 +241,8 @@ export default lab(
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       await acknowledged('after a restart of the new members')
-      await look()
-      await load.stop()
+      await cluster.topics()
+      const history = await load.stop()
       await check(
         'fault-happened',
         'hard-state-recovered',
@@ -268,6 +257,8 @@ export default lab(
         'no-duplicate',
         'nothing-vanished',
         'nothing-refused-is-read',
+        'real-time-order',
+        ...history.crowdChecks,
       )
       note(`n${added.node} added, n${old.id} removed, n${disk.id} replaced`)
     })

@@ -35,7 +35,7 @@ export default lab(
      * partition.
      */
     const within = {withinMs: cluster.patienceMs}
-    await load.start({acks: cluster.acks})
+    await load.start({acks: cluster.acks, crowd: true})
     await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
 
     /** Heals the cut: the node that was cut off follows again, and writes continue everywhere. */
@@ -120,7 +120,7 @@ export default lab(
 
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS, ...history.crowdChecks)
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, once, in order`,
       )

@@ -33,7 +33,7 @@ export default lab(
   },
   async ({cluster, load, check, step, note}) => {
     const within = {withinMs: cluster.patienceMs}
-    await load.start({acks: 'all'})
+    await load.start({acks: 'all', crowd: true})
     await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
 
     await step('three leaders killed, one after the other', async () => {
@@ -134,7 +134,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS, ...history.crowdChecks)
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back`,
       )

@@ -116,6 +116,7 @@ export default lab(
       groups: noGroups === undefined ? 1 : 0,
       transactions: noTransactions === undefined ? 1 : 0,
       transactionOpenMs: TRANSACTION_OPEN_MS,
+      crowd: true,
     })
     await Promise.all([load.acknowledged(ENOUGH, {withinMs: 10_000, what: 'before any fault'}), committedOne()])
 
@@ -361,6 +362,7 @@ export default lab(
         })
         await check('nothing-open-is-read', 'transactions-whole', 'no-transaction-hangs')
       } else check.notApplicable('a transaction is there as a whole or not at all', noTransactions)
+      if (load.whyNoCrowd === undefined) await check('topics-as-ordered')
       const lost = verdicts.some(v => v.result === 'not applicable')
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, ${lost ? 'others lost with the power, as this engine may' : 'once, in order'}`,

@@ -1,19 +1,21 @@
-// What an acknowledgement promises: acks=all, 1 and 0 side by side, a leader without followers, and a follower that was
-// away.
-import {HISTORY_CHECKS, lab} from 'chronik/lab'
+// What an acknowledgement promises: acks=all, 1 and 0 side by side, a leader without followers, a follower that was
+// away, and nodes that die as soon as they have acknowledged something.
+import {type Deed, HISTORY_CHECKS, lab} from 'chronik/lab'
+
+const DEEDS: readonly Deed[] = ['record', 'batch', 'log-start', 'offset', 'topic', 'partition', 'deletion']
 
 export default lab(
   {
     name: 'replication',
     phase: 3,
-    steps: 4,
+    steps: 5,
     cluster: {nodesMin: 3},
     proves:
       'acks=all means a majority and acks=1 the leader’s disk; a minority acknowledges nothing; followers hold the leader’s log; no client is told a lower high watermark.',
   },
   async ({cluster, load, check, step, note}) => {
     const within = {withinMs: cluster.patienceMs}
-    await load.start({acks: 'mixed'})
+    await load.start({acks: 'mixed', crowd: true})
 
     await step('acks=all, 1 and 0, then all killed', async () => {
       await load.acknowledged(90, {withinMs: 10_000, what: 'before any fault'})
@@ -84,9 +86,34 @@ export default lab(
       )
     })
 
+    await step('whoever has just acknowledged dies', async () => {
+      if (load.whyNoCrowd !== undefined) {
+        check.notApplicable('what a node acknowledged outlives it', load.whyNoCrowd)
+        return
+      }
+      let isForgotten = false
+      for (const deed of DEEDS) {
+        if (isForgotten) break
+        const dies = async (id: number): Promise<void> => {
+          const node = cluster.node(id)
+          await node.kill()
+          await node.disk()
+          await node.start()
+          await cluster.seen(node.caughtUp, within)
+          await cluster.topics()
+          // Now, for the user's next order about that topic would hide one that was forgotten.
+          const [{result}] = await check('topics-as-ordered')
+          isForgotten = result === 'fail'
+        }
+        const died = await load.after(deed, dies, {withinMs: 2 * cluster.patienceMs})
+        check.that(`a node died that had acknowledged: ${deed}`, died || undefined)
+      }
+      await check('fault-happened', 'hard-state-recovered', 'entries-recovered', 'one-leader-a-term', 'same-state')
+    })
+
     await step('every acknowledged write, one log', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS, ...history.crowdChecks)
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       const hashes = new Set<string>()
       for (const n of cluster.nodes) hashes.add(await n.logHash())

@@ -52,7 +52,7 @@ export default lab(
         ? `a snapshot is made every ${every} entries here; cluster up --set snapshot.interval.entries=${INTERVAL}`
         : undefined
 
-    await load.start({acks: 'all'})
+    await load.start({acks: 'all', crowd: true})
     await load.acknowledged(40, {...within, what: 'before any fault'})
 
     await step('logs are compacted under load', async () => {
@@ -163,7 +163,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS, ...history.crowdChecks)
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back`,
       )

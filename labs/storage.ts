@@ -53,7 +53,7 @@ export default lab(
       })
     }
 
-    await load.start({acks: 'all', producers: 2, rate: 200})
+    await load.start({acks: 'all', producers: 2, rate: 200, crowd: true})
     await load.acknowledged(60, {...within, what: 'before any fault'})
     // These entries make the metadata group take snapshots, which can then be damaged.
     for (let n = 0; n < SETTINGS['snapshot.interval.entries']; n++) {
@@ -199,7 +199,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS, ...history.crowdChecks)
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, once, in order`,
       )

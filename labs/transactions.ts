@@ -31,7 +31,7 @@ export default lab(
         seen: `${committed}`,
       })
     }
-    await load.start({acks: cluster.acks, rate: 150, idempotent: true, transactions: 3})
+    await load.start({acks: cluster.acks, rate: 150, idempotent: true, transactions: 3, crowd: true})
     await goesOn('before any fault')
 
     /** Before each call of a transaction one of those dies that have to do with it. */
@@ -110,8 +110,8 @@ export default lab(
     })
 
     await step('every transaction', async () => {
-      await load.stop()
-      await check(...HISTORY_CHECKS, ...TRANSACTION_CHECKS)
+      const history = await load.stop()
+      await check(...new Set([...HISTORY_CHECKS, ...TRANSACTION_CHECKS, ...history.crowdChecks]))
     })
   },
 )

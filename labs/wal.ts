@@ -2,11 +2,9 @@
 // of them before the node reads it.
 import {DISK_CHECKS, type FileRecord, HISTORY_CHECKS, lab} from 'chronik/lab'
 
-const METADATA = '__raft_metadata/0'
-
-/** The number of segments of the topic log that has most of them; 0: this node is no replica of a topic. */
+/** The number of segments of the log that has most of them; 0: there is none. */
 function mostSegments(records: readonly FileRecord[]): number {
-  return Math.max(0, ...records.filter(r => r.group !== METADATA).map(r => r.segment + 1))
+  return Math.max(0, ...records.map(r => r.segment + 1))
 }
 
 /** How many batches have entries, and how many have two or more: those writes shared a sync. */
@@ -19,8 +17,7 @@ function shared(records: readonly FileRecord[]): {batches: number; shared: numbe
     entries = 0
   }
   for (const r of records)
-    if (r.group === METADATA) continue
-    else if (r.kind === 'BatchMark') count()
+    if (r.kind === 'BatchMark') count()
     else if (r.kind === 'Entry') entries++
   count()
   return found
@@ -38,18 +35,20 @@ export default lab(
   },
   async ({cluster, load, check, step, note}) => {
     const within = {withinMs: cluster.patienceMs}
-    await load.start({acks: 'all', partitions: 2, producers: 4})
+    await load.start({acks: 'all', partitions: 2, producers: 4, crowd: true})
+
+    const isOfTheLoad = (r: FileRecord): boolean => r.group === load.group(0) || r.group === load.group(1)
 
     await step('many segments, then all killed', async () => {
       await load.acknowledged(400, {withinMs: 15_000, what: 'before any fault'})
       await cluster.kill({role: 'all'})
-      const records = cluster.nodes.map(n => n.files.records())
+      const records = cluster.nodes.map(n => n.files.records().filter(isOfTheLoad))
       await cluster.disks()
       await check('fault-happened', ...DISK_CHECKS)
       const segments = Math.min(...records.map(mostSegments).filter(most => most > 0))
       check.that('logs of more than ten segments', segments > 10 || undefined, {
         expected:
-          'on every node that has logs of topics, one of eleven segments or more: their numbers do not sort as text',
+          'on every node that has logs of the load, one of eleven segments or more: their numbers do not sort as text',
         seen: `${segments} segments`,
       })
       const together = records.map(shared)
@@ -76,7 +75,7 @@ export default lab(
     await step('a torn end is cut', async () => {
       const follower = await cluster.follower(load.group())
       await follower.kill()
-      const groups = new Set(follower.files.records().flatMap(r => (r.group === METADATA ? [] : [r.group])))
+      const groups = new Set(follower.files.records().flatMap(r => (isOfTheLoad(r) ? [r.group] : [])))
       let torn = 0
       for (const group of groups) if (await follower.files.tear(group, 100)) torn++
       await follower.disk()
@@ -112,7 +111,7 @@ export default lab(
       const follower = await cluster.follower(load.group())
       await follower.kill()
       const records = follower.files.records()
-      const hit = records.find(r => r.group !== METADATA && r.kind === 'Entry' && (r.index ?? 0) > 10)
+      const hit = records.find(r => isOfTheLoad(r) && r.kind === 'Entry' && (r.index ?? 0) > 10)
       const turn = async (): Promise<void> => {
         if (hit) await follower.files.flip(hit.file, hit.at + hit.bytes - 40)
       }
@@ -132,7 +131,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS, ...history.crowdChecks)
       note(
         `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back`,
       )

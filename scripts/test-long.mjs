@@ -34,7 +34,7 @@ const PARTS = {
 }
 const TOLD_EVERY_MS = 10_000
 /** What only the mutants take. */
-const OF_MUTANTS = ['mutants', 'seed', 'seeds', 'in']
+const OF_MUTANTS = ['mutants', 'seed', 'seeds', 'in', 'real']
 
 const {values} = parseArgs({
   options: {
@@ -56,7 +56,7 @@ if (values.part !== undefined && !['seeds', 'plants', 'busy', 'mutants', ...Obje
   process.stderr.write(`--part ${values.part}: seeds, plants, busy, mutants, ${Object.keys(PARTS).join(' or ')}\n`)
   process.exit(2)
 }
-if (values.part === 'mutants') process.exit(install() || mutants())
+if (values.part === 'mutants') process.exit((values.real ? setUp() : install()) || mutants())
 const broken = setUp()
 if (broken) {
   console.log('0 passed, 1 failed')

@@ -6,6 +6,7 @@
 //   --in FOLDER   only files whose path begins so: src/raft/log
 //   --workers N   how many are tried at once (1)
 //   --again       survivors of earlier runs are tried once more
+//   --real N      the first so many of the caught ones are verified on real processes, too (0)
 // The last line is the sum: `N passed, N failed`, a mutant that survives and is not in decided.ts being one that failed.
 import {createHash} from 'node:crypto'
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
@@ -14,7 +15,8 @@ import {parseArgs} from 'node:util'
 import {ALL_SCENARIOS} from '../../src/sim/aimed-scenarios.ts'
 import {bundle} from './bundle.ts'
 import {DECIDED, decidedIn} from './decided.ts'
-import {inWords, type Judged, type Outcome, Results, summary} from './results.ts'
+import {type RealOutcome, RealTrials} from './real.ts'
+import {inWords, type Judged, type Outcome, Results, realInWords, realSummary, summary} from './results.ts'
 import {SoundRuns} from './sound.ts'
 import {drawn, type Mutant, mutantsOf, mutated} from './spots.ts'
 import {Trials} from './trial.ts'
@@ -29,13 +31,14 @@ const {values} = parseArgs({
     seeds: {type: 'string', default: '12'},
     in: {type: 'string', default: ''},
     workers: {type: 'string', default: '1'},
+    real: {type: 'string', default: '0'},
     again: {type: 'boolean', default: false},
   },
 })
-const [wanted, seeds, workers] = [values.mutants, values.seeds, values.workers].map(Number)
-if (![wanted, seeds, workers].every(n => Number.isSafeInteger(n) && n > 0)) {
+const [wanted, seeds, workers, real] = [values.mutants, values.seeds, values.workers, values.real].map(Number)
+if (![wanted, seeds, workers, real + 1].every(n => Number.isSafeInteger(n) && n > 0)) {
   process.stderr.write(
-    `--mutants ${values.mutants} --seeds ${values.seeds} --workers ${values.workers}: whole numbers above 0\n`,
+    `--mutants ${values.mutants} --seeds ${values.seeds} --workers ${values.workers} --real ${values.real}: whole numbers above 0\n`,
   )
   process.exit(2)
 }
@@ -93,6 +96,7 @@ for (let next = 0; judged.length < wanted && (next < all.length || ahead.length 
 await trials.close()
 const {lines, passed, failed} = summary(judged)
 for (const line of lines) console.log(line)
+if (real > 0) await onRealProcesses(judged.filter(j => j.outcome.end === 'caught').slice(0, real))
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed > 0 || passed === 0 ? 1 : 0
 
@@ -111,6 +115,22 @@ async function tried(mutant: Mutant): Promise<Outcome> {
   if (!types.accept(mutant.file, mutated(files.get(mutant.file) ?? '', mutant))) return {end: 'refused'}
   if (!sound.isReached(number)) return {end: 'not reached'}
   return trials.of(number, sound.differing(number, seeds), sound.isAtLoad(number))
+}
+
+async function onRealProcesses(caught: readonly Judged[]): Promise<void> {
+  const kept = new Results<RealOutcome>(join(cache, 'real.jsonl'), hashOf([...filesIn('src'), ...filesIn('labs')]))
+  const suites = new RealTrials(root)
+  process.on('exit', () => suites.close())
+  const outcomes: RealOutcome[] = []
+  console.log('\nOn real processes:')
+  for (const {mutant} of caught) {
+    const known = kept.of(mutant, values.again)
+    const outcome = known ?? (await suites.of({file: mutant.file, text: mutated(files.get(mutant.file) ?? '', mutant)}))
+    if (!known) kept.add(mutant, outcome)
+    outcomes.push(outcome)
+    console.log(`${String(outcomes.length).padStart(4)}  ${realInWords(mutant, outcome)}`)
+  }
+  console.log(realSummary(outcomes))
 }
 
 function filesIn(folder: string): string[] {

@@ -1,5 +1,6 @@
 import {appendFileSync, existsSync, readFileSync} from 'node:fs'
 import type {Decided} from './decided.ts'
+import type {RealOutcome} from './real.ts'
 import type {Mutant} from './spots.ts'
 
 export type Outcome =
@@ -18,17 +19,17 @@ export interface Judged {
   outcome: Outcome
 }
 
-interface Line {
+interface Line<O> {
   mutant: string
   sources: string
-  outcome: Outcome
+  outcome: O
 }
 
 /** What became of mutants in earlier runs, a line each in a file, so that a long run can go on. */
-export class Results {
+export class Results<O extends Outcome | RealOutcome = Outcome> {
   readonly #path: string
   readonly #sources: string
-  readonly #known = new Map<string, Line>()
+  readonly #known = new Map<string, Line<O>>()
 
   constructor(path: string, sources: string) {
     this.#path = path
@@ -36,20 +37,20 @@ export class Results {
     if (!existsSync(path)) return
     for (const line of readFileSync(path, 'utf8').split('\n')) {
       if (!line.endsWith('}')) continue
-      const known = JSON.parse(line) as Line
+      const known = JSON.parse(line) as Line<O>
       this.#known.set(known.mutant, known)
     }
   }
 
   /** What is caught stays caught. What is not caught has to be tried again when anything in the sources has changed. */
-  of(mutant: Mutant, again: boolean): Outcome | undefined {
+  of(mutant: Mutant, again: boolean): O | undefined {
     const known = this.#known.get(keyOf(mutant))
     if (!known || known.outcome.end === 'caught' || known.outcome.end === 'refused') return known?.outcome
     return again || known.sources !== this.#sources ? undefined : known.outcome
   }
 
-  add(mutant: Mutant, outcome: Outcome): void {
-    const line: Line = {mutant: keyOf(mutant), sources: this.#sources, outcome}
+  add(mutant: Mutant, outcome: O): void {
+    const line: Line<O> = {mutant: keyOf(mutant), sources: this.#sources, outcome}
     this.#known.set(line.mutant, line)
     appendFileSync(this.#path, `${JSON.stringify(line)}\n`)
   }
@@ -61,8 +62,26 @@ function keyOf({change, file, from, code}: Mutant): string {
 }
 
 export function inWords({mutant, outcome}: Judged): string {
-  const {change, file, line, code} = mutant
-  return `${endInWords(outcome).padEnd(34)}  ${file}:${line}  ${change}: ${code}`
+  return row(endInWords(outcome), mutant)
+}
+
+export function realInWords(mutant: Mutant, outcome: RealOutcome): string {
+  if (outcome.end === 'missed') return row('MISSED by every suite', mutant)
+  return row(
+    outcome.end === 'caught' ? `caught by ${outcome.by} in ${outcome.suite}` : `${outcome.suite} is not green`,
+    mutant,
+  )
+}
+
+export function realSummary(outcomes: readonly RealOutcome[]): string {
+  const [caught, notGreen, missed] = ['caught', 'not green', 'missed'].map(
+    end => outcomes.filter(outcome => outcome.end === end).length,
+  )
+  return `of ${outcomes.length} that the simulator catches, the suites fail ${caught} and pass ${missed}; of ${notGreen} they say neither`
+}
+
+function row(end: string, {change, code, file, line}: Mutant): string {
+  return `${end.padEnd(34)}  ${file}:${line}  ${change}: ${code}`
 }
 
 function endInWords(outcome: Outcome): string {

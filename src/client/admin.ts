@@ -247,6 +247,8 @@ const SURELY_NOT: ReadonlySet<number> = new Set([
 ])
 
 /** Does this error guarantee that an order about a topic was not carried out? Others leave it open. */
-export function surelyNotDone(code: number): boolean {
+export function surelyNotDone(order: 'create' | 'enlarge' | 'delete', code: number): boolean {
+  // Partitions that a repeated order finds there already are INVALID_PARTITIONS.
+  if (order === 'enlarge') return code === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
   return SURELY_NOT.has(code)
 }

@@ -1,3 +1,4 @@
+import type {NodeId} from '../base/ids.ts'
 import * as requests from '../formats/kafka/generated/find-coordinator-request.ts'
 import * as responses from '../formats/kafka/generated/find-coordinator-response.ts'
 import type {Call, KafkaConnection} from './connection.ts'
@@ -13,13 +14,19 @@ const FIND_COORDINATOR: Call<requests.FindCoordinatorRequestInit, responses.Find
 
 const KEY_TYPES = {group: 0, transactions: 1}
 
+export interface Coordinator {
+  node: NodeId
+  connection: KafkaConnection
+}
+
 /** The broker that coordinates a consumer group, or the transactions of a transactional id; undefined: none now. */
 export async function findCoordinator(
   cluster: KafkaCluster,
   of: keyof typeof KEY_TYPES,
   key: string,
   withinMs: number,
-): Promise<KafkaConnection | undefined> {
+): Promise<Coordinator | undefined> {
   const answer = await cluster.any().ask(FIND_COORDINATOR, {key, keyType: KEY_TYPES[of]}, withinMs)
-  return answer.errorCode === 0 ? cluster.to({host: answer.host, port: answer.port}) : undefined
+  const {errorCode, host, nodeId, port} = answer
+  return errorCode === 0 ? {node: nodeId, connection: cluster.to({host, port})} : undefined
 }

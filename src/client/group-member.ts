@@ -1,3 +1,4 @@
+import type {NodeId} from '../base/ids.ts'
 import * as beatRequests from '../formats/kafka/generated/heartbeat-request.ts'
 import * as beatResponses from '../formats/kafka/generated/heartbeat-response.ts'
 import * as joinRequests from '../formats/kafka/generated/join-group-request.ts'
@@ -60,6 +61,11 @@ export class GroupMember {
     this.#group = group
     this.#times = times
     this.#offsets = new GroupOffsets(cluster, group, times.answerMs)
+  }
+
+  /** The node that gave the last answer; undefined after an error. */
+  get coordinator(): NodeId | undefined {
+    return this.#offsets.coordinator
   }
 
   /** Joins, or joins again. Settles when the member belongs to a generation. */

@@ -1,3 +1,4 @@
+import type {NodeId} from '../base/ids.ts'
 import * as leaveRequests from '../formats/kafka/generated/leave-group-request.ts'
 import * as leaveResponses from '../formats/kafka/generated/leave-group-response.ts'
 import * as commitRequests from '../formats/kafka/generated/offset-commit-request.ts'
@@ -5,7 +6,7 @@ import * as commitResponses from '../formats/kafka/generated/offset-commit-respo
 import * as fetchRequests from '../formats/kafka/generated/offset-fetch-request.ts'
 import * as fetchResponses from '../formats/kafka/generated/offset-fetch-response.ts'
 import {type Call, type KafkaConnection, Unanswered} from './connection.ts'
-import {findCoordinator} from './coordinator.ts'
+import {type Coordinator, findCoordinator} from './coordinator.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
 
@@ -47,12 +48,17 @@ export class GroupOffsets {
   readonly #cluster: KafkaCluster
   readonly #group: string
   readonly #withinMs: number
-  #coordinator: KafkaConnection | undefined
+  #coordinator: Coordinator | undefined
 
   constructor(cluster: KafkaCluster, group: string, withinMs: number) {
     this.#cluster = cluster
     this.#group = group
     this.#withinMs = withinMs
+  }
+
+  /** The node that gave the last answer; undefined after an error. */
+  get coordinator(): NodeId | undefined {
+    return this.#coordinator?.node
   }
 
   async commit(
@@ -107,7 +113,7 @@ export class GroupOffsets {
     try {
       this.#coordinator ??= await findCoordinator(this.#cluster, 'group', this.#group, this.#withinMs)
       if (!this.#coordinator) return {error: 'no coordinator'}
-      const done = await run(this.#coordinator)
+      const done = await run(this.#coordinator.connection)
       if ('error' in done) this.#coordinator = undefined
       return done
     } catch (error) {

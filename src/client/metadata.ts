@@ -32,7 +32,7 @@ const LAST_ANSWERS_MS = 200
 /** What a client knows of a cluster: its brokers and leaders, with a connection to each broker that it talks to. */
 export class KafkaCluster {
   readonly #ports: ClientPorts
-  readonly #bootstrap: readonly Address[]
+  readonly #bootstrap: () => readonly Address[]
   readonly #asksAll: boolean
   readonly clientId: string
   readonly #connections = new Map<string, KafkaConnection>()
@@ -43,9 +43,15 @@ export class KafkaCluster {
   /** From the last answer. */
   clusterId: string | undefined
 
-  constructor(ports: ClientPorts, bootstrap: readonly Address[], clientId: string, options: ClusterOptions = {}) {
+  /** `bootstrap` is a function where brokers come and go. */
+  constructor(
+    ports: ClientPorts,
+    bootstrap: readonly Address[] | (() => readonly Address[]),
+    clientId: string,
+    options: ClusterOptions = {},
+  ) {
     this.#ports = ports
-    this.#bootstrap = bootstrap
+    this.#bootstrap = typeof bootstrap === 'function' ? bootstrap : () => bootstrap
     this.#asksAll = options.asksAll ?? false
     this.clientId = clientId
   }
@@ -79,7 +85,8 @@ export class KafkaCluster {
    * A connection to the next bootstrap address, in turn, so that one that does not answer is not asked again at once.
    */
   any(): KafkaConnection {
-    return this.to(this.#bootstrap[this.#turn++ % this.#bootstrap.length])
+    const addresses = this.#bootstrap()
+    return this.to(addresses[this.#turn++ % addresses.length])
   }
 
   /**
@@ -114,7 +121,7 @@ export class KafkaCluster {
   }
 
   #askAll(topics: readonly string[] | undefined, withinMs: number): Promise<responses.MetadataResponse[]> {
-    const asked = this.#bootstrap.slice(0, ASKED_MAX)
+    const asked = this.#bootstrap().slice(0, ASKED_MAX)
     return new Promise((settle, refuse) => {
       const answers: responses.MetadataResponse[] = []
       let silent = 0

@@ -154,7 +154,11 @@ export class TransactionalProducer {
       const answer = await coordinator.ask(COMMIT_OFFSETS, request, requestMs)
       return answer.topics[0]?.partitions[0]?.errorCode ?? -1
     }
-    return added && this.#repeat(until, commit, () => findCoordinator(this.#cluster, 'group', groupId, requestMs))
+    return added && this.#repeat(until, commit, () => this.#coordinatorOf('group', groupId))
+  }
+
+  async #coordinatorOf(kind: 'group' | 'transactions', id: string): Promise<KafkaConnection | undefined> {
+    return (await findCoordinator(this.#cluster, kind, id, this.#times.requestMs))?.connection
   }
 
   async #send(topic: string, {key, partition, value}: Written, producer: Identity, until: number): Promise<boolean> {
@@ -182,7 +186,7 @@ export class TransactionalProducer {
   async #repeat(
     until: number,
     ask: (broker: KafkaConnection) => Promise<number>,
-    find = () => findCoordinator(this.#cluster, 'transactions', this.#id, this.#times.requestMs),
+    find = () => this.#coordinatorOf('transactions', this.#id),
   ): Promise<boolean> {
     while (this.#cluster.clock.monotonicMs() < until) {
       try {

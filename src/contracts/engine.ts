@@ -42,6 +42,11 @@ export interface EngineRules {
    */
   highWatermarkMayLag: boolean
   /**
+   * Records whose deletion was acknowledged may be there again after a crash: Apache Kafka stores where its logs begin
+   * once a minute (`log.flush.start.offset.checkpoint.interval.ms`).
+   */
+  logStartMayFall?: boolean
+  /**
    * A node that is cut off goes on naming the leaders that it knew last: clients that ask it may write nothing until it
    * is healed.
    */

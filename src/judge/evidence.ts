@@ -93,25 +93,29 @@ export interface MetadataReading {
   topics: Record<string, {id: string; partitions: number}>
 }
 
-/** A client's order to one node to create or delete a topic. */
+/**
+ * A client's order to one node to create a topic, to add partitions to it, or to delete it. It is on record twice: as
+ * `open` before it is sent, and with its end.
+ */
 export interface TopicOrder {
-  do: 'create' | 'delete'
+  do: 'create' | 'enlarge' | 'delete'
   name: string
+  /** How many the topic has afterwards. */
   partitions: number
   through: NodeId
   atMs: number
   endedAtMs: number
   /** `info`: it may have happened. */
-  result: 'ok' | 'fail' | 'info'
+  result: OperationResult
   error?: string
 }
 
 export type OperationResult = 'ok' | 'fail' | 'info' | 'open'
 
 /**
- * One operation of a client: sending one record, reading part of a partition, asking for the end of its log (`list`),
- * committing a group's offset, asking for that (`committed`), or deleting the records below an offset (`delete`,
- * Kafka's DeleteRecords).
+ * One operation of a client: sending one record, reading part of a partition, asking where its log ends or begins
+ * (`list`), committing a group's offset, asking for that (`committed`), or deleting the records below an offset
+ * (`delete`, Kafka's DeleteRecords).
  */
 export interface Operation {
   /** Number in history.jsonl, from 1. */
@@ -134,7 +138,7 @@ export interface Operation {
    * offset, absent when there is none. For a delete: the first offset that may stay.
    */
   offset?: Offset
-  /** For an answered delete: the new beginning of the log. */
+  /** For an answered delete, or a `list` that asked for it: where the log begins. */
   logStart?: Offset
   error?: string
   /** For a read: the records, in the order in which they came. */
@@ -250,9 +254,7 @@ export interface About {
   lacking?: Partial<Record<string, string>>
 }
 
-/**
- * Was the deletion of this group's topic ordered, and not refused? Then another one may have its name since.
- */
+/** Was the deletion of this group's topic ordered? Then it may be gone, and another one may have its name since. */
 export function wasDeleted(group: GroupName, topicOrders: readonly TopicOrder[]): boolean {
   return topicOrders.some(o => o.do === 'delete' && o.result !== 'fail' && group.startsWith(`${o.name}/`))
 }

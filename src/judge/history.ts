@@ -17,7 +17,7 @@ export interface HistoryReading {
   failed: number
   /** Operations that may have happened: timeouts, lost connections, and those that were never answered. */
   undecided: number
-  /** How many different records the final reads found. */
+  /** How many different records the final reads found, or earlier reads before their deletion was asked for. */
   readBack: number
   /** Partitions that were written to, but not read to their end: `topic/partition`. */
   undrained: string[]
@@ -92,16 +92,19 @@ function countsOf(c: Columns, drains: readonly Drain[]) {
       else if (result === 'fail') failed++
       else undecided++
     }
-    for (const at of p.lists) if (c.history[at].result === 'ok') listed++
+    for (const at of p.lists) if (c.history[at].highWatermark !== undefined) listed++
   }
   const drained = new Uint8Array(c.values.length)
   let readBack = 0
-  for (const {valueAt} of drains)
-    for (const id of valueAt)
-      if (id >= 0 && drained[id] === 0) {
-        drained[id] = 1
-        readBack++
-      }
+  const found = (id: number): void => {
+    if (id < 0 || drained[id] === 1) return
+    drained[id] = 1
+    readBack++
+  }
+  for (const {valueAt} of drains) for (const id of valueAt) found(id)
+  for (const {deletedTo, reads} of c.partitions.filter(p => p.deletedTo > 0))
+    for (const {offset, value} of reads.flatMap(at => c.history[at].records ?? []))
+      if (offset < deletedTo) found(c.ids.get(value) as number)
   let groupOffsetsAsked = 0
   for (const places of c.groups.values())
     for (const at of places) if (c.history[at].do === 'committed' && c.history[at].result === 'ok') groupOffsetsAsked++

@@ -294,7 +294,10 @@ export interface Cluster {
   disks(): Promise<DiskReading[]>
   snapshot(): ClusterSnapshot
   ask(id: NodeId): Promise<NodeReading>
-  /** What every node says of topics, kept as evidence for L9. */
+  /**
+   * What every node says of topics, kept as evidence for L9. Nodes are given as long as an election may take to hear of
+   * what was ordered before.
+   */
   topics(): Promise<void>
   /** Waits for a fact. Not seen in time: the step fails with what was last seen. */
   until<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T>
@@ -339,7 +342,18 @@ export interface LoadSpec {
   idempotent?: true
   /** Nodes that hold each partition; as many as there are, three at most, when not given. */
   replicas?: number
+  /**
+   * A few more users work beside it until it stops. They create, enlarge and delete topics, join a group and commit
+   * offsets, write single records and large batches, and move the start of their log. See `Load.whyNoCrowd`.
+   */
+  crowd?: boolean
 }
+
+/**
+ * What a node acknowledges to somebody in the crowd: a single record, a large batch, a deletion of records, the offset
+ * of a group, a new topic, a new partition, the deletion of a topic.
+ */
+export type Deed = 'record' | 'batch' | 'log-start' | 'offset' | 'topic' | 'partition' | 'deletion'
 
 /** What the clients did, every operation of it, read back to the end. */
 export interface History {
@@ -347,6 +361,8 @@ export interface History {
   operations: readonly Operation[]
   acknowledged: number
   readBack: number
+  /** Those that judge what a crowd did, beside `HISTORY_CHECKS`; none when there was no crowd. */
+  crowdChecks: readonly CheckName[]
 }
 
 /** The calls of a transaction: the first record, a further one, the offsets of the group, and its end. */
@@ -367,6 +383,8 @@ export interface NodeReader {
 }
 
 export interface Load {
+  /** Why the load has no crowd on this cluster, whatever `start` is told; undefined: it may have one. */
+  readonly whyNoCrowd: string | undefined
   /** The Raft group of a partition of its topic (0), for `cluster.leader`. */
   group(partition?: number): GroupName
   /** The Raft group of its compacted topic. */
@@ -392,6 +410,11 @@ export interface Load {
    */
   before(call: TransactionCall, run: (at: TransactionHeld) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
   /**
+   * Calls `run` with the next node that acknowledges this to somebody in the crowd. That user waits until `run` is
+   * over, and then looks whether it is still so. False: nothing of the kind was acknowledged in time.
+   */
+  after(deed: Deed, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
+  /**
    * A newer producer begins with the transactional id of one that is about to commit. Gives what the older one is told
    * then: an error, or `committed`; undefined: none came to that in time.
    */
@@ -407,7 +430,7 @@ export interface Load {
   stoodMs(sinceMs: number): number | undefined
   /**
    * Stops writing, reads every partition from its start to its high watermark, looks on the disks for what is missing.
-   * What is not read within `withinMs` (8 s) is unknown.
+   * What is not read within `withinMs` (8 s) is unknown; a transaction that was left open has its timeout before that.
    */
   stop(o?: {withinMs: number}): Promise<History>
 }
@@ -439,6 +462,8 @@ export interface Topics {
     through: NodeHandle,
     o?: {partitions?: number; configs?: Record<string, string>; on?: NodeHandle},
   ): Promise<boolean>
+  /** Adds partitions until the topic has so many. True when that was acknowledged. */
+  enlarge(name: string, through: NodeHandle, partitions: number): Promise<boolean>
   remove(name: string, through: NodeHandle): Promise<boolean>
   /**
    * Writes `records` (100) records of 1 KiB to its partition 0 and has all of them deleted (DeleteRecords). True when

@@ -8,6 +8,7 @@ import {
   type DiskReading,
   type EvidenceSet,
   emptyEvidence,
+  type MetadataReading,
   type StartRecord,
   type TopicOrder,
   type WindowRecord,
@@ -102,11 +103,8 @@ export class EvidenceBook {
     return own
   }
 
-  topics(reading: NodeReading, askedAtMs: number): void {
-    if (!reading.live) return
-    const topics: Record<string, {id: string; partitions: number}> = {}
-    for (const t of reading.live.topics) topics[t.name] = {id: t.id, partitions: t.partitions}
-    this.evidence.metadata.push({node: reading.node, askedAtMs, atMs: reading.monotonicMs, topics})
+  topics(answers: readonly MetadataReading[]): void {
+    this.evidence.metadata.push(...answers)
   }
 
   disk(d: DiskReading): void {

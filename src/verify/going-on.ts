@@ -4,6 +4,7 @@ import {CHECK_IDS} from '../judge/check-ids.ts'
 import type {Verdict} from '../judge/verdict.ts'
 import type {Cluster, ClusterState} from './api.ts'
 import type {StepReport} from './host-protocol.ts'
+import {majorityCrashed} from './leaders.ts'
 
 /** A wait that ran out, a node that does not start, an order for a leader that is not there. */
 const OF_THE_CLUSTER: readonly string[] = ['CHRONIK_NOT_SEEN', 'CHRONIK_NODE_FAILED', 'CHRONIK_NO_LEADER']
@@ -37,8 +38,6 @@ export function waitedInVain(step: StepReport): boolean {
 export async function hasLeader(cluster: Cluster, {waits}: {waits: boolean}): Promise<boolean> {
   const leads = (s: ClusterState): boolean => s.readings.some(r => s.of(r.node)?.serving)
   // Nobody starts a node that has crashed again while this waits.
-  const isHopeless = ({snapshot: {nodes, quorum}}: ClusterState): boolean =>
-    nodes.filter(n => n.state !== 'CRASHED').length < quorum
-  const outcome = (s: ClusterState) => (isHopeless(s) ? 'no majority' : leads(s))
+  const outcome = (s: ClusterState) => (majorityCrashed(s.snapshot) ? 'no majority' : leads(s))
   return (await cluster.seen(outcome, {withinMs: waits ? cluster.patienceMs : 0})) === true
 }

@@ -11,8 +11,9 @@ import {recordsByLog} from '../inspect/client-records.ts'
 import {readNode} from '../inspect/node.ts'
 import {CRASH_POINTS, type CrashPoint} from '../io/crash-points.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
-import {type DiskReading, type GroupReading, wasDeleted} from '../judge/evidence.ts'
+import {type DiskReading, type GroupReading, type MetadataReading, wasDeleted} from '../judge/evidence.ts'
 import {addressOf, replicasOf, replicasOfEach} from '../judge/replicas.ts'
+import {disagreements, notCarriedOut} from '../judge/topic-orders.ts'
 import {lacksTopicOf} from '../judge/topics-gone.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {
@@ -31,7 +32,7 @@ import {Copies} from './copies.ts'
 import type {EvidenceBook} from './evidence-book.ts'
 import {nemesis} from './lab-nemesis.ts'
 import {lacks, whyUnreadable} from './lacking.ts'
-import {leaderOf, leaderOfMost, leaderOfPartition} from './leaders.ts'
+import {leaderOf, leaderOfMost, leaderOfPartition, majorityCrashed} from './leaders.ts'
 import {after} from './load/after.ts'
 import {LogsBefore} from './logs-before.ts'
 import {DeadNodeFiles} from './node-files.ts'
@@ -159,9 +160,8 @@ export class LabCluster implements Cluster {
     const others = (r: NodeReading): boolean => !except.some(n => n.id === r.node)
     const isPartition = this.#opaqueTopics && group !== undefined && group !== this.#snapshot.group
     const find = isPartition ? leaderOfPartition : hidesQuorum(this.#snapshot.attached) ? leaderOfMost : leaderOf
-    const {nodes, quorum} = this.#snapshot
     // Nobody but the lab starts a node of its own cluster that has crashed.
-    const isHopeless = this.isScratch && nodes.filter(n => n.state !== 'CRASHED').length < quorum
+    const isHopeless = this.isScratch && majorityCrashed(this.#snapshot)
     return this.node(
       await this.until(s => find(s.readings.filter(others), group ?? s.snapshot.group), {
         withinMs: isHopeless && group === undefined ? ANSWER_WITHIN_MS : this.patienceMs,
@@ -333,7 +333,15 @@ export class LabCluster implements Cluster {
 
   async topics(): Promise<void> {
     const askedAtMs = this.#book.now()
-    for (const reading of await this.#ask(this.#snapshot.nodes.map(n => n.id))) this.#book.topics(reading, askedAtMs)
+    const {topicOrders: orders} = this.#book.evidence
+    for (;;) {
+      const answers = topicsIn(await this.#ask(this.#snapshot.nodes.map(n => n.id)), askedAtMs)
+      // A node hears of an order a moment after another one has acknowledged it. What differs for longer is judged.
+      const mayLag = orders.length > 0 && this.#book.now() < askedAtMs + this.patienceMs && !this.#signal.aborted
+      if (!mayLag || notCarriedOut(orders, answers).length + disagreements(orders, answers).length === 0)
+        return this.#book.topics(answers)
+      await this.#pause(POLL_MS)
+    }
   }
 
   async disks(): Promise<DiskReading[]> {
@@ -598,6 +606,14 @@ function stillThere(held: readonly GroupReading[], {readings, snapshot}: Cluster
   const leader = leaderOf(readings, snapshot.group)
   const live = readings.find(r => r.node === leader)?.live
   return live ? held.filter(g => !lacksTopicOf(live, g)) : held
+}
+
+function topicsIn(readings: readonly NodeReading[], askedAtMs: number): MetadataReading[] {
+  return readings.flatMap(({live, monotonicMs: atMs, node}) => {
+    if (!live) return []
+    const topics = Object.fromEntries(live.topics.map(({id, name, partitions}) => [name, {id, partitions}]))
+    return {node, askedAtMs, atMs, topics}
+  })
 }
 
 function commits(readings: readonly NodeReading[]): Map<GroupAddress, Index> {

@@ -5,6 +5,7 @@ import type {
   About,
   App,
   Cluster,
+  Deed,
   Load,
   NodeFiles,
   NodeHandle,
@@ -46,6 +47,15 @@ const who = z.union(
 )
 const cut = z.strictObject({oneWay: z.enum(['in', 'out']).optional(), clients: flag.optional()})
 const CALLS = ['begin', 'send', 'sendOffsets', 'commit', 'abort'] as const satisfies readonly TransactionCall[]
+const DEEDS = [
+  'record',
+  'batch',
+  'log-start',
+  'offset',
+  'topic',
+  'partition',
+  'deletion',
+] as const satisfies readonly Deed[]
 const share = z.number('has to be a number').min(0, 'has to be 0 to 100').max(100, 'has to be 0 to 100')
 
 /** What a lab says of itself in front. */
@@ -156,6 +166,7 @@ const load: Rules<Load> = {
         transactionOpenMs: count.optional(),
         keys: count.optional(),
         replicas: some.optional(),
+        crowd: flag.optional(),
       })
       .optional(),
   },
@@ -167,6 +178,7 @@ const load: Rules<Load> = {
     run: call,
     o: within,
   },
+  after: {deed: z.enum(DEEDS, `has to be one of ${DEEDS.join(' ')}`), run: call, o: within},
   fence: {o: within},
   leaveOpen: {},
   committed: {n: count, o: within},
@@ -182,6 +194,7 @@ const topics: Rules<Topics> = {
       .strictObject({partitions: some.optional(), configs: z.record(text, text).optional(), on: handle.optional()})
       .optional(),
   },
+  enlarge: {name: text, through: handle, partitions: some},
   remove: {name: text, through: handle},
   shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},
   write: {name: text, o: within.extend({records: some})},

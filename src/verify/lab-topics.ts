@@ -1,6 +1,6 @@
 import {utf8} from '../base/bytes.ts'
 import type {NodeId} from '../base/ids.ts'
-import {createTopic, deleteRecords, deleteTopic, surelyNotDone} from '../client/admin.ts'
+import {addPartitions, createTopic, deleteRecords, deleteTopic, surelyNotDone} from '../client/admin.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import {Producer} from '../client/producer.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
@@ -14,13 +14,17 @@ const RECORDS = 100
 const RECORD_BYTES = 1_024
 const BATCH_VALUE_BYTES = 100
 
+/** The node that is given an order. */
+type Through = Pick<NodeHandle, 'id'>
+
 /**
  * Orders about topics, each sent to the node that is named and to no other: kafkajs would look for the controller by
  * itself.
  */
 export class LabTopics implements Topics {
   readonly #access: Access
-  readonly #nodes: () => NodeId[]
+  /** Those that may be asked now. */
+  readonly nodes: () => NodeId[]
   readonly #addressOf: (node: NodeId) => Address
   readonly #replicas: () => number
   readonly #now: () => number
@@ -39,7 +43,7 @@ export class LabTopics implements Topics {
     keep(order: TopicOrder): void
   }) {
     this.#access = o.access
-    this.#nodes = o.nodes
+    this.nodes = o.nodes
     this.#addressOf = o.addressOf
     this.#replicas = o.replicas
     this.#now = o.now
@@ -49,7 +53,7 @@ export class LabTopics implements Topics {
 
   create(
     name: string,
-    through: NodeHandle,
+    through: Through,
     o: {partitions?: number; configs?: Record<string, string>; on?: NodeHandle} = {},
   ): Promise<boolean> {
     const partitions = o.partitions ?? 1
@@ -66,17 +70,23 @@ export class LabTopics implements Topics {
 
   /** This node and the next ones that are up. Undefined when the brokers have no choice anyway. */
   #replicasWith(node: NodeId): NodeId[] | undefined {
-    const up = this.#nodes()
+    const up = this.nodes()
     const inTurn = [node, ...up.filter(n => n > node), ...up.filter(n => n < node)]
     return inTurn.length > this.#replicas() ? inTurn.slice(0, this.#replicas()).sort((a, b) => a - b) : undefined
   }
 
-  remove(name: string, through: NodeHandle): Promise<boolean> {
+  enlarge(name: string, through: Through, partitions: number): Promise<boolean> {
+    return this.#order('enlarge', name, partitions, through, cluster =>
+      addPartitions(cluster, {topic: name, count: partitions}, ANSWER_WITHIN_MS),
+    )
+  }
+
+  remove(name: string, through: Through): Promise<boolean> {
     return this.#order('delete', name, 0, through, cluster => deleteTopic(cluster, name, ANSWER_WITHIN_MS))
   }
 
   async shorten(name: string, o: {records?: number} = {}): Promise<boolean> {
-    const cluster = this.#cluster(this.#nodes().map(this.#addressOf))
+    const cluster = this.#cluster(this.nodes().map(this.#addressOf))
     try {
       const producer = producerOf(cluster, ANSWER_WITHIN_MS)
       for (let n = 0; n < (o.records ?? RECORDS); n++)
@@ -92,7 +102,7 @@ export class LabTopics implements Topics {
   async write(name: string, {records, withinMs}: {records: number; withinMs: number}): Promise<number | undefined> {
     // As long as that takes of the time that the machine gives.
     const clock: Clock = {...nodeClock, monotonicMs: this.#now}
-    const cluster = this.#cluster(this.#nodes().map(this.#addressOf), clock)
+    const cluster = this.#cluster(this.nodes().map(this.#addressOf), clock)
     const value = utf8('.'.repeat(BATCH_VALUE_BYTES))
     try {
       const producer = producerOf(cluster, withinMs)
@@ -127,15 +137,16 @@ export class LabTopics implements Topics {
     what: TopicOrder['do'],
     name: string,
     partitions: number,
-    through: NodeHandle,
+    through: Through,
     ask: (cluster: KafkaCluster) => Promise<number>,
   ): Promise<boolean> {
     const atMs = this.#now()
     const cluster = this.#cluster([this.#addressOf(through.id)])
     const kept = {do: what, name, partitions, through: through.id, atMs}
+    this.#keep({...kept, endedAtMs: atMs, result: 'open'})
     try {
       const code = await ask(cluster)
-      const result = code === 0 ? 'ok' : surelyNotDone(code) ? 'fail' : 'info'
+      const result = code === 0 ? 'ok' : surelyNotDone(what, code) ? 'fail' : 'info'
       this.#keep({...kept, endedAtMs: this.#now(), result, ...(code === 0 ? {} : {error: `error ${code}`})})
       return result === 'ok'
     } catch (error) {

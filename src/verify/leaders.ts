@@ -1,5 +1,10 @@
 import type {GroupName, NodeId} from '../base/ids.ts'
-import type {NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+
+/** Have so many nodes crashed that the others can elect nobody? */
+export function majorityCrashed({nodes, quorum}: ClusterSnapshot): boolean {
+  return nodes.filter(n => n.state !== 'CRASHED').length < quorum
+}
 
 /** Who serves as leader of a group, by its own answer; the one of the highest term. */
 export function leaderOf(readings: readonly NodeReading[], name: GroupName): NodeId | undefined {

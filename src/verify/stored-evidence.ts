@@ -236,6 +236,8 @@ export function asJudged({evidence}: StoredEvidence, judged: Judged): EvidenceSe
   return then
 }
 
+const OF_THE_ANSWER = ['endedAtMs', 'records', 'highWatermark', 'error', 'lastStable', 'next', 'logStart'] as const
+
 /** What was known of the history at that time: later operations are not there yet, later answers are still open. */
 function historyAt(history: readonly Operation[], atMs: number): Operation[] {
   if (history.every(o => (o.endedAtMs ?? o.invokedAtMs) <= atMs)) return history as Operation[]
@@ -243,17 +245,10 @@ function historyAt(history: readonly Operation[], atMs: number): Operation[] {
     .filter(o => o.invokedAtMs <= atMs)
     .map(o => {
       if ((o.endedAtMs ?? 0) <= atMs) return o
-      const {
-        endedAtMs: _,
-        offset,
-        records: __,
-        highWatermark: ___,
-        error: ____,
-        lastStable: _____,
-        next: ______,
-        ...open
-      } = o
-      // A commit's offset is what it asks for, not what it was told.
-      return {...open, ...(o.do === 'commit' && offset !== undefined ? {offset} : {}), result: 'open' as const}
+      const open: Operation = {...o, result: 'open'}
+      for (const field of OF_THE_ANSWER) delete open[field]
+      // The offset of a commit or a deletion is what it asks for, not what it was told.
+      if (o.do !== 'commit' && o.do !== 'delete') delete open.offset
+      return open
     })
 }

@@ -21,6 +21,7 @@ import {startLimitMs} from '../supervisor/start-limit.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 import {scratch} from '../supervisor/up.ts'
 import type {Lab} from './api.ts'
+import {whyNoCrowd} from './crowd/crowd.ts'
 import {EvidenceBook} from './evidence-book.ts'
 import type {HostLine, HostRequest, NumberedVerdict} from './host-protocol.ts'
 import {LabApp} from './lab-app.ts'
@@ -105,6 +106,16 @@ async function onCluster(
   /** Of a cluster of somebody's own, once it is held. */
   let made: MadeTopics | undefined
   const creates = (topic: string): void => made?.creates(topic)
+  const topics: LabTopics = new LabTopics({
+    access,
+    nodes: () => labCluster.snapshot().nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])),
+    addressOf,
+    replicas: () => load.replicas,
+    now,
+    creates,
+    keep: order => book.topicOrder(order),
+  })
+  const whyNot = whyNoCrowd(labCluster)
   const load = new SteadyLoad({
     history,
     tag: `${request.seed}-${Math.floor(Date.now() / 1_000).toString(36)}`,
@@ -120,6 +131,9 @@ async function onCluster(
     // An engine that is loaded with acks=1 alone speaks too little of the protocol for another client.
     secondClient: contract.rules.loadAcks === 'all',
     signal,
+    crowd: whyNot
+      ? {whyNot}
+      : {topics, addresses: () => labCluster.snapshot().nodes.map(n => n.kafka), askTopics: () => labCluster.topics()},
     window: w => book.window(w),
     search: async values => labCluster.search(values),
   })
@@ -139,15 +153,7 @@ async function onCluster(
     cluster: labCluster,
     app,
     load,
-    topics: new LabTopics({
-      access,
-      nodes: () => labCluster.snapshot().nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])),
-      addressOf,
-      replicas: () => load.replicas,
-      now,
-      creates,
-      keep: order => book.topicOrder(order),
-    }),
+    topics,
     seed,
     signal,
     book,

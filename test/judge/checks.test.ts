@@ -930,8 +930,21 @@ const TRIALS: Record<string, Trial> = {
     cannotSee: {'there was no load': {windows: [window({acknowledged: 0})]}},
   },
   L9: {
-    accepts: {'the same everywhere': {metadata: all.map(n => topics(n, {orders: 'aa'}))}},
+    accepts: {
+      'the same everywhere': {metadata: all.map(n => topics(n, {orders: 'aa'}))},
+      'topics that were being created and deleted while the nodes answered': {
+        metadata: [topics(1, {orders: 'aa', b: 'bb'}), topics(2, {orders: 'aa', c: 'cc'}), topics(3, {orders: 'aa'})],
+        topicOrders: [ordered('b', {result: 'open'}), ordered('c', {do: 'delete', atMs: 1_299, endedAtMs: 1_400})],
+      },
+    },
     rejects: {
+      'a topic whose order was given up long before': {
+        evidence: {
+          metadata: [topics(1, {b: 'bb'}), topics(2, {b: 'bb'}), topics(3, {})],
+          topicOrders: [ordered('b', {result: 'open', endedAtMs: 10}), ordered('b', {result: 'info'})],
+        },
+        seen: /n3 does not know b/,
+      },
       'a node without the topic': {
         evidence: {metadata: [topics(1, {orders: 'aa'}), topics(2, {orders: 'aa'}), topics(3, {})]},
         seen: /n3 does not know orders/,
@@ -965,6 +978,14 @@ const TRIALS: Record<string, Trial> = {
           ordered('c', {result: 'info'}),
         ],
       },
+      'a deletion that has no end yet': {
+        metadata: all.map(n => topics(n, {a: 'id-a'})),
+        topicOrders: [
+          ordered('a'),
+          ordered('b'),
+          ordered('b', {do: 'delete', atMs: 15, endedAtMs: 15, result: 'open'}),
+        ],
+      },
       'orders that were under way when the nodes answered': {
         metadata: all.map(n => topics(n, {a: 'id-a', b: 'id-b'})),
         topicOrders: [
@@ -990,6 +1011,13 @@ const TRIALS: Record<string, Trial> = {
           topicOrders: [ordered('a'), ordered('a', {do: 'delete', endedAtMs: 30})],
         },
         seen: /n3 still has a, deleted through n1/,
+      },
+      'a partition that was added and is not there': {
+        evidence: {
+          metadata: all.map(n => topics(n, {a: 'id-a'})),
+          topicOrders: [ordered('a'), ordered('a', {do: 'enlarge', partitions: 4, atMs: 25, endedAtMs: 30})],
+        },
+        seen: /n1 has a with 3 partitions, enlarged to 4/,
       },
       'other partitions': {
         evidence: {metadata: all.map(n => topics(n, {a: 'id-a'})), topicOrders: [ordered('a', {partitions: 1})]},

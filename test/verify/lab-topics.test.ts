@@ -7,6 +7,9 @@ import {type Answers, type FakeBroker, fakeBroker} from '../helpers/fake-broker.
 
 const node = (id: number): NodeHandle => ({id}) as NodeHandle
 
+const ends = (orders: readonly TopicOrder[]): string[] =>
+  orders.flatMap(o => (o.result === 'open' ? [] : `${o.do} ${o.result}`))
+
 function topicsAt({at}: FakeBroker, own: Partial<ConstructorParameters<typeof LabTopics>[0]>): LabTopics {
   return new LabTopics({
     access: {},
@@ -37,7 +40,29 @@ describe('orders about topics', () => {
     const through = node(1)
     for (let n = 0; n < 3; n++) await topics.create('t', through)
     await topics.remove('t', through)
-    expect(kept.map(o => `${o.do} ${o.result}`)).toEqual(['create info', 'create fail', 'create ok', 'delete info'])
+    expect(ends(kept)).toEqual(['create info', 'create fail', 'create ok', 'delete info'])
+  })
+
+  it('partitions that are there already may have been added by this order; to an unknown topic none were', async () => {
+    const codes = [KafkaError.INVALID_PARTITIONS, KafkaError.UNKNOWN_TOPIC_OR_PARTITION, 0]
+    broker = await fakeBroker({CreatePartitions: () => ({results: [{name: 't', errorCode: codes.shift()}]})})
+    const kept: TopicOrder[] = []
+    const topics = topicsAt(broker, {keep: order => kept.push(order)})
+    for (let n = 0; n < 3; n++) await topics.enlarge('t', node(1), 2)
+    expect(ends(kept)).toEqual(['enlarge info', 'enlarge fail', 'enlarge ok'])
+  })
+
+  it('an order is on record before the broker hears of it', async () => {
+    const kept: TopicOrder[] = []
+    let then: string[] = []
+    broker = await fakeBroker({
+      DeleteTopics: () => {
+        then = kept.map(o => o.result)
+        return {responses: [{name: 't', errorCode: 0}]}
+      },
+    })
+    await topicsAt(broker, {keep: order => kept.push(order)}).remove('t', node(1))
+    expect([then, kept.map(o => o.result)]).toEqual([['open'], ['open', 'ok']])
   })
 
   it('a topic that is to lie on a node gets that node and the next ones that are up', async () => {

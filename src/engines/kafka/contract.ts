@@ -15,6 +15,7 @@ export const contract: EngineContract = {
     opaqueTopics: true,
     cutsAndFetchesAgain: true,
     highWatermarkMayLag: true,
+    logStartMayFall: true,
     cutOffNodesMislead: true,
     syncsOnlyWith: {name: 'flush.messages', value: '1'},
     loadAcks: 'all',

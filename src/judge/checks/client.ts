@@ -1,3 +1,4 @@
+import type {EngineRules} from '../../contracts/engine.ts'
 import {allowedLoss, isAllowed} from '../allowed-loss.ts'
 import type {Check} from '../check.ts'
 import type {CheckId} from '../check-ids.ts'
@@ -30,6 +31,11 @@ const LAGGING: ReadonlyArray<Anomaly['kind']> = [
   'stale-group-offset',
 ]
 
+function mayShow(rules: EngineRules | undefined, kind: Anomaly['kind']): boolean {
+  if (kind === 'deleted-read') return rules?.logStartMayFall === true
+  return rules?.highWatermarkMayLag === true && LAGGING.includes(kind)
+}
+
 function rule(r: Rule): Check {
   return {
     id: r.id,
@@ -37,7 +43,7 @@ function rule(r: Rule): Check {
     needs: ['history'],
     judge: ({history, disks}, about) => {
       const reading = readHistory(history)
-      const allowed = about.engine?.rules.highWatermarkMayLag ? r.kinds.filter(kind => LAGGING.includes(kind)) : []
+      const allowed = r.kinds.filter(kind => mayShow(about.engine?.rules, kind))
       const kinds = r.kinds.filter(kind => !allowed.includes(kind))
       const all = reading.anomalies.filter(a => kinds.includes(a.kind))
       const found = all.filter(

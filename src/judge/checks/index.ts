@@ -20,7 +20,6 @@ import {leaderInLogs, nothingTakenBack} from './elsewhere.ts'
 import {
   commitNeverFalls,
   leaderElected,
-  metadataEqual,
   oneLeaderATerm,
   rejoinedAsFollower,
   termNeverFalls,
@@ -32,7 +31,7 @@ import {faultLanded, nobodyDiedAlone} from './process.ts'
 import {entriesRecovered, hardStateRecovered} from './recovered.ts'
 import {snapshotsSound} from './snapshots.ts'
 import {newestValueStays} from './tables.ts'
-import {topicsAsOrdered} from './topics.ts'
+import {metadataEqual, topicsAsOrdered} from './topics.ts'
 import {noTransactionHangs, nothingOpenIsRead, transactionsWhole} from './transactions.ts'
 
 const ALL: readonly Check[] = [

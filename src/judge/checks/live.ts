@@ -5,7 +5,6 @@ import {fail, type Judgement, pass, unknown} from '../verdict.ts'
 import {changeCite, changeWords, count, nodeWords, some} from '../words.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './deaths.ts'
 import {distinct} from './disk.ts'
-import {newestMetadata} from './newest-metadata.ts'
 
 export const oneLeaderATerm: Check = {
   id: 'L1',
@@ -268,42 +267,6 @@ export const writesGoOn: Check = {
       return fail({expected, seen, because, lines: [{label: 'cause', text: because}]})
     }
     return fail({expected, seen, because: 'writes that were acknowledged before are not any more, with a quorum alive'})
-  },
-}
-
-export const metadataEqual: Check = {
-  id: 'L9',
-  title: 'topics exist on every node, and are the same',
-  needs: ['metadata'],
-  judge: ({metadata}, about) => {
-    const expected = `the same topics with the same ids and partitions on ${nodeWords(about.nodes)}`
-    const answers = newestMetadata(metadata, about.nodes, expected)
-    if ('missing' in answers) return answers.missing
-    const {newest} = answers
-    const names = distinct([...newest.values()].flatMap(m => Object.keys(m.topics))).sort()
-    if (names.length === 0)
-      return unknown({expected, seen: 'no topic on any node', because: 'there is nothing to compare'})
-    const wrong: Array<{node: NodeId; text: string}> = []
-    for (const name of names) {
-      const first = [...newest.values()].find(m => m.topics[name])?.topics[name]
-      for (const m of newest.values()) {
-        const topic = m.topics[name]
-        if (!topic) wrong.push({node: m.node, text: `n${m.node} does not know ${name}`})
-        else if (topic.id !== first?.id || topic.partitions !== first.partitions)
-          wrong.push({node: m.node, text: `n${m.node} has ${name} as ${topic.id} with ${topic.partitions} partitions`})
-      }
-    }
-    if (wrong.length === 0)
-      return pass({
-        expected,
-        seen: `${count(names.length, 'topic')} on ${nodeWords([...newest.keys()].sort((a, b) => a - b))}`,
-      })
-    return fail({
-      expected,
-      seen: some(wrong.map(w => w.text)),
-      nodes: distinct(wrong.map(w => w.node)),
-      lines: wrong.slice(0, 5).map(w => ({label: 'node', text: w.text})),
-    })
   },
 }
 

@@ -1,22 +1,27 @@
-import type {NodeId} from '../../base/ids.ts'
 import type {Check} from '../check.ts'
-import type {TopicOrder} from '../evidence.ts'
-import {fail, pass, unknown} from '../verdict.ts'
+import {atRest, binding, disagreements, eachOnce, notCarriedOut, type WrongTopic} from '../topic-orders.ts'
+import {fail, type Judgement, pass, unknown} from '../verdict.ts'
 import {count, nodeWords, some} from '../words.ts'
 import {distinct} from './disk.ts'
 import {newestMetadata} from './newest-metadata.ts'
 
-/**
- * Which topics must exist for nodes that were asked at that time, by the last order about each. Undefined: an order
- * that had no answer then leaves it open.
- */
-function wanted(orders: readonly TopicOrder[], askedMs: number): Map<string, TopicOrder | undefined> {
-  const last = new Map<string, TopicOrder | undefined>()
-  for (const order of [...orders].sort((a, b) => a.endedAtMs - b.endedAtMs)) {
-    if (order.result === 'fail') continue
-    last.set(order.name, order.result === 'ok' && order.endedAtMs <= askedMs ? order : undefined)
-  }
-  return last
+export const metadataEqual: Check = {
+  id: 'L9',
+  title: 'topics exist on every node, and are the same',
+  needs: ['metadata'],
+  judge: ({metadata, topicOrders}, about) => {
+    const expected = `the same topics with the same ids and partitions on ${nodeWords(about.nodes)}`
+    const asked = newestMetadata(metadata, about.nodes, expected)
+    if ('missing' in asked) return asked.missing
+    const answers = [...asked.newest.values()]
+    const names = atRest(topicOrders, answers)
+    if (names.length === 0)
+      return unknown({expected, seen: 'no topic on any node', because: 'there is nothing to compare'})
+    const wrong = disagreements(topicOrders, answers)
+    if (wrong.length > 0) return failed(wrong, {expected})
+    const nodes = answers.map(m => m.node).sort((a, b) => a - b)
+    return pass({expected, seen: `${count(names.length, 'topic')} on ${nodeWords(nodes)}`})
+  },
 }
 
 export const topicsAsOrdered: Check = {
@@ -25,42 +30,28 @@ export const topicsAsOrdered: Check = {
   needs: ['metadata', 'topicOrders'],
   judge: ({metadata, topicOrders}, about) => {
     const expected = `each topic whose creation was acknowledged is on ${nodeWords(about.nodes)} with its partitions, each that was deleted on none`
-    const answers = newestMetadata(metadata, about.nodes, expected)
-    if ('missing' in answers) return answers.missing
-    const {newest} = answers
-    const askedMs = Math.min(...[...newest.values()].map(m => m.askedAtMs ?? m.atMs))
-    const answeredMs = Math.max(...[...newest.values()].map(m => m.atMs))
-    const before = topicOrders.filter(o => o.atMs < answeredMs)
-    const sure = [...wanted(before, askedMs)].flatMap(([, order]) => (order ? [order] : []))
+    const asked = newestMetadata(metadata, about.nodes, expected)
+    if ('missing' in asked) return asked.missing
+    const answers = [...asked.newest.values()]
+    const sure = binding(topicOrders, answers)
     if (sure.length === 0)
       return unknown({expected, seen: 'no order about topics was acknowledged', because: 'there is nothing to compare'})
-    const wrong: Array<{node: NodeId; text: string}> = []
-    for (const {do: what, name, partitions, through} of sure)
-      for (const {node, topics} of newest.values()) {
-        const here = topics[name]
-        if (what === 'delete' && here)
-          wrong.push({node, text: `n${node} still has ${name}, deleted through n${through}`})
-        else if (what === 'create' && !here)
-          wrong.push({node, text: `n${node} does not know ${name}, created through n${through}`})
-        else if (what === 'create' && here.partitions !== partitions)
-          wrong.push({
-            node,
-            text: `n${node} has ${name} with ${here.partitions} partitions, created with ${partitions}`,
-          })
-      }
-    if (wrong.length > 0)
-      return fail({
-        expected,
-        seen: some(wrong.map(w => w.text)),
-        because: 'a client was told that it is done',
-        nodes: distinct(wrong.map(w => w.node)),
-        lines: wrong.slice(0, 5).map(w => ({label: 'node', text: w.text})),
-      })
-    const open = topicOrders.filter(o => o.result === 'info').length
-    const created = sure.filter(o => o.do === 'create').length
+    const wrong = notCarriedOut(topicOrders, answers)
+    if (wrong.length > 0) return failed(wrong, {expected, because: 'a client was told that it is done'})
+    const open = eachOnce(topicOrders).filter(o => o.result === 'info' || o.result === 'open').length
+    const there = sure.filter(o => o.do !== 'delete').length
     return pass({
       expected,
-      seen: `${count(created, 'topic')} there, ${sure.length - created} gone${open > 0 ? `; ${count(open, 'order')} without an answer may have happened` : ''}`,
+      seen: `${count(there, 'topic')} there, ${sure.length - there} gone${open > 0 ? `; ${count(open, 'order')} without an answer may have happened` : ''}`,
     })
   },
+}
+
+function failed(wrong: readonly WrongTopic[], words: {expected: string; because?: string}): Judgement {
+  return fail({
+    ...words,
+    seen: some(wrong.map(w => w.text)),
+    nodes: distinct(wrong.map(w => w.node)),
+    lines: wrong.slice(0, 5).map(w => ({label: 'node', text: w.text})),
+  })
 }

@@ -14,7 +14,7 @@ export type AnomalyKind =
   | 'unseen'
   /** A log begins after the offset up to which it was asked to delete. */
   | 'deleted-too-much'
-  /** A record was read after its deletion had been acknowledged. */
+  /** A record was read, or named as the first of its log, after its deletion had been acknowledged. */
   | 'deleted-read'
   /** A later send of the same process got a lower offset. */
   | 'nonmonotonic-send'

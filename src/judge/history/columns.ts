@@ -6,7 +6,7 @@ export interface PartitionColumns {
   key: string
   sends: number[]
   reads: number[]
-  /** Questions for the end of the log. */
+  /** Questions for the end of the log, or for its start. */
   lists: number[]
   /** Orders to delete the records below an offset. */
   deletes: number[]

@@ -82,7 +82,7 @@ export async function coordinatorOf(
 ): Promise<KafkaConnection> {
   for (let tries = 0; tries < 10; tries++) {
     const found = await findCoordinator(asker.kafka, kind, id, 2_000)
-    if (found) return found
+    if (found) return found.connection
     await asker.kafka.pause(50)
   }
   throw new Wrong(`no coordinator of ${kind} ${id}`)

@@ -53,6 +53,11 @@ export class HistoryFile {
     this.#end(o, 'ok', {ok: {}})
   }
 
+  /** Of a deletion, or a question for the start of the log. */
+  begins(o: Operation, logStart: Offset): void {
+    if (this.#end(o, 'ok', {ok: {logStart}})) o.logStart = logStart
+  }
+
   /** `stands`: where a reader stands afterwards, where not every offset has a record. */
   read(
     o: Operation,

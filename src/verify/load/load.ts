@@ -5,7 +5,8 @@ import type {Access} from '../../io/node/client-ports.ts'
 import type {Address} from '../../io/ports.ts'
 import type {Operation, WindowRecord} from '../../judge/evidence.ts'
 import {readHistory} from '../../judge/history.ts'
-import type {History, Load, LoadSpec, NodeHandle, TransactionCall, TransactionHeld} from '../api.ts'
+import type {Deed, History, Load, LoadSpec, NodeHandle, TransactionCall, TransactionHeld} from '../api.ts'
+import {Crowd, type CrowdWorld} from '../crowd/crowd.ts'
 import type {LoadReport} from '../host-protocol.ts'
 import {after} from './after.ts'
 import {begun} from './begun.ts'
@@ -31,6 +32,8 @@ const DEFAULT_RATE = 600
 const DRAIN_WITHIN_MS = 8_000
 const CLOSE_WITHIN_MS = 2_000
 
+const CROWD_CHECKS: History['crowdChecks'] = ['group-offsets-kept', 'topics-as-ordered']
+
 export interface LoadWorld {
   history: HistoryFile
   /** Appears in every value, so that values of two runs never meet. */
@@ -50,6 +53,8 @@ export interface LoadWorld {
   /** Half of the plain producers are of the second client library. */
   secondClient: boolean
   signal: AbortSignal
+  /** Where a load may have a crowd: what that needs. Else why it may not. */
+  crowd: Pick<CrowdWorld, 'topics' | 'addresses' | 'askTopics'> | {whyNot: string}
   window(w: WindowRecord): void
   /** Looks for values on the disks of the nodes; kept as evidence. */
   search(values: ReadonlySet<string>): Promise<void>
@@ -107,6 +112,7 @@ export class SteadyLoad implements Load {
   readonly #groups: LoadGroup[] = []
   #transactions: TransactionalLoad | undefined
   #table: TableLoad | undefined
+  #crowd: Crowd | undefined
   readonly #nodeReaders: OneNodeReader[] = []
   /** Producers of the second library that are open. */
   readonly #seconds = new Set<LoadProducer>()
@@ -118,6 +124,11 @@ export class SteadyLoad implements Load {
 
   get started(): boolean {
     return this.#clients !== undefined
+  }
+
+  get whyNoCrowd(): string | undefined {
+    const {crowd} = this.#world
+    return 'whyNot' in crowd ? crowd.whyNot : undefined
   }
 
   group(partition = 0): GroupName {
@@ -137,7 +148,7 @@ export class SteadyLoad implements Load {
     const clients = new KafkaClients(() => this.#world.bootstrap(), this.#world.access)
     this.#clients = clients
     try {
-      await this.#begin(clients, spec)
+      await Promise.all([this.#begin(clients, spec), spec.crowd && this.#gather(clients)])
     } catch (error) {
       throw error instanceof ChronikError && error.code !== 'CHRONIK_NO_LEADER' ? error : new LoadNotBegun(error)
     }
@@ -215,6 +226,19 @@ export class SteadyLoad implements Load {
     const world = {history, clients, now: () => now(), signal, random, tag, topic, replicas: this.replicas}
     this.#table = new TableLoad(world)
     await this.#table.start(keys)
+  }
+
+  async #gather(clients: KafkaClients): Promise<void> {
+    const {crowd: place, ...world} = this.#world
+    if ('whyNot' in place) return
+    this.#crowd = new Crowd({...world, ...place, clients, replicas: this.replicas})
+    await this.#crowd.start()
+  }
+
+  async after(deed: Deed, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean> {
+    if (this.#crowd) return this.#crowd.after(deed, run, o.withinMs)
+    const why = this.whyNoCrowd ?? 'load.start({crowd: true})'
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `the load has no crowd: ${why}`)
   }
 
   table(): GroupName {
@@ -304,16 +328,18 @@ export class SteadyLoad implements Load {
     return longest
   }
 
-  async stop({withinMs} = {withinMs: DRAIN_WITHIN_MS}): Promise<History> {
+  async stop(o?: {withinMs: number}): Promise<History> {
+    const withinMs = o?.withinMs ?? DRAIN_WITHIN_MS
     this.#stopping = true
-    await Promise.all([this.#transactions?.end(), this.#table?.end(withinMs)])
+    await Promise.all([this.#transactions?.end(), this.#table?.end(withinMs), this.#crowd?.end(withinMs)])
     await this.#halt()
     const {history} = this.#world
     if (this.#clients) {
       await Promise.all([
         ...this.#acknowledgedOn.map((_, partition) => this.#drain(partition, withinMs)),
         ...this.#groups.map(group => group.stop(withinMs)),
-        this.#transactions?.drain(),
+        this.#transactions?.drain(o?.withinMs),
+        this.#crowd?.drain(withinMs),
         this.#table?.drain(withinMs),
       ])
       const missing = readHistory(history.operations).anomalies.filter(
@@ -328,6 +354,7 @@ export class SteadyLoad implements Load {
       operations: history.operations,
       acknowledged: reading.acknowledged,
       readBack: reading.readBack,
+      crowdChecks: this.#crowd ? CROWD_CHECKS : [],
     }
   }
 
@@ -356,6 +383,7 @@ export class SteadyLoad implements Load {
 
   async #closeAll(): Promise<void> {
     for (const reader of this.#nodeReaders) reader.close()
+    this.#crowd?.close()
     // A client whose node does not answer may take long to close.
     const closed = Promise.all([this.#clients?.closeAll(), ...[...this.#seconds].map(producer => producer.close())])
     await Promise.race([closed, after(CLOSE_WITHIN_MS)])

@@ -12,6 +12,7 @@ interface Line {
   ok?: {
     offset?: Offset
     highWatermark?: Offset
+    logStart?: Offset
     next?: Offset
     lastStable?: Offset
     records?: Array<[Offset, string, string?]>
@@ -61,6 +62,7 @@ function take(operations: Operation[], line: Line, one: (text: string) => string
     o.result = 'ok'
     if (line.ok.offset !== undefined) o.offset = line.ok.offset
     if (line.ok.highWatermark !== undefined) o.highWatermark = line.ok.highWatermark
+    if (line.ok.logStart !== undefined) o.logStart = line.ok.logStart
     if (line.ok.next !== undefined) o.next = line.ok.next
     if (line.ok.lastStable !== undefined) o.lastStable = line.ok.lastStable
     if (line.ok.records)

@@ -198,8 +198,8 @@ export class TransactionalLoad {
   }
 
   /** Reads everything that is committed, and asks for the offsets of the groups. */
-  async drain(): Promise<void> {
-    const {clients, history, now, output, patienceMs, signal} = this.#world
+  async drain(patienceMs = this.#world.patienceMs): Promise<void> {
+    const {clients, history, now, output, signal} = this.#world
     const world = {clients, history, now, signal}
     const limits = {withinMs: this.#openAfterEndMs + patienceMs, committed: true} as const
     const untilMs = now() + patienceMs

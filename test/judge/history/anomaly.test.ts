@@ -169,6 +169,24 @@ describe('anomalies', () => {
     expect(kinds(operations)).toEqual(['stale-group-offset'])
   })
 
+  it('the start of a log that a client is told lies between what was deleted and what was asked to be', () => {
+    const told = (logStart: number, result: 'ok' | 'info'): string[] =>
+      kinds(
+        sent()
+          .did('delete', {offset: 1, result})
+          .did('list', {logStart})
+          .did('delete', {offset: 3, logStart: 3})
+          .drained({}, 3).operations,
+      )
+    expect([0, 1, 2].map(start => told(start, 'ok'))).toEqual([['deleted-read'], [], ['deleted-too-much']])
+    expect([0, 1, 2].map(start => told(start, 'info'))).toEqual([[], [], ['deleted-too-much']])
+  })
+
+  it('a record that was read before its deletion counts as read back', () => {
+    const {operations} = sent().read(0, {0: 'a'}).did('delete', {offset: 2, logStart: 2}).drained({2: 'c'}, 3)
+    expect(readHistory(operations)).toMatchObject({acknowledged: 3, readBack: 2})
+  })
+
   it('a value that its clients sent twice is told, so that nobody judges duplicates by it', () => {
     expect(readHistory(sent().sent('a', undefined, {result: 'info'}).operations).sentTwice).toEqual(['a'])
   })

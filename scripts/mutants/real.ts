@@ -1,0 +1,81 @@
+import {cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {execa} from 'execa'
+import type {Report} from '../../src/verify/report/report.ts'
+import {SUITES} from '../../src/verify/suites.ts'
+
+/** What the suites say of a broker. */
+export type RealOutcome =
+  | {end: 'caught'; by: string; suite: string}
+  /** No check fails, but that suite does not pass either: it could not see enough, or the cluster did not start. */
+  | {end: 'not green'; suite: string}
+  | {end: 'missed'}
+
+/** What it takes to build the program of a node, and to run `chronik`. */
+const PARTS = [
+  'bin',
+  'dist',
+  'labs',
+  'native',
+  'scripts',
+  'src',
+  'oclif.manifest.json',
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+]
+/** These find most in the least time. */
+const FIRST = ['recovery', 'replication', 'metadata', 'wal', 'snapshots']
+const ALL = [...new Set([...FIRST, ...SUITES.map(suite => suite.name)])]
+
+/** A copy of the built project, whose broker is changed and then verified on real processes, as users do it. */
+export class RealTrials {
+  readonly #copy = mkdtempSync(join(tmpdir(), 'chronik-mutant-'))
+
+  constructor(root: string) {
+    for (const part of PARTS) cpSync(join(root, part), join(this.#copy, part), {recursive: true})
+    symlinkSync(join(root, 'node_modules'), join(this.#copy, 'node_modules'))
+  }
+
+  /** Runs one suite after the other, until a check fails. `text` stands in the place of that file meanwhile. */
+  async of({file, text}: {file: string; text: string}, suites: readonly string[] = ALL): Promise<RealOutcome> {
+    await this.#build(join(this.#copy, file), text)
+    let outcome: RealOutcome = {end: 'missed'}
+    for (const suite of suites) {
+      const {passed, failed} = await this.#verify(suite)
+      if (failed !== undefined) return {end: 'caught', by: failed, suite}
+      if (!passed && outcome.end === 'missed') outcome = {end: 'not green', suite}
+    }
+    return outcome
+  }
+
+  close(): void {
+    rmSync(this.#copy, {recursive: true, force: true, maxRetries: 5})
+  }
+
+  async #build(path: string, text: string): Promise<void> {
+    const sound = readFileSync(path)
+    writeFileSync(path, text)
+    try {
+      await execa(process.execPath, ['scripts/build.mjs', 'node'], {cwd: this.#copy})
+    } finally {
+      writeFileSync(path, sound)
+    }
+  }
+
+  /** `failed`: the first check that did. */
+  async #verify(suite: string): Promise<{passed: boolean; failed?: string}> {
+    const state = join(this.#copy, 'state')
+    const {exitCode, stdout} = await execa(process.execPath, ['bin/run.js', 'verify', suite, '--fail-fast', '--json'], {
+      cwd: this.#copy,
+      env: {XDG_STATE_HOME: state},
+      stdin: 'ignore',
+      reject: false,
+    })
+    rmSync(join(state, 'chronik/runs'), {recursive: true, force: true})
+    if (exitCode !== 1) return {passed: exitCode === 0}
+    const {steps} = JSON.parse(stdout) as Report
+    return {passed: false, failed: steps.flatMap(step => step.checks).find(c => c.result === 'fail')?.check}
+  }
+}

@@ -1,0 +1,73 @@
+// What orders about topics demand of the nodes, and what they leave open. Orders may be given while nodes are asked.
+import type {NodeId} from '../base/ids.ts'
+import type {MetadataReading, TopicOrder} from './evidence.ts'
+
+/** Something that a node says of a topic and should not. */
+export interface WrongTopic {
+  node: NodeId
+  text: string
+}
+
+/** One record for each order: how it ended, or, for one that is under way, that it never did. */
+export function eachOnce(orders: readonly TopicOrder[]): TopicOrder[] {
+  const once = new Map<string, TopicOrder>()
+  for (const o of orders)
+    once.set(`${o.do} ${o.name} ${o.through} ${o.atMs}`, o.result === 'open' ? {...o, endedAtMs: Infinity} : o)
+  return [...once.values()]
+}
+
+/** From the first question for these answers to the last answer. */
+function spanOf(answers: readonly MetadataReading[]): {askedMs: number; answeredMs: number} {
+  return {
+    askedMs: Math.min(...answers.map(m => m.askedAtMs ?? m.atMs)),
+    answeredMs: Math.max(...answers.map(m => m.atMs)),
+  }
+}
+
+/** The last order about each topic, if it was acknowledged before the nodes were asked. All of them have to show it. */
+export function binding(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): TopicOrder[] {
+  const {askedMs, answeredMs} = spanOf(answers)
+  const given = eachOnce(orders).filter(o => o.atMs < answeredMs && o.result !== 'fail')
+  const last = new Map(given.sort((a, b) => a.endedAtMs - b.endedAtMs || 0).map(o => [o.name, o]))
+  return [...last.values()].filter(o => o.result === 'ok' && o.endedAtMs <= askedMs)
+}
+
+/** Where a node does not show what was acknowledged. */
+export function notCarriedOut(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): WrongTopic[] {
+  return binding(orders, answers).flatMap(order =>
+    answers.flatMap(({node, topics}) => {
+      const text = whyNotCarriedOut(order, topics[order.name]?.partitions)
+      return text === undefined ? [] : {node, text: `n${node} ${text}`}
+    }),
+  )
+}
+
+/** `has`: how many partitions the node says that the topic has; undefined: it has no such topic. */
+function whyNotCarriedOut(order: TopicOrder, has: number | undefined): string | undefined {
+  const {do: what, name, partitions, through} = order
+  if (what === 'delete') return has === undefined ? undefined : `still has ${name}, deleted through n${through}`
+  const [done, to] = what === 'create' ? ['created', 'with'] : ['enlarged', 'to']
+  if (has === undefined) return `does not know ${name}, ${done} through n${through}`
+  return has === partitions ? undefined : `has ${name} with ${has} partitions, ${done} ${to} ${partitions}`
+}
+
+/** The topics that the nodes tell of, without those that were being changed while they were asked. */
+export function atRest(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): string[] {
+  const {askedMs, answeredMs} = spanOf(answers)
+  const changing = new Set(eachOnce(orders).flatMap(o => (o.atMs < answeredMs && o.endedAtMs > askedMs ? o.name : [])))
+  const told = new Set(answers.flatMap(m => Object.keys(m.topics)))
+  return [...told].filter(name => !changing.has(name)).sort()
+}
+
+/** Where a node says something else of a topic at rest than the first node that knows it. */
+export function disagreements(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): WrongTopic[] {
+  return atRest(orders, answers).flatMap(name => {
+    const first = answers.find(m => m.topics[name])?.topics[name]
+    return answers.flatMap(({node, topics}) => {
+      const topic = topics[name]
+      if (!topic) return {node, text: `n${node} does not know ${name}`}
+      if (topic.id === first?.id && topic.partitions === first.partitions) return []
+      return {node, text: `n${node} has ${name} as ${topic.id} with ${topic.partitions} partitions`}
+    })
+  })
+}
