@@ -1,6 +1,7 @@
 import type {GroupName} from '../base/ids.ts'
 import {contractOf} from '../engines/index.ts'
 import {given} from '../io/node/given-time.ts'
+import {withoutDeleted} from './deleted-topics.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
 import type {Cluster} from './verbs/verb.ts'
 
@@ -21,18 +22,30 @@ export async function unserved(cluster: Waiting, withinMs: number): Promise<Grou
 
 /** Each partition is a Raft group, of which nodes tell every change. */
 async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
-  const reading = await cluster.leader(cluster.metadataGroup)?.node.ask()
-  const topics = reading?.live?.topics ?? []
-  const left = topics.flatMap(t => Array.from({length: t.partitions}, (_, p) => `${t.name}/${p}`))
+  const untilMs = given.now() + withinMs
+  const leader = (): NodeHandle | undefined => cluster.leader(cluster.metadataGroup)?.node
   const isServed = (group: GroupName): boolean => cluster.leader(group)?.node.group(group)?.serving === true
-  await cluster.until(() => {
+  let reading = await leader()?.ask()
+  const topics = reading?.live?.topics ?? []
+  let left = topics.flatMap(t => Array.from({length: t.partitions}, (_, p) => `${t.name}/${p}`))
+  const isOutdated = (): boolean => {
+    const then = reading?.live?.groups.find(g => g.group === cluster.metadataGroup)
+    return (leader()?.group(cluster.metadataGroup)?.commit ?? 0) > (then?.applied ?? 0)
+  }
+  const allServed = (): true | undefined => {
     // One after the other: who is served once is not looked at again, however many there are.
     for (let last = left.at(-1); last !== undefined; last = left.at(-1)) {
       if (!isServed(last) && !isRefused(cluster.nodes, last)) return undefined
       left.pop()
     }
     return true
-  }, withinMs)
+  }
+  while (!(await cluster.until(allServed, Math.min(withinMs, ASKED_EVERY_MS))) && given.now() < untilMs) {
+    // The answer is large where there are many partitions.
+    if (!isOutdated()) continue
+    reading = await leader()?.ask()
+    left = withoutDeleted(left, reading ? [reading] : [])
+  }
   return left.filter(group => !isServed(group))
 }
 

@@ -12,6 +12,8 @@ class Cluster {
   readonly #looks = new Set<() => void>()
   /** What nodes answer of partitions, one after the other. */
   answers: Array<Array<{topic: string; partition: number; leader: number}>> = []
+  topics = [{name: 'orders', partitions: 3}]
+  commit = 7
   faults = {all: (): unknown[] => []}
   metadataGroup = METADATA
   spec = {engine: 'embedded'}
@@ -40,13 +42,17 @@ class Cluster {
 
   #node(id: number): NodeHandle {
     const {refused, serving} = this
+    const metadata = () => ({group: METADATA, serving: id === 1, commit: this.commit, applied: this.commit})
     return {
       state: 'up',
       get live() {
         return {refused: refused.get(id) ?? []}
       },
-      group: (group: string) => ({voters: [1, 2, 3], serving: serving.get(group) === id}) as unknown as GroupState,
-      ask: async () => ({live: {topics: [{name: 'orders', partitions: 3}], partitions: this.answers.shift()}}),
+      group: (group: string) =>
+        group === METADATA
+          ? metadata()
+          : ({voters: [1, 2, 3], serving: serving.get(group) === id} as unknown as GroupState),
+      ask: async () => ({live: {groups: [metadata()], topics: this.topics, partitions: this.answers.shift()}}),
     } as unknown as NodeHandle
   }
 }
@@ -70,6 +76,17 @@ describe('partitions without a leader', () => {
       expect(isOver).toBe(false)
     }
     cluster.serves('orders/0', 1)
+    expect(await waiting).toEqual([])
+  })
+
+  it('are not waited for any longer when somebody deletes their topic', async () => {
+    const cluster = new Cluster()
+    cluster.topics = [...cluster.topics, {name: 'passing', partitions: 1}]
+    const waiting = wait(cluster, 2_000)
+    await new Promise(setImmediate)
+    cluster.topics = cluster.topics.slice(0, 1)
+    cluster.commit++
+    for (const group of ['orders/0', 'orders/1', 'orders/2']) cluster.serves(group, 1)
     expect(await waiting).toEqual([])
   })
 

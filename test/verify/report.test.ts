@@ -100,11 +100,11 @@ describe('terminal', () => {
   })
 
   it('after a crash, the other failures of its step are told with their causes', () => {
-    const linesAfter = (check: string): string[] => {
+    const linesAfter = (check: 'P5' | 'D8'): string[] => {
       const report = sample('fail')
       const step = report.steps.find(s => s.result === 'fail') as Report['steps'][number]
       const failure = step.checks.find(c => c.result === 'fail') as (typeof step.checks)[number]
-      const second = {...failure, check: 'D8e', lines: [{label: 'cause', text: 'HardStates read as entries'}]}
+      const second = {...failure, check: 'D8e' as const, lines: [{label: 'cause', text: 'HardStates read as entries'}]}
       step.checks = [{...failure, check}, second]
       return reportLines(report, look)
     }

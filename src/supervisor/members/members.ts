@@ -11,6 +11,7 @@ import type {GroupState} from '../../contracts/node-state.ts'
 import type {Rebuild} from '../../contracts/rebuild.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {given} from '../../io/node/given-time.ts'
+import {withoutDeleted} from '../deleted-topics.ts'
 import {newDisk, putAside} from '../files/node-folder.ts'
 import {giveFolder} from '../files/plan.ts'
 import {claimPorts, portsOfOneMore} from '../files/ports.ts'
@@ -322,7 +323,7 @@ export class Members {
       const readings = await this.#readings()
       const leaders = leadersIn(readings)
       const own = readings.find(r => r.node === id)?.live?.groups ?? []
-      left = groups.filter(group => {
+      left = withoutDeleted(groups, readings).filter(group => {
         const state = leaders.get(group)?.state
         const here = own.find(g => g.group === group)
         return !state || changing(state, spec) || !isMember(state, id) || !here || here.rebuilding === true

@@ -11,6 +11,7 @@ import type {Rebuild} from '../../contracts/rebuild.ts'
 import {groupPlaces, readNode} from '../../inspect/node.ts'
 import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {withoutDeleted} from '../deleted-topics.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import {sync, writeOrder} from '../files/node-folder.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -86,8 +87,8 @@ export async function repairNode(
     )
   }
   await w.start(n)
-  const rebuilt = orders.map(o => o.group)
-  const left = await caughtUp(n, rebuilt, w.caughtUpWithinMs)
+  const ordered = orders.map(o => o.group)
+  const {rebuilt, left} = await caughtUp(n, ordered, w)
   const afterMs = Math.round(performance.now() - begun)
   if (rebuilt.length === 0)
     return {effect: {node, effect: 'repaired'}, facts: [...facts, {fact: 'started after repair', node}]}
@@ -184,19 +185,28 @@ function moveAside({dir, journal}: RepairWorld, node: NodeId, dataDir: string, o
   return aside
 }
 
-/** Those of these groups that are not rebuilt when the time is over. */
-async function caughtUp(n: NodeHandle, groups: readonly GroupName[], withinMs: number): Promise<GroupName[]> {
+/** `rebuilt`: those of these groups that still exist. `left`: those of them that are not whole in time. */
+async function caughtUp(
+  n: NodeHandle,
+  groups: GroupName[],
+  w: RepairWorld,
+): Promise<Record<'rebuilt' | 'left', GroupName[]>> {
+  let rebuilt = groups
   let left: GroupName[] = []
   await given.until(
     async () => {
-      const {live} = await n.ask()
-      left = groups.filter(name => {
+      const readings = await Promise.all(
+        w.nodes.filter(other => other.running && !other.paused).map(other => other.ask()),
+      )
+      const live = readings.find(r => r.node === n.config.node)?.live
+      rebuilt = withoutDeleted(rebuilt, readings)
+      left = rebuilt.filter(name => {
         const state = live?.groups.find(g => g.group === name)
         return !state || (state.rebuilding && !state.former)
       })
       return left.length === 0 || !n.running
     },
-    {withinMs, everyMs: LOOK_MS},
+    {withinMs: w.caughtUpWithinMs, everyMs: LOOK_MS},
   )
-  return left
+  return {rebuilt, left}
 }

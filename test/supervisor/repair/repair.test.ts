@@ -154,6 +154,23 @@ describe('repair', () => {
     expect(existsSync(folder.path('node2/wal/old/0/rebuild.json'))).toBe(false)
   })
 
+  it('repair: a log whose topic is deleted while it is rebuilt is not waited for', async () => {
+    const old = new SegmentBuilder('old').head().entry(1).entry(1).entry(1).bytes()
+    old[700] ^= 1
+    folder.write(`${DIR}/wal_0_0.log`, new SegmentBuilder().head().entry(1).bytes())
+    folder.write('node2/wal/old/0/wal_0_0.log', old)
+    folder.write('node2/groups.log', listing(GROUP), listing('old/0'))
+    const w = others([GROUP, 'old/0'], ['old'])
+    const {start} = w
+    w.start = n => {
+      for (const [i, later] of others([GROUP], []).nodes.entries()) w.nodes[i].ask = later.ask
+      return start(n)
+    }
+    const done = await repair(w.nodes[1], BY, w)
+    expect(done.effect).toMatchObject({effect: 'repaired'})
+    expect(done.lines.join('\n')).not.toMatch(/rebuilt:|caught up/)
+  })
+
   it('repair: a node that refuses nothing is left alone; one that is not done in time says so', async () => {
     const w = world({1: follower, 3: leader}, {rebuilding: true, synced: 2, term: 4})
     const sound = {...w.nodes[0], running: true} as NodeHandle

@@ -1,0 +1,13 @@
+import {type GroupName, METADATA_GROUP, splitGroupName} from '../base/ids.ts'
+import type {NodeReading} from '../contracts/supervisor-protocol.ts'
+
+/**
+ * These groups, without those of topics that the leader of the metadata does not know any more. Clients may delete a
+ * topic at any time, and whoever waits for one of its groups then would wait in vain.
+ */
+export function withoutDeleted(groups: readonly GroupName[], readings: readonly NodeReading[]): GroupName[] {
+  const leaders = readings.filter(({live}) => live?.groups.some(g => g.group === METADATA_GROUP && g.serving))
+  if (leaders.length === 0 || groups.every(group => group === METADATA_GROUP)) return [...groups]
+  const topics = new Set(leaders.flatMap(({live}) => live?.topics.map(topic => topic.name) ?? []))
+  return groups.filter(group => group === METADATA_GROUP || topics.has(splitGroupName(group).topic))
+}
