@@ -16,6 +16,8 @@ import {type PartitionHost, PartitionReplica} from './partition.ts'
 
 /** How soon a full disk is tried again. */
 const FULL_RETRY_MS = 200
+/** How the folder of a deleted topic ends. */
+const ASIDE = /\.deleted-[^/]+$/
 
 /**
  * Makes the replicas on this node's disk match the metadata. It compares the disk with the whole image, not with single
@@ -36,6 +38,10 @@ export class Topics {
   readonly #complete = new Map<string, string>()
   /** Directories that were moved aside by earlier processes. */
   #aside: string[] | undefined
+  /** Folders of topics that earlier processes left, as long as this one has neither opened nor moved them. */
+  #inherited: Set<string> | undefined
+  /** How many topics were known as deleted when those folders were last looked at. */
+  #deletedSeen = 0
   #full = false
   #running = false
   #again = false
@@ -115,6 +121,7 @@ export class Topics {
           if (this.#stopped) return true
           if (this.#image.topics.get(name)?.id !== id) await this.#putAside(name)
         }
+        await this.#putInheritedAside()
         for (const topic of this.#image.topics.values()) {
           if (this.#stopped) return true
           // The topic was deleted and created again: the old one is still open, and none of its replicas belongs to the
@@ -298,8 +305,31 @@ export class Topics {
     await this.#rename(folder, id)
   }
 
+  /** A topic that was deleted while this node was away may never be in the image that this process sees. */
+  async #putInheritedAside(): Promise<void> {
+    const {deleted} = this.#image
+    const {size} = deleted
+    if (size === this.#deletedSeen) return
+    this.#inherited ??= new Set(
+      (await this.#io.disk.list('wal')).filter(folder => !ASIDE.test(folder) && folder !== '__meta'),
+    )
+    for (const folder of this.#inherited) {
+      const name = topicInFolder(folder)
+      if (this.#open.get(name)?.folder !== folder) {
+        const id = await this.#idIn(`wal/${folder}/topic.json`, name).catch(() => undefined)
+        if (id === undefined || !deleted.has(id)) continue
+        // Where a later topic of that name has another folder, the groups that are listed are its own.
+        const folders = await this.#io.disk.list('wal')
+        if (!folders.some(other => other !== folder && topicInFolder(other) === name)) await this.#groups.forget(name)
+        await this.#rename(folder, id)
+      }
+      this.#inherited.delete(folder)
+    }
+    this.#deletedSeen = size
+  }
+
   async #isAside(topic: Topic): Promise<boolean> {
-    this.#aside ??= (await this.#io.disk.list('wal')).filter(there => /\.deleted-[^/]+$/.test(there))
+    this.#aside ??= (await this.#io.disk.list('wal')).filter(there => ASIDE.test(there))
     return this.#aside.includes(asideName(topicFolder(topic), topic.id))
   }
 

@@ -211,6 +211,30 @@ describe('topics', () => {
     }
   })
 
+  it('topics: one that was deleted while this node was away is put aside, though this life never opened it', async () => {
+    const disk = await lived()
+    const {clock, create, groups, image, topics} = await topicsOn(disk)
+    const isThere = (): boolean => disk.files.has('wal/orders/topic.json')
+    const remove = (topic: string) => image.apply({do: 'delete-topic', id: 'x', topic, topicId: topic.repeat(4)})
+    create('others')
+    remove('others')
+    await settled(clock)
+    expect(isThere(), 'unknown is not deleted').toBe(true)
+    image.apply({
+      do: 'create-topic',
+      id: 'y',
+      topic: 'orders',
+      topicId: 'orders'.repeat(4),
+      replicas: [[1]],
+      configs: {},
+    })
+    remove('orders')
+    topics.reconcile()
+    await settled(clock)
+    expect([isThere(), groups.listed('orders/0')]).toEqual([false, false])
+    expect(disk.files.has(`wal/orders.deleted-${'orders'.repeat(4)}/topic.json`)).toBe(true)
+  })
+
   it('topics: one that was deleted and made anew while this node was away begins anew, too: what was listed of the old one is forgotten', async () => {
     const {topics, groups, image, clock} = await topicsOn(await lived())
     image.deleted.add('orders'.repeat(4))
