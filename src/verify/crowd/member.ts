@@ -36,6 +36,8 @@ export class Member implements User {
       await this.#commit()
       if (this.#world.random.below(LEAVES_EVERY) === 0) isMember = !('left' in (await this.#member.leave()))
     }
+    // The other one may be waiting for it to join again.
+    if (isMember) await this.#member.leave()
   }
 
   async look(): Promise<boolean> {

@@ -3,6 +3,9 @@ import type {Deed} from '../api.ts'
 import type {LabTopics} from '../lab-topics.ts'
 import type {User, UserWorld} from './world.ts'
 
+/** More topics would make every start of a node slower. */
+const IN_DOUBT_MAX = 3
+
 /** Creates a topic, adds a partition to it, and deletes it, each through a drawn node. Then the next one. */
 export class TopicOwner implements User {
   readonly #world: UserWorld
@@ -18,12 +21,17 @@ export class TopicOwner implements User {
 
   async work(): Promise<void> {
     const topics = this.#topics
+    const remove = (name: string): Promise<boolean> => this.#order('deletion', through => topics.remove(name, through))
+    /** An order about each of these had no answer. They are left alone for a while: it may still be carried out. */
+    const inDoubt: string[] = []
     for (let made = 1; await this.#world.rest(0); made++) {
       const name = `${this.#name}-${made}`
-      // An order without an answer may be carried out at any time, so nobody gives another about that topic.
-      if (!(await this.#order('topic', through => topics.create(name, through)))) continue
-      if (!(await this.#order('partition', through => topics.enlarge(name, through, 2)))) continue
-      await this.#order('deletion', through => topics.remove(name, through))
+      const isGone =
+        (await this.#order('topic', through => topics.create(name, through))) &&
+        (await this.#order('partition', through => topics.enlarge(name, through, 2))) &&
+        (await remove(name))
+      if (!isGone) inDoubt.push(name)
+      if (inDoubt.length > IN_DOUBT_MAX) await remove(inDoubt.shift() as string)
     }
   }
 
