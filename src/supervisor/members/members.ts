@@ -359,7 +359,7 @@ export function stillIn(id: NodeId, readings: readonly NodeReading[], first: Par
       ...(live?.topics.flatMap(t => Array.from({length: t.partitions}, (_, p) => groupName(t.name, p))) ?? []),
     ]),
   )
-  return [...groups].filter(group => {
+  return withoutDeleted([...groups], readings).filter(group => {
     const state = leaders.get(group)?.state
     return !state || changing(state, first) || isMember(state, id)
   })

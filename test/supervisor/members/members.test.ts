@@ -30,6 +30,12 @@ describe('a node that is taken out', () => {
     expect(stillIn(3, [reading(1, [served([1, 2], {votersOutgoing: [1, 3]})])])).toEqual(['t/0'])
   })
 
+  it('members: it is in no group of a topic whose deletion it did not hear of any more', () => {
+    const leader = reading(1, [served([1, 2]), served([1, 2], {group: METADATA_GROUP})])
+    const leaving = reading(3, [served([1, 2, 3], {group: 'deleted/0', serving: false})])
+    expect(stillIn(3, [leader, leaving])).toEqual([])
+  })
+
   it('members: a group that no node has open just now is not taken for one without it', () => {
     expect(stillIn(3, [reading(1, []), reading(2, [])])).toEqual(['t/0'])
   })
