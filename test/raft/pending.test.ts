@@ -78,6 +78,16 @@ describe('entries that storage must read first (pending)', () => {
     expect(applied).toEqual([2, 3, 4, 5, 6])
   })
 
+  it('nothing is applied until the storage says that it has read them, and it is asked once', () => {
+    const {raft, log} = follower(5)
+    raft.step(message(MsgApp, {from: 2, to: 1, term: 1, index: 6, logTerm: 1, commit: 6}))
+    for (let n = 0; n < 3; n++) {
+      raft.step(message(MsgHeartbeat, {from: 2, to: 1, term: 1, commit: 6}))
+      expect(raft.ready().apply).toBeUndefined()
+    }
+    expect(log.wanted).toHaveLength(1)
+  })
+
   it('a campaign waits for them, page by page, and goes on by itself', () => {
     const {raft, log} = follower(5)
     raft.step(message(MsgApp, {from: 2, to: 1, term: 1, index: 6, logTerm: 1, commit: 6}))

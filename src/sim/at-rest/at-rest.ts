@@ -13,6 +13,8 @@ const SETTLED_WITHIN = 3_000_000
 /** When nobody asks for anything any more, every group has done all that it had to, and sleeps, after this time, µs. */
 const ASLEEP_WITHIN = 2_000_000
 const LOOK_EVERY = 20_000
+/** Logs that take no batch for so long have come to rest: the idle mark behind the last one takes 50 ms. */
+const STILL_FOR = 150_000
 
 export interface AtRestHost {
   cluster: SimCluster
@@ -27,7 +29,8 @@ export interface AtRestHost {
 
 /**
  * What holds in a cluster that has nothing to do: a new user gets the right answers at once, and when he is gone all
- * groups fall asleep. Settles to what is wrong. `scenes`: what the user does; by default the seed draws one.
+ * groups fall asleep and write no more. Settles to what is wrong. `scenes`: what the user does; by default the seed
+ * draws one.
  */
 export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): Promise<string | undefined> {
   const {clients, cluster, count, isOver, topic} = host
@@ -81,6 +84,14 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
     )
   if (!(await until(ASLEEP_WITHIN, () => notAtRest().length === 0)))
     return isOver() ? undefined : `${ASLEEP_WITHIN / 1e6} s after the last request ${notAtRest().join('; ')}`
+  let last = {batches: -1, since: 0}
+  const isStill = (): boolean => {
+    const batches = batchesOf(cluster)
+    if (batches !== last.batches) last = {batches, since: world.now}
+    return world.now - last.since >= STILL_FOR
+  }
+  if (!(await until(ASLEEP_WITHIN, isStill)))
+    return isOver() ? undefined : 'groups that sleep go on writing to their logs'
   let told: Array<string | undefined> | undefined
   world.schedule(0, user, 'watched', '', 0, () => {
     void Promise.all(watchers.map(w => w.wrong())).then(all => {
@@ -91,6 +102,12 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
   for (const watcher of watchers) watcher.close()
   if (isOver()) return undefined
   return told ? told.find(wrong => wrong !== undefined) : 'a node does not tell its state'
+}
+
+/** How many batches the nodes have written to their logs in their present lives. */
+function batchesOf({machines}: SimCluster): number {
+  const groups = machines.flatMap(({life}) => [...(life?.look?.groups() ?? [])])
+  return groups.reduce((sum, {log}) => sum + log.figures().batches, 0)
 }
 
 /** The member whose answer a leader waits for, or to which it has something left to send. */

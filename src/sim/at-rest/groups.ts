@@ -39,6 +39,8 @@ export async function belong(asker: Asker, topic: string): Promise<void> {
   asker.same('a commit', await visitors.commit(one, topic, 5, 'm'.repeat(4_096)), 0)
   const tooLong = await visitors.commit(one, topic, 9, 'm'.repeat(4_097))
   asker.same('a commit with too much beside it', tooLong, KafkaError.OFFSET_METADATA_TOO_LARGE)
+  const outsider = {memberId: '', generationId: -1}
+  asker.same('a commit of an outsider', await visitors.commit(outsider, topic, 9), KafkaError.UNKNOWN_MEMBER_ID)
   asker.same('what is committed', await visitors.committed(topic), 5)
 
   const {memberId} = await visitors.join('')
@@ -66,6 +68,7 @@ export async function belong(asker: Asker, topic: string): Promise<void> {
   if (!listed.groups.some(g => g.groupId === GROUP)) throw new Wrong('an empty group is not listed')
 
   asker.same('what is committed still', await visitors.committed(topic), 5)
+  asker.same('a commit of an outsider to an empty group', await visitors.commit(outsider, topic, 6), 0)
   const places = [{name: topic, partitions: [{partitionIndex: 0}]}]
   const forgotten = await asker.ask(CALLS.OffsetDelete, {groupId: GROUP, topics: places}, coordinator)
   asker.same('a deleted offset', forgotten.topics[0]?.partitions[0]?.errorCode, 0)

@@ -132,6 +132,7 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
     ['all batches', log.read(0), '0,3,5'],
     ['batches from within one', log.read(4), '3,5'],
     ['batches up to a size', log.read(0, {bytes: 1}), '0'],
+    ['one batch from its first offset', log.read(3, {bytes: 1}), '3'],
     ['batches at the end', log.read(6), ''],
     ['batches after the end', log.read(7), KafkaError.OFFSET_OUT_OF_RANGE],
     ['batches of this epoch', log.read(5, {epoch}), '5'],

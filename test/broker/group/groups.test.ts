@@ -117,6 +117,19 @@ describe('groups: who has caught up with a leader', () => {
     await node.hear(MsgAppResp, {from: 2, term: 9})
     expect([group?.caughtUpMs(2), group?.caughtUpMs(3)]).toEqual([-1, -1])
   })
+
+  it('one that falls behind keeps the time at which it last had everything', async () => {
+    const node = await OneGroup.open(new MemoryDisk(), 1)
+    const {clock, group} = node
+    await node.lead()
+    const elected = clock.monotonicMs()
+    group?.propose(new Uint8Array([1]))
+    await node.hear(MsgAppResp, {from: 3, index: group?.raft.lastIndex})
+    expect(group?.raft.commit).toBe(group?.raft.lastIndex)
+    await clock.advance(50)
+    await node.hear(MsgAppResp, {from: 3, index: group?.raft.lastIndex})
+    expect(group?.caughtUpMs(2)).toBe(elected)
+  })
 })
 
 describe('groups: what watchers are told', () => {

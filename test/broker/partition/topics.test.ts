@@ -156,6 +156,15 @@ describe('topics', () => {
     expect([...topics.replicas()].map(r => r.topic)).toEqual(['other', 'other', 'other'])
   })
 
+  it('topics: no log is begun before the folder of its topic would survive a power loss', async () => {
+    const disk = new MemoryDisk()
+    const {clock, create} = await topicsOn(disk)
+    disk.meet = ({call, path}) => (call === 'syncDir' && path === 'wal' ? new Promise(() => undefined) : undefined)
+    create('orders')
+    await settled(clock)
+    expect([...disk.files.keys()].filter(path => path.startsWith('wal/orders'))).toEqual(['wal/orders/topic.json'])
+  })
+
   it('topics: a deleted topic is put aside, and one of the same name begins anew', async () => {
     const disk = new MemoryDisk()
     const {topics, image, clock, create} = await topicsOn(disk)
