@@ -2,13 +2,16 @@ import {cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} f
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {execa} from 'execa'
+import {EXIT} from '../../src/base/errors.ts'
 import type {Report} from '../../src/verify/report/report.ts'
 import {SUITES} from '../../src/verify/suites.ts'
 
 /** What the suites say of a broker. */
 export type RealOutcome =
   | {end: 'caught'; by: string; suite: string}
-  /** No check fails, but that suite does not pass either: it could not see enough, or the cluster did not start. */
+  /** Its cluster does not come up, so there is nothing to verify. */
+  | {end: 'no cluster'}
+  /** No check fails, but that suite does not pass either: it could not see enough. */
   | {end: 'not green'; suite: string}
   | {end: 'missed'}
 
@@ -43,9 +46,10 @@ export class RealTrials {
     await this.#build(join(this.#copy, file), text)
     let outcome: RealOutcome = {end: 'missed'}
     for (const suite of suites) {
-      const {passed, failed} = await this.#verify(suite)
+      const {exitCode, failed} = await this.#verify(suite)
       if (failed !== undefined) return {end: 'caught', by: failed, suite}
-      if (!passed && outcome.end === 'missed') outcome = {end: 'not green', suite}
+      if (exitCode === EXIT.environment && suite === suites[0]) return {end: 'no cluster'}
+      if (exitCode !== 0 && outcome.end === 'missed') outcome = {end: 'not green', suite}
     }
     return outcome
   }
@@ -65,7 +69,7 @@ export class RealTrials {
   }
 
   /** `failed`: the first check that did. */
-  async #verify(suite: string): Promise<{passed: boolean; failed?: string}> {
+  async #verify(suite: string): Promise<{exitCode?: number; failed?: string}> {
     const state = join(this.#copy, 'state')
     const {exitCode, stdout} = await execa(process.execPath, ['bin/run.js', 'verify', suite, '--fail-fast', '--json'], {
       cwd: this.#copy,
@@ -74,8 +78,8 @@ export class RealTrials {
       reject: false,
     })
     rmSync(join(state, 'chronik/runs'), {recursive: true, force: true})
-    if (exitCode !== 1) return {passed: exitCode === 0}
+    if (exitCode !== EXIT.failed) return {exitCode}
     const {steps} = JSON.parse(stdout) as Report
-    return {passed: false, failed: steps.flatMap(step => step.checks).find(c => c.result === 'fail')?.check}
+    return {exitCode, failed: steps.flatMap(step => step.checks).find(c => c.result === 'fail')?.check}
   }
 }

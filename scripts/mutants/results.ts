@@ -66,6 +66,7 @@ export function inWords({mutant, outcome}: Judged): string {
 }
 
 export function realInWords(mutant: Mutant, outcome: RealOutcome): string {
+  if (outcome.end === 'no cluster') return row('its cluster does not come up', mutant)
   if (outcome.end === 'missed') return row('MISSED by every suite', mutant)
   return row(
     outcome.end === 'caught' ? `caught by ${outcome.by} in ${outcome.suite}` : `${outcome.suite} is not green`,
@@ -74,10 +75,10 @@ export function realInWords(mutant: Mutant, outcome: RealOutcome): string {
 }
 
 export function realSummary(outcomes: readonly RealOutcome[]): string {
-  const [caught, notGreen, missed] = ['caught', 'not green', 'missed'].map(
+  const [caught, noCluster, notGreen, missed] = ['caught', 'no cluster', 'not green', 'missed'].map(
     end => outcomes.filter(outcome => outcome.end === end).length,
   )
-  return `of ${outcomes.length} that the simulator catches, the suites fail ${caught} and pass ${missed}; of ${notGreen} they say neither`
+  return `of ${outcomes.length} that the simulator catches, the suites fail ${caught} and pass ${missed}; ${noCluster} give no cluster, and ${notGreen} are unknown`
 }
 
 function row(end: string, {change, code, file, line}: Mutant): string {
