@@ -34,7 +34,7 @@ const PARTS = {
 }
 const TOLD_EVERY_MS = 10_000
 /** What only the mutants take. */
-const OF_MUTANTS = ['mutants', 'seed', 'seeds', 'in', 'real']
+const OF_MUTANTS = ['mutants', 'seed', 'seeds', 'in', 'real', 'suites']
 
 const {values} = parseArgs({
   options: {

@@ -7,6 +7,7 @@
 //   --workers N   how many are tried at once (1)
 //   --again       survivors of earlier runs are tried once more
 //   --real N      the first so many of the caught ones are verified on real processes, too (0)
+//   --suites A,B  by these suites alone: all of them take seven minutes for each mutant that they miss
 // The last line is the sum: `N passed, N failed`, a mutant that survives and is not in decided.ts being one that failed.
 import {createHash} from 'node:crypto'
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
@@ -32,6 +33,7 @@ const {values} = parseArgs({
     in: {type: 'string', default: ''},
     workers: {type: 'string', default: '1'},
     real: {type: 'string', default: '0'},
+    suites: {type: 'string'},
     again: {type: 'boolean', default: false},
   },
 })
@@ -118,14 +120,18 @@ async function tried(mutant: Mutant): Promise<Outcome> {
 }
 
 async function onRealProcesses(caught: readonly Judged[]): Promise<void> {
-  const kept = new Results<RealOutcome>(join(cache, 'real.jsonl'), hashOf([...filesIn('src'), ...filesIn('labs')]))
-  const suites = new RealTrials(root)
-  process.on('exit', () => suites.close())
+  const kept = new Results<RealOutcome>(
+    join(cache, 'real.jsonl'),
+    `${sources} ${hashOf(filesIn('labs'))} ${values.suites}`,
+  )
+  const copy = new RealTrials(root)
+  process.on('exit', () => copy.close())
   const outcomes: RealOutcome[] = []
   console.log('\nOn real processes:')
   for (const {mutant} of caught) {
     const known = kept.of(mutant, values.again)
-    const outcome = known ?? (await suites.of({file: mutant.file, text: mutated(files.get(mutant.file) ?? '', mutant)}))
+    const text = mutated(files.get(mutant.file) ?? '', mutant)
+    const outcome = known ?? (await copy.of({file: mutant.file, text}, values.suites?.split(',')))
     if (!known) kept.add(mutant, outcome)
     outcomes.push(outcome)
     console.log(`${String(outcomes.length).padStart(4)}  ${realInWords(mutant, outcome)}`)

@@ -67,7 +67,7 @@ export function inWords({mutant, outcome}: Judged): string {
 
 export function realInWords(mutant: Mutant, outcome: RealOutcome): string {
   if (outcome.end === 'no cluster') return row('its cluster does not come up', mutant)
-  if (outcome.end === 'missed') return row('MISSED by every suite', mutant)
+  if (outcome.end === 'missed') return row('MISSED', mutant)
   return row(
     outcome.end === 'caught' ? `caught by ${outcome.by} in ${outcome.suite}` : `${outcome.suite} is not green`,
     mutant,

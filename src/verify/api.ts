@@ -448,7 +448,7 @@ export interface Check {
    */
   notApplicable(title: string, because: string): Verdict
   /** Every check of a client history in one verdict. */
-  history(title: string, h: History): Verdict
+  history(title: string, h: Omit<History, 'crowdChecks'>): Verdict
 }
 
 /** Orders about topics, each through one node that is named; every one is kept as evidence for L9a. */

@@ -123,7 +123,7 @@ describe('groups: who has caught up with a leader', () => {
     const {clock, group} = node
     await node.lead()
     const elected = clock.monotonicMs()
-    group?.propose(new Uint8Array([1]))
+    group?.propose(new Uint8Array([1]), new Uint8Array(0))
     await node.hear(MsgAppResp, {from: 3, index: group?.raft.lastIndex})
     expect(group?.raft.commit).toBe(group?.raft.lastIndex)
     await clock.advance(50)
