@@ -1,5 +1,6 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {Role} from '../../raft/types.ts'
+import {HEARTBEAT_TICKS} from '../peers/heartbeat.ts'
 
 /** How many groups of one node may look for a leader at the same time. */
 export const ELECTIONS_MAX = 32
@@ -11,6 +12,8 @@ export interface ElectingGroup {
   readonly role: Role
   /** This node has the first replica, which Kafka calls the preferred leader. */
   readonly isPreferred: boolean
+  /** Something was proposed here since the group last slept. */
+  readonly hasWriters: boolean
   /** Campaigns, unless it has a leader or a campaign already, or has promised not to. */
   campaignIfIdle(): void
 }
@@ -29,19 +32,29 @@ export class ElectionTurns<G extends ElectingGroup> {
   readonly #eager = new Set<G>()
   /** These wait an election timeout in their turn: another replica is more likely to campaign. */
   readonly #patient = new Set<G>()
+  #ticks = 0
 
   /** Do groups wait for a turn? */
   get areQueued(): boolean {
     return this.#eager.size + this.#patient.size > 0
   }
 
-  /** May this group's timers run? One without a leader takes a turn that is free, or joins the queue. */
+  /** May this group's timers run in this tick? One without a leader takes a turn that is free, or joins the queue. */
   mayTick(group: G): boolean {
-    if (group.leader !== 0) return true
+    if (group.leader !== 0) return !this.#sitsOut(group)
     if (this.#eager.has(group) || this.#patient.has(group)) return false
     if (this.#take(group)) return true
     this.#queue(group)
     return false
+  }
+
+  /**
+   * While groups wait for a turn, a leader that nobody writes to leaves out every second heartbeat: theirs would be half
+   * of all messages. Its followers wait almost twice as long as that.
+   */
+  #sitsOut(group: G): boolean {
+    const isSecond = Math.ceil(this.#ticks / HEARTBEAT_TICKS) % 2 === 0
+    return isSecond && this.areQueued && !group.hasWriters && group.role === 'leader'
   }
 
   #queue(group: G): void {
@@ -68,6 +81,7 @@ export class ElectionTurns<G extends ElectingGroup> {
    * `turnTicks`, because the group may have no quorum. A follower gives way at once to groups that would campaign.
    */
   tick(turnTicks: number): void {
+    this.#ticks++
     const eagerWait = this.#eager.size > 0
     const othersWait = this.areQueued
     for (const [group, ticks] of this.#turns) {

@@ -5,6 +5,9 @@ import {runInNewContext} from 'node:vm'
 const LOOK_MS = {busy: 50, quiet: 250}
 const BUSY_BYTES = 32 * 1024
 const DEAD_BYTES_MIN = 4 * 1024 * 1024
+/** A node with some hundred replicas has such a heap. */
+const LARGE_HEAP_BYTES = 16 * 1024 * 1024
+const HEAP_LOOK_MS = 100
 
 /**
  * An old generation with room to grow is seldom collected for the sake of its objects.
@@ -14,6 +17,16 @@ const DEAD_BYTES_MIN = 4 * 1024 * 1024
 export function sizeHeapOfNode(): void {
   setFlagsFromString('--heap-growing-percent=300')
   collectOldBuffers()
+  growYoungGenerationWithHeap()
+}
+
+/**
+ * The young generation begins small, and stays so (young-generation.ts). With many replicas, what is under way for all
+ * of them does not fit into it: it would be copied again and again, for a tenth of the CPU time of a start.
+ */
+function growYoungGenerationWithHeap(): void {
+  if (getHeapStatistics().used_heap_size > LARGE_HEAP_BYTES) setFlagsFromString('--semi-space-growth-factor=4')
+  else setTimeout(growYoungGenerationWithHeap, HEAP_LOOK_MS).unref()
 }
 
 /**

@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {ELECTIONS_MAX, type ElectingGroup, ElectionTurns} from '../../../src/broker/group/election-turns.ts'
+import {HEARTBEAT_TICKS} from '../../../src/broker/peers/heartbeat.ts'
 import type {Role} from '../../../src/raft/types.ts'
 
 const TURN_TICKS = 45
@@ -7,6 +8,7 @@ const TURN_TICKS = 45
 class FakeGroup implements ElectingGroup {
   leader = 0
   role: Role = 'follower'
+  hasWriters = false
   readonly isPreferred: boolean
 
   constructor(isPreferred: boolean) {
@@ -67,6 +69,21 @@ describe('turns for elections', () => {
     turns.closed(groups[0])
     turns.tick(TURN_TICKS)
     expect(campaigning()).toHaveLength(ELECTIONS_MAX + 1)
+  })
+
+  it('while groups wait, a leader without writers leaves out every second heartbeat; no other group stands still', () => {
+    const ticksOf = (count: number, is: Partial<FakeGroup>): string => {
+      const {turns, groups, tick} = nodeWith(count)
+      const group = Object.assign(groups[0], {leader: 1}, is)
+      return Array.from({length: 4 * HEARTBEAT_TICKS}, () => {
+        tick()
+        return turns.mayTick(group) ? 'x' : '.'
+      }).join('')
+    }
+    expect(ticksOf(100, {role: 'leader'})).toBe('xxxx....xxxx....')
+    expect(ticksOf(100, {role: 'leader', hasWriters: true})).not.toContain('.')
+    expect(ticksOf(100, {role: 'follower'})).not.toContain('.')
+    expect(ticksOf(ELECTIONS_MAX, {role: 'leader'})).not.toContain('.')
   })
 
   it('a group that has found a leader while it waited ticks again', () => {
