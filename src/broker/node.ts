@@ -69,6 +69,8 @@ export interface NodeLook {
   replicas(): Iterable<PartitionReplica>
   refused: readonly RefusedGroup[]
   image: MetadataImage
+  /** A write has found no room, and has not been tried again with success yet. */
+  isDiskFull(): boolean
 }
 
 /**
@@ -278,6 +280,7 @@ class Node implements RunningNode {
       replicas: () => this.#topics.replicas(),
       refused: this.#groups.refused,
       image: this.#machine.image,
+      isDiskFull: () => this.#backend.diskFull,
     })
     this.#metadata = await openMetadata(this.#io, config, this.#groups, this.#machine)
     const raftPort = await this.#peers.start()

@@ -4,6 +4,7 @@ import {CONTROLS} from '../plants/controls.ts'
 import {planted, plantOf} from '../plants/index.ts'
 import type {Plant} from '../plants/plant.ts'
 import {scenarioNamed} from './aimed-scenarios.ts'
+import {SCENES} from './at-rest/visit.ts'
 import {generate} from './generate.ts'
 import type {Violation} from './invariants/truth.ts'
 import {runSchedule} from './run.ts'
@@ -21,6 +22,8 @@ export interface Task {
   scenario?: string
   /** … or is this one. */
   schedule?: Schedule
+  /** What the visitor does in the end (at-rest/visit.ts); without it, the seed draws that. */
+  scene?: string
   /** The broker has this planted bug. The run continues until the check that has to catch it fails. */
   plant?: string
   /** The broker has this harmless change. */
@@ -55,6 +58,7 @@ export async function runTask(task: Task, onTrace: (line: string) => void, pulse
     // When logs contradict each other, nodes may send messages without end.
     eventsMax: plant || task.mutant !== undefined ? 20_000 + 12 * schedule.forMs : undefined,
     stopAt: v => !caught || caught.includes(v.check),
+    scenes: task.scene === undefined ? undefined : SCENES.filter(({name}) => name === task.scene),
     pulse,
     onStep: task.trace ? step => onTrace(traceLine(step)) : undefined,
   })

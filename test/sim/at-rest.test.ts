@@ -43,6 +43,10 @@ describe('a cluster at rest', () => {
     expect((await runSchedule({schedule: generate({seed: 431})})).violations).toEqual([])
   }, 120_000)
 
+  it('sim: he does not come while a node takes its disk for full, and gives away what it leads', async () => {
+    expect((await runSchedule({schedule: generate({seed: 748})})).violations).toEqual([])
+  }, 120_000)
+
   it('sim: a broker that appends a repeated batch again is seen by him (L8)', async () => {
     const plant = plantOf('K12')
     if (!plant) throw new Error('no K12')

@@ -12,6 +12,7 @@ import {Watcher} from './watcher.ts'
 const SETTLED_WITHIN = 3_000_000
 /** When nobody asks for anything any more, every group has done all that it had to, and sleeps, after this time, µs. */
 const ASLEEP_WITHIN = 2_000_000
+const SCENE_MS = 3_000
 const LOOK_EVERY = 20_000
 /** Logs that take no batch for so long have come to rest: the idle mark behind the last one takes 50 ms. */
 const STILL_FOR = 150_000
@@ -53,7 +54,8 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
     const lab = cluster.network.port(user, machine)
     return new Watcher(lab.connect({path: machine.config.controlPath}))
   })
-  for (const [n, scene] of (scenes ?? [oneOf(streams.of('visitor'), SCENES)]).entries()) {
+  const random = streams.of('visitor')
+  for (const [n, scene] of (scenes ?? [oneOf(random, SCENES)]).entries()) {
     if (!(await until(SETTLED_WITHIN, isSettled))) return isOver() ? undefined : unsettled()
     let ended: {wrong: string | undefined} | undefined
     const nodes = {
@@ -61,11 +63,11 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
       start: (node: NodeId) => cluster.machine(node).start(),
     }
     world.schedule(0, user, 'visit', scene.name, 0, () => {
-      void visit(asker, scene, {topic: `visited-${n}`, other: topic, nodes}).then(wrong => {
+      void visit(asker, scene, {topic: `visited-${n}`, other: topic, nodes, random}).then(wrong => {
         ended = {wrong}
       })
     })
-    await world.run(world.now + SETTLED_WITHIN, () => isOver() || ended !== undefined)
+    await world.run(world.now + 1_000 * (scene.withinMs ?? SCENE_MS), () => isOver() || ended !== undefined)
     if (isOver()) return undefined
     if (!ended) return `${scene.name} does not end`
     if (ended.wrong !== undefined) return `${scene.name}: ${ended.wrong}`
@@ -124,9 +126,11 @@ export function waitsFor({
   return undefined
 }
 
-/** What may be left of a healed cut, although every group is served and all replicas have applied the same. */
+/** What may be left of a healed fault, although every group is served and all replicas have applied the same. */
 function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string | undefined {
   if (world.now < network.heldUpUntil) return 'bytes that a fault has held up are still under way'
+  const full = machines.find(({life}) => life?.look?.isDiskFull())
+  if (full) return `${full.life?.name} takes its disk for full`
   for (const {id, life} of machines)
     for (const group of life?.look?.groups() ?? [])
       if (group.leader === 0 && !life?.look?.image.isFormer(group.name, id))

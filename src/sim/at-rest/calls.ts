@@ -5,6 +5,10 @@ import * as alterConfigsRequest from '../../formats/kafka/generated/alter-config
 import * as alterConfigsResponse from '../../formats/kafka/generated/alter-configs-response.ts'
 import * as alterPartitionReassignmentsRequest from '../../formats/kafka/generated/alter-partition-reassignments-request.ts'
 import * as alterPartitionReassignmentsResponse from '../../formats/kafka/generated/alter-partition-reassignments-response.ts'
+import * as consumerGroupDescribeRequest from '../../formats/kafka/generated/consumer-group-describe-request.ts'
+import * as consumerGroupDescribeResponse from '../../formats/kafka/generated/consumer-group-describe-response.ts'
+import * as consumerGroupHeartbeatRequest from '../../formats/kafka/generated/consumer-group-heartbeat-request.ts'
+import * as consumerGroupHeartbeatResponse from '../../formats/kafka/generated/consumer-group-heartbeat-response.ts'
 import * as createPartitionsRequest from '../../formats/kafka/generated/create-partitions-request.ts'
 import * as createPartitionsResponse from '../../formats/kafka/generated/create-partitions-response.ts'
 import * as createTopicsRequest from '../../formats/kafka/generated/create-topics-request.ts'
@@ -273,6 +277,20 @@ export const CALLS = {
     flexible: deleteGroupsRequest.deleteGroupsRequestFlexible,
     write: deleteGroupsRequest.writeDeleteGroupsRequest,
     read: deleteGroupsResponse.readDeleteGroupsResponse,
+  }),
+  ConsumerGroupHeartbeat: named('ConsumerGroupHeartbeat', {
+    key: 68,
+    version: 1,
+    flexible: consumerGroupHeartbeatRequest.consumerGroupHeartbeatRequestFlexible,
+    write: consumerGroupHeartbeatRequest.writeConsumerGroupHeartbeatRequest,
+    read: consumerGroupHeartbeatResponse.readConsumerGroupHeartbeatResponse,
+  }),
+  ConsumerGroupDescribe: named('ConsumerGroupDescribe', {
+    key: 69,
+    version: 1,
+    flexible: consumerGroupDescribeRequest.consumerGroupDescribeRequestFlexible,
+    write: consumerGroupDescribeRequest.writeConsumerGroupDescribeRequest,
+    read: consumerGroupDescribeResponse.readConsumerGroupDescribeResponse,
   }),
   InitProducerId: named('InitProducerId', {
     key: 22,

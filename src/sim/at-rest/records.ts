@@ -1,11 +1,11 @@
 import {utf8} from '../../base/bytes.ts'
-import type {NodeId} from '../../base/ids.ts'
 import type {KafkaConnection} from '../../client/connection.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {READ_COMMITTED} from '../../formats/kafka/isolation.ts'
 import {BATCH_HEADER_BYTES, encodeBatch, readBatchHeader} from '../../formats/record-batch.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import type {Nodes} from './visited.ts'
 
 /** How long a reader waits for what is written meanwhile. */
 const WAIT_MS = 2_000
@@ -196,11 +196,7 @@ export async function writePromptly(asker: Asker, topic: string): Promise<void> 
 /** A leader whose process is dead is replaced at once, and not after an election timeout. */
 const ELECTED_MS = 1_500
 
-export async function writeWithoutLeader(
-  asker: Asker,
-  topic: string,
-  nodes: {kill(node: NodeId): void; start(node: NodeId): void},
-): Promise<void> {
+export async function writeWithoutLeader(asker: Asker, topic: string, nodes: Nodes): Promise<void> {
   const {leader, replicas} = await asker.partition(topic, 0)
   if (replicas.length < 3) return
   const {clock} = asker.kafka

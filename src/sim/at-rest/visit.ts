@@ -1,25 +1,20 @@
-import type {NodeId} from '../../base/ids.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {changeConfigs} from './configs.ts'
 import {belong} from './groups.ts'
+import {changeProtocol, comeAndGo} from './rebalances.ts'
 import {repeat, writeAndRead, writePromptly, writeTooMuch, writeWithoutLeader} from './records.ts'
 import {changeTopic, createTopic, createWrongly, deleteTopic} from './topics.ts'
 import {transact} from './transactions.ts'
-
-export interface Visited {
-  /** The user's own topic, which is new. */
-  topic: string
-  /** One that was there before. */
-  other: string
-  nodes: {kill(node: NodeId): void; start(node: NodeId): void}
-}
+import type {Visited} from './visited.ts'
 
 /** What a user may want of a new topic. Each is begun anew, so that a seed can do with one of them. */
 export interface Scene {
   name: string
   /** What the topic is created with. */
   configs?: Record<string, number>
+  /** How long it may take, where 3 s are too few. */
+  withinMs?: number
   run(asker: Asker, visited: Visited): Promise<void>
 }
 
@@ -49,6 +44,8 @@ export const SCENES: readonly Scene[] = [
   },
   {name: 'transactions are committed and aborted', run: (asker, {topic}) => transact(asker, topic)},
   {name: 'consumer groups are joined and left', run: (asker, {topic}) => belong(asker, topic)},
+  {name: 'consumers of both protocols come and go', withinMs: 60_000, run: comeAndGo},
+  {name: 'a consumer group changes its protocol', withinMs: 20_000, run: changeProtocol},
   {
     name: 'a leader is killed',
     // Its writes are timed, and one that begins a new segment needs three syncs more.
