@@ -1,10 +1,7 @@
-import type {Mutant} from './spots.ts'
+import type {Named} from './spots.ts'
 
-/**
- * A mutant that survives the simulator, and what was decided about it. It is known again by its line of code, wherever
- * in the file that is now.
- */
-export type Decided = Pick<Mutant, 'file' | 'code' | 'change'> &
+/** A mutant that survives the simulator, and what was decided about it. */
+export type Decided = Named &
   /** Why it does no harm, or … */
   (
     | {harmless: string}
@@ -194,7 +191,3 @@ export const DECIDED: readonly Decided[] = [
     noticedBy: 'test/wal/writer.test.ts',
   },
 ]
-
-export function decidedIn(list: readonly Decided[], {change, code, file}: Mutant): Decided | undefined {
-  return list.find(d => d.file === file && d.code === code && d.change === change)
-}

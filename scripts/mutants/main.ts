@@ -2,26 +2,29 @@
 // by machine, one spot at a time, and runs the simulator on each of these mutants until a check fails.
 //   --mutants N   how many are tried (50), of those that the compiler accepts
 //   --seed S      draws others; the same seed goes on where an earlier run ended
-//   --seeds N     how many seeds a mutant may survive (12)
+//   --seeds N     how many seeds with faults a mutant may survive, and how many short ones for the visitor's sake (12)
 //   --in FOLDER   only files whose path begins so: src/raft/log
 //   --workers N   how many are tried at once (1)
 //   --again       survivors of earlier runs are tried once more
 //   --real N      the first so many of the caught ones are verified on real processes, too (0)
 //   --suites A,B  by these suites alone: all of them take seven minutes for each mutant that they miss
-// The last line is the sum: `N passed, N failed`, a mutant that survives and is not in decided.ts being one that failed.
+// The last line is the sum: `N passed, N failed`. A mutant has failed that survives and is not in decided.ts, or that
+// the suites pass and that is not in unseen.ts.
 import {createHash} from 'node:crypto'
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {parseArgs} from 'node:util'
 import {ALL_SCENARIOS} from '../../src/sim/aimed-scenarios.ts'
+import {SCENES} from '../../src/sim/at-rest/visit.ts'
 import {bundle} from './bundle.ts'
-import {DECIDED, decidedIn} from './decided.ts'
-import {type RealOutcome, RealTrials} from './real.ts'
-import {inWords, type Judged, type Outcome, Results, realInWords, realSummary, summary} from './results.ts'
+import {DECIDED} from './decided.ts'
+import {ALL_SUITES, type RealOutcome, RealTrials} from './real.ts'
+import {inWords, type Judged, type Outcome, Results, realInWords, realSummary, summary, unexplained} from './results.ts'
 import {SoundRuns} from './sound.ts'
-import {drawn, type Mutant, mutantsOf, mutated} from './spots.ts'
+import {drawn, listedIn, type Mutant, mutantsOf, mutated} from './spots.ts'
 import {Trials} from './trial.ts'
 import {Types} from './types.ts'
+import {UNSEEN} from './unseen.ts'
 
 const ROOMS = ['src/raft', 'src/wal', 'src/broker']
 
@@ -44,6 +47,11 @@ if (![wanted, seeds, workers, real + 1].every(n => Number.isSafeInteger(n) && n 
   )
   process.exit(2)
 }
+const suites = values.suites?.split(',') ?? ALL_SUITES
+if (!suites.every(suite => ALL_SUITES.includes(suite))) {
+  process.stderr.write(`--suites ${values.suites}: there are ${ALL_SUITES.join(',')}\n`)
+  process.exit(2)
+}
 
 const root = join(import.meta.dirname, '../..')
 // Bundles look for packages from where they lie.
@@ -51,7 +59,12 @@ const cache = join(root, 'node_modules/.cache/chronik-mutants')
 mkdirSync(cache, {recursive: true})
 const scratch = mkdtempSync(join(cache, 'run-'))
 process.on('exit', () => rmSync(scratch, {recursive: true, force: true}))
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(130))
+let copy: RealTrials | undefined
+for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  process.on(signal, async () => {
+    await copy?.close()
+    process.exit(130)
+  })
 
 const files = new Map(ROOMS.flatMap(filesIn).map(file => [file, readFileSync(join(root, file), 'utf8')]))
 const sources = hashOf(filesIn('src'))
@@ -74,6 +87,7 @@ const sound = await SoundRuns.of(root, scratch, {
   changed,
   kept: join(cache, 'sound.json'),
   scenarios: ALL_SCENARIOS.map(s => s.name),
+  scenes: SCENES.map(s => s.name),
   sources,
 })
 const program = join(scratch, 'mutants.mjs')
@@ -96,14 +110,15 @@ for (let next = 0; judged.length < wanted && (next < all.length || ahead.length 
   console.log(`${String(judged.length).padStart(4)}  ${inWords({mutant, outcome})}`)
 }
 await trials.close()
-const {lines, passed, failed} = summary(judged)
+const {lines, passed, failed: survivors} = summary(judged)
 for (const line of lines) console.log(line)
-if (real > 0) await onRealProcesses(judged.filter(j => j.outcome.end === 'caught').slice(0, real))
+const caught = judged.filter(j => j.outcome.end === 'caught')
+const failed = survivors + (real > 0 ? unexplained(await onRealProcesses(caught.slice(0, real))) : 0)
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed > 0 || passed === 0 ? 1 : 0
 
 async function outcomeOf(mutant: Mutant): Promise<Outcome> {
-  const decided = decidedIn(DECIDED, mutant)
+  const decided = listedIn(DECIDED, mutant)
   if (decided) return {end: 'decided', decided}
   const known = results.of(mutant, values.again)
   if (known) return known
@@ -119,24 +134,32 @@ async function tried(mutant: Mutant): Promise<Outcome> {
   return trials.of(number, sound.differing(number, seeds), sound.isAtLoad(number))
 }
 
-async function onRealProcesses(caught: readonly Judged[]): Promise<void> {
-  const kept = new Results<RealOutcome>(
-    join(cache, 'real.jsonl'),
-    `${sources} ${hashOf(filesIn('labs'))} ${values.suites}`,
-  )
-  const copy = new RealTrials(root)
-  process.on('exit', () => copy.close())
+async function onRealProcesses(sample: readonly Judged[]): Promise<RealOutcome[]> {
+  const kept = new Results<RealOutcome>(join(cache, 'real.jsonl'), `${sources} ${hashOf(filesIn('labs'))} ${suites}`)
+  const trials = new RealTrials(root)
+  copy = trials
+  const verified = async (mutant: Mutant): Promise<RealOutcome> => {
+    const why = listedIn(UNSEEN, mutant)?.why
+    if (why !== undefined && !values.again) return {end: 'missed', why}
+    const known = kept.of(mutant, values.again)
+    if (known && (known.end !== 'caught' || suites.includes(known.suite))) return known
+    const outcome = await trials.of({file: mutant.file, text: mutated(files.get(mutant.file) ?? '', mutant)}, suites)
+    kept.add(mutant, outcome)
+    return outcome.end === 'missed' ? {...outcome, why} : outcome
+  }
   const outcomes: RealOutcome[] = []
   console.log('\nOn real processes:')
-  for (const {mutant} of caught) {
-    const known = kept.of(mutant, values.again)
-    const text = mutated(files.get(mutant.file) ?? '', mutant)
-    const outcome = known ?? (await copy.of({file: mutant.file, text}, values.suites?.split(',')))
-    if (!known) kept.add(mutant, outcome)
-    outcomes.push(outcome)
-    console.log(`${String(outcomes.length).padStart(4)}  ${realInWords(mutant, outcome)}`)
+  try {
+    for (const {mutant} of sample) {
+      const outcome = await verified(mutant)
+      outcomes.push(outcome)
+      console.log(`${String(outcomes.length).padStart(4)}  ${realInWords(mutant, outcome)}`)
+    }
+  } finally {
+    await trials.close()
   }
   console.log(realSummary(outcomes))
+  return outcomes
 }
 
 function filesIn(folder: string): string[] {

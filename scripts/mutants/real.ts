@@ -1,7 +1,7 @@
 import {cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {execa} from 'execa'
+import {execa, type ResultPromise} from 'execa'
 import {EXIT} from '../../src/base/errors.ts'
 import type {Report} from '../../src/verify/report/report.ts'
 import {SUITES} from '../../src/verify/suites.ts'
@@ -13,7 +13,8 @@ export type RealOutcome =
   | {end: 'no cluster'}
   /** No check fails, but that suite does not pass either: it could not see enough. */
   | {end: 'not green'; suite: string}
-  | {end: 'missed'}
+  /** `why`: they cannot see it (unseen.ts). */
+  | {end: 'missed'; why?: string}
 
 /** What it takes to build the program of a node, and to run `chronik`. */
 const PARTS = [
@@ -30,11 +31,13 @@ const PARTS = [
 ]
 /** These find most in the least time. */
 const FIRST = ['recovery', 'replication', 'metadata', 'wal', 'snapshots']
-const ALL = [...new Set([...FIRST, ...SUITES.map(suite => suite.name)])]
+export const ALL_SUITES = [...new Set([...FIRST, ...SUITES.map(suite => suite.name)])]
 
 /** A copy of the built project, whose broker is changed and then verified on real processes, as users do it. */
 export class RealTrials {
   readonly #copy = mkdtempSync(join(tmpdir(), 'chronik-mutant-'))
+  #isClosed = false
+  #verifying: ResultPromise | undefined
 
   constructor(root: string) {
     for (const part of PARTS) cpSync(join(root, part), join(this.#copy, part), {recursive: true})
@@ -42,7 +45,7 @@ export class RealTrials {
   }
 
   /** Runs one suite after the other, until a check fails. `text` stands in the place of that file meanwhile. */
-  async of({file, text}: {file: string; text: string}, suites: readonly string[] = ALL): Promise<RealOutcome> {
+  async of({file, text}: {file: string; text: string}, suites: readonly string[] = ALL_SUITES): Promise<RealOutcome> {
     await this.#build(join(this.#copy, file), text)
     let outcome: RealOutcome = {end: 'missed'}
     for (const suite of suites) {
@@ -54,7 +57,11 @@ export class RealTrials {
     return outcome
   }
 
-  close(): void {
+  /** A suite that is under way is interrupted: it writes into the copy until it has ended. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#verifying?.kill('SIGINT')
+    await this.#verifying
     rmSync(this.#copy, {recursive: true, force: true, maxRetries: 5})
   }
 
@@ -71,12 +78,16 @@ export class RealTrials {
   /** `failed`: the first check that did. */
   async #verify(suite: string): Promise<{exitCode?: number; failed?: string}> {
     const state = join(this.#copy, 'state')
-    const {exitCode, stdout} = await execa(process.execPath, ['bin/run.js', 'verify', suite, '--fail-fast', '--json'], {
+    const verifying = execa(process.execPath, ['bin/run.js', 'verify', suite, '--fail-fast', '--json'], {
       cwd: this.#copy,
       env: {XDG_STATE_HOME: state},
       stdin: 'ignore',
       reject: false,
     })
+    this.#verifying = verifying
+    const {exitCode, stdout} = await verifying
+    // What an interrupted suite says is no outcome; its caller is about to end.
+    if (this.#isClosed) return new Promise(() => undefined)
     rmSync(join(state, 'chronik/runs'), {recursive: true, force: true})
     if (exitCode !== EXIT.failed) return {exitCode}
     const {steps} = JSON.parse(stdout) as Report

@@ -67,7 +67,8 @@ export function inWords({mutant, outcome}: Judged): string {
 
 export function realInWords(mutant: Mutant, outcome: RealOutcome): string {
   if (outcome.end === 'no cluster') return row('its cluster does not come up', mutant)
-  if (outcome.end === 'missed') return row('MISSED', mutant)
+  if (outcome.end === 'missed')
+    return outcome.why ? `${row('cannot be seen', mutant)}\n      ${outcome.why}` : row('MISSED', mutant)
   return row(
     outcome.end === 'caught' ? `caught by ${outcome.by} in ${outcome.suite}` : `${outcome.suite} is not green`,
     mutant,
@@ -78,7 +79,11 @@ export function realSummary(outcomes: readonly RealOutcome[]): string {
   const [caught, noCluster, notGreen, missed] = ['caught', 'no cluster', 'not green', 'missed'].map(
     end => outcomes.filter(outcome => outcome.end === end).length,
   )
-  return `of ${outcomes.length} that the simulator catches, the suites fail ${caught} and pass ${missed}; ${noCluster} give no cluster, and ${notGreen} are unknown`
+  return `of ${outcomes.length} that the simulator catches, the suites fail ${caught} and pass ${missed}, ${unexplained(outcomes)} of them without a known reason; ${noCluster} give no cluster, and ${notGreen} are unknown`
+}
+
+export function unexplained(outcomes: readonly RealOutcome[]): number {
+  return outcomes.filter(outcome => outcome.end === 'missed' && !outcome.why).length
 }
 
 function row(end: string, {change, code, file, line}: Mutant): string {

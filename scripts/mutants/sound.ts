@@ -6,14 +6,20 @@ import {bundle, type Changed} from './bundle.ts'
 import type {Switches} from './switches.ts'
 
 /** Simulated time a seed, ms. */
-export const FOR_MS = 8_000
+const FOR_MS = 8_000
 /** How often a mutant decides otherwise in a seed says more than how long the seed is, but not without end. */
 const DIFFERS_MAX = 20
 
-/** How the sound broker behaves under one seed, whose number is that of its scenario. */
+/** Each thing that the visitor may do gets so many seeds of its own, in which little happens before he comes. */
+const VISITS = {seeds: 4, scenario: 'standard', forMs: 300}
+
+/** How the sound broker behaves under one seed. */
 export interface SoundRun {
   seed: number
   scenario: string
+  /** It is a short run for the sake of this scene of the visitor. */
+  scene?: string
+  forMs: number
   steps: number
   simulated: number
   acknowledged: number
@@ -28,7 +34,7 @@ interface Met {
 }
 
 /**
- * What the sound broker does under a seed of each scenario: until a mutant decides otherwise for the first time, its
+ * What the sound broker does under a seed of each scenario, and in each scene of the visitor: until a mutant decides otherwise for the first time, its
  * run is the same. So it is only run under seeds in which it would, and when its run is the same even so, no check can
  * tell them apart.
  */
@@ -45,14 +51,15 @@ export class SoundRuns {
     return this.#atLoad.reached[number] === 1 || this.runs.some(run => run.reached[number] === 1)
   }
 
-  /** At most `seedsMax` of the runs in which the mutant decides otherwise, those first that are likely to show it soon. */
+  /**
+   * The runs in which the mutant decides otherwise, those first that are likely to show it soon: at most `seedsMax` of
+   * the visits, which are short, and then as many of those with faults.
+   */
   differing(number: number, seedsMax: number): SoundRun[] {
     if (this.isAtLoad(number)) return [...this.runs].sort((a, b) => a.steps - b.steps).slice(0, seedsMax)
     const worth = (run: SoundRun & Met): number => Math.min(run.differs[number], DIFFERS_MAX) / run.steps
-    return this.runs
-      .filter(run => run.differs[number] > 0)
-      .sort((a, b) => worth(b) - worth(a))
-      .slice(0, seedsMax)
+    const runs = this.runs.filter(run => run.differs[number] > 0).sort((a, b) => worth(b) - worth(a))
+    return [runs.filter(run => run.scene), runs.filter(run => !run.scene)].flatMap(some => some.slice(0, seedsMax))
   }
 
   /** `kept`: a file with what an earlier call found with the same sources. */
@@ -64,15 +71,30 @@ export class SoundRuns {
       forMs = FOR_MS,
       kept,
       scenarios,
+      scenes = [],
       sources,
-    }: {changed: Changed; forMs?: number; kept: string; scenarios: readonly string[]; sources: string},
+    }: {
+      changed: Changed
+      forMs?: number
+      kept: string
+      scenarios: readonly string[]
+      scenes?: readonly string[]
+      sources: string
+    },
   ): Promise<SoundRuns> {
     const sound = new SoundRuns()
+    const visits = scenes.flatMap(scene =>
+      Array.from({length: VISITS.seeds}, () => ({scenario: VISITS.scenario, forMs: VISITS.forMs, scene})),
+    )
+    const planned = [...scenarios.map(scenario => ({scenario, forMs})), ...visits].map((run, i) => ({
+      ...run,
+      seed: i + 1,
+    }))
     const known = existsSync(kept) ? JSON.parse(readFileSync(kept, 'utf8')) : {}
     if (known.sources === sources) {
       sound.#atLoad = unpacked(known.atLoad)
       for (const run of known.runs) sound.runs.push({...run, ...unpacked(run)})
-      if (sound.runs.length === scenarios.length) return sound
+      if (sound.runs.length === planned.length) return sound
     }
     const program = join(scratch, 'sound.mjs')
     await bundle(root, 'src/sim/task.ts', program, changed)
@@ -81,16 +103,13 @@ export class SoundRuns {
     globalThis.$mutants = switches
     const {runTask} = (await import(pathToFileURL(program).href)) as {runTask: typeof RunTask}
     sound.#atLoad = metIn(switches)
-    for (const [i, scenario] of [...scenarios.entries()].slice(sound.runs.length)) {
-      const seed = i + 1
-      const {acknowledged, simulated, steps, violations} = await runTask(
-        {number: seed, seed, scenario, forMs, mutant: 0},
-        () => {},
-      )
+    for (const run of planned.slice(sound.runs.length)) {
+      const {scenario, seed} = run
+      const {acknowledged, simulated, steps, violations} = await runTask({...run, number: seed, mutant: 0}, () => {})
       if (violations[0]) throw new Error(`the sound broker fails seed ${seed} of ${scenario}: ${violations[0].text}`)
-      sound.runs.push({seed, scenario, steps, simulated, acknowledged, ...metIn(switches)})
+      sound.runs.push({...run, steps, simulated, acknowledged, ...metIn(switches)})
       // After each one, so that a command that is ended goes on from there.
-      const runs = sound.runs.map(run => ({...run, ...packed(run)}))
+      const runs = sound.runs.map(one => ({...one, ...packed(one)}))
       writeFileSync(kept, JSON.stringify({sources, atLoad: packed(sound.#atLoad), runs}))
     }
     return sound

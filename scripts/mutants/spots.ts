@@ -19,6 +19,13 @@ export interface Mutant {
   at: Range
 }
 
+/** A mutant in a list. It is known again by its line of code, wherever in the file that is now. */
+export type Named = Pick<Mutant, 'file' | 'code' | 'change'>
+
+export function listedIn<N extends Named>(list: readonly N[], {change, code, file}: Named): N | undefined {
+  return list.find(one => one.file === file && one.code === code && one.change === change)
+}
+
 /** The characters `from` … `to - 1`. */
 export type Range = readonly [from: number, to: number]
 

@@ -3,19 +3,17 @@ import {basename, dirname, join} from 'node:path'
 import {messageOf} from '../../src/base/errors.ts'
 import {Pool} from '../../src/sim/pool.ts'
 import type {Outcome} from './results.ts'
-import {FOR_MS, type SoundRun} from './sound.ts'
+import type {SoundRun} from './sound.ts'
 
 /** Runs the simulator on mutants: `program` is the worker that holds all of them. */
 export class Trials {
   readonly #program: string
   readonly #pool: Pool
-  readonly #forMs: number
 
-  constructor(program: string, workers = 1, forMs = FOR_MS) {
+  constructor(program: string, workers = 1) {
     this.#program = program
     // It ends a worker that spins, or takes too much memory.
     this.#pool = new Pool(program, workers)
-    this.#forMs = forMs
   }
 
   /** One seed after the other, until a check fails. `atLoad`: its spot runs while the modules are loaded. */
@@ -23,10 +21,10 @@ export class Trials {
     const pool = atLoad ? new Pool(this.#loadedWith(number), 1) : this.#pool
     let differed = 0
     try {
-      for (const [i, {acknowledged, scenario, seed, simulated, steps}] of runs.entries()) {
+      for (const [i, {acknowledged, forMs, scenario, scene, seed, simulated, steps}] of runs.entries()) {
         const caught = {end: 'caught', seed, scenario, seeds: i + 1} as const
         try {
-          const done = await pool.run({seed, scenario, forMs: this.#forMs, mutant: number})
+          const done = await pool.run({seed, scenario, scene, forMs, mutant: number})
           const [first] = done.violations
           if (first) return {...caught, by: first.check, text: first.text}
           if (done.steps !== steps || done.simulated !== simulated || done.acknowledged !== acknowledged) differed++

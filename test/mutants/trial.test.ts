@@ -3,12 +3,13 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {bundle} from '../../scripts/mutants/bundle.ts'
-import {decidedIn} from '../../scripts/mutants/decided.ts'
+import {DECIDED} from '../../scripts/mutants/decided.ts'
 import {type Judged, type Outcome, Results, summary} from '../../scripts/mutants/results.ts'
 import {SoundRuns} from '../../scripts/mutants/sound.ts'
-import {type Mutant, mutantsOf} from '../../scripts/mutants/spots.ts'
+import {listedIn, type Mutant, mutantsOf, type Named} from '../../scripts/mutants/spots.ts'
 import {Trials} from '../../scripts/mutants/trial.ts'
 import {Types} from '../../scripts/mutants/types.ts'
+import {UNSEEN} from '../../scripts/mutants/unseen.ts'
 import {runTask} from '../../src/sim/task.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -29,8 +30,8 @@ const [first] = mutantsOf(file, source)
 
 describe('mutants on trial', () => {
   it('trial: one that never commits is caught; one that changes nothing is told from it', async () => {
-    const about = {seed: 1, scenario: 'standard'}
-    const {acknowledged, simulated, steps} = await runTask({...about, number: 1, forMs}, () => {})
+    const about = {seed: 1, scenario: 'standard', forMs}
+    const {acknowledged, simulated, steps} = await runTask({...about, number: 1}, () => {})
     const runs = [{...about, acknowledged, simulated, steps}]
     expect(first.change).toBe('=== becomes !== after entryTerm')
     const program = join(scratch, 'mutants.mjs')
@@ -38,7 +39,7 @@ describe('mutants on trial', () => {
       files: new Map([[file, source]]),
       mutants: [first],
     })
-    const trials = new Trials(program, 1, forMs)
+    const trials = new Trials(program)
     try {
       expect(await trials.of(1, runs)).toMatchObject({end: 'caught', seeds: 1, by: expect.stringMatching(/^[LHP]/)})
       expect(await trials.of(0, runs)).toEqual({end: 'survived', seeds: 1, differed: 0})
@@ -91,6 +92,12 @@ describe('mutants on trial', () => {
     expect([changed.of(first, false), changed.of(second, false)]).toEqual([caught, undefined])
   })
 
+  it('lists: each line names a mutant that there is', () => {
+    const isGone = (one: Named): boolean =>
+      !listedIn(mutantsOf(one.file, readFileSync(join(root, one.file), 'utf8')), one)
+    expect([...DECIDED, ...UNSEEN].filter(isGone)).toEqual([])
+  })
+
   it('summary: only survivors that change what the broker does are failures, unless it was decided about them', () => {
     const about = {file, code: first.code, change: first.change}
     const list = [{...about, harmless: 'it only costs time'}]
@@ -105,7 +112,7 @@ describe('mutants on trial', () => {
     const {failed, lines, passed} = summary(ends.map((outcome): Judged => ({mutant: first, outcome})))
     expect([passed, failed]).toEqual([3, 1])
     expect(lines.join('\n')).toContain('1 caught of 3 that change what the broker does (33.3 %)')
-    expect(decidedIn(list, {...first, line: 99})).toBe(list[0])
-    expect(decidedIn(list, {...first, change: 'another'})).toBeUndefined()
+    expect(listedIn(list, {...first})).toBe(list[0])
+    expect(listedIn(list, {...first, change: 'another'})).toBeUndefined()
   })
 })

@@ -6,6 +6,8 @@ import {CALLS, type Named} from './calls.ts'
 
 /** Long enough for a metadata leader to be elected while members wait for their answers. */
 export const SESSION_MS = 2_000
+/** How long a member may take to give up partitions, or to join again. */
+export const REBALANCE_MS = 1_000
 /** A change of a group is committed, and a coordinator may have to wait for a metadata leader first. */
 const ANSWERED_MS = 1_000
 
@@ -69,7 +71,9 @@ export class NewConsumer implements Consumer {
   epoch = 0
   reads: ReadonlySet<string> = new Set()
   #says: 'all' | 'what it reads' | 'nothing' = 'all'
-  #answer: 'arrives' | 'will be lost' | 'was lost' = 'arrives'
+  #losesAnswer = false
+  /** An answer that it missed had a later epoch, and took partitions from it. */
+  #isOutdated = false
 
   constructor(at: Meeting, options: NewConsumerOptions) {
     this.#at = at
@@ -85,17 +89,17 @@ export class NewConsumer implements Consumer {
   }
 
   loseNextAnswer(): void {
-    this.#answer = 'will be lost'
+    this.#losesAnswer = true
   }
 
   async poll(): Promise<boolean> {
     const said = this.#says
     const {assignment, errorCode, memberEpoch} = await this.beat()
-    const answer = this.#answer
-    this.#answer = answer === 'will be lost' ? 'was lost' : 'arrives'
+    const reads = assignment ? this.#named(assignment.topicPartitions) : this.reads
     this.#says = 'all'
-    if (answer === 'will be lost') return true
-    if (answer === 'was lost' && errorCode === KafkaError.FENCED_MEMBER_EPOCH) {
+    if (this.#isOutdated) {
+      this.#at.asker.same(`a heartbeat of the outdated ${this.id}`, errorCode, KafkaError.FENCED_MEMBER_EPOCH)
+      this.#isOutdated = false
       this.epoch = 0
       this.reads = new Set()
       return true
@@ -104,7 +108,11 @@ export class NewConsumer implements Consumer {
     if (memberEpoch < Math.max(1, this.epoch))
       throw new Wrong(`${this.id} had epoch ${this.epoch}, then ${memberEpoch}`)
     if (said === 'all' && !assignment) throw new Wrong(`${this.id} says all, and is not told its partitions`)
-    const reads = assignment ? this.#named(assignment.topicPartitions) : this.reads
+    if (this.#losesAnswer) {
+      this.#losesAnswer = false
+      this.#isOutdated = memberEpoch > this.epoch && [...this.reads].some(partition => !reads.has(partition))
+      return true
+    }
     const isOther = inWords(reads) !== inWords(this.reads)
     if (assignment && !isOther && said === 'nothing') throw new Wrong(`${this.id} is told the partitions that it has`)
     const hasChanged = isOther || said !== 'nothing' || memberEpoch !== this.epoch
@@ -122,7 +130,7 @@ export class NewConsumer implements Consumer {
     const topicPartitions = byTopic(this.reads).map(t => ({topicId: topics.get(t.topic)?.id, partitions: t.partitions}))
     const wants = byPattern ? {subscribedTopicRegex: this.topics.join('|')} : {subscribedTopicNames: [...this.topics]}
     const says = {
-      all: {...wants, topicPartitions, rebalanceTimeoutMs: SESSION_MS / 2, serverAssignor: assignor},
+      all: {...wants, topicPartitions, rebalanceTimeoutMs: REBALANCE_MS, serverAssignor: assignor},
       'what it reads': {topicPartitions},
       nothing: {},
     }
@@ -206,7 +214,7 @@ export class ClassicConsumer implements Consumer {
 
   /** True: it is the leader. */
   async #join(): Promise<boolean> {
-    const times = {sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: SESSION_MS}
+    const times = {sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: REBALANCE_MS}
     const protocols = [{name: 'range', metadata: subscriptionOf(this.topics, this.reads)}]
     const request = {...this.#who, ...times, protocolType: 'consumer', protocols}
     const {errorCode, generationId, leader, memberId} = await askCoordinator(this.#at, CALLS.JoinGroup, request)

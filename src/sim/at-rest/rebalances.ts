@@ -3,7 +3,7 @@ import {KafkaError} from '../../formats/kafka/errors.ts'
 import {oneOf} from '../streams.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
-import {askCoordinator, ClassicConsumer, type Consumer, NewConsumer, SESSION_MS} from './consumer.ts'
+import {askCoordinator, ClassicConsumer, type Consumer, NewConsumer, REBALANCE_MS, SESSION_MS} from './consumer.ts'
 import {VisitedGroup} from './consumer-group.ts'
 import {createTopic} from './topics.ts'
 import type {Visited} from './visited.ts'
@@ -120,7 +120,7 @@ class Moves {
     const group = this.#group
     const {asker} = group
     await group.balance(`all before ${member.id} is restarted`)
-    const {instanceId, reads, topics} = member
+    const {epoch, instanceId, reads, topics} = member
     group.forget(member)
     let next: Consumer = member
     if (member instanceof NewConsumer) {
@@ -134,6 +134,7 @@ class Moves {
       asker.same(`the former ${instanceId}`, await member.beat(), KafkaError.FENCED_INSTANCE_ID)
     }
     asker.same(`the partitions of ${instanceId} after its restart`, [...next.reads].sort(), [...reads].sort())
+    asker.same(`the epoch of ${instanceId} after its restart`, next.epoch, epoch)
     return `${instanceId} was restarted`
   }
 
@@ -164,8 +165,8 @@ export async function changeProtocol(asker: Asker, {nodes, random, topic}: Visit
   await commit(group, classic)
   await mistakeMembers(asker, newcomer, classic)
   let killed = random.below(2) === 0 ? await outliveCoordinator(group, nodes) : undefined
-  await keepTooLong(group, newcomer)
-  await group.balance('the last member with the new protocol was removed')
+  await hang(group, await group.join(new ClassicConsumer(group, {...wants, instanceId: null, isEager: false})), classic)
+  await hang(group, newcomer, classic)
   asker.same('the group is a classic one again', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)
   killed ??= await outliveCoordinator(group, nodes)
   await commit(group, classic)
@@ -213,25 +214,28 @@ async function mistakeMembers(asker: Asker, newcomer: NewConsumer, classic: Clas
   asker.same('a generation to come', await classic.beat({generationId: classic.epoch + 1}), ILLEGAL_GENERATION)
 }
 
-/** It is told to give up its partitions, and only sends heartbeats: it is removed long before its session would end. */
-async function keepTooLong(group: VisitedGroup, member: NewConsumer): Promise<void> {
+/**
+ * Its program hangs while `other` comes for its share, and only its heartbeats go on. It is removed after its rebalance
+ * timeout, and keeps its partitions until then.
+ */
+async function hang(group: VisitedGroup, member: NewConsumer | ClassicConsumer, other: Consumer): Promise<void> {
   const {asker} = group
   const {clock} = asker.kafka
-  const begunMs = clock.monotonicMs()
-  const {assignment} = await member.beat({subscribedTopicNames: []})
-  asker.same('the partitions of a member without topics', assignment?.topicPartitions, [])
-  asker.same('a group in which partitions are given up', (await group.describe()).groupState, 'Reconciling')
+  other.subscribe([])
+  await group.balance(`${other.id} gave up its topics`)
+  other.subscribe(member.topics)
   group.forget(member)
-  let errorCode = 0
-  while (errorCode === 0 && clock.monotonicMs() - begunMs < SESSION_MS) {
-    await asker.kafka.pause(100)
+  const untilMs = clock.monotonicMs() + 2 * REBALANCE_MS
+  for (let n = 0; clock.monotonicMs() < untilMs; n++) {
     await group.round()
-    const taken = group.members.some(other => [...member.reads].some(partition => other.reads.has(partition)))
-    ;({errorCode} = await member.beat())
-    if (taken && errorCode === 0) throw new Wrong(`partitions are given away while ${member.id} still reads them`)
+    if (n === 0) asker.same('a group in a rebalance', (await group.describe()).groupState, 'Reconciling')
+    const errorCode = member instanceof NewConsumer ? (await member.beat()).errorCode : await member.beat()
+    if (errorCode === KafkaError.UNKNOWN_MEMBER_ID) return group.balance(`${member.id} was removed`)
+    if (group.members.some(({reads}) => [...member.reads].some(partition => reads.has(partition))))
+      throw new Wrong(`partitions are given away while ${member.id} still reads them`)
+    await asker.kafka.pause(100)
   }
-  // The group may be a classic one by then.
-  asker.same('a heartbeat after the rebalance timeout', errorCode, KafkaError.UNKNOWN_MEMBER_ID)
+  throw new Wrong(`${member.id} hangs for twice its rebalance timeout, and is still a member`)
 }
 
 /** Only a member's present epoch will do. */
