@@ -254,11 +254,6 @@ export interface About {
   lacking?: Partial<Record<string, string>>
 }
 
-/** Was the deletion of this group's topic ordered? Then it may be gone, and another one may have its name since. */
-export function wasDeleted(group: GroupName, topicOrders: readonly TopicOrder[]): boolean {
-  return topicOrders.some(o => o.do === 'delete' && o.result !== 'fail' && group.startsWith(`${o.name}/`))
-}
-
 export function metadataGroupOf(about: About): GroupName {
   return about.engine?.metadataGroup ?? METADATA_GROUP
 }

@@ -1,5 +1,5 @@
 // What orders about topics demand of the nodes, and what they leave open. Orders may be given while nodes are asked.
-import type {NodeId} from '../base/ids.ts'
+import type {GroupName, NodeId} from '../base/ids.ts'
 import type {MetadataReading, TopicOrder} from './evidence.ts'
 
 /** Something that a node says of a topic and should not. */
@@ -16,6 +16,16 @@ export function eachOnce(orders: readonly TopicOrder[]): TopicOrder[] {
   return [...once.values()]
 }
 
+/**
+ * Was the deletion of this group's topic ordered, and not refused? Then it may be gone, and another one may have its
+ * name since.
+ */
+export function wasDeleted(group: GroupName, orders: readonly TopicOrder[]): boolean {
+  return eachOnce(orders.filter(o => o.do === 'delete' && group.startsWith(`${o.name}/`))).some(
+    o => o.result !== 'fail',
+  )
+}
+
 /** From the first question for these answers to the last answer. */
 function spanOf(answers: readonly MetadataReading[]): {askedMs: number; answeredMs: number} {
   return {
@@ -25,7 +35,7 @@ function spanOf(answers: readonly MetadataReading[]): {askedMs: number; answered
 }
 
 /** The last order about each topic, if it was acknowledged before the nodes were asked. All of them have to show it. */
-export function binding(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): TopicOrder[] {
+export function lastAcknowledged(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): TopicOrder[] {
   const {askedMs, answeredMs} = spanOf(answers)
   const given = eachOnce(orders).filter(o => o.atMs < answeredMs && o.result !== 'fail')
   const last = new Map(given.sort((a, b) => a.endedAtMs - b.endedAtMs || 0).map(o => [o.name, o]))
@@ -34,7 +44,7 @@ export function binding(orders: readonly TopicOrder[], answers: readonly Metadat
 
 /** Where a node does not show what was acknowledged. */
 export function notCarriedOut(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): WrongTopic[] {
-  return binding(orders, answers).flatMap(order =>
+  return lastAcknowledged(orders, answers).flatMap(order =>
     answers.flatMap(({node, topics}) => {
       const text = whyNotCarriedOut(order, topics[order.name]?.partitions)
       return text === undefined ? [] : {node, text: `n${node} ${text}`}
@@ -52,16 +62,16 @@ function whyNotCarriedOut(order: TopicOrder, has: number | undefined): string | 
 }
 
 /** The topics that the nodes tell of, without those that were being changed while they were asked. */
-export function atRest(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): string[] {
+export function unchangedTopics(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): string[] {
   const {askedMs, answeredMs} = spanOf(answers)
   const changing = new Set(eachOnce(orders).flatMap(o => (o.atMs < answeredMs && o.endedAtMs > askedMs ? o.name : [])))
   const told = new Set(answers.flatMap(m => Object.keys(m.topics)))
   return [...told].filter(name => !changing.has(name)).sort()
 }
 
-/** Where a node says something else of a topic at rest than the first node that knows it. */
+/** Where a node says something else of an unchanged topic than the first node that knows it. */
 export function disagreements(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): WrongTopic[] {
-  return atRest(orders, answers).flatMap(name => {
+  return unchangedTopics(orders, answers).flatMap(name => {
     const first = answers.find(m => m.topics[name])?.topics[name]
     return answers.flatMap(({node, topics}) => {
       const topic = topics[name]

@@ -1,4 +1,5 @@
 import {describe, expect, it} from 'vitest'
+import {contract as kafka} from '../../src/engines/kafka/contract.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {findCheck} from '../../src/judge/checks/index.ts'
 import type {About, Operation} from '../../src/judge/evidence.ts'
@@ -90,5 +91,15 @@ describe('acknowledged from page caches', () => {
     const opaque = (o: About): About => ({...o, engine: {metadataGroup: '', rules: {opaqueTopics: true}} as never})
     expect(onDisks(opaque(lostPower([1, 50], [3, 50])))).toBe('not applicable')
     expect(onDisks(opaque(lostPower([1, 50])))).toBe('fail')
+  })
+})
+
+describe('records whose deletion was acknowledged, and that are read again', () => {
+  it('fail a broker, but not Apache Kafka, which stores the start of a log once a minute', () => {
+    const deletion = {...send(3, '', 30), process: 'trimmer', do: 'delete', offset: 1, logStart: 1} as const
+    const records = ['a', 'b'].map((value, offset) => ({offset, value}))
+    const history = [HISTORY[0], HISTORY[1], deletion, {...HISTORY[2], number: 4, records, highWatermark: 2}]
+    const read = (o: About) => runCheck(findCheck('H10')!, evidence({history}), o, '').result
+    expect([read(about), read({...about, engine: kafka})]).toEqual(['fail', 'pass'])
   })
 })

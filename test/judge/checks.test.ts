@@ -544,7 +544,7 @@ const TRIALS: Record<string, Trial> = {
         evidence: restarted(undefined, {
           disks: all.map(n => disk(n, {groups: [onDisk(), onDisk({group: 'a/0'})]})),
           starts: all.map(n => start(n, {caughtUpAtMs: 1_500})),
-          topicOrders: [ordered('a', {do: 'delete', result: 'fail'})],
+          topicOrders: [ordered('a', {do: 'delete', result: 'open'}), ordered('a', {do: 'delete', result: 'fail'})],
         }),
         seen: /a\/0: .* not opened/,
       },

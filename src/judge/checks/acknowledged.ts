@@ -4,16 +4,9 @@ import {membersInWords} from '../../base/members-in-words.ts'
 import type {MembersInForce} from '../../contracts/node-state.ts'
 import {allowedLoss, lostPower} from '../allowed-loss.ts'
 import type {Check} from '../check.ts'
-import {
-  type About,
-  type DiskReading,
-  type EvidenceSet,
-  type GroupReading,
-  type Operation,
-  type PushedChange,
-  wasDeleted,
-} from '../evidence.ts'
+import type {About, DiskReading, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
 import {replicasOf} from '../replicas.ts'
+import {wasDeleted} from '../topic-orders.ts'
 import {wasSeenDeleted} from '../topics-gone.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
 import {changeCite, count, nodeWords, some} from '../words.ts'

@@ -1,14 +1,8 @@
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import type {Place} from '../../inspect/reading.ts'
 import type {Check} from '../check.ts'
-import {
-  type About,
-  type DiskReading,
-  type EvidenceSet,
-  type GroupReading,
-  metadataGroupOf,
-  wasDeleted,
-} from '../evidence.ts'
+import {type About, type DiskReading, type EvidenceSet, type GroupReading, metadataGroupOf} from '../evidence.ts'
+import {wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {changeCite, count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
 

@@ -7,8 +7,8 @@ import {
   type GroupReading,
   metadataGroupOf,
   type Place,
-  wasDeleted,
 } from '../evidence.ts'
+import {wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
 import {distinct, raftLogs} from './disk.ts'

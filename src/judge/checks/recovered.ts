@@ -2,15 +2,9 @@ import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {LogTold, RecoveryReport, RefusedGroup} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {type Check, wouldNeed} from '../check.ts'
-import {
-  type About,
-  type DiskReading,
-  type EvidenceSet,
-  type GroupReading,
-  metadataGroupOf,
-  wasDeleted,
-} from '../evidence.ts'
+import {type About, type DiskReading, type EvidenceSet, type GroupReading, metadataGroupOf} from '../evidence.ts'
 import {replicasOf} from '../replicas.ts'
+import {wasDeleted} from '../topic-orders.ts'
 import {lacksTopicOf, wasSeenDeleted} from '../topics-gone.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'

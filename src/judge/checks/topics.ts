@@ -1,5 +1,12 @@
 import type {Check} from '../check.ts'
-import {atRest, binding, disagreements, eachOnce, notCarriedOut, type WrongTopic} from '../topic-orders.ts'
+import {
+  disagreements,
+  eachOnce,
+  lastAcknowledged,
+  notCarriedOut,
+  unchangedTopics,
+  type WrongTopic,
+} from '../topic-orders.ts'
 import {fail, type Judgement, pass, unknown} from '../verdict.ts'
 import {count, nodeWords, some} from '../words.ts'
 import {distinct} from './disk.ts'
@@ -14,7 +21,7 @@ export const metadataEqual: Check = {
     const asked = newestMetadata(metadata, about.nodes, expected)
     if ('missing' in asked) return asked.missing
     const answers = [...asked.newest.values()]
-    const names = atRest(topicOrders, answers)
+    const names = unchangedTopics(topicOrders, answers)
     if (names.length === 0)
       return unknown({expected, seen: 'no topic on any node', because: 'there is nothing to compare'})
     const wrong = disagreements(topicOrders, answers)
@@ -33,7 +40,7 @@ export const topicsAsOrdered: Check = {
     const asked = newestMetadata(metadata, about.nodes, expected)
     if ('missing' in asked) return asked.missing
     const answers = [...asked.newest.values()]
-    const sure = binding(topicOrders, answers)
+    const sure = lastAcknowledged(topicOrders, answers)
     if (sure.length === 0)
       return unknown({expected, seen: 'no order about topics was acknowledged', because: 'there is nothing to compare'})
     const wrong = notCarriedOut(topicOrders, answers)
