@@ -411,7 +411,7 @@ export interface Load {
   before(call: TransactionCall, run: (at: TransactionHeld) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
   /**
    * Calls `run` with the next node that acknowledges this to somebody in the crowd. That user waits until `run` is
-   * over, and then looks whether it is still so. False: nothing of the kind was acknowledged in time.
+   * over. False: nothing of the kind was acknowledged in time.
    */
   after(deed: Deed, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
   /**

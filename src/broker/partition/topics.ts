@@ -307,8 +307,7 @@ export class Topics {
 
   /** A topic that was deleted while this node was away may never be in the image that this process sees. */
   async #putInheritedAside(): Promise<void> {
-    const {deleted} = this.#image
-    const {size} = deleted
+    const {size} = this.#image.deleted
     if (size === this.#deletedSeen) return
     this.#inherited ??= new Set(
       (await this.#io.disk.list('wal')).filter(folder => !ASIDE.test(folder) && folder !== '__meta'),
@@ -316,8 +315,8 @@ export class Topics {
     for (const folder of this.#inherited) {
       const name = topicInFolder(folder)
       if (this.#open.get(name)?.folder !== folder) {
-        const id = await this.#idIn(`wal/${folder}/topic.json`, name).catch(() => undefined)
-        if (id === undefined || !deleted.has(id)) continue
+        const id = await this.#deletedIdIn(folder)
+        if (id === undefined) continue
         // Where a later topic of that name has another folder, the groups that are listed are its own.
         const folders = await this.#io.disk.list('wal')
         if (!folders.some(other => other !== folder && topicInFolder(other) === name)) await this.#groups.forget(name)
@@ -341,11 +340,17 @@ export class Topics {
     const folded = folder.toLowerCase()
     for (const twin of await this.#io.disk.list('wal')) {
       if (twin === folder || twin.toLowerCase() !== folded) continue
-      const id = await this.#idIn(`wal/${twin}/topic.json`, topicInFolder(twin)).catch(() => undefined)
-      if (id === undefined || !this.#image.deleted.has(id)) continue
+      const id = await this.#deletedIdIn(twin)
+      if (id === undefined) continue
       await this.#groups.forget(topicInFolder(twin))
       await this.#rename(twin, id)
     }
+  }
+
+  /** The id of the topic in this folder, if that topic is known to be deleted. */
+  async #deletedIdIn(folder: string): Promise<string | undefined> {
+    const id = await this.#idIn(`wal/${folder}/topic.json`, topicInFolder(folder)).catch(() => undefined)
+    return id !== undefined && this.#image.deleted.has(id) ? id : undefined
   }
 
   async #rename(folder: string, id: string): Promise<void> {

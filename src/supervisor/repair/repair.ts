@@ -195,9 +195,8 @@ async function caughtUp(
   let left: GroupName[] = []
   await given.until(
     async () => {
-      const readings = await Promise.all(
-        w.nodes.filter(other => other.running && !other.paused).map(other => other.ask()),
-      )
+      const asked = w.nodes.filter(other => other === n || other.group(METADATA_GROUP)?.serving)
+      const readings = await Promise.all(asked.map(other => other.ask()))
       const live = readings.find(r => r.node === n.config.node)?.live
       rebuilt = withoutDeleted(rebuilt, readings)
       left = rebuilt.filter(name => {

@@ -143,6 +143,7 @@ export class Crowd {
         await after((share * paces * patienceMs) / PACES, signal)
         return !signal.aborted
       },
+      hasEnded: () => signal.aborted,
       acknowledged: async (deed, by) => {
         if (by !== undefined && this.#awaited?.deed === deed) await this.#awaited.reached(by)
       },

@@ -24,7 +24,7 @@ export class TopicOwner implements User {
     const remove = (name: string): Promise<boolean> => this.#order('deletion', through => topics.remove(name, through))
     /** An order about each of these had no answer. They are left alone for a while: it may still be carried out. */
     const inDoubt: string[] = []
-    for (let made = 1; await this.#world.rest(0); made++) {
+    for (let made = 1; !this.#world.hasEnded(); made++) {
       const name = `${this.#name}-${made}`
       const isGone =
         (await this.#order('topic', through => topics.create(name, through))) &&

@@ -39,7 +39,7 @@ export class Trimmer implements User {
       history.ended(question, 'info', start.error)
       return false
     }
-    history.begins(question, start.offset)
+    history.toldLogStart(question, start.offset)
     return (await this.#read(process, start.offset)) !== undefined
   }
 
@@ -64,7 +64,7 @@ export class Trimmer implements User {
     const order = history.invoke({process: 'crowd-trimmer', do: 'delete', topic, partition: 0, offset})
     const done = await deleteRecords(client, this.#at, offset)
     if ('error' in done) return history.ended(order, 'info', done.error)
-    history.begins(order, done.logStart)
+    history.toldLogStart(order, done.logStart)
     await this.#world.acknowledged('log-start', client.knownLeader(topic, 0))
   }
 }

@@ -16,15 +16,16 @@ export interface UserWorld {
   random: Random
   /** The topic that the users share; it has one partition. */
   topic: string
-  /** Waits for about so many paces. False: the crowd is going home. */
+  /** Waits for about so many paces. False: the load has ended. */
   rest(paces: number): Promise<boolean>
+  hasEnded(): boolean
   /** This node has just acknowledged it. Settles when the lab that was waiting for that has done what it wanted to. */
   acknowledged(deed: Deed, by: NodeId | undefined): Promise<void>
 }
 
 /** Somebody who uses the cluster while a lab breaks it. */
 export interface User {
-  /** Settles when the crowd goes home. */
+  /** Settles when the load has ended. */
   work(): Promise<void>
   /** Asks for what was last acknowledged. False: there was no answer. */
   look?(): Promise<boolean>

@@ -9,7 +9,8 @@ const WAIT_MS = 50
 
 /**
  * Reads a partition from `from`, or from where its log begins, to its high watermark. `committed`: as a reader of
- * committed records, which gets there when every transaction has ended. `table`: not every offset has a record there.
+ * committed records, which gets there when every transaction has ended. `table`: not every offset has a record there,
+ * and keys are kept.
  */
 export async function drain(
   world: {history: HistoryFile; clients: KafkaClients; now(): number; signal: AbortSignal},
@@ -39,7 +40,12 @@ export async function drain(
     try {
       const answer = await reader.fetch(topic, partition, from, WAIT_MS, committed)
       const {records, highWatermark, next, lastStable} = answer
-      history.read(operation, records, highWatermark, committed ? {next, lastStable} : table && {next})
+      history.read(
+        operation,
+        table ? records : records.map(({offset, value}) => ({offset, value})),
+        highWatermark,
+        committed ? {next, lastStable} : table && {next},
+      )
       from = next
       if (from >= highWatermark) return
     } catch (thrown) {

@@ -54,7 +54,7 @@ export class HistoryFile {
   }
 
   /** Of a deletion, or a question for the start of the log. */
-  begins(o: Operation, logStart: Offset): void {
+  toldLogStart(o: Operation, logStart: Offset): void {
     if (this.#end(o, 'ok', {ok: {logStart}})) o.logStart = logStart
   }
 
