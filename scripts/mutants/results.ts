@@ -1,7 +1,7 @@
 import {appendFileSync, existsSync, readFileSync} from 'node:fs'
 import type {Decided} from './decided.ts'
 import type {RealOutcome} from './real.ts'
-import type {Mutant} from './spots.ts'
+import {keyOf, type Mutant} from './spots.ts'
 
 export type Outcome =
   /** The compiler does not accept it. */
@@ -54,11 +54,6 @@ export class Results<O extends Outcome | RealOutcome = Outcome> {
     this.#known.set(line.mutant, line)
     appendFileSync(this.#path, `${JSON.stringify(line)}\n`)
   }
-}
-
-/** The same for as long as the lines around it do not move. */
-function keyOf({change, file, from, code}: Mutant): string {
-  return `${file} ${from} ${change}: ${code}`
 }
 
 export function inWords({mutant, outcome}: Judged): string {

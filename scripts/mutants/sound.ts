@@ -9,6 +9,8 @@ import type {Switches} from './switches.ts'
 const FOR_MS = 8_000
 /** How often a mutant decides otherwise in a seed says more than how long the seed is, but not without end. */
 const DIFFERS_MAX = 20
+/** So many spots before and after that of a mutant are its surroundings. */
+const AROUND = 10
 
 /** Each thing that the visitor may do gets so many seeds of its own, in which little happens before he comes. */
 const VISITS = {seeds: 4, scenario: 'standard', forMs: 300}
@@ -58,7 +60,12 @@ export class SoundRuns {
   differing(number: number, seedsMax: number): SoundRun[] {
     if (this.isAtLoad(number)) return [...this.runs].sort((a, b) => a.steps - b.steps).slice(0, seedsMax)
     const worth = (run: SoundRun & Met): number => Math.min(run.differs[number], DIFFERS_MAX) / run.steps
-    const runs = this.runs.filter(run => run.differs[number] > 0).sort((a, b) => worth(b) - worth(a))
+    // Where a mutant decides whether something is done, it shows only in runs that come to do it.
+    const around = ({reached}: Met): number =>
+      reached.subarray(Math.max(0, number - AROUND), number + AROUND + 1).reduce((sum, is) => sum + is, 0)
+    const runs = this.runs
+      .filter(run => run.differs[number] > 0)
+      .sort((a, b) => around(b) - around(a) || worth(b) - worth(a))
     return [runs.filter(run => run.scene), runs.filter(run => !run.scene)].flatMap(some => some.slice(0, seedsMax))
   }
 

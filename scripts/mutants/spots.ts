@@ -1,5 +1,5 @@
+import {createHash} from 'node:crypto'
 import ts from 'typescript'
-import {SeededRandom} from '../../src/base/random.ts'
 
 /** One change at one spot of a module: `text` takes the place of the characters `from` … `to - 1`. */
 export interface Mutant {
@@ -14,6 +14,8 @@ export interface Mutant {
   change: string
   /** The line of the source in which the change begins. */
   code: string
+  /** How many mutants of its file with the same change and code were found before it. */
+  nth: number
   kind: Kind
   /** Where the expression or statement lies that it changes. */
   at: Range
@@ -53,7 +55,9 @@ export function mutantsOf(file: string, source: string): Mutant[] {
   const add = (kind: Kind, node: ts.Node, [from, to]: Range, text: string, change: string): void => {
     const {line} = tree.getLineAndCharacterOfPosition(from)
     const at: Range = [node.getStart(tree), node.end]
-    found.push({file, line: line + 1, from, to, text, change, code: lines[line].trim(), kind, at})
+    const code = lines[line].trim()
+    const nth = found.filter(other => other.code === code && other.change === change).length
+    found.push({file, line: line + 1, from, to, text, change, code, nth, kind, at})
   }
   /** Tells two spots of one line apart. */
   const beside = (left: ts.Expression): string => ` after ${left.getText(tree).replace(/\s+/g, ' ').slice(-30)}`
@@ -131,13 +135,18 @@ export function mutated(source: string, {from, to, text}: Mutant): string {
   return source.slice(0, from) + text + source.slice(to)
 }
 
-/** All of them in an order that the seed decides. */
+/** The same for as long as its own line stays as it is, whatever happens to the others. */
+export function keyOf({change, code, file, nth}: Mutant): string {
+  return `${file} ${change}: ${code} #${nth}`
+}
+
+/** All of them in an order that the seed decides. Two mutants keep their order when others come or go. */
 export function drawn(mutants: readonly Mutant[], seed: string): Mutant[] {
-  const random = new SeededRandom(seed)
-  const left = [...mutants]
-  for (let last = left.length - 1; last > 0; last--) {
-    const at = random.below(last + 1)
-    ;[left[at], left[last]] = [left[last], left[at]]
-  }
-  return left
+  const lots = mutants.map(mutant => ({
+    mutant,
+    lot: createHash('sha256')
+      .update(`${seed} ${keyOf(mutant)}`)
+      .digest(),
+  }))
+  return lots.sort((a, b) => Buffer.compare(a.lot, b.lot)).map(({mutant}) => mutant)
 }

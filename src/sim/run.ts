@@ -1,5 +1,4 @@
 import {METADATA_GROUP, type NodeId, splitGroupName} from '../base/ids.ts'
-import {loadRe2} from '../broker/kafka/coordinator/consumer/topic-pattern.ts'
 import type {Topic} from '../broker/metadata/image.ts'
 import {type BrokerParts, defaultBrokerParts} from '../broker/parts.ts'
 import {readClientRecords} from '../inspect/client-records.ts'
@@ -67,8 +66,6 @@ export interface RunResult {
 
 /** Runs one schedule against the broker and checks every invariant, to the end or the first violation. */
 export async function runSchedule(options: RunOptions): Promise<RunResult> {
-  // Loading a module takes real time, for which simulated time does not wait.
-  await loadRe2()
   return new Run(options).run()
 }
 

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {drawn, type Mutant, mutantsOf, mutated} from '../../scripts/mutants/spots.ts'
+import {drawn, keyOf, type Mutant, mutantsOf, mutated} from '../../scripts/mutants/spots.ts'
 import {preamble, type Switches, withSwitches} from '../../scripts/mutants/switches.ts'
 
 const SOURCE = `
@@ -102,5 +102,12 @@ async function grow(log, to) {
     expect(drawn(all, '7')).toEqual(drawn(all, '7'))
     expect(drawn(all, '7')).not.toEqual(drawn(all, '8'))
     expect(new Set(drawn(all, '7'))).toEqual(new Set(all))
+  })
+
+  it('spots: a new line changes neither the order of the others nor what they are known by', () => {
+    const before = drawn(mutantsOf('src/log.ts', SOURCE), '7').map(keyOf)
+    const after = drawn(mutantsOf('src/log.ts', `const isNew = 1 < 2\n${SOURCE}`), '7').map(keyOf)
+    expect(after.filter(key => !key.includes('isNew'))).toEqual(before)
+    expect(new Set(mutantsOf('src/log.ts', 'a < b && a < b').map(keyOf)).size).toBe(2)
   })
 })

@@ -79,7 +79,7 @@ describe('mutants on trial', () => {
 
   it('results: a caught mutant stays caught, a survivor is tried again when the sources change', () => {
     const path = join(elsewhere, 'results.jsonl')
-    const second: Mutant = {...first, from: first.from + 1}
+    const second: Mutant = {...first, nth: 1}
     const caught: Outcome = {end: 'caught', by: 'D7', text: 'lost', seeds: 2, seed: 5, scenario: 'standard'}
     const survived: Outcome = {end: 'survived', seeds: 8, differed: 3}
     const results = new Results(path, 'one')

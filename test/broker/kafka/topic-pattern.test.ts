@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
-import {loadRe2, TopicPatterns} from '../../../src/broker/kafka/coordinator/consumer/topic-pattern.ts'
+import {TopicPatterns} from '../../../src/broker/kafka/coordinator/consumer/topic-pattern.ts'
 
 const NAMES = ['ab', 'orders', 'orders-eu', 'orders.eu', 'Orders', '__x']
 
 describe('regular expressions of topics', async () => {
   const patterns = new TopicPatterns()
-  await loadRe2()
+  await patterns.ready()
 
   it('match whole names, in the syntax of RE2', () => {
     const found = (expression: string) => NAMES.filter(name => patterns.of(expression).matches(name))

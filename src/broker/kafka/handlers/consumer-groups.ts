@@ -11,7 +11,6 @@ import {ASSIGNORS, preferredAssignor} from '../coordinator/consumer/assignors.ts
 import {type Beat, isRefused} from '../coordinator/consumer/decisions.ts'
 import {byTopic, type Places, placesOf, samePlaces} from '../coordinator/consumer/places.ts'
 import type {GroupState} from '../coordinator/consumer/state.ts'
-import {loadRe2} from '../coordinator/consumer/topic-pattern.ts'
 import type {GroupCoordinator} from '../coordinator/coordinator.ts'
 import type {SeeingHeartbeat} from '../guards/groups.ts'
 import {hostOf} from '../guards/guard.ts'
@@ -34,7 +33,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
     read: beatRequests.readConsumerGroupHeartbeatRequest,
     write: beatResponses.writeConsumerGroupHeartbeatResponse,
     async answer(request, {backend, clientId, remote, version}) {
-      await loadRe2()
+      await coordinator.patterns.ready()
       const wrong = invalid(request, version) ?? unsupported(coordinator, request)
       if (wrong) return {errorCode: wrong.error, errorMessage: wrong.message}
       const {memberEpoch: epoch} = request

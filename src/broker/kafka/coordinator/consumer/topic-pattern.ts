@@ -3,13 +3,6 @@ const PATTERNS_MAX = 100
 /** Names whose answer is kept, for each expression. */
 const NAMES_MAX = 5_000
 
-let re2: typeof import('re2js') | undefined
-
-/** To be waited for before the first pattern is made. What no other client needs is no part of a node's start. */
-export async function loadRe2(): Promise<void> {
-  re2 ??= await import('re2js')
-}
-
 export interface TopicPattern {
   matches(name: string): boolean
 }
@@ -20,15 +13,24 @@ export interface TopicPattern {
  */
 export class TopicPatterns {
   readonly #known = new Map<string, TopicPattern>()
+  #compile: ((expression: string) => TopicPattern) | undefined
+
+  /** To be waited for before the first use. What no other client needs is no part of a node's start. */
+  async ready(): Promise<void> {
+    if (this.#compile) return
+    const {RE2JS} = await import('re2js')
+    this.#compile = expression => {
+      const compiled = RE2JS.compile(expression)
+      const answers = new Map<string, boolean>()
+      return {matches: name => kept(answers, NAMES_MAX, name, () => compiled.matches(name))}
+    }
+  }
 
   /** Throws an error that says what is wrong with the expression. */
   of(expression: string): TopicPattern {
-    return kept(this.#known, PATTERNS_MAX, expression, () => {
-      if (!re2) throw new Error('RE2 is not loaded')
-      const compiled = re2.RE2JS.compile(expression)
-      const answers = new Map<string, boolean>()
-      return {matches: name => kept(answers, NAMES_MAX, name, () => compiled.matches(name))}
-    })
+    const compile = this.#compile
+    if (!compile) throw new Error('the patterns are not ready')
+    return kept(this.#known, PATTERNS_MAX, expression, () => compile(expression))
   }
 }
 
