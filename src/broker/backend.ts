@@ -16,7 +16,7 @@ import type {Permit} from './partition/producers.ts'
  * peers, and the rest knows nothing of Kafka's protocol.
  */
 export interface Backend {
-  io: Pick<Io, 'clock' | 'random' | 'log' | 'network' | 'unpack' | 'pack'>
+  io: Pick<Io, 'clock' | 'random' | 'log' | 'network' | 'unpack' | 'pack' | 're2'>
   node: NodeId
   clusterId: string
   settings: NodeSettings

@@ -16,6 +16,8 @@ export interface Io {
   clients?: Network
   unpack: Unpack
   pack: Pack
+  /** Without it, RE2 is loaded when it is first needed. That takes real time, for which virtual time does not wait. */
+  re2?: {RE2JS: {compile(expression: string): {matches(text: string): boolean}}}
   /** Writes a line to the node's log. The implementation adds the time and the line end. */
   log(level: LogLevel, line: string): void
   /** Ends this node at once. */

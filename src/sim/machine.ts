@@ -1,3 +1,4 @@
+import * as re2 from 're2js'
 import type {ExitCode} from '../base/errors.ts'
 import {ChronikError, EXIT, isDiskFull, messageOf, systemError} from '../base/errors.ts'
 import {InvariantError} from '../base/invariant.ts'
@@ -307,6 +308,7 @@ export class Machine implements Host {
       // The simulated clients do not compress anything.
       unpack: () => Promise.resolve(undefined),
       pack: () => Promise.resolve(undefined),
+      re2,
       log: (level, line) => {
         if (life.alive) this.#events.logged(life, level, line)
       },

@@ -160,8 +160,8 @@ export class VisitedGroup implements Meeting {
   }
 
   /**
-   * Kills the coordinator's node, and finds the next one. Returns who was killed; nobody where the group would then have
-   * no coordinator.
+   * Kills the coordinator's node, and finds the next one. Returns who was killed; nobody where the group would then
+   * have no coordinator.
    */
   async killCoordinator(nodes: Nodes): Promise<NodeId | undefined> {
     const {replicas} = await this.asker.partition('__consumer_offsets', 0)

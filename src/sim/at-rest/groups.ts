@@ -8,6 +8,8 @@ const GROUP = 'visitors'
 const SESSION_MS = 1_000
 /** A first member waits for others, and each generation is committed. */
 const JOINED_MS = 500
+/** A rebalance timeout that is over within that time. */
+const BRIEF_MS = 200
 const ASSIGNMENT = new Uint8Array([7])
 
 /** Two members of a new consumer group, who commit offsets and leave; then the group is deleted. */
@@ -75,6 +77,31 @@ export async function belong(asker: Asker, topic: string): Promise<void> {
   asker.same('what is committed then', await visitors.committed(topic), -1)
   asker.same('the deletion of a group', await visitors.delete(), 0)
   asker.same('the deletion of no group', await visitors.delete(), KafkaError.GROUP_ID_NOT_FOUND)
+  await stayAway(asker, visitors, other)
+}
+
+/** Two members start together. One of them, which is static, is restarted; the other misses a rebalance. */
+async function stayAway(asker: Asker, first: Visitors, second: Visitors): Promise<void> {
+  const [brief, fixed] = [{rebalanceTimeoutMs: BRIEF_MS}, {rebalanceTimeoutMs: BRIEF_MS, groupInstanceId: 'fixed'}]
+  const {memberId} = await first.join('')
+  const [dynamic, before] = await Promise.all([first.join(memberId, brief), second.join('', fixed)])
+  asker.same('members that start together', [dynamic.errorCode, before.generationId], [0, dynamic.generationId])
+  const ids = [memberId, before.memberId]
+  const synced = await Promise.all([first.sync(dynamic, ids), second.sync(before, ids)])
+  asker.same('their assignments', synced, [
+    [0, [...ASSIGNMENT]],
+    [0, [...ASSIGNMENT]],
+  ])
+  const after = await second.join('', fixed)
+  asker.same('a static member that comes back', [after.errorCode, after.generationId], [0, before.generationId])
+  asker.same('what it has then', await second.sync(after, []), [0, [...ASSIGNMENT]])
+  asker.same('its former process', await second.beat(before, 'fixed'), KafkaError.FENCED_INSTANCE_ID)
+  asker.same('the other member meanwhile', await first.beat(dynamic), 0)
+  const alone = await second.join(after.memberId, {...fixed, protocols: [{name: 'range', metadata: ASSIGNMENT}]})
+  const members = alone.members.map(m => m.memberId)
+  asker.same('a rebalance that one misses', [alone.generationId, members], [after.generationId + 1, [after.memberId]])
+  asker.same('who has missed it', await first.beat(dynamic), KafkaError.UNKNOWN_MEMBER_ID)
+  asker.same('the static member leaves', await second.leave(after.memberId), [0])
 }
 
 /** The first one that is asked for makes a topic. */
@@ -111,15 +138,16 @@ class Visitors {
     return this.#asker.ask(CALLS.JoinGroup, {...times, ...about, ...more}, this.#coordinator, JOINED_MS)
   }
 
-  async sync(member: Member, all: readonly string[]): Promise<[error: number, assignment: number[]]> {
-    const assignments = all.map(memberId => ({memberId, assignment: ASSIGNMENT}))
-    const request = {groupId: GROUP, ...member, assignments}
+  async sync({generationId, memberId}: Member, all: readonly string[]): Promise<[error: number, assignment: number[]]> {
+    const assignments = all.map(id => ({memberId: id, assignment: ASSIGNMENT}))
+    const request = {groupId: GROUP, generationId, memberId, assignments}
     const {assignment, errorCode} = await this.#asker.ask(CALLS.SyncGroup, request, this.#coordinator, JOINED_MS)
     return [errorCode, [...assignment]]
   }
 
-  async beat(member: Member): Promise<number> {
-    return (await this.#asker.ask(CALLS.Heartbeat, {groupId: GROUP, ...member}, this.#coordinator)).errorCode
+  async beat({generationId, memberId}: Member, groupInstanceId: string | null = null): Promise<number> {
+    const request = {groupId: GROUP, generationId, memberId, groupInstanceId}
+    return (await this.#asker.ask(CALLS.Heartbeat, request, this.#coordinator)).errorCode
   }
 
   async commit(

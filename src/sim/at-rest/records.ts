@@ -158,8 +158,10 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
   asker.same('the beginning after a deletion', await log.offsetOf(-2), 'at 3')
   asker.same('deleted records', await log.read(2), KafkaError.OFFSET_OUT_OF_RANGE)
   asker.same('what is left', await log.read(3), '3,5')
-  asker.same('deletion of all records', await log.deleteBefore(6), 'at 6')
-  asker.same('what is left then', await log.read(6), '')
+  asker.same('a batch after a deletion', await log.write(batchOf([now])), 'at 6')
+  asker.same('batches from before and after a deletion', await log.read(5), '5,6')
+  asker.same('deletion of all records', await log.deleteBefore(7), 'at 7')
+  asker.same('what is left then', await log.read(7), '')
 }
 
 /** How many writes are timed. */

@@ -88,6 +88,8 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
   asker.same('a fourth partition', await add(topic, 4), 0)
   const {leader, replicas} = await asker.partition(topic, 3)
   asker.same('the leader of the fourth partition', leader, replicas[0])
+  const third = await asker.partition(topic, 2)
+  if (asker.nodes.length > 1) asker.same('a leader of two partitions in a row', leader === third.leader, false)
   await changeLeader(asker, topic)
 }
 

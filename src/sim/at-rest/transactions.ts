@@ -8,7 +8,7 @@ const ID = 'visitor'
 /** Several commits, one after the other. */
 const ENDED_MS = 1_000
 
-/** One transaction that is committed and one that is aborted, in an empty partition. */
+/** In an empty partition: a transaction that is committed, one that is aborted, and one whose producer is fenced. */
 export async function transact(asker: Asker, topic: string): Promise<void> {
   const coordinator = await coordinatorOf(asker, 'transactions', ID)
   const log = new Log(asker, topic, 1)
@@ -77,4 +77,19 @@ export async function transact(asker: Asker, topic: string): Promise<void> {
   const listed = await asker.ask(CALLS.ListTransactions, {producerIdFilters: [producerId]}, coordinator)
   const ids = listed.transactionStates.map(t => t.transactionalId)
   asker.same('transactions of this producer', ids, [ID])
+
+  asker.same('a partition of a transaction that stays open', await add(), 0)
+  asker.same('a record of it', await write(2), 'at 4')
+  const init = async (named: object = {}): Promise<number[]> => {
+    const answer = await asker.ask(CALLS.InitProducerId, {...begin, ...named}, coordinator, ENDED_MS)
+    return [answer.errorCode, answer.producerId, answer.producerEpoch]
+  }
+  // The abort takes one epoch.
+  asker.same('the successor of a producer', await init(), [0, producerId, 2])
+  asker.same('what it has aborted', await log.read(4, {committed: true}), 'aborted from 4,4,5')
+  asker.same('a record of the former producer', await write(3), KafkaError.INVALID_PRODUCER_EPOCH)
+  asker.same('its commit', await end(true), KafkaError.PRODUCER_FENCED)
+  asker.same('its new beginning', (await init({producerId, producerEpoch}))[0], KafkaError.PRODUCER_FENCED)
+  for (const what of ['the next epoch of the successor', 'the same request once more'])
+    asker.same(what, await init({producerId, producerEpoch: 2}), [0, producerId, 3])
 }

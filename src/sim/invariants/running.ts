@@ -7,7 +7,9 @@ import type {ConfState} from '../../formats/eraftpb.ts'
 import {type GroupIdentity, groupIdentity, identityOf, idOf, topicKey} from '../group-identity.ts'
 import type {Life} from '../machine.ts'
 import {decides, sameMembers} from './configurations.ts'
+import {notDurable} from './durable.ts'
 import type {Known} from './known.ts'
+import {Leases} from './leases.ts'
 import type {LogMirror} from './wal-mirror.ts'
 
 interface Seen {
@@ -39,6 +41,7 @@ function mayHaveMoved(group: Group, seen: Seen): boolean {
  */
 export class Running {
   readonly #known: Known
+  readonly #leases: Leases
   /** The groups of each process in order, for the check after every event. */
   readonly #seen = new WeakMap<Life, Seen[]>()
   /** What each leader showed at the last check. */
@@ -55,6 +58,7 @@ export class Running {
 
   constructor(known: Known) {
     this.#known = known
+    this.#leases = new Leases(known)
   }
 
   touched(life: Life): void {
@@ -76,6 +80,7 @@ export class Running {
       this.#group(life, group, seen)
       // Until the turn of its group, a deposed leader still has a leader's state, but shows it to nobody.
       if (group.raft.role !== 'leader') continue
+      if (group.leading) this.#leases.leads(life, group, seen.is)
       const {machine} = group
       if (machine instanceof PartitionReplica && machine.leading && group.leading) this.#highWatermark(life, machine)
     }
@@ -177,6 +182,8 @@ export class Running {
         'L3',
         `${life.name} ${group.name} starts with commit ${commit}; synced was ${mirror.hardState.commit}`,
       )
+    const lacks = notDurable(life.machine.disk, group)
+    if (lacks) this.#known.fail('S1', `${life.name} has opened ${group.name}; ${lacks} is not synced`)
     // A node that leads from its first moment on counts as a new leader.
     return {
       group,

@@ -33,7 +33,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
     read: beatRequests.readConsumerGroupHeartbeatRequest,
     write: beatResponses.writeConsumerGroupHeartbeatResponse,
     async answer(request, {backend, clientId, remote, version}) {
-      await coordinator.patterns.ready()
+      await coordinator.patterns.ready(backend.io.re2)
       const wrong = invalid(request, version) ?? unsupported(coordinator, request)
       if (wrong) return {errorCode: wrong.error, errorMessage: wrong.message}
       const {memberEpoch: epoch} = request

@@ -1,3 +1,5 @@
+import type {Io} from '../../../../io/ports.ts'
+
 /** Expressions that are kept. */
 const PATTERNS_MAX = 100
 /** Names whose answer is kept, for each expression. */
@@ -16,9 +18,9 @@ export class TopicPatterns {
   #compile: ((expression: string) => TopicPattern) | undefined
 
   /** To be waited for before the first use. What no other client needs is no part of a node's start. */
-  async ready(): Promise<void> {
+  async ready(loaded?: Io['re2']): Promise<void> {
     if (this.#compile) return
-    const {RE2JS} = await import('re2js')
+    const {RE2JS} = loaded ?? (await import('re2js'))
     this.#compile = expression => {
       const compiled = RE2JS.compile(expression)
       const answers = new Map<string, boolean>()
