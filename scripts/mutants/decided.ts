@@ -17,10 +17,22 @@ export const DECIDED: readonly Decided[] = [
     noticedBy: 'test/broker/group/beat-plan.test.ts',
   },
   {
+    file: 'src/broker/group/beat-plan.ts',
+    code: 'return this.#isSmall || receiver?.shares === true || receiver?.saysNear === true',
+    change: '=== becomes !== after receiver?.saysNear',
+    noticedBy: 'test/broker/group/beat-plan.test.ts',
+  },
+  {
     file: 'src/broker/group/election-turns.ts',
     code: 'return this.#eager.size + this.#patient.size > 0',
     change: '> becomes >= after ager.size + this.#patient.size',
     noticedBy: 'test/broker/group/election-turns.test.ts',
+  },
+  {
+    file: 'src/broker/group/full-disk.ts',
+    code: 'const before = this.#waiting.size > 0',
+    change: '> becomes >= after this.#waiting.size',
+    noticedBy: 'test/broker/group/full-disk.test.ts',
   },
   {
     file: 'src/broker/group/group.ts',
@@ -35,10 +47,58 @@ export const DECIDED: readonly Decided[] = [
     noticedBy: 'test/broker/group/groups.test.ts',
   },
   {
+    file: 'src/broker/group/group.ts',
+    code: "for (; beats && this.#led.ticks % HEARTBEAT_TICKS !== 0 && raft.role === 'leader'; this.#led.ticks++) raft.tick()",
+    change: '!== becomes === after s.#led.ticks % HEARTBEAT_TICKS',
+    noticedBy: 'test/broker/group/heartbeats.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: "return this.raft.role === 'leader' && (await this.readable()) && this.leading",
+    change: '=== becomes !== after this.raft.role',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'if (this.#lease.isTransferring(raft.term)) return undefined',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'const votes = unit.after.some(isVote) ? unit.after.filter(m => isVote(m) && m.to !== this.#node) : []',
+    change: '!== becomes === after m.to',
+    noticedBy: 'test/broker/group/full-disk.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'if (message.type === MessageType.MsgTimeoutNow && this.#host.standsBack()) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
     file: 'src/broker/group/groups.ts',
     code: 'if (this.#scheduled) return',
     change: 'the guard is taken out',
     harmless: 'more turns are scheduled, and find no work',
+  },
+  {
+    file: 'src/broker/group/groups.ts',
+    code: "const gone = (): boolean => !going.some(group => group.raft.role === 'leader' && !group.closed)",
+    change: '=== becomes !== after group.raft.role',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/groups.ts',
+    code: 'this.#early = this.#early.filter(e => e.to !== address)',
+    change: '!== becomes === after e.to',
+    harmless: 'messages that came before their group was opened are lost or heard twice, as on any link',
+  },
+  {
+    file: 'src/broker/group/groups.ts',
+    code: 'if (group.raft.leader !== node) continue',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/groups.test.ts',
   },
   {
     file: 'src/broker/group/patience.ts',
@@ -47,10 +107,64 @@ export const DECIDED: readonly Decided[] = [
     noticedBy: 'test/broker/group/patience.test.ts',
   },
   {
+    file: 'src/broker/group/patience.ts',
+    code: 'if (this.#stalls.length < TIMES) return 0',
+    change: '< becomes <= after this.#stalls.length',
+    noticedBy: 'test/broker/group/patience.test.ts',
+  },
+  {
+    file: 'src/broker/group/quiescence.ts',
+    code: 'if (!this.#peers.get(voter)?.alive) continue',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/quiescence.test.ts',
+  },
+  {
+    file: 'src/broker/group/quiescence.ts',
+    code: 'return 2 * alive > group.voters.length',
+    change: '> becomes >= after 2 * alive',
+    noticedBy: 'test/broker/group/quiescence.test.ts',
+  },
+  {
     file: 'src/broker/kafka/client.ts',
     code: 'if (this.#unreadTimer === undefined && this.connection.bufferedBytes() > 0) this.#watchUnread()',
     change: '> becomes >= after his.connection.bufferedBytes()',
     harmless: 'a timer runs though nothing waits; it drops only a client that has taken no byte for all its time',
+  },
+  {
+    file: 'src/broker/kafka/client.ts',
+    code: 'if (this.#slots.length >= limits.pipelineMax || this.#unsentBytes() > limits.unreadPauseBytes) {',
+    change: '>= becomes > after this.#slots.length',
+    noticedBy: 'test/broker/kafka/server.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/client.ts',
+    code: 'if (this.#slots.length >= this.#host.limits.pipelineMax) return',
+    change: 'the guard is taken out',
+    harmless: 'the connection is paused again before one more request is taken',
+  },
+  {
+    file: 'src/broker/kafka/coordinator/shards.ts',
+    code: 'await this.#backend.metadata.led(this.#topic)',
+    change: 'nobody awaits it',
+    harmless: 'the first client is told that there is no coordinator yet, and asks again',
+  },
+  {
+    file: 'src/broker/kafka/handlers/fetch.ts',
+    code: 'if (bytes >= request.minBytes || failed || left <= 0 || waiting.length === 0) return response',
+    change: '<= becomes < after left',
+    noticedBy: 'test/broker/kafka/dispatch.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/handlers/produce.ts',
+    code: 'if (acks === 0) return answered.some(a => a.errorCode !== 0) ? CLOSE : undefined',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/kafka/records.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/handlers/produce.ts',
+    code: 'acks === 0 ? undefined : request.timeoutMs,',
+    change: '=== becomes !== after acks',
+    noticedBy: 'test/broker/kafka/records.test.ts',
   },
   {
     file: 'src/broker/members/outsider.ts',
@@ -59,10 +173,22 @@ export const DECIDED: readonly Decided[] = [
     noticedBy: 'test/broker/members/outsider.test.ts',
   },
   {
+    file: 'src/broker/metadata/image.ts',
+    code: 'replicas.length < size && !replicas.includes(node) ? [...replicas, node] : replicas,',
+    change: '< becomes <= after replicas.length',
+    noticedBy: 'test/broker/members/members.test.ts',
+  },
+  {
     file: 'src/broker/node.ts',
     code: 'this.#groups.start()',
     change: 'it comes after the next statement',
     harmless: 'both only set timers',
+  },
+  {
+    file: 'src/broker/node.ts',
+    code: 'await this.#groups.handOver()',
+    change: 'nobody awaits it',
+    noticedBy: 'test/sim/faults.test.ts',
   },
   {
     file: 'src/broker/partition/batch-index.ts',
@@ -77,9 +203,39 @@ export const DECIDED: readonly Decided[] = [
     harmless: 'a reader that waits looks once more, finds nothing, and waits again',
   },
   {
+    file: 'src/broker/partition/producers.ts',
+    code: "if (batch.baseSequence < 0) return 'fresh'",
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/partition/producers.test.ts',
+  },
+  {
     file: 'src/broker/partition/topics.ts',
     code: "await disk.syncDir('wal')",
     change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
+    code: "await disk.syncDir('wal')",
+    change: 'the sync is left out',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
+    code: 'await this.#putDeletedTwinAside(folder)',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
+    code: 'if (twin === folder || twin.toLowerCase() !== folded) continue',
+    change: '=== becomes !== after twin',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
+    code: 'if (twin === folder || twin.toLowerCase() !== folded) continue',
+    change: '!== becomes === after twin.toLowerCase()',
     noticedBy: 'test/broker/partition/topics.test.ts',
   },
   {
@@ -95,16 +251,52 @@ export const DECIDED: readonly Decided[] = [
     noticedBy: 'test/broker/peers/peers.test.ts',
   },
   {
+    file: 'src/broker/peers/peers.ts',
+    code: 'if (this.#config.peers.some(p => p.node === node)) continue',
+    change: '=== becomes !== after p.node',
+    noticedBy: 'test/broker/peers/peers.test.ts',
+  },
+  {
+    file: 'src/broker/peers/peers.ts',
+    code: 'if (this.#incarnations.get(node) === incarnation) return',
+    change: '=== becomes !== after this.#incarnations.get(node)',
+    noticedBy: 'test/broker/peers/peers.test.ts',
+  },
+  {
     file: 'src/broker/peers/snapshot-link.ts',
     code: 'this.#timer?.cancel()',
     change: 'it comes after the next statement',
     harmless: 'the timer and the connection do not know of one another',
   },
   {
+    file: 'src/broker/peers/snapshot-link.ts',
+    code: 'next.done(all && why === undefined)',
+    change: 'it comes after the next statement',
+    harmless: 'the next snapshot is dialled before the end of this one is told; neither waits for the other',
+  },
+  {
+    file: 'src/raft/follower.ts',
+    code: "if (core.options.readOnly === 'lease-based') {",
+    change: '=== becomes !== after core.options.readOnly',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
     file: 'src/raft/inflights.ts',
     code: 'return this.#count >= this.#max || (this.#maxBytes > 0 && this.#bytes >= this.#maxBytes)',
     change: '>= becomes > after this.#bytes',
     noticedBy: 'test/raft/progress.test.ts',
+  },
+  {
+    file: 'src/raft/leader.ts',
+    code: "if (core.role === 'leader' && core.heartbeatElapsed >= options.heartbeatTicks) {",
+    change: '>= becomes > after core.heartbeatElapsed',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/log.ts',
+    code: 'if (size > bytesMax && i > 0) return entries.slice(0, i)',
+    change: 'the guard is taken out',
+    noticedBy: 'test/raft/log.test.ts',
   },
   {
     file: 'src/raft/progress.ts',
@@ -119,6 +311,24 @@ export const DECIDED: readonly Decided[] = [
     noticedBy: 'test/raft/pending.test.ts',
   },
   {
+    file: 'src/raft/replication.ts',
+    code: 'member.recentActive = recentActive',
+    change: 'it comes after the next statement',
+    harmless: 'a snapshot for a restarted member leaves after the next heartbeat instead of at once',
+  },
+  {
+    file: 'src/raft/step.ts',
+    code: 'if ((options.checkQuorum || options.preVote) && (m.type === MsgHeartbeat || m.type === MsgApp))',
+    change: '=== becomes !== after m.type',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/transfer.ts',
+    code: 'if (member.id !== core.transferee || member.match !== core.log.lastIndex) return',
+    change: '!== becomes === after member.match',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
     file: 'src/wal/entry-index.ts',
     code: 'if (this.#segments[middle] < segment) low = middle + 1',
     change: '< becomes <= after this.#segments[middle]',
@@ -131,10 +341,40 @@ export const DECIDED: readonly Decided[] = [
     harmless: 'snapshots are looked for where there is none',
   },
   {
+    file: 'src/wal/group-log.ts',
+    code: 'while (at < high && at >= this.#index.first && at <= this.#index.last) {',
+    change: '< becomes <= after at',
+    noticedBy: 'test/wal/recovery.test.ts',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'return index > first && this.#index.place(index).segment !== this.#index.place(index - 1).segment',
+    change: '!== becomes === after is.#index.place(index).segment',
+    noticedBy: 'test/wal/sidecars.test.ts',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'return {log, logId: options.newLogId, isFirst: recovered.leftOvers.length === 0}',
+    change: '=== becomes !== after recovered.leftOvers.length',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'if (cached) return cached',
+    change: 'the guard is taken out',
+    noticedBy: 'test/wal/snapshots.test.ts',
+  },
+  {
     file: 'src/wal/groups-file.ts',
     code: 'if (isUnreadable(error)) return refuse(error.at, UNREADABLE)',
     change: 'the guard is taken out',
     noticedBy: 'test/wal/groups-file.test.ts',
+  },
+  {
+    file: 'src/wal/keep-aside.ts',
+    code: 'await file.append([piece])',
+    change: 'nobody awaits it',
+    noticedBy: 'test/wal/recovery.test.ts',
   },
   {
     file: 'src/wal/recovery.ts',
@@ -153,6 +393,12 @@ export const DECIDED: readonly Decided[] = [
     code: "if (recovered?.outcome !== 'sound') for (const file of opened) await file.close()",
     change: 'nobody awaits it',
     harmless: 'the files of a log that is not opened are closed a moment later',
+  },
+  {
+    file: 'src/wal/reserve.ts',
+    code: 'if (this.#bytes === 0) return false',
+    change: '=== becomes !== after this.#bytes',
+    noticedBy: 'test/wal/reserve.test.ts',
   },
   {
     file: 'src/wal/segment-ends.ts',
@@ -189,5 +435,11 @@ export const DECIDED: readonly Decided[] = [
     code: 'const alone = waiting.unit.snapshot !== undefined || this.#queue[0].unit.snapshot !== undefined',
     change: '!== becomes === after this.#queue[0].unit.snapshot',
     noticedBy: 'test/wal/writer.test.ts',
+  },
+  {
+    file: 'src/wal/writer.ts',
+    code: 'const atOnce = turns.running === 0 || this.#whenClosed || this.#ownSnapshots.length > 0',
+    change: '> becomes >= after this.#ownSnapshots.length',
+    harmless: 'no write waits for others to join its batch, so there are more syncs',
   },
 ]

@@ -40,6 +40,12 @@ async function run(schedule: Schedule): Promise<RunResult & {lines: string[]}> {
 const times = (r: RunResult, what: string): number => r.reached.get(what) ?? 0
 
 describe('faults of the simulator', () => {
+  it('stop: a node gives away all that it leads before it ends', async () => {
+    const done = await run(quiet([{atMs: 3_000, do: 'stop', who: {leaderOf: 'orders/0'}, downMs: 500}]))
+    expect(done.violations).toEqual([])
+    expect(done.lines.join('\n')).toMatch(/handed over ([1-9]) of \1 leaderships/)
+  })
+
   it('flip: a bit inside a log flips, its node refuses the log, and nothing is lost', async () => {
     const list: Scheduled[] = [
       {atMs: 3_000, do: 'flip', who: 2},

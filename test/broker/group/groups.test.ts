@@ -43,6 +43,15 @@ describe('groups: handing over what is led here', () => {
     expect(node.group?.role).toBe(role)
   })
 
+  it('a leader that has told another to campaign does not fall asleep', async () => {
+    const node = await OneGroup.open(new MemoryDisk(), 1)
+    await node.lead()
+    expect(node.group?.quiescentIndex).toBe(1)
+    node.group?.handOverTo(2)
+    await quiet()
+    expect(node.group?.quiescentIndex).toBeUndefined()
+  })
+
   /** A leader that has just checked its quorum: node 2 answered before that, node 3 never did. */
   async function afterQuorumCheck(): Promise<OneGroup> {
     const node = await OneGroup.open(new MemoryDisk(), 1)
@@ -62,6 +71,28 @@ describe('groups: handing over what is led here', () => {
   it('takes the follower that is asked for then, unless it is silent', async () => {
     const {group} = await afterQuorumCheck()
     expect([group?.handOverTo(3), group?.handOverTo(2)]).toEqual([false, true])
+  })
+})
+
+describe('groups: leases', () => {
+  it('a leader whose lease has run out asks its quorum, and answers then', async () => {
+    const node = await OneGroup.open(new MemoryDisk(), 1)
+    await node.lead()
+    await node.clock.advance(120)
+    expect(node.group?.serving).toBe(false)
+    const leads = node.group?.leadsStill()
+    await quiet()
+    await node.hear(MsgHeartbeatResp, {from: 2, context: node.sentOf(MsgHeartbeat).at(-1)?.context})
+    expect(await leads).toBe(true)
+  })
+
+  it('a follower forgets a leader that is dead, and no other', async () => {
+    const node = await OneGroup.open(new MemoryDisk(), 1)
+    await node.hear(MsgHeartbeat, {from: 2, term: 3})
+    node.groups.nodeDied(3)
+    expect(node.group?.leader).toBe(2)
+    node.groups.nodeDied(2)
+    expect(node.group?.leader).toBe(0)
   })
 })
 

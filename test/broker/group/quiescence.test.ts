@@ -9,7 +9,7 @@ const BEAT_TICKS = 4
 /** A group as the leader or a follower has it; what Raft would do is set by the test. */
 class FakeGroup implements QuiescentGroup {
   readonly address = 'a/0'
-  readonly voters = [1, 2, 3]
+  voters = [1, 2, 3]
   asleep = false
   hasWriters = true
   term = 1
@@ -433,4 +433,16 @@ test('a node that can be reached again is told at once who leads', () => {
   expect(net.told.get('1>3')).toBeUndefined()
   net.run(3 * BEAT_TICKS)
   expect(net.told.get('1>3')).toEqual(['a/0'])
+})
+
+test.each([
+  ['sleeps without a follower that is gone, whatever that one lacks', [1, 2, 3], [1, 2]],
+  ['stays awake when only half of its voters are there', [1, 2, 3, 4], []],
+])('quiescence: a group %s', (_, voters, sleepers) => {
+  const net = new Net()
+  for (const link of ['1>3', '3>1']) net.cut.add(link)
+  for (const group of net.groups.values()) group.voters = voters
+  net.group(1).unmatched.add(3)
+  net.run(60)
+  expect(net.asleep).toEqual(sleepers)
 })

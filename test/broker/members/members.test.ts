@@ -94,6 +94,14 @@ describe('metadata: members', () => {
     expect(image.apply(again)).toEqual({done: false, why: 'retired'})
   })
 
+  it('metadata: a node that is admitted gets no partition that has all its replicas', () => {
+    const image = withTopic(registered(1, 2, 3, 4))
+    image.apply({id: 'a', do: 'retire-broker', node: 2, returns: false})
+    const before = structuredClone(image.topics.get('t')?.replicas)
+    image.apply({id: 'a', do: 'admit-broker', node: 5, directoryId: 'd5'})
+    expect([before?.[0].length, image.topics.get('t')?.replicas]).toEqual([3, before])
+  })
+
   it('metadata: a node that returns with another disk is admitted with that one alone, and gets its replicas again', () => {
     const image = withTopic(registered(1, 2, 3))
     image.apply({id: 'a', do: 'retire-broker', node: 2, returns: true})

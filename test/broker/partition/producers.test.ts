@@ -40,6 +40,12 @@ describe('producer table', () => {
     expect(ahead.check(batch(0, 5, 1))).toEqual({error: E.INVALID_PRODUCER_EPOCH})
   })
 
+  it('offsets that a transaction commits have no sequence, also when their producer is known', () => {
+    const table = new Producers()
+    table.add(batch(0, 3), 100)
+    expect(table.overlay().check({...batch(-1), transactional: true})).toBe('fresh')
+  })
+
   it('sequences wrap at 2^31', () => {
     const table = new Producers()
     const last = 2 ** 31 - 1

@@ -381,17 +381,28 @@ describe('topics', () => {
     ])
   })
 
-  it('topics: Orders begins anew where orders was deleted while this node was away', async () => {
+  it.each([
+    'at its start',
+    'while it opens another topic',
+  ])('topics: Orders begins anew where orders was deleted while this node was away, which it learns %s', async when => {
     const disk = new MemoryDisk()
     const before = await topicsOn(caseBlind(disk))
     make(before, 'orders')
     await settled(before.clock)
     await before.groups.stop()
     const node = await topicsOn(caseBlind(disk))
-    node.image.deleted.add(twins.orders)
-    make(node, 'Orders')
+    const learn = (): void => {
+      disk.meet = () => undefined
+      node.image.deleted.add(twins.orders)
+      make(node, 'Orders')
+    }
+    if (when === 'at its start') learn()
+    else {
+      node.create('other')
+      disk.meet = ({path}) => (path.includes('other') ? learn() : undefined)
+    }
     await settled(node.clock)
-    expect([...node.topics.replicas()].map(r => r.topicId)).toEqual([twins.Orders])
+    expect(node.topics.replica('Orders', 0)?.topicId).toBe(twins.Orders)
     expect(node.groups.refused).toEqual([])
     await node.groups.stop()
   })

@@ -104,6 +104,17 @@ describe('the peer port of n1', () => {
     return toOne.written()
   }
 
+  it('a node that has left the cluster is dialled no more, and the others still are', async () => {
+    const [config, outside] = [configOf(1), new FakeNetwork()]
+    const peers = await peersOf(config, outside)
+    config.peers = config.peers.filter(({node}) => node !== 3)
+    peers.changed()
+    expect(outside.dialled.map(({ended}) => ended)).toEqual([undefined, 'reset'])
+    for (const connection of outside.dialled.splice(0)) connection.breakOff()
+    await clock.advance(5_000)
+    expect(outside.dialled).toHaveLength(1)
+  })
+
   async function member(node = 2, incarnation?: string): Promise<FakeConnection> {
     const connection = net.open(PORT)
     connection.send(await helloOf(configOf(node), incarnation))
