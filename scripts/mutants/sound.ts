@@ -36,9 +36,9 @@ interface Met {
 }
 
 /**
- * What the sound broker does under a seed of each scenario, and in each scene of the visitor: until a mutant decides otherwise for the first time, its
- * run is the same. So it is only run under seeds in which it would, and when its run is the same even so, no check can
- * tell them apart.
+ * What the sound broker does under a seed of each scenario, and in each scene of the visitor. Until a mutant decides
+ * otherwise for the first time, its run is the same. So it is only run under seeds in which it would, and when its run
+ * is the same even so, no check can tell them apart.
  */
 export class SoundRuns {
   readonly runs: Array<SoundRun & Met> = []

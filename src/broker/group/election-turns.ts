@@ -50,7 +50,7 @@ export class ElectionTurns<G extends ElectingGroup> {
 
   /**
    * While groups wait for a turn, a leader that nobody writes to leaves out every second heartbeat: theirs would be
-   * half of all messages. Its followers wait almost twice as long as that.
+   * half of all messages. Two intervals are still about half of the shortest election timeout.
    */
   #sitsOut(group: G): boolean {
     const isSecond = Math.ceil(this.#ticks / HEARTBEAT_TICKS) % 2 === 0
