@@ -75,6 +75,7 @@ function others(groups: string[], topics = ['orders'], silent?: number): RepairW
       topics: topics.map(name => ({name})),
     }
     const rebuilt = groups.map(group => ({group, synced: 9}))
+    if (node !== 2) n.group = (name: string) => live.groups.find(({group}) => group === name)
     n.ask = async () => ({node, live: node === 2 ? {groups: rebuilt} : node === silent ? undefined : live})
   }
   return w
