@@ -112,7 +112,8 @@ describe('mutants on trial', () => {
     const {failed, lines, passed} = summary(ends.map((outcome): Judged => ({mutant: first, outcome})))
     expect([passed, failed]).toEqual([3, 1])
     expect(lines.join('\n')).toContain('1 caught of 3 that change what the broker does (33.3 %)')
-    expect(listedIn(list, {...first})).toBe(list[0])
+    const moved: Mutant = {...first, line: 99}
+    expect(listedIn(list, moved)).toBe(list[0])
     expect(listedIn(list, {...first, change: 'another'})).toBeUndefined()
   })
 })

@@ -402,7 +402,8 @@ describe('topics', () => {
       disk.meet = ({path}) => (path.includes('other') ? learn() : undefined)
     }
     await settled(node.clock)
-    expect(node.topics.replica('Orders', 0)?.topicId).toBe(twins.Orders)
+    const replicas = [...node.topics.replicas()].filter(r => r.topic !== 'other')
+    expect(replicas.map(r => r.topicId)).toEqual([twins.Orders])
     expect(node.groups.refused).toEqual([])
     await node.groups.stop()
   })
