@@ -52,6 +52,31 @@ it.each(CASES)(
   120_000,
 )
 
+it('sim: writes go on without an election while a partition is taken from its leader', async () => {
+  const at = {client: 'c1', topic: 'orders', partition: 0}
+  // Each node is taken away once, and another replica stays each time.
+  const moves = [
+    [1, 2],
+    [2, 3],
+    [1, 3],
+    [1, 2],
+  ].map((replicas, n): Scheduled => ({...at, atMs: 1_500 + 600 * n, do: 'reassign', replicas}))
+  const writes = Array.from(
+    {length: 300},
+    (_, n): Scheduled => ({...at, client: 'c2', atMs: 1_000 + 10 * n, do: 'send', acks: -1, idempotent: true}),
+  )
+  const list = [...moves, ...writes].sort((a, b) => a.atMs - b.atMs)
+  const topics = [{topic: 'orders', partitions: 1, replicationFactor: 3}]
+  const {history, violations} = await runSchedule({
+    schedule: {...reassigned(1, []), nodes: 3, forMs: 4_000, topics, list},
+  })
+  expect(violations).toEqual([])
+  const sent = history.filter(operation => operation.do === 'send')
+  expect(sent.map(({result}) => result)).toEqual(writes.map(() => 'ok'))
+  const electionTimeoutMs = 150
+  expect(Math.max(...sent.map(o => (o.endedAtMs ?? Number.NaN) - o.invokedAtMs))).toBeLessThan(electionTimeoutMs)
+}, 120_000)
+
 describe('orders that are forgotten', () => {
   const about = {client: 'c1', topic: 't'}
   const move = (replicas: number[] | null, givenAtMs: number, acknowledgedAtMs?: number): GivenOrder => ({

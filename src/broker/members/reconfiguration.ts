@@ -1,4 +1,4 @@
-import {type GroupName, type Index, METADATA_GROUP, type NodeId, splitGroupName} from '../../base/ids.ts'
+import {type GroupName, type Index, METADATA_GROUP, type NodeId, splitGroupName, type Term} from '../../base/ids.ts'
 import type {Clock} from '../../io/ports.ts'
 import type {Group} from '../group/group.ts'
 import type {MetadataImage, Topic} from '../metadata/image.ts'
@@ -25,6 +25,7 @@ export class Reconfiguration {
   readonly #reassigned: Reassigned
   /** Partitions whose reassignment is being ended. */
   readonly #ending = new Set<GroupName>()
+  readonly #handedOverIn = new WeakMap<Group, Term>()
   #waiting = false
   #stopped = false
 
@@ -74,7 +75,19 @@ export class Reconfiguration {
       return target !== undefined && progress?.state === 'replicate' && progress.match >= target
     }
     const change = nextChange(configuration, wanted, isReady, observers)
-    if (change) group.change(change)
+    if (change && !this.#handsOver(group, wanted)) group.change(change)
+    return true
+  }
+
+  /**
+   * A leader that removes itself leaves its partition without one for an election timeout. So it first hands over to a
+   * replica that stays, which then makes the change. It tries that once a term: no write is taken during a transfer.
+   */
+  #handsOver(group: Group, wanted: readonly NodeId[]): boolean {
+    const {leader, term} = group.raft
+    if (group.name === METADATA_GROUP || wanted.includes(leader) || this.#handedOverIn.get(group) === term) return false
+    if (!wanted.some(node => group.handOverTo(node))) return false
+    this.#handedOverIn.set(group, term)
     return true
   }
 
