@@ -1392,6 +1392,11 @@ const TRIALS: Record<string, Trial> = {
         seen: /at index 33: n1 has 1 2 3, n2 2 3 4 and 1 2 3/,
         nodes: [1, 2],
       },
+      'a leader that told by itself that it is no voter': {
+        evidence: {readings: [reading(1)], changes: [change(1, {role: 'leader', term: 4, members: {voters: [2, 3]}})]},
+        seen: /n1 leads __raft_metadata\/0 at term 4; its voters are 2 3/,
+        nodes: [1],
+      },
       'a leader that is no voter': {
         evidence: {readings: [reading(1, {groups: [group({role: 'leader', voters: [2, 3, 4]})]})]},
         seen: /n1 leads __raft_metadata\/0 at term 4; its voters are 2 3 4/,

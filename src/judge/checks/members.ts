@@ -1,5 +1,6 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {membersInWords} from '../../base/members-in-words.ts'
+import type {GroupChange, GroupState, MembersInForce} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import type {Check} from '../check.ts'
 import {fail, pass, unknown} from '../verdict.ts'
@@ -14,23 +15,30 @@ export const membersEqual: Check = {
   id: 'L7',
   title: 'nodes that applied the same entries have the same members in force',
   needs: ['readings'],
-  judge: ({readings}) => {
+  judge: ({changes, readings}) => {
     const expected =
       'the same voters and learners wherever the same index was applied last, and every leader one of the voters'
     const known = new Map<string, {members: string; reading: NodeReading}>()
     const wrong: Array<{words: string; nodes: NodeId[]}> = []
     const twice = new Set<string>()
     const seen = new Map<GroupName, Set<string>>()
+    const judgeLeader = (
+      node: NodeId,
+      {group, role, term}: GroupState | GroupChange,
+      members: MembersInForce,
+    ): void => {
+      if (role !== 'leader' || [...members.voters, ...(members.votersOutgoing ?? [])].includes(node)) return
+      const words = `n${node} leads ${group} at term ${term}; its voters are ${membersInWords(members)}`
+      wrong.push({words, nodes: [node]})
+    }
+    // Such a leader is often gone before anybody asks it.
+    for (const change of changes) if (change.members) judgeLeader(change.node, change, change.members)
     for (const reading of readings)
       for (const g of reading.live?.groups ?? []) {
         const members = membersInWords(g)
         const all = seen.get(g.group) ?? new Set()
         seen.set(g.group, all.add(members))
-        if (g.role === 'leader' && ![...g.voters, ...(g.votersOutgoing ?? [])].includes(reading.node))
-          wrong.push({
-            words: `n${reading.node} leads ${g.group} at term ${g.term}; its voters are ${members}`,
-            nodes: [reading.node],
-          })
+        judgeLeader(reading.node, g, g)
         const key = `${g.group} ${g.applied}`
         const before = known.get(key)
         if (!before) known.set(key, {members, reading})
