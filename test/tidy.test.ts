@@ -18,11 +18,12 @@ const ROOMS: Record<string, readonly string[]> = {
   plants: ['broker', 'wal', 'raft', 'formats', 'io'],
   inspect: ['formats', 'io'],
   judge: ['inspect', 'contracts'],
-  sim: ['broker', 'plants', 'client', 'inspect', 'judge', 'io', 'contracts', 'raft', 'wal', 'formats'],
+  visitor: ['client', 'formats', 'io'],
+  sim: ['broker', 'plants', 'visitor', 'client', 'inspect', 'judge', 'io', 'contracts', 'raft', 'wal', 'formats'],
   app: ['judge', 'client', 'io', 'formats'],
   engines: ['client', 'contracts', 'io'],
   supervisor: ['engines', 'inspect', 'contracts', 'io'],
-  verify: ['app', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io'],
+  verify: ['app', 'visitor', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io'],
   library: ['supervisor', 'client', 'contracts', 'io'],
   tui: ['supervisor', 'verify', 'contracts'],
   commands: [
@@ -51,7 +52,7 @@ const DOORS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
 ]
 
 /** Rooms that run unchanged in production and under virtual time: the world reaches them through `io` alone. */
-const PURE = ['formats', 'raft', 'wal', 'client', 'broker', 'judge', 'plants']
+const PURE = ['formats', 'raft', 'wal', 'client', 'visitor', 'broker', 'judge', 'plants']
 const NODE_MODULES_OF_PURE_ROOMS = new Set<string>(['node:buffer', 'node:zlib'])
 const FORBIDDEN: ReadonlyArray<[string, RegExp]> = [
   ['a timer', /\b(setTimeout|setInterval|setImmediate|queueMicrotask)\s*\(/],

@@ -15,7 +15,7 @@ import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs
 import {join} from 'node:path'
 import {parseArgs} from 'node:util'
 import {ALL_SCENARIOS} from '../../src/sim/aimed-scenarios.ts'
-import {SCENES} from '../../src/sim/at-rest/visit.ts'
+import {SCENES} from '../../src/visitor/visit.ts'
 import {bundle} from './bundle.ts'
 import {DECIDED} from './decided.ts'
 import {ALL_SUITES, type RealOutcome, RealTrials} from './real.ts'

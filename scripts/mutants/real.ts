@@ -30,7 +30,7 @@ const PARTS = [
   'tsconfig.json',
 ]
 /** These find most in the least time. */
-const FIRST = ['recovery', 'replication', 'metadata', 'wal', 'snapshots']
+const FIRST = ['recovery', 'answers', 'replication', 'metadata', 'wal', 'snapshots']
 export const ALL_SUITES = [...new Set([...FIRST, ...SUITES.map(suite => suite.name)])]
 
 /** A copy of the built project, whose broker is changed and then verified on real processes, as users do it. */

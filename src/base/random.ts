@@ -6,6 +6,10 @@ export interface Random {
   below(n: number): number
 }
 
+export function oneOf<T>(random: Pick<Random, 'below'>, all: readonly T[]): T {
+  return all[random.below(all.length)]
+}
+
 /** xoshiro128** seeded through splitmix32: the same seed gives the same numbers everywhere. */
 export class SeededRandom implements Random {
   readonly #s = new Uint32Array(4)

@@ -1,4 +1,4 @@
-import type {Random} from '../base/random.ts'
+import {oneOf, type Random} from '../base/random.ts'
 
 export const SECTOR = 512
 const ZERO = new Uint8Array(SECTOR)
@@ -20,10 +20,6 @@ export type Kept = 'all' | 'none' | 'some'
 /** Draws how much one file or directory keeps: half of them lose a part. */
 export function drawKept(random: Random): Kept {
   return oneOf(random, ['none', 'some', 'some', 'all'])
-}
-
-function oneOf<T>(random: Random, all: readonly T[]): T {
-  return all[random.below(all.length)]
 }
 
 /**

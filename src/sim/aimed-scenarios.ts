@@ -1,4 +1,5 @@
 import {METADATA_GROUP} from '../base/ids.ts'
+import {oneOf} from '../base/random.ts'
 import {
   BAD,
   badSector,
@@ -12,7 +13,7 @@ import {
 } from './fault-makers.ts'
 import {LARGE} from './large-scenarios.ts'
 import {DRAWN, SCENARIOS, type Scenario} from './scenarios.ts'
-import {between, oneOf, Streams} from './streams.ts'
+import {between, Streams} from './streams.ts'
 
 /** Nobody hears the leader while its clients go on writing, so its log ends with entries that are never committed. */
 const writerIsolated: Make = (r, g) => ({

@@ -1,11 +1,13 @@
-import type {NodeId} from '../../base/ids.ts'
-import {METADATA_GROUP} from '../../base/ids.ts'
-import {Progress} from '../../raft/progress.ts'
-import type {RawNode} from '../../raft/types.ts'
-import type {Clients} from '../clients.ts'
-import type {SimCluster} from '../cluster.ts'
-import {oneOf} from '../streams.ts'
-import {SCENES, type Scene, visit} from './visit.ts'
+import type {NodeId} from '../base/ids.ts'
+import {METADATA_GROUP} from '../base/ids.ts'
+import {oneOf} from '../base/random.ts'
+import {Progress} from '../raft/progress.ts'
+import type {RawNode} from '../raft/types.ts'
+import type {Asker} from '../visitor/asker.ts'
+import {SCENES, type Scene, visit} from '../visitor/visit.ts'
+import type {Nodes} from '../visitor/visited.ts'
+import type {Clients} from './clients.ts'
+import type {SimCluster} from './cluster.ts'
 import {Watcher} from './watcher.ts'
 
 /** How long the replicas may take to agree again, µs. */
@@ -20,8 +22,6 @@ const STILL_FOR = 150_000
 export interface AtRestHost {
   cluster: SimCluster
   clients: Clients
-  /** A topic that exists. */
-  topic: string
   isOver(): boolean
   /** What keeps the cluster from rest. */
   unsettled(): string | undefined
@@ -29,12 +29,12 @@ export interface AtRestHost {
 }
 
 /**
- * What holds in a cluster that has nothing to do: a new user gets the right answers at once, and when he is gone all
- * groups fall asleep and write no more. Settles to what is wrong. `scenes`: what the user does; by default the seed
+ * What holds in a cluster that has nothing to do: the visitor gets the right answers at once, and when it is gone all
+ * groups fall asleep and write no more. Settles to what is wrong. `scenes`: what the visitor does; by default the seed
  * draws one.
  */
 export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): Promise<string | undefined> {
-  const {clients, cluster, count, isOver, topic} = host
+  const {clients, cluster, count, isOver} = host
   const unsettled = (): string | undefined => host.unsettled() ?? leftOfFaults(cluster)
   const {machines, streams, world} = cluster
   const until = async (within: number, fact: () => boolean): Promise<boolean> => {
@@ -52,18 +52,16 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
   const user = clients.client('visitor')
   const watchers = machines.map(machine => {
     const lab = cluster.network.port(user, machine)
-    return new Watcher(lab.connect({path: machine.config.controlPath}))
+    return {life: machine.life, watcher: new Watcher(lab.connect({path: machine.config.controlPath}))}
   })
   const random = streams.of('visitor')
+  const nodes = nodesOf(cluster, asker)
+  const keepsAcls = machines[0].config.settings.acls === 'kept'
   for (const [n, scene] of (scenes ?? [oneOf(random, SCENES)]).entries()) {
     if (!(await until(SETTLED_WITHIN, isSettled))) return isOver() ? undefined : unsettled()
     let ended: {wrong: string | undefined} | undefined
-    const nodes = {
-      kill: (node: NodeId) => cluster.machine(node).kill(false),
-      start: (node: NodeId) => cluster.machine(node).start(),
-    }
     world.schedule(0, user, 'visit', scene.name, 0, () => {
-      void visit(asker, scene, {topic: `visited-${n}`, other: topic, nodes, random}).then(wrong => {
+      void visit(asker, scene, {topic: `visited-${n}`, nodes, keepsAcls, random}).then(wrong => {
         ended = {wrong}
       })
     })
@@ -96,14 +94,30 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
     return isOver() ? undefined : 'groups that sleep go on writing to their logs'
   let told: Array<string | undefined> | undefined
   world.schedule(0, user, 'watched', '', 0, () => {
-    void Promise.all(watchers.map(w => w.wrong())).then(all => {
+    void Promise.all(watchers.map(({life, watcher}) => (life?.alive ? watcher.wrong() : undefined))).then(all => {
       told = all
     })
   })
   await world.run(world.now + SETTLED_WITHIN, () => isOver() || told !== undefined)
-  for (const watcher of watchers) watcher.close()
+  for (const {watcher} of watchers) watcher.close()
   if (isOver()) return undefined
   return told ? told.find(wrong => wrong !== undefined) : 'a node does not tell its state'
+}
+
+function nodesOf(cluster: SimCluster, {kafka}: Asker): Nodes {
+  return {
+    kill: async node => cluster.machine(node).kill(false),
+    stop: async node => {
+      const machine = cluster.machine(node)
+      machine.stop()
+      while (machine.life) await kafka.pause(1)
+    },
+    start: async node => cluster.machine(node).start(),
+    restartAll: async () => {
+      for (const machine of cluster.machines) machine.kill(true)
+      for (const machine of cluster.machines) machine.start()
+    },
+  }
 }
 
 /** How many batches the nodes have written to their logs in their present lives. */
@@ -130,7 +144,7 @@ export function waitsFor({
 function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string | undefined {
   if (world.now < network.heldUpUntil) return 'bytes that a fault has held up are still under way'
   const full = machines.find(({life}) => life?.look?.isDiskFull())
-  if (full) return `${full.life?.name} takes its disk for full`
+  if (full) return `${full.life?.name} still counts its disk as full`
   for (const {id, life} of machines)
     for (const group of life?.look?.groups() ?? [])
       if (group.leader === 0 && !life?.look?.image.isFormer(group.name, id))

@@ -1,12 +1,13 @@
 import {fromUtf8} from '../base/bytes.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import type {Random} from '../base/random.ts'
+import {oneOf} from '../base/random.ts'
 import {decodeBatchMark} from '../formats/batch-mark.ts'
 import {scanWalRecord, WalKind} from '../formats/wal-record.ts'
 import type {GroupReading} from '../inspect/reading.ts'
 import type {Platter} from '../io/platter.ts'
 import type {Machine} from './machine.ts'
-import {between, chance, oneOf, type Streams} from './streams.ts'
+import {between, chance, type Streams} from './streams.ts'
 
 const SEGMENT = /^wal\/(?:__meta\/)?([^/]+)\/(\d+)\/wal_\d+_\d+\.log$/
 /** How often, in thousandths, damage affects groups.log and not a log. */

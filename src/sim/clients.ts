@@ -13,7 +13,7 @@ import type {Cancellable} from '../io/ports.ts'
 import type {Operation as Recorded} from '../judge/evidence.ts'
 import type {Put, SeenTables} from '../judge/tables.ts'
 import {type SeenTransactions, valueIn, type WrittenTransaction} from '../judge/transactions.ts'
-import {Asker} from './at-rest/asker.ts'
+import {Asker} from '../visitor/asker.ts'
 import {KAFKA_PORT, type SimCluster} from './cluster.ts'
 import type {Host} from './network.ts'
 import type {GivenOrder, Placement} from './placements.ts'
@@ -60,7 +60,7 @@ export class Clients {
   asker(nodes: readonly NodeId[], replicas: number): Asker {
     const address = (node: NodeId) => ({host: this.#cluster.machine(node).name, port: KAFKA_PORT})
     const [one, other] = ['visitor', 'visitor-waits'].map(name => this.client(name).kafka)
-    return new Asker([one, other], nodes, replicas, address)
+    return new Asker([one, other], {nodes, replicas, address})
   }
 
   client(name: string): Client {

@@ -38,7 +38,7 @@ export class SimCluster {
     this.network = new SimNetwork(this.world, this.streams)
     this.network.peerPort = RAFT_PORT
     for (let id = 1; id <= nodes + spares; id++) {
-      const config = configOf(id, nodes, {...DEFAULT_SETTINGS, ...options.settings})
+      const config = configOf(id, nodes, {...DEFAULT_SETTINGS, acls: 'kept', ...options.settings})
       const machine = new Machine({
         world: this.world,
         network: this.network,

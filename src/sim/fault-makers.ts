@@ -1,6 +1,7 @@
+import {oneOf} from '../base/random.ts'
 import type {CrashPoint} from './machine.ts'
 import type {Fault, Who} from './schedule.ts'
-import {between, chance, oneOf, type Streams} from './streams.ts'
+import {between, chance, type Streams} from './streams.ts'
 
 export type Random = ReturnType<Streams['of']>
 

@@ -1,11 +1,12 @@
 import type {NodeId} from '../base/ids.ts'
+import {oneOf} from '../base/random.ts'
 import type {BadCopies} from './bad-copies.ts'
 import {giveIdentity, type SimCluster} from './cluster.ts'
 import type {CrashPoint, DiskFault, Ending, Life, Machine} from './machine.ts'
 import type {SimMembers} from './members.ts'
 import {CLEAR, type LinkShape} from './network.ts'
 import type {Fault, Who} from './schedule.ts'
-import {between, oneOf} from './streams.ts'
+import {between} from './streams.ts'
 import type {Micros} from './world.ts'
 
 type AwaitedRole = Extract<Fault, {do: 'crash-as' | 'hit-as'}>

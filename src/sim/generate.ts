@@ -1,4 +1,5 @@
 import {METADATA_GROUP, OFFSETS_TOPIC, TRANSACTIONS_TOPIC} from '../base/ids.ts'
+import {oneOf} from '../base/random.ts'
 import {AIMED} from './aimed-scenarios.ts'
 import type {Make, Random} from './fault-makers.ts'
 import {LARGE} from './large-scenarios.ts'
@@ -18,7 +19,7 @@ import {
 } from './scenarios.ts'
 import type {FaultKind, Schedule, Scheduled} from './schedule.ts'
 import {drawNodes, mixedSize, plainSize, type Size} from './size.ts'
-import {between, chance, oneOf, Streams} from './streams.ts'
+import {between, chance, Streams} from './streams.ts'
 
 /**
  * Faults after which a replica may have lost everything. `members` is one of them: a node that is down when it is

@@ -6,8 +6,8 @@ import {readNode} from '../inspect/node.ts'
 import {type EvidenceSet, emptyEvidence, type Operation} from '../judge/evidence.ts'
 import {lostValues} from '../judge/tables.ts'
 import {type SeenTransactions, tornTransactions} from '../judge/transactions.ts'
-import {wrongAtRest} from './at-rest/at-rest.ts'
-import type {Scene} from './at-rest/visit.ts'
+import type {Scene} from '../visitor/visit.ts'
+import {wrongAtRest} from './at-rest.ts'
 import {BadCopies} from './bad-copies.ts'
 import {Clients} from './clients.ts'
 import {SimCluster} from './cluster.ts'
@@ -306,7 +306,6 @@ class Run {
     const host = {
       cluster: this.#cluster,
       clients: this.#clients,
-      topic: this.#schedule.topics[0].topic,
       isOver: () => this.#verdicts.isOver,
       unsettled: () => this.#unsettled(),
       count: (what: string) => this.#known.count(what),

@@ -1,6 +1,7 @@
+import {oneOf} from '../base/random.ts'
 import type {Random} from './fault-makers.ts'
 import type {Schedule} from './schedule.ts'
-import {between, chance, oneOf} from './streams.ts'
+import {between, chance} from './streams.ts'
 
 /** How many nodes a cluster has, and its topics with their replicas. */
 export interface Size {

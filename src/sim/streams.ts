@@ -28,10 +28,6 @@ export function between(random: {below(n: number): number}, low: number, high: n
   return low + random.below(high - low + 1)
 }
 
-export function oneOf<T>(random: {below(n: number): number}, all: readonly T[]): T {
-  return all[random.below(all.length)]
-}
-
 /** True in `permille` of a thousand cases. */
 export function chance(random: {below(n: number): number}, permille: number): boolean {
   return random.below(1_000) < permille

@@ -1,9 +1,9 @@
-import {utf8} from '../../base/bytes.ts'
-import {LineReader} from '../../base/line-reader.ts'
-import type {NodeReply, NodeRequest} from '../../contracts/node-control.ts'
-import type {GroupChange, GroupState, NodeLive} from '../../contracts/node-state.ts'
-import {LINE_BYTES_MAX} from '../../contracts/rpc.ts'
-import type {Connection} from '../../io/ports.ts'
+import {utf8} from '../base/bytes.ts'
+import {LineReader} from '../base/line-reader.ts'
+import type {NodeReply, NodeRequest} from '../contracts/node-control.ts'
+import type {GroupChange, GroupState, NodeLive} from '../contracts/node-state.ts'
+import {LINE_BYTES_MAX} from '../contracts/rpc.ts'
+import type {Connection} from '../io/ports.ts'
 
 /** What every change tells. */
 const TOLD = [

@@ -479,6 +479,19 @@ export interface Topics {
   toldBy(node: NodeHandle, name: string): Promise<boolean | undefined>
 }
 
+/**
+ * A user who knows the right answers: it makes a topic, groups and transactions of its own, and asks the brokers
+ * everything that can be asked of them, also what they have to refuse.
+ */
+export interface Visitor {
+  /** Why it cannot visit this cluster; undefined: it can. */
+  readonly whyNot: string | undefined
+  /** The names of what it can do: `records are written, read and deleted`. Some of them kill a node, and start it. */
+  readonly scenes: readonly string[]
+  /** Starts the nodes that are dead, waits until all have caught up, does that, and judges the answers. */
+  visit(scene: string): Promise<void>
+}
+
 /** A program of yours between two topics, on trial: `chronik verify app`. */
 export interface App {
   /** The topics that it reads and writes, as far as it does. */
@@ -516,6 +529,7 @@ export interface Trial {
   /** For labs that `chronik verify app` runs. */
   app: App
   topics: Topics
+  visitor: Visitor
   load: Load
   check: Check
   /**

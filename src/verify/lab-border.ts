@@ -27,6 +27,7 @@ const PARTS: Partial<Record<string, Kind>> = {
   cluster: 'cluster',
   load: 'load',
   topics: 'topics',
+  visitor: 'visitor',
   files: 'files',
   app: 'app',
 }
@@ -63,9 +64,9 @@ export class LabBorder {
 
   /** A trial's own fields, with its methods, which labs take apart. */
   #methodsOf(trial: Trial): Trial {
-    const {cluster, app, load, topics, check, seed, signal} = trial
+    const {cluster, app, load, topics, visitor, check, seed, signal} = trial
     const {step, note, time, now} = trial
-    return {cluster, app, load, topics, check, seed, signal, step, note, time, now}
+    return {cluster, app, load, topics, visitor, check, seed, signal, step, note, time, now}
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {

@@ -1,6 +1,7 @@
 import {z} from 'zod'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import {NEMESIS_FAULTS} from '../supervisor/nemesis.ts'
+import {SCENES} from '../visitor/visit.ts'
 import type {
   About,
   App,
@@ -14,6 +15,7 @@ import type {
   TransactionCall,
   Trial,
   Undoable,
+  Visitor,
 } from './api.ts'
 
 /** What a method of `chronik/lab` takes: its arguments by name, in their order. */
@@ -232,6 +234,14 @@ export const RULES = {
   topics,
   app,
   trial,
+  visitor: {
+    visit: {
+      scene: z.enum(
+        SCENES.map(({name}) => name),
+        'has to be one of visitor.scenes',
+      ),
+    },
+  } satisfies Rules<Visitor>,
   reader: {read: {o: within}} satisfies Rules<NodeReader>,
   fault: {undo: {}} satisfies Pick<Rules<Undoable>, 'undo'>,
   saved: {restore: {}},

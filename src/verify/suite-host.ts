@@ -30,6 +30,7 @@ import {LabCluster} from './lab-cluster.ts'
 import {messageInPlace, showPlaces} from './lab-place.ts'
 import {ABOUT} from './lab-rules.ts'
 import {LabTopics} from './lab-topics.ts'
+import {LabVisitor} from './lab-visitor.ts'
 import {lackingOf} from './lacking.ts'
 import {HistoryFile} from './load/history-file.ts'
 import {KafkaClients} from './load/kafkajs.ts'
@@ -149,11 +150,20 @@ async function onCluster(
     note: text => trial.note(text),
     time: (name, ms) => trial.time(name, ms),
   })
+  const visitor = new LabVisitor({
+    cluster: labCluster,
+    access,
+    addressOf,
+    seed,
+    judged: (title, judgement) => trial.found(title, judgement),
+    note: text => trial.note(text),
+  })
   const trial: TrialRun = new TrialRun({
     cluster: labCluster,
     app,
     load,
     topics,
+    visitor,
     seed,
     signal,
     book,

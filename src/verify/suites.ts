@@ -34,6 +34,12 @@ export const SUITES: readonly Suite[] = [
     needsAcksAll: true,
   },
   {
+    name: 'answers',
+    proves: 'a new user gets the right answer to each request, also to wrong ones, and after a coordinator died',
+    needs: 'a cluster of its own: it leaves groups and transactions behind',
+    embeddedOnly: true,
+  },
+  {
     name: 'snapshots',
     phase: 5,
     proves: 'compaction and restarts from a snapshot lose nothing',

@@ -4,7 +4,7 @@ import {CHECK_IDS, type CheckName, HISTORY_CHECKS} from '../judge/check-ids.ts'
 import {findCheck} from '../judge/checks/index.ts'
 import type {About, EvidenceSet, WindowRecord} from '../judge/evidence.ts'
 import {fail, type Judgement, notApplicable, unknown, type Verdict, worst, worstOfStep} from '../judge/verdict.ts'
-import type {App, Check, Cluster, Load, Topics, Trial} from './api.ts'
+import type {App, Check, Cluster, Load, Topics, Trial, Visitor} from './api.ts'
 import type {EvidenceBook, Mark} from './evidence-book.ts'
 import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './going-on.ts'
 import type {HostLine, NumberedVerdict, StepReport} from './host-protocol.ts'
@@ -57,6 +57,7 @@ export class TrialRun implements Trial {
   readonly app: App
   readonly load: Load
   readonly topics: Topics
+  readonly visitor: Visitor
   readonly seed: number
   readonly signal: AbortSignal
   readonly times: Record<string, number> = {}
@@ -95,6 +96,7 @@ export class TrialRun implements Trial {
     app: App
     load: Load
     topics: Topics
+    visitor: Visitor
     seed: number
     signal: AbortSignal
     book: EvidenceBook
@@ -115,6 +117,7 @@ export class TrialRun implements Trial {
     this.app = o.app
     this.load = o.load
     this.topics = o.topics
+    this.visitor = o.visitor
     this.seed = o.seed
     this.signal = o.signal
     this.#book = o.book

@@ -1,6 +1,8 @@
-import type {NodeId} from '../../base/ids.ts'
-import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
-import type {KafkaCluster} from '../../client/metadata.ts'
+import type {NodeId} from '../base/ids.ts'
+import {type KafkaConnection, Unanswered} from '../client/connection.ts'
+import type {KafkaCluster} from '../client/metadata.ts'
+import {KafkaError} from '../formats/kafka/errors.ts'
+import type {Address} from '../io/ports.ts'
 import {CALLS, type Named} from './calls.ts'
 
 /**
@@ -15,35 +17,65 @@ const SOON_MS = 300
 /** An answer that cannot be right, or that did not come in time. */
 export class Wrong extends Error {}
 
+/** The limits of the scenes fit the simulator, in which nothing waits for a CPU. A real machine needs more time. */
+export interface Leeway {
+  /** An answer is late when it takes so much longer than its limit. */
+  graceMs: number
+  /** Timeouts that a scene lets run out, such as a member's session, are so many times as long. */
+  timeouts: number
+}
+
+/** Whom the visitor asks. */
+export interface Asked {
+  nodes: readonly NodeId[]
+  /** How many of them hold a partition of the visitor's topics. */
+  replicas: number
+  address(node: NodeId): Address
+  /** Absent: none. */
+  leeway?: Leeway
+}
+
 /** Asks brokers, and compares what they answer with what is known to be right. */
 export class Asker {
   readonly kafka: KafkaCluster
-  /** The nodes of the cluster. */
   readonly nodes: readonly NodeId[]
-  /** For its topics. */
   readonly replicas: number
   /** The same with connections of its own, for what waits there: a broker answers each connection in order. */
-  readonly beside: Asker | undefined
-  readonly #address: (node: NodeId) => {host: string; port: number}
+  readonly beside: Asker
+  readonly #asked: Asked
+  /** How many answers were right so far. */
+  right = 0
   #turn = 0
   /** What was right last. */
   #last = 'the first question'
 
-  constructor(
-    [kafka, ...others]: readonly KafkaCluster[],
-    nodes: readonly NodeId[],
-    replicas: number,
-    address: (node: NodeId) => {host: string; port: number},
-  ) {
+  constructor([kafka, ...others]: readonly KafkaCluster[], asked: Asked) {
     this.kafka = kafka
-    this.nodes = nodes
-    this.replicas = replicas
-    this.#address = address
-    this.beside = others.length > 0 ? new Asker(others, nodes, replicas, address) : undefined
+    this.nodes = asked.nodes
+    this.replicas = asked.replicas
+    this.#asked = asked
+    this.beside = others.length > 0 ? new Asker(others, asked) : this
+  }
+
+  /** How long something may take here that takes so long at most in the simulator. */
+  limit(ms: number): number {
+    return ms + (this.#asked.leeway?.graceMs ?? 0)
+  }
+
+  /** A timeout that the brokers are given, and that a scene lets run out. */
+  timeout(ms: number): number {
+    return ms * (this.#asked.leeway?.timeouts ?? 1)
+  }
+
+  /** Returns a function that says whether this limit, counted from now, is over. */
+  deadline(ms: number): () => boolean {
+    const {clock} = this.kafka
+    const untilMs = clock.monotonicMs() + this.limit(ms)
+    return () => clock.monotonicMs() > untilMs
   }
 
   to(node: NodeId): KafkaConnection {
-    return this.kafka.to(this.#address(node))
+    return this.kafka.to(this.#asked.address(node))
   }
 
   /** Each time another broker, for all know the same. */
@@ -53,25 +85,26 @@ export class Asker {
 
   async ask<Q, P>(call: Named<Q, P>, request: Q, to = this.any(), withinMs = PROMPT_MS): Promise<P> {
     try {
-      return await to.ask(call, request, withinMs)
+      return await to.ask(call, request, this.limit(withinMs))
     } catch (error) {
       if (error instanceof Unanswered) throw new Wrong(`${call.name} after ${this.#last}: ${error.message}`)
       throw error
     }
   }
 
+  /** A number by itself is an error code of Kafka. Other numbers are given as text, or in a list. */
   same(what: string, seen: unknown, right: unknown): void {
-    const [a, b] = [JSON.stringify(seen), JSON.stringify(right)]
-    if (a !== b) throw new Wrong(`${what}: ${a}; right is ${b}`)
+    if (JSON.stringify(seen) !== JSON.stringify(right))
+      throw new Wrong(`${what}: ${inWords(seen)}; right is ${inWords(right)}`)
     this.#last = what
+    this.right++
   }
 
   /** What every broker learns soon after one of them has answered. */
-  async soon(what: string, see: () => Promise<unknown>, right: unknown): Promise<void> {
-    const {clock} = this.kafka
-    const untilMs = clock.monotonicMs() + SOON_MS
+  async soon(what: string, see: () => Promise<unknown>, right: unknown, withinMs = SOON_MS): Promise<void> {
+    const isOver = this.deadline(withinMs)
     let seen = await see()
-    while (JSON.stringify(seen) !== JSON.stringify(right) && clock.monotonicMs() < untilMs) {
+    while (JSON.stringify(seen) !== JSON.stringify(right) && !isOver()) {
       await this.kafka.pause(10)
       seen = await see()
     }
@@ -85,4 +118,10 @@ export class Asker {
     if (!found || found.leaderId < 0) throw new Wrong(`${topic}/${partition} has no leader`)
     return {leader: found.leaderId, epoch: found.leaderEpoch, replicas: found.replicaNodes}
   }
+}
+
+function inWords(answer: unknown): string {
+  if (typeof answer !== 'number') return JSON.stringify(answer)
+  if (answer === KafkaError.NONE) return 'no error'
+  return Object.entries(KafkaError).find(([, code]) => code === answer)?.[0] ?? `error ${answer}`
 }

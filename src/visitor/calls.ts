@@ -1,76 +1,96 @@
-import type {Call} from '../../client/connection.ts'
-import * as addPartitionsToTxnRequest from '../../formats/kafka/generated/add-partitions-to-txn-request.ts'
-import * as addPartitionsToTxnResponse from '../../formats/kafka/generated/add-partitions-to-txn-response.ts'
-import * as alterConfigsRequest from '../../formats/kafka/generated/alter-configs-request.ts'
-import * as alterConfigsResponse from '../../formats/kafka/generated/alter-configs-response.ts'
-import * as alterPartitionReassignmentsRequest from '../../formats/kafka/generated/alter-partition-reassignments-request.ts'
-import * as alterPartitionReassignmentsResponse from '../../formats/kafka/generated/alter-partition-reassignments-response.ts'
-import * as consumerGroupDescribeRequest from '../../formats/kafka/generated/consumer-group-describe-request.ts'
-import * as consumerGroupDescribeResponse from '../../formats/kafka/generated/consumer-group-describe-response.ts'
-import * as consumerGroupHeartbeatRequest from '../../formats/kafka/generated/consumer-group-heartbeat-request.ts'
-import * as consumerGroupHeartbeatResponse from '../../formats/kafka/generated/consumer-group-heartbeat-response.ts'
-import * as createPartitionsRequest from '../../formats/kafka/generated/create-partitions-request.ts'
-import * as createPartitionsResponse from '../../formats/kafka/generated/create-partitions-response.ts'
-import * as createTopicsRequest from '../../formats/kafka/generated/create-topics-request.ts'
-import * as createTopicsResponse from '../../formats/kafka/generated/create-topics-response.ts'
-import * as deleteGroupsRequest from '../../formats/kafka/generated/delete-groups-request.ts'
-import * as deleteGroupsResponse from '../../formats/kafka/generated/delete-groups-response.ts'
-import * as deleteRecordsRequest from '../../formats/kafka/generated/delete-records-request.ts'
-import * as deleteRecordsResponse from '../../formats/kafka/generated/delete-records-response.ts'
-import * as deleteTopicsRequest from '../../formats/kafka/generated/delete-topics-request.ts'
-import * as deleteTopicsResponse from '../../formats/kafka/generated/delete-topics-response.ts'
-import * as describeClusterRequest from '../../formats/kafka/generated/describe-cluster-request.ts'
-import * as describeClusterResponse from '../../formats/kafka/generated/describe-cluster-response.ts'
-import * as describeConfigsRequest from '../../formats/kafka/generated/describe-configs-request.ts'
-import * as describeConfigsResponse from '../../formats/kafka/generated/describe-configs-response.ts'
-import * as describeGroupsRequest from '../../formats/kafka/generated/describe-groups-request.ts'
-import * as describeGroupsResponse from '../../formats/kafka/generated/describe-groups-response.ts'
-import * as describeLogDirsRequest from '../../formats/kafka/generated/describe-log-dirs-request.ts'
-import * as describeLogDirsResponse from '../../formats/kafka/generated/describe-log-dirs-response.ts'
-import * as describeProducersRequest from '../../formats/kafka/generated/describe-producers-request.ts'
-import * as describeProducersResponse from '../../formats/kafka/generated/describe-producers-response.ts'
-import * as describeTransactionsRequest from '../../formats/kafka/generated/describe-transactions-request.ts'
-import * as describeTransactionsResponse from '../../formats/kafka/generated/describe-transactions-response.ts'
-import * as electLeadersRequest from '../../formats/kafka/generated/elect-leaders-request.ts'
-import * as electLeadersResponse from '../../formats/kafka/generated/elect-leaders-response.ts'
-import * as endTxnRequest from '../../formats/kafka/generated/end-txn-request.ts'
-import * as endTxnResponse from '../../formats/kafka/generated/end-txn-response.ts'
-import * as fetchRequest from '../../formats/kafka/generated/fetch-request.ts'
-import * as fetchResponse from '../../formats/kafka/generated/fetch-response.ts'
-import * as heartbeatRequest from '../../formats/kafka/generated/heartbeat-request.ts'
-import * as heartbeatResponse from '../../formats/kafka/generated/heartbeat-response.ts'
-import * as incrementalAlterConfigsRequest from '../../formats/kafka/generated/incremental-alter-configs-request.ts'
-import * as incrementalAlterConfigsResponse from '../../formats/kafka/generated/incremental-alter-configs-response.ts'
-import * as initProducerIdRequest from '../../formats/kafka/generated/init-producer-id-request.ts'
-import * as initProducerIdResponse from '../../formats/kafka/generated/init-producer-id-response.ts'
-import * as joinGroupRequest from '../../formats/kafka/generated/join-group-request.ts'
-import * as joinGroupResponse from '../../formats/kafka/generated/join-group-response.ts'
-import * as leaveGroupRequest from '../../formats/kafka/generated/leave-group-request.ts'
-import * as leaveGroupResponse from '../../formats/kafka/generated/leave-group-response.ts'
-import * as listConfigResourcesRequest from '../../formats/kafka/generated/list-config-resources-request.ts'
-import * as listConfigResourcesResponse from '../../formats/kafka/generated/list-config-resources-response.ts'
-import * as listGroupsRequest from '../../formats/kafka/generated/list-groups-request.ts'
-import * as listGroupsResponse from '../../formats/kafka/generated/list-groups-response.ts'
-import * as listOffsetsRequest from '../../formats/kafka/generated/list-offsets-request.ts'
-import * as listOffsetsResponse from '../../formats/kafka/generated/list-offsets-response.ts'
-import * as listPartitionReassignmentsRequest from '../../formats/kafka/generated/list-partition-reassignments-request.ts'
-import * as listPartitionReassignmentsResponse from '../../formats/kafka/generated/list-partition-reassignments-response.ts'
-import * as listTransactionsRequest from '../../formats/kafka/generated/list-transactions-request.ts'
-import * as listTransactionsResponse from '../../formats/kafka/generated/list-transactions-response.ts'
-import * as metadataRequest from '../../formats/kafka/generated/metadata-request.ts'
-import * as metadataResponse from '../../formats/kafka/generated/metadata-response.ts'
-import * as offsetCommitRequest from '../../formats/kafka/generated/offset-commit-request.ts'
-import * as offsetCommitResponse from '../../formats/kafka/generated/offset-commit-response.ts'
-import * as offsetDeleteRequest from '../../formats/kafka/generated/offset-delete-request.ts'
-import * as offsetDeleteResponse from '../../formats/kafka/generated/offset-delete-response.ts'
-import * as offsetFetchRequest from '../../formats/kafka/generated/offset-fetch-request.ts'
-import * as offsetFetchResponse from '../../formats/kafka/generated/offset-fetch-response.ts'
-import * as offsetForLeaderEpochRequest from '../../formats/kafka/generated/offset-for-leader-epoch-request.ts'
-import * as offsetForLeaderEpochResponse from '../../formats/kafka/generated/offset-for-leader-epoch-response.ts'
-import * as produceRequest from '../../formats/kafka/generated/produce-request.ts'
-import * as produceResponse from '../../formats/kafka/generated/produce-response.ts'
-import * as syncGroupRequest from '../../formats/kafka/generated/sync-group-request.ts'
-import * as syncGroupResponse from '../../formats/kafka/generated/sync-group-response.ts'
+import type {Call} from '../client/connection.ts'
+import * as addOffsetsToTxnRequest from '../formats/kafka/generated/add-offsets-to-txn-request.ts'
+import * as addOffsetsToTxnResponse from '../formats/kafka/generated/add-offsets-to-txn-response.ts'
+import * as addPartitionsToTxnRequest from '../formats/kafka/generated/add-partitions-to-txn-request.ts'
+import * as addPartitionsToTxnResponse from '../formats/kafka/generated/add-partitions-to-txn-response.ts'
+import * as alterClientQuotasRequest from '../formats/kafka/generated/alter-client-quotas-request.ts'
+import * as alterClientQuotasResponse from '../formats/kafka/generated/alter-client-quotas-response.ts'
+import * as alterConfigsRequest from '../formats/kafka/generated/alter-configs-request.ts'
+import * as alterConfigsResponse from '../formats/kafka/generated/alter-configs-response.ts'
+import * as alterPartitionReassignmentsRequest from '../formats/kafka/generated/alter-partition-reassignments-request.ts'
+import * as alterPartitionReassignmentsResponse from '../formats/kafka/generated/alter-partition-reassignments-response.ts'
+import * as alterUserScramCredentialsRequest from '../formats/kafka/generated/alter-user-scram-credentials-request.ts'
+import * as alterUserScramCredentialsResponse from '../formats/kafka/generated/alter-user-scram-credentials-response.ts'
+import * as consumerGroupDescribeRequest from '../formats/kafka/generated/consumer-group-describe-request.ts'
+import * as consumerGroupDescribeResponse from '../formats/kafka/generated/consumer-group-describe-response.ts'
+import * as consumerGroupHeartbeatRequest from '../formats/kafka/generated/consumer-group-heartbeat-request.ts'
+import * as consumerGroupHeartbeatResponse from '../formats/kafka/generated/consumer-group-heartbeat-response.ts'
+import * as createAclsRequest from '../formats/kafka/generated/create-acls-request.ts'
+import * as createAclsResponse from '../formats/kafka/generated/create-acls-response.ts'
+import * as createPartitionsRequest from '../formats/kafka/generated/create-partitions-request.ts'
+import * as createPartitionsResponse from '../formats/kafka/generated/create-partitions-response.ts'
+import * as createTopicsRequest from '../formats/kafka/generated/create-topics-request.ts'
+import * as createTopicsResponse from '../formats/kafka/generated/create-topics-response.ts'
+import * as deleteAclsRequest from '../formats/kafka/generated/delete-acls-request.ts'
+import * as deleteAclsResponse from '../formats/kafka/generated/delete-acls-response.ts'
+import * as deleteGroupsRequest from '../formats/kafka/generated/delete-groups-request.ts'
+import * as deleteGroupsResponse from '../formats/kafka/generated/delete-groups-response.ts'
+import * as deleteRecordsRequest from '../formats/kafka/generated/delete-records-request.ts'
+import * as deleteRecordsResponse from '../formats/kafka/generated/delete-records-response.ts'
+import * as deleteTopicsRequest from '../formats/kafka/generated/delete-topics-request.ts'
+import * as deleteTopicsResponse from '../formats/kafka/generated/delete-topics-response.ts'
+import * as describeAclsRequest from '../formats/kafka/generated/describe-acls-request.ts'
+import * as describeAclsResponse from '../formats/kafka/generated/describe-acls-response.ts'
+import * as describeClientQuotasRequest from '../formats/kafka/generated/describe-client-quotas-request.ts'
+import * as describeClientQuotasResponse from '../formats/kafka/generated/describe-client-quotas-response.ts'
+import * as describeClusterRequest from '../formats/kafka/generated/describe-cluster-request.ts'
+import * as describeClusterResponse from '../formats/kafka/generated/describe-cluster-response.ts'
+import * as describeConfigsRequest from '../formats/kafka/generated/describe-configs-request.ts'
+import * as describeConfigsResponse from '../formats/kafka/generated/describe-configs-response.ts'
+import * as describeGroupsRequest from '../formats/kafka/generated/describe-groups-request.ts'
+import * as describeGroupsResponse from '../formats/kafka/generated/describe-groups-response.ts'
+import * as describeLogDirsRequest from '../formats/kafka/generated/describe-log-dirs-request.ts'
+import * as describeLogDirsResponse from '../formats/kafka/generated/describe-log-dirs-response.ts'
+import * as describeProducersRequest from '../formats/kafka/generated/describe-producers-request.ts'
+import * as describeProducersResponse from '../formats/kafka/generated/describe-producers-response.ts'
+import * as describeTopicPartitionsRequest from '../formats/kafka/generated/describe-topic-partitions-request.ts'
+import * as describeTopicPartitionsResponse from '../formats/kafka/generated/describe-topic-partitions-response.ts'
+import * as describeTransactionsRequest from '../formats/kafka/generated/describe-transactions-request.ts'
+import * as describeTransactionsResponse from '../formats/kafka/generated/describe-transactions-response.ts'
+import * as describeUserScramCredentialsRequest from '../formats/kafka/generated/describe-user-scram-credentials-request.ts'
+import * as describeUserScramCredentialsResponse from '../formats/kafka/generated/describe-user-scram-credentials-response.ts'
+import * as electLeadersRequest from '../formats/kafka/generated/elect-leaders-request.ts'
+import * as electLeadersResponse from '../formats/kafka/generated/elect-leaders-response.ts'
+import * as endTxnRequest from '../formats/kafka/generated/end-txn-request.ts'
+import * as endTxnResponse from '../formats/kafka/generated/end-txn-response.ts'
+import * as fetchRequest from '../formats/kafka/generated/fetch-request.ts'
+import * as fetchResponse from '../formats/kafka/generated/fetch-response.ts'
+import * as heartbeatRequest from '../formats/kafka/generated/heartbeat-request.ts'
+import * as heartbeatResponse from '../formats/kafka/generated/heartbeat-response.ts'
+import * as incrementalAlterConfigsRequest from '../formats/kafka/generated/incremental-alter-configs-request.ts'
+import * as incrementalAlterConfigsResponse from '../formats/kafka/generated/incremental-alter-configs-response.ts'
+import * as initProducerIdRequest from '../formats/kafka/generated/init-producer-id-request.ts'
+import * as initProducerIdResponse from '../formats/kafka/generated/init-producer-id-response.ts'
+import * as joinGroupRequest from '../formats/kafka/generated/join-group-request.ts'
+import * as joinGroupResponse from '../formats/kafka/generated/join-group-response.ts'
+import * as leaveGroupRequest from '../formats/kafka/generated/leave-group-request.ts'
+import * as leaveGroupResponse from '../formats/kafka/generated/leave-group-response.ts'
+import * as listConfigResourcesRequest from '../formats/kafka/generated/list-config-resources-request.ts'
+import * as listConfigResourcesResponse from '../formats/kafka/generated/list-config-resources-response.ts'
+import * as listGroupsRequest from '../formats/kafka/generated/list-groups-request.ts'
+import * as listGroupsResponse from '../formats/kafka/generated/list-groups-response.ts'
+import * as listOffsetsRequest from '../formats/kafka/generated/list-offsets-request.ts'
+import * as listOffsetsResponse from '../formats/kafka/generated/list-offsets-response.ts'
+import * as listPartitionReassignmentsRequest from '../formats/kafka/generated/list-partition-reassignments-request.ts'
+import * as listPartitionReassignmentsResponse from '../formats/kafka/generated/list-partition-reassignments-response.ts'
+import * as listTransactionsRequest from '../formats/kafka/generated/list-transactions-request.ts'
+import * as listTransactionsResponse from '../formats/kafka/generated/list-transactions-response.ts'
+import * as metadataRequest from '../formats/kafka/generated/metadata-request.ts'
+import * as metadataResponse from '../formats/kafka/generated/metadata-response.ts'
+import * as offsetCommitRequest from '../formats/kafka/generated/offset-commit-request.ts'
+import * as offsetCommitResponse from '../formats/kafka/generated/offset-commit-response.ts'
+import * as offsetDeleteRequest from '../formats/kafka/generated/offset-delete-request.ts'
+import * as offsetDeleteResponse from '../formats/kafka/generated/offset-delete-response.ts'
+import * as offsetFetchRequest from '../formats/kafka/generated/offset-fetch-request.ts'
+import * as offsetFetchResponse from '../formats/kafka/generated/offset-fetch-response.ts'
+import * as offsetForLeaderEpochRequest from '../formats/kafka/generated/offset-for-leader-epoch-request.ts'
+import * as offsetForLeaderEpochResponse from '../formats/kafka/generated/offset-for-leader-epoch-response.ts'
+import * as produceRequest from '../formats/kafka/generated/produce-request.ts'
+import * as produceResponse from '../formats/kafka/generated/produce-response.ts'
+import * as syncGroupRequest from '../formats/kafka/generated/sync-group-request.ts'
+import * as syncGroupResponse from '../formats/kafka/generated/sync-group-response.ts'
+import * as txnOffsetCommitRequest from '../formats/kafka/generated/txn-offset-commit-request.ts'
+import * as txnOffsetCommitResponse from '../formats/kafka/generated/txn-offset-commit-response.ts'
 
 /** A request that the visitor sends. */
 export interface Named<Q, P> extends Call<Q, P> {
@@ -333,5 +353,75 @@ export const CALLS = {
     flexible: listTransactionsRequest.listTransactionsRequestFlexible,
     write: listTransactionsRequest.writeListTransactionsRequest,
     read: listTransactionsResponse.readListTransactionsResponse,
+  }),
+  AlterClientQuotas: named('AlterClientQuotas', {
+    key: 49,
+    version: 1,
+    flexible: alterClientQuotasRequest.alterClientQuotasRequestFlexible,
+    write: alterClientQuotasRequest.writeAlterClientQuotasRequest,
+    read: alterClientQuotasResponse.readAlterClientQuotasResponse,
+  }),
+  DescribeClientQuotas: named('DescribeClientQuotas', {
+    key: 48,
+    version: 1,
+    flexible: describeClientQuotasRequest.describeClientQuotasRequestFlexible,
+    write: describeClientQuotasRequest.writeDescribeClientQuotasRequest,
+    read: describeClientQuotasResponse.readDescribeClientQuotasResponse,
+  }),
+  AlterUserScramCredentials: named('AlterUserScramCredentials', {
+    key: 51,
+    version: 0,
+    flexible: alterUserScramCredentialsRequest.alterUserScramCredentialsRequestFlexible,
+    write: alterUserScramCredentialsRequest.writeAlterUserScramCredentialsRequest,
+    read: alterUserScramCredentialsResponse.readAlterUserScramCredentialsResponse,
+  }),
+  DescribeUserScramCredentials: named('DescribeUserScramCredentials', {
+    key: 50,
+    version: 0,
+    flexible: describeUserScramCredentialsRequest.describeUserScramCredentialsRequestFlexible,
+    write: describeUserScramCredentialsRequest.writeDescribeUserScramCredentialsRequest,
+    read: describeUserScramCredentialsResponse.readDescribeUserScramCredentialsResponse,
+  }),
+  CreateAcls: named('CreateAcls', {
+    key: 30,
+    version: 3,
+    flexible: createAclsRequest.createAclsRequestFlexible,
+    write: createAclsRequest.writeCreateAclsRequest,
+    read: createAclsResponse.readCreateAclsResponse,
+  }),
+  DescribeAcls: named('DescribeAcls', {
+    key: 29,
+    version: 3,
+    flexible: describeAclsRequest.describeAclsRequestFlexible,
+    write: describeAclsRequest.writeDescribeAclsRequest,
+    read: describeAclsResponse.readDescribeAclsResponse,
+  }),
+  DeleteAcls: named('DeleteAcls', {
+    key: 31,
+    version: 3,
+    flexible: deleteAclsRequest.deleteAclsRequestFlexible,
+    write: deleteAclsRequest.writeDeleteAclsRequest,
+    read: deleteAclsResponse.readDeleteAclsResponse,
+  }),
+  DescribeTopicPartitions: named('DescribeTopicPartitions', {
+    key: 75,
+    version: 0,
+    flexible: describeTopicPartitionsRequest.describeTopicPartitionsRequestFlexible,
+    write: describeTopicPartitionsRequest.writeDescribeTopicPartitionsRequest,
+    read: describeTopicPartitionsResponse.readDescribeTopicPartitionsResponse,
+  }),
+  AddOffsetsToTxn: named('AddOffsetsToTxn', {
+    key: 25,
+    version: 3,
+    flexible: addOffsetsToTxnRequest.addOffsetsToTxnRequestFlexible,
+    write: addOffsetsToTxnRequest.writeAddOffsetsToTxnRequest,
+    read: addOffsetsToTxnResponse.readAddOffsetsToTxnResponse,
+  }),
+  TxnOffsetCommit: named('TxnOffsetCommit', {
+    key: 28,
+    version: 3,
+    flexible: txnOffsetCommitRequest.txnOffsetCommitRequestFlexible,
+    write: txnOffsetCommitRequest.writeTxnOffsetCommitRequest,
+    read: txnOffsetCommitResponse.readTxnOffsetCommitResponse,
   }),
 }

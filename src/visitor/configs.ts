@@ -1,4 +1,4 @@
-import {KafkaError} from '../../formats/kafka/errors.ts'
+import {KafkaError} from '../formats/kafka/errors.ts'
 import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {RETENTION_MS} from './topics.ts'

@@ -1,37 +1,30 @@
-import type {NodeId} from '../../base/ids.ts'
-import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
-import {type Coordinator, findCoordinator} from '../../client/coordinator.ts'
-import {KafkaError} from '../../formats/kafka/errors.ts'
+import type {NodeId} from '../base/ids.ts'
+import type {KafkaConnection} from '../client/connection.ts'
+import type {Coordinator} from '../client/coordinator.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {
   askCoordinator,
   type Consumer,
-  type Meeting,
+  type KnownGroup,
   NewConsumer,
   partitionsIn,
   partitionsOf,
   SESSION_MS,
 } from './consumer.ts'
+import {coordinatorOf} from './coordinator.ts'
 import type {Nodes} from './visited.ts'
 
 const GROUP_CONFIGS = 32
 const POLL_EVERY_MS = 20
 /** A rebalance is a few rounds of heartbeats, and each of them may be a write. */
 const BALANCED_MS = 2_000
-const NEXT_COORDINATOR_MS = 1_500
-/** What a node says until it has become the coordinator, and has read what the one before has written. */
-const NOT_YET: readonly number[] = [
-  KafkaError.NOT_COORDINATOR,
-  KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
-  KafkaError.COORDINATOR_NOT_AVAILABLE,
-]
 
 /**
- * A consumer group of the visitor's own, of whose members he knows what each one reads. Two things have to hold
+ * A consumer group of the visitor's own, of whose members it knows what each one reads. Two things have to hold
  * whatever they do: no partition is ever read by two of them, and soon each has its fair share.
  */
-export class VisitedGroup implements Meeting {
+export class VisitedGroup implements KnownGroup {
   readonly asker: Asker
   readonly groupId: string
   readonly topics = new Map<string, {id: string; partitions: number}>()
@@ -49,11 +42,11 @@ export class VisitedGroup implements Meeting {
 
   static async of(asker: Asker, topics: readonly string[], assignor: string | null): Promise<VisitedGroup> {
     const groupId = `readers-of-${topics[0]}`
-    const configs = [{name: 'consumer.session.timeout.ms', configOperation: 0, value: `${SESSION_MS}`}]
+    const configs = [{name: 'consumer.session.timeout.ms', configOperation: 0, value: `${asker.timeout(SESSION_MS)}`}]
     const resources = [{resourceType: GROUP_CONFIGS, resourceName: groupId, configs}]
     const {responses} = await asker.ask(CALLS.IncrementalAlterConfigs, {resources})
     asker.same('the session timeout of a group is set', responses[0]?.errorCode, 0)
-    const group = new VisitedGroup(asker, groupId, assignor, await servingCoordinator(asker, groupId))
+    const group = new VisitedGroup(asker, groupId, assignor, await coordinatorOf(asker, 'group', groupId))
     const found = await asker.ask(CALLS.Metadata, {topics: topics.map(name => ({name}))})
     for (const [n, {partitions, topicId}] of found.topics.entries())
       group.topics.set(topics[n], {id: topicId, partitions: partitions.length})
@@ -85,21 +78,25 @@ export class VisitedGroup implements Meeting {
 
   async #poll(member: Consumer): Promise<boolean> {
     const hasChanged = await member.poll()
+    this.readsAlone(member)
+    return hasChanged
+  }
+
+  /** Wrong if another member reads one of its partitions. */
+  readsAlone(member: Consumer): void {
     for (const other of this.members) {
       const shared = other === member ? undefined : [...member.reads].find(partition => other.reads.has(partition))
-      if (shared) throw new Wrong(`${member.id} is given ${shared}, which ${other.id} still reads`)
+      if (shared) throw new Wrong(`${shared} is read by both ${member.id} and ${other.id}`)
     }
-    return hasChanged
   }
 
   /** Members go on until each has its share, and the coordinator says the same. `moreMs`: a timeout has to pass. */
   async balance(after: string, moreMs = 0): Promise<void> {
-    const {clock} = this.asker.kafka
-    const untilMs = clock.monotonicMs() + BALANCED_MS + moreMs
+    const isOver = this.asker.deadline(BALANCED_MS + moreMs)
     for (;;) {
       const wrong = (await this.round()) ? 'the members do not come to rest' : await this.#whyUnbalanced()
       if (wrong === undefined) return
-      if (clock.monotonicMs() > untilMs) throw new Wrong(`after ${after}: ${wrong}`)
+      if (isOver()) throw new Wrong(`after ${after}: ${wrong}`)
       await this.asker.kafka.pause(moreMs > 0 ? 5 * POLL_EVERY_MS : POLL_EVERY_MS)
     }
   }
@@ -108,7 +105,7 @@ export class VisitedGroup implements Meeting {
     const read = this.members.flatMap(member => [...member.reads]).sort()
     const wanted = partitionsOf(this, [...new Set(this.members.flatMap(member => member.topics))]).sort()
     if (read.join() !== wanted.join()) return `the members read ${read.join(' ')}, and want ${wanted.join(' ')}`
-    const [said, right] = [await this.#described(), this.#known()].map(all => ['Stable', ...all].join('; '))
+    const [said, right] = [await this.#described(), ['Stable', ...this.#known()]].map(all => all.join('; '))
     if (said !== right) return `the coordinator knows ${said}; right is ${right}`
     return this.members.flatMap(one => this.members.flatMap(other => this.#unfair(one, other) ?? []))[0]
   }
@@ -135,23 +132,22 @@ export class VisitedGroup implements Meeting {
     return this.members.map(m => memberInWords(m.id, m.instanceId, epochOf(m), m.reads)).sort()
   }
 
-  /** A group that is not stable begins with its state. */
+  /** The state of the group, then its members. */
   async #described(): Promise<string[]> {
-    const unstable = (state: string): string[] => (state === 'Stable' ? [] : [state])
     if (this.#isClassic) {
       const [{groupState, members}] = (await askCoordinator(this, CALLS.DescribeGroups, {groups: [this.groupId]}))
         .groups
       const each = members.map(m =>
         memberInWords(m.memberId, m.groupInstanceId, undefined, partitionsIn(m.memberAssignment)),
       )
-      return [...unstable(groupState), ...each.sort()]
+      return [groupState, ...each.sort()]
     }
     const {groupState, members} = await this.describe()
     const each = members.map(({assignment, instanceId, memberEpoch, memberId}) => {
       const reads = assignment.topicPartitions.flatMap(t => t.partitions.map(p => `${t.topicName}/${p}`))
       return memberInWords(memberId, instanceId, memberEpoch, reads)
     })
-    return [...unstable(groupState), ...each.sort()]
+    return [groupState, ...each.sort()]
   }
 
   /** What the coordinator says of a group with the new protocol. */
@@ -167,8 +163,8 @@ export class VisitedGroup implements Meeting {
     const {replicas} = await this.asker.partition('__consumer_offsets', 0)
     if (replicas.length < 3) return undefined
     const {node} = this.#coordinator
-    nodes.kill(node)
-    this.#coordinator = await servingCoordinator(this.asker, this.groupId)
+    await nodes.kill(node)
+    this.#coordinator = await coordinatorOf(this.asker, 'group', this.groupId)
     return node
   }
 }
@@ -176,19 +172,4 @@ export class VisitedGroup implements Meeting {
 function memberInWords(id: string, instanceId: string | null, epoch: number | undefined, reads: Iterable<string>) {
   const of = [instanceId === null ? [] : `instance ${instanceId}`, epoch === undefined ? [] : `epoch ${epoch}`].flat()
   return `${[id, ...of].join(', ')}: ${[...reads].sort().join(' ')}`
-}
-
-async function servingCoordinator(asker: Asker, groupId: string): Promise<Coordinator> {
-  const {clock} = asker.kafka
-  for (const untilMs = clock.monotonicMs() + NEXT_COORDINATOR_MS; clock.monotonicMs() < untilMs; ) {
-    try {
-      const found = await findCoordinator(asker.kafka, 'group', groupId, NEXT_COORDINATOR_MS)
-      const answer = await found?.connection.ask(CALLS.DescribeGroups, {groups: [groupId]}, NEXT_COORDINATOR_MS)
-      if (found && answer && !NOT_YET.includes(answer.groups[0].errorCode)) return found
-    } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
-    }
-    await asker.kafka.pause(POLL_EVERY_MS)
-  }
-  throw new Wrong(`no coordinator of ${groupId} for ${NEXT_COORDINATOR_MS} ms`)
 }

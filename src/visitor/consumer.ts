@@ -1,6 +1,6 @@
-import type {KafkaConnection} from '../../client/connection.ts'
-import {KafkaError} from '../../formats/kafka/errors.ts'
-import {WireReader, WireWriter} from '../../formats/kafka/wire.ts'
+import type {KafkaConnection} from '../client/connection.ts'
+import {KafkaError} from '../formats/kafka/errors.ts'
+import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS, type Named} from './calls.ts'
 
@@ -11,8 +11,8 @@ export const REBALANCE_MS = 1_000
 /** A change of a group is committed, and a coordinator may have to wait for a metadata leader first. */
 const ANSWERED_MS = 1_000
 
-/** Where the members of one group meet. */
-export interface Meeting {
+/** What a member knows of its group. */
+export interface KnownGroup {
   readonly asker: Asker
   readonly groupId: string
   readonly coordinator: KafkaConnection
@@ -21,7 +21,10 @@ export interface Meeting {
 }
 
 /** A member of a consumer group, as its client library keeps it. Partitions are named `topic/0`. */
-export interface Consumer {
+export type Consumer = NewConsumer | ClassicConsumer
+
+/** What the members of both protocols have. */
+interface Member {
   readonly id: string
   readonly instanceId: string | null
   /** Its generation, in the classic protocol. */
@@ -34,11 +37,11 @@ export interface Consumer {
   leave(): Promise<void>
 }
 
-export function askCoordinator<Q, P>(at: Meeting, call: Named<Q, P>, request: Q): Promise<P> {
+export function askCoordinator<Q, P>(at: KnownGroup, call: Named<Q, P>, request: Q): Promise<P> {
   return at.asker.ask(call, request, at.coordinator, ANSWERED_MS)
 }
 
-export function partitionsOf({topics}: Meeting, names: readonly string[]): string[] {
+export function partitionsOf({topics}: KnownGroup, names: readonly string[]): string[] {
   return names.flatMap(name => Array.from({length: topics.get(name)?.partitions ?? 0}, (_, p) => `${name}/${p}`))
 }
 
@@ -62,8 +65,8 @@ export interface NewConsumerOptions {
 }
 
 /** A member with the protocol of KIP-848: it says only what has changed, unless it has missed an answer. */
-export class NewConsumer implements Consumer {
-  readonly #at: Meeting
+export class NewConsumer implements Member {
+  readonly #at: KnownGroup
   readonly options: NewConsumerOptions
   readonly id: string
   readonly instanceId: string | null
@@ -75,7 +78,7 @@ export class NewConsumer implements Consumer {
   /** An answer that it missed had a later epoch, and took partitions from it. */
   #isOutdated = false
 
-  constructor(at: Meeting, options: NewConsumerOptions) {
+  constructor(at: KnownGroup, options: NewConsumerOptions) {
     this.#at = at
     this.options = options
     this.id = options.id
@@ -124,13 +127,13 @@ export class NewConsumer implements Consumer {
 
   /** Sends its next heartbeat, or one that differs from it, and does not act on the answer. */
   beat(differs: object = {}) {
-    const {groupId, topics} = this.#at
+    const {asker, groupId, topics} = this.#at
     const {assignor, byPattern} = this.options
     const who = {groupId, memberId: this.id, memberEpoch: this.epoch, instanceId: this.instanceId}
     const topicPartitions = byTopic(this.reads).map(t => ({topicId: topics.get(t.topic)?.id, partitions: t.partitions}))
     const wants = byPattern ? {subscribedTopicRegex: this.topics.join('|')} : {subscribedTopicNames: [...this.topics]}
     const says = {
-      all: {...wants, topicPartitions, rebalanceTimeoutMs: REBALANCE_MS, serverAssignor: assignor},
+      all: {...wants, topicPartitions, rebalanceTimeoutMs: asker.timeout(REBALANCE_MS), serverAssignor: assignor},
       'what it reads': {topicPartitions},
       nothing: {},
     }
@@ -159,8 +162,8 @@ export interface ClassicConsumerOptions {
 }
 
 /** A member with the classic protocol. Where it is made the leader it is alone, and assigns everything to itself. */
-export class ClassicConsumer implements Consumer {
-  readonly #at: Meeting
+export class ClassicConsumer implements Member {
+  readonly #at: KnownGroup
   readonly options: ClassicConsumerOptions
   readonly instanceId: string | null
   id = ''
@@ -169,7 +172,7 @@ export class ClassicConsumer implements Consumer {
   reads: ReadonlySet<string> = new Set()
   #mustJoin = true
 
-  constructor(at: Meeting, options: ClassicConsumerOptions) {
+  constructor(at: KnownGroup, options: ClassicConsumerOptions) {
     this.#at = at
     this.options = options
     this.instanceId = options.instanceId
@@ -214,12 +217,13 @@ export class ClassicConsumer implements Consumer {
 
   /** True: it is the leader. */
   async #join(): Promise<boolean> {
-    const times = {sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: REBALANCE_MS}
+    const {asker} = this.#at
+    const times = {sessionTimeoutMs: asker.timeout(SESSION_MS), rebalanceTimeoutMs: asker.timeout(REBALANCE_MS)}
     const protocols = [{name: 'range', metadata: subscriptionOf(this.topics, this.reads)}]
     const request = {...this.#who, ...times, protocolType: 'consumer', protocols}
     const {errorCode, generationId, leader, memberId} = await askCoordinator(this.#at, CALLS.JoinGroup, request)
     const right = this.id === '' && this.instanceId === null ? KafkaError.MEMBER_ID_REQUIRED : 0
-    this.#at.asker.same(`a classic member joins as "${this.id}"`, errorCode, right)
+    asker.same(`a classic member joins as "${this.id}"`, errorCode, right)
     this.id = memberId
     if (errorCode) return this.#join()
     if (generationId < this.epoch) throw new Wrong(`${this.id} had generation ${this.epoch}, then ${generationId}`)

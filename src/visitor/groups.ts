@@ -1,10 +1,9 @@
-import type {KafkaConnection} from '../../client/connection.ts'
-import {findCoordinator} from '../../client/coordinator.ts'
-import {KafkaError} from '../../formats/kafka/errors.ts'
+import type {KafkaConnection} from '../client/connection.ts'
+import {KafkaError} from '../formats/kafka/errors.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {coordinatorOf} from './coordinator.ts'
 
-const GROUP = 'visitors'
 const SESSION_MS = 1_000
 /** A first member waits for others, and each generation is committed. */
 const JOINED_MS = 500
@@ -14,8 +13,9 @@ const ASSIGNMENT = new Uint8Array([7])
 
 /** Two members of a new consumer group, who commit offsets and leave; then the group is deleted. */
 export async function belong(asker: Asker, topic: string): Promise<void> {
-  const coordinator = await coordinatorOf(asker, 'group', GROUP)
-  const visitors = new Visitors(asker, coordinator)
+  const groupId = `members-of-${topic}`
+  const coordinator = (await coordinatorOf(asker, 'group', groupId)).connection
+  const calls = new GroupCalls(asker, groupId, coordinator)
   for (const [sessionTimeoutMs, right] of [
     [99, KafkaError.INVALID_SESSION_TIMEOUT],
     [1_800_001, KafkaError.INVALID_SESSION_TIMEOUT],
@@ -23,36 +23,34 @@ export async function belong(asker: Asker, topic: string): Promise<void> {
     [100, KafkaError.INCONSISTENT_GROUP_PROTOCOL],
     [1_800_000, KafkaError.INCONSISTENT_GROUP_PROTOCOL],
   ]) {
-    const {errorCode} = await visitors.join('', {sessionTimeoutMs, protocols: []})
+    const {errorCode} = await calls.join('', {sessionTimeoutMs, protocols: []})
     asker.same(`a session of ${sessionTimeoutMs} ms`, errorCode, right)
   }
-  const nobody = await visitors.join('')
+  const nobody = await calls.join('')
   asker.same('a member without an id', nobody.errorCode, KafkaError.MEMBER_ID_REQUIRED)
-  const alone = await visitors.join(nobody.memberId)
+  const alone = await calls.join(nobody.memberId)
   asker.same('the first generation', [alone.errorCode, alone.generationId, alone.leader], [0, 1, alone.memberId])
   const one = {memberId: alone.memberId, generationId: 1}
-  asker.same('the first assignment', await visitors.sync(one, [alone.memberId]), [0, [...ASSIGNMENT]])
-  asker.same('the group', await visitors.described(), ['Stable', [alone.memberId]])
-  asker.same('its members want to stay', await visitors.delete(), KafkaError.NON_EMPTY_GROUP)
-  asker.same('a heartbeat', await visitors.beat(one), 0)
+  asker.same('the first assignment', await calls.sync(one, [alone.memberId]), [0, [...ASSIGNMENT]])
+  asker.same('the group', await calls.described(), ['Stable', [alone.memberId]])
+  asker.same('its members want to stay', await calls.delete(), KafkaError.NON_EMPTY_GROUP)
+  asker.same('a heartbeat', await calls.beat(one), 0)
   const wrong = {...one, generationId: 2}
-  asker.same('a heartbeat of no generation', await visitors.beat(wrong), KafkaError.ILLEGAL_GENERATION)
-  asker.same('a commit of no generation', await visitors.commit(wrong, topic, 9), KafkaError.ILLEGAL_GENERATION)
-  asker.same('a commit', await visitors.commit(one, topic, 5, 'm'.repeat(4_096)), 0)
-  const tooLong = await visitors.commit(one, topic, 9, 'm'.repeat(4_097))
+  asker.same('a heartbeat of no generation', await calls.beat(wrong), KafkaError.ILLEGAL_GENERATION)
+  asker.same('a commit of no generation', await calls.commit(wrong, topic, 9), KafkaError.ILLEGAL_GENERATION)
+  asker.same('a commit', await calls.commit(one, topic, 5, 'm'.repeat(4_096)), 0)
+  const tooLong = await calls.commit(one, topic, 9, 'm'.repeat(4_097))
   asker.same('a commit with too much beside it', tooLong, KafkaError.OFFSET_METADATA_TOO_LARGE)
   const outsider = {memberId: '', generationId: -1}
-  asker.same('a commit of an outsider', await visitors.commit(outsider, topic, 9), KafkaError.UNKNOWN_MEMBER_ID)
-  asker.same('what is committed', await visitors.committed(topic), 5)
+  asker.same('a commit of an outsider', await calls.commit(outsider, topic, 9), KafkaError.UNKNOWN_MEMBER_ID)
+  asker.same('what is committed', await committedOffset(asker, groupId, topic), 'at 5')
 
-  const {memberId} = await visitors.join('')
-  const beside = asker.beside ?? asker
-  const other = new Visitors(beside, await coordinatorOf(beside, 'group', GROUP))
+  const {memberId} = await calls.join('')
+  const other = new GroupCalls(asker.beside, groupId, (await coordinatorOf(asker.beside, 'group', groupId)).connection)
   const second = other.join(memberId)
   second.catch(() => undefined)
-  await asker.kafka.pause(50)
-  asker.same('a heartbeat while another joins', await visitors.beat(one), KafkaError.REBALANCE_IN_PROGRESS)
-  const [both, joined] = [await visitors.join(alone.memberId), await second]
+  await asker.soon('a heartbeat while another joins', () => calls.beat(one), KafkaError.REBALANCE_IN_PROGRESS)
+  const [both, joined] = [await calls.join(alone.memberId), await second]
   asker.same('the second generation', [both.generationId, joined.generationId, both.members.length], [2, 2, 2])
   const [leads, follows] = [
     {memberId: alone.memberId, generationId: 2},
@@ -60,29 +58,30 @@ export async function belong(asker: Asker, topic: string): Promise<void> {
   ]
   const follower = other.sync(follows, [])
   follower.catch(() => undefined)
-  asker.same('the leader assigns', await visitors.sync(leads, [alone.memberId, memberId]), [0, [...ASSIGNMENT]])
+  asker.same('the leader assigns', await calls.sync(leads, [alone.memberId, memberId]), [0, [...ASSIGNMENT]])
   asker.same('the other is assigned', await follower, [0, [...ASSIGNMENT]])
-  asker.same('a commit of the former generation', await visitors.commit(one, topic, 9), KafkaError.ILLEGAL_GENERATION)
-  asker.same('both leave', await visitors.leave(alone.memberId, memberId), [0, 0])
-  asker.same('who left is no member', await visitors.beat(leads), KafkaError.UNKNOWN_MEMBER_ID)
-  asker.same('the group without members', await visitors.described(), ['Empty', []])
+  asker.same('a commit of the former generation', await calls.commit(one, topic, 9), KafkaError.ILLEGAL_GENERATION)
+  asker.same('both leave', await calls.leave(alone.memberId, memberId), [0, 0])
+  asker.same('who left is no member', await calls.beat(leads), KafkaError.UNKNOWN_MEMBER_ID)
+  asker.same('the group without members', await calls.described(), ['Empty', []])
   const listed = await asker.ask(CALLS.ListGroups, {statesFilter: ['Empty']}, coordinator)
-  if (!listed.groups.some(g => g.groupId === GROUP)) throw new Wrong('an empty group is not listed')
+  if (!listed.groups.some(g => g.groupId === groupId)) throw new Wrong('an empty group is not listed')
 
-  asker.same('what is committed still', await visitors.committed(topic), 5)
-  asker.same('a commit of an outsider to an empty group', await visitors.commit(outsider, topic, 6), 0)
+  asker.same('what is committed still', await committedOffset(asker, groupId, topic), 'at 5')
+  asker.same('a commit of an outsider to an empty group', await calls.commit(outsider, topic, 6), 0)
   const places = [{name: topic, partitions: [{partitionIndex: 0}]}]
-  const forgotten = await asker.ask(CALLS.OffsetDelete, {groupId: GROUP, topics: places}, coordinator)
+  const forgotten = await asker.ask(CALLS.OffsetDelete, {groupId, topics: places}, coordinator)
   asker.same('a deleted offset', forgotten.topics[0]?.partitions[0]?.errorCode, 0)
-  asker.same('what is committed then', await visitors.committed(topic), -1)
-  asker.same('the deletion of a group', await visitors.delete(), 0)
-  asker.same('the deletion of no group', await visitors.delete(), KafkaError.GROUP_ID_NOT_FOUND)
-  await stayAway(asker, visitors, other)
+  asker.same('what is committed then', await committedOffset(asker, groupId, topic), 'at -1')
+  asker.same('the deletion of a group', await calls.delete(), 0)
+  asker.same('the deletion of no group', await calls.delete(), KafkaError.GROUP_ID_NOT_FOUND)
+  await restartAndMiss(asker, calls, other)
 }
 
 /** Two members start together. One of them, which is static, is restarted; the other misses a rebalance. */
-async function stayAway(asker: Asker, first: Visitors, second: Visitors): Promise<void> {
-  const [brief, fixed] = [{rebalanceTimeoutMs: BRIEF_MS}, {rebalanceTimeoutMs: BRIEF_MS, groupInstanceId: 'fixed'}]
+async function restartAndMiss(asker: Asker, first: GroupCalls, second: GroupCalls): Promise<void> {
+  const brief = {rebalanceTimeoutMs: asker.timeout(BRIEF_MS)}
+  const fixed = {...brief, groupInstanceId: 'fixed'}
   const {memberId} = await first.join('')
   const [dynamic, before] = await Promise.all([first.join(memberId, brief), second.join('', fixed)])
   asker.same('members that start together', [dynamic.errorCode, before.generationId], [0, dynamic.generationId])
@@ -104,18 +103,17 @@ async function stayAway(asker: Asker, first: Visitors, second: Visitors): Promis
   asker.same('the static member leaves', await second.leave(after.memberId), [0])
 }
 
-/** The first one that is asked for makes a topic. */
-export async function coordinatorOf(
+/** What a group has committed for partition 0: the error, or the offset as text. */
+export async function committedOffset(
   asker: Asker,
-  kind: 'group' | 'transactions',
-  id: string,
-): Promise<KafkaConnection> {
-  for (let tries = 0; tries < 10; tries++) {
-    const found = await findCoordinator(asker.kafka, kind, id, 2_000)
-    if (found) return found.connection
-    await asker.kafka.pause(50)
-  }
-  throw new Wrong(`no coordinator of ${kind} ${id}`)
+  groupId: string,
+  topic: string,
+  requireStable = false,
+): Promise<number | string> {
+  const {connection} = await coordinatorOf(asker, 'group', groupId)
+  const request = {groupId, topics: [{name: topic, partitionIndexes: [0]}], requireStable}
+  const [found] = (await asker.ask(CALLS.OffsetFetch, request, connection)).topics[0].partitions
+  return found.errorCode || `at ${found.committedOffset}`
 }
 
 interface Member {
@@ -123,61 +121,60 @@ interface Member {
   generationId: number
 }
 
-class Visitors {
+/** The calls of the classic protocol, over one connection to the coordinator of a group. */
+export class GroupCalls {
   readonly #asker: Asker
+  readonly #groupId: string
   readonly #coordinator: KafkaConnection
 
-  constructor(asker: Asker, coordinator: KafkaConnection) {
+  constructor(asker: Asker, groupId: string, coordinator: KafkaConnection) {
     this.#asker = asker
+    this.#groupId = groupId
     this.#coordinator = coordinator
   }
 
   join(memberId: string, more: object = {}) {
-    const times = {sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: SESSION_MS}
-    const about = {groupId: GROUP, memberId, protocolType: 'consumer', protocols: [{name: 'range'}]}
+    const sessionTimeoutMs = this.#asker.limit(SESSION_MS)
+    const times = {sessionTimeoutMs, rebalanceTimeoutMs: sessionTimeoutMs}
+    const about = {groupId: this.#groupId, memberId, protocolType: 'consumer', protocols: [{name: 'range'}]}
     return this.#asker.ask(CALLS.JoinGroup, {...times, ...about, ...more}, this.#coordinator, JOINED_MS)
   }
 
   async sync({generationId, memberId}: Member, all: readonly string[]): Promise<[error: number, assignment: number[]]> {
     const assignments = all.map(id => ({memberId: id, assignment: ASSIGNMENT}))
-    const request = {groupId: GROUP, generationId, memberId, assignments}
+    const request = {groupId: this.#groupId, generationId, memberId, assignments}
     const {assignment, errorCode} = await this.#asker.ask(CALLS.SyncGroup, request, this.#coordinator, JOINED_MS)
     return [errorCode, [...assignment]]
   }
 
   async beat({generationId, memberId}: Member, groupInstanceId: string | null = null): Promise<number> {
-    const request = {groupId: GROUP, generationId, memberId, groupInstanceId}
+    const request = {groupId: this.#groupId, generationId, memberId, groupInstanceId}
     return (await this.#asker.ask(CALLS.Heartbeat, request, this.#coordinator)).errorCode
   }
 
   async commit(
     {generationId, memberId}: Member,
     topic: string,
-    committedOffset: number,
+    offset: number,
     committedMetadata = '',
   ): Promise<number> {
-    const topics = [{name: topic, partitions: [{partitionIndex: 0, committedOffset, committedMetadata}]}]
-    const request = {groupId: GROUP, memberId, generationIdOrMemberEpoch: generationId, topics}
+    const topics = [{name: topic, partitions: [{partitionIndex: 0, committedOffset: offset, committedMetadata}]}]
+    const request = {groupId: this.#groupId, memberId, generationIdOrMemberEpoch: generationId, topics}
     return (await this.#asker.ask(CALLS.OffsetCommit, request, this.#coordinator)).topics[0].partitions[0].errorCode
   }
 
-  async committed(topic: string): Promise<number> {
-    const request = {groupId: GROUP, topics: [{name: topic, partitionIndexes: [0]}]}
-    const {topics} = await this.#asker.ask(CALLS.OffsetFetch, request, this.#coordinator)
-    return topics[0].partitions[0].committedOffset
-  }
-
   async leave(...memberIds: string[]): Promise<number[]> {
-    const request = {groupId: GROUP, members: memberIds.map(memberId => ({memberId}))}
+    const request = {groupId: this.#groupId, members: memberIds.map(memberId => ({memberId}))}
     return (await this.#asker.ask(CALLS.LeaveGroup, request, this.#coordinator)).members.map(m => m.errorCode)
   }
 
   async described(): Promise<[state: string, members: string[]]> {
-    const {groups} = await this.#asker.ask(CALLS.DescribeGroups, {groups: [GROUP]}, this.#coordinator)
+    const {groups} = await this.#asker.ask(CALLS.DescribeGroups, {groups: [this.#groupId]}, this.#coordinator)
     return [groups[0].groupState, groups[0].members.map(m => m.memberId)]
   }
 
   async delete(): Promise<number> {
-    return (await this.#asker.ask(CALLS.DeleteGroups, {groupsNames: [GROUP]}, this.#coordinator)).results[0].errorCode
+    return (await this.#asker.ask(CALLS.DeleteGroups, {groupsNames: [this.#groupId]}, this.#coordinator)).results[0]
+      .errorCode
   }
 }

@@ -1,11 +1,11 @@
-import type {NodeId} from '../../base/ids.ts'
-import {KafkaError} from '../../formats/kafka/errors.ts'
-import {oneOf} from '../streams.ts'
+import type {NodeId} from '../base/ids.ts'
+import {oneOf} from '../base/random.ts'
+import {KafkaError} from '../formats/kafka/errors.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {askCoordinator, ClassicConsumer, type Consumer, NewConsumer, REBALANCE_MS, SESSION_MS} from './consumer.ts'
 import {VisitedGroup} from './consumer-group.ts'
-import {createTopic} from './topics.ts'
+import {addPartitions, createTopic} from './topics.ts'
 import type {Visited} from './visited.ts'
 
 const MOVES = 14
@@ -15,11 +15,12 @@ const MEMBERS_MAX = 5
  * Members of both protocols come to one group and go, in an order that the seed draws, and its coordinator dies once.
  * One member with the new protocol stays all the time, so the coordinator assigns.
  */
-export async function comeAndGo(asker: Asker, visited: Visited): Promise<void> {
+export async function comeAndGo(asker: Asker, visited: Visited, assignor: 'uniform' | 'range'): Promise<void> {
   const {nodes, random, topic} = visited
   const topics = [topic, `${topic}-too`]
   await createTopic(asker, topics[1])
-  const group = await VisitedGroup.of(asker, topics, oneOf(random, [null, 'uniform', 'range']))
+  // Members that name no assignor get `uniform`.
+  const group = await VisitedGroup.of(asker, topics, assignor === 'range' ? assignor : oneOf(random, [null, assignor]))
   const moves = new Moves(group, visited)
   const first = await group.join(moves.newConsumer())
   const killedAt = MOVES / 2 + random.below(MOVES / 2)
@@ -27,19 +28,20 @@ export async function comeAndGo(asker: Asker, visited: Visited): Promise<void> {
   for (let n = 0; n < MOVES; n++) {
     const others = group.members.filter(member => member !== first)
     const isJoin = others.length === 0 || (group.members.length < MEMBERS_MAX && random.below(3) === 0)
-    const did = await (isJoin ? moves.join() : moves.of(oneOf(random, others), killed === undefined))
+    const did = await (isJoin ? moves.join() : moves.happenTo(oneOf(random, others), killed === undefined))
     // The next thing may happen in the middle of a rebalance.
     if (random.below(2) === 0) await group.round()
     if (n === killedAt) killed = await group.killCoordinator(nodes)
     if (random.below(3) > 0) await group.balance(did)
   }
+  await moves.restartStatic()
   await group.balance('all that has happened')
   await commit(group, first)
   for (const member of group.members) await member.leave()
   const {groupState, members} = await group.describe()
   asker.same('the group that all have left', [groupState, members], ['Empty', []])
   await remove(group)
-  if (killed !== undefined) nodes.start(killed)
+  if (killed !== undefined) await nodes.start(killed)
 }
 
 /** What may happen to a group. Each settles to what it was, in words. */
@@ -77,8 +79,19 @@ class Moves {
     return `${member.id} joined`
   }
 
-  /** `allRun`: no node is down. */
-  of(member: Consumer, allRun: boolean): Promise<string> {
+  /** Whatever was drawn: a static member of each protocol joins, and is restarted. */
+  async restartStatic(): Promise<void> {
+    const group = this.#group
+    const topics = [...group.topics.keys()]
+    const options = {id: 'static', instanceId: 'static-new', topics, assignor: group.assignor, byPattern: false}
+    await this.#restart(await group.join(new NewConsumer(group, options)))
+    await this.#restart(
+      await group.join(new ClassicConsumer(group, {instanceId: 'static-classic', topics, isEager: false})),
+    )
+  }
+
+  /** One of the things that may happen to a member. `allRun`: no node is down. */
+  happenTo(member: Consumer, allRun: boolean): Promise<string> {
     const moves = [() => this.#leave(member), () => this.#subscribe(member), () => this.#vanish(member)]
     if (member instanceof NewConsumer) moves.push(() => this.#loseAnswer(member))
     if (member.instanceId !== null) moves.push(() => this.#restart(member))
@@ -107,11 +120,13 @@ class Moves {
     const group = this.#group
     const {clock} = group.asker.kafka
     await group.balance(`all before ${member.id} vanishes`)
-    const goneMs = clock.monotonicMs()
+    const sessionMs = group.asker.timeout(SESSION_MS)
+    // Sessions run by the clock on the wall, also where the limits of the visitor go slower.
+    const goneMs = clock.wallMs()
     group.forget(member)
-    await group.balance(`${member.id} vanished`, SESSION_MS)
-    const tookMs = Math.round(clock.monotonicMs() - goneMs)
-    if (tookMs < SESSION_MS / 2) throw new Wrong(`${member.id} is removed after ${tookMs} ms of its session`)
+    await group.balance(`${member.id} vanished`, sessionMs)
+    const tookMs = Math.round(clock.wallMs() - goneMs)
+    if (tookMs < sessionMs / 2) throw new Wrong(`${member.id} is removed after ${tookMs} ms of its session`)
     return `${member.id} vanished`
   }
 
@@ -120,30 +135,36 @@ class Moves {
     const group = this.#group
     const {asker} = group
     await group.balance(`all before ${member.id} is restarted`)
-    const {epoch, instanceId, reads, topics} = member
+    const {epoch, instanceId, reads} = member
     group.forget(member)
-    let next: Consumer = member
-    if (member instanceof NewConsumer) {
-      const successor = new NewConsumer(group, {...member.options, topics, id: `consumer-${++this.#made}`})
-      asker.same(`a second ${instanceId}`, (await successor.beat()).errorCode, KafkaError.UNRELEASED_INSTANCE_ID)
-      await member.leave(true)
-      next = await group.join(successor)
-      asker.same(`the former ${instanceId}`, (await member.beat()).errorCode, KafkaError.FENCED_INSTANCE_ID)
-    } else if (member instanceof ClassicConsumer) {
-      next = await group.join(new ClassicConsumer(group, {...member.options, topics}))
-      asker.same(`the former ${instanceId}`, await member.beat(), KafkaError.FENCED_INSTANCE_ID)
-    }
+    const next = member instanceof NewConsumer ? await this.#succeed(member) : await this.#succeedClassic(member)
     asker.same(`the partitions of ${instanceId} after its restart`, [...next.reads].sort(), [...reads].sort())
-    asker.same(`the epoch of ${instanceId} after its restart`, next.epoch, epoch)
+    asker.same(`the epoch of ${instanceId} after its restart`, `${next.epoch}`, `${epoch}`)
     return `${instanceId} was restarted`
+  }
+
+  async #succeed(former: NewConsumer): Promise<Consumer> {
+    const group = this.#group
+    const {instanceId, options, topics} = former
+    const next = new NewConsumer(group, {...options, topics, id: `consumer-${++this.#made}`})
+    group.asker.same(`a second ${instanceId}`, (await next.beat()).errorCode, KafkaError.UNRELEASED_INSTANCE_ID)
+    await former.leave(true)
+    await group.join(next)
+    group.asker.same(`the former ${instanceId}`, (await former.beat()).errorCode, KafkaError.FENCED_INSTANCE_ID)
+    return next
+  }
+
+  async #succeedClassic(former: ClassicConsumer): Promise<Consumer> {
+    const group = this.#group
+    const next = await group.join(new ClassicConsumer(group, {...former.options, topics: former.topics}))
+    group.asker.same(`the former ${former.instanceId}`, await former.beat(), KafkaError.FENCED_INSTANCE_ID)
+    return next
   }
 
   async #addPartition(): Promise<string> {
     const {asker, topics} = this.#group
     const [name, topic] = oneOf(this.#random, [...topics])
-    const request = {topics: [{name, count: ++topic.partitions, assignments: null}], timeoutMs: 1_000}
-    const {results} = await asker.ask(CALLS.CreatePartitions, request, asker.any(), 1_000)
-    asker.same(`one more partition of ${name}`, results[0]?.errorCode, 0)
+    asker.same(`one more partition of ${name}`, await addPartitions(asker, {name, count: ++topic.partitions}), 0)
     return `${name} got another partition`
   }
 }
@@ -163,7 +184,7 @@ export async function changeProtocol(asker: Asker, {nodes, random, topic}: Visit
   await group.balance('a member with the new protocol joined')
   await commit(group, newcomer)
   await commit(group, classic)
-  await mistakeMembers(asker, newcomer, classic)
+  await beatWrongly(asker, newcomer, classic)
   let killed = random.below(2) === 0 ? await outliveCoordinator(group, nodes) : undefined
   await hang(group, await group.join(new ClassicConsumer(group, {...wants, instanceId: null, isEager: false})), classic)
   await hang(group, newcomer, classic)
@@ -172,7 +193,7 @@ export async function changeProtocol(asker: Asker, {nodes, random, topic}: Visit
   await commit(group, classic)
   await classic.leave()
   await remove(group)
-  if (killed !== undefined) nodes.start(killed)
+  if (killed !== undefined) await nodes.start(killed)
 }
 
 /** The next coordinator goes on with the same members, epochs and partitions. */
@@ -204,7 +225,7 @@ async function joinWrongly(stranger: NewConsumer, asker: Asker): Promise<void> {
     asker.same(`a first heartbeat with ${JSON.stringify(differs)}`, (await stranger.beat(differs)).errorCode, right)
 }
 
-async function mistakeMembers(asker: Asker, newcomer: NewConsumer, classic: ClassicConsumer): Promise<void> {
+async function beatWrongly(asker: Asker, newcomer: NewConsumer, classic: ClassicConsumer): Promise<void> {
   const {FENCED_MEMBER_EPOCH, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID} = KafkaError
   const ofNew = async (differs: object): Promise<number> => (await newcomer.beat(differs)).errorCode
   asker.same('an epoch that is yet to come', await ofNew({memberEpoch: newcomer.epoch + 1}), FENCED_MEMBER_EPOCH)
@@ -218,21 +239,19 @@ async function mistakeMembers(asker: Asker, newcomer: NewConsumer, classic: Clas
  * Its program hangs while `other` comes for its share, and only its heartbeats go on. It is removed after its rebalance
  * timeout, and keeps its partitions until then.
  */
-async function hang(group: VisitedGroup, member: NewConsumer | ClassicConsumer, other: Consumer): Promise<void> {
+async function hang(group: VisitedGroup, member: Consumer, other: Consumer): Promise<void> {
   const {asker} = group
-  const {clock} = asker.kafka
   other.subscribe([])
   await group.balance(`${other.id} gave up its topics`)
   other.subscribe(member.topics)
   group.forget(member)
-  const untilMs = clock.monotonicMs() + 2 * REBALANCE_MS
-  for (let n = 0; clock.monotonicMs() < untilMs; n++) {
+  const isOver = asker.deadline(2 * asker.timeout(REBALANCE_MS))
+  for (let n = 0; !isOver(); n++) {
     await group.round()
     if (n === 0) asker.same('a group in a rebalance', (await group.describe()).groupState, 'Reconciling')
     const errorCode = member instanceof NewConsumer ? (await member.beat()).errorCode : await member.beat()
     if (errorCode === KafkaError.UNKNOWN_MEMBER_ID) return group.balance(`${member.id} was removed`)
-    if (group.members.some(({reads}) => [...member.reads].some(partition => reads.has(partition))))
-      throw new Wrong(`partitions are given away while ${member.id} still reads them`)
+    group.readsAlone(member)
     await asker.kafka.pause(100)
   }
   throw new Wrong(`${member.id} hangs for twice its rebalance timeout, and is still a member`)
@@ -251,7 +270,7 @@ async function commit(group: VisitedGroup, member: Consumer): Promise<void> {
   asker.same(`a commit of ${member.id}`, await committed(member.epoch, member.epoch), 0)
   asker.same(`a commit of ${member.id} with the epoch before`, await committed(member.epoch - 1, 99), stale)
   const {topics} = await askCoordinator(group, CALLS.OffsetFetch, {groupId, topics: [{name, partitionIndexes: [0]}]})
-  asker.same(`what ${member.id} has committed`, topics[0].partitions[0].committedOffset, member.epoch)
+  asker.same(`what ${member.id} has committed`, `at ${topics[0].partitions[0].committedOffset}`, `at ${member.epoch}`)
 }
 
 async function remove(group: VisitedGroup): Promise<void> {

@@ -1,11 +1,10 @@
-import {utf8} from '../../base/bytes.ts'
-import type {KafkaConnection} from '../../client/connection.ts'
-import {KafkaError} from '../../formats/kafka/errors.ts'
-import {READ_COMMITTED} from '../../formats/kafka/isolation.ts'
-import {BATCH_HEADER_BYTES, encodeBatch, readBatchHeader} from '../../formats/record-batch.ts'
+import {utf8} from '../base/bytes.ts'
+import type {KafkaConnection} from '../client/connection.ts'
+import {KafkaError} from '../formats/kafka/errors.ts'
+import {READ_COMMITTED} from '../formats/kafka/isolation.ts'
+import {BATCH_HEADER_BYTES, encodeBatch, readBatchHeader} from '../formats/record-batch.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
-import type {Nodes} from './visited.ts'
 
 /** How long a reader waits for what is written meanwhile. */
 const WAIT_MS = 2_000
@@ -29,7 +28,7 @@ export class Log {
   /** Returns the error, or the offset of the first record as text. */
   async write(records: Uint8Array, {acks = -1, to = undefined as KafkaConnection | undefined, id = ''} = {}) {
     const topicData = [{name: this.#topic, partitionData: [{index: this.#partition, records}]}]
-    const request = {acks, timeoutMs: WAIT_MS, topicData, transactionalId: id || null}
+    const request = {acks, timeoutMs: this.#asker.limit(WAIT_MS), topicData, transactionalId: id || null}
     const {responses} = await this.#asker.ask(CALLS.Produce, request, to ?? (await this.leader()))
     const {errorCode, baseOffset} = responses[0].partitionResponses[0]
     return errorCode || `at ${baseOffset}`
@@ -43,7 +42,8 @@ export class Log {
     const about = {partition: this.#partition, fetchOffset, partitionMaxBytes: bytes, currentLeaderEpoch: epoch}
     const topics = [{topic: this.#topic, partitions: [about]}]
     const isolationLevel = committed ? READ_COMMITTED : 0
-    const request = {maxWaitMs: waitMs, minBytes: 1, maxBytes: 1 << 20, isolationLevel, sessionEpoch: -1, topics}
+    const maxWaitMs = waitMs && this.#asker.limit(waitMs)
+    const request = {maxWaitMs, minBytes: 1, maxBytes: 1 << 20, isolationLevel, sessionEpoch: -1, topics}
     const answer = await this.#asker.ask(CALLS.Fetch, request, to ?? (await this.leader()), waitMs || undefined)
     const [{abortedTransactions, errorCode, records}] = answer.responses[0].partitions
     if (errorCode) return errorCode
@@ -63,7 +63,7 @@ export class Log {
 
   async deleteBefore(offset: number): Promise<number | string> {
     const partitions = [{partitionIndex: this.#partition, offset}]
-    const request = {timeoutMs: WAIT_MS, topics: [{name: this.#topic, partitions}]}
+    const request = {timeoutMs: this.#asker.limit(WAIT_MS), topics: [{name: this.#topic, partitions}]}
     const {topics} = await this.#asker.ask(CALLS.DeleteRecords, request, await this.leader())
     const [{errorCode, lowWatermark}] = topics[0].partitions
     return errorCode || `at ${lowWatermark}`
@@ -108,15 +108,15 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
   const {epoch, leader} = await asker.partition(topic, 0)
   const others = asker.nodes.filter(n => n !== leader)
   const now = asker.kafka.clock.wallMs()
-  const waits = new Log(asker.beside ?? asker, topic, 0).read(0, {waitMs: WAIT_MS})
+  const waits = new Log(asker.beside, topic, 0).read(0, {waitMs: WAIT_MS})
   // What is wrong before may end the visit.
   waits.catch(() => undefined)
   // The reader has to be there first. An answer that comes without a record would be wrong.
   await asker.kafka.pause(30)
   asker.same('the first batch', await log.write(batchOf([now, now + 10, now + 20])), 'at 0')
-  const writtenMs = asker.kafka.clock.monotonicMs()
+  const isLate = asker.deadline(50)
   asker.same('what a reader gets that waited for it', await waits, '0')
-  if (asker.kafka.clock.monotonicMs() - writtenMs > 50) throw new Wrong('a reader that waits is told late')
+  if (isLate()) throw new Wrong('a reader that waits is told late')
   asker.same('the second batch', await log.write(batchOf([now + 30, now + 40]), {acks: 1}), 'at 3')
   asker.same('the third batch', await log.write(batchOf([now + 5])), 'at 5')
   asker.same('a batch with acks=2', await log.write(batchOf([now]), {acks: 2}), KafkaError.INVALID_REQUIRED_ACKS)
@@ -150,6 +150,8 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
     ['the end of this epoch', log.endOfEpoch(epoch), `0: ${epoch} ends at 6`],
     ['the end of a later epoch', log.endOfEpoch(epoch + 1), '0: -1 ends at -1'],
   ]
+  // The first wrong one ends the visit, and nobody waits for the others then.
+  for (const [, seen] of reads) seen.catch(() => undefined)
   for (const [what, seen, right] of reads) asker.same(what, await seen, right)
   asker.same('deletion behind the end', await log.deleteBefore(7), KafkaError.OFFSET_OUT_OF_RANGE)
   asker.same('deletion before the beginning', await log.deleteBefore(-2), KafkaError.OFFSET_OUT_OF_RANGE)
@@ -172,7 +174,7 @@ const MEDIAN_MS_MAX = 6
 /** Each write is answered at once, and so is each reader that waits for it. Now and then a disk or a link is slow. */
 export async function writePromptly(asker: Asker, topic: string): Promise<void> {
   const log = new Log(asker, topic, 0)
-  const reader = new Log(asker.beside ?? asker, topic, 0)
+  const reader = new Log(asker.beside, topic, 0)
   const to = await log.leader()
   const readsFrom = await reader.leader()
   const {clock} = asker.kafka
@@ -191,30 +193,30 @@ export async function writePromptly(asker: Asker, topic: string): Promise<void> 
   }
   for (const [what, took] of Object.entries({written, read})) {
     const median = took.sort((a, b) => a - b)[TIMED >> 1]
-    if (median > MEDIAN_MS_MAX) throw new Wrong(`records are ${what} after ${median.toFixed(1)} ms, mostly`)
+    if (median > asker.limit(MEDIAN_MS_MAX))
+      throw new Wrong(`records are ${what} after ${median.toFixed(1)} ms, mostly`)
   }
 }
 
-/** A leader whose process is dead is replaced at once, and not after an election timeout. */
-const ELECTED_MS = 1_500
-
-export async function writeWithoutLeader(asker: Asker, topic: string, nodes: Nodes): Promise<void> {
-  const {leader, replicas} = await asker.partition(topic, 0)
-  if (replicas.length < 3) return
-  const {clock} = asker.kafka
-  const killedMs = clock.monotonicMs()
-  nodes.kill(leader)
-  const [other] = replicas.filter(n => n !== leader)
-  for (let isWritten = false; !isWritten; ) {
-    if (clock.monotonicMs() - killedMs > ELECTED_MS) throw new Wrong(`no write for ${ELECTED_MS} ms without n${leader}`)
-    await asker.kafka.pause(10)
-    const {topics} = await asker.ask(CALLS.Metadata, {topics: [{name: topic}]}, asker.to(other), ELECTED_MS)
-    const next = topics[0].partitions.find(p => p.partitionIndex === 0)?.leaderId ?? -1
-    if (next < 0 || next === leader) continue
-    const done = await new Log(asker, topic, 0).write(batchOf([clock.wallMs()]), {to: asker.to(next)})
-    isWritten = typeof done === 'string'
+/** A write with acks=0 gets no answer. A broker that cannot take it says so by closing the connection. */
+export async function writeUnanswered(asker: Asker, topic: string): Promise<void> {
+  const log = new Log(asker, topic, 1)
+  const records = batchOf([asker.kafka.clock.wallMs()])
+  const request = {acks: 0, timeoutMs: 0, topicData: [{name: topic, partitionData: [{index: 1, records}]}]}
+  const {leader} = await asker.partition(topic, 1)
+  const toLeader = asker.beside.to(leader)
+  toLeader.tell(CALLS.Produce, request)
+  await asker.soon('the end after a write with acks=0', () => log.offsetOf(-1), 'at 1')
+  asker.same('a write behind it', await log.write(records, {to: toLeader}), 'at 1')
+  for (const other of asker.nodes.filter(node => node !== leader).slice(0, 1)) {
+    const toOther = asker.beside.to(other)
+    toOther.tell(CALLS.Produce, request)
+    await asker.soon(
+      'the connection is closed after acks=0 to a follower',
+      async () => toOther.lost !== undefined,
+      true,
+    )
   }
-  nodes.start(leader)
 }
 
 /** To a topic whose batches may have 300 bytes. */

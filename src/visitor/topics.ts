@@ -1,4 +1,4 @@
-import {KafkaError} from '../../formats/kafka/errors.ts'
+import {KafkaError} from '../formats/kafka/errors.ts'
 import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
 
@@ -14,7 +14,12 @@ export async function createTopic(asker: Asker, topic: string, moreConfigs?: Rec
   const values = {'retention.ms': RETENTION_MS, ...moreConfigs}
   const configs = Object.entries(values).map(([name, value]) => ({name, value: String(value)}))
   const topics = [{name: topic, numPartitions: 3, replicationFactor: replicas, configs}]
-  const made = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs: CREATED_MS}, asker.any(), CREATED_MS)
+  const made = await asker.ask(
+    CALLS.CreateTopics,
+    {topics, timeoutMs: asker.limit(CREATED_MS)},
+    asker.any(),
+    CREATED_MS,
+  )
   const [{errorCode, numPartitions, replicationFactor, topicId}] = made.topics
   asker.same(`creation of ${topic}`, [errorCode, numPartitions, replicationFactor], [0, 3, replicas])
   for (const node of nodes) {
@@ -33,7 +38,7 @@ export async function createTopic(asker: Asker, topic: string, moreConfigs?: Rec
 }
 
 /** Every mistake that one can make with a new topic. */
-export async function createWrongly(asker: Asker, other: string): Promise<void> {
+export async function createWrongly(asker: Asker, existing: string): Promise<void> {
   const {nodes, replicas} = asker
   const topic = 'never-made'
   const one = {name: topic, numPartitions: 1, replicationFactor: replicas}
@@ -43,7 +48,7 @@ export async function createWrongly(asker: Asker, other: string): Promise<void> 
   const wrong: Array<[topic: object, right: number]> = [
     [{...one, name: 'a b'}, KafkaError.INVALID_TOPIC],
     [{...one, name: '__own'}, KafkaError.INVALID_TOPIC],
-    [{...one, name: other}, KafkaError.TOPIC_ALREADY_EXISTS],
+    [{...one, name: existing}, KafkaError.TOPIC_ALREADY_EXISTS],
     [{...one, numPartitions: 0}, KafkaError.INVALID_PARTITIONS],
     [{...one, numPartitions: 5_001}, KafkaError.INVALID_PARTITIONS],
     [{...one, numPartitions: 5_000}, 0],
@@ -59,22 +64,33 @@ export async function createWrongly(asker: Asker, other: string): Promise<void> 
     [byHand, 0],
   ]
   for (const [about, right] of wrong) {
-    const {topics} = await asker.ask(CALLS.CreateTopics, {topics: [about], timeoutMs: 500, validateOnly: true})
+    const {topics} = await asker.ask(CALLS.CreateTopics, {
+      topics: [about],
+      timeoutMs: asker.limit(500),
+      validateOnly: true,
+    })
     asker.same(`creation of ${JSON.stringify(about)}`, topics[0]?.errorCode, right)
   }
-  const twice = await asker.ask(CALLS.CreateTopics, {topics: [one, one], timeoutMs: 500})
+  const twice = await asker.ask(CALLS.CreateTopics, {topics: [one, one], timeoutMs: asker.limit(500)})
   const both = twice.topics.map(t => t.errorCode)
   asker.same('creation of a topic named twice', both, [KafkaError.INVALID_REQUEST, KafkaError.INVALID_REQUEST])
   const unknown = await asker.ask(CALLS.Metadata, {topics: [{name: topic}], allowAutoTopicCreation: false})
   asker.same('a topic that was never made', unknown.topics[0]?.errorCode, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
 }
 
+/** Asks that a topic has `count` partitions. Returns the error. */
+export async function addPartitions(
+  asker: Asker,
+  topic: {name: string; count: number},
+  more = {},
+): Promise<number | undefined> {
+  const request = {topics: [{assignments: null, ...topic}], timeoutMs: asker.limit(CREATED_MS), ...more}
+  return (await asker.ask(CALLS.CreatePartitions, request, asker.any(), CREATED_MS)).results[0]?.errorCode
+}
+
 /** Gives the topic a fourth partition, and its first one another first replica, which then becomes its leader. */
 export async function changeTopic(asker: Asker, topic: string): Promise<void> {
-  const add = async (name: string, count: number, of: object = {}, more: object = {}): Promise<number | undefined> => {
-    const request = {topics: [{name, count, assignments: null, ...of}], timeoutMs: CREATED_MS, ...more}
-    return (await asker.ask(CALLS.CreatePartitions, request, asker.any(), CREATED_MS)).results[0]?.errorCode
-  }
+  const add = (name: string, count: number, of = {}, more = {}) => addPartitions(asker, {name, count, ...of}, more)
   asker.same('as many partitions as there are', await add(topic, 3), KafkaError.INVALID_PARTITIONS)
   asker.same('fewer partitions', await add(topic, 2), KafkaError.INVALID_PARTITIONS)
   asker.same('partitions of no topic', await add('nowhere', 4), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
@@ -87,7 +103,7 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
   asker.same('one more', await add(topic, 5_001, {}, isTried), KafkaError.INVALID_PARTITIONS)
   asker.same('a fourth partition', await add(topic, 4), 0)
   const {leader, replicas} = await asker.partition(topic, 3)
-  asker.same('the leader of the fourth partition', leader, replicas[0])
+  asker.same('the leader of the fourth partition', `n${leader}`, `n${replicas[0]}`)
   const third = await asker.partition(topic, 2)
   if (asker.nodes.length > 1) asker.same('a leader of two partitions in a row', leader === third.leader, false)
   await changeLeader(asker, topic)
@@ -96,22 +112,22 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
 async function changeLeader(asker: Asker, topic: string): Promise<void> {
   const before = await asker.partition(topic, 0)
   const elect = async (name: string, electionType: number): Promise<number | undefined> => {
-    const request = {electionType, topicPartitions: [{topic: name, partitions: [0]}], timeoutMs: CREATED_MS}
+    const request = {
+      electionType,
+      topicPartitions: [{topic: name, partitions: [0]}],
+      timeoutMs: asker.limit(CREATED_MS),
+    }
     const answer = await asker.ask(CALLS.ElectLeaders, request, asker.any(), CREATED_MS)
     return answer.replicaElectionResults[0]?.partitionResult[0]?.errorCode
   }
   asker.same('election in no topic', await elect('nowhere', 0), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   asker.same('election of who leads', await elect(topic, 0), KafkaError.ELECTION_NOT_NEEDED)
   asker.same('unclean election where there is a leader', await elect(topic, 1), KafkaError.ELECTION_NOT_NEEDED)
-  const reassign = async (replicas: number[] | null): Promise<number | undefined> => {
-    const request = {topics: [{name: topic, partitions: [{partitionIndex: 0, replicas}]}], timeoutMs: 500}
-    return (await asker.ask(CALLS.AlterPartitionReassignments, request)).responses[0]?.partitions[0]?.errorCode
-  }
-  asker.same('an end of no reassignment', await reassign(null), KafkaError.NO_REASSIGNMENT_IN_PROGRESS)
-  asker.same('a reassignment to n99', await reassign([99]), KafkaError.INVALID_REPLICA_ASSIGNMENT)
+  asker.same('an end of no reassignment', await reassign(asker, topic, null), KafkaError.NO_REASSIGNMENT_IN_PROGRESS)
+  asker.same('a reassignment to n99', await reassign(asker, topic, [99]), KafkaError.INVALID_REPLICA_ASSIGNMENT)
   if (before.replicas.length < 2) return
   const turned = [...before.replicas].reverse()
-  asker.same('a reassignment to the same replicas', await reassign(turned), 0)
+  asker.same('a reassignment to the same replicas', await reassign(asker, topic, turned), 0)
   asker.same('election of another first replica', await elect(topic, 0), 0)
   const seen = async (): Promise<unknown> => {
     const after = await asker.partition(topic, 0)
@@ -120,9 +136,15 @@ async function changeLeader(asker: Asker, topic: string): Promise<void> {
   await asker.soon('the elected leader and its replicas', seen, [turned[0], turned])
 }
 
+/** Gives partition 0 these replicas; null takes a reassignment back. Returns the error. */
+export async function reassign(asker: Asker, topic: string, replicas: number[] | null): Promise<number | undefined> {
+  const request = {topics: [{name: topic, partitions: [{partitionIndex: 0, replicas}]}], timeoutMs: asker.limit(500)}
+  return (await asker.ask(CALLS.AlterPartitionReassignments, request)).responses[0]?.partitions[0]?.errorCode
+}
+
 export async function deleteTopic(asker: Asker, topic: string): Promise<void> {
   const remove = async (name: string): Promise<number | undefined> => {
-    const request = {topicNames: [name], timeoutMs: 500}
+    const request = {topicNames: [name], timeoutMs: asker.limit(500)}
     return (await asker.ask(CALLS.DeleteTopics, request, asker.any(), CREATED_MS)).responses[0]?.errorCode
   }
   asker.same('deletion of an internal topic', await remove('__consumer_offsets'), KafkaError.INVALID_TOPIC)
@@ -136,4 +158,22 @@ export async function deleteTopic(asker: Asker, topic: string): Promise<void> {
     asker.same(`a deleted topic by n${node}`, seen.topics[0]?.errorCode, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   }
   asker.same('deletion of a deleted topic', await remove(topic), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
+}
+
+/** DescribeTopicPartitions tells of a topic with four partitions a page at a time. */
+export async function turnPages(asker: Asker, topic: string): Promise<void> {
+  const page = async (responsePartitionLimit: number, from?: number, names = [topic]): Promise<unknown> => {
+    const cursor = from === undefined ? null : {topicName: topic, partitionIndex: from}
+    const request = {topics: names.map(name => ({name})), responsePartitionLimit, cursor}
+    const {nextCursor, topics} = await asker.ask(CALLS.DescribeTopicPartitions, request)
+    return [...topics.map(t => t.errorCode || t.partitions.map(p => p.partitionIndex)), nextCursor?.partitionIndex]
+  }
+  asker.same('the first page of partitions', await page(3), [[0, 1, 2], 3])
+  asker.same('the second page', await page(3, 3), [[3], null])
+  asker.same('a page that just holds all', await page(4), [[0, 1, 2, 3], null])
+  asker.same('a page from the first partition on', await page(1, 0), [[0], 1])
+  asker.same('a page from before the first', await page(1, -1), [KafkaError.INVALID_REQUEST, null])
+  asker.same('a page from another topic on', await page(1, 0, ['nowhere']), [KafkaError.INVALID_REQUEST, null])
+  const missing = [KafkaError.INVALID_TOPIC, KafkaError.UNKNOWN_TOPIC_OR_PARTITION, null]
+  asker.same('pages of topics that are not there', await page(1, undefined, ['nowhere', 'a b']), missing)
 }

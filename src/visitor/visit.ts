@@ -1,11 +1,16 @@
+import {UsageError} from '../base/errors.ts'
+import {WireError} from '../formats/kafka/wire.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {changeConfigs} from './configs.ts'
 import {belong} from './groups.ts'
+import {movePartition, stopLeader, writeWithoutLeader} from './leaders.ts'
 import {changeProtocol, comeAndGo} from './rebalances.ts'
-import {repeat, writeAndRead, writePromptly, writeTooMuch, writeWithoutLeader} from './records.ts'
-import {changeTopic, createTopic, createWrongly, deleteTopic} from './topics.ts'
-import {transact} from './transactions.ts'
+import {repeat, writeAndRead, writePromptly, writeTooMuch, writeUnanswered} from './records.ts'
+import {outliveAll} from './restart.ts'
+import {changeTopic, createTopic, createWrongly, deleteTopic, turnPages} from './topics.ts'
+import {commitOffsets, transact} from './transactions.ts'
+import {changeUsers} from './users.ts'
 import type {Visited} from './visited.ts'
 
 /** What a user may want of a new topic. Each is begun anew, so that a seed can do with one of them. */
@@ -20,14 +25,21 @@ export interface Scene {
 
 export const SCENES: readonly Scene[] = [
   {
-    name: 'topics are made, changed and deleted',
-    run: async (asker, {other, topic}) => {
-      await createWrongly(asker, other)
+    name: 'topics come and go',
+    run: async (asker, {topic}) => {
+      await createWrongly(asker, topic)
       await changeTopic(asker, topic)
+      await turnPages(asker, topic)
       await deleteTopic(asker, topic)
     },
   },
-  {name: 'records are written, read and deleted', run: (asker, {topic}) => writeAndRead(asker, topic)},
+  {
+    name: 'records come and go',
+    run: async (asker, {topic}) => {
+      await writeAndRead(asker, topic)
+      await writeUnanswered(asker, topic)
+    },
+  },
   {
     name: 'configurations are changed',
     run: async (asker, {topic}) => {
@@ -42,10 +54,11 @@ export const SCENES: readonly Scene[] = [
       await look(asker, topic)
     },
   },
-  {name: 'transactions are committed and aborted', run: (asker, {topic}) => transact(asker, topic)},
-  {name: 'consumer groups are joined and left', run: (asker, {topic}) => belong(asker, topic)},
-  {name: 'consumers of both protocols come and go', withinMs: 60_000, run: comeAndGo},
-  {name: 'a consumer group changes its protocol', withinMs: 20_000, run: changeProtocol},
+  {name: 'transactions end', run: (asker, {topic}) => transact(asker, topic)},
+  {name: 'a classic group rebalances', run: (asker, {topic}) => belong(asker, topic)},
+  {name: 'consumers come and go', withinMs: 60_000, run: (asker, visited) => comeAndGo(asker, visited, 'uniform')},
+  {name: 'consumers share by range', withinMs: 60_000, run: (asker, visited) => comeAndGo(asker, visited, 'range')},
+  {name: 'a group changes its protocol', withinMs: 20_000, run: changeProtocol},
   {
     name: 'a leader is killed',
     // Its writes are timed, and one that begins a new segment needs three syncs more.
@@ -55,10 +68,25 @@ export const SCENES: readonly Scene[] = [
       await writeWithoutLeader(asker, topic, nodes)
     },
   },
+  {name: 'a leader is stopped', withinMs: 10_000, run: stopLeader},
+  {name: 'a partition is moved', withinMs: 10_000, run: movePartition},
+  {name: 'quotas, passwords and ACLs', run: changeUsers},
+  {
+    name: 'offsets in transactions',
+    withinMs: 10_000,
+    run: (asker, {topic}) => commitOffsets(asker, topic),
+  },
+  {name: 'all nodes die, and remember', withinMs: 30_000, run: outliveAll},
 ]
 
+export function sceneNamed(name: string): Scene {
+  const scene = SCENES.find(one => one.name === name)
+  if (!scene) throw new UsageError(`The visitor has no scene "${name}".`)
+  return scene
+}
+
 /**
- * A new user comes to a cluster at rest. What he has is his alone, so each answer is known beforehand, whatever has
+ * A new user comes to a cluster at rest. What it has is its alone, so each answer is known beforehand, whatever has
  * happened to the cluster. Settles to the first answer that is wrong or late; undefined: all were right.
  */
 export async function visit(asker: Asker, scene: Scene, visited: Visited): Promise<string | undefined> {
@@ -68,6 +96,7 @@ export async function visit(asker: Asker, scene: Scene, visited: Visited): Promi
     return undefined
   } catch (error) {
     if (error instanceof Wrong) return error.message
+    if (error instanceof WireError) return `an answer cannot be read: ${error.message}`
     throw error
   }
 }
@@ -80,7 +109,7 @@ async function look(asker: Asker, topic: string): Promise<void> {
     asker.same(`the cluster by n${node}`, [cluster.errorCode, brokers], [0, [...asker.nodes].sort()])
     controllers.add(cluster.controllerId)
   }
-  asker.same('brokers that are named as the controller', controllers.size, 1)
+  asker.same('brokers that are named as the controller', [controllers.size], [1])
   const {leader, replicas} = await asker.partition(topic, 0)
   for (const node of replicas) {
     const asked = {topics: [{topic, partitions: [0]}]}

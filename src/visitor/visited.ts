@@ -1,18 +1,23 @@
-import type {NodeId} from '../../base/ids.ts'
-import type {Random} from '../../base/random.ts'
+import type {NodeId} from '../base/ids.ts'
+import type {Random} from '../base/random.ts'
 
 export interface Nodes {
-  kill(node: NodeId): void
-  start(node: NodeId): void
+  kill(node: NodeId): Promise<unknown>
+  /** Asks it to end, and settles when it has. */
+  stop(node: NodeId): Promise<unknown>
+  /** Settles when its process runs; it may not answer yet. */
+  start(node: NodeId): Promise<unknown>
+  /** All die at once, and their power with them where that can be cut. Then all are started. */
+  restartAll(): Promise<unknown>
 }
 
 /** What a visitor finds. */
 export interface Visited {
-  /** His own topic, which is new. */
+  /** The visitor's own topic, which is new. Its groups and transactions are named after it. */
   topic: string
-  /** One that was there before. */
-  other: string
   nodes: Nodes
-  /** Decides what he does, where he has a choice. */
+  /** The brokers store access control lists. */
+  keepsAcls: boolean
+  /** Decides what the visitor does, where it has a choice. */
   random: Random
 }

@@ -32,6 +32,7 @@ export function impossible(use: Partial<Use>): string | undefined {
   const {what, nodes, cluster, replication, power, engine} = use
   if (what === 'commands' && cluster === 'scratch') return 'commands need a cluster that stays'
   if (what && ON_SCRATCH_ONLY.has(what) && cluster && cluster !== 'scratch') return 'the suite damages files'
+  if (what === 'answers' && cluster && cluster !== 'scratch') return 'the suite leaves groups behind'
   if (what === 'power-loss' && power === 'stays on' && cluster && cluster !== 'scratch') return 'the suite cuts power'
   if (cluster === 'scratch' && replication && replication !== 3) return 'a scratch cluster has no topics before the run'
   if (nodes && replication && replication > nodes) return 'more replicas than nodes'

@@ -5,12 +5,12 @@ import {planted, plantOf} from '../../src/plants/index.ts'
 import {Inflights} from '../../src/raft/inflights.ts'
 import {Progress} from '../../src/raft/progress.ts'
 import {scenarioNamed} from '../../src/sim/aimed-scenarios.ts'
-import {waitsFor} from '../../src/sim/at-rest/at-rest.ts'
-import {SCENES} from '../../src/sim/at-rest/visit.ts'
-import {Watcher} from '../../src/sim/at-rest/watcher.ts'
+import {waitsFor} from '../../src/sim/at-rest.ts'
 import {generate} from '../../src/sim/generate.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Fault, Schedule} from '../../src/sim/schedule.ts'
+import {Watcher} from '../../src/sim/watcher.ts'
+import {SCENES, sceneNamed} from '../../src/visitor/visit.ts'
 
 const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
 
@@ -36,26 +36,37 @@ describe('a cluster at rest', () => {
     // n9 has applied all that the others have, while its last sync has not returned.
     const drawn = generate({seed: 231})
     const list = drawn.list.map(f => (f.do === 'disk-stall' && f.who === 9 ? {...f, skip: 6, stallMs: 5_000} : f))
-    expect((await runSchedule({schedule: {...drawn, list}})).violations).toEqual([])
+    expect(
+      (await runSchedule({schedule: {...drawn, list}, scenes: [sceneNamed('configurations are changed')]})).violations,
+    ).toEqual([])
   }, 120_000)
 
   it('sim: he does not come before a node that was cut off has heard its leader again', async () => {
-    expect((await runSchedule({schedule: generate({seed: 431})})).violations).toEqual([])
+    expect(
+      (await runSchedule({schedule: generate({seed: 431}), scenes: [sceneNamed('topics come and go')]})).violations,
+    ).toEqual([])
   }, 120_000)
 
-  it('sim: he does not come while a node takes its disk for full, and gives away what it leads', async () => {
-    expect((await runSchedule({schedule: generate({seed: 748})})).violations).toEqual([])
+  it('sim: he does not come while a node counts its disk as full, and gives away what it leads', async () => {
+    expect(
+      (await runSchedule({schedule: generate({seed: 748}), scenes: [sceneNamed('a group changes its protocol')]}))
+        .violations,
+    ).toEqual([])
   }, 120_000)
 
   it('sim: a broker that appends a repeated batch again is seen by him (L8)', async () => {
     const plant = plantOf('K12')
     if (!plant) throw new Error('no K12')
-    const scenes = SCENES.filter(s => s.name === 'batches are repeated')
+    const scenes = [sceneNamed('batches are repeated')]
     const {violations} = await runSchedule({schedule, scenes, parts: planted(plant)})
     expect(violations.map(v => `${v.check} ${v.text}`)).toEqual([
       'L8 at rest: batches are repeated: the first one again: "at 4"; right is "at 0"',
     ])
   }, 120_000)
+
+  it('sim: a scene that does not exist is refused', () => {
+    expect(() => sceneNamed('batches are repeatd')).toThrow('The visitor has no scene "batches are repeatd".')
+  })
 
   it('sim: a leader that waits for an answer, or has something left to send, is told from one at rest', () => {
     const member = (match: number, next: number, underWay = 0): Progress => {

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import type {App, Cluster, ClusterState, Load, Topics} from '../../src/verify/api.ts'
+import type {App, Cluster, ClusterState, Load, Topics, Visitor} from '../../src/verify/api.ts'
 import {EvidenceBook} from '../../src/verify/evidence-book.ts'
 import {hasLeader} from '../../src/verify/going-on.ts'
 import {NotSeen} from '../../src/verify/lab-cluster.ts'
@@ -27,6 +27,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
     app: {} as App,
     load: {} as Load,
     topics: {} as Topics,
+    visitor: {} as Visitor,
     seed: 1,
     signal: new AbortController().signal,
     book: new EvidenceBook(() => performance.now()),

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import type {ClusterSnapshot, NodeStateWord} from '../../src/contracts/supervisor-protocol.ts'
-import type {App, Cluster, Load, NodeHandle, Topics, Trial} from '../../src/verify/api.ts'
+import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../../src/verify/api.ts'
 import {EvidenceBook} from '../../src/verify/evidence-book.ts'
 import type {NumberedVerdict} from '../../src/verify/host-protocol.ts'
 import {LabBorder} from '../../src/verify/lab-border.ts'
@@ -41,6 +41,7 @@ async function judged(
     app: {} as App,
     load: load as unknown as Load,
     topics: {create: async () => true} as unknown as Topics,
+    visitor: {visit: async () => undefined} as unknown as Visitor,
     seed: 1,
     signal: new AbortController().signal,
     book,
@@ -104,6 +105,7 @@ describe('the border between a lab and chronik', () => {
     ],
     ['a fact that gives a promise', t => t.cluster.until(async () => false, {withinMs: 5}), 'it has to answer at once'],
     ['a history that is still to come', t => t.check.history('x', t.load.stop()), 'h was given a promise: await it'],
+    ['a scene that does not exist', t => t.visitor.visit('dinner'), 'scene has to be one of visitor.scenes'],
     ['a check without a title', t => t.check.equal(3, 3), 'title has to be a text'],
     ['a check that has no name', t => t.check(undefined), 'there is no check undefined'],
   ])('%s: unknown, with the line of the lab', async (_, wrong, why) => {

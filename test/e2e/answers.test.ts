@@ -1,0 +1,29 @@
+import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {SCENES} from '../../src/visitor/visit.ts'
+import {Home} from '../helpers/chronik.ts'
+
+describe('verify answers', {timeout: 600_000}, () => {
+  let home: Home
+  beforeAll(() => {
+    home = new Home()
+  })
+  afterAll(() => home.remove(), 60_000)
+
+  it('passes a sound broker in every scene', async () => {
+    const {stdout} = await home.ok('verify', 'answers')
+    for (const {name} of SCENES) expect(stdout).toMatch(new RegExp(`^PASS +\\d+ +${name} .* \\d+ answers`, 'm'))
+  })
+
+  it('fails one that appends a repeated batch again, and says which answer was wrong', async () => {
+    const {code, stdout} = await home.run(['verify', 'answers', '--plant', 'K12', '--fail-fast'])
+    expect(stdout).toMatch(/^FAIL {2}4\.1 {2}every answer is right +the first one again: "at 4"; right is "at 0"/m)
+    expect(code).toBe(1)
+  })
+
+  it('leaves a cluster of your own alone', async () => {
+    await home.ok('cluster', 'up')
+    const {code, stdout} = await home.run(['verify', 'answers', '-c', 'default', '--yes'])
+    expect(stdout).toMatch(/n\/a .*it needs a cluster of its own/)
+    expect(code).toBe(3)
+  })
+})
