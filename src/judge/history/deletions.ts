@@ -2,6 +2,7 @@ import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
 import type {Anomalies} from './anomaly.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
+import {firstWhere} from './first-where.ts'
 
 /**
  * Checks deletions that were asked for (DeleteRecords, KIP-107): no more than that is removed, and after the
@@ -11,17 +12,21 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
   if (p.deletes.length === 0) return
   const {history} = c
   const asked = p.deletes.map(at => history[at])
-  const done = asked
-    .filter(o => o.result === 'ok' && o.endedAtMs !== undefined && o.offset !== undefined)
-    .sort((a, b) => (a.endedAtMs as number) - (b.endedAtMs as number))
+  const begun = steps(asked, d => d.invokedAtMs)
+  const done = steps(
+    asked.filter(d => d.result === 'ok'),
+    d => d.endedAtMs,
+  )
   /** The deletion that had taken this offset away before the operation began. */
-  const took = (offset: Offset, {invokedAtMs}: Operation): Operation | undefined =>
-    done.findLast(d => (d.endedAtMs as number) < invokedAtMs && (d.offset as number) > offset)
+  const took = (offset: Offset, {invokedAtMs}: Operation): Operation | undefined => {
+    const last: Step | undefined = done[firstWhere(done, ({atMs}) => atMs >= invokedAtMs) - 1]
+    return last && last.offset > offset ? last.by : undefined
+  }
 
   for (const o of [...asked, ...p.lists.map(at => history[at])]) {
     const {logStart, endedAtMs = Infinity} = o
     if (logStart === undefined) continue
-    const most = asked.reduce((high, d) => (d.invokedAtMs <= endedAtMs ? Math.max(high, d.offset ?? 0) : high), 0)
+    const most = begun[firstWhere(begun, ({atMs}) => atMs > endedAtMs) - 1]?.offset ?? 0
     if (logStart > most)
       anomalies.add('deleted-too-much', () => ({
         key: p.key,
@@ -51,4 +56,23 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
         operations: [before.number, o.number],
       }))
   }
+}
+
+/** From this time on, everything below the offset was to go, or was gone. */
+interface Step {
+  atMs: number
+  offset: Offset
+  by: Operation
+}
+
+/** By their times; only the deletions that reach further than all before them. */
+function steps(deletions: readonly Operation[], timeOf: (deletion: Operation) => number | undefined): Step[] {
+  const all = deletions.flatMap(by => {
+    const atMs = timeOf(by)
+    return atMs === undefined || by.offset === undefined ? [] : {atMs, offset: by.offset, by}
+  })
+  const rising: Step[] = []
+  for (const step of all.sort((a, b) => a.atMs - b.atMs))
+    if (step.offset > (rising.at(-1)?.offset ?? 0)) rising.push(step)
+  return rising
 }

@@ -1,5 +1,6 @@
 import type {Offset} from '../../base/ids.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
+import {firstWhere} from './first-where.ts'
 
 /**
  * Has a reader passed this offset? Whoever asks for the records from an offset on is given all that are there up to the
@@ -19,13 +20,7 @@ export function passedIn(p: PartitionColumns, c: Columns): (offset: Offset) => b
     else joined.push({from, to})
   }
   return offset => {
-    let low = 0
-    let high = joined.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (joined[middle].to < offset) low = middle + 1
-      else high = middle
-    }
-    return low < joined.length && joined[low].from <= offset
+    const stretch = joined.at(firstWhere(joined, ({to}) => to >= offset))
+    return stretch !== undefined && stretch.from <= offset
   }
 }

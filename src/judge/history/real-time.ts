@@ -3,6 +3,7 @@ import type {Operation} from '../evidence.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, type PartitionColumns, promised} from './columns.ts'
 import type {Drain} from './drain.ts'
+import {firstWhere} from './first-where.ts'
 
 /**
  * How far answers were behind what was complete before the question. Fetch may lag, because it does not ask a quorum.
@@ -42,14 +43,7 @@ class Heights {
 }
 
 function firstAtLeast(sorted: readonly number[], wanted: number): number {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (sorted[middle] < wanted) low = middle + 1
-    else high = middle
-  }
-  return low
+  return firstWhere(sorted, one => one >= wanted)
 }
 
 /**
