@@ -1,8 +1,6 @@
 // What an acknowledgement promises: acks=all, 1 and 0 side by side, a leader without followers, a follower that was
 // away, and nodes that die as soon as they have acknowledged something.
-import {type Deed, HISTORY_CHECKS, lab} from 'chronik/lab'
-
-const DEEDS: readonly Deed[] = ['record', 'batch', 'log-start', 'offset', 'topic', 'partition', 'deletion']
+import {DEEDS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 export default lab(
   {

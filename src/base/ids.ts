@@ -19,6 +19,8 @@ export const METADATA_TOPIC = '__raft_metadata'
 export const METADATA_GROUP: GroupName = '__raft_metadata/0'
 export const OFFSETS_TOPIC = '__consumer_offsets'
 export const TRANSACTIONS_TOPIC = '__transaction_state'
+/** Of one topic. */
+export const PARTITIONS_MAX = 5_000
 
 /** Topics of the coordinators: the newest record of each key is kept, and their logs are compacted by snapshots. */
 export function keepsValues(topic: string): boolean {

@@ -13,12 +13,14 @@ import type {CheckName, CheckId as ShortId} from '../judge/check-ids.ts'
 import type {DiskReading, Operation, PushedChange} from '../judge/evidence.ts'
 import type {Verdict} from '../judge/verdict.ts'
 import type {NemesisFault} from '../supervisor/nemesis.ts'
+import type {Deed} from './crowd/deeds.ts'
 
 export type {
   Action,
   ActionResult,
   CheckName,
   ClusterSnapshot,
+  Deed,
   DiskReading,
   GroupName,
   GroupState,
@@ -47,6 +49,7 @@ type Known<T extends string> = string extends T ? string : CheckName | ShortId
 
 export {APP_STEPS} from '../app/steps.ts'
 export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../judge/check-ids.ts'
+export {DEEDS} from './crowd/deeds.ts'
 
 export interface About {
   name: string
@@ -348,12 +351,6 @@ export interface LoadSpec {
    */
   crowd?: boolean
 }
-
-/**
- * What a node acknowledges to somebody in the crowd: a single record, a large batch, a deletion of records, the offset
- * of a group, a new topic, a new partition, the deletion of a topic.
- */
-export type Deed = 'record' | 'batch' | 'log-start' | 'offset' | 'topic' | 'partition' | 'deletion'
 
 /** What the clients did, every operation of it, read back to the end. */
 export interface History {

@@ -6,7 +6,6 @@ import type {
   About,
   App,
   Cluster,
-  Deed,
   Load,
   NodeFiles,
   NodeHandle,
@@ -17,6 +16,7 @@ import type {
   Undoable,
   Visitor,
 } from './api.ts'
+import {DEEDS} from './crowd/deeds.ts'
 
 /** What a method of `chronik/lab` takes: its arguments by name, in their order. */
 export type Arguments = Readonly<Record<string, z.ZodType>>
@@ -49,15 +49,6 @@ const who = z.union(
 )
 const cut = z.strictObject({oneWay: z.enum(['in', 'out']).optional(), clients: flag.optional()})
 const CALLS = ['begin', 'send', 'sendOffsets', 'commit', 'abort'] as const satisfies readonly TransactionCall[]
-const DEEDS = [
-  'record',
-  'batch',
-  'log-start',
-  'offset',
-  'topic',
-  'partition',
-  'deletion',
-] as const satisfies readonly Deed[]
 const share = z.number('has to be a number').min(0, 'has to be 0 to 100').max(100, 'has to be 0 to 100')
 
 /** What a lab says of itself in front. */

@@ -41,7 +41,7 @@ export class ElectionTurns<G extends ElectingGroup> {
 
   /** May this group's timers run in this tick? One without a leader takes a turn that is free, or joins the queue. */
   mayTick(group: G): boolean {
-    if (group.leader !== 0) return !this.#sitsOut(group)
+    if (group.leader !== 0) return !this.#skipsHeartbeat(group)
     if (this.#eager.has(group) || this.#patient.has(group)) return false
     if (this.#take(group)) return true
     this.#queue(group)
@@ -52,7 +52,7 @@ export class ElectionTurns<G extends ElectingGroup> {
    * While groups wait for a turn, a leader that nobody writes to leaves out every second heartbeat: theirs would be
    * half of all messages. Two intervals are still about half of the shortest election timeout.
    */
-  #sitsOut(group: G): boolean {
+  #skipsHeartbeat(group: G): boolean {
     const isSecond = Math.ceil(this.#ticks / HEARTBEAT_TICKS) % 2 === 0
     return isSecond && this.areQueued && !group.hasWriters && group.role === 'leader'
   }

@@ -1,4 +1,4 @@
-import {isTopicName, type NodeId} from '../../base/ids.ts'
+import {isTopicName, type NodeId, PARTITIONS_MAX} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {NodeSettings} from '../../contracts/node-config.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
@@ -6,7 +6,6 @@ import type {Configs, CreateTopic, MetadataView, Refusal, TopicView} from '../ba
 import type {Topic} from './image.ts'
 import type {MetadataMachine, NewCommand} from './machine.ts'
 
-const PARTITIONS_MAX = 5_000
 /** Open files that a node needs beside its logs and its peers: clients, folders being synced, Node.js itself. */
 const OTHER_FILES = 128
 const WITHIN_MS = 10_000

@@ -1,5 +1,6 @@
 import {Args, Flags, type Interfaces} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
+import {PARTITIONS_MAX} from '../../base/ids.ts'
 import {whole} from '../base.ts'
 import {KafkaCommand, topicProblem} from '../kafka.ts'
 
@@ -9,7 +10,7 @@ export default class TopicCreate extends KafkaCommand {
   static override examples = ['chronik topic create orders --partitions 6']
   static override args = {name: Args.string({required: true})}
   static override flags = {
-    partitions: whole({min: 1, max: 5_000, summary: 'number of partitions (3)'}),
+    partitions: whole({min: 1, max: PARTITIONS_MAX, summary: 'number of partitions (3)'}),
     'replication-factor': whole({
       min: 1,
       max: 9,

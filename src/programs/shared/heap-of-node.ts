@@ -1,4 +1,4 @@
-import {getHeapStatistics, setFlagsFromString} from 'node:v8'
+import {getHeapStatistics, type HeapInfo, setFlagsFromString} from 'node:v8'
 import {runInNewContext} from 'node:vm'
 
 /** A node is busy when its buffers have grown or shrunk by `BUSY_BYTES` since the last look. */
@@ -7,7 +7,6 @@ const BUSY_BYTES = 32 * 1024
 const DEAD_BYTES_MIN = 4 * 1024 * 1024
 /** A node with some hundred replicas has such a heap. */
 const LARGE_HEAP_BYTES = 16 * 1024 * 1024
-const HEAP_LOOK_MS = 100
 
 /**
  * An old generation with room to grow is seldom collected for the sake of its objects.
@@ -16,39 +15,45 @@ const HEAP_LOOK_MS = 100
  */
 export function sizeHeapOfNode(): void {
   setFlagsFromString('--heap-growing-percent=300')
-  collectOldBuffers()
-  growYoungGenerationWithHeap()
+  const watchers = [youngGenerationGrower(), oldBuffersCollector()]
+  let lastBytes = 0
+  const look = (): void => {
+    const heap = getHeapStatistics()
+    const isBusy = Math.abs(heap.external_memory - lastBytes) > BUSY_BYTES
+    setTimeout(look, isBusy ? LOOK_MS.busy : LOOK_MS.quiet).unref()
+    lastBytes = heap.external_memory
+    for (const watcher of watchers) watcher(heap)
+  }
+  look()
 }
 
 /**
  * The young generation begins small, and stays so (young-generation.ts). With many replicas, what is under way for all
  * of them does not fit into it: it would be copied again and again, for a tenth of the CPU time of a start.
  */
-function growYoungGenerationWithHeap(): void {
-  if (getHeapStatistics().used_heap_size > LARGE_HEAP_BYTES) setFlagsFromString('--semi-space-growth-factor=4')
-  else setTimeout(growYoungGenerationWithHeap, HEAP_LOOK_MS).unref()
+function youngGenerationGrower(): (heap: HeapInfo) => void {
+  let mayGrow = false
+  return ({used_heap_size: heapBytes}) => {
+    if (mayGrow || heapBytes <= LARGE_HEAP_BYTES) return
+    mayGrow = true
+    setFlagsFromString('--semi-space-growth-factor=4')
+  }
 }
 
 /**
  * Records that waited for a disk or a follower have reached the old generation, where V8 lets 64 MB of dead buffers
  * gather before it looks. Here it is made to look after 4 MB, or later when a large heap makes looking dear.
  */
-function collectOldBuffers(): void {
+function oldBuffersCollector(): (heap: HeapInfo) => void {
   let collect: (() => void) | undefined
   let leastBytes = Number.POSITIVE_INFINITY
-  let lastBytes = 0
-  const look = (): void => {
-    const {external_memory: bytes, used_heap_size: heapBytes} = getHeapStatistics()
-    const isBusy = Math.abs(bytes - lastBytes) > BUSY_BYTES
-    setTimeout(look, isBusy ? LOOK_MS.busy : LOOK_MS.quiet).unref()
-    lastBytes = bytes
+  return ({external_memory: bytes, used_heap_size: heapBytes}) => {
     leastBytes = Math.min(leastBytes, bytes)
     if (bytes - leastBytes < Math.max(DEAD_BYTES_MIN, heapBytes / 3)) return
     collect ??= collector()
     collect()
     leastBytes = Number.POSITIVE_INFINITY
   }
-  look()
 }
 
 function collector(): () => void {
