@@ -9,7 +9,7 @@ export default lab(
     goesOn: true,
     withinMs: 600_000,
     // The metadata comes back from a snapshot then.
-    cluster: {disk: 'lossy', settings: {acls: 'kept', 'snapshot.interval.entries': 20}},
+    cluster: {nodesMin: 3, disk: 'lossy', settings: {acls: 'kept', 'snapshot.interval.entries': 20}},
     proves: 'A new user gets the right answer to each request, also to wrong ones, and after a coordinator died.',
   },
   async ({cluster, visitor, check, step}) => {

@@ -10,8 +10,8 @@ const ROUNDS = 3
 export default lab(
   {
     name: 'votes',
-    proves: 'A vote is on the disk before it is given, so that it is given once. With --power-loss.',
-    cluster: {nodesMin: 3, settings: {timing: 'calm'}},
+    proves: 'A vote is on the disk before it is given, so that it is given once.',
+    cluster: {nodesMin: 3, disk: 'lossy', settings: {timing: 'calm'}},
   },
   async ({cluster, check, note}) => {
     for (let round = 0; round < ROUNDS; round++) {

@@ -30,7 +30,7 @@ const PARTS = [
   'tsconfig.json',
 ]
 /** These find most in the least time. */
-const FIRST = ['recovery', 'answers', 'replication', 'metadata', 'wal', 'snapshots']
+const FIRST = ['recovery', 'answers', 'replication', 'metadata', 'wal', 'snapshots', 'trials']
 export const ALL_SUITES = [...new Set([...FIRST, ...SUITES.map(suite => suite.name)])]
 
 /** A copy of the built project, whose broker is changed and then verified on real processes, as users do it. */
@@ -90,7 +90,8 @@ export class RealTrials {
     if (this.#isClosed) return new Promise(() => undefined)
     rmSync(join(state, 'chronik/runs'), {recursive: true, force: true})
     if (exitCode !== EXIT.failed) return {exitCode}
-    const {steps} = JSON.parse(stdout) as Report
+    // A line for each run: the trials are several.
+    const steps = stdout.split('\n').flatMap(line => (JSON.parse(line) as Report).steps)
     return {exitCode, failed: steps.flatMap(step => step.checks).find(c => c.result === 'fail')?.check}
   }
 }

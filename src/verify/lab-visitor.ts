@@ -15,6 +15,8 @@ import type {Cluster, Visitor} from './api.ts'
 import {tidyUp} from './going-on.ts'
 import {judgeVisits, VISITS_MAX, type Visit} from './visits.ts'
 
+/** Of the visitor's partitions: with fewer, none could lose its leader. */
+const REPLICAS = 3
 /** The right answers are those of brokers with the defaults of these settings. */
 const ASSUMED = ['retention.ms', 'retention.bytes', 'message.max.bytes', 'min.insync.replicas'] as const
 
@@ -50,6 +52,7 @@ export class LabVisitor implements Visitor {
     const {engine, settings} = cluster.snapshot()
     if (engine !== 'embedded') return 'the visitor knows the limits of the embedded broker alone'
     if (!cluster.isScratch) return 'the visitor leaves groups and transactions behind: it needs a cluster of its own'
+    if (cluster.nodes.length < REPLICAS) return `the visitor needs ${REPLICAS} nodes`
     const other = ASSUMED.find(name => settings[name] !== DEFAULT_SETTINGS[name])
     return other && `the visitor knows the right answers for ${other}=${DEFAULT_SETTINGS[other]}`
   }
@@ -83,7 +86,7 @@ export class LabVisitor implements Visitor {
     const ports = {...clientPorts(access), clock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
     const leeway = {graceMs: (timeouts * cluster.patienceMs) / 2, timeouts}
-    const asker = new Asker(clients, {nodes, replicas: Math.min(3, nodes.length), address: addressOf, leeway})
+    const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway})
     const begun = {wallMs: performance.now(), withheldMs: given.withheldMs}
     try {
       const wrong = await visit(asker, scene, {

@@ -1,5 +1,5 @@
-import {existsSync} from 'node:fs'
-import {extname, join, resolve} from 'node:path'
+import {existsSync, readdirSync} from 'node:fs'
+import {basename, extname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {packageRoot} from '../base/package-root.ts'
 import {contractOf} from '../engines/index.ts'
@@ -15,6 +15,9 @@ export interface Suite {
   /** It rests on what acks=all promises. */
   needsAcksAll?: true
 }
+
+/** The suite that is a folder of labs, each with a run of its own. One alone is `trials/votes`. */
+export const TRIALS = 'trials'
 
 /** The suites by name; there are no synonyms. Which of them are built in is seen by `dist/labs`. */
 export const SUITES: readonly Suite[] = [
@@ -86,6 +89,12 @@ export const SUITES: readonly Suite[] = [
     needs: 'a cluster of its own, of one node: it damages files',
     embeddedOnly: true,
   },
+  {
+    name: TRIALS,
+    proves: 'a fault at the worst moment loses nothing: short labs, each of which waits for one such moment',
+    needs: 'the clusters that its labs ask for: no -c, -n, -e or --power-loss',
+    embeddedOnly: true,
+  },
 ]
 
 function builtInPath(name: string): string {
@@ -101,7 +110,19 @@ export function whyNotFor(lab: Pick<LabModule, 'name' | 'foreign'>, engine: stri
 }
 
 export function isBuiltIn(name: string): boolean {
-  return existsSync(builtInPath(name))
+  return existsSync(name === TRIALS ? trialsFolder() : builtInPath(name))
+}
+
+function trialsFolder(): string {
+  return join(packageRoot(), 'dist', 'labs', TRIALS)
+}
+
+/** The labs that a word means. */
+export function findLabs(word: string): LabModule[] {
+  if (word !== TRIALS || !isBuiltIn(word)) return [findLab(word)]
+  return readdirSync(trialsFolder())
+    .sort()
+    .map(file => findLab(`${TRIALS}/${basename(file, extname(file))}`))
 }
 
 /** The lab behind `chronik verify app`, which needs a program and is no suite for that. */
@@ -120,9 +141,6 @@ export interface LabModule {
 }
 
 const FILE = /\.(ts|mts|js|mjs)$/
-/**
- * Scenarios in which `--self-test` seeks planted bugs, `labs/trials`: they can be run by hand, and are listed nowhere.
- */
 const TRIAL = /^trials\/[a-z-]+$/
 
 /** What `verify WORD` means: a built-in suite, or a file that is named as one (never looked for). */

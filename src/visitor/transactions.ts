@@ -43,6 +43,8 @@ export async function transact(asker: Asker, topic: string): Promise<void> {
     const seen = `${committed ? '' : `aborted from ${first},`}${first},${first + 1}`
     asker.same('what is committed after it', await log.read(first, {committed: true}), seen)
   }
+  const alone = await log.read(2, {committed: true, bytes: 1})
+  asker.same('the aborted record by itself', alone, 'aborted from 2,2')
   const listed = await asker.ask(
     CALLS.ListTransactions,
     {producerIdFilters: [producerId]},

@@ -1,5 +1,5 @@
 import {SeededRandom} from '../../src/base/random.ts'
-import {SUITES} from '../../src/verify/suites.ts'
+import {SUITES, TRIALS} from '../../src/verify/suites.ts'
 
 /** One ordinary use of chronik: what is run, and on which cluster. */
 export interface Use {
@@ -14,7 +14,7 @@ export interface Use {
 }
 
 const VALUES: {readonly [K in keyof Use]: readonly Use[K][]} = {
-  what: [...SUITES.map(s => s.name), 'commands'],
+  what: [...SUITES.map(s => s.name).filter(name => name !== TRIALS), 'commands'],
   nodes: [3, 4, 5, 9],
   cluster: ['scratch', 'new', 'two million records', 'kept from 0e96de8'],
   replication: [1, 3, 5],

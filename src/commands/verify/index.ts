@@ -16,7 +16,7 @@ import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../ve
 import {makeRunDir} from '../../verify/runs.ts'
 import {selfTest, selfTestFailed} from '../../verify/self-test.ts'
 import {several, widthOf} from '../../verify/several.ts'
-import {findLab, isBuiltIn, type LabModule, SUITES, whyNotFor} from '../../verify/suites.ts'
+import {findLab, findLabs, isBuiltIn, type LabModule, SUITES, TRIALS, whyNotFor} from '../../verify/suites.ts'
 import {BaseCommand, whole} from '../base.ts'
 import {chosenEngines, engineFlags} from '../engine-choice.ts'
 import {clearLine, LiveRun} from '../live-run.ts'
@@ -88,7 +88,7 @@ export default class Verify extends BaseCommand {
     if (flags.log !== undefined) throw new UsageError('--log belongs to --from: chronik verify -h')
     const jobs: Job[] = flags['rerun-failed']
       ? await rerun(this.words, flags)
-      : chosen(this.words, flags.phase).map(lab => ({lab}))
+      : chosen(this.words, flags.phase, this.#clusterFlag(flags)).map(lab => ({lab}))
     const seed = flags.seed
     if (seed !== undefined && !/^[0-9a-f]{1,16}$/.test(seed))
       throw new UsageError(`--seed ${oneLine(seed)}: 1 to 16 of 0-9 a-f`)
@@ -153,6 +153,14 @@ export default class Verify extends BaseCommand {
     if (summed && beside.length > 0 && !this.asJson) this.out(`report ${tildePath(summed)}/report.html`)
     if (many && !this.asJson) this.#sum(reports.map(r => r.report))
     return worstExit(reports.map(r => r.report.exitCode))
+  }
+
+  /** A flag that says on which cluster the labs are to run. */
+  #clusterFlag(flags: Interfaces.InferredFlags<typeof Verify.flags>): string | undefined {
+    if (this.placeTyped) return '-c'
+    if (flags.nodes !== undefined) return '--nodes'
+    if (flags['power-loss']) return '--power-loss'
+    return (flags.engine ?? 'embedded') === 'embedded' ? undefined : '--engine'
   }
 
   /** Every suite on every engine to which it applies; the others are named at once, and not begun. */
@@ -262,15 +270,24 @@ export default class Verify extends BaseCommand {
 type Engines = Awaited<ReturnType<typeof chosenEngines>>
 type Job = Pick<RunRequest, 'lab'> & Partial<Pick<RunRequest, 'seed' | 'nodes' | 'plant' | 'powerLoss'>>
 
-/** Which labs are meant. `all` is every suite that exists; without any the suites are listed. */
-function chosen(words: readonly string[], phase: number | undefined): LabModule[] {
+/**
+ * Which labs are meant. `all` is every suite that exists; without any the suites are listed. Trials bring their own
+ * clusters, so there are none with a `clusterFlag`.
+ */
+function chosen(words: readonly string[], phase: number | undefined, clusterFlag: string | undefined): LabModule[] {
   const built = SUITES.filter(s => isBuiltIn(s.name)).map(s => s.name)
   if (words.length === 0 && phase === undefined)
     throw new UsageError(
       `Which suite? There is: ${built.join(', ')}, or a file such as ./my-lab.ts`,
       'chronik verify recovery',
     )
-  const named = words.flatMap(word => (word === 'all' ? built : [word]))
+  if (clusterFlag !== undefined && words.includes(TRIALS))
+    throw new UsageError(
+      `Each trial brings the cluster that it needs: ${clusterFlag} is not for them.`,
+      'chronik verify ls',
+    )
+  const all = built.filter(name => name !== TRIALS || clusterFlag === undefined)
+  const named = words.flatMap(word => (word === 'all' ? all : [word]))
   const ofPhase = phase === undefined ? [] : SUITES.filter(s => s.phase === phase).map(s => s.name)
   if (phase !== undefined && ofPhase.length === 0)
     throw new UsageError(`No suite of phase ${phase}.`, 'chronik verify ls')
@@ -282,7 +299,7 @@ function chosen(words: readonly string[], phase: number | undefined): LabModule[
         'chronik verify ls',
       )
   }
-  return [...new Set(named.length > 0 ? named : ofPhase)].map(word => findLab(word))
+  return [...new Set(named.length > 0 ? named : ofPhase)].flatMap(findLabs)
 }
 
 /** What did not pass when it was last run. Everything about it is as it was then. */
