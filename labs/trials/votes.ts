@@ -5,7 +5,8 @@ import {lab} from 'chronik/lab'
 const WITHIN = {withinMs: 20_000}
 /** Less than a candidate waits for votes, so that it wins even when voters sync first. */
 const SLOW_MS = 500
-const ROUNDS = 3
+/** On a full disk a vote takes another way: it goes ahead of the entries that wait for room. */
+const ROUNDS = ['with room', 'with room', 'with room', 'full'] as const
 
 export default lab(
   {
@@ -13,11 +14,14 @@ export default lab(
     proves: 'A vote is on the disk before it is given, so that it is given once.',
     cluster: {nodesMin: 3, disk: 'lossy', settings: {timing: 'calm'}},
   },
-  async ({cluster, check, note}) => {
-    for (let round = 0; round < ROUNDS; round++) {
+  async ({cluster, topics, check, note, seed}) => {
+    for (const disk of ROUNDS) {
       const old = await cluster.leader()
       const voter = await cluster.follower()
-      await cluster.slowDisks({nodes: [voter.id]}, SLOW_MS)
+      // Making room for a vote takes syncs of its own.
+      const trouble = disk === 'full' ? {syncDelayMs: SLOW_MS / 4, roomBytes: 0} : {syncDelayMs: SLOW_MS}
+      await cluster.act({do: 'disk', who: {nodes: [voter.id]}, trouble})
+      if (disk === 'full') await topics.create(`trial-${seed.toString(36)}`, old, {partitions: 1})
       const cut = await old.isolate()
       const elected = await cluster.seen(
         s =>
@@ -29,6 +33,7 @@ export default lab(
       const others = cluster.nodes.filter(n => n !== old)
       await cluster.kill({nodes: others.map(n => n.id)}, {losesAll: true})
       for (const node of others) await node.disk()
+      check.that('a leader is elected with a slow vote', elected !== undefined || undefined)
       await check('one-vote-a-term')
       note(`n${elected?.node ?? '?'} elected by ${elected?.votes?.map(v => `n${v}`).join(' ') ?? 'nobody'}`)
       // The elected node stays away until there is another leader.
