@@ -1,6 +1,6 @@
 // Topics are created and deleted through every node: with nodes down, during an election, and before all nodes restart.
 // Every node has to end with the same topics.
-import {type ClusterState, lab, type NodeHandle, type PushedChange} from 'chronik/lab'
+import {type Action, type ClusterState, lab, type NodeHandle, type Ordered, type PushedChange} from 'chronik/lab'
 
 const METADATA = '__raft_metadata/0'
 /** How many records a topic gets before it is deleted. */
@@ -34,6 +34,17 @@ export default lab(
     }
     const remove = async (name: string, through: NodeHandle): Promise<void> => {
       if (await topics.remove(name, through)) living.delete(name)
+    }
+    /** Undefined: the brokers have refused it, which they have no reason for in a sound cluster. */
+    const change = async (action: Action): Promise<Ordered | undefined> => {
+      try {
+        return await cluster.act(action)
+      } catch (error) {
+        const {code, message} = error as Error & {code?: string}
+        if (code !== 'CHRONIK_MEMBERS_REFUSED') throw error
+        check.that('the members can be changed', false, {expected: `${action.do} is carried out`, seen: message})
+        return undefined
+      }
     }
     // The step that judges the load does not apply to a cluster of somebody's own.
     if (cluster.isScratch) await load.start({acks: cluster.acks, rate: 150, crowd: true})
@@ -226,13 +237,14 @@ export default lab(
       }
       const acknowledged = (what: string) => load.acknowledged(40, {withinMs: 10_000, what})
       await acknowledged('before any change')
-      const [added] = (await cluster.act({do: 'add'})).did
+      const added = await change({do: 'add'})
+      if (!added) return
       await acknowledged('with a node more')
       const old = await cluster.leader()
-      await cluster.act({do: 'remove', node: old.id})
+      if (!(await change({do: 'remove', node: old.id}))) return
       await acknowledged('without the old leader')
       const disk = await cluster.follower()
-      await cluster.act({do: 'replace', node: disk.id})
+      if (!(await change({do: 'replace', node: disk.id}))) return
       await acknowledged('with an empty disk in a node')
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       // Who the members are has to be on their disks, too.
@@ -260,7 +272,7 @@ export default lab(
         'real-time-order',
         ...history.crowdChecks,
       )
-      note(`n${added.node} added, n${old.id} removed, n${disk.id} replaced`)
+      note(`n${added.did[0].node} added, n${old.id} removed, n${disk.id} replaced`)
     })
   },
 )

@@ -34,5 +34,6 @@ export async function orderMembers(
   const applied = await machine.propose(command, WITHIN_MS)
   if (applied?.done) return {}
   const why = applied ? applied.why : 'the metadata group did not commit it in time'
-  throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, `${order.call} n${order.node}: ${why}.`)
+  const code = applied ? 'CHRONIK_MEMBERS_REFUSED' : 'CHRONIK_MEMBERS'
+  throw new ChronikError(code, EXIT.labState, `${order.call} n${order.node}: ${why}.`)
 }

@@ -1,4 +1,4 @@
-// Bugs that only the crowd behind the steps of a suite can meet. Each is written into a copy of the broker.
+// Bugs that suites once let pass. Each is written into a copy of the broker.
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
@@ -15,7 +15,7 @@ function changed(file: string, changes: Record<string, string>): {file: string; 
   return {file, text}
 }
 
-describe('verify, with a crowd', () => {
+describe('verify', () => {
   let trials: RealTrials
   beforeAll(() => {
     trials = new RealTrials(root)
@@ -35,5 +35,12 @@ describe('verify, with a crowd', () => {
       'const added = command.replicas.map(nodes => this.#staying(nodes))': 'const added = []',
     })
     expect(await trials.of(bug, ['replication'])).toEqual({end: 'caught', by: 'L9a', suite: 'replication'})
+  })
+
+  it('fails a broker that refuses a new member', async () => {
+    const bug = changed('src/broker/metadata/image.ts', {
+      'if (present !== undefined && present !== directoryId) return': 'if (present !== directoryId) return',
+    })
+    expect(await trials.of(bug, ['metadata'])).toEqual({end: 'caught', by: 'E', suite: 'metadata'})
   })
 })
