@@ -442,4 +442,46 @@ export const DECIDED: readonly Decided[] = [
     change: '> becomes >= after this.#ownSnapshots.length',
     harmless: 'no write waits for others to join its batch, so there are more syncs',
   },
+  {
+    file: 'src/broker/group/election-turns.ts',
+    code: 'if (group.leader !== 0) return !this.#skipsHeartbeat(group)',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/election-turns.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
+    code: 'if (this.#image.topics.get(name)?.id !== id) await this.#putAside(name)',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'if (files.synced.marker.index > 0) await this.#snapshots.removeOthers(() => files.synced.marker)',
+    change: 'nobody awaits it',
+    noticedBy: 'test/wal/snapshots.test.ts',
+  },
+  {
+    file: 'src/broker/metadata/topic-changes.ts',
+    code: 'await this.#view.caughtUp()',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/metadata/topic-changes.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/handlers/acls.ts',
+    code: 'const {error, message = null} = add.length > 0 ? await backend.changeAcls({add}) : {error: KafkaError.NONE}',
+    change: '> becomes >= after add.length',
+    harmless: 'a request whose lists are all refused commits an entry that changes nothing',
+  },
+  {
+    file: 'src/wal/writer.ts',
+    code: 'if (unit.entries.length === 0 && this.#newest.commit === this.#files.synced.hardState.commit) {',
+    change: '=== becomes !== after this.#newest.commit',
+    harmless: 'one more batch repeats the HardState that the head of the new segment has',
+  },
+  {
+    file: 'src/broker/node.ts',
+    code: 'this.#groups.standBack()',
+    change: 'it comes after the next statement',
+    harmless: 'a node may be elected in the moment before it stops; the others then elect again, as after a crash',
+  },
 ]

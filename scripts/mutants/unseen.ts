@@ -1,6 +1,9 @@
 import type {Named} from './spots.ts'
 
-/** A mutant that the simulator catches and every suite on real processes passes, and why they cannot see it. */
+/**
+ * A mutant that the simulator catches, and why the suites on real processes cannot see it. `--real` takes the reason on
+ * trust; with `--again` it runs the suites all the same.
+ */
 export type Unseen = Named & {why: string}
 
 export const UNSEEN: readonly Unseen[] = [
@@ -17,27 +20,33 @@ export const UNSEEN: readonly Unseen[] = [
     why: 'idle groups stay awake, which costs CPU time and nothing that a client can see',
   },
   {
-    file: 'src/broker/kafka/handlers/fetch.ts',
-    code: 'if (epoch < 0 || epoch === partition.epoch) return 0',
-    change: '=== becomes !== after epoch',
-    why: 'no reader of the suites names a leader epoch, as those of Java do',
-  },
-  {
-    file: 'src/broker/kafka/handlers/groups.ts',
-    code: 'if (sessionTimeoutMs < SESSION_MS_MIN || sessionTimeoutMs > SESSION_MS_MAX)',
-    change: '> becomes >= after sessionTimeoutMs',
-    why: 'a session of exactly half an hour is refused: that limit is a setting, which the suites do not know of a broker',
-  },
-  {
-    file: 'src/broker/metadata/topic-changes.ts',
-    code: 'if (validateOnly) return {error: 0}',
-    change: 'the guard is taken out',
-    why: 'no client of the suites only asks whether an order would be carried out',
-  },
-  {
     file: 'src/wal/read-error.ts',
     code: "return error instanceof LogReadError && error.code === 'EIO'",
     change: '=== becomes !== after error.code',
     why: 'no suite makes reads fail: a node reads its logs at its start, and only one that runs can be given a bad disk',
+  },
+  {
+    file: 'src/broker/group/quiescence.ts',
+    code: 'if (!group || !peer?.alive || group.leading || group.leader !== from || group.term !== term) return false',
+    change: '!== becomes === after group.leader',
+    why: 'idle groups stay awake, which costs CPU time and nothing that a client can see',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'return log.syncedIndex === commit && !raft.hasReady() ? commit : undefined',
+    change: '=== becomes !== after log.syncedIndex',
+    why: 'idle groups stay awake, which costs CPU time and nothing that a client can see',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: "await options.disk.syncDir('.')",
+    change: 'nobody awaits it',
+    why: 'the sync runs beside the next ones, and is over before anything is acknowledged; the simulator sees the moment between',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'if (crc === undefined || crc === segment.crc32) return undefined',
+    change: '=== becomes !== after crc',
+    why: 'only a node with more than 64 MiB of sealed segments checks them after its start, and no suite writes so much',
   },
 ]

@@ -69,6 +69,13 @@ export class Log {
     return errorCode || `at ${lowWatermark}`
   }
 
+  /** What it takes on the leader's disk. */
+  async bytes(): Promise<number> {
+    const request = {topics: [{topic: this.#topic, partitions: [this.#partition]}]}
+    const {results} = await this.#asker.ask(CALLS.DescribeLogDirs, request, await this.leader())
+    return results[0].topics[0]?.partitions[0]?.partitionSize ?? Number.NaN
+  }
+
   async endOfEpoch(leaderEpoch: number): Promise<string> {
     const partitions = [{partition: this.#partition, currentLeaderEpoch: -1, leaderEpoch}]
     const request = {topics: [{topic: this.#topic, partitions}]}
@@ -153,6 +160,7 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
   // The first wrong one ends the visit, and nobody waits for the others then.
   for (const [, seen] of reads) seen.catch(() => undefined)
   for (const [what, seen, right] of reads) asker.same(what, await seen, right)
+  const bytesBefore = await log.bytes()
   asker.same('deletion behind the end', await log.deleteBefore(7), KafkaError.OFFSET_OUT_OF_RANGE)
   asker.same('deletion before the beginning', await log.deleteBefore(-2), KafkaError.OFFSET_OUT_OF_RANGE)
   asker.same('deletion of three records', await log.deleteBefore(3), 'at 3')
@@ -164,6 +172,7 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
   asker.same('batches from before and after a deletion', await log.read(5), '5,6')
   asker.same('deletion of all records', await log.deleteBefore(7), 'at 7')
   asker.same('what is left then', await log.read(7), '')
+  await asker.soon('the log takes less room then', async () => (await log.bytes()) < bytesBefore, true)
 }
 
 /** How many writes are timed. */

@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
 import type {Snapshot} from '../../src/formats/eraftpb.ts'
 import type {WriteUnit} from '../../src/wal/types.ts'
-import {drained} from '../helpers/memory-disk.ts'
+import {drained, failure} from '../helpers/memory-disk.ts'
 import {contents, DIR, entries, LogLab, segment, unit} from './log-lab.ts'
 
 const VOTERS = {voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false}
@@ -85,6 +85,20 @@ describe('own snapshots', () => {
     expect([await first, await second]).toEqual([true, false])
     expect(await log.compact(snapshot(5))).toBe(false)
     expect(log.firstIndex()).toBe(6)
+  })
+
+  it('an older one that the disk does not remove is a failure of the log', async () => {
+    const lab = new LogLab()
+    const log = await lab.open()
+    await log.append(unit(entries(1, 9), {term: 1, vote: 1, commit: 9}))
+    await log.compact(snapshot(4))
+    await settled()
+    lab.disk.meet = ({call, path}) => {
+      if (call === 'remove' && path === snapshotFile(4)) throw failure('EIO', path)
+    }
+    await log.compact(snapshot(8))
+    await settled()
+    expect(lab.failures.map(({file}) => file)).toEqual([`${DIR}/snapshots`])
   })
 
   it('without room for its file the log stays as long as it is, and nothing is left behind', async () => {

@@ -357,6 +357,20 @@ describe('topics', () => {
     expect(exits).toEqual([74])
   })
 
+  it('topics: a disk that fails while a deleted topic is put aside ends the node', async () => {
+    const disk = new MemoryDisk()
+    const {clock, create, exits, image, topics} = await topicsOn(disk)
+    create('orders')
+    await settled(clock)
+    disk.meet = ({call, path}) => {
+      if (call === 'rename') throw failure('EIO', path)
+    }
+    image.apply({do: 'delete-topic', id: 'x', topic: 'orders', topicId: 'orders'.repeat(4)})
+    topics.reconcile()
+    await settled(clock)
+    expect(exits).toEqual([74])
+  })
+
   /** Two topics whose names differ in case alone, on a disk that ignores case. */
   const twins = {orders: 'a1'.repeat(16), Orders: 'b2'.repeat(16)}
   const make = ({image, topics}: Awaited<ReturnType<typeof topicsOn>>, topic: keyof typeof twins) => {
