@@ -51,7 +51,6 @@ export async function createWrongly(asker: Asker, existing: string): Promise<voi
     [{...one, name: existing}, KafkaError.TOPIC_ALREADY_EXISTS],
     [{...one, numPartitions: 0}, KafkaError.INVALID_PARTITIONS],
     [{...one, numPartitions: 5_001}, KafkaError.INVALID_PARTITIONS],
-    [{...one, numPartitions: 5_000}, 0],
     [{...one, replicationFactor: 0}, KafkaError.INVALID_REPLICATION_FACTOR],
     [{...one, replicationFactor: 99}, KafkaError.INVALID_REPLICATION_FACTOR],
     [{...one, replicationFactor: 1}, 0],
@@ -62,6 +61,7 @@ export async function createWrongly(asker: Asker, existing: string): Promise<voi
     [{...byHand, assignments: assigned([nodes[0], nodes[0]])}, KafkaError.INVALID_REPLICA_ASSIGNMENT],
     [{...byHand, assignments: assigned([nodes[0]], [nodes[0]])}, 0],
     [byHand, 0],
+    [{...one, numPartitions: 5_000}, 0],
   ]
   for (const [about, right] of wrong) {
     const {topics} = await asker.ask(CALLS.CreateTopics, {
@@ -99,6 +99,8 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
   const tooMany = await add(topic, 4, {assignments})
   asker.same('two assignments for one partition', tooMany, KafkaError.INVALID_REPLICA_ASSIGNMENT)
   const isTried = {validateOnly: true}
+  for (const what of ['a partition that is only validated', 'the same once more'])
+    asker.same(what, await add(topic, 4, {}, isTried), 0)
   asker.same('as many partitions as there may be', await add(topic, 5_000, {}, isTried), 0)
   asker.same('one more', await add(topic, 5_001, {}, isTried), KafkaError.INVALID_PARTITIONS)
   asker.same('a fourth partition', await add(topic, 4), 0)

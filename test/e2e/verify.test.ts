@@ -256,6 +256,12 @@ describe('what verify refuses', () => {
     expect(done.stderr).toMatch(/No cluster nowhere is up/)
   })
 
+  it('verify trials refuses a cluster that is not theirs', async () => {
+    const {code, stderr} = await home.run(['verify', 'trials', '-n', '5'])
+    expect(stderr).toContain('Each trial brings the cluster that it needs: --nodes is not for them.')
+    expect(code).toBe(2)
+  })
+
   it('verify ls: every suite, what it proves and what it needs', async () => {
     const {stdout} = await home.ok('verify', 'ls', '--json')
     const suites = stdout

@@ -1,5 +1,6 @@
+import {readdirSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
-import {SUITES, whyNotFor} from '../../src/verify/suites.ts'
+import {findLabs, SUITES, whyNotFor} from '../../src/verify/suites.ts'
 
 const lab = (name: string, foreign?: true) => ({name, path: '', typed: name, ...(foreign ? {foreign} : {})})
 
@@ -14,4 +15,9 @@ describe('a suite', () => {
   it("of somebody's own is always run, whatever it is called", () => {
     expect(whyNotFor(lab('raft', true), 'kafka')).toBeUndefined()
   })
+})
+
+it('trials are every lab in their folder, each with the word that runs it again', () => {
+  const inFolder = readdirSync('labs/trials').map(file => `trials/${file.replace(/\.ts$/, '')}`)
+  expect(findLabs('trials').map(({typed}) => typed)).toEqual(inFolder.sort())
 })
