@@ -49,4 +49,16 @@ export const UNSEEN: readonly Unseen[] = [
     change: '=== becomes !== after crc',
     why: 'only a node with more than 64 MiB of sealed segments checks them after its start, and no suite writes so much',
   },
+  {
+    file: 'src/broker/metadata/image.ts',
+    code: 'this.#observers &&= this.#observers.filter(other => other !== node)',
+    change: '!== becomes === after other',
+    why: 'only a cluster of more than nine nodes has observers, and the suites run on nine at most',
+  },
+  {
+    file: 'src/raft/leader.ts',
+    code: "if (from.match < core.log.lastIndex || from.state === 'probe') sendAppend(core, from, true)",
+    change: '=== becomes !== after from.state',
+    why: 'idle groups stay awake, which costs CPU time and nothing that a client can see',
+  },
 ]

@@ -56,12 +56,13 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
   })
   const random = streams.of('visitor')
   const nodes = nodesOf(cluster, asker)
+  const clocksAgree = new Set(machines.map(machine => machine.wallOffsetMs)).size === 1
   const keepsAcls = machines[0].config.settings.acls === 'kept'
   for (const [n, scene] of (scenes ?? [oneOf(random, SCENES)]).entries()) {
     if (!(await until(SETTLED_WITHIN, isSettled))) return isOver() ? undefined : unsettled()
     let ended: {wrong: string | undefined} | undefined
     world.schedule(0, user, 'visit', scene.name, 0, () => {
-      void visit(asker, scene, {topic: `visited-${n}`, nodes, keepsAcls, random}).then(wrong => {
+      void visit(asker, scene, {topic: `visited-${n}`, nodes, keepsAcls, clocksAgree, random}).then(wrong => {
         ended = {wrong}
       })
     })

@@ -93,6 +93,7 @@ export class LabVisitor implements Visitor {
         topic: `visited-${++this.#visits}`,
         nodes: nodesOf(cluster),
         keepsAcls: cluster.snapshot().settings.acls === 'kept',
+        clocksAgree: true,
         // A visit that is repeated draws the same.
         random: new SeededRandom(`${seed} ${scene.name}`),
       })

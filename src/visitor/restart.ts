@@ -120,7 +120,9 @@ async function storeGroup(asker: Asker, {topic}: Visited): Promise<Stored> {
   }
 }
 
-async function storeTransaction(asker: Asker, {topic}: Visited): Promise<Stored> {
+async function storeTransaction(asker: Asker, {clocksAgree, topic}: Visited): Promise<Stored> {
+  // A coordinator whose clock is ahead rightly takes the transaction for one whose time is over.
+  if (!clocksAgree) return {ask: {}}
   const groupId = `movers-of-${topic}`
   const log = new Log(asker, topic, PARTITION)
   const producer = await new TransactionalProducer(asker, topic).begin()

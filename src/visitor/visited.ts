@@ -18,6 +18,8 @@ export interface Visited {
   nodes: Nodes
   /** The brokers store access control lists. */
   keepsAcls: boolean
+  /** The clocks of all nodes show the same time. */
+  clocksAgree: boolean
   /** Decides what the visitor does, where it has a choice. */
   random: Random
 }

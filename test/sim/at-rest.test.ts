@@ -15,7 +15,7 @@ import {SCENES, sceneNamed} from '../../src/visitor/visit.ts'
 const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
 
 describe('a cluster at rest', () => {
-  it('sim: a new user gets the right answers at once, and when he is gone every group falls asleep', async () => {
+  it('sim: a new user gets the right answers at once, and when it is gone every group falls asleep', async () => {
     const {reached, violations} = await runSchedule({schedule, scenes: SCENES})
     expect(violations).toEqual([])
     for (const {name} of SCENES) expect(reached.get(`at rest: ${name}`), name).toBe(1)
@@ -26,13 +26,13 @@ describe('a cluster at rest', () => {
     return {...schedule, list: [...schedule.list, ...faults].sort((a, b) => a.atMs - b.atMs)}
   }
 
-  it('sim: his records do not expire on nodes whose clocks are a day ahead', async () => {
+  it('sim: its records do not expire on nodes whose clocks are a day ahead', async () => {
     const ahead = withFaults(1_000, who => ({do: 'clock-jump', who, byMs: 86_400_000}))
     const settings = {...ahead.settings, 'log.retention.check.interval.ms': 10}
     expect((await runSchedule({schedule: {...ahead, settings}, scenes: SCENES})).violations).toEqual([])
   }, 120_000)
 
-  it('sim: he does not come while a disk still stalls', async () => {
+  it('sim: the visitor does not come while a disk still stalls', async () => {
     // n9 has applied all that the others have, while its last sync has not returned.
     const drawn = generate({seed: 231})
     const list = drawn.list.map(f => (f.do === 'disk-stall' && f.who === 9 ? {...f, skip: 6, stallMs: 5_000} : f))
@@ -41,20 +41,25 @@ describe('a cluster at rest', () => {
     ).toEqual([])
   }, 120_000)
 
-  it('sim: he does not come before a node that was cut off has heard its leader again', async () => {
+  it('sim: the visitor does not come before a node that was cut off has heard its leader again', async () => {
     expect(
       (await runSchedule({schedule: generate({seed: 431}), scenes: [sceneNamed('topics come and go')]})).violations,
     ).toEqual([])
   }, 120_000)
 
-  it('sim: he does not come while a node counts its disk as full, and gives away what it leads', async () => {
+  it('sim: the visitor does not come while a node counts its disk as full, and gives away what it leads', async () => {
     expect(
       (await runSchedule({schedule: generate({seed: 748}), scenes: [sceneNamed('a group changes its protocol')]}))
         .violations,
     ).toEqual([])
   }, 120_000)
 
-  it('sim: a broker that appends a repeated batch again is seen by him (L8)', async () => {
+  it('sim: the visitor leaves no transaction open for a coordinator whose clock is ahead', async () => {
+    const scenes = [sceneNamed('all nodes die, and remember')]
+    expect((await runSchedule({schedule: generate({seed: 248}), scenes})).violations).toEqual([])
+  }, 120_000)
+
+  it('sim: a broker that appends a repeated batch again is seen (L8)', async () => {
     const plant = plantOf('K12')
     if (!plant) throw new Error('no K12')
     const scenes = [sceneNamed('batches are repeated')]
