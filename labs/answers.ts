@@ -1,11 +1,11 @@
 // A new user comes to a cluster at rest, and knows the right answer to everything that it asks. Where the other suites
 // look for what is lost, this one looks for what is answered wrongly.
-import {DISK_CHECKS, lab} from 'chronik/lab'
+import {type ClusterState, DISK_CHECKS, lab} from 'chronik/lab'
 
 export default lab(
   {
     name: 'answers',
-    steps: 16,
+    steps: 17,
     goesOn: true,
     withinMs: 600_000,
     // The metadata comes back from a snapshot then.
@@ -18,6 +18,21 @@ export default lab(
       return
     }
     for (const scene of visitor.scenes) await step(scene, () => visitor.visit(scene))
+
+    await step('idle groups fall asleep', async () => {
+      // The replicas that were awake at every look.
+      let awake: string[] | undefined
+      const allSlept = (state: ClusterState): boolean => {
+        if (state.readings.length < cluster.nodes.length) return false
+        awake = awakeIn(state).filter(replica => awake?.includes(replica) ?? true)
+        return awake.length === 0
+      }
+      await cluster.seen(allSlept, {withinMs: 2 * cluster.patienceMs})
+      check.that('a cluster without clients comes to rest', awake && awake.length === 0, {
+        expected: 'every replica sleeps',
+        seen: awake ? `${awake.length} stay awake ${awake.slice(0, 3).join(', ')}`.trim() : 'not every node answers',
+      })
+    })
 
     await step('all killed, all restarted', async () => {
       await cluster.kill({role: 'all'})
@@ -37,3 +52,9 @@ export default lab(
     })
   },
 )
+
+function awakeIn({readings}: ClusterState): string[] {
+  return readings.flatMap(
+    ({live, node}) => live?.groups.flatMap(g => (g.asleep || g.former ? [] : `n${node} ${g.group}`)) ?? [],
+  )
+}

@@ -14,28 +14,10 @@ export const UNSEEN: readonly Unseen[] = [
     why: 'a leader whose lease is not renewed asks its quorum before it answers: that is slower, and as safe',
   },
   {
-    file: 'src/broker/group/quiescence.ts',
-    code: 'if (!again && beat.n !== peer.heard + 1) this.#lost(from, peer)',
-    change: '+ 1 is dropped after peer.heard',
-    why: 'idle groups stay awake, which costs CPU time and nothing that a client can see',
-  },
-  {
     file: 'src/wal/read-error.ts',
     code: "return error instanceof LogReadError && error.code === 'EIO'",
     change: '=== becomes !== after error.code',
     why: 'no suite makes reads fail: a node reads its logs at its start, and only one that runs can be given a bad disk',
-  },
-  {
-    file: 'src/broker/group/quiescence.ts',
-    code: 'if (!group || !peer?.alive || group.leading || group.leader !== from || group.term !== term) return false',
-    change: '!== becomes === after group.leader',
-    why: 'idle groups stay awake, which costs CPU time and nothing that a client can see',
-  },
-  {
-    file: 'src/broker/group/group.ts',
-    code: 'return log.syncedIndex === commit && !raft.hasReady() ? commit : undefined',
-    change: '=== becomes !== after log.syncedIndex',
-    why: 'idle groups stay awake, which costs CPU time and nothing that a client can see',
   },
   {
     file: 'src/wal/group-log.ts',
@@ -54,11 +36,5 @@ export const UNSEEN: readonly Unseen[] = [
     code: 'this.#observers &&= this.#observers.filter(other => other !== node)',
     change: '!== becomes === after other',
     why: 'only a cluster of more than nine nodes has observers, and the suites run on nine at most',
-  },
-  {
-    file: 'src/raft/leader.ts',
-    code: "if (from.match < core.log.lastIndex || from.state === 'probe') sendAppend(core, from, true)",
-    change: '=== becomes !== after from.state',
-    why: 'idle groups stay awake, which costs CPU time and nothing that a client can see',
   },
 ]

@@ -107,6 +107,8 @@ export interface GroupState extends MembersInForce {
    * neither votes nor campaigns.
    */
   rebuilding?: true
+  /** Nobody writes to the group, and its replicas have agreed to send no heartbeats for it. */
+  asleep?: true
   /** A reassignment took this replica away. The node keeps its log, but gets no new entries. */
   former?: true
   /** SHA-256 (hex) of the applied state, if the state machine has one. */

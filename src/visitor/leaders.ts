@@ -50,7 +50,7 @@ export async function stopLeader(asker: Asker, {nodes, topic}: Visited): Promise
   await nodes.start(leader)
 }
 
-/** A partition with records is taken from its leader, given to that node alone, and then to its first replicas. */
+/** A partition with records is taken from its leader, and given to that node alone; it gains and loses replicas. */
 export async function movePartition(asker: Asker, {topic}: Visited): Promise<void> {
   const {leader, replicas} = await asker.partition(topic, 0)
   if (replicas.length < 3) return
@@ -78,4 +78,5 @@ export async function movePartition(asker: Asker, {topic}: Visited): Promise<voi
   await asker.soon('a write to the node that leads it now', () => log.write(batch), 'at 1')
   await move([leader], '0,1', MOVED_MS)
   await move(replicas, '0,1', MOVED_MS)
+  await move([leader], '0,1', MOVED_MS)
 }

@@ -650,6 +650,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
       ...this.#reporter.members(),
       match: status.progress && match,
       rebuilding: this.#rebuild ? true : undefined,
+      asleep: this.asleep || undefined,
       stateHash: this.machine.stateHash(),
       recovery: log.report,
     }
