@@ -53,6 +53,8 @@ export class TransactionalLoad {
   #left = 0
   /** So long a transaction may stay open after the end, until its coordinator aborts it. */
   #openAfterEndMs = LEFT_OPEN_MS
+  /** When the timeouts of all transactions that were left open are over. */
+  #leftOpenUntilWallMs = 0
   #began = {wallMs: 0, ms: 0}
 
   constructor(world: TransactionsWorld) {
@@ -140,7 +142,8 @@ export class TransactionalLoad {
     const id = `${output.topic}-left-${n}`
     // Its coordinator counts by the clock on the wall, the run by the time that the machine gives.
     const slower = (performance.now() - this.#began.wallMs) / (this.#world.now() - this.#began.ms)
-    const producer = await clients.transactional(id, Math.round(LEFT_OPEN_MS * Math.max(1, slower)))
+    const timeoutMs = Math.round(LEFT_OPEN_MS * Math.max(1, slower))
+    const producer = await clients.transactional(id, timeoutMs)
     let written = 0
     try {
       const transaction = await producer.transaction()
@@ -158,6 +161,7 @@ export class TransactionalLoad {
     } catch {
       // Said by what it gives.
     } finally {
+      this.#leftOpenUntilWallMs = Math.max(this.#leftOpenUntilWallMs, performance.now() + timeoutMs)
       await clients.drop(producer)
     }
     return written === output.partitions
@@ -201,6 +205,8 @@ export class TransactionalLoad {
   async drain(patienceMs = this.#world.patienceMs): Promise<void> {
     const {clients, history, now, output, signal} = this.#world
     const world = {clients, history, now, signal}
+    // A machine that was busier then than now has made such a timeout longer than the final reads wait.
+    await after(this.#leftOpenUntilWallMs - performance.now(), signal)
     const limits = {withinMs: this.#openAfterEndMs + patienceMs, committed: true} as const
     const untilMs = now() + patienceMs
     await Promise.all([
