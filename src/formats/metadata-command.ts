@@ -18,7 +18,14 @@ export type Configurable = 'broker' | 'group'
  * by `id` (16 random hex digits). Every decision (ids, assignments, id blocks) is in the command, so that all nodes
  * that apply it get the same result.
  */
-export type MetadataCommand = {id: string} & (
+export type MetadataCommand = {
+  id: string
+  /**
+   * Of a command that names `replicas`: it is refused if one of them has left meanwhile. Absent in commands of earlier
+   * versions, which are applied as they were then.
+   */
+  unlessLeft?: true
+} & (
   | {do: 'register-broker'; node: NodeId; directoryId: string; host: string; port: number}
   /**
    * A node with this directory may join. It becomes a voter of this group, and a replica of partitions that lack one. A

@@ -43,6 +43,10 @@ describe('members that change', () => {
     expect(result.acknowledged).toBeGreaterThan(20)
   }, 60_000)
 
+  it('sim: a node that lags gives no new topic to nodes that have left', async () => {
+    expect((await runSchedule({schedule: generate({seed: 789})})).violations).toEqual([])
+  }, 120_000)
+
   it('sim: a leader that is taken out and leads on is seen (L7)', async () => {
     const plant = plantOf('M05')
     const {violations} = await runSchedule({schedule: changes(), ...(plant ? {parts: planted(plant)} : {})})

@@ -56,10 +56,12 @@ export class TopicChanges {
       return {error: 0, topic: {name, id: topicId, configs, partitions}}
     }
     const applied = await this.#machine.propose(
-      {do: 'create-topic', topic: name, topicId, replicas, configs, alike: true, led: true},
+      {do: 'create-topic', topic: name, topicId, replicas, configs, alike: true, led: true, unlessLeft: true},
       WITHIN_MS,
     )
     if (!applied) return NOT_IN_TIME
+    // This node knows now which of the replicas has left.
+    if (!applied.done && applied.why === 'changed') return this.create(request)
     if (!applied.done && applied.why === 'collides') return colliding(name, this.#machine.image.collidingWith(name))
     if (!applied.done) return {error: KafkaError.TOPIC_ALREADY_EXISTS, message: `topic ${name} exists`}
     return {error: 0, topic: this.#view.topic(name)}
@@ -137,7 +139,7 @@ export class TopicChanges {
     const crowded = this.#refusalForOpenFiles(replicas)
     if (crowded) return crowded
     if (validateOnly) return {error: 0}
-    return this.#commit(name, {do: 'add-partitions', topic: name, topicId: topic.id, from, replicas})
+    return this.#commit(name, {do: 'add-partitions', topic: name, topicId: topic.id, from, replicas, unlessLeft: true})
   }
 
   /** `change` is called again when somebody else has changed the configurations meanwhile. */
@@ -174,7 +176,15 @@ export class TopicChanges {
         message: `n${forgetful} was one of the first replicas of ${name}/${partition}, on a disk that was replaced since`,
       }
     if (replicas.join() === was.join()) return {error: 0}
-    return this.#commit(name, {do: 'reassign', topic: name, topicId: topic.id, partition, was: [...was], replicas})
+    return this.#commit(name, {
+      do: 'reassign',
+      topic: name,
+      topicId: topic.id,
+      partition,
+      was: [...was],
+      replicas,
+      unlessLeft: true,
+    })
   }
 
   async #commit(name: string, command: NewCommand): Promise<Refusal> {

@@ -119,3 +119,17 @@ it('metadata: the first users count once, removed ones stay away, and only a sna
   expect([...again.credentials]).toEqual([['alice', {[large]: credential}]])
   expect([version(again), again.hasUsers, again.apply(first).done]).toEqual([2, true, false])
 })
+
+it('metadata: no replica is given to a node that has left since it was chosen; earlier commands apply as they did', () => {
+  const image = new MetadataImage()
+  for (const node of [1, 2]) image.apply({id: 'a', do: 'admit-broker', node, directoryId: `disk ${node}`})
+  image.apply({...create('orders'), replicas: [[2]]})
+  image.apply({id: 'b', do: 'retire-broker', node: 1, returns: false})
+  const of = {id: 'c', topic: 'orders', topicId: create('orders').topicId, unlessLeft: true} as const
+  const refused = {done: false, why: 'changed'}
+  expect(image.apply({...create('late'), unlessLeft: true})).toEqual(refused)
+  expect(image.apply({...of, do: 'add-partitions', from: 1, replicas: [[2, 1]]})).toEqual(refused)
+  expect(image.apply({...of, do: 'reassign', partition: 0, was: [2], replicas: [1]})).toEqual(refused)
+  expect(image.apply({...of, do: 'add-partitions', from: 1, replicas: [[2]]}).done).toBe(true)
+  expect(image.apply(create('late')).done).toBe(true)
+})
