@@ -37,4 +37,16 @@ export const UNSEEN: readonly Unseen[] = [
     change: '!== becomes === after other',
     why: 'only a cluster of more than nine nodes has observers, and the suites run on nine at most',
   },
+  {
+    file: 'src/broker/group/quiescence.ts',
+    code: 'if (!again && beat.n !== peer.heard + 1) this.#lost(from, peer)',
+    change: '+ 1 is dropped after peer.heard',
+    why: 'idle groups are woken again and again, but sleep in between; that costs CPU time and nothing that a client can see',
+  },
+  {
+    file: 'src/raft/inflights.ts',
+    code: 'while (this.#count > 0 && this.#indexes[this.#start] <= index) {',
+    change: '<= becomes < after this.#indexes[this.#start]',
+    why: 'a leader has room for one append less on the way to each follower; it tells nobody of that',
+  },
 ]

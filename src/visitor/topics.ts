@@ -119,7 +119,9 @@ async function changeLeader(asker: Asker, topic: string): Promise<void> {
       topicPartitions: [{topic: name, partitions: [0]}],
       timeoutMs: asker.limit(CREATED_MS),
     }
-    const answer = await asker.ask(CALLS.ElectLeaders, request, asker.any(), CREATED_MS)
+    // A broker that does not lead the partition has to pass it on.
+    const to = asker.to(asker.nodes.find(node => node !== before.leader) ?? before.leader)
+    const answer = await asker.ask(CALLS.ElectLeaders, request, to, CREATED_MS)
     return answer.replicaElectionResults[0]?.partitionResult[0]?.errorCode
   }
   asker.same('election in no topic', await elect('nowhere', 0), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
