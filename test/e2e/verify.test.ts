@@ -112,13 +112,14 @@ describe('verify recovery', () => {
   it('--repeat and --out: a summary, and a folder for each run', async () => {
     const out = join(home.dir, 'chronik-report')
     const done = await home.run(['verify', 'recovery', '--out', out, '--repeat', '2', '--json'])
-    expect(done.code, done.stderr).toBe(0)
-    expect(
-      done.stdout
-        .trimEnd()
-        .split('\n')
-        .map(line => JSON.parse(line).result),
-    ).toEqual(['pass', 'pass'])
+    const reports = done.stdout
+      .trimEnd()
+      .split('\n')
+      .map(line => JSON.parse(line) as Report)
+    // So that a failure of this test names its cause.
+    expect(reports.flatMap(verdicts).filter(v => v.result === 'fail' || v.result === 'unknown')).toEqual([])
+    expect(done.code, `${reports.map(r => r.error?.message)}\n${done.stderr}`).toBe(0)
+    expect(reports.map(r => r.result)).toEqual(['pass', 'pass'])
     const summary = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
     expect(summary.runs.map((r: {dir: string}) => r.dir)).toEqual(['runs/1-recovery', 'runs/2-recovery'])
     expect(report(join(out, 'runs', '2-recovery')).result).toBe('pass')
@@ -195,7 +196,7 @@ export default lab('nosy', async ({check}) => {
     expect(existsSync(told)).toBe(false)
     const child = home.start(['verify', file], {env})
     const done = await outcome(child)
-    expect(done.code, done.stderr).toBe(0)
+    expect(done.code, `${done.stdout}\n${done.stderr}`).toBe(0)
     expect(done.stdout).not.toContain('noise')
     const {env: seen, pid} = JSON.parse(readFileSync(told, 'utf8'))
     expect(seen).not.toContain('AWS_SECRET_ACCESS_KEY')

@@ -35,6 +35,12 @@ const restarted = (recovery = report(), more = {}): Partial<EvidenceSet> => ({
   readings: all.map(n => reading(n, {groups: [group({recovery})]})),
   ...more,
 })
+/** n1 is killed a second time before it has opened a log. `left`: its second copy; then its third life recovers. */
+const bounced = (recovery = report(), left = [onDisk()]): Partial<EvidenceSet> => ({
+  disks: [disk(1), disk(1, {after: 'new1', groups: left})],
+  starts: [start(1, {caughtUpAtMs: undefined}), start(1, {previous: 'new1', incarnation: 'third'})],
+  readings: [reading(1, {groups: []}), reading(1, {incarnation: 'third', groups: [group({recovery})]})],
+})
 /** groups.log does not list it, and there is no more than a head. */
 const unborn = onDisk({
   records: 0,
@@ -481,6 +487,7 @@ const TRIALS: Record<string, Trial> = {
           ...all.map(n => reading(n)),
         ],
       }),
+      'a group that only the life after the next one had the time to open': bounced(),
       'a group that opened some time after the first answer': restarted(undefined, {
         readings: all.flatMap(n => [reading(n, {groups: []}), reading(n)]),
       }),
@@ -514,6 +521,10 @@ const TRIALS: Record<string, Trial> = {
         evidence: restarted(report({term: 1, vote: 2, commit: 9})),
         seen: /node term 1 vote 2 commit 9/,
         cause: /older HardState was taken: wal_0_0.log@600/,
+      },
+      'a vote that the life after the next one loses': {
+        evidence: bounced(report({vote: 0})),
+        seen: /node term 3 vote 0/,
       },
       'only the vote is lost': {
         evidence: restarted(report({vote: 0})),
@@ -560,6 +571,7 @@ const TRIALS: Record<string, Trial> = {
         starts: all.map(n => start(n, {caughtUpAtMs: undefined})),
         readings: all.map(n => reading(n, {groups: []})),
       }),
+      'a group that a short life never spoke of, and has not left on the disk': bounced(report(), []),
       'answers of the old life only': {
         ...restarted(),
         readings: all.map(n => reading(n, {incarnation: `old${n}`})),

@@ -68,6 +68,7 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
       silent.push({node: disk.node, why: why ?? 'its new life never answered'})
       continue
     }
+    const next = disks.find(d => d.node === disk.node && d.after === start.incarnation)
     for (const onDisk of metadataFirst(disk.groups, about)) {
       const speaks =
         life.find(r => r.told?.group === onDisk.group) ??
@@ -85,6 +86,8 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
         silent.push({node: disk.node, why})
         continue
       }
+      // It was killed again before it had opened all logs: this one is judged by the next copy and the life after that.
+      if (!speaks && !settled && next?.groups.some(g => g.group === onDisk.group)) continue
       if (!speaks && !settled && onDisk.entries > 0)
         silent.push({node: disk.node, why: `its new life never spoke of ${onDisk.group}`})
       const log = reading.told?.group === onDisk.group ? reading.told : undefined
