@@ -7,8 +7,8 @@ const WITHIN = {withinMs: 20_000}
 export default lab(
   {
     name: 'failed-sync',
-    proves: 'A failed sync is never tried again: the node ends.',
-    cluster: {nodesMin: 3, disk: 'lossy'},
+    proves: 'A failed sync is never tried again: the node ends. With --power-loss.',
+    cluster: {nodesMin: 3},
   },
   async ({cluster, load, check, note}) => {
     await load.start({acks: 'all', partitions: 1, producers: 4, rate: 200})

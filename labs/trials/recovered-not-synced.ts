@@ -8,8 +8,8 @@ const SLOW_MS = 1_500
 export default lab(
   {
     name: 'recovered-not-synced',
-    proves: 'What recovery reads is synced before it counts.',
-    cluster: {nodesMin: 3, disk: 'lossy', settings: {timing: 'calm'}},
+    proves: 'What recovery reads is synced before it counts. With --power-loss.',
+    cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async ({cluster, load, check, note}) => {
     // One write at a time: what is not synced is then all that the other nodes lack.

@@ -10,9 +10,9 @@ const ROUNDS = 4
 export default lab(
   {
     name: 'rotations',
-    proves: 'A segment is sealed when the head of the next one is synced, not before.',
+    proves: 'A segment is sealed when the head of the next one is synced, not before. With --power-loss.',
     // Room for a head and one batch: each write is a rotation.
-    cluster: {nodesMin: 3, disk: 'lossy', settings: {'segment.bytes': 1_024}},
+    cluster: {nodesMin: 3, settings: {'segment.bytes': 1_024}},
   },
   async ({cluster, load, check}) => {
     await load.start({acks: 'all', partitions: 2, producers: 6, rate: 300})

@@ -9,8 +9,8 @@ const SLOW_MS = 1_500
 export default lab(
   {
     name: 'slow-followers',
-    proves: 'What is acknowledged has been synced by a majority, however slow their disks are.',
-    cluster: {nodesMin: 3, disk: 'lossy', settings: {timing: 'calm'}},
+    proves: 'What is acknowledged has been synced by a majority, however slow their disks are. With --power-loss.',
+    cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async ({cluster, load, check}) => {
     await load.start({acks: 'all', partitions: 1, producers: 4, rate: 200})

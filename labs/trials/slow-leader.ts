@@ -8,8 +8,8 @@ const SLOW_MS = 1_500
 export default lab(
   {
     name: 'slow-leader',
-    proves: 'Nothing is committed that a leader counts itself for and has not synced.',
-    cluster: {nodesMin: 3, disk: 'lossy', settings: {timing: 'calm'}},
+    proves: 'Nothing is committed that a leader counts itself for and has not synced. With --power-loss.',
+    cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async ({cluster, load, check, note}) => {
     await load.start({acks: 'all', partitions: 1, producers: 4, rate: 100})

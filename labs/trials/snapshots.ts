@@ -4,8 +4,8 @@ import {lab} from 'chronik/lab'
 export default lab(
   {
     name: 'snapshots',
-    proves: 'The newest snapshot is kept, and is whole before the log begins after it.',
-    cluster: {nodesMin: 3, disk: 'lossy', settings: {'snapshot.interval.entries': 3}},
+    proves: 'The newest snapshot is kept, and is whole before the log begins after it. Also with --power-loss.',
+    cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': 3}},
   },
   async ({cluster, topics, check, note, seed}) => {
     // Creates and deletes topics until every log begins after its tenth entry.

@@ -11,8 +11,8 @@ const ROUNDS = ['with room', 'with room', 'with room', 'full'] as const
 export default lab(
   {
     name: 'votes',
-    proves: 'A vote is on the disk before it is given, so that it is given once.',
-    cluster: {nodesMin: 3, disk: 'lossy', settings: {timing: 'calm'}},
+    proves: 'A vote is on the disk before it is given, so that it is given once. With --power-loss.',
+    cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async ({cluster, topics, check, note, seed}) => {
     for (const disk of ROUNDS) {

@@ -117,12 +117,24 @@ function trialsFolder(): string {
   return join(packageRoot(), 'dist', 'labs', TRIALS)
 }
 
-/** The labs that a word means. */
-export function findLabs(word: string): LabModule[] {
-  if (word !== TRIALS || !isBuiltIn(word)) return [findLab(word)]
+/** Trials that wait for a write which is not synced yet: a kill would leave it on the disk. */
+const CUT_THE_POWER = new Set([
+  'failed-sync',
+  'recovered-not-synced',
+  'rotations',
+  'slow-followers',
+  'slow-leader',
+  'snapshots',
+  'votes',
+])
+
+/** The runs that a word means. */
+export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
+  if (word !== TRIALS || !isBuiltIn(word)) return [{lab: findLab(word)}]
   return readdirSync(trialsFolder())
     .sort()
-    .map(file => findLab(`${TRIALS}/${basename(file, extname(file))}`))
+    .map(file => basename(file, extname(file)))
+    .map(name => ({lab: findLab(`${TRIALS}/${name}`), ...(CUT_THE_POWER.has(name) ? {powerLoss: true} : {})}))
 }
 
 /** The lab behind `chronik verify app`, which needs a program and is no suite for that. */

@@ -1,6 +1,6 @@
-import {readdirSync} from 'node:fs'
+import {readdirSync, readFileSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
-import {findLabs, SUITES, whyNotFor} from '../../src/verify/suites.ts'
+import {findRuns, SUITES, whyNotFor} from '../../src/verify/suites.ts'
 
 const lab = (name: string, foreign?: true) => ({name, path: '', typed: name, ...(foreign ? {foreign} : {})})
 
@@ -19,5 +19,14 @@ describe('a suite', () => {
 
 it('trials are every lab in their folder, each with the word that runs it again', () => {
   const inFolder = readdirSync('labs/trials').map(file => `trials/${file.replace(/\.ts$/, '')}`)
-  expect(findLabs('trials').map(({typed}) => typed)).toEqual(inFolder.sort())
+  expect(findRuns('trials').map(({lab}) => lab.typed)).toEqual(inFolder.sort())
+})
+
+it('a trial that asks for --power-loss gets it among all trials, and by itself runs on the disks that it is given', () => {
+  for (const {lab, powerLoss = false} of findRuns('trials')) {
+    const source = readFileSync(`labs/${lab.typed}.ts`, 'utf8')
+    expect(powerLoss, lab.typed).toBe(/with --power-loss\.'/i.test(source))
+    expect(source).not.toContain("disk: 'lossy'")
+    expect(findRuns(lab.typed)).toEqual([{lab}])
+  }
 })

@@ -16,7 +16,7 @@ import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../ve
 import {makeRunDir} from '../../verify/runs.ts'
 import {selfTest, selfTestFailed} from '../../verify/self-test.ts'
 import {several, widthOf} from '../../verify/several.ts'
-import {findLab, findLabs, isBuiltIn, type LabModule, SUITES, TRIALS, whyNotFor} from '../../verify/suites.ts'
+import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, whyNotFor} from '../../verify/suites.ts'
 import {BaseCommand, whole} from '../base.ts'
 import {chosenEngines, engineFlags} from '../engine-choice.ts'
 import {clearLine, LiveRun} from '../live-run.ts'
@@ -88,7 +88,7 @@ export default class Verify extends BaseCommand {
     if (flags.log !== undefined) throw new UsageError('--log belongs to --from: chronik verify -h')
     const jobs: Job[] = flags['rerun-failed']
       ? await rerun(this.words, flags)
-      : chosen(this.words, flags.phase, this.#clusterFlag(flags)).map(lab => ({lab}))
+      : chosen(this.words, flags.phase, this.#clusterFlag(flags))
     const seed = flags.seed
     if (seed !== undefined && !/^[0-9a-f]{1,16}$/.test(seed))
       throw new UsageError(`--seed ${oneLine(seed)}: 1 to 16 of 0-9 a-f`)
@@ -274,7 +274,7 @@ type Job = Pick<RunRequest, 'lab'> & Partial<Pick<RunRequest, 'seed' | 'nodes' |
  * Which labs are meant. `all` is every suite that exists; without any the suites are listed. Trials bring their own
  * clusters, so there are none with a `clusterFlag`.
  */
-function chosen(words: readonly string[], phase: number | undefined, clusterFlag: string | undefined): LabModule[] {
+function chosen(words: readonly string[], phase: number | undefined, clusterFlag: string | undefined): Job[] {
   const built = SUITES.filter(s => isBuiltIn(s.name)).map(s => s.name)
   if (words.length === 0 && phase === undefined)
     throw new UsageError(
@@ -299,7 +299,7 @@ function chosen(words: readonly string[], phase: number | undefined, clusterFlag
         'chronik verify ls',
       )
   }
-  return [...new Set(named.length > 0 ? named : ofPhase)].flatMap(findLabs)
+  return [...new Set(named.length > 0 ? named : ofPhase)].flatMap(findRuns)
 }
 
 /** What did not pass when it was last run. Everything about it is as it was then. */
