@@ -41,7 +41,7 @@ export default lab(
         return await cluster.act(action)
       } catch (error) {
         const {code, message} = error as Error & {code?: string}
-        if (code !== 'CHRONIK_MEMBERS_REFUSED') throw error
+        if (code !== 'CHRONIK_MEMBERS' || !message.includes(': refused (')) throw error
         check.that('the members can be changed', false, {expected: `${action.do} is carried out`, seen: message})
         return undefined
       }

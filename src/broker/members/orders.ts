@@ -33,7 +33,6 @@ export async function orderMembers(
       : {do: 'retire-broker', node: order.node, returns: order.returns, directoryId: order.directoryId}
   const applied = await machine.propose(command, WITHIN_MS)
   if (applied?.done) return {}
-  const why = applied ? applied.why : 'the metadata group did not commit it in time'
-  const code = applied ? 'CHRONIK_MEMBERS_REFUSED' : 'CHRONIK_MEMBERS'
-  throw new ChronikError(code, EXIT.labState, `${order.call} n${order.node}: ${why}.`)
+  const why = applied ? `refused (${applied.why})` : 'the metadata group did not commit it in time'
+  throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, `${order.call} n${order.node}: ${why}.`)
 }
