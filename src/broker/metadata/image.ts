@@ -170,7 +170,7 @@ export class MetadataImage {
         if (this.topics.has(command.topic)) return {done: false, why: 'exists'}
         // The command was proposed twice, and the topic was deleted in between.
         if (this.deleted.has(command.topicId)) return {done: false, why: 'missing'}
-        if (this.#namesLeft(command, command.replicas.flat())) return {done: false, why: 'changed'}
+        if (this.#oneHasLeft(command, command.replicas.flat())) return {done: false, why: 'changed'}
         const replicas = command.replicas.map(nodes => this.#staying(nodes))
         if (command.alike && this.collidingWith(command.topic)) return {done: false, why: 'collides'}
         const topic: Topic = {name: command.topic, id: command.topicId, replicas, configs: command.configs}
@@ -192,7 +192,7 @@ export class MetadataImage {
         const topic = this.#named(command)
         if (!topic) return {done: false, why: 'missing'}
         if (topic.replicas.length !== command.from) return {done: false, why: 'changed'}
-        if (this.#namesLeft(command, command.replicas.flat())) return {done: false, why: 'changed'}
+        if (this.#oneHasLeft(command, command.replicas.flat())) return {done: false, why: 'changed'}
         const added = command.replicas.map(nodes => this.#staying(nodes))
         const replicas = [...topic.replicas, ...added]
         return this.#changed({...topic, replicas, born: topic.born && [...topic.born, ...added]})
@@ -214,7 +214,7 @@ export class MetadataImage {
         const replicas = topic?.replicas[partition]
         if (!topic || !replicas) return {done: false, why: 'missing'}
         if (replicas.join() !== was.join()) return {done: false, why: 'changed'}
-        if (this.#namesLeft(command, command.replicas)) return {done: false, why: 'changed'}
+        if (this.#oneHasLeft(command, command.replicas)) return {done: false, why: 'changed'}
         topic.born ??= topic.replicas.map(r => [...r])
         topic.replicas[partition] = this.#staying(command.replicas)
         topic.former = [...(topic.former ?? []), ...replicas.map((node): [number, NodeId] => [partition, node])]
@@ -274,7 +274,7 @@ export class MetadataImage {
   }
 
   /** The proposer may not have known yet that a node leaves. Nobody would ever serve what only such nodes are given. */
-  #namesLeft({unlessLeft}: MetadataCommand, replicas: readonly NodeId[]): boolean {
+  #oneHasLeft({unlessLeft}: MetadataCommand, replicas: readonly NodeId[]): boolean {
     return unlessLeft === true && replicas.some(node => this.retired.has(node))
   }
 

@@ -12,6 +12,10 @@ const WITHIN_MS = 10_000
 /** How often a change is computed anew because another one came first. */
 export const TRIES = 10
 
+/** The metadata has refused a change because another one came first, which this node knows now. */
+const OVERTAKEN = Symbol('overtaken')
+type Attempt<R = Refusal> = Promise<R | typeof OVERTAKEN>
+
 /** Changes topics as clients ask for it: checks, decides who gets which replicas, and commits that in the metadata. */
 export class TopicChanges {
   readonly #random: Random
@@ -38,7 +42,11 @@ export class TopicChanges {
     return this.#view.brokers().flatMap(b => (this.#machine.image.retired.has(b.node) ? [] : [b.node]))
   }
 
-  async create(request: CreateTopic): Promise<Refusal & {topic?: TopicView}> {
+  create(request: CreateTopic): Promise<Refusal & {topic?: TopicView}> {
+    return untilNotOvertaken(request.name, () => this.#create(request))
+  }
+
+  async #create(request: CreateTopic): Attempt<Refusal & {topic?: TopicView}> {
     const {name, configs} = request
     // The name becomes a folder, so only Kafka's legal characters are accepted, whoever calls.
     if (!isTopicName(name)) return {error: KafkaError.INVALID_TOPIC, message: `"${name}" is not a legal topic name`}
@@ -60,8 +68,7 @@ export class TopicChanges {
       WITHIN_MS,
     )
     if (!applied) return NOT_IN_TIME
-    // This node knows now which of the replicas has left.
-    if (!applied.done && applied.why === 'changed') return this.create(request)
+    if (!applied.done && applied.why === 'changed') return OVERTAKEN
     if (!applied.done && applied.why === 'collides') return colliding(name, this.#machine.image.collidingWith(name))
     if (!applied.done) return {error: KafkaError.TOPIC_ALREADY_EXISTS, message: `topic ${name} exists`}
     return {error: 0, topic: this.#view.topic(name)}
@@ -100,19 +107,29 @@ export class TopicChanges {
     }
   }
 
-  async delete(name: string): Promise<Refusal> {
-    const topic = this.#view.topic(name)
-    if (!topic) return unknown(name)
-    return this.#commit(name, {do: 'delete-topic', topic: name, topicId: topic.id})
+  delete(name: string): Promise<Refusal> {
+    return untilNotOvertaken(name, async () => {
+      const topic = this.#view.topic(name)
+      return topic ? this.#commit(name, {do: 'delete-topic', topic: name, topicId: topic.id}) : unknown(name)
+    })
   }
 
   /** The topic has `count` partitions afterwards. `assignment`: the replicas of each new one. */
-  async addPartitions(
+  addPartitions(
     name: string,
     count: number,
     assignment: NodeId[][] | undefined,
     validateOnly: boolean,
   ): Promise<Refusal> {
+    return untilNotOvertaken(name, () => this.#addPartitions(name, count, assignment, validateOnly))
+  }
+
+  async #addPartitions(
+    name: string,
+    count: number,
+    assignment: NodeId[][] | undefined,
+    validateOnly: boolean,
+  ): Attempt {
     await this.#view.caughtUp()
     const topic = this.#machine.image.topics.get(name)
     if (!topic) return unknown(name)
@@ -143,23 +160,22 @@ export class TopicChanges {
   }
 
   /** `change` is called again when somebody else has changed the configurations meanwhile. */
-  async configure(name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
-    for (let n = 0; n < TRIES; n++) {
+  configure(name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
+    return untilNotOvertaken(name, async () => {
       await this.#view.caughtUp()
       const topic = this.#machine.image.topics.get(name)
       if (!topic) return unknown(name)
       const was = {...topic.configs}
-      const command = {do: 'configure-topic', topic: name, topicId: topic.id, was, configs: change(was)} as const
-      const applied = await this.#machine.propose(command, WITHIN_MS)
-      if (!applied) return NOT_IN_TIME
-      if (applied.done) return {error: 0}
-      if (applied.why !== 'changed') return unknown(name)
-    }
-    return {error: KafkaError.REQUEST_TIMED_OUT, message: `others change topic ${name} all the time`}
+      return this.#commit(name, {do: 'configure-topic', topic: name, topicId: topic.id, was, configs: change(was)})
+    })
   }
 
   /** Gives a partition other replicas. Without `to`, it goes back to those from before the reassignment under way. */
-  async reassign(name: string, partition: number, to: NodeId[] | undefined): Promise<Refusal> {
+  reassign(name: string, partition: number, to: NodeId[] | undefined): Promise<Refusal> {
+    return untilNotOvertaken(name, () => this.#reassign(name, partition, to))
+  }
+
+  async #reassign(name: string, partition: number, to: NodeId[] | undefined): Attempt {
     await this.#view.caughtUp()
     const topic = this.#machine.image.topics.get(name)
     const was = topic?.replicas[partition]
@@ -187,14 +203,21 @@ export class TopicChanges {
     })
   }
 
-  async #commit(name: string, command: NewCommand): Promise<Refusal> {
+  async #commit(name: string, command: NewCommand): Attempt {
     const applied = await this.#machine.propose(command, WITHIN_MS)
     if (!applied) return NOT_IN_TIME
     if (applied.done) return {error: 0}
-    return applied.why === 'changed'
-      ? {error: KafkaError.INVALID_REQUEST, message: `topic ${name} was changed meanwhile`}
-      : unknown(name)
+    return applied.why === 'changed' ? OVERTAKEN : unknown(name)
   }
+}
+
+/** Computes a change of a topic anew as long as others are committed before it. */
+async function untilNotOvertaken<R extends Refusal>(name: string, attempt: () => Attempt<R>): Promise<R | Refusal> {
+  for (let n = 0; n < TRIES; n++) {
+    const answer = await attempt()
+    if (answer !== OVERTAKEN) return answer
+  }
+  return {error: KafkaError.REQUEST_TIMED_OUT, message: `others change topic ${name} all the time`}
 }
 
 /**

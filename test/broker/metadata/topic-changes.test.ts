@@ -1,10 +1,11 @@
-import {expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../src/base/random.ts'
 import type {MetadataView} from '../../../src/broker/backend.ts'
 import {MetadataImage} from '../../../src/broker/metadata/image.ts'
 import type {MetadataMachine} from '../../../src/broker/metadata/machine.ts'
-import {TopicChanges} from '../../../src/broker/metadata/topic-changes.ts'
+import {TopicChanges, TRIES} from '../../../src/broker/metadata/topic-changes.ts'
 import {DEFAULT_SETTINGS} from '../../../src/contracts/node-config.ts'
+import {KafkaError} from '../../../src/formats/kafka/errors.ts'
 import {drained} from '../../helpers/memory-disk.ts'
 
 const ORDERS: Record<string, (changes: TopicChanges) => Promise<unknown>> = {
@@ -27,4 +28,34 @@ it.each(
   const node = {random: new SeededRandom(1), settings: DEFAULT_SETTINGS}
   const machine = {image, propose: async () => ({done: true})} as unknown as MetadataMachine
   expect(await order(new TopicChanges(node, machine, view))).toEqual({error: 0})
+})
+
+describe.each<[string, (changes: TopicChanges) => Promise<{error: number}>]>([
+  [
+    'a new topic',
+    changes => changes.create({name: 'new', partitions: 1, replicationFactor: 1, configs: {}, validateOnly: false}),
+  ],
+  ['more partitions', changes => changes.addPartitions('orders', 2, undefined, false)],
+  ['other configurations', changes => changes.configure('orders', configs => configs)],
+  ['other replicas', changes => changes.reassign('orders', 0, [2])],
+])('an order for %s', (_, order) => {
+  /** The error of the order, when the metadata refuses it so often because another change came first. */
+  async function overtaken(times: number): Promise<number> {
+    const image = new MetadataImage()
+    image.apply({do: 'create-topic', id: '1', topic: 'orders', topicId: 'a'.repeat(32), replicas: [[1]], configs: {}})
+    const view = {brokers: () => [{node: 1}, {node: 2}], caughtUp: drained, topic: () => undefined, topics: () => []}
+    let proposed = 0
+    const machine = {image, propose: async () => (proposed++ < times ? {done: false, why: 'changed'} : {done: true})}
+    const node = {random: new SeededRandom(1), settings: DEFAULT_SETTINGS}
+    const changes = new TopicChanges(node, machine as unknown as MetadataMachine, view as unknown as MetadataView)
+    return (await order(changes)).error
+  }
+
+  it('is computed anew when another change came first', async () => {
+    expect(await overtaken(TRIES - 1)).toBe(0)
+  })
+
+  it('is given up when others come first all the time', async () => {
+    expect(await overtaken(TRIES)).toBe(KafkaError.REQUEST_TIMED_OUT)
+  })
 })
