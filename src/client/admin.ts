@@ -1,4 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
+import {TOPIC} from '../formats/kafka/config-resources.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import * as reassignRequests from '../formats/kafka/generated/alter-partition-reassignments-request.ts'
 import * as reassignResponses from '../formats/kafka/generated/alter-partition-reassignments-response.ts'
@@ -16,7 +17,7 @@ import {type Call, type KafkaConnection, Unanswered} from './connection.ts'
 import {askLeader} from './leader.ts'
 import type {KafkaCluster} from './metadata.ts'
 
-const CREATE_TOPICS: Call<createRequests.CreateTopicsRequestInit, createResponses.CreateTopicsResponse> = {
+export const CREATE_TOPICS: Call<createRequests.CreateTopicsRequestInit, createResponses.CreateTopicsResponse> = {
   key: 19,
   version: 7,
   flexible: createRequests.createTopicsRequestFlexible,
@@ -24,7 +25,7 @@ const CREATE_TOPICS: Call<createRequests.CreateTopicsRequestInit, createResponse
   read: createResponses.readCreateTopicsResponse,
 }
 
-const DELETE_TOPICS: Call<deleteRequests.DeleteTopicsRequestInit, deleteResponses.DeleteTopicsResponse> = {
+export const DELETE_TOPICS: Call<deleteRequests.DeleteTopicsRequestInit, deleteResponses.DeleteTopicsResponse> = {
   key: 20,
   version: 5,
   flexible: deleteRequests.deleteTopicsRequestFlexible,
@@ -32,7 +33,7 @@ const DELETE_TOPICS: Call<deleteRequests.DeleteTopicsRequestInit, deleteResponse
   read: deleteResponses.readDeleteTopicsResponse,
 }
 
-const CREATE_PARTITIONS: Call<
+export const CREATE_PARTITIONS: Call<
   partitionRequests.CreatePartitionsRequestInit,
   partitionResponses.CreatePartitionsResponse
 > = {
@@ -43,7 +44,7 @@ const CREATE_PARTITIONS: Call<
   read: partitionResponses.readCreatePartitionsResponse,
 }
 
-const REASSIGN: Call<
+export const REASSIGN: Call<
   reassignRequests.AlterPartitionReassignmentsRequestInit,
   reassignResponses.AlterPartitionReassignmentsResponse
 > = {
@@ -54,7 +55,7 @@ const REASSIGN: Call<
   read: reassignResponses.readAlterPartitionReassignmentsResponse,
 }
 
-const DELETE_RECORDS: Call<recordRequests.DeleteRecordsRequestInit, recordResponses.DeleteRecordsResponse> = {
+export const DELETE_RECORDS: Call<recordRequests.DeleteRecordsRequestInit, recordResponses.DeleteRecordsResponse> = {
   key: 21,
   version: 2,
   flexible: recordRequests.deleteRecordsRequestFlexible,
@@ -62,15 +63,16 @@ const DELETE_RECORDS: Call<recordRequests.DeleteRecordsRequestInit, recordRespon
   read: recordResponses.readDeleteRecordsResponse,
 }
 
-const DESCRIBE_CONFIGS: Call<configRequests.DescribeConfigsRequestInit, configResponses.DescribeConfigsResponse> = {
+export const DESCRIBE_CONFIGS: Call<
+  configRequests.DescribeConfigsRequestInit,
+  configResponses.DescribeConfigsResponse
+> = {
   key: 32,
   version: 4,
   flexible: configRequests.describeConfigsRequestFlexible,
   write: configRequests.writeDescribeConfigsRequest,
   read: configResponses.readDescribeConfigsResponse,
 }
-/** Kafka's number for topics among its kinds of configuration. */
-const OF_TOPIC = 2
 
 export interface NewTopic {
   topic: string
@@ -231,7 +233,7 @@ export async function topicConfig(
   name: string,
   withinMs: number,
 ): Promise<string | undefined> {
-  const resources = [{resourceType: OF_TOPIC, resourceName: topic, configurationKeys: [name]}]
+  const resources = [{resourceType: TOPIC, resourceName: topic, configurationKeys: [name]}]
   const answer = await cluster.any().ask(DESCRIBE_CONFIGS, {resources}, withinMs)
   return answer.results[0]?.configs.find(c => c.name === name)?.value ?? undefined
 }

@@ -19,7 +19,7 @@ export const FETCH: Call<requests.FetchRequestInit, responses.FetchResponse> = {
   read: responses.readFetchResponse,
 }
 
-const LIST_OFFSETS: Call<listRequests.ListOffsetsRequestInit, listResponses.ListOffsetsResponse> = {
+export const LIST_OFFSETS: Call<listRequests.ListOffsetsRequestInit, listResponses.ListOffsetsResponse> = {
   key: 2,
   version: 7,
   flexible: listRequests.listOffsetsRequestFlexible,

@@ -19,7 +19,7 @@ const JOIN_GROUP: Call<joinRequests.JoinGroupRequestInit, joinResponses.JoinGrou
   read: joinResponses.readJoinGroupResponse,
 }
 
-const SYNC_GROUP: Call<syncRequests.SyncGroupRequestInit, syncResponses.SyncGroupResponse> = {
+export const SYNC_GROUP: Call<syncRequests.SyncGroupRequestInit, syncResponses.SyncGroupResponse> = {
   key: 14,
   version: 3,
   flexible: syncRequests.syncGroupRequestFlexible,
@@ -27,7 +27,7 @@ const SYNC_GROUP: Call<syncRequests.SyncGroupRequestInit, syncResponses.SyncGrou
   read: syncResponses.readSyncGroupResponse,
 }
 
-const HEARTBEAT: Call<beatRequests.HeartbeatRequestInit, beatResponses.HeartbeatResponse> = {
+export const HEARTBEAT: Call<beatRequests.HeartbeatRequestInit, beatResponses.HeartbeatResponse> = {
   key: 12,
   version: 3,
   flexible: beatRequests.heartbeatRequestFlexible,

@@ -10,7 +10,7 @@ import {type Coordinator, findCoordinator} from './coordinator.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
 
-const OFFSET_COMMIT: Call<commitRequests.OffsetCommitRequestInit, commitResponses.OffsetCommitResponse> = {
+export const OFFSET_COMMIT: Call<commitRequests.OffsetCommitRequestInit, commitResponses.OffsetCommitResponse> = {
   key: 8,
   version: 8,
   flexible: commitRequests.offsetCommitRequestFlexible,
@@ -18,7 +18,7 @@ const OFFSET_COMMIT: Call<commitRequests.OffsetCommitRequestInit, commitResponse
   read: commitResponses.readOffsetCommitResponse,
 }
 
-const OFFSET_FETCH: Call<fetchRequests.OffsetFetchRequestInit, fetchResponses.OffsetFetchResponse> = {
+export const OFFSET_FETCH: Call<fetchRequests.OffsetFetchRequestInit, fetchResponses.OffsetFetchResponse> = {
   key: 9,
   version: 7,
   flexible: fetchRequests.offsetFetchRequestFlexible,
@@ -26,7 +26,7 @@ const OFFSET_FETCH: Call<fetchRequests.OffsetFetchRequestInit, fetchResponses.Of
   read: fetchResponses.readOffsetFetchResponse,
 }
 
-const LEAVE_GROUP: Call<leaveRequests.LeaveGroupRequestInit, leaveResponses.LeaveGroupResponse> = {
+export const LEAVE_GROUP: Call<leaveRequests.LeaveGroupRequestInit, leaveResponses.LeaveGroupResponse> = {
   key: 13,
   version: 4,
   flexible: leaveRequests.leaveGroupRequestFlexible,

@@ -6,7 +6,7 @@ import type {Address, Cancellable} from '../io/ports.ts'
 import {agreedTopics, type TopicSeen} from './agreed-topics.ts'
 import {type Call, type ClientPorts, KafkaConnection, Unanswered} from './connection.ts'
 
-const METADATA: Call<requests.MetadataRequestInit, responses.MetadataResponse> = {
+export const METADATA: Call<requests.MetadataRequestInit, responses.MetadataResponse> = {
   key: 3,
   version: 12,
   flexible: requests.metadataRequestFlexible,

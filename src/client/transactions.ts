@@ -14,15 +14,16 @@ import {findCoordinator} from './coordinator.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {INIT_PRODUCER_ID, PRODUCE} from './producer.ts'
 
-const ADD_PARTITIONS: Call<addRequests.AddPartitionsToTxnRequestInit, addResponses.AddPartitionsToTxnResponse> = {
-  key: 24,
-  version: 3,
-  flexible: addRequests.addPartitionsToTxnRequestFlexible,
-  write: addRequests.writeAddPartitionsToTxnRequest,
-  read: addResponses.readAddPartitionsToTxnResponse,
-}
+export const ADD_PARTITIONS: Call<addRequests.AddPartitionsToTxnRequestInit, addResponses.AddPartitionsToTxnResponse> =
+  {
+    key: 24,
+    version: 3,
+    flexible: addRequests.addPartitionsToTxnRequestFlexible,
+    write: addRequests.writeAddPartitionsToTxnRequest,
+    read: addResponses.readAddPartitionsToTxnResponse,
+  }
 
-const ADD_OFFSETS: Call<offsetsRequests.AddOffsetsToTxnRequestInit, offsetsResponses.AddOffsetsToTxnResponse> = {
+export const ADD_OFFSETS: Call<offsetsRequests.AddOffsetsToTxnRequestInit, offsetsResponses.AddOffsetsToTxnResponse> = {
   key: 25,
   version: 3,
   flexible: offsetsRequests.addOffsetsToTxnRequestFlexible,
@@ -30,15 +31,16 @@ const ADD_OFFSETS: Call<offsetsRequests.AddOffsetsToTxnRequestInit, offsetsRespo
   read: offsetsResponses.readAddOffsetsToTxnResponse,
 }
 
-const COMMIT_OFFSETS: Call<commitRequests.TxnOffsetCommitRequestInit, commitResponses.TxnOffsetCommitResponse> = {
-  key: 28,
-  version: 3,
-  flexible: commitRequests.txnOffsetCommitRequestFlexible,
-  write: commitRequests.writeTxnOffsetCommitRequest,
-  read: commitResponses.readTxnOffsetCommitResponse,
-}
+export const COMMIT_OFFSETS: Call<commitRequests.TxnOffsetCommitRequestInit, commitResponses.TxnOffsetCommitResponse> =
+  {
+    key: 28,
+    version: 3,
+    flexible: commitRequests.txnOffsetCommitRequestFlexible,
+    write: commitRequests.writeTxnOffsetCommitRequest,
+    read: commitResponses.readTxnOffsetCommitResponse,
+  }
 
-const END: Call<endRequests.EndTxnRequestInit, endResponses.EndTxnResponse> = {
+export const END: Call<endRequests.EndTxnRequestInit, endResponses.EndTxnResponse> = {
   key: 26,
   version: 3,
   flexible: endRequests.endTxnRequestFlexible,

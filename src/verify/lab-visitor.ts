@@ -79,13 +79,13 @@ export class LabVisitor implements Visitor {
     await Promise.all(cluster.nodes.map(node => cluster.until(node.caughtUp, within)))
   }
 
-  /** `timeouts`: how many times as long as in the simulator its sessions are. */
-  async #visitOnce(scene: Scene, timeouts: number): Promise<Visit> {
+  /** `timeoutFactor`: how many times as long as in the simulator its sessions are. */
+  async #visitOnce(scene: Scene, timeoutFactor: number): Promise<Visit> {
     const {access, addressOf, cluster, seed} = this.#world
     const nodes = cluster.nodes.map(({id}) => id)
     const ports = {...clientPorts(access), clock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
-    const leeway = {graceMs: (timeouts * cluster.patienceMs) / 2, timeouts}
+    const leeway = {graceMs: (timeoutFactor * cluster.patienceMs) / 2, timeoutFactor}
     const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway})
     const begun = {wallMs: performance.now(), withheldMs: given.withheldMs}
     try {

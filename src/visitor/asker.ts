@@ -1,5 +1,6 @@
 import type {NodeId} from '../base/ids.ts'
 import {type KafkaConnection, Unanswered} from '../client/connection.ts'
+import type {Coordinator} from '../client/coordinator.ts'
 import type {KafkaCluster} from '../client/metadata.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import type {Address} from '../io/ports.ts'
@@ -22,7 +23,7 @@ export interface Leeway {
   /** An answer is late when it takes so much longer than its limit. */
   graceMs: number
   /** Timeouts that a scene lets run out, such as a member's session, are so many times as long. */
-  timeouts: number
+  timeoutFactor: number
 }
 
 /** Whom the visitor asks. */
@@ -42,6 +43,8 @@ export class Asker {
   readonly replicas: number
   /** The same with connections of its own, for what waits there: a broker answers each connection in order. */
   readonly beside: Asker
+  /** Those that were found. In a cluster at rest they stay who they are. */
+  readonly coordinators = new Map<string, Coordinator>()
   readonly #asked: Asked
   /** How many answers were right so far. */
   right = 0
@@ -64,7 +67,7 @@ export class Asker {
 
   /** A timeout that the brokers are given, and that a scene lets run out. */
   timeout(ms: number): number {
-    return ms * (this.#asked.leeway?.timeouts ?? 1)
+    return ms * (this.#asked.leeway?.timeoutFactor ?? 1)
   }
 
   /** Returns a function that says whether this limit, counted from now, is over. */

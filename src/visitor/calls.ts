@@ -1,14 +1,22 @@
+import {
+  CREATE_PARTITIONS,
+  CREATE_TOPICS,
+  DELETE_RECORDS,
+  DELETE_TOPICS,
+  DESCRIBE_CONFIGS,
+  REASSIGN,
+} from '../client/admin.ts'
 import type {Call} from '../client/connection.ts'
-import * as addOffsetsToTxnRequest from '../formats/kafka/generated/add-offsets-to-txn-request.ts'
-import * as addOffsetsToTxnResponse from '../formats/kafka/generated/add-offsets-to-txn-response.ts'
-import * as addPartitionsToTxnRequest from '../formats/kafka/generated/add-partitions-to-txn-request.ts'
-import * as addPartitionsToTxnResponse from '../formats/kafka/generated/add-partitions-to-txn-response.ts'
+import {FETCH, LIST_OFFSETS} from '../client/consumer.ts'
+import {HEARTBEAT, SYNC_GROUP} from '../client/group-member.ts'
+import {LEAVE_GROUP, OFFSET_COMMIT, OFFSET_FETCH} from '../client/group-offsets.ts'
+import {METADATA} from '../client/metadata.ts'
+import {INIT_PRODUCER_ID, PRODUCE} from '../client/producer.ts'
+import {ADD_OFFSETS, ADD_PARTITIONS, COMMIT_OFFSETS, END} from '../client/transactions.ts'
 import * as alterClientQuotasRequest from '../formats/kafka/generated/alter-client-quotas-request.ts'
 import * as alterClientQuotasResponse from '../formats/kafka/generated/alter-client-quotas-response.ts'
 import * as alterConfigsRequest from '../formats/kafka/generated/alter-configs-request.ts'
 import * as alterConfigsResponse from '../formats/kafka/generated/alter-configs-response.ts'
-import * as alterPartitionReassignmentsRequest from '../formats/kafka/generated/alter-partition-reassignments-request.ts'
-import * as alterPartitionReassignmentsResponse from '../formats/kafka/generated/alter-partition-reassignments-response.ts'
 import * as alterUserScramCredentialsRequest from '../formats/kafka/generated/alter-user-scram-credentials-request.ts'
 import * as alterUserScramCredentialsResponse from '../formats/kafka/generated/alter-user-scram-credentials-response.ts'
 import * as consumerGroupDescribeRequest from '../formats/kafka/generated/consumer-group-describe-request.ts'
@@ -17,26 +25,16 @@ import * as consumerGroupHeartbeatRequest from '../formats/kafka/generated/consu
 import * as consumerGroupHeartbeatResponse from '../formats/kafka/generated/consumer-group-heartbeat-response.ts'
 import * as createAclsRequest from '../formats/kafka/generated/create-acls-request.ts'
 import * as createAclsResponse from '../formats/kafka/generated/create-acls-response.ts'
-import * as createPartitionsRequest from '../formats/kafka/generated/create-partitions-request.ts'
-import * as createPartitionsResponse from '../formats/kafka/generated/create-partitions-response.ts'
-import * as createTopicsRequest from '../formats/kafka/generated/create-topics-request.ts'
-import * as createTopicsResponse from '../formats/kafka/generated/create-topics-response.ts'
 import * as deleteAclsRequest from '../formats/kafka/generated/delete-acls-request.ts'
 import * as deleteAclsResponse from '../formats/kafka/generated/delete-acls-response.ts'
 import * as deleteGroupsRequest from '../formats/kafka/generated/delete-groups-request.ts'
 import * as deleteGroupsResponse from '../formats/kafka/generated/delete-groups-response.ts'
-import * as deleteRecordsRequest from '../formats/kafka/generated/delete-records-request.ts'
-import * as deleteRecordsResponse from '../formats/kafka/generated/delete-records-response.ts'
-import * as deleteTopicsRequest from '../formats/kafka/generated/delete-topics-request.ts'
-import * as deleteTopicsResponse from '../formats/kafka/generated/delete-topics-response.ts'
 import * as describeAclsRequest from '../formats/kafka/generated/describe-acls-request.ts'
 import * as describeAclsResponse from '../formats/kafka/generated/describe-acls-response.ts'
 import * as describeClientQuotasRequest from '../formats/kafka/generated/describe-client-quotas-request.ts'
 import * as describeClientQuotasResponse from '../formats/kafka/generated/describe-client-quotas-response.ts'
 import * as describeClusterRequest from '../formats/kafka/generated/describe-cluster-request.ts'
 import * as describeClusterResponse from '../formats/kafka/generated/describe-cluster-response.ts'
-import * as describeConfigsRequest from '../formats/kafka/generated/describe-configs-request.ts'
-import * as describeConfigsResponse from '../formats/kafka/generated/describe-configs-response.ts'
 import * as describeGroupsRequest from '../formats/kafka/generated/describe-groups-request.ts'
 import * as describeGroupsResponse from '../formats/kafka/generated/describe-groups-response.ts'
 import * as describeLogDirsRequest from '../formats/kafka/generated/describe-log-dirs-request.ts'
@@ -51,46 +49,22 @@ import * as describeUserScramCredentialsRequest from '../formats/kafka/generated
 import * as describeUserScramCredentialsResponse from '../formats/kafka/generated/describe-user-scram-credentials-response.ts'
 import * as electLeadersRequest from '../formats/kafka/generated/elect-leaders-request.ts'
 import * as electLeadersResponse from '../formats/kafka/generated/elect-leaders-response.ts'
-import * as endTxnRequest from '../formats/kafka/generated/end-txn-request.ts'
-import * as endTxnResponse from '../formats/kafka/generated/end-txn-response.ts'
-import * as fetchRequest from '../formats/kafka/generated/fetch-request.ts'
-import * as fetchResponse from '../formats/kafka/generated/fetch-response.ts'
-import * as heartbeatRequest from '../formats/kafka/generated/heartbeat-request.ts'
-import * as heartbeatResponse from '../formats/kafka/generated/heartbeat-response.ts'
 import * as incrementalAlterConfigsRequest from '../formats/kafka/generated/incremental-alter-configs-request.ts'
 import * as incrementalAlterConfigsResponse from '../formats/kafka/generated/incremental-alter-configs-response.ts'
-import * as initProducerIdRequest from '../formats/kafka/generated/init-producer-id-request.ts'
-import * as initProducerIdResponse from '../formats/kafka/generated/init-producer-id-response.ts'
 import * as joinGroupRequest from '../formats/kafka/generated/join-group-request.ts'
 import * as joinGroupResponse from '../formats/kafka/generated/join-group-response.ts'
-import * as leaveGroupRequest from '../formats/kafka/generated/leave-group-request.ts'
-import * as leaveGroupResponse from '../formats/kafka/generated/leave-group-response.ts'
 import * as listConfigResourcesRequest from '../formats/kafka/generated/list-config-resources-request.ts'
 import * as listConfigResourcesResponse from '../formats/kafka/generated/list-config-resources-response.ts'
 import * as listGroupsRequest from '../formats/kafka/generated/list-groups-request.ts'
 import * as listGroupsResponse from '../formats/kafka/generated/list-groups-response.ts'
-import * as listOffsetsRequest from '../formats/kafka/generated/list-offsets-request.ts'
-import * as listOffsetsResponse from '../formats/kafka/generated/list-offsets-response.ts'
 import * as listPartitionReassignmentsRequest from '../formats/kafka/generated/list-partition-reassignments-request.ts'
 import * as listPartitionReassignmentsResponse from '../formats/kafka/generated/list-partition-reassignments-response.ts'
 import * as listTransactionsRequest from '../formats/kafka/generated/list-transactions-request.ts'
 import * as listTransactionsResponse from '../formats/kafka/generated/list-transactions-response.ts'
-import * as metadataRequest from '../formats/kafka/generated/metadata-request.ts'
-import * as metadataResponse from '../formats/kafka/generated/metadata-response.ts'
-import * as offsetCommitRequest from '../formats/kafka/generated/offset-commit-request.ts'
-import * as offsetCommitResponse from '../formats/kafka/generated/offset-commit-response.ts'
 import * as offsetDeleteRequest from '../formats/kafka/generated/offset-delete-request.ts'
 import * as offsetDeleteResponse from '../formats/kafka/generated/offset-delete-response.ts'
-import * as offsetFetchRequest from '../formats/kafka/generated/offset-fetch-request.ts'
-import * as offsetFetchResponse from '../formats/kafka/generated/offset-fetch-response.ts'
 import * as offsetForLeaderEpochRequest from '../formats/kafka/generated/offset-for-leader-epoch-request.ts'
 import * as offsetForLeaderEpochResponse from '../formats/kafka/generated/offset-for-leader-epoch-response.ts'
-import * as produceRequest from '../formats/kafka/generated/produce-request.ts'
-import * as produceResponse from '../formats/kafka/generated/produce-response.ts'
-import * as syncGroupRequest from '../formats/kafka/generated/sync-group-request.ts'
-import * as syncGroupResponse from '../formats/kafka/generated/sync-group-response.ts'
-import * as txnOffsetCommitRequest from '../formats/kafka/generated/txn-offset-commit-request.ts'
-import * as txnOffsetCommitResponse from '../formats/kafka/generated/txn-offset-commit-response.ts'
 
 /** A request that the visitor sends. */
 export interface Named<Q, P> extends Call<Q, P> {
@@ -102,34 +76,10 @@ function named<Q, P>(name: string, call: Call<Q, P>): Named<Q, P> {
 }
 
 export const CALLS = {
-  CreateTopics: named('CreateTopics', {
-    key: 19,
-    version: 7,
-    flexible: createTopicsRequest.createTopicsRequestFlexible,
-    write: createTopicsRequest.writeCreateTopicsRequest,
-    read: createTopicsResponse.readCreateTopicsResponse,
-  }),
-  DeleteTopics: named('DeleteTopics', {
-    key: 20,
-    version: 5,
-    flexible: deleteTopicsRequest.deleteTopicsRequestFlexible,
-    write: deleteTopicsRequest.writeDeleteTopicsRequest,
-    read: deleteTopicsResponse.readDeleteTopicsResponse,
-  }),
-  CreatePartitions: named('CreatePartitions', {
-    key: 37,
-    version: 3,
-    flexible: createPartitionsRequest.createPartitionsRequestFlexible,
-    write: createPartitionsRequest.writeCreatePartitionsRequest,
-    read: createPartitionsResponse.readCreatePartitionsResponse,
-  }),
-  DescribeConfigs: named('DescribeConfigs', {
-    key: 32,
-    version: 4,
-    flexible: describeConfigsRequest.describeConfigsRequestFlexible,
-    write: describeConfigsRequest.writeDescribeConfigsRequest,
-    read: describeConfigsResponse.readDescribeConfigsResponse,
-  }),
+  CreateTopics: named('CreateTopics', CREATE_TOPICS),
+  DeleteTopics: named('DeleteTopics', DELETE_TOPICS),
+  CreatePartitions: named('CreatePartitions', CREATE_PARTITIONS),
+  DescribeConfigs: named('DescribeConfigs', DESCRIBE_CONFIGS),
   AlterConfigs: named('AlterConfigs', {
     key: 33,
     version: 2,
@@ -151,13 +101,7 @@ export const CALLS = {
     write: listConfigResourcesRequest.writeListConfigResourcesRequest,
     read: listConfigResourcesResponse.readListConfigResourcesResponse,
   }),
-  AlterPartitionReassignments: named('AlterPartitionReassignments', {
-    key: 45,
-    version: 1,
-    flexible: alterPartitionReassignmentsRequest.alterPartitionReassignmentsRequestFlexible,
-    write: alterPartitionReassignmentsRequest.writeAlterPartitionReassignmentsRequest,
-    read: alterPartitionReassignmentsResponse.readAlterPartitionReassignmentsResponse,
-  }),
+  AlterPartitionReassignments: named('AlterPartitionReassignments', REASSIGN),
   ListPartitionReassignments: named('ListPartitionReassignments', {
     key: 46,
     version: 0,
@@ -172,13 +116,7 @@ export const CALLS = {
     write: electLeadersRequest.writeElectLeadersRequest,
     read: electLeadersResponse.readElectLeadersResponse,
   }),
-  Metadata: named('Metadata', {
-    key: 3,
-    version: 12,
-    flexible: metadataRequest.metadataRequestFlexible,
-    write: metadataRequest.writeMetadataRequest,
-    read: metadataResponse.readMetadataResponse,
-  }),
+  Metadata: named('Metadata', METADATA),
   DescribeCluster: named('DescribeCluster', {
     key: 60,
     version: 1,
@@ -193,27 +131,9 @@ export const CALLS = {
     write: describeLogDirsRequest.writeDescribeLogDirsRequest,
     read: describeLogDirsResponse.readDescribeLogDirsResponse,
   }),
-  Produce: named('Produce', {
-    key: 0,
-    version: 9,
-    flexible: produceRequest.produceRequestFlexible,
-    write: produceRequest.writeProduceRequest,
-    read: produceResponse.readProduceResponse,
-  }),
-  Fetch: named('Fetch', {
-    key: 1,
-    version: 12,
-    flexible: fetchRequest.fetchRequestFlexible,
-    write: fetchRequest.writeFetchRequest,
-    read: fetchResponse.readFetchResponse,
-  }),
-  ListOffsets: named('ListOffsets', {
-    key: 2,
-    version: 7,
-    flexible: listOffsetsRequest.listOffsetsRequestFlexible,
-    write: listOffsetsRequest.writeListOffsetsRequest,
-    read: listOffsetsResponse.readListOffsetsResponse,
-  }),
+  Produce: named('Produce', PRODUCE),
+  Fetch: named('Fetch', FETCH),
+  ListOffsets: named('ListOffsets', LIST_OFFSETS),
   OffsetForLeaderEpoch: named('OffsetForLeaderEpoch', {
     key: 23,
     version: 4,
@@ -221,13 +141,7 @@ export const CALLS = {
     write: offsetForLeaderEpochRequest.writeOffsetForLeaderEpochRequest,
     read: offsetForLeaderEpochResponse.readOffsetForLeaderEpochResponse,
   }),
-  DeleteRecords: named('DeleteRecords', {
-    key: 21,
-    version: 2,
-    flexible: deleteRecordsRequest.deleteRecordsRequestFlexible,
-    write: deleteRecordsRequest.writeDeleteRecordsRequest,
-    read: deleteRecordsResponse.readDeleteRecordsResponse,
-  }),
+  DeleteRecords: named('DeleteRecords', DELETE_RECORDS),
   JoinGroup: named('JoinGroup', {
     key: 11,
     version: 5,
@@ -235,41 +149,11 @@ export const CALLS = {
     write: joinGroupRequest.writeJoinGroupRequest,
     read: joinGroupResponse.readJoinGroupResponse,
   }),
-  SyncGroup: named('SyncGroup', {
-    key: 14,
-    version: 3,
-    flexible: syncGroupRequest.syncGroupRequestFlexible,
-    write: syncGroupRequest.writeSyncGroupRequest,
-    read: syncGroupResponse.readSyncGroupResponse,
-  }),
-  Heartbeat: named('Heartbeat', {
-    key: 12,
-    version: 3,
-    flexible: heartbeatRequest.heartbeatRequestFlexible,
-    write: heartbeatRequest.writeHeartbeatRequest,
-    read: heartbeatResponse.readHeartbeatResponse,
-  }),
-  LeaveGroup: named('LeaveGroup', {
-    key: 13,
-    version: 4,
-    flexible: leaveGroupRequest.leaveGroupRequestFlexible,
-    write: leaveGroupRequest.writeLeaveGroupRequest,
-    read: leaveGroupResponse.readLeaveGroupResponse,
-  }),
-  OffsetCommit: named('OffsetCommit', {
-    key: 8,
-    version: 8,
-    flexible: offsetCommitRequest.offsetCommitRequestFlexible,
-    write: offsetCommitRequest.writeOffsetCommitRequest,
-    read: offsetCommitResponse.readOffsetCommitResponse,
-  }),
-  OffsetFetch: named('OffsetFetch', {
-    key: 9,
-    version: 7,
-    flexible: offsetFetchRequest.offsetFetchRequestFlexible,
-    write: offsetFetchRequest.writeOffsetFetchRequest,
-    read: offsetFetchResponse.readOffsetFetchResponse,
-  }),
+  SyncGroup: named('SyncGroup', SYNC_GROUP),
+  Heartbeat: named('Heartbeat', HEARTBEAT),
+  LeaveGroup: named('LeaveGroup', LEAVE_GROUP),
+  OffsetCommit: named('OffsetCommit', OFFSET_COMMIT),
+  OffsetFetch: named('OffsetFetch', OFFSET_FETCH),
   OffsetDelete: named('OffsetDelete', {
     key: 47,
     version: 0,
@@ -312,27 +196,9 @@ export const CALLS = {
     write: consumerGroupDescribeRequest.writeConsumerGroupDescribeRequest,
     read: consumerGroupDescribeResponse.readConsumerGroupDescribeResponse,
   }),
-  InitProducerId: named('InitProducerId', {
-    key: 22,
-    version: 4,
-    flexible: initProducerIdRequest.initProducerIdRequestFlexible,
-    write: initProducerIdRequest.writeInitProducerIdRequest,
-    read: initProducerIdResponse.readInitProducerIdResponse,
-  }),
-  AddPartitionsToTxn: named('AddPartitionsToTxn', {
-    key: 24,
-    version: 3,
-    flexible: addPartitionsToTxnRequest.addPartitionsToTxnRequestFlexible,
-    write: addPartitionsToTxnRequest.writeAddPartitionsToTxnRequest,
-    read: addPartitionsToTxnResponse.readAddPartitionsToTxnResponse,
-  }),
-  EndTxn: named('EndTxn', {
-    key: 26,
-    version: 3,
-    flexible: endTxnRequest.endTxnRequestFlexible,
-    write: endTxnRequest.writeEndTxnRequest,
-    read: endTxnResponse.readEndTxnResponse,
-  }),
+  InitProducerId: named('InitProducerId', INIT_PRODUCER_ID),
+  AddPartitionsToTxn: named('AddPartitionsToTxn', ADD_PARTITIONS),
+  EndTxn: named('EndTxn', END),
   DescribeProducers: named('DescribeProducers', {
     key: 61,
     version: 0,
@@ -410,18 +276,6 @@ export const CALLS = {
     write: describeTopicPartitionsRequest.writeDescribeTopicPartitionsRequest,
     read: describeTopicPartitionsResponse.readDescribeTopicPartitionsResponse,
   }),
-  AddOffsetsToTxn: named('AddOffsetsToTxn', {
-    key: 25,
-    version: 3,
-    flexible: addOffsetsToTxnRequest.addOffsetsToTxnRequestFlexible,
-    write: addOffsetsToTxnRequest.writeAddOffsetsToTxnRequest,
-    read: addOffsetsToTxnResponse.readAddOffsetsToTxnResponse,
-  }),
-  TxnOffsetCommit: named('TxnOffsetCommit', {
-    key: 28,
-    version: 3,
-    flexible: txnOffsetCommitRequest.txnOffsetCommitRequestFlexible,
-    write: txnOffsetCommitRequest.writeTxnOffsetCommitRequest,
-    read: txnOffsetCommitResponse.readTxnOffsetCommitResponse,
-  }),
+  AddOffsetsToTxn: named('AddOffsetsToTxn', ADD_OFFSETS),
+  TxnOffsetCommit: named('TxnOffsetCommit', COMMIT_OFFSETS),
 }

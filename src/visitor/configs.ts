@@ -1,10 +1,9 @@
+import {BROKER, TOPIC} from '../formats/kafka/config-resources.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {RETENTION_MS} from './topics.ts'
 
-const TOPIC = 2
-const BROKER = 4
 const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
 
 /** Changes configurations of a topic that `createTopic` has made, and reads them from every broker. */

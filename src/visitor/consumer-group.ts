@@ -1,6 +1,7 @@
 import type {NodeId} from '../base/ids.ts'
 import type {KafkaConnection} from '../client/connection.ts'
 import type {Coordinator} from '../client/coordinator.ts'
+import {GROUP} from '../formats/kafka/config-resources.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {
@@ -12,10 +13,9 @@ import {
   partitionsOf,
   SESSION_MS,
 } from './consumer.ts'
-import {coordinatorOf} from './coordinator.ts'
+import {coordinatorOf, nextCoordinatorOf} from './coordinator.ts'
 import type {Nodes} from './visited.ts'
 
-const GROUP_CONFIGS = 32
 const POLL_EVERY_MS = 20
 /** A rebalance is a few rounds of heartbeats, and each of them may be a write. */
 const BALANCED_MS = 2_000
@@ -43,7 +43,7 @@ export class VisitedGroup implements KnownGroup {
   static async of(asker: Asker, topics: readonly string[], assignor: string | null): Promise<VisitedGroup> {
     const groupId = `readers-of-${topics[0]}`
     const configs = [{name: 'consumer.session.timeout.ms', configOperation: 0, value: `${asker.timeout(SESSION_MS)}`}]
-    const resources = [{resourceType: GROUP_CONFIGS, resourceName: groupId, configs}]
+    const resources = [{resourceType: GROUP, resourceName: groupId, configs}]
     const {responses} = await asker.ask(CALLS.IncrementalAlterConfigs, {resources})
     asker.same('the session timeout of a group is set', responses[0]?.errorCode, 0)
     const group = new VisitedGroup(asker, groupId, assignor, await coordinatorOf(asker, 'group', groupId))
@@ -164,7 +164,7 @@ export class VisitedGroup implements KnownGroup {
     if (replicas.length < 3) return undefined
     const {node} = this.#coordinator
     await nodes.kill(node)
-    this.#coordinator = await coordinatorOf(this.asker, 'group', this.groupId)
+    this.#coordinator = await nextCoordinatorOf(this.asker, 'group', this.groupId)
     return node
   }
 }

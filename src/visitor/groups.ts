@@ -9,6 +9,8 @@ const SESSION_MS = 1_000
 const JOINED_MS = 500
 /** A rebalance timeout that is over within that time. */
 const BRIEF_MS = 200
+/** A request over another connection has arrived by then. */
+const SENT_MS = 50
 const ASSIGNMENT = new Uint8Array([7])
 
 /** Two members of a new consumer group, who commit offsets and leave; then the group is deleted. */
@@ -49,7 +51,7 @@ export async function belong(asker: Asker, topic: string): Promise<void> {
   const other = new GroupCalls(asker.beside, groupId, (await coordinatorOf(asker.beside, 'group', groupId)).connection)
   const second = other.join(memberId)
   second.catch(() => undefined)
-  await asker.soon('a heartbeat while another joins', () => calls.beat(one), KafkaError.REBALANCE_IN_PROGRESS)
+  await asker.soon('a heartbeat while another joins', () => calls.beat(one), KafkaError.REBALANCE_IN_PROGRESS, SENT_MS)
   const [both, joined] = [await calls.join(alone.memberId), await second]
   asker.same('the second generation', [both.generationId, joined.generationId, both.members.length], [2, 2, 2])
   const [leads, follows] = [

@@ -1,5 +1,6 @@
 import type {NodeId} from '../base/ids.ts'
 import {Unanswered} from '../client/connection.ts'
+import {GROUP, TOPIC} from '../formats/kafka/config-resources.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {coordinatorOf} from './coordinator.ts'
@@ -15,7 +16,6 @@ const BACK_MS = 10_000
 const AGAIN_MS = 50
 /** It outlasts the restart. */
 const SESSION_MS = 600_000
-const [TOPIC, GROUP] = [2, 32]
 
 /** Something that the brokers have acknowledged. */
 interface Stored {
@@ -33,6 +33,7 @@ export async function outliveAll(asker: Asker, visited: Visited): Promise<void> 
   const said: Array<[what: string, ask: () => Promise<unknown>, before: unknown]> = []
   for (const [what, ask] of stored.flatMap(one => Object.entries(one.ask))) said.push([what, ask, await ask()])
   await visited.nodes.restartAll()
+  asker.coordinators.clear()
   await untilAllLead(asker)
   for (const [what, ask, before] of said) asker.same(`${what} after the restart`, await ask(), before)
   for (const {goOn} of stored) await goOn?.()
@@ -98,7 +99,7 @@ async function storeRecords(asker: Asker, {topic}: Visited): Promise<Stored> {
     goOn: async () => {
       asker.same('a batch from before the restart, once more', await write(2), 'at 2')
       asker.same('the next batch of its producer', await write(3), 'at 3')
-      asker.same('a producer id is given out again', (await newProducer()).producerId === producerId, false)
+      asker.same('a new producer has an id of its own', (await newProducer()).producerId !== producerId, true)
     },
   }
 }

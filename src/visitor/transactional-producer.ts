@@ -81,15 +81,10 @@ export class TransactionalProducer {
   }
 
   /** For partition 0, as nobody who is a member of the group. */
-  async commitOffset(groupId: string, committedOffset: number, differs: object = {}): Promise<number> {
+  async commitOffset(groupId: string, committedOffset: number): Promise<number> {
     const topics = [{name: this.#topic, partitions: [{partitionIndex: 0, committedOffset}]}]
     const {connection} = await coordinatorOf(this.#asker, 'group', groupId)
-    const answer = await this.#asker.ask(
-      CALLS.TxnOffsetCommit,
-      {...this.#who, groupId, topics, ...differs},
-      connection,
-      ENDED_MS,
-    )
+    const answer = await this.#asker.ask(CALLS.TxnOffsetCommit, {...this.#who, groupId, topics}, connection, ENDED_MS)
     return answer.topics[0].partitions[0].errorCode
   }
 

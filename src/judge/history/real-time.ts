@@ -32,18 +32,14 @@ class Heights {
 
   /** The highest value before `atMs`; undefined when there was none. */
   before(atMs: number): {height: number; place: number} | undefined {
-    const n = firstAtLeast(this.#times, atMs) - 1
+    const n = firstWhere(this.#times, time => time >= atMs) - 1
     return n < 0 ? undefined : {height: this.#heights[n], place: this.#places[n]}
   }
 
   /** When `height` was first reached or exceeded. */
   reached(height: number): number | undefined {
-    return this.#times[firstAtLeast(this.#heights, height)]
+    return this.#times[firstWhere(this.#heights, one => one >= height)]
   }
-}
-
-function firstAtLeast(sorted: readonly number[], wanted: number): number {
-  return firstWhere(sorted, one => one >= wanted)
 }
 
 /**

@@ -1,3 +1,4 @@
+import {BROKER, GROUP, TOPIC} from '../../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import type {Backend, Configs, Refusal} from '../../backend.ts'
 import {BROKER_CONFIGS, brokerConfigs, isFixed} from './broker-configs.ts'
@@ -5,11 +6,6 @@ import {type Definitions, TOPIC_CONFIGS} from './definitions.ts'
 import {GROUP_CONFIGS, groupConfigs, groupConflict} from './group-configs.ts'
 import type {ShownConfig} from './shown.ts'
 import {topicConfigs} from './topic-configs.ts'
-
-/** The types of resources that have configurations. */
-export const TOPIC = 2
-export const BROKER = 4
-export const GROUP = 32
 
 /** A broker keeps names that it does not know, and all of them are in every snapshot of the metadata. */
 const BROKER_LETTERS_MAX = 65_536

@@ -1,3 +1,4 @@
+import {GROUP, TOPIC} from '../../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import type {AlterClientQuotasRequest} from '../../../formats/kafka/generated/alter-client-quotas-request.ts'
 import type {AlterClientQuotasResponseInit} from '../../../formats/kafka/generated/alter-client-quotas-response.ts'
@@ -13,7 +14,6 @@ import type {DescribeClusterRequest} from '../../../formats/kafka/generated/desc
 import type {DescribeClusterResponseInit} from '../../../formats/kafka/generated/describe-cluster-response.ts'
 import type {ElectLeadersRequest} from '../../../formats/kafka/generated/elect-leaders-request.ts'
 import type {ElectLeadersResponseInit} from '../../../formats/kafka/generated/elect-leaders-response.ts'
-import {GROUP, TOPIC} from '../configs/resources.ts'
 import {type Guard, type May, OPERATION, ofCluster, parted} from './guard.ts'
 import {clusterOperationsOf} from './operations.ts'
 

@@ -1,3 +1,4 @@
+import {BROKER, GROUP, TOPIC} from '../../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import * as requests from '../../../formats/kafka/generated/describe-configs-request.ts'
 import * as responses from '../../../formats/kafka/generated/describe-configs-response.ts'
@@ -5,7 +6,7 @@ import * as listRequests from '../../../formats/kafka/generated/list-config-reso
 import * as listResponses from '../../../formats/kafka/generated/list-config-resources-response.ts'
 import type {Backend} from '../../backend.ts'
 import {api} from '../api.ts'
-import {BROKER, GROUP, resourceOf, TOPIC} from '../configs/resources.ts'
+import {resourceOf} from '../configs/resources.ts'
 import type {ShownConfig} from '../configs/shown.ts'
 
 export const describeConfigs = api<requests.DescribeConfigsRequest, responses.DescribeConfigsResponseInit>({
