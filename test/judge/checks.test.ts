@@ -572,6 +572,10 @@ const TRIALS: Record<string, Trial> = {
         readings: all.map(n => reading(n, {groups: []})),
       }),
       'a group that a short life never spoke of, and has not left on the disk': bounced(report(), []),
+      'a group that a short life never spoke of, and has emptied': bounced(
+        report({born: true, term: 0, vote: 0, commit: 0}),
+        [unborn],
+      ),
       'answers of the old life only': {
         ...restarted(),
         readings: all.map(n => reading(n, {incarnation: `old${n}`})),

@@ -87,7 +87,7 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
         continue
       }
       // It was killed again before it had opened all logs: this one is judged by the next copy and the life after that.
-      if (!speaks && !settled && next?.groups.some(g => g.group === onDisk.group)) continue
+      if (!speaks && !settled && next && stillHas(next, onDisk)) continue
       if (!speaks && !settled && onDisk.entries > 0)
         silent.push({node: disk.node, why: `its new life never spoke of ${onDisk.group}`})
       const log = reading.told?.group === onDisk.group ? reading.told : undefined
@@ -107,6 +107,11 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
     }
   }
   return {pairs: found, silent}
+}
+
+/** Does a later copy have this log, with at least as much committed? */
+function stillHas(later: DiskReading, {group, hardState}: GroupReading): boolean {
+  return later.groups.some(g => g.group === group && (g.hardState?.commit ?? 0) >= (hardState?.commit ?? 0))
 }
 
 function isElsewhere(readings: readonly NodeReading[], group: GroupName, node: NodeId): boolean {
