@@ -180,8 +180,10 @@ export abstract class NodeHandle {
     const before = this.#newGroups.size
     setTimeout(() => {
       if (this.#newGroups.size - before >= NEW_GROUPS.stillMany) return this.#askAgain()
+      // An answer that was under way may have brought them.
+      const isUnknown = [...this.#newGroups].some(group => !this.group(group))
       this.#newGroups.clear()
-      void this.ask()
+      if (isUnknown) void this.ask()
     }, NEW_GROUPS.waitMs).unref()
   }
 
