@@ -1,4 +1,5 @@
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import answers from '../../labs/answers.ts'
 import {SCENES} from '../../src/visitor/visit.ts'
 import {Home} from '../helpers/chronik.ts'
 
@@ -12,6 +13,7 @@ describe('verify answers', {timeout: 600_000}, () => {
   it('passes a sound broker in every scene', async () => {
     const {stdout} = await home.ok('verify', 'answers')
     for (const {name} of SCENES) expect(stdout).toMatch(new RegExp(`^PASS +\\d+ +${name} .* \\d+ answers`, 'm'))
+    expect(stdout.match(/^PASS /gm)).toHaveLength(answers.about.steps ?? 0)
   })
 
   it('fails one that appends a repeated batch again, and says which answer was wrong', async () => {
