@@ -24,7 +24,8 @@ import type {
   UserCredentials,
 } from './backend.ts'
 import type {MetadataMachine, NewCommand} from './metadata/machine.ts'
-import {NOT_IN_TIME, TopicChanges, TRIES} from './metadata/topic-changes.ts'
+import {OVERTAKEN, untilNotOvertaken} from './metadata/overtaken.ts'
+import {NOT_IN_TIME, TopicChanges} from './metadata/topic-changes.ts'
 import type {Topics} from './partition/topics.ts'
 import {Waits} from './waits.ts'
 
@@ -116,14 +117,13 @@ export class NodeBackend implements Backend {
     return this.#machine.image.configs
   }
 
-  async configure(of: Configurable, name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
-    for (let n = 0; n < TRIES; n++) {
+  configure(of: Configurable, name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
+    return untilNotOvertaken(`the configurations of ${of} ${name}`, async () => {
       const was = this.configs.get(of, name)
       const applied = await this.#machine.propose({do: 'configure', of, name, was, configs: change(was)}, WITHIN_MS)
-      if (!applied) break
-      if (applied.done) return {error: 0}
-    }
-    return NOT_IN_TIME
+      if (!applied) return NOT_IN_TIME
+      return applied.done ? {error: 0} : OVERTAKEN
+    })
   }
 
   reassign(topic: string, partition: number, replicas: NodeId[] | undefined): Promise<Refusal> {

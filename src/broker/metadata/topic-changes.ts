@@ -5,16 +5,11 @@ import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {Configs, CreateTopic, MetadataView, Refusal, TopicView} from '../backend.ts'
 import type {Topic} from './image.ts'
 import type {MetadataMachine, NewCommand} from './machine.ts'
+import {type Attempt, OVERTAKEN, untilNotOvertaken} from './overtaken.ts'
 
 /** Open files that a node needs beside its logs and its peers: clients, folders being synced, Node.js itself. */
 const OTHER_FILES = 128
 const WITHIN_MS = 10_000
-/** How often a change is computed anew because another one came first. */
-export const TRIES = 10
-
-/** The metadata has refused a change because another one came first, which this node knows now. */
-const OVERTAKEN = Symbol('overtaken')
-type Attempt<R = Refusal> = Promise<R | typeof OVERTAKEN>
 
 /** Changes topics as clients ask for it: checks, decides who gets which replicas, and commits that in the metadata. */
 export class TopicChanges {
@@ -43,7 +38,7 @@ export class TopicChanges {
   }
 
   create(request: CreateTopic): Promise<Refusal & {topic?: TopicView}> {
-    return untilNotOvertaken(request.name, () => this.#create(request))
+    return untilNotOvertaken(`topic ${request.name}`, () => this.#create(request))
   }
 
   async #create(request: CreateTopic): Attempt<Refusal & {topic?: TopicView}> {
@@ -107,11 +102,12 @@ export class TopicChanges {
     }
   }
 
-  delete(name: string): Promise<Refusal> {
-    return untilNotOvertaken(name, async () => {
-      const topic = this.#view.topic(name)
-      return topic ? this.#commit(name, {do: 'delete-topic', topic: name, topicId: topic.id}) : unknown(name)
-    })
+  async delete(name: string): Promise<Refusal> {
+    const topic = this.#view.topic(name)
+    if (!topic) return unknown(name)
+    const applied = await this.#machine.propose({do: 'delete-topic', topic: name, topicId: topic.id}, WITHIN_MS)
+    if (!applied) return NOT_IN_TIME
+    return applied.done ? {error: 0} : unknown(name)
   }
 
   /** The topic has `count` partitions afterwards. `assignment`: the replicas of each new one. */
@@ -121,7 +117,7 @@ export class TopicChanges {
     assignment: NodeId[][] | undefined,
     validateOnly: boolean,
   ): Promise<Refusal> {
-    return untilNotOvertaken(name, () => this.#addPartitions(name, count, assignment, validateOnly))
+    return untilNotOvertaken(`topic ${name}`, () => this.#addPartitions(name, count, assignment, validateOnly))
   }
 
   async #addPartitions(
@@ -161,7 +157,7 @@ export class TopicChanges {
 
   /** `change` is called again when somebody else has changed the configurations meanwhile. */
   configure(name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
-    return untilNotOvertaken(name, async () => {
+    return untilNotOvertaken(`topic ${name}`, async () => {
       await this.#view.caughtUp()
       const topic = this.#machine.image.topics.get(name)
       if (!topic) return unknown(name)
@@ -172,7 +168,7 @@ export class TopicChanges {
 
   /** Gives a partition other replicas. Without `to`, it goes back to those from before the reassignment under way. */
   reassign(name: string, partition: number, to: NodeId[] | undefined): Promise<Refusal> {
-    return untilNotOvertaken(name, () => this.#reassign(name, partition, to))
+    return untilNotOvertaken(`topic ${name}`, () => this.#reassign(name, partition, to))
   }
 
   async #reassign(name: string, partition: number, to: NodeId[] | undefined): Attempt {
@@ -209,15 +205,6 @@ export class TopicChanges {
     if (applied.done) return {error: 0}
     return applied.why === 'changed' ? OVERTAKEN : unknown(name)
   }
-}
-
-/** Computes a change of a topic anew as long as others are committed before it. */
-async function untilNotOvertaken<R extends Refusal>(name: string, attempt: () => Attempt<R>): Promise<R | Refusal> {
-  for (let n = 0; n < TRIES; n++) {
-    const answer = await attempt()
-    if (answer !== OVERTAKEN) return answer
-  }
-  return {error: KafkaError.REQUEST_TIMED_OUT, message: `others change topic ${name} all the time`}
 }
 
 /**
