@@ -40,8 +40,8 @@ export default lab(
       try {
         return await cluster.act(action)
       } catch (error) {
-        const {code, message} = error as Error & {code?: string}
-        if (code !== 'CHRONIK_MEMBERS' || !message.includes(': refused (')) throw error
+        const {code, message, reason} = error as Error & {code?: string; reason?: string}
+        if (code !== 'CHRONIK_MEMBERS' || reason !== 'refused') throw error
         check.that('the members can be changed', false, {expected: `${action.do} is carried out`, seen: message})
         return undefined
       }

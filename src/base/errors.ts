@@ -30,6 +30,8 @@ export interface ErrorShape {
   code: string
   message: string
   next?: string
+  /** Tells programs which of its causes the code has, where it has several. */
+  reason?: string
   exitCode: ExitCode
 }
 
@@ -41,21 +43,28 @@ export class ChronikError extends Error {
   readonly code: string
   readonly exitCode: ExitCode
   readonly next?: string
+  readonly reason?: string
 
-  constructor(code: string, exitCode: ExitCode, message: string, options: {next?: string; cause?: unknown} = {}) {
+  constructor(
+    code: string,
+    exitCode: ExitCode,
+    message: string,
+    options: {next?: string; reason?: string; cause?: unknown} = {},
+  ) {
     super(message, options.cause === undefined ? undefined : {cause: options.cause})
     this.name = 'ChronikError'
     this.code = code
     this.exitCode = exitCode
     this.next = options.next
+    this.reason = options.reason
   }
 
   toShape(): ErrorShape {
-    return {code: this.code, message: this.message, next: this.next, exitCode: this.exitCode}
+    return {code: this.code, message: this.message, next: this.next, reason: this.reason, exitCode: this.exitCode}
   }
 
   static fromShape(shape: ErrorShape): ChronikError {
-    return new ChronikError(shape.code, shape.exitCode, shape.message, {next: shape.next})
+    return new ChronikError(shape.code, shape.exitCode, shape.message, {next: shape.next, reason: shape.reason})
   }
 }
 

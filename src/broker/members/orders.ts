@@ -34,5 +34,6 @@ export async function orderMembers(
   const applied = await machine.propose(command, WITHIN_MS)
   if (applied?.done) return {}
   const why = applied ? `refused (${applied.why})` : 'the metadata group did not commit it in time'
-  throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, `${order.call} n${order.node}: ${why}.`)
+  const reason = applied ? 'refused' : 'not committed'
+  throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, `${order.call} n${order.node}: ${why}.`, {reason})
 }
