@@ -1792,3 +1792,10 @@ describe('an engine whose high watermark may lag after an election', () => {
     expect(judge(late(5), embedded.contract).result).toBe('fail')
   })
 })
+
+it.each(['D8', 'D8e'])('%s says how many logs a node had not opened when it was killed again', id => {
+  const check = CHECKS.get(id)
+  if (!check) throw new Error(`no ${id}`)
+  expect(runCheck(check, evidence(bounced()), about, '').seen).toMatch(/; 1 log not opened before the next kill$/)
+  expect(runCheck(check, evidence(restarted()), about, '').seen).not.toContain('not opened')
+})

@@ -51,8 +51,11 @@ type Needed = Pick<EvidenceSet, 'disks' | 'readings' | 'starts' | 'topicOrders'>
 function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed): {
   pairs: Pair[]
   silent: Array<{node: NodeId; why: string}>
+  /** How many logs are compared only in a later copy: the node was killed again before it had opened them. */
+  postponed: number
 } {
   const found: Pair[] = []
+  let postponed = 0
   const silent: Array<{node: NodeId; why: string}> = []
   const disks = raftLogs(all, about)
   for (const disk of disks) {
@@ -86,8 +89,11 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
         silent.push({node: disk.node, why})
         continue
       }
-      // It was killed again before it had opened all logs: this one is judged by the next copy and the life after that.
-      if (!speaks && !settled && next && stillHas(next, onDisk)) continue
+      // The node was killed again before it had opened this log: what it recovers at its next start is compared.
+      if (!speaks && !settled && next && keepsCommitted(next, onDisk)) {
+        postponed++
+        continue
+      }
       if (!speaks && !settled && onDisk.entries > 0)
         silent.push({node: disk.node, why: `its new life never spoke of ${onDisk.group}`})
       const log = reading.told?.group === onDisk.group ? reading.told : undefined
@@ -106,11 +112,11 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
       })
     }
   }
-  return {pairs: found, silent}
+  return {pairs: found, silent, postponed}
 }
 
 /** Does a later copy have this log, with at least as much committed? */
-function stillHas(later: DiskReading, {group, hardState}: GroupReading): boolean {
+function keepsCommitted(later: DiskReading, {group, hardState}: GroupReading): boolean {
   return later.groups.some(g => g.group === group && (g.hardState?.commit ?? 0) >= (hardState?.commit ?? 0))
 }
 
@@ -154,7 +160,7 @@ function verdict(
   sound: (p: Pair[]) => string,
   ofLogs: OfLogs,
 ): Judgement {
-  const {pairs: all, silent} = pairCopies(e)
+  const {pairs: all, silent, postponed} = pairCopies(e)
   for (const {disk, log} of all) {
     const why = log && ofLogs.missing(log)
     if (why) silent.push({node: disk.node, why})
@@ -196,7 +202,7 @@ function verdict(
     })
   return pass({
     expected,
-    seen: sound(all),
+    seen: postponed === 0 ? sound(all) : `${sound(all)}; ${count(postponed, 'log')} not opened before the next kill`,
     nodes: distinct(all.map(p => p.disk.node)),
     cites: distinct(all.map(p => p.reading)).map(readingCite),
   })
