@@ -5,7 +5,7 @@ import type {Report} from './report/report.ts'
 import {drawSeed, type RunningSuite, type RunRequest, startSuite} from './run.ts'
 import {removeRun} from './runs.ts'
 import {several} from './several.ts'
-import {CONTROL, type Place, placesOf, requestFor, SOUGHT, type Sought} from './sought.ts'
+import {CONTROL, type Place, placesOf, SOUGHT, type Sought} from './sought.ts'
 import {findLab} from './suites.ts'
 
 /** A bug that needs luck gets so many runs. */
@@ -72,6 +72,7 @@ export async function selfTest(
       }
     }
     const caught = by.size > 0
+    if (!caught && o.stopped()) return
     tell(`${row.plant} ${name}: ${caught ? 'caught' : 'ESCAPED'} (${runs} ${runs === 1 ? 'run' : 'runs'})`)
     done.plants[at] = {...row, name, caught, runs, by: [...by], also: [...also].sort()}
   })
@@ -119,4 +120,8 @@ export function selfTestFailed({plants, controls, vacuous}: SelfTest): boolean {
 
 function checksOf(report: Report): NumberedVerdict[] {
   return report.steps.flatMap(s => s.checks)
+}
+
+function requestFor({step, powerLoss}: Place): Pick<RunRequest, 'only' | 'powerLoss'> {
+  return {...(step === undefined ? {} : {only: [step]}), ...(powerLoss ? {powerLoss} : {})}
 }

@@ -1,5 +1,3 @@
-import type {RunRequest} from './run.ts'
-
 /** A lab in which the verdicts are on trial: a suite's step, or a scenario of `labs/trials`, which is whole. */
 export interface Place {
   lab: string
@@ -80,8 +78,4 @@ export function placesOf(rows: readonly Place[]): Place[] {
       ...(powerLoss ? {powerLoss} : {}),
     })
   return [...places.values()]
-}
-
-export function requestFor({step, powerLoss}: Place): Pick<RunRequest, 'only' | 'powerLoss'> {
-  return {...(step === undefined ? {} : {only: [step]}), ...(powerLoss ? {powerLoss} : {})}
 }

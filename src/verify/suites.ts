@@ -3,6 +3,7 @@ import {basename, extname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {packageRoot} from '../base/package-root.ts'
 import {contractOf} from '../engines/index.ts'
+import {SOUGHT} from './sought.ts'
 
 export interface Suite {
   name: string
@@ -117,24 +118,18 @@ function trialsFolder(): string {
   return join(packageRoot(), 'dist', 'labs', TRIALS)
 }
 
-/** Trials that wait for a write which is not synced yet: a kill would leave it on the disk. */
-const CUT_THE_POWER = new Set([
-  'failed-sync',
-  'recovered-not-synced',
-  'rotations',
-  'slow-followers',
-  'slow-leader',
-  'snapshots',
-  'votes',
-])
+/** Some trials wait for a write that is not synced yet, which a kill would leave on the disk. */
+function needsPowerLoss(trial: string): boolean {
+  return SOUGHT.some(({lab, powerLoss}) => lab === trial && powerLoss)
+}
 
 /** The runs that a word means. */
 export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
   if (word !== TRIALS || !isBuiltIn(word)) return [{lab: findLab(word)}]
   return readdirSync(trialsFolder())
     .sort()
-    .map(file => basename(file, extname(file)))
-    .map(name => ({lab: findLab(`${TRIALS}/${name}`), ...(CUT_THE_POWER.has(name) ? {powerLoss: true} : {})}))
+    .map(file => `${TRIALS}/${basename(file, extname(file))}`)
+    .map(trial => ({lab: findLab(trial), ...(needsPowerLoss(trial) ? {powerLoss: true} : {})}))
 }
 
 /** The lab behind `chronik verify app`, which needs a program and is no suite for that. */

@@ -1,6 +1,6 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
-import {selfTestText} from '../../src/commands/render/self-test.ts'
+import {interruptedText, selfTestText} from '../../src/commands/render/self-test.ts'
 import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../src/judge/check-ids.ts'
 import {CHECKS, findCheck} from '../../src/judge/checks/index.ts'
 import {CONTROLS} from '../../src/plants/controls.ts'
@@ -89,5 +89,11 @@ describe('verify --self-test', () => {
     expect(selfTestText(bad, false)).toMatch(told)
     expect(selfTestText(bad, false)).not.toContain('\u001b')
     expect(selfTestText(bad, false)).toMatch(/^FAIL {2}/m)
+  })
+
+  it('that is interrupted has not failed, though no bug made a check fail so far', () => {
+    expect(interruptedText({...sound, vacuous: ['D1']})).toMatch(
+      /^INTERRUPTED {2}until then 1 planted bugs were caught/,
+    )
   })
 })

@@ -3,6 +3,14 @@ import {type SelfTest, selfTestFailed} from '../../verify/self-test.ts'
 import type {Place} from '../../verify/sought.ts'
 import {columns, painted} from '../terminal.ts'
 
+/** What is known of a self-test that was interrupted: the runs that it cut short say nothing about the verdicts. */
+export function interruptedText({plants, controls}: SelfTest): string {
+  const caught = plants.filter(p => p.caught).length
+  const green = controls.filter(c => c.result === 'pass').length
+  const accused = controls.filter(c => c.accused).length
+  return `INTERRUPTED  until then ${caught} planted bugs were caught, ${green} controls were green and ${accused} accused`
+}
+
 /** A suite and a step of it, or a scenario: what `chronik verify` is told, but for the step. */
 function where({lab, step, powerLoss}: Place): string {
   return `${lab}${powerLoss ? ' --power-loss' : ''}${step === undefined ? '' : `: ${step}`}`

@@ -20,7 +20,7 @@ import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, whyNotFor} from '../../ver
 import {BaseCommand, whole} from '../base.ts'
 import {chosenEngines, engineFlags} from '../engine-choice.ts'
 import {clearLine, LiveRun} from '../live-run.ts'
-import {selfTestText} from '../render/self-test.ts'
+import {interruptedText, selfTestText} from '../render/self-test.ts'
 import {withInvocation} from '../spelling.ts'
 import {tildePath} from '../status-table.ts'
 import {columns} from '../terminal.ts'
@@ -256,6 +256,7 @@ export default class Verify extends BaseCommand {
       text => this.note(text),
     )
     if (this.asJson) this.json({...result, failed: selfTestFailed(result)})
+    else if (interrupts > 0) this.out(interruptedText(result))
     else this.out(withInvocation(selfTestText(result, this.colour)))
     if (interrupts > 0) return EXIT.interrupted
     return selfTestFailed(result) ? EXIT.failed : EXIT.ok
