@@ -40,7 +40,7 @@ export const COMMIT_OFFSETS: Call<commitRequests.TxnOffsetCommitRequestInit, com
     read: commitResponses.readTxnOffsetCommitResponse,
   }
 
-export const END: Call<endRequests.EndTxnRequestInit, endResponses.EndTxnResponse> = {
+export const END_TRANSACTION: Call<endRequests.EndTxnRequestInit, endResponses.EndTxnResponse> = {
   key: 26,
   version: 3,
   flexible: endRequests.endTxnRequestFlexible,
@@ -137,7 +137,7 @@ export class TransactionalProducer {
     if (commit === undefined) return 'aborted'
     const committed = commit && movedToo && sent.every(Boolean)
     const ended = await this.#repeat(until, async coordinator => {
-      const answer = await coordinator.ask(END, {transactionalId, ...producer, committed}, requestMs)
+      const answer = await coordinator.ask(END_TRANSACTION, {transactionalId, ...producer, committed}, requestMs)
       return answer.errorCode
     })
     return committed ? (ended ? 'committed' : 'unknown') : 'aborted'

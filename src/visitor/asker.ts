@@ -43,7 +43,7 @@ export class Asker {
   readonly replicas: number
   /** The same with connections of its own, for what waits there: a broker answers each connection in order. */
   readonly beside: Asker
-  /** Those that were found. In a cluster at rest they stay who they are. */
+  /** The coordinators that FindCoordinator has named so far. They do not change while no node dies. */
   readonly coordinators = new Map<string, Coordinator>()
   readonly #asked: Asked
   /** How many answers were right so far. */

@@ -12,7 +12,7 @@ import {HEARTBEAT, SYNC_GROUP} from '../client/group-member.ts'
 import {LEAVE_GROUP, OFFSET_COMMIT, OFFSET_FETCH} from '../client/group-offsets.ts'
 import {METADATA} from '../client/metadata.ts'
 import {INIT_PRODUCER_ID, PRODUCE} from '../client/producer.ts'
-import {ADD_OFFSETS, ADD_PARTITIONS, COMMIT_OFFSETS, END} from '../client/transactions.ts'
+import {ADD_OFFSETS, ADD_PARTITIONS, COMMIT_OFFSETS, END_TRANSACTION} from '../client/transactions.ts'
 import * as alterClientQuotasRequest from '../formats/kafka/generated/alter-client-quotas-request.ts'
 import * as alterClientQuotasResponse from '../formats/kafka/generated/alter-client-quotas-response.ts'
 import * as alterConfigsRequest from '../formats/kafka/generated/alter-configs-request.ts'
@@ -75,6 +75,7 @@ function named<Q, P>(name: string, call: Call<Q, P>): Named<Q, P> {
   return {name, ...call}
 }
 
+/** Calls that chronik's own client makes, too, are taken from there: the visitor asks in the same version. */
 export const CALLS = {
   CreateTopics: named('CreateTopics', CREATE_TOPICS),
   DeleteTopics: named('DeleteTopics', DELETE_TOPICS),
@@ -198,7 +199,7 @@ export const CALLS = {
   }),
   InitProducerId: named('InitProducerId', INIT_PRODUCER_ID),
   AddPartitionsToTxn: named('AddPartitionsToTxn', ADD_PARTITIONS),
-  EndTxn: named('EndTxn', END),
+  EndTxn: named('EndTxn', END_TRANSACTION),
   DescribeProducers: named('DescribeProducers', {
     key: 61,
     version: 0,

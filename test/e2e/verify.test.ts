@@ -113,8 +113,8 @@ describe('verify recovery', () => {
     const out = join(home.dir, 'chronik-report')
     const done = await home.run(['verify', 'recovery', '--out', out, '--repeat', '2', '--json'])
     const reports = done.stdout
-      .trimEnd()
       .split('\n')
+      .filter(line => line !== '')
       .map(line => JSON.parse(line) as Report)
     // So that a failure of this test names its cause.
     expect(reports.flatMap(verdicts).filter(v => v.result === 'fail' || v.result === 'unknown')).toEqual([])
