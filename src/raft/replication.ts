@@ -99,9 +99,10 @@ export function entriesFetched(core: Core, to: NodeId): void {
 export function memberRestarted(core: Core, node: NodeId): void {
   const member = core.tracker.get(node)
   if (core.role !== 'leader' || !member || node === core.id) return
-  const {match, recentActive} = member
-  // A member that lost nothing accepts the first append, so it counts again after one round trip.
-  member.forget(0, match + 1)
+  const {match, next, recentActive, state} = member
+  // A member that lost nothing accepts the first append, so it counts again after one round trip. A probe goes on where
+  // it was: `match` is 0 for a member that was away when this leader was elected, whatever it has.
+  member.forget(0, state === 'probe' ? next : match + 1)
   member.recentActive = recentActive
   sendAppend(core, member, true)
 }

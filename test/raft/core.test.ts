@@ -311,6 +311,20 @@ describe('a follower whose disk gave up what it had acknowledged', () => {
     expect(leader.node.progress.get(2)).toMatchObject({match: 2, state: 'replicate'})
   })
 
+  it('one that this leader has never heard is asked where its log ends, and not sent the log from the start', () => {
+    const net = new RaftNetwork(3, 25)
+    const first = net.elect(2)
+    for (const text of ['a', 'b', 'c']) first.node.propose(bytes(text))
+    net.settle()
+    net.isolate(2)
+    first.crash()
+    for (const id of [1, 3]) net.member(id).node.forgetLeader()
+    const leader = net.elect(1)
+    leader.node.reportRestarted(2)
+    const {match, next} = leader.node.progress.get(2) ?? {}
+    expect({match, next}).toEqual({match: 0, next: 5})
+  })
+
   it('applies nothing of another leader that lay below: a heartbeat commits only what this leader is known to have sent', () => {
     const net = new RaftNetwork(3, 23)
     const leader = net.elect(1)
