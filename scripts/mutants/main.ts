@@ -15,7 +15,7 @@ import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs
 import {join} from 'node:path'
 import {parseArgs} from 'node:util'
 import {ALL_SCENARIOS} from '../../src/sim/aimed-scenarios.ts'
-import {SCENES} from '../../src/visitor/visit.ts'
+import {PLAYS} from '../../src/sim/at-rest.ts'
 import {bundle} from './bundle.ts'
 import {DECIDED} from './decided.ts'
 import {ALL_SUITES, type RealOutcome, RealTrials} from './real.ts'
@@ -87,7 +87,7 @@ const sound = await SoundRuns.of(root, scratch, {
   changed,
   kept: join(cache, 'sound.json'),
   scenarios: ALL_SCENARIOS.map(s => s.name),
-  scenes: SCENES.map(s => s.name),
+  scenes: PLAYS.map(s => s.name),
   sources,
 })
 const program = join(scratch, 'mutants.mjs')
@@ -119,19 +119,22 @@ process.exitCode = failed > 0 || passed === 0 ? 1 : 0
 
 async function outcomeOf(mutant: Mutant): Promise<Outcome> {
   const decided = listedIn(DECIDED, mutant)
-  if (decided) return {end: 'decided', decided}
-  const known = results.of(mutant, values.again)
-  if (known) return known
-  const outcome = await tried(mutant)
-  results.add(mutant, outcome)
-  return outcome
+  if (decided && 'harmless' in decided) return {end: 'decided', decided}
+  let outcome = results.of(mutant, values.again)
+  if (!outcome) {
+    outcome = await tried(mutant)
+    results.add(mutant, outcome)
+  }
+  // What a test notices is tried all the same: the simulator may have learned to catch it.
+  return decided && outcome.end === 'survived' && outcome.differed > 0 ? {end: 'decided', decided} : outcome
 }
 
 async function tried(mutant: Mutant): Promise<Outcome> {
   const number = numbers.get(mutant) ?? 0
   if (!types.accept(mutant.file, mutated(files.get(mutant.file) ?? '', mutant))) return {end: 'refused'}
   if (!sound.isReached(number)) return {end: 'not reached'}
-  return trials.of(number, sound.differing(number, seeds), sound.isAtLoad(number))
+  const runs = sound.differing(number, seeds)
+  return trials.of(number, runs, sound.isAtLoad(number), sound.further(number, runs, seeds))
 }
 
 async function onRealProcesses(sample: readonly Judged[]): Promise<RealOutcome[]> {

@@ -15,13 +15,19 @@ const AROUND = 10
 /** Each thing that the visitor may do gets so many seeds of its own, in which little happens before he comes. */
 const VISITS = {seeds: 4, scenario: 'standard', forMs: 300}
 
-/** How the sound broker behaves under one seed. */
-export interface SoundRun {
+/** The seeds from here on are not among those of the sound runs. */
+const FURTHER_SEEDS = 1_000
+
+export interface Run {
   seed: number
   scenario: string
   /** It is a short run for the sake of this scene of the visitor. */
   scene?: string
   forMs: number
+}
+
+/** How the sound broker behaves under one seed. */
+export interface SoundRun extends Run {
   steps: number
   simulated: number
   acknowledged: number
@@ -67,6 +73,27 @@ export class SoundRuns {
       .filter(run => run.differs[number] > 0)
       .sort((a, b) => around(b) - around(a) || worth(b) - worth(a))
     return [runs.filter(run => run.scene), runs.filter(run => !run.scene)].flatMap(some => some.slice(0, seedsMax))
+  }
+
+  /**
+   * For a mutant that has survived the runs `tried`: each other scene in which it decides otherwise, and new seeds of the
+   * scenarios with faults, until it has had `seedsMax` of those. What only one scenario reaches gets its chances so.
+   */
+  further(number: number, tried: readonly Run[], seedsMax: number): Run[] {
+    const scenes = new Map<string | undefined, Run>()
+    for (const run of this.runs)
+      if (
+        run.scene &&
+        (run.differs[number] > 0 || this.isAtLoad(number)) &&
+        !tried.some(({scene}) => scene === run.scene)
+      )
+        scenes.set(run.scene, run)
+    const faulty = tried.filter(run => !run.scene)
+    const seeds = Array.from({length: faulty.length > 0 ? seedsMax - faulty.length : 0}, (_, n) => {
+      const {forMs, scenario} = faulty[n % faulty.length]
+      return {seed: FURTHER_SEEDS + n, scenario, forMs}
+    })
+    return [...scenes.values(), ...seeds]
   }
 
   /** `kept`: a file with what an earlier call found with the same sources. */

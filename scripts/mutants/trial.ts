@@ -2,8 +2,9 @@ import {writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {messageOf} from '../../src/base/errors.ts'
 import {Pool} from '../../src/sim/pool.ts'
+import type {TaskDone} from '../../src/sim/task.ts'
 import type {Outcome} from './results.ts'
-import type {SoundRun} from './sound.ts'
+import type {Run, SoundRun} from './sound.ts'
 
 /** Runs the simulator on mutants: `program` is the worker that holds all of them. */
 export class Trials {
@@ -16,26 +17,37 @@ export class Trials {
     this.#pool = new Pool(program, workers)
   }
 
-  /** One seed after the other, until a check fails. `atLoad`: its spot runs while the modules are loaded. */
-  async of(number: number, runs: readonly SoundRun[], atLoad = false): Promise<Outcome> {
+  /**
+   * One seed after the other, until a check fails. `atLoad`: its spot runs while the modules are loaded. `further`: runs
+   * for a mutant that has behaved otherwise than the sound broker, and survived.
+   */
+  async of(number: number, runs: readonly SoundRun[], atLoad = false, further: readonly Run[] = []): Promise<Outcome> {
     const pool = atLoad ? new Pool(this.#loadedWith(number), 1) : this.#pool
     let differed = 0
     try {
-      for (const [i, {acknowledged, forMs, scenario, scene, seed, simulated, steps}] of runs.entries()) {
-        const caught = {end: 'caught', seed, scenario, seeds: i + 1} as const
-        try {
-          const done = await pool.run({seed, scenario, scene, forMs, mutant: number})
-          const [first] = done.violations
-          if (first) return {...caught, by: first.check, text: first.text}
-          if (done.steps !== steps || done.simulated !== simulated || done.acknowledged !== acknowledged) differed++
-        } catch (error) {
-          return {...caught, by: 'exception', text: messageOf(error)}
-        }
+      for (const [i, sound] of runs.entries()) {
+        const done = await tried(pool, sound, number)
+        if ('by' in done) return {end: 'caught', seed: sound.seed, scenario: sound.scenario, seeds: i + 1, ...done}
+        if (
+          done.steps !== sound.steps ||
+          done.simulated !== sound.simulated ||
+          done.acknowledged !== sound.acknowledged
+        )
+          differed++
       }
+      if (differed === 0) return {end: 'survived', seeds: runs.length, differed}
+      for (const [i, run] of further.entries()) {
+        const done = await tried(pool, run, number)
+        if (!('by' in done)) continue
+        const {scenario, seed} = run
+        const sound = await tried(this.#pool, run, 0)
+        if ('by' in sound) throw new Error(`the sound broker fails seed ${seed} of ${scenario}: ${sound.text}`)
+        return {end: 'caught', seed, scenario, seeds: runs.length + i + 1, ...done}
+      }
+      return {end: 'survived', seeds: runs.length + further.length, differed}
     } finally {
       if (pool !== this.#pool) await pool.close()
     }
-    return {end: 'survived', seeds: runs.length, differed}
   }
 
   close(): Promise<void> {
@@ -48,5 +60,20 @@ export class Trials {
     const switches = `{on: ${number}, reached: new Uint8Array(${number + 1}), differs: new Uint32Array(${number + 1})}`
     writeFileSync(program, `globalThis.$mutants = ${switches}\nawait import('./${basename(this.#program)}')\n`)
     return program
+  }
+}
+
+/** The run, or the first check that failed in it. */
+async function tried(
+  pool: Pool,
+  {forMs, scenario, scene, seed}: Run,
+  mutant: number,
+): Promise<TaskDone | {by: string; text: string}> {
+  try {
+    const done = await pool.run({seed, scenario, scene, forMs, mutant})
+    const [first] = done.violations
+    return first ? {by: first.check, text: first.text} : done
+  } catch (error) {
+    return {by: 'exception', text: messageOf(error)}
   }
 }

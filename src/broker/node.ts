@@ -1,5 +1,5 @@
 import {ChronikError, EXIT, isDiskFull} from '../base/errors.ts'
-import {type GroupName, METADATA_GROUP} from '../base/ids.ts'
+import {type GroupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import type {InsideOrder} from '../contracts/inside.ts'
 import type {NodeConfig, NodeIdentity} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
@@ -71,6 +71,10 @@ export interface NodeLook {
   image: MetadataImage
   /** A write has found no room, and has not been tried again with success yet. */
   isDiskFull(): boolean
+  /** The shortest election timeout; longer while the machine is busy. */
+  electionMs(): number
+  /** The nodes that clients are told of, because they were heard lately. */
+  alive(): ReadonlySet<NodeId>
 }
 
 /**
@@ -281,6 +285,8 @@ class Node implements RunningNode {
       refused: this.#groups.refused,
       image: this.#machine.image,
       isDiskFull: () => this.#backend.diskFull,
+      electionMs: () => this.#groups.electionMs,
+      alive: () => this.#view.alive(),
     })
     this.#metadata = await openMetadata(this.#io, config, this.#groups, this.#machine)
     const raftPort = await this.#peers.start()

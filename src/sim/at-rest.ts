@@ -1,13 +1,17 @@
 import type {NodeId} from '../base/ids.ts'
 import {METADATA_GROUP} from '../base/ids.ts'
-import {oneOf} from '../base/random.ts'
+import {oneOf, type Random} from '../base/random.ts'
 import {Progress} from '../raft/progress.ts'
 import type {RawNode} from '../raft/types.ts'
 import type {Asker} from '../visitor/asker.ts'
-import {SCENES, type Scene, visit} from '../visitor/visit.ts'
+import {SCENES, type Scene, sceneNamed, visit} from '../visitor/visit.ts'
 import type {Nodes} from '../visitor/visited.ts'
 import type {Clients} from './clients.ts'
 import type {SimCluster} from './cluster.ts'
+import {type Drill, sceneOf} from './drills/drill.ts'
+import {wrongWhenIdle} from './drills/idle.ts'
+import {DRILLS} from './drills/index.ts'
+import {chance} from './streams.ts'
 import {Watcher} from './watcher.ts'
 
 /** How long the replicas may take to agree again, µs. */
@@ -19,13 +23,28 @@ const LOOK_EVERY = 20_000
 /** Logs that take no batch for so long have come to rest: the idle mark behind the last one takes 50 ms. */
 const STILL_FOR = 150_000
 
+/** In so many of a thousand seeds the visitor plays a drill. */
+const DRILL_PERMILLE = 400
+
+/** What the visitor may play in a simulated cluster. */
+export type Play = Scene | Drill
+export const PLAYS: readonly Play[] = [...SCENES, ...DRILLS]
+
+export function playNamed(name: string): Play {
+  return DRILLS.find(drill => drill.name === name) ?? sceneNamed(name)
+}
+
 export interface AtRestHost {
   cluster: SimCluster
   clients: Clients
+  /** Planted bugs and harmless changes may change what things cost, so that is only measured in the broker as it is. */
+  isAsShipped: boolean
   isOver(): boolean
   /** What keeps the cluster from rest. */
   unsettled(): string | undefined
   count(what: string): void
+  /** Called before the visitor comes. */
+  endFaults(): void
 }
 
 /**
@@ -33,7 +52,7 @@ export interface AtRestHost {
  * groups fall asleep and write no more. Settles to what is wrong. `scenes`: what the visitor does; by default the seed
  * draws one.
  */
-export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): Promise<string | undefined> {
+export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): Promise<string | undefined> {
   const {clients, cluster, count, isOver} = host
   const unsettled = (): string | undefined => host.unsettled() ?? leftOfFaults(cluster)
   const {machines, streams, world} = cluster
@@ -58,8 +77,10 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
   const nodes = nodesOf(cluster, asker)
   const clocksAgree = new Set(machines.map(machine => machine.wallOffsetMs)).size === 1
   const keepsAcls = machines[0].config.settings.acls === 'kept'
-  for (const [n, scene] of (scenes ?? [oneOf(random, SCENES)]).entries()) {
+  for (const [n, play] of (scenes ?? [drawPlay(host, random)]).entries()) {
+    const scene = 'play' in play ? sceneOf(play, cluster) : play
     if (!(await until(SETTLED_WITHIN, isSettled))) return isOver() ? undefined : unsettled()
+    host.endFaults()
     let ended: {wrong: string | undefined} | undefined
     world.schedule(0, user, 'visit', scene.name, 0, () => {
       void visit(asker, scene, {topic: `visited-${n}`, nodes, keepsAcls, clocksAgree, random}).then(wrong => {
@@ -93,6 +114,8 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
   }
   if (!(await until(ASLEEP_WITHIN, isStill)))
     return isOver() ? undefined : 'groups that sleep go on writing to their logs'
+  const wasteful = host.isAsShipped ? await wrongWhenIdle(cluster, isOver) : undefined
+  if (wasteful) return `when idle, ${wasteful}`
   let told: Array<string | undefined> | undefined
   world.schedule(0, user, 'watched', '', 0, () => {
     void Promise.all(watchers.map(({life, watcher}) => (life?.alive ? watcher.wrong() : undefined))).then(all => {
@@ -103,6 +126,13 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Scene[]): 
   for (const {watcher} of watchers) watcher.close()
   if (isOver()) return undefined
   return told ? told.find(wrong => wrong !== undefined) : 'a node does not tell its state'
+}
+
+function drawPlay({cluster: {machines, streams}, isAsShipped}: AtRestHost, random: Random): Play {
+  const drills = streams.of('drills')
+  return isAsShipped && machines.length >= 3 && chance(drills, DRILL_PERMILLE)
+    ? oneOf(drills, DRILLS)
+    : oneOf(random, SCENES)
 }
 
 function nodesOf(cluster: SimCluster, {kafka}: Asker): Nodes {
@@ -146,6 +176,11 @@ function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string
   if (world.now < network.heldUpUntil) return 'bytes that a fault has held up are still under way'
   const full = machines.find(({life}) => life?.look?.isDiskFull())
   if (full) return `${full.life?.name} still counts its disk as full`
+  for (const {life} of machines) {
+    const alive = life?.look?.alive()
+    const unheard = machines.find(({id}) => !alive?.has(id))
+    if (unheard) return `${life?.name} has not heard from ${unheard.name}`
+  }
   for (const {id, life} of machines)
     for (const group of life?.look?.groups() ?? [])
       if (group.leader === 0 && !life?.look?.image.isFormer(group.name, id))

@@ -194,6 +194,8 @@ export interface Doing<T> {
   call: DiskCallName
   path: string
   bytes: number
+  /** What an append writes. */
+  data?: Uint8Array
   whole(): T
   part?(permille: number): void
   /** The call fails, and data are lost by that. */
@@ -213,14 +215,19 @@ export type DiskCallName =
   | 'rename'
   | 'remove'
 
+/** The files that one process has open. */
+export type OpenFiles = Set<{readonly path: string}>
+
 /** The Disk port of one process. `call` decides when each call happens, and whether it does. */
 export class DiskPort implements Disk {
   readonly #disk: SimDisk
   readonly #call: <T>(doing: Doing<T>) => Promise<T>
+  readonly #open: OpenFiles
 
-  constructor(disk: SimDisk, call: <T>(doing: Doing<T>) => Promise<T>) {
+  constructor(disk: SimDisk, call: <T>(doing: Doing<T>) => Promise<T>, open: OpenFiles = new Set()) {
     this.#disk = disk
     this.#call = call
+    this.#open = open
   }
 
   open(path: string, mode: 'create' | 'append' | 'read'): Promise<DiskFile> {
@@ -232,7 +239,7 @@ export class DiskPort implements Disk {
       whole: () => {
         const file = mode === 'create' ? disk.create(path) : disk.file(path)
         if (!file) throw systemError('ENOENT', path)
-        return new FilePort(disk, path, file, this.#call)
+        return new FilePort(disk, path, file, this.#call, this.#open)
       },
     })
   }
@@ -279,16 +286,17 @@ export class DiskPort implements Disk {
 
 class FilePort implements DiskFile {
   readonly #disk: SimDisk
-  readonly #path: string
+  readonly path: string
   readonly #file: Platter
   readonly #call: <T>(doing: Doing<T>) => Promise<T>
-  #open = true
+  readonly #open: OpenFiles
 
-  constructor(disk: SimDisk, path: string, file: Platter, call: <T>(doing: Doing<T>) => Promise<T>) {
+  constructor(disk: SimDisk, path: string, file: Platter, call: <T>(doing: Doing<T>) => Promise<T>, open: OpenFiles) {
     this.#disk = disk
-    this.#path = path
+    this.path = path
     this.#file = file
     this.#call = call
+    this.#open = open.add(this)
   }
 
   append(chunks: readonly Uint8Array[]): Promise<void> {
@@ -298,18 +306,19 @@ class FilePort implements DiskFile {
       const from = this.#file.length
       this.#file.append(bytes)
       this.#disk.room -= bytes.length
-      this.#disk.watcher?.appended(this.#path, this.#file, from)
+      this.#disk.watcher?.appended(this.path, this.#file, from)
     }
     return this.#call({
       call: 'append',
-      path: this.#path,
+      path: this.path,
       bytes: data.length,
+      data,
       whole: () => {
         const fits = Math.max(0, Math.min(data.length, this.#disk.room))
         write(fits === data.length ? data : data.subarray(0, fits))
         if (fits === data.length) return
         this.#disk.refused++
-        throw systemError('ENOSPC', this.#path)
+        throw systemError('ENOSPC', this.path)
       },
       part: permille => write(data.subarray(0, Math.floor((data.length * permille) / 1_000))),
     })
@@ -319,7 +328,7 @@ class FilePort implements DiskFile {
     const mark = this.#file.mark()
     return this.#call({
       call: 'sync',
-      path: this.#path,
+      path: this.path,
       bytes: 0,
       failed: () => {
         this.#file.syncFailed(mark)
@@ -328,7 +337,7 @@ class FilePort implements DiskFile {
       whole: () => {
         this.#mustBeOpen()
         this.#file.synced(mark)
-        this.#disk.watcher?.synced(this.#path, this.#file, mark)
+        this.#disk.watcher?.synced(this.path, this.#file, mark)
       },
     })
   }
@@ -336,13 +345,13 @@ class FilePort implements DiskFile {
   read(at: number, into: Uint8Array): Promise<number> {
     return this.#call({
       call: 'read',
-      path: this.#path,
+      path: this.path,
       bytes: into.length,
       whole: () => {
         this.#mustBeOpen()
         const bytes = this.#file.content().subarray(at, at + into.length)
         const readable = this.#file.readable(at, bytes.length)
-        if (readable === 0 && bytes.length > 0) throw systemError('EIO', this.#path)
+        if (readable === 0 && bytes.length > 0) throw systemError('EIO', this.path)
         into.set(bytes.subarray(0, readable))
         return readable
       },
@@ -352,13 +361,13 @@ class FilePort implements DiskFile {
   truncate(size: number): Promise<void> {
     return this.#call({
       call: 'truncate',
-      path: this.#path,
+      path: this.path,
       bytes: size,
       whole: () => {
         this.#mustBeOpen()
         this.#disk.room += Math.max(0, this.#file.length - size)
         this.#file.truncate(size)
-        this.#disk.watcher?.truncated(this.#path, this.#file)
+        this.#disk.watcher?.truncated(this.path, this.#file)
       },
     })
   }
@@ -369,11 +378,11 @@ class FilePort implements DiskFile {
 
   async close(): Promise<void> {
     this.#mustBeOpen()
-    this.#open = false
+    this.#open.delete(this)
   }
 
   #mustBeOpen(): void {
-    if (!this.#open) throw systemError('EBADF', this.#path)
+    if (!this.#open.has(this)) throw systemError('EBADF', this.path)
   }
 }
 

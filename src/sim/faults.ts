@@ -31,6 +31,7 @@ export class Faults {
   /** How long a machine stays down when its process ends because of an injected disk error. */
   readonly #failing = new Map<NodeId, number>()
   #healed = false
+  #isOver = false
   readonly #bad: BadCopies
   readonly #count: (what: string) => void
 
@@ -288,6 +289,11 @@ export class Faults {
     }
   }
 
+  /** Nothing happens any more that a fault has ordered for later: a node that is killed from now on stays down. */
+  end(): void {
+    this.#isOver = true
+  }
+
   #stop(machine: Machine, downMs: number): void {
     machine.stop()
     // A stop that hangs is ended by force, as a supervisor does.
@@ -323,7 +329,9 @@ export class Faults {
   }
 
   #later(ms: number, kind: string, machine: Machine, run: () => void): void {
-    this.#cluster.world.schedule(ms * 1_000, undefined, kind, machine.name, 0, run)
+    this.#cluster.world.schedule(ms * 1_000, undefined, kind, machine.name, 0, () => {
+      if (!this.#isOver) run()
+    })
   }
 
   #link(from: Machine, to: Machine, shape: LinkShape, forMs: number): void {

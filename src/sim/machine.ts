@@ -8,7 +8,7 @@ import {runNode} from '../broker/node.ts'
 import type {BrokerParts} from '../broker/parts.ts'
 import type {NodeConfig} from '../contracts/node-config.ts'
 import type {Cancellable, Io, LogLevel} from '../io/ports.ts'
-import {type DiskCallName, DiskPort, type Doing, SimDisk} from './disk.ts'
+import {type DiskCallName, DiskPort, type Doing, type OpenFiles, SimDisk} from './disk.ts'
 import type {Host, SimNetwork} from './network.ts'
 import type {NetCallName} from './socket.ts'
 import {between, chance, type Streams} from './streams.ts'
@@ -45,6 +45,8 @@ export interface MachineEvents {
   /** A process begins with this disk. */
   begins(machine: Machine, life: Life): void
   ended(machine: Machine, life: Life, how: Ending, why: string): void
+  /** A process begins a call to its disk. */
+  calls(life: Life, doing: Doing<unknown>): void
   /** An injected disk fault has happened. */
   happened(what: string): void
   logged(life: Life, level: LogLevel, line: string): void
@@ -69,6 +71,11 @@ export class Life implements Owner {
   diskFaults: DiskFault[] = []
   /** How many of its calls to the disk a fault is holding up. */
   stalledCalls = 0
+  /** Its calls to the disk that have not ended. */
+  readonly underWay = new Set<Doing<unknown>>()
+  readonly openFiles: OpenFiles = new Set()
+  /** The paths of the files that it has created. */
+  readonly created = new Set<string>()
   stopping = false
   /** It is the first process with this disk. */
   first = false
@@ -118,6 +125,8 @@ export class Machine implements Host {
   lostPower = false
   /** How far its wall clock is off, ms. */
   wallOffsetMs = 0
+  /** Each sync takes so long; undefined: that is drawn, and now and then one is slow. */
+  syncMicros: Micros | undefined
   /** How fast its clocks run, since when, and what the monotonic clock showed then. */
   #clockRate = 1
   #rateSince: Micros = 0
@@ -300,7 +309,7 @@ export class Machine implements Host {
         },
       },
       random: new SeededRandom(`${this.#seed}/random/${this.id}/${life.number}`),
-      disk: new DiskPort(this.disk, doing => this.#call(life, doing)),
+      disk: new DiskPort(this.disk, doing => this.#call(life, doing), life.openFiles),
       network: this.#network.port(life, this, (call, about) => {
         const point = life.alive ? this.#pointReached(life, call, about) : undefined
         return point && {when: point.when, die: () => this.#crash(life, point)}
@@ -325,10 +334,14 @@ export class Machine implements Host {
     return new Promise((settle, refuse) => {
       if (!life.alive) return
       const {call, path, bytes} = doing
+      this.#events.calls(life, doing)
+      life.underWay.add(doing)
+      if (call === 'create') life.created.add(path)
       const fault = this.#faultOf(life, call, path)
       const stall = typeof fault?.what === 'object' ? fault.what.stallMs * 1_000 : 0
       if (stall > 0) life.stalledCalls++
       this.#world.schedule(this.#delay(call) + stall, life, call, path, bytes, () => {
+        life.underWay.delete(doing)
         if (stall > 0) life.stalledCalls--
         const point = this.#pointReached(life, call, path)
         if (point && point.when !== 'after') {
@@ -383,7 +396,7 @@ export class Machine implements Host {
   #delay(call: DiskCallName): Micros {
     const random = this.#diskRandom
     if (call === 'sync' || call === 'syncDir')
-      return chance(random, 15) ? between(random, 3_000, 25_000) : between(random, 200, 1_200)
+      return this.syncMicros ?? (chance(random, 15) ? between(random, 3_000, 25_000) : between(random, 200, 1_200))
     return call === 'append' ? between(random, 15, 60) : between(random, 10, 80)
   }
 }

@@ -66,6 +66,8 @@ export class SimNetwork implements Carrier {
   sniffer: Sniffer | undefined
   /** When the last bytes arrive that a cut or a slow link has held up. A link is healed before that. */
   heldUpUntil = 0
+  /** No bytes are late by chance. */
+  isSteady = false
   /** Called for each frame that arrived in part. */
   torn: () => void = () => {}
   /** Called for each batch with a flipped bit. */
@@ -289,7 +291,7 @@ export class SimNetwork implements Carrier {
       return
     }
     let delay = between(delays, 80, 400) + late + shape.delayMs * 1_000
-    if (chance(delays, 10)) delay += between(delays, 1_000, 15_000)
+    if (!this.isSteady && chance(delays, 10)) delay += between(delays, 1_000, 15_000)
     const at = Math.max(this.#world.now + delay, sender.lastArrival)
     sender.lastArrival = at
     if (late > 0 || shape.delayMs > 0) this.heldUpUntil = Math.max(this.heldUpUntil, at)

@@ -6,8 +6,7 @@ import {readNode} from '../inspect/node.ts'
 import {type EvidenceSet, emptyEvidence, type Operation} from '../judge/evidence.ts'
 import {lostValues} from '../judge/tables.ts'
 import {type SeenTransactions, tornTransactions} from '../judge/transactions.ts'
-import type {Scene} from '../visitor/visit.ts'
-import {wrongAtRest} from './at-rest.ts'
+import {type Play, wrongAtRest} from './at-rest.ts'
 import {BadCopies} from './bad-copies.ts'
 import {Clients} from './clients.ts'
 import {SimCluster} from './cluster.ts'
@@ -47,7 +46,7 @@ export interface RunOptions {
   pulse?: Int32Array
   onLog?(life: Life, level: string, line: string): void
   /** What a new user does when everything is at rest; by default the seed draws one. */
-  scenes?: readonly Scene[]
+  scenes?: readonly Play[]
 }
 
 export interface RunResult {
@@ -82,7 +81,9 @@ class Run {
   readonly #recoveries: Recoveries
   readonly #evidence: EvidenceSet = emptyEvidence()
   readonly #renewed: RenewedTopics
-  readonly #scenes: readonly Scene[] | undefined
+  readonly #scenes: readonly Play[] | undefined
+  /** Neither parts nor settings of the broker were replaced. */
+  readonly #isAsShipped: boolean
   /** By topic that is written in transactions: waits until its reader has come to the end. */
   readonly #followed = new Map<string, () => Promise<void>>()
   #restless = false
@@ -90,6 +91,7 @@ class Run {
   constructor(options: RunOptions) {
     this.#schedule = options.schedule
     this.#scenes = options.scenes
+    this.#isAsShipped = !options.parts && !options.settings
     const {core, nodes, spares, seed, segmentBytes, settings, snapshotEntries, tornSectors} = options.schedule
     const parts = partsOf(options)
     this.#cluster = new SimCluster({
@@ -113,12 +115,16 @@ class Run {
         },
         outlived: (life, path) =>
           this.#verdicts.violate('P1', `${life.name} goes on a second after its sync of ${path} failed`),
+        calls: (life, doing) => this.#invariants.calls(life, doing),
         happened: what => this.#known.count(what),
         logged: (life, level, line) => {
           const state = stateOf(line)
           if (state) this.#known.count(state)
           const rebuilt = REBUILT.exec(line)
-          if (rebuilt) this.#bad.rebuilt(life.machine, rebuilt[1])
+          if (rebuilt) {
+            this.#invariants.rebuilt(life, rebuilt[1])
+            this.#bad.rebuilt(life.machine, rebuilt[1])
+          }
           if (state === REFUSES) this.#faults.refused(life)
           options.onLog?.(life, level, line)
         },
@@ -306,9 +312,11 @@ class Run {
     const host = {
       cluster: this.#cluster,
       clients: this.#clients,
+      isAsShipped: this.#isAsShipped,
       isOver: () => this.#verdicts.isOver,
       unsettled: () => this.#unsettled(),
       count: (what: string) => this.#known.count(what),
+      endFaults: () => this.#faults.end(),
     }
     const wrong = await wrongAtRest(host, this.#scenes)
     if (wrong !== undefined) this.#verdicts.violate('L8', `at rest: ${wrong}`)

@@ -13,7 +13,7 @@ export type NetCallName = 'connect' | 'accept' | 'write' | 'data'
 export type Gate = (call: NetCallName, about: string) => {when: 'before' | 'inside' | 'after'; die(): void} | undefined
 
 /** Called with every message that a node writes, before it can arrive. */
-export type Sniffer = (from: Owner, bytes: Uint8Array) => void
+export type Sniffer = (from: Owner, bytes: Uint8Array, toHost: string) => void
 
 /** Transports the bytes of connections, and applies the faults of links. */
 export interface Carrier {
@@ -131,7 +131,7 @@ export class Socket implements Connection {
     const opens = this.#written === 0
     this.#written += bytes.length
     this.#inFlight += bytes.length
-    if (this.peers && !part) this.#net.sniffer?.(this.owner, bytes)
+    if (this.peers && !part) this.#net.sniffer?.(this.owner, bytes, this.to)
     const other = this.#other
     if (!other || other.over) {
       this.unanswered = true

@@ -3,8 +3,8 @@ import type {Control} from '../plants/control.ts'
 import {CONTROLS} from '../plants/controls.ts'
 import {planted, plantOf} from '../plants/index.ts'
 import type {Plant} from '../plants/plant.ts'
-import {sceneNamed} from '../visitor/visit.ts'
 import {scenarioNamed} from './aimed-scenarios.ts'
+import {playNamed} from './at-rest.ts'
 import {generate} from './generate.ts'
 import type {Violation} from './invariants/truth.ts'
 import {runSchedule} from './run.ts'
@@ -22,7 +22,7 @@ export interface Task {
   scenario?: string
   /** … or is this one. */
   schedule?: Schedule
-  /** What the visitor does in the end (visitor/visit.ts); without it, the seed draws that. */
+  /** The scene or drill in the end (at-rest.ts); without it, the seed draws that. */
   scene?: string
   /** The broker has this planted bug. The run continues until the check that has to catch it fails. */
   plant?: string
@@ -58,7 +58,7 @@ export async function runTask(task: Task, onTrace: (line: string) => void, pulse
     // When logs contradict each other, nodes may send messages without end.
     eventsMax: plant || task.mutant !== undefined ? 20_000 + 12 * schedule.forMs : undefined,
     stopAt: v => !caught || caught.includes(v.check),
-    scenes: task.scene === undefined ? undefined : [sceneNamed(task.scene)],
+    scenes: task.scene === undefined ? undefined : [playNamed(task.scene)],
     pulse,
     onStep: task.trace ? step => onTrace(traceLine(step)) : undefined,
   })

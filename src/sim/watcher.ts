@@ -21,6 +21,9 @@ const TOLD = [
   'voters',
 ] as const satisfies ReadonlyArray<keyof GroupState>
 
+/** A node also tells when it begins or ends to lead, which need not show in what it tells. */
+const SAME_NEWS_MAX = 2
+
 /**
  * Watches a node over its control socket, as a lab does: it begins with the state of all groups, and then knows them by
  * the changes that it is told.
@@ -30,8 +33,11 @@ export class Watcher {
   readonly #waiting = new Map<number, (state: NodeLive) => void>()
   readonly #groups = new Map<string, Partial<GroupState>>()
   #asked = 0
-  /** Its node has died since. */
-  #isOver = false
+  #isClosed = false
+  /** The last change of each group, without its number and time, and how often it was told in a row. */
+  readonly #last = new Map<string, {news: string; times: number}>()
+  /** A group of which the same was told again and again. */
+  #repeated: string | undefined
 
   constructor(connection: Connection) {
     this.#connection = connection
@@ -43,7 +49,7 @@ export class Watcher {
       open: () => void begin(),
       data: bytes => void lines.push(bytes),
       closed: () => {
-        this.#isOver = true
+        this.#isClosed = true
       },
     })
   }
@@ -63,12 +69,18 @@ export class Watcher {
   }
 
   #changed(change: GroupChange): void {
+    const news = JSON.stringify({...change, sequence: 0, monotonicMs: 0, wallMs: 0})
+    const last = this.#last.get(change.group)
+    const times = last?.news === news ? last.times + 1 : 1
+    this.#last.set(change.group, {news, times})
+    if (times > SAME_NEWS_MAX) this.#repeated = change.group
     this.#groups.set(change.group, {...this.#groups.get(change.group), ...change, ...change.members})
   }
 
   /** Asks for the state of all groups, and settles to the first of which it was told something else. */
   async wrong(): Promise<string | undefined> {
-    if (this.#isOver) return undefined
+    if (this.#isClosed) return 'a node that runs has closed the connection of its watcher'
+    if (this.#repeated) return `a watcher is told the same of ${this.#repeated} again and again`
     const {groups, node} = await this.#ask('state')
     for (const group of groups) {
       const told = this.#groups.get(group.group)

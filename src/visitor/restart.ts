@@ -40,7 +40,7 @@ export async function outliveAll(asker: Asker, visited: Visited): Promise<void> 
 }
 
 /** Until every broker answers, and says that each partition has a leader and all its replicas are in sync. */
-async function untilAllLead(asker: Asker): Promise<void> {
+export async function untilAllLead(asker: Asker): Promise<void> {
   const isOver = asker.deadline(BACK_MS)
   for (const node of asker.nodes)
     for (let lacks = await whatLacks(asker, node); lacks !== undefined; lacks = await whatLacks(asker, node)) {

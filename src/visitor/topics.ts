@@ -9,7 +9,11 @@ const UNKNOWN_ID = 'f'.repeat(32)
 export const RETENTION_MS = 365 * 24 * 3_600_000
 
 /** Creates a topic of three partitions, which every broker knows then. */
-export async function createTopic(asker: Asker, topic: string, moreConfigs?: Record<string, number>): Promise<void> {
+export async function createTopic(
+  asker: Asker,
+  topic: string,
+  moreConfigs?: Record<string, number | string>,
+): Promise<void> {
   const {nodes, replicas} = asker
   const values = {'retention.ms': RETENTION_MS, ...moreConfigs}
   const configs = Object.entries(values).map(([name, value]) => ({name, value: String(value)}))

@@ -17,7 +17,7 @@ import type {Visited} from './visited.ts'
 export interface Scene {
   name: string
   /** What the topic is created with. */
-  configs?: Record<string, number>
+  configs?: Record<string, number | string>
   /** How long it may take, where 3 s are too few. */
   withinMs?: number
   run(asker: Asker, visited: Visited): Promise<void>

@@ -15,11 +15,25 @@ export function notDurable(disk: SimDisk, {log, name}: Group): string | undefine
   for (const path of [...segments, ...ofTopic]) if (disk.file(path)?.unsynced) return `the content of ${path}`
   // Lines of other groups may be on their way; the metadata group is the first to be opened.
   if (name === METADATA_GROUP && disk.file('groups.log')?.unsynced) return 'the content of groups.log'
-  for (const parts of [...segments, ...ofTopic, 'groups.log'].map(path => path.split('/')))
-    for (const [depth, part] of parts.entries()) {
-      const folder = disk.folder(parts.slice(0, depth).join('/') || '.')
-      const entry = folder?.names.get(part)
-      if (entry && folder?.durable.get(part) !== entry) return `the name ${parts.slice(0, depth + 1).join('/')}`
-    }
+  for (const path of [...segments, ...ofTopic, 'groups.log']) {
+    const lacks = nameNotSynced(disk, path)
+    if (lacks) return lacks
+  }
+  return undefined
+}
+
+/** What a power loss may take of this file: its content, or a name on the way to it. */
+export function notSynced(disk: SimDisk, path: string): string | undefined {
+  const file = disk.file(path)
+  return !file || file.unsynced ? `the content of ${path}` : nameNotSynced(disk, path)
+}
+
+function nameNotSynced(disk: SimDisk, path: string): string | undefined {
+  const parts = path.split('/')
+  for (const [depth, part] of parts.entries()) {
+    const folder = disk.folder(parts.slice(0, depth).join('/') || '.')
+    const entry = folder?.names.get(part)
+    if (entry && folder?.durable.get(part) !== entry) return `the name ${parts.slice(0, depth + 1).join('/')}`
+  }
   return undefined
 }

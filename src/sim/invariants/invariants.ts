@@ -1,10 +1,12 @@
 import type {GroupName} from '../../base/ids.ts'
+import type {Doing} from '../disk.ts'
 import type {Life} from '../machine.ts'
 import {FULL_EVERY, fullPass} from './full-pass.ts'
 import type {Known} from './known.ts'
 import {OnDisk} from './on-disk.ts'
 import {Running} from './running.ts'
 import {ToPeers} from './to-peers.ts'
+import {orderOutlivesRebuild, outOfOrder} from './write-order.ts'
 
 /**
  * Everything that must hold after every event, over all nodes and all their processes. Only the node that the event was
@@ -30,6 +32,19 @@ export class Invariants {
   /** Checks everything that a node writes to a peer, before it can arrive. Each write has complete frames. */
   sent(life: Life, bytes: Uint8Array): void {
     this.#toPeers.sent(life, bytes)
+  }
+
+  /** Checks each call of a node to its disk, before it begins. */
+  calls(life: Life, doing: Doing<unknown>): void {
+    const wrong = outOfOrder(life, doing)
+    if (wrong) this.#known.fail('S1', `${life.name} begins to ${doing.call} ${doing.path}; ${wrong}`)
+  }
+
+  /** A node says that it has rebuilt the log of this group. */
+  rebuilt(life: Life, group: GroupName): void {
+    const [{file = ''} = {}] = life.look?.group(group)?.log.report.files ?? []
+    if (orderOutlivesRebuild(life.machine.disk, file.slice(0, file.lastIndexOf('/'))))
+      this.#known.fail('S1', `${life.name} votes in ${group} again; the removal of its order to rebuild is not synced`)
   }
 
   /** To be called after each event; `life` is the process that it was about. */

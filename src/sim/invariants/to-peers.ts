@@ -1,11 +1,10 @@
-import {EMPTY, fromUtf8} from '../../base/bytes.ts'
 import {type GroupAddress, METADATA_GROUP, type NodeId, type Term} from '../../base/ids.ts'
 import {eachFrame, FrameKind} from '../../broker/peers/frame.ts'
-import {ProtobufReader} from '../../formats/protobuf.ts'
 import {decodeMessage} from '../../raft/codec.ts'
 import {type Message, MessageType} from '../../raft/types.ts'
 import {type GroupIdentity, identityOf, idOf, nameOf} from '../group-identity.ts'
 import type {Life, Machine} from '../machine.ts'
+import {eachRaftMessage} from '../peer-frames.ts'
 import type {Known} from './known.ts'
 import type {LogMirror} from './wal-mirror.ts'
 
@@ -31,18 +30,10 @@ export class ToPeers {
     if (this.#known.bad.isWiped(life.machine)) return
     eachFrame(bytes, (kind, body) => {
       if (kind !== FrameKind.Raft) return
-      const r = new ProtobufReader(body)
-      while (r.next()) {
-        const inner = new ProtobufReader(r.view())
-        let group: Uint8Array = EMPTY
-        while (inner.next())
-          if (inner.field === 1) group = inner.view()
-          else if (inner.field === 2) {
-            const message = inner.view()
-            if (PROMISES.has(typeOf(message)))
-              this.#message(life.machine, this.#addressed(life, fromUtf8(group)), decodeMessage(message))
-          } else inner.skip()
-      }
+      eachRaftMessage(body, (message, group) => {
+        if (PROMISES.has(typeOf(message)))
+          this.#message(life.machine, this.#addressed(life, group()), decodeMessage(message))
+      })
     })
   }
 

@@ -1,0 +1,159 @@
+import {type GroupName, groupName, type Index, type NodeId} from '../../base/ids.ts'
+import type {Group} from '../../broker/group/group.ts'
+import {MessageType} from '../../raft/types.ts'
+import {type Asker, Wrong} from '../../visitor/asker.ts'
+import {batchOf, Log} from '../../visitor/records.ts'
+import type {Scene} from '../../visitor/visit.ts'
+import type {Nodes, Visited} from '../../visitor/visited.ts'
+import type {SimCluster} from '../cluster.ts'
+import {Meter} from './meter.ts'
+
+/** The shortest election timeout of a node whose machine is not busy. */
+export const ELECTION_MS = 150
+/** How long a sync takes in a drill. */
+const SYNC_MS = 0.6
+/** Nodes remember for five seconds that their timers were late. */
+const CALM_MS = 6_000
+const ASLEEP_MS = 1_000
+const BACK_MS = 3_000
+
+/**
+ * A scene that only a simulator can play, because it looks into the nodes and decides how fast their disks are. It has
+ * a new topic of three partitions with three replicas. No sync and no link is slow by chance meanwhile, so it is known
+ * beforehand how much work each thing takes, and how long.
+ */
+export interface Drill extends Pick<Scene, 'name' | 'configs'> {
+  play(on: Ground): Promise<void>
+}
+
+/** The drill as a scene of the visitor in this cluster. */
+export function sceneOf({configs, name, play}: Drill, cluster: SimCluster): Scene {
+  const run = async (asker: Asker, visited: Visited): Promise<void> => {
+    const ground = new Ground(cluster, asker, visited)
+    cluster.network.isSteady = true
+    ground.setSyncs(asker.nodes)
+    try {
+      await ground.calm()
+      await play(ground)
+    } finally {
+      cluster.network.isSteady = false
+      for (const machine of cluster.all) machine.syncMicros = undefined
+    }
+  }
+  return {name, configs: {'segment.bytes': 8 * 1024 * 1024, ...configs}, withinMs: 20_000, run}
+}
+
+/** What a drill works with. Where no group is named, it is that of partition 0 of the drill's topic. */
+export class Ground {
+  readonly cluster: SimCluster
+  readonly asker: Asker
+  readonly nodes: Nodes
+  readonly visited: Visited
+  readonly topic: string
+  readonly group: GroupName
+  readonly log: Log
+  /** The end of the path of its folder. */
+  readonly folder: string
+
+  constructor(cluster: SimCluster, asker: Asker, visited: Visited) {
+    this.cluster = cluster
+    this.asker = asker
+    this.visited = visited
+    this.nodes = visited.nodes
+    this.topic = visited.topic
+    this.group = groupName(visited.topic, 0)
+    this.log = new Log(asker, visited.topic, 0)
+    this.folder = `wal/${visited.topic}/0`
+  }
+
+  get nowMs(): number {
+    return this.cluster.world.now / 1_000
+  }
+
+  pause(ms: number): Promise<void> {
+    return this.asker.kafka.pause(ms)
+  }
+
+  /** Undefined: the node is down, or has not opened the group. */
+  find(node: NodeId, group = this.group): Group | undefined {
+    return this.cluster.machine(node).life?.look?.group(group)
+  }
+
+  on(node: NodeId, group = this.group): Group {
+    const found = this.find(node, group)
+    if (!found) throw new Wrong(`n${node} has not opened ${group}`)
+    return found
+  }
+
+  /** Who leads the group, when one does, and its other voters. */
+  async roles(group = this.group): Promise<{leader: NodeId; followers: NodeId[]}> {
+    const leads = (): NodeId | undefined => this.asker.nodes.find(node => this.find(node, group)?.serving)
+    await this.until(`${group} is served`, () => leads() !== undefined, BACK_MS)
+    const leader = leads() as NodeId
+    return {leader, followers: this.on(leader, group).voters.filter(node => node !== leader)}
+  }
+
+  async until(what: string, fact: () => boolean, withinMs: number): Promise<void> {
+    for (const endMs = this.nowMs + withinMs; !fact(); await this.pause(withinMs > ASLEEP_MS ? 10 : 2))
+      if (this.nowMs > endMs) throw new Wrong(`not within ${withinMs} ms: ${what}`)
+  }
+
+  atMost(what: string, count: number, limit: number): void {
+    if (count > limit) throw new Wrong(`${what}: ${count}; ${limit} would do`)
+  }
+
+  /** Until no node takes its machine for busy. */
+  calm(): Promise<void> {
+    const isCalm = (): boolean => this.cluster.machines.every(({life}) => life?.look?.electionMs() === ELECTION_MS)
+    return this.until(`the election timeout is ${ELECTION_MS} ms`, isCalm, CALM_MS)
+  }
+
+  /** Until the group sleeps on all these nodes. */
+  asleep(nodes: readonly NodeId[]): Promise<void> {
+    return this.until(`${this.group} sleeps`, () => nodes.every(node => this.find(node)?.asleep), ASLEEP_MS)
+  }
+
+  /** Starts these nodes, and waits until the group has a leader, and they have applied as much as it has. */
+  async start(...nodes: NodeId[]): Promise<void> {
+    for (const node of nodes) await this.nodes.start(node)
+    const {leader, followers} = await this.roles()
+    const isBack = (node: NodeId): boolean =>
+      !nodes.includes(node) ||
+      (this.find(node)?.leader === leader && this.find(node)?.applied === this.on(leader).applied)
+    await this.until(`${nodes.map(node => `n${node}`)} caught up`, () => followers.every(isBack), BACK_MS)
+  }
+
+  /** From now on each sync of these nodes takes so long. */
+  setSyncs(nodes: readonly NodeId[], ms = SYNC_MS): void {
+    for (const node of nodes) this.cluster.machine(node).syncMicros = 1_000 * ms
+  }
+
+  /** Writes `count` batches of one record to that leader, each after the answer to the one before. */
+  async write(leader: NodeId, count = 1, {acks = -1, bytes = 3} = {}): Promise<void> {
+    for (let n = 0; n < count; n++) {
+      const batch = batchOf([this.asker.kafka.clock.wallMs()], {bytes})
+      const answer = await this.log.write(batch, {acks, to: this.asker.to(leader)})
+      this.asker.same(`a write to n${leader}`, typeof answer === 'string' ? 0 : answer, 0)
+    }
+  }
+
+  async measure(work: (soFar: Meter) => Promise<unknown>): Promise<Meter> {
+    const meter = new Meter(this.cluster)
+    try {
+      await work(meter)
+      return meter
+    } finally {
+      meter.stop()
+    }
+  }
+
+  /** The indexes of the entries that were sent to this node, in their order. */
+  entriesSent(meter: Meter, to: NodeId): Index[] {
+    return meter.sent(this.group, MessageType.MsgApp, to).flatMap(({entries}) => entries.map(entry => entry.index))
+  }
+}
+
+/** `count` whole numbers, from `first` on. */
+export function range(first: number, count: number): number[] {
+  return Array.from({length: count}, (_, n) => first + n)
+}

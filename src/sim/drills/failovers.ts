@@ -1,0 +1,130 @@
+// How soon a group has a new leader, and who is disturbed by that.
+import {groupName, type NodeId} from '../../base/ids.ts'
+import {MessageType} from '../../raft/types.ts'
+import {Wrong} from '../../visitor/asker.ts'
+import {CALLS} from '../../visitor/calls.ts'
+import {CLEAR} from '../network.ts'
+import {type Drill, ELECTION_MS, type Ground} from './drill.ts'
+
+const {MsgApp, MsgPreVote, MsgVote} = MessageType
+/** The longest election timeout is twice the shortest, and the votes may be split a few times. */
+const TIMED_OUT_MS = 10 * ELECTION_MS
+/** A node dials again at once when a connection breaks that was open for so long. */
+const CONNECTED_MS = 250
+
+export const DEAD_LEADER: Drill = {
+  name: 'a dead leader is replaced at once',
+  async play(on) {
+    const {leader, followers} = await on.roles()
+    const alone = await createAlone(on, followers[0])
+    await on.write(leader)
+    await on.pause(CONNECTED_MS)
+    await on.asleep([leader, ...followers])
+    const {term} = on.on(leader)
+    const meter = await on.measure(async soFar => {
+      await on.nodes.kill(leader)
+      const next = (): NodeId | undefined => followers.find(node => on.on(node).role === 'leader')
+      await on.until(`another one leads ${on.group}`, () => next() !== undefined, ELECTION_MS - 20)
+      await on.pause(2)
+      if (soFar.sent(on.group, MsgApp).length === 0) throw new Wrong(`n${next()} leads, and sends nothing`)
+      const asked = {topics: [{name: alone}]}
+      const [{partitions}] = (await on.asker.ask(CALLS.Metadata, asked, on.asker.to(followers[1]))).topics
+      on.asker.same(`the leader of ${alone}, which lives`, `n${partitions[0].leaderId}`, `n${followers[0]}`)
+      await on.asleep(followers)
+      await on.start(leader)
+    })
+    on.asker.same('the term after one death and a restart', [on.on(leader).term], [term + 1])
+    for (const group of [1, 2].map(partition => groupName(on.topic, partition)))
+      on.atMost(
+        `campaigns in ${group}, whose leader lives`,
+        meter.sent(group, MsgPreVote).filter(m => m.from !== leader).length,
+        0,
+      )
+  },
+}
+
+/** A topic of which only this node has a replica: the others know its leader from heartbeats. */
+async function createAlone({asker, topic}: Ground, node: NodeId): Promise<string> {
+  const name = `${topic}-alone`
+  const assignments = [{partitionIndex: 0, brokerIds: [node]}]
+  const request = {topics: [{name, numPartitions: -1, replicationFactor: -1, assignments}], timeoutMs: 200}
+  asker.same(`creation of ${name}`, (await asker.ask(CALLS.CreateTopics, request)).topics[0].errorCode, 0)
+  return name
+}
+
+export const SILENT_LEADER: Drill = {
+  name: 'a leader that is cut off is replaced, and its log repaired',
+  async play(on) {
+    const {leader, followers} = await on.roles()
+    await on.write(leader, 8)
+    await on.asleep([leader, ...followers])
+    const shared = on.on(leader).raft.lastIndex
+    const cutMs = on.nowMs
+    setCut(on, leader, true)
+    await on.write(leader, 3, {acks: 1})
+    await on.until('a sleeping follower takes over', () => followers.some(node => on.on(node).leading), TIMED_OUT_MS)
+    // The last heartbeat may have left 40 ms before the cut.
+    if (on.nowMs - cutMs < ELECTION_MS - 50) throw new Wrong(`a new leader after ${on.nowMs - cutMs} ms of silence`)
+    await on.until(`n${leader} steps down`, () => on.on(leader).role !== 'leader', 3 * ELECTION_MS)
+    // The leader after the next one has to find out where the logs agree.
+    const {leader: second} = await on.roles()
+    await on.write(second, 4)
+    await on.nodes.kill(second)
+    await on.start(second)
+    const {term} = on.on((await on.roles()).leader)
+    const meter = await on.measure(() => {
+      setCut(on, leader, false)
+      return on.start(leader)
+    })
+    const again = on.entriesSent(meter, leader).filter(index => index <= shared)
+    on.atMost(`entries sent to n${leader} that it had`, again.length, 0)
+    on.asker.same('the term after the former leader is back', [on.on(leader).term], [term])
+  },
+}
+
+function setCut({cluster: {machines, network}, cluster}: Ground, node: NodeId, cut: boolean): void {
+  const {name} = cluster.machine(node)
+  for (const other of machines.filter(machine => machine.id !== node)) {
+    // Otherwise what was sent in earlier terms would arrive when the cut ends.
+    if (!cut) network.resetBetween(name, other.name)
+    network.setShape(name, other.name, {...CLEAR, cut})
+    network.setShape(other.name, name, {...CLEAR, cut})
+  }
+}
+
+export const CLEAN_STOPS: Drill = {
+  name: 'a leader that is stopped hands over, and leaves its disk in order',
+  async play(on) {
+    await stopLeader(on, {behind: false})
+    await stopLeader(on, {behind: true})
+    const {leader, followers} = await on.roles()
+    const all = [leader, ...followers]
+    await on.write(leader)
+    const meter = await on.measure(() => Promise.all(all.map(node => on.nodes.stop(node))))
+    on.atMost('campaigns of nodes that are stopping', meter.sent(on.group, MsgVote).length, 0)
+    await on.start(...all)
+  },
+}
+
+/** `behind`: its followers do not have the last entry yet. */
+async function stopLeader(on: Ground, {behind}: {behind: boolean}): Promise<void> {
+  const {leader, followers} = await on.roles()
+  await on.write(leader)
+  await on.asleep([leader, ...followers])
+  const {disk, life} = on.cluster.machine(leader)
+  const {term} = on.on(leader)
+  if (behind) on.setSyncs(followers, 20)
+  await on.write(leader, 1, {acks: behind ? 1 : -1})
+  on.setSyncs(followers)
+  const askedMs = on.nowMs
+  await on.nodes.stop(leader)
+  if (!followers.some(node => on.on(node).term > term)) throw new Wrong(`n${leader} has ended without a successor`)
+  on.atMost(`ms until n${leader} has ended`, Math.round(on.nowMs - askedMs), ELECTION_MS)
+  const open = [...(life?.openFiles ?? [])].map(file => file.path)
+  on.asker.same(`files that n${leader} has left open`, open, [])
+  const unsynced = [...disk.files()].flatMap(([path, file]) =>
+    path.startsWith(on.folder) && file.unsynced ? path : [],
+  )
+  on.asker.same(`files that n${leader} has not synced`, unsynced, [])
+  await on.start(leader)
+}

@@ -1,0 +1,20 @@
+import type {Drill} from './drill.ts'
+import {CLEAN_STOPS, DEAD_LEADER, SILENT_LEADER} from './failovers.ts'
+import {QUIET_COORDINATORS} from './groups.ts'
+import {COMPACTION, METADATA_SNAPSHOTS, SIDECARS} from './segments.ts'
+import {SLOW_NODE} from './slow-node.ts'
+import {CATCH_UP, CHEAP_WRITES, SLOW_FOLLOWERS} from './writes.ts'
+
+export const DRILLS: readonly Drill[] = [
+  CHEAP_WRITES,
+  SLOW_FOLLOWERS,
+  CATCH_UP,
+  DEAD_LEADER,
+  SILENT_LEADER,
+  CLEAN_STOPS,
+  SLOW_NODE,
+  SIDECARS,
+  COMPACTION,
+  METADATA_SNAPSHOTS,
+  QUIET_COORDINATORS,
+]

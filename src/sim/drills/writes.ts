@@ -1,0 +1,142 @@
+// What it costs to replicate records.
+import type {NodeId} from '../../base/ids.ts'
+import {entrySize} from '../../formats/eraftpb.ts'
+import {MessageType} from '../../raft/types.ts'
+import {Wrong} from '../../visitor/asker.ts'
+import {CALLS} from '../../visitor/calls.ts'
+import {Log} from '../../visitor/records.ts'
+import {type Drill, type Ground, range} from './drill.ts'
+
+const {MsgApp, MsgHeartbeat} = MessageType
+const WRITES = 12
+/** Less than it takes until an idle mark ends the log. */
+const BETWEEN_MS = 15
+/** Less than the five heartbeats for which a group with writers stays awake. */
+const WRITER_PAUSES_MS = 160
+const MESSAGE_BYTES_MAX = 1024 * 1024
+
+export const CHEAP_WRITES: Drill = {
+  name: 'a write costs one sync and one message a replica',
+  async play(on) {
+    const {leader, followers} = await on.roles()
+    await on.write(leader)
+    await writeInARow(on, leader, followers)
+    await writeAndRead(on, leader, followers)
+    await readBehindAWait(on, leader)
+    await on.write(leader)
+    const {beats} = await on.measure(() => on.pause(WRITER_PAUSES_MS))
+    if (beats.some(({rest}) => rest?.some(([group]) => group === on.on(leader).address)))
+      throw new Wrong(`n${leader} offers to sleep ${WRITER_PAUSES_MS} ms after a write`)
+  },
+}
+
+/** The news that an entry is committed travels with the next entry. */
+async function writeInARow(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
+  const meter = await on.measure(() => on.write(leader, WRITES))
+  for (const node of followers) {
+    const writes = new Set(meter.sent(on.group, MsgApp, node).map(append => append.write))
+    const beats = meter.beats.filter(({from, to}) => from === leader && to === node).length
+    on.atMost(`packets to n${node} for ${WRITES} writes in a row`, writes.size, WRITES + 1 + 2 * beats)
+  }
+}
+
+async function writeAndRead(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
+  await on.pause(BETWEEN_MS)
+  const {address, raft} = on.on(leader)
+  const first = raft.lastIndex + 1
+  const meter = await on.measure(async () => {
+    for (const index of range(first, WRITES)) {
+      const begunMs = on.nowMs
+      await on.write(leader)
+      const heard = on.on(leader).replicasSeen()
+      // Their answers renew its lease.
+      if (!heard?.some(({heardAgoMs = Infinity, node}) => node !== leader && heardAgoMs <= on.nowMs - begunMs))
+        throw new Wrong(`n${leader} has not noted that a follower accepted entry ${index}`)
+      await on.log.read(0, {to: on.asker.to(leader)})
+      await on.pause(BETWEEN_MS)
+    }
+  })
+  for (const node of [leader, ...followers]) {
+    on.atMost(`syncs of n${node} for ${WRITES} writes`, meter.events(node, 'sync', on.folder), WRITES)
+    on.atMost(`reads of n${node} for the newest entries`, meter.events(node, 'read', on.folder), 0)
+  }
+  for (const node of followers) {
+    on.asker.same(`entries sent to n${node}`, on.entriesSent(meter, node), range(first, WRITES))
+    const [appends, heartbeats] = [MsgApp, MsgHeartbeat].map(type => meter.sent(on.group, type, node).length)
+    // One with the entry, one with its commit; the answer to a heartbeat may come between the two.
+    on.atMost(`appends to n${node} for ${WRITES} writes`, appends, 2 * WRITES + heartbeats)
+    const named = meter.beats.filter(({to, led}) => to === node && led?.some(([group]) => group === address))
+    on.atMost(`heartbeats that tell n${node} who leads ${on.group}`, named.length, 1)
+  }
+  on.atMost('orders to wake a group that is awake', meter.beats.filter(({wake}) => wake?.includes(address)).length, 0)
+  on.atMost('writes of nothing to a socket', meter.emptyWrites, 0)
+}
+
+/** An answer that is ready waits for the one before it, and nothing is sent meanwhile. */
+async function readBehindAWait(on: Ground, leader: NodeId): Promise<void> {
+  const {beside} = on.asker
+  const to = beside.to(leader)
+  const end = Number(String(await on.log.offsetOf(-1)).slice('at '.length))
+  const {emptyWrites} = await on.measure(() =>
+    Promise.all([
+      new Log(beside, on.topic, 0).read(end, {to, waitMs: 1_000}),
+      beside.ask(CALLS.DescribeCluster, {endpointType: 1}, to),
+      on.pause(BETWEEN_MS).then(() => on.write(leader)),
+    ]),
+  )
+  on.atMost('writes of nothing to a socket', emptyWrites, 0)
+}
+
+export const SLOW_FOLLOWERS: Drill = {
+  name: 'a leader does not wait for slow followers',
+  async play(on) {
+    const {leader, followers} = await on.roles()
+    await on.write(leader)
+    await on.pause(BETWEEN_MS)
+    const {address, raft} = on.on(leader)
+    const sent = range(raft.lastIndex + 1, 3)
+    on.setSyncs(followers, 40)
+    const meter = await on.measure(async soFar => {
+      await on.write(leader, sent.length, {acks: 1})
+      for (const node of followers) on.asker.same(`entries on their way to n${node}`, on.entriesSent(soFar, node), sent)
+      await on.until('the entries are committed', () => raft.commit === raft.lastIndex, 200)
+      await on.pause(BETWEEN_MS)
+    })
+    for (const node of followers) on.asker.same(`entries sent to n${node}`, on.entriesSent(meter, node), sent)
+
+    const [slow, quick] = followers
+    on.setSyncs([quick])
+    await on.asleep([leader, ...followers])
+    on.setSyncs([slow], 500)
+    const {beats} = await on.measure(() => on.write(leader).then(() => on.pause(450)))
+    on.setSyncs([slow])
+    if (beats.some(({rest}) => rest?.some(([group]) => group === address)))
+      throw new Wrong(`n${leader} offers to sleep while n${slow} has not synced the last entry`)
+    await on.asleep([leader, ...followers])
+  },
+}
+
+export const CATCH_UP: Drill = {
+  name: 'a follower that was away gets what it lacks',
+  async play(on) {
+    const {leader, followers} = await on.roles()
+    const [away, other] = followers
+    await on.write(leader, 5)
+    await on.asleep([leader, ...followers])
+    const had = on.on(away).raft.lastIndex
+    await on.nodes.kill(away)
+    await on.write(leader, 4, {bytes: 0.4 * MESSAGE_BYTES_MAX})
+    await on.asleep([leader, other])
+    // A new process has the entries on its disk only, and a new leader does not know where the logs agree.
+    if (on.visited.random.below(2) === 0) {
+      for (const node of [leader, other]) await on.nodes.kill(node)
+      await on.start(leader, other)
+    }
+    const meter = await on.measure(() => on.start(away))
+    on.asker.same(`the first entry sent to n${away}`, [Math.min(...on.entriesSent(meter, away))], [had + 1])
+    for (const {entries} of meter.sent(on.group, MsgApp, away)) {
+      const bytes = entries.reduce((sum, entry) => sum + entrySize(entry), 0)
+      on.atMost(`bytes in an append to n${away}`, bytes, MESSAGE_BYTES_MAX)
+    }
+  },
+}

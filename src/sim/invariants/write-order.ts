@@ -1,0 +1,121 @@
+// A power loss shows a wrong order of calls to the disk only when it comes in the microseconds between them. So the
+// order itself is checked: each function here says what is wrong when a call begins, or undefined.
+import {REBUILD_FILE} from '../../contracts/rebuild.ts'
+import {decodeSnapshotMetadata} from '../../formats/eraftpb.ts'
+import {scanWalRecord, WalKind} from '../../formats/wal-record.ts'
+import type {DiskCallName, Doing, SimDisk} from '../disk.ts'
+import type {Life} from '../machine.ts'
+import {notSynced} from './durable.ts'
+
+const SEGMENT = /^wal_(\d+)_(\d+)\.log$/
+const METADATA_FOLDER = 'wal/__meta/'
+const CHANGES: ReadonlySet<DiskCallName> = new Set(['create', 'makeDir', 'append', 'truncate', 'rename', 'remove'])
+
+interface Segment {
+  path: string
+  dir: string
+  name: string
+  number: number
+  /** The name of another segment of its log. */
+  sibling(number: number): string
+}
+
+export function outOfOrder(life: Life, doing: Doing<unknown>): string | undefined {
+  const {disk} = life.machine
+  // After a failed sync, no later one makes those bytes durable.
+  if (disk.untrue) return undefined
+  const {call, data, path} = doing
+  if (call === 'rename') return overlaps(life, doing) ?? stillOpen(life, path)
+  const segment = call === 'read' || call === 'sync' ? undefined : segmentAt(path)
+  if (!segment) return overlaps(life, doing)
+  switch (call) {
+    case 'create':
+      return overlaps(life, doing) ?? beforeCreate(disk, segment)
+    case 'append':
+      return (
+        overlaps(life, doing) ??
+        (disk.file(path)?.length ? beforeBatch(disk, segment) : beforeHead(disk, segment, data))
+      )
+    case 'truncate':
+      return overlaps(life, doing) ?? beforeCut(life, segment, doing.bytes)
+    default:
+      return call === 'remove' ? beforeRemove(disk, segment) : undefined
+  }
+}
+
+function segmentAt(path: string): Segment | undefined {
+  const slash = path.lastIndexOf('/')
+  const [name, partition, number] = SEGMENT.exec(path.slice(slash + 1)) ?? []
+  if (!name) return undefined
+  return {path, dir: path.slice(0, slash), name, number: Number(number), sibling: n => `wal_${partition}_${n}.log`}
+}
+
+/** A disk may carry out two calls in any order, so nothing is done to a file or folder while a change is under way. */
+function overlaps({underWay}: Life, {call, path}: Doing<unknown>): string | undefined {
+  // Readers only ask for what was synced. Old snapshots are removed while new ones are stored.
+  if (call === 'read' || path.includes('/snapshots')) return undefined
+  for (const other of underWay)
+    if (other.path === path && CHANGES.has(other.call)) return `its ${other.call} has not ended`
+  return undefined
+}
+
+/** The folder of a topic is put aside when its logs are closed. */
+function stillOpen({openFiles}: Life, folder: string): string | undefined {
+  for (const {path} of openFiles) if (path.startsWith(`${folder}/`)) return `${path} is still open`
+  return undefined
+}
+
+/** A head names the length of the segment before it. No log may outlive the name of its topic. */
+function beforeCreate(disk: SimDisk, {dir, number, sibling}: Segment): string | undefined {
+  if (number > 0)
+    return disk.file(`${dir}/${sibling(number - 1)}`)?.unsynced ? 'the one before is not synced' : undefined
+  if (dir.startsWith(METADATA_FOLDER)) return undefined
+  const lacks = notSynced(disk, `${dir.slice(0, dir.lastIndexOf('/'))}/topic.json`)
+  return lacks && `${lacks} is not synced`
+}
+
+/** Whoever finds a head has to find the snapshot that it names. */
+function beforeHead(disk: SimDisk, {dir}: Segment, head: Uint8Array = new Uint8Array()): string | undefined {
+  for (let at = 0, scanned = scanWalRecord(head, at); scanned.found === 'record'; scanned = scanWalRecord(head, at)) {
+    at += scanned.bytes
+    if (scanned.record.kind !== WalKind.SnapshotMarker) continue
+    const {index, term} = decodeSnapshotMetadata(scanned.record.data)
+    const snapshots = `${dir.startsWith(METADATA_FOLDER) ? dir.slice(0, dir.lastIndexOf('/')) : dir}/snapshots`
+    const lacks = index > 0 ? notSynced(disk, `${snapshots}/snapshot_${index}_${term}.snap`) : undefined
+    return lacks && `${lacks} is not synced`
+  }
+  return undefined
+}
+
+/** A batch is lost with the name of its segment, and a seal promises that there is a next one. */
+function beforeBatch(disk: SimDisk, {dir, name, number, sibling}: Segment): string | undefined {
+  const folder = disk.folder(dir)
+  if (!folder || folder.since.length === 0) return undefined
+  const changed = [name, sibling(number + 1)].find(one => folder.names.get(one) !== folder.durable.get(one))
+  return changed && `the name ${dir}/${changed} is not synced`
+}
+
+/** A start cuts a torn end only when its copy is complete and durable. */
+function beforeCut({created, machine: {disk}}: Life, {dir, name, path}: Segment, size: number): string | undefined {
+  const copy = `${dir}/cut/${name}@${size}`
+  const kept = created.delete(copy) ? disk.file(copy) : undefined
+  if (!kept) return undefined
+  const cut = (disk.file(path)?.length ?? 0) - size
+  if (kept.length !== cut) return `${copy} has ${kept.length} of the ${cut} bytes that go`
+  const lacks = notSynced(disk, copy)
+  return lacks && `${lacks} is not synced`
+}
+
+/** The oldest segment goes first, after its sidecar: a power loss must not leave a gap between two segments. */
+function beforeRemove(disk: SimDisk, {dir, name, number, sibling}: Segment): string | undefined {
+  const {durable, names} = disk.folder(dir) ?? {}
+  // The last segment is removed for its torn head, and a log that is being rebuilt as a whole.
+  if (!names?.has(sibling(number + 1)) || names.has(REBUILD_FILE)) return undefined
+  if (names.has(name.replace(/log$/, 'idx'))) return 'its sidecar is still there'
+  return durable?.has(sibling(number - 1)) ? 'the one before it would come back after a power loss' : undefined
+}
+
+/** A replica that votes again must not find its order after a power loss: it would begin anew, and forget that vote. */
+export function orderOutlivesRebuild(disk: SimDisk, dir: string): boolean {
+  return disk.folder(dir)?.durable.has(REBUILD_FILE) ?? false
+}
