@@ -8,6 +8,8 @@ import type {Run, SoundRun} from './sound.ts'
 
 /** Runs the simulator on mutants: `program` is the worker that holds all of them. */
 export class Trials {
+  /** Seeds that say nothing of a mutant, because the sound broker fails them, too. */
+  readonly accusations = new Set<string>()
   readonly #program: string
   readonly #pool: Pool
 
@@ -41,8 +43,8 @@ export class Trials {
         if (!('by' in done)) continue
         const {scenario, seed} = run
         const sound = await tried(this.#pool, run, 0)
-        if ('by' in sound) throw new Error(`the sound broker fails seed ${seed} of ${scenario}: ${sound.text}`)
-        return {end: 'caught', seed, scenario, seeds: runs.length + i + 1, ...done}
+        if (!('by' in sound)) return {end: 'caught', seed, scenario, seeds: runs.length + i + 1, ...done}
+        this.accusations.add(`the sound broker fails seed ${seed} of ${scenario}: ${sound.text}`)
       }
       return {end: 'survived', seeds: runs.length + further.length, differed}
     } finally {

@@ -29,7 +29,7 @@ export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [
   {
     id: 'L8',
     holds:
-      'after everything is healed every group is served and equal; a new user gets right answers; idle groups sleep',
+      'after everything is healed every group is served and equal; a new user gets right answers; no work is wasted',
   },
   {id: 'L9', holds: 'the metadata is equal on all nodes; acknowledged orders to add and move partitions are in force'},
   {id: 'H1', holds: 'no acknowledged write is lost'},
@@ -47,5 +47,5 @@ export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [
   {id: 'P1', holds: 'a node ends when a sync fails'},
   {id: 'P2', holds: 'a node refuses what is damaged'},
   {id: 'P5', holds: 'no node ends by itself, or spins'},
-  {id: 'S1', holds: 'nothing is promised before it is synced'},
+  {id: 'S1', holds: 'nothing is promised, or built upon, before it is synced'},
 ]
