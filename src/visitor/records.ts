@@ -1,8 +1,9 @@
 import {utf8} from '../base/bytes.ts'
 import type {KafkaConnection} from '../client/connection.ts'
+import {TOPIC} from '../formats/kafka/config-resources.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import {READ_COMMITTED} from '../formats/kafka/isolation.ts'
-import {BATCH_HEADER_BYTES, encodeBatch, readBatchHeader} from '../formats/record-batch.ts'
+import {BATCH_HEADER_BYTES, encodeBatch, readBatchHeader, repackBatch} from '../formats/record-batch.ts'
 import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
 
@@ -238,6 +239,24 @@ export async function writeTooMuch(asker: Asker, topic: string): Promise<void> {
   asker.same('a batch of one byte more', tooLarge, KafkaError.MESSAGE_TOO_LARGE)
 }
 
+const YEAR_MS = 365 * 24 * 3_600_000
+
+/** Batches that are refused for what is inside them. */
+export async function writeUnfit(asker: Asker, topic: string): Promise<void> {
+  const log = new Log(asker, topic, 2)
+  const now = asker.kafka.clock.wallMs()
+  const junk = await log.write(repackBatch(batchOf([now]), 'gzip', utf8('not packed')))
+  asker.same('a batch that cannot be unpacked is refused', typeof junk, 'number')
+  const refuses = async (name: string, value: string, batch: Uint8Array, right: number): Promise<void> => {
+    const resources = [{resourceType: TOPIC, resourceName: topic, configs: [{name, value}]}]
+    asker.same(`${name}=${value}`, (await asker.ask(CALLS.AlterConfigs, {resources})).responses[0]?.errorCode, 0)
+    await asker.soon(`a batch that does not fit ${name}=${value}`, () => log.write(batch), right)
+  }
+  const late = batchOf([now + 2 * YEAR_MS])
+  await refuses('message.timestamp.after.max.ms', `${YEAR_MS}`, late, KafkaError.INVALID_TIMESTAMP)
+  await refuses('cleanup.policy', 'compact', batchOf([now]), KafkaError.INVALID_RECORD)
+}
+
 /** A producer with sequence numbers: what it repeats is there once. */
 export async function repeat(asker: Asker, topic: string): Promise<void> {
   const log = new Log(asker, topic, 2)
@@ -257,4 +276,8 @@ export async function repeat(asker: Asker, topic: string): Promise<void> {
   const {topics} = await asker.ask(CALLS.DescribeProducers, asked, await log.leader())
   const seen = topics[0].partitions[0].activeProducers.map(p => [p.producerId, p.producerEpoch, p.lastSequence])
   asker.same('the producers of a partition', seen, [[producerId, producerEpoch, 3]])
+  const anew = (baseSequence: number) =>
+    log.write(batchOf([now], {producerId, producerEpoch: producerEpoch + 1, baseSequence}))
+  asker.same('a new epoch that goes on counting', await anew(4), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  asker.same('a new epoch that begins with 0', await anew(0), 'at 4')
 }

@@ -6,7 +6,7 @@ import {changeConfigs} from './configs.ts'
 import {belong} from './groups.ts'
 import {movePartition, stopLeader, writeWithoutLeader} from './leaders.ts'
 import {changeProtocol, comeAndGo} from './rebalances.ts'
-import {repeat, writeAndRead, writePromptly, writeTooMuch, writeUnanswered} from './records.ts'
+import {repeat, writeAndRead, writePromptly, writeTooMuch, writeUnanswered, writeUnfit} from './records.ts'
 import {outliveAll} from './restart.ts'
 import {changeTopic, createTopic, createWrongly, deleteTopic, turnPages} from './topics.ts'
 import {commitOffsets, transact} from './transactions.ts'
@@ -45,6 +45,7 @@ export const SCENES: readonly Scene[] = [
     run: async (asker, {topic}) => {
       await changeConfigs(asker, topic)
       await writeTooMuch(asker, topic)
+      await writeUnfit(asker, topic)
     },
   },
   {

@@ -10,6 +10,8 @@ import {Meter} from './meter.ts'
 
 /** The shortest election timeout of a node whose machine is not busy. */
 export const ELECTION_MS = 150
+/** The longest election timeout is twice the shortest, and the votes may be split a few times. */
+export const TIMED_OUT_MS = 10 * ELECTION_MS
 /** How long a sync takes in a drill. */
 const SYNC_MS = 0.6
 /** Nodes remember for five seconds that their timers were late. */

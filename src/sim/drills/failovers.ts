@@ -4,11 +4,9 @@ import {MessageType} from '../../raft/types.ts'
 import {Wrong} from '../../visitor/asker.ts'
 import {CALLS} from '../../visitor/calls.ts'
 import {CLEAR} from '../network.ts'
-import {type Drill, ELECTION_MS, type Ground} from './drill.ts'
+import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
 
 const {MsgApp, MsgPreVote, MsgVote} = MessageType
-/** The longest election timeout is twice the shortest, and the votes may be split a few times. */
-const TIMED_OUT_MS = 10 * ELECTION_MS
 /** A node dials again at once when a connection breaks that was open for so long. */
 const CONNECTED_MS = 250
 
@@ -26,7 +24,8 @@ export const DEAD_LEADER: Drill = {
       const next = (): NodeId | undefined => followers.find(node => on.on(node).role === 'leader')
       await on.until(`another one leads ${on.group}`, () => next() !== undefined, ELECTION_MS - 20)
       await on.pause(2)
-      if (soFar.sent(on.group, MsgApp).length === 0) throw new Wrong(`n${next()} leads, and sends nothing`)
+      if (!soFar.sent(on.group, MsgApp)[0]?.entries.length)
+        throw new Wrong(`n${next()} leads, and does not begin with the entry of its term`)
       const asked = {topics: [{name: alone}]}
       const [{partitions}] = (await on.asker.ask(CALLS.Metadata, asked, on.asker.to(followers[1]))).topics
       on.asker.same(`the leader of ${alone}, which lives`, `n${partitions[0].leaderId}`, `n${followers[0]}`)
@@ -62,10 +61,12 @@ export const SILENT_LEADER: Drill = {
     const cutMs = on.nowMs
     setCut(on, leader, true)
     await on.write(leader, 3, {acks: 1})
+    const isConfirmed = on.on(leader).readable()
     await on.until('a sleeping follower takes over', () => followers.some(node => on.on(node).leading), TIMED_OUT_MS)
     // The last heartbeat may have left 40 ms before the cut.
     if (on.nowMs - cutMs < ELECTION_MS - 50) throw new Wrong(`a new leader after ${on.nowMs - cutMs} ms of silence`)
     await on.until(`n${leader} steps down`, () => on.on(leader).role !== 'leader', 3 * ELECTION_MS)
+    if (await isConfirmed) throw new Wrong(`n${leader} is sure that it leads, without an answer of anybody`)
     // The leader after the next one has to find out where the logs agree.
     const {leader: second} = await on.roles()
     await on.write(second, 4)

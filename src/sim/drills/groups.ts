@@ -5,13 +5,14 @@ import {Wrong} from '../../visitor/asker.ts'
 import {CALLS} from '../../visitor/calls.ts'
 import {NewConsumer} from '../../visitor/consumer.ts'
 import {coordinatorOf} from '../../visitor/coordinator.ts'
-import {TransactionalProducer} from '../../visitor/transactional-producer.ts'
+import {Log} from '../../visitor/records.ts'
+import {PARTITION, TransactionalProducer} from '../../visitor/transactional-producer.ts'
 import type {Drill, Ground} from './drill.ts'
 
 /** Java's hash of this name leaves 1 when it is divided by the three partitions of the offsets. */
 const GROUP = {id: 'drilling', partition: 1}
 /** A transaction ends with three commits, one after the other. */
-const ENDED_MS = 15
+const ENDED_MS = 30
 
 export const QUIET_COORDINATORS: Drill = {
   name: 'coordinators store what changes, and nothing else',
@@ -50,5 +51,16 @@ async function endAtOnce(on: Ground): Promise<void> {
   on.atMost('entries for a partition that is added again', entries.length, 0)
   const askedMs = on.nowMs
   asker.same('its commit', await producer.end(true), 0)
-  on.atMost('ms until a transaction has ended', Math.round(on.nowMs - askedMs), 2 * ENDED_MS)
+  on.atMost('ms until a transaction has ended', Math.round(on.nowMs - askedMs), ENDED_MS)
+
+  asker.same('a second transaction', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])
+  const stall = {call: 'sync', path: `wal/${on.topic}/${PARTITION}/`, skip: 0, what: {stallMs: 60}} as const
+  const {leader, followers} = await on.roles(groupName(on.topic, PARTITION))
+  for (const node of [leader, ...followers]) on.cluster.machine(node).life?.diskFaults.push({...stall})
+  asker.same('its commit, whose marker waits for the disks', await producer.end(true), 0)
+  asker.same(
+    'what is committed then',
+    await new Log(asker, on.topic, PARTITION).offsetOf(-1, {committed: true}),
+    'at 4',
+  )
 }

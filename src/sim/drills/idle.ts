@@ -31,7 +31,9 @@ function wrongIn(meter: Meter, machines: readonly Machine[]): string | undefined
   const other = meter.messages.find(({group}) => group !== METADATA_GROUP && !hasFormer(group))
   if (other) return `n${other.from} sends messages in ${other.group}, which sleeps`
   if (meter.emptyWrites > 0) return 'nothing is written to a socket'
-  for (const {id: from, life} of machines) {
+  for (const {id: from, life, name} of machines) {
+    const dialled = [...meter.dialled].find(link => link.startsWith(`${name}>`))
+    if (dialled) return `a node dials ${dialled}`
     const voters = [...(life?.look?.groups() ?? [])].map(group => group.voters).filter(all => all.includes(from))
     const peers = life?.machine.config.peers.length ?? 0
     const isNear = (to: NodeId): boolean => peers < ALL_VOTE_MAX || voters.some(all => all.includes(to))

@@ -2,6 +2,7 @@ import type {Drill} from './drill.ts'
 import {CLEAN_STOPS, DEAD_LEADER, SILENT_LEADER} from './failovers.ts'
 import {QUIET_COORDINATORS} from './groups.ts'
 import {COMPACTION, METADATA_SNAPSHOTS, SIDECARS} from './segments.ts'
+import {FULL_DISK, MISSING_REPLICA} from './shortages.ts'
 import {SLOW_NODE} from './slow-node.ts'
 import {CATCH_UP, CHEAP_WRITES, SLOW_FOLLOWERS} from './writes.ts'
 
@@ -12,6 +13,8 @@ export const DRILLS: readonly Drill[] = [
   DEAD_LEADER,
   SILENT_LEADER,
   CLEAN_STOPS,
+  FULL_DISK,
+  MISSING_REPLICA,
   SLOW_NODE,
   SIDECARS,
   COMPACTION,

@@ -18,6 +18,8 @@ export class Meter {
   readonly beats: Array<Beat & {from: NodeId; to: NodeId}> = []
   /** How often a socket was given nothing to send. */
   emptyWrites = 0
+  /** The links over which a connection was asked for: `n1>n2`. */
+  readonly dialled = new Set<string>()
   readonly stop: () => void
   readonly #steps: Array<{node: NodeId; kind: string; about: string}> = []
   #writes = 0
@@ -42,6 +44,7 @@ export class Meter {
 
   #happened({about, figure, kind, owner}: Step): void {
     if (kind === 'data' && figure === 0) this.emptyWrites++
+    if (kind === 'connect') this.dialled.add(about)
     if (owner instanceof Life) this.#steps.push({node: owner.machine.id, kind, about})
   }
 

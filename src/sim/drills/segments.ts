@@ -1,11 +1,16 @@
 // What logs of many segments cost at a start and for a reader, and how they become shorter.
 import {utf8} from '../../base/bytes.ts'
 import {groupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
+import {decodeCompactionOrder} from '../../formats/compaction.ts'
+import type {Entry} from '../../formats/eraftpb.ts'
 import {TOPIC} from '../../formats/kafka/config-resources.ts'
+import {CONTEXT_COMPACTION} from '../../formats/metadata-command.ts'
 import {encodeBatch} from '../../formats/record-batch.ts'
+import {MessageType} from '../../raft/types.ts'
 import {CALLS} from '../../visitor/calls.ts'
 import {Log} from '../../visitor/records.ts'
 import {untilAllLead} from '../../visitor/restart.ts'
+import {createTopic} from '../../visitor/topics.ts'
 import {PARTITION, TransactionalProducer} from '../../visitor/transactional-producer.ts'
 import {type Drill, type Ground, range} from './drill.ts'
 
@@ -13,6 +18,8 @@ const RECORDS = 24
 const SMALL_SEGMENTS = {'segment.bytes': 1_024}
 /** Sidecars are written, and segments removed, within this time. */
 const TIDY_MS = 100
+/** By then a node has checked the sealed segments that its start did not read. */
+const CHECKED_MS = 1_200
 
 export const SIDECARS: Drill = {
   name: 'a start goes on from its sidecars',
@@ -47,12 +54,12 @@ async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
   await on.start(...replicas)
   const {leader} = await on.roles()
   const to = on.asker.to(leader)
+  await on.pause(CHECKED_MS)
   const meter = await on.measure(async () => {
     on.asker.same('all records, from the disk', await on.log.read(0, {to}), range(0, RECORDS).join())
   })
   const segments = on.on(leader).log.segments().length
-  // The node may check each sealed segment just then.
-  on.atMost(`reads for ${segments} segments`, meter.events(leader, 'read', on.folder), 2 * segments)
+  on.atMost(`reads for ${segments} segments`, meter.events(leader, 'read', on.folder), segments)
   on.asker.same('one record, from the disk', await on.log.read(1, {to, bytes: 1}), '1')
 }
 
@@ -86,9 +93,11 @@ export const COMPACTION: Drill = {
     for (const [sequence, isCommitted] of [false, true].entries()) {
       asker.same('a partition of a transaction', await producer.addPartition(), 0)
       const offset = await table.put(isCommitted ? 'a' : 'b', {producer, sequence, counts: isCommitted})
-      await table.fillSegments()
+      const meter = await on.measure(() => table.fillSegments().then(() => on.pause(3 * LOOK_MS)))
       // What an open transaction has written may yet be aborted.
-      await on.pause(3 * LOOK_MS)
+      const orders = meter.sent(group, MessageType.MsgApp).flatMap(({entries}) => entries.filter(isOrder))
+      const beyond = orders.map(({data}) => decodeCompactionOrder(data).offset).filter(end => end > offset)
+      asker.same(`ends of compactions beyond the open transaction at ${offset}`, beyond, [])
       asker.same('the first record of an open transaction', await table.log.read(offset, {bytes: 1}), `${offset}`)
       asker.same('the end of a transaction', await producer.end(isCommitted), 0)
     }
@@ -103,6 +112,10 @@ export const COMPACTION: Drill = {
       )
     asker.same('what is left', await table.records(), table.newest())
   },
+}
+
+function isOrder({context}: Entry): boolean {
+  return context[0] === CONTEXT_COMPACTION[0]
 }
 
 /** Writes to the keys of a partition, and knows what a compaction has to leave. */
@@ -153,7 +166,14 @@ class Table {
 export const METADATA_SNAPSHOTS: Drill = {
   name: 'the metadata log is shortened as often as configured',
   async play(on) {
-    const {leader} = await on.roles(METADATA_GROUP)
+    const {leader, followers} = await on.roles(METADATA_GROUP)
+    // It will learn of the deletion from a snapshot, if the log is shortened.
+    const away = (await on.roles()).followers.find(node => followers.includes(node))
+    const gone = `${on.topic}-gone`
+    await createTopic(on.asker, gone)
+    if (away) await on.nodes.kill(away)
+    const deletion = await on.asker.ask(CALLS.DeleteTopics, {topicNames: [gone], timeoutMs: 200}, on.asker.to(leader))
+    on.asker.same(`deletion of ${gone}`, deletion.responses[0].errorCode, 0)
     const interval = on.cluster.machine(leader).config.settings['snapshot.interval.entries']
     const starts = new Set<number>()
     for (const value of range(1, 4 * Math.min(interval, 10))) {
@@ -173,5 +193,8 @@ export const METADATA_SNAPSHOTS: Drill = {
       steps.map(() => interval),
     )
     if (interval <= 10) on.asker.same('the log was shortened twice', own.length >= 2, true)
+    if (away) await on.start(away)
+    const isAside = (): boolean => on.cluster.machines.every(({disk}) => !disk.folder(`wal/${gone}`))
+    await on.until(`all have put ${gone} aside`, isAside, 500)
   },
 }

@@ -1,0 +1,63 @@
+// What a partition does when it lacks room, or a replica.
+import type {NodeId} from '../../base/ids.ts'
+import {KafkaError} from '../../formats/kafka/errors.ts'
+import {CALLS} from '../../visitor/calls.ts'
+import {batchOf} from '../../visitor/records.ts'
+import {RESERVE_BYTES, RESERVE_FILE} from '../../wal/reserve.ts'
+import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
+
+export const FULL_DISK: Drill = {
+  name: 'a node whose disk is full gives its leadership away, and still votes',
+  async play(on) {
+    const {leader: full, followers} = await on.roles()
+    const {disk, life} = on.cluster.machine(full)
+    await on.until(`n${full} has its reserve`, () => disk.file(RESERVE_FILE)?.length === RESERVE_BYTES, 2_000)
+    await on.write(full)
+    await on.asleep([full, ...followers])
+    disk.room = 0
+    await produce(on, full, 0)
+    await on.until('a follower takes over', () => followers.some(node => on.on(node).serving), ELECTION_MS)
+    const {leader} = await on.roles()
+    const [last] = followers.filter(node => node !== leader)
+    await on.write(leader)
+    await on.nodes.kill(leader)
+    await on.until(`n${last} is elected with the vote of n${full}`, () => on.on(last).role === 'leader', TIMED_OUT_MS)
+    disk.room = Number.POSITIVE_INFINITY
+    await on.start(full, leader)
+    await on.until(`n${full} takes writes again`, () => life?.look?.isDiskFull() === false, 500)
+  },
+}
+
+const TIMEOUT_MS = 50
+
+export const MISSING_REPLICA: Drill = {
+  name: 'a partition that needs three replicas in sync takes no write with two',
+  configs: {'min.insync.replicas': 3},
+  async play(on) {
+    const {asker, cluster, topic} = on
+    const {leader, followers} = await on.roles()
+    const [dead, other] = followers
+    const inSync = async (): Promise<NodeId[]> => {
+      const {topics} = await asker.ask(CALLS.Metadata, {topics: [{name: topic}]}, asker.to(leader), TIMED_OUT_MS)
+      return topics[0].partitions[0].isrNodes.sort()
+    }
+    await on.write(leader)
+    await on.nodes.kill(dead)
+    const askedMs = on.nowMs
+    asker.same('a write that one replica lacks', await produce(on, leader, TIMEOUT_MS), KafkaError.REQUEST_TIMED_OUT)
+    on.atMost('ms until it is refused', Math.round(on.nowMs - askedMs), TIMEOUT_MS + 5)
+    await on.pause(cluster.machine(leader).config.settings['replica.lag.time.max.ms'])
+    asker.same('the replicas in sync', await inSync(), [leader, other].sort())
+    asker.same('a write with two in sync', await produce(on, leader, TIMEOUT_MS), KafkaError.NOT_ENOUGH_REPLICAS)
+    await on.start(dead)
+    await asker.soon('the replicas in sync again', inSync, [leader, ...followers].sort())
+    await on.write(leader)
+  },
+}
+
+/** A write with acks=all that may take so long. Returns its error. */
+async function produce({asker, topic}: Ground, leader: NodeId, timeoutMs: number): Promise<number> {
+  const topicData = [{name: topic, partitionData: [{index: 0, records: batchOf([asker.kafka.clock.wallMs()])}]}]
+  const {responses} = await asker.ask(CALLS.Produce, {acks: -1, timeoutMs, topicData}, asker.to(leader))
+  return responses[0].partitionResponses[0].errorCode
+}
