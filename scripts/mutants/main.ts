@@ -113,7 +113,8 @@ await trials.close()
 const {lines, passed, failed: survivors} = summary(judged)
 for (const line of [...lines, ...trials.accusations]) console.log(line)
 const caught = judged.filter(j => j.outcome.end === 'caught')
-const failed = survivors + trials.accusations.size + (real > 0 ? unexplained(await onRealProcesses(caught.slice(0, real))) : 0)
+const failed =
+  survivors + trials.accusations.size + (real > 0 ? unexplained(await onRealProcesses(caught.slice(0, real))) : 0)
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed > 0 || passed === 0 ? 1 : 0
 

@@ -89,8 +89,10 @@ describe('a cluster at rest', () => {
   it('sim: a node that tells its watchers something else than its state is seen', async () => {
     const group = {group: 'orders/0', role: 'leader', commit: 3, voters: [1, 2, 3]}
     let say = (_reply: object): void => {}
+    let close = (): void => {}
     const connection = {
-      on: ({data, open}: ConnectionHandlers) => {
+      on: ({closed, data, open}: ConnectionHandlers) => {
+        close = closed
         say = reply => data(utf8(`${JSON.stringify(reply)}\n`))
         open?.()
       },
@@ -103,5 +105,9 @@ describe('a cluster at rest', () => {
     expect(await watcher.wrong()).toBeUndefined()
     say({change: {group: 'orders/0', role: 'follower', commit: 3}})
     expect(await watcher.wrong()).toBe('n1 told that role of orders/0 is follower; it is leader')
+    for (const _ of [2, 3]) say({change: {group: 'orders/0', role: 'follower', commit: 3}})
+    expect(await watcher.wrong()).toBe('a watcher is told the same of orders/0 again and again')
+    close()
+    expect(await watcher.wrong()).toBe('a node that runs has closed the connection of its watcher')
   })
 })

@@ -1,0 +1,46 @@
+import {describe, expect, it} from 'vitest'
+import {type BrokerParts, defaultBrokerParts} from '../../src/broker/parts.ts'
+import {scenarioNamed} from '../../src/sim/aimed-scenarios.ts'
+import type {Drill} from '../../src/sim/drills/drill.ts'
+import {DEAD_LEADER} from '../../src/sim/drills/failovers.ts'
+import {DRILLS} from '../../src/sim/drills/index.ts'
+import {CATCH_UP, CHEAP_WRITES, SLOW_FOLLOWERS} from '../../src/sim/drills/writes.ts'
+import {generate} from '../../src/sim/generate.ts'
+import {runSchedule} from '../../src/sim/run.ts'
+import type {Schedule} from '../../src/sim/schedule.ts'
+
+const scheduleOf = (nodes: number): Schedule =>
+  generate({seed: 3, scenario: scenarioNamed('standard'), forMs: 600, nodes})
+
+async function wrongIn(drill: Drill, differs: Partial<Schedule>, parts?: BrokerParts): Promise<string[]> {
+  const {violations} = await runSchedule({schedule: {...scheduleOf(3), ...differs}, scenes: [drill], parts})
+  return violations.map(({check, text}) => `${check} ${text.replace(`at rest: ${drill.name}: `, '')}`)
+}
+
+describe('drills', () => {
+  it.each([3, 5, 9])('sim: a sound cluster of %i nodes passes all of them, one after the other', async nodes => {
+    const {reached, violations} = await runSchedule({schedule: scheduleOf(nodes), scenes: DRILLS})
+    expect(violations).toEqual([])
+    for (const {name} of DRILLS) expect(reached.get(`at rest: ${name}`), name).toBe(1)
+  })
+
+  it('sim: a broker that reads its newest entries from the disk is seen', async () => {
+    const parts = {...defaultBrokerParts, group: {...defaultBrokerParts.group, tailBytesMax: () => 1}}
+    expect(await wrongIn(CHEAP_WRITES, {}, parts)).toEqual([expect.stringMatching(/^L8 reads of n\d for the newest/)])
+  })
+
+  it('sim: a leader that waits for each answer is seen', async () => {
+    const wrong = await wrongIn(SLOW_FOLLOWERS, {core: {maxInflightMessages: 1}})
+    expect(wrong).toEqual([expect.stringMatching(/^L8 entries on their way to n\d: \[2\]; right is \[2,3,4\]/)])
+  })
+
+  it('sim: appends that are too large are seen', async () => {
+    const wrong = await wrongIn(CATCH_UP, {core: {maxSizePerMessage: 4 * 1024 * 1024}})
+    expect(wrong).toEqual([expect.stringMatching(/^L8 bytes in an append to n\d: \d+; 1048576 would do/)])
+  })
+
+  it('sim: nodes that wait five times as long for a leader are seen', async () => {
+    const wrong = await wrongIn(DEAD_LEADER, {settings: {timing: 'calm'}})
+    expect(wrong).toEqual([expect.stringMatching(/^L8 not within \d+ ms: the election timeout is 150 ms/)])
+  })
+})
