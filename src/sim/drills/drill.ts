@@ -6,6 +6,7 @@ import {batchOf, Log} from '../../visitor/records.ts'
 import type {Scene} from '../../visitor/visit.ts'
 import type {Nodes, Visited} from '../../visitor/visited.ts'
 import type {SimCluster} from '../cluster.ts'
+import {CLEAR, type LinkShape} from '../network.ts'
 import {Meter} from './meter.ts'
 
 /** The shortest election timeout of a node whose machine is not busy. */
@@ -128,6 +129,12 @@ export class Ground {
   /** From now on each sync of these nodes takes so long. */
   setSyncs(nodes: readonly NodeId[], ms = SYNC_MS): void {
     for (const node of nodes) this.cluster.machine(node).syncMicros = 1_000 * ms
+  }
+
+  /** Without a shape, the link is clear again. */
+  setLink(from: NodeId, to: NodeId, shape: Partial<LinkShape> = {}): void {
+    const {cluster} = this
+    cluster.network.setShape(cluster.machine(from).name, cluster.machine(to).name, {...CLEAR, ...shape})
   }
 
   /** Writes `count` batches of one record to that leader, each after the answer to the one before. */

@@ -3,7 +3,6 @@ import {groupName, type NodeId} from '../../base/ids.ts'
 import {MessageType} from '../../raft/types.ts'
 import {Wrong} from '../../visitor/asker.ts'
 import {CALLS} from '../../visitor/calls.ts'
-import {CLEAR} from '../network.ts'
 import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
 
 const {MsgApp, MsgPreVote, MsgVote} = MessageType
@@ -83,13 +82,13 @@ export const SILENT_LEADER: Drill = {
   },
 }
 
-function setCut({cluster: {machines, network}, cluster}: Ground, node: NodeId, cut: boolean): void {
-  const {name} = cluster.machine(node)
-  for (const other of machines.filter(machine => machine.id !== node)) {
+function setCut(on: Ground, node: NodeId, cut: boolean): void {
+  const {cluster} = on
+  for (const {id, name} of cluster.machines.filter(machine => machine.id !== node)) {
     // Otherwise what was sent in earlier terms would arrive when the cut ends.
-    if (!cut) network.resetBetween(name, other.name)
-    network.setShape(name, other.name, {...CLEAR, cut})
-    network.setShape(other.name, name, {...CLEAR, cut})
+    if (!cut) cluster.network.resetBetween(cluster.machine(node).name, name)
+    on.setLink(node, id, {cut})
+    on.setLink(id, node, {cut})
   }
 }
 

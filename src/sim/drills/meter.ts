@@ -15,7 +15,7 @@ export type Sent = Message & {group: GroupName; write: number}
 /** Notes what the nodes of a cluster do with their disks and links, until it is stopped. */
 export class Meter {
   readonly messages: Sent[] = []
-  readonly beats: Array<Beat & {from: NodeId; to: NodeId}> = []
+  readonly beats: Array<Beat & {from: NodeId; to: NodeId; write: number}> = []
   /** How often a socket was given nothing to send. */
   emptyWrites = 0
   /** The links over which a connection was asked for: `n1>n2`. */
@@ -52,7 +52,7 @@ export class Meter {
     const write = ++this.#writes
     eachFrame(bytes, (kind, body) => {
       const beat = kind === FrameKind.Heartbeat ? readBeat(body) : undefined
-      if (beat) this.beats.push({...beat, from, to})
+      if (beat) this.beats.push({...beat, from, to, write})
       if (kind === FrameKind.Raft)
         eachRaftMessage(body, (message, group) => {
           this.messages.push({...decodeMessage(message), group: nameOf(group()), write})

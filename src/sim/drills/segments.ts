@@ -15,7 +15,8 @@ import {PARTITION, TransactionalProducer} from '../../visitor/transactional-prod
 import {type Drill, type Ground, range} from './drill.ts'
 
 const RECORDS = 24
-const SMALL_SEGMENTS = {'segment.bytes': 1_024}
+/** A head and three batches, each of which takes a sector. */
+const SMALL_SEGMENTS = {'segment.bytes': 2_048}
 /** Sidecars are written, and segments removed, within this time. */
 const TIDY_MS = 100
 /** By then a node has checked the sealed segments that its start did not read. */
@@ -149,7 +150,7 @@ class Table {
 
   /** The segment that is written to is not compacted, so new keys fill it and the next one. */
   async fillSegments(): Promise<void> {
-    for (let n = 0; n < 5; n++) await this.put(`new-${this.#offsets.size}`)
+    for (let n = 0; n < 7; n++) await this.put(`new-${this.#offsets.size}`)
   }
 
   /** The offsets of the records that a reader gets; the marker of a transaction may stay or not. */

@@ -5,7 +5,7 @@ import {MessageType} from '../../raft/types.ts'
 import {Wrong} from '../../visitor/asker.ts'
 import {CALLS} from '../../visitor/calls.ts'
 import {Log} from '../../visitor/records.ts'
-import {type Drill, type Ground, range} from './drill.ts'
+import {type Drill, ELECTION_MS, type Ground, range} from './drill.ts'
 
 const {MsgApp, MsgHeartbeat} = MessageType
 const WRITES = 12
@@ -13,6 +13,8 @@ const WRITES = 12
 const BETWEEN_MS = 15
 /** Less than the five heartbeats for which a group with writers stays awake. */
 const WRITER_PAUSES_MS = 160
+/** With the 40 ms between two heartbeats it is longer than a lease, and shorter than an election timeout. */
+const SLOW_LINK_MS = 85
 const MESSAGE_BYTES_MAX = 1024 * 1024
 
 export const CHEAP_WRITES: Drill = {
@@ -65,6 +67,9 @@ async function writeAndRead(on: Ground, leader: NodeId, followers: readonly Node
     const [appends, heartbeats] = [MsgApp, MsgHeartbeat].map(type => meter.sent(on.group, type, node).length)
     // One with the entry, one with its commit; the answer to a heartbeat may come between the two.
     on.atMost(`appends to n${node} for ${WRITES} writes`, appends, 2 * WRITES + heartbeats)
+    const beats = meter.beats.filter(({from, to}) => from === leader && to === node).map(beat => beat.write)
+    const own = meter.sent(on.group, MsgHeartbeat, node).map(heartbeat => heartbeat.write)
+    on.asker.same(`packets to n${node} with a heartbeat of ${on.group}, and with one of its leader's node`, own, beats)
     const named = meter.beats.filter(({to, led}) => to === node && led?.some(([group]) => group === address))
     on.atMost(`heartbeats that tell n${node} who leads ${on.group}`, named.length, 1)
   }
@@ -113,30 +118,53 @@ export const SLOW_FOLLOWERS: Drill = {
     if (beats.some(({rest}) => rest?.some(([group]) => group === address)))
       throw new Wrong(`n${leader} offers to sleep while n${slow} has not synced the last entry`)
     await on.asleep([leader, ...followers])
+    await readWithoutLease(on, leader, followers)
   },
+}
+
+/** Over slow links a lease has ended when its answers arrive. The leader asks its followers then, and answers. */
+async function readWithoutLease(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
+  for (const node of followers) on.setLink(node, leader, {delayMs: SLOW_LINK_MS})
+  await on.until(`the lease of n${leader} runs out`, () => !on.on(leader).serving, 2 * ELECTION_MS)
+  const answer = await on.log.read(0, {to: on.asker.to(leader), bytes: 1})
+  for (const node of followers) on.setLink(node, leader)
+  on.asker.same('a read without a lease', answer, '0')
 }
 
 export const CATCH_UP: Drill = {
   name: 'a follower that was away gets what it lacks',
   async play(on) {
-    const {leader, followers} = await on.roles()
-    const [away, other] = followers
-    await on.write(leader, 5)
-    await on.asleep([leader, ...followers])
-    const had = on.on(away).raft.lastIndex
-    await on.nodes.kill(away)
-    await on.write(leader, 4, {bytes: 0.4 * MESSAGE_BYTES_MAX})
-    await on.asleep([leader, other])
+    await catchUp(on, {newLeader: false})
     // A new process has the entries on its disk only, and a new leader does not know where the logs agree.
-    if (on.visited.random.below(2) === 0) {
-      for (const node of [leader, other]) await on.nodes.kill(node)
-      await on.start(leader, other)
-    }
-    const meter = await on.measure(() => on.start(away))
-    on.asker.same(`the first entry sent to n${away}`, [Math.min(...on.entriesSent(meter, away))], [had + 1])
-    for (const {entries} of meter.sent(on.group, MsgApp, away)) {
-      const bytes = entries.reduce((sum, entry) => sum + entrySize(entry), 0)
-      on.atMost(`bytes in an append to n${away}`, bytes, MESSAGE_BYTES_MAX)
-    }
+    await catchUp(on, {newLeader: true})
   },
+}
+
+async function catchUp(on: Ground, {newLeader}: {newLeader: boolean}): Promise<void> {
+  const {leader, followers} = await on.roles()
+  const [away, other] = followers
+  await on.write(leader, 5)
+  await on.asleep([leader, ...followers])
+  const had = on.on(away).raft.lastIndex
+  await on.nodes.kill(away)
+  await on.write(leader, 3, {bytes: 0.4 * MESSAGE_BYTES_MAX})
+  await on.asleep([leader, other])
+  if (newLeader) {
+    for (const node of [leader, other]) await on.nodes.kill(node)
+    await on.start(leader, other)
+  }
+  const {leader: present} = await on.roles()
+  const meter = await on.measure(async () => {
+    on.setLink(present, away, {delayMs: 5})
+    await on.nodes.start(away)
+    const isAskedAgain = (): boolean => on.on(present).raft.progress.get(away)?.match === 0
+    await on.until(`n${present} forgets what the former process of n${away} had`, isAskedAgain, 2 * ELECTION_MS)
+    on.setLink(present, away)
+    await on.start(away)
+  })
+  on.asker.same(`the first entry sent to n${away}`, [Math.min(...on.entriesSent(meter, away))], [had + 1])
+  for (const {entries} of meter.sent(on.group, MsgApp, away)) {
+    const bytes = entries.reduce((sum, entry) => sum + entrySize(entry), 0)
+    on.atMost(`bytes in an append to n${away}`, bytes, MESSAGE_BYTES_MAX)
+  }
 }
