@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these strings quote lines of code
 import type {Named} from './spots.ts'
 
 /** Mutants that survive the simulator, and why they do no harm. */

@@ -1,11 +1,24 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these strings quote lines of code
 import type {Named} from './spots.ts'
 
 /** Mutants that survive the simulator, and the test that fails for each. */
 export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   {
     file: 'src/broker/group/election-turns.ts',
+    code: "const isOver = (othersWait && ticks >= turnTicks) || (eagerWait && group.role === 'follower')",
+    change: '=== becomes !== after group.role',
+    noticedBy: 'test/broker/group/election-turns.test.ts',
+  },
+  {
+    file: 'src/broker/group/election-turns.ts',
     code: 'if (group.leader !== 0) return !this.#skipsHeartbeat(group)',
     change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/election-turns.test.ts',
+  },
+  {
+    file: 'src/broker/group/election-turns.ts',
+    code: 'if (queue === this.#eager) group.campaignIfIdle()',
+    change: '=== becomes !== after queue',
     noticedBy: 'test/broker/group/election-turns.test.ts',
   },
   {
@@ -15,22 +28,16 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/group/election-turns.test.ts',
   },
   {
-    file: 'src/broker/group/full-disk.ts',
-    code: 'const before = this.#waiting.size > 0',
-    change: '> becomes >= after this.#waiting.size',
-    noticedBy: 'test/broker/group/full-disk.test.ts',
-  },
-  {
-    file: 'src/broker/group/group.ts',
-    code: 'const votes = unit.after.some(isVote) ? unit.after.filter(m => isVote(m) && m.to !== this.#node) : []',
-    change: '!== becomes === after m.to',
-    noticedBy: 'test/broker/group/full-disk.test.ts',
-  },
-  {
     file: 'src/broker/group/group.ts',
     code: 'if (this.#caughtUp.term !== term) atMs.clear()',
     change: '!== becomes === after this.#caughtUp.term',
     noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'if (this.#closed || !this.#mayCampaign) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/rebuild.test.ts',
   },
   {
     file: 'src/broker/group/group.ts',
@@ -43,6 +50,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: 'if (this.#lease.isTransferring(raft.term)) return undefined',
     change: 'the guard is taken out',
     noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'if (until !== undefined && message.type === MessageType.MsgAppResp && !message.reject)',
+    change: '=== becomes !== after message.type',
+    noticedBy: 'test/broker/group/rebuild.test.ts',
   },
   {
     file: 'src/broker/group/group.ts',
@@ -64,9 +77,39 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/group/quiescence.ts',
+    code: 'if (!again && beat.n <= peer.heard) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/quiescence.test.ts',
+  },
+  {
+    file: 'src/broker/group/quiescence.ts',
+    code: 'if (group?.asleep && group.leader === from) this.wake(group)',
+    change: '=== becomes !== after group.leader',
+    noticedBy: 'test/broker/group/quiescence.test.ts',
+  },
+  {
+    file: 'src/broker/group/quiescence.ts',
     code: 'return 2 * alive > group.voters.length',
     change: '> becomes >= after 2 * alive',
     noticedBy: 'test/broker/group/quiescence.test.ts',
+  },
+  {
+    file: 'src/broker/group/read-barrier.ts',
+    code: "const withinMs = this.#withinMs() * (this.#raft.role === 'leader' ? LEADER_PATIENCE : 1)",
+    change: '=== becomes !== after this.#raft.role',
+    noticedBy: 'test/broker/group/read-barrier.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/client.ts',
+    code: 'if (!answered && this.connection.bufferedBytes() === 0) {',
+    change: '=== becomes !== after his.connection.bufferedBytes()',
+    noticedBy: 'test/broker/kafka/server.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/client.ts',
+    code: 'if (this.#queue.length > 0) this.#expectRest()',
+    change: '> becomes >= after this.#queue.length',
+    noticedBy: 'test/broker/kafka/server.test.ts',
   },
   {
     file: 'src/broker/kafka/client.ts',
@@ -75,22 +118,40 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/kafka/server.test.ts',
   },
   {
+    file: 'src/broker/kafka/coordinator/consumer/assignors.ts',
+    code: 'const exists = Number(place.slice(topicId.length + 1)) < (partitions.get(topicId) ?? 0)',
+    change: '+ 1 is dropped after topicId.length',
+    noticedBy: 'test/broker/kafka/assignors.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/coordinator/consumer/standing.ts',
+    code: 'for (const place of owned) if (places.has(place)) return true',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/kafka/mixed-groups.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/coordinator/coordinator.ts',
+    code: 'if (sound.length === 0) return errors',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/kafka/groups.test.ts',
+  },
+  {
     file: 'src/broker/kafka/handlers/fetch.ts',
     code: 'if (bytes >= request.minBytes || failed || left <= 0 || waiting.length === 0) return response',
     change: '<= becomes < after left',
     noticedBy: 'test/broker/kafka/dispatch.test.ts',
   },
   {
-    file: 'src/broker/kafka/handlers/produce.ts',
-    code: 'acks === 0 ? undefined : request.timeoutMs,',
-    change: '=== becomes !== after acks',
-    noticedBy: 'test/broker/kafka/records.test.ts',
-  },
-  {
     file: 'src/broker/members/outsider.ts',
     code: 'if (metadata?.leader !== 0) this.#silent = undefined',
     change: '!== becomes === after metadata?.leader',
     noticedBy: 'test/broker/members/outsider.test.ts',
+  },
+  {
+    file: 'src/broker/metadata/image.ts',
+    code: 'if (!moving.some(([p]) => p === partition)) moving.push([partition, replicas])',
+    change: '=== becomes !== after p',
+    noticedBy: 'test/broker/metadata/image.test.ts',
   },
   {
     file: 'src/broker/metadata/image.ts',
@@ -105,6 +166,18 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/partition/batch-index.test.ts',
   },
   {
+    file: 'src/broker/partition/compact-log.ts',
+    code: 'await each(log, order.index + 1, log.applied, async entry => {',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/compact-log.test.ts',
+  },
+  {
+    file: 'src/broker/partition/partition.ts',
+    code: '} else if (!leads && this.#leadingTerm !== 0) this.#stopLeading()',
+    change: '!== becomes === after this.#leadingTerm',
+    noticedBy: 'test/broker/partition/partition.test.ts',
+  },
+  {
     file: 'src/broker/partition/topics.ts',
     code: "await disk.syncDir('wal')",
     change: 'nobody awaits it',
@@ -112,8 +185,20 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/partition/topics.ts',
+    code: 'await this.#io.disk.rename(`wal/${folder}`, aside)',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
     code: 'await this.#putDeletedTwinAside(folder)',
     change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
+    code: 'if (isUnreadable(error)) return {file: path, at: error.at, why: UNREADABLE}',
+    change: 'the guard is taken out',
     noticedBy: 'test/broker/partition/topics.test.ts',
   },
   {
@@ -136,6 +221,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/peers/peers.ts',
+    code: 'if (message.from !== from || message.to !== this.#config.node)',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/peers/peers.test.ts',
+  },
+  {
+    file: 'src/broker/peers/peers.ts',
     code: 'if (this.#config.peers.some(p => p.node === node)) continue',
     change: '=== becomes !== after p.node',
     noticedBy: 'test/broker/peers/peers.test.ts',
@@ -147,10 +238,40 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/peers/peers.test.ts',
   },
   {
+    file: 'src/raft/elections.ts',
+    code: 'const answer = newMessage(m.type === MsgPreVote ? MsgPreVoteResp : MsgVoteResp, m.from, core.term)',
+    change: '=== becomes !== after m.type',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/elections.ts',
+    code: 'if (m.type !== MsgVote && m.type !== MsgPreVote) return false',
+    change: 'the guard is taken out',
+    noticedBy: 'test/raft/core.test.ts',
+  },
+  {
     file: 'src/raft/inflights.ts',
     code: 'return this.#count >= this.#max || (this.#maxBytes > 0 && this.#bytes >= this.#maxBytes)',
     change: '>= becomes > after this.#bytes',
     noticedBy: 'test/raft/progress.test.ts',
+  },
+  {
+    file: 'src/raft/inflights.ts',
+    code: 'return this.#count >= this.#max || (this.#maxBytes > 0 && this.#bytes >= this.#maxBytes)',
+    change: '>= becomes > after this.#count',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/leader.ts',
+    code: 'else if (from.match + 1 >= core.log.firstIndex) {',
+    change: '>= becomes > after from.match + 1',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/leader.ts',
+    code: 'else if (from.match + 1 >= core.log.firstIndex) {',
+    change: '+ 1 is dropped after from.match',
+    noticedBy: 'test/raft/conformance.test.ts',
   },
   {
     file: 'src/raft/leader.ts',
@@ -165,10 +286,34 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/raft/log.test.ts',
   },
   {
+    file: 'src/raft/log.ts',
+    code: 'if (this.matches(index, term)) continue',
+    change: 'the guard is taken out',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/log.ts',
+    code: 'this.append(news === 0 ? entries : entries.slice(news))',
+    change: '=== becomes !== after news',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/progress.ts',
+    code: 'if (index <= this.match) return false',
+    change: 'the guard is taken out',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
     file: 'src/raft/progress.ts',
     code: 'if (rejected <= this.match) return false',
     change: '<= becomes < after rejected',
     noticedBy: 'test/raft/progress.test.ts',
+  },
+  {
+    file: 'src/raft/progress.ts',
+    code: 'if (this.next - 1 !== rejected) return false',
+    change: 'the guard is taken out',
+    noticedBy: 'test/raft/conformance.test.ts',
   },
   {
     file: 'src/raft/raw-node.ts',
@@ -177,10 +322,40 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/raft/pending.test.ts',
   },
   {
+    file: 'src/raft/raw-node.ts',
+    code: 'switchTo(core, membershipOf(core, options.storage.initialState().confState, core.log.lastIndex))',
+    change: 'it comes after the next statement',
+    noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/replication.ts',
+    code: "if (core.role !== 'leader' || !member || node === core.id) return",
+    change: '!== becomes === after core.role',
+    noticedBy: 'test/raft/core.test.ts',
+  },
+  {
     file: 'src/raft/step.ts',
     code: 'if ((options.checkQuorum || options.preVote) && (m.type === MsgHeartbeat || m.type === MsgApp))',
     change: '=== becomes !== after m.type',
     noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/tracker.ts',
+    code: 'if (config.outgoing.length === 0) return config.voters',
+    change: '=== becomes !== after config.outgoing.length',
+    noticedBy: 'test/raft/conf-change.test.ts',
+  },
+  {
+    file: 'src/wal/batch-scan.ts',
+    code: "if (scannedMark.found === 'short') scannedMark = scan(await reader.view(at, MARK_BYTES_MAX), 0)",
+    change: '=== becomes !== after scannedMark.found',
+    noticedBy: 'test/wal/sidecars.test.ts',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'for (let next = at + 1; next < high && next <= this.#index.last; next++) {',
+    change: '+ 1 is dropped after at',
+    noticedBy: 'test/wal/recovery.test.ts',
   },
   {
     file: 'src/wal/group-log.ts',
@@ -189,16 +364,34 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/wal/snapshots.test.ts',
   },
   {
+    file: 'src/wal/group-log.ts',
+    code: 'if (full || place.segment !== first.segment || place.at < end || place.at - end > 4096) break',
+    change: '< becomes <= after place.at',
+    noticedBy: 'test/wal/recovery.test.ts',
+  },
+  {
+    file: 'src/wal/groups-file.ts',
+    code: "if (!last) return refuse(at, 'a line that lists no group, with others after it')",
+    change: 'the guard is taken out',
+    noticedBy: 'test/wal/groups-file.test.ts',
+  },
+  {
     file: 'src/wal/groups-file.ts',
     code: 'if (isUnreadable(error)) return refuse(error.at, UNREADABLE)',
     change: 'the guard is taken out',
     noticedBy: 'test/wal/groups-file.test.ts',
   },
   {
-    file: 'src/wal/reserve.ts',
-    code: 'if (this.#bytes === 0) return false',
-    change: '=== becomes !== after this.#bytes',
-    noticedBy: 'test/wal/reserve.test.ts',
+    file: 'src/wal/recovery.ts',
+    code: 'const zero = names.find(n => n.number === 0)',
+    change: '=== becomes !== after n.number',
+    noticedBy: 'test/wal/recovery.test.ts',
+  },
+  {
+    file: 'src/wal/segment-checks.ts',
+    code: 'if (bytes > this.#left) return false',
+    change: 'the guard is taken out',
+    noticedBy: 'test/wal/sidecars.test.ts',
   },
   {
     file: 'src/wal/segment-files.ts',
@@ -211,5 +404,11 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: 'const alone = waiting.unit.snapshot !== undefined || this.#queue[0].unit.snapshot !== undefined',
     change: '!== becomes === after this.#queue[0].unit.snapshot',
     noticedBy: 'test/wal/writer.test.ts',
+  },
+  {
+    file: 'src/wal/writer.ts',
+    code: 'const atOnce = turns.running === 0 || this.#whenClosed || this.#ownSnapshots.length > 0',
+    change: '=== becomes !== after turns.running',
+    noticedBy: 'test/wal/reserve.test.ts',
   },
 ]
