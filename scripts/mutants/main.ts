@@ -8,8 +8,8 @@
 //   --again       survivors of earlier runs are tried once more
 //   --real N      the first so many of the caught ones are verified on real processes, too (0)
 //   --suites A,B  by these suites alone: all of them take seven minutes for each mutant that they miss
-// The last line is the sum: `N passed, N failed`. A mutant has failed that survives and is not in decided.ts, or that
-// the suites pass and that is not in unseen.ts.
+// The last line is the sum: `N passed, N failed`. A mutant has failed that survives and is in neither harmless.ts nor
+// noticed.ts, or that the suites pass and that is not in unseen.ts.
 import {createHash} from 'node:crypto'
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'

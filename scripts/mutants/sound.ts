@@ -76,8 +76,8 @@ export class SoundRuns {
   }
 
   /**
-   * For a mutant that has survived the runs `tried`: each other scene in which it decides otherwise, and new seeds of the
-   * scenarios with faults, until it has had `seedsMax` of those. What only one scenario reaches gets its chances so.
+   * For a mutant that has survived the runs `tried`: each other scene in which it decides otherwise, and new seeds of
+   * the scenarios with faults, until it has had `seedsMax` of those. Some spots are reached by one scenario only.
    */
   further(number: number, tried: readonly Run[], seedsMax: number): Run[] {
     const scenes = new Map<string | undefined, Run>()

@@ -262,7 +262,7 @@ export class Faults {
     this.#count(what)
     const {machine} = life
     this.#later(fault.afterMs, what, machine, () => {
-      if (machine.life !== life) return
+      if (machine.life !== life || this.#healed) return
       if (fault.do === 'hit-as') {
         if (fault.how === 'isolate') this.#isolate(machine, fault.forMs)
         else this.#pause(machine, fault.forMs)

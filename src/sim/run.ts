@@ -6,6 +6,7 @@ import {readNode} from '../inspect/node.ts'
 import {type EvidenceSet, emptyEvidence, type Operation} from '../judge/evidence.ts'
 import {lostValues} from '../judge/tables.ts'
 import {type SeenTransactions, tornTransactions} from '../judge/transactions.ts'
+import {scenarioNamed} from './aimed-scenarios.ts'
 import {type Play, wrongAtRest} from './at-rest.ts'
 import {BadCopies} from './bad-copies.ts'
 import {Clients} from './clients.ts'
@@ -82,7 +83,6 @@ class Run {
   readonly #evidence: EvidenceSet = emptyEvidence()
   readonly #renewed: RenewedTopics
   readonly #scenes: readonly Play[] | undefined
-  /** Neither parts nor settings of the broker were replaced. */
   readonly #isAsShipped: boolean
   /** By topic that is written in transactions: waits until its reader has come to the end. */
   readonly #followed = new Map<string, () => Promise<void>>()
@@ -91,7 +91,7 @@ class Run {
   constructor(options: RunOptions) {
     this.#schedule = options.schedule
     this.#scenes = options.scenes
-    this.#isAsShipped = !options.parts && !options.settings
+    this.#isAsShipped = isAsShipped(options)
     const {core, nodes, spares, seed, segmentBytes, settings, snapshotEntries, tornSectors} = options.schedule
     const parts = partsOf(options)
     this.#cluster = new SimCluster({
@@ -450,6 +450,13 @@ class Run {
 /** The parts of the broker, with what the schedule says of its logs. */
 function partsOf({parts = defaultBrokerParts, schedule: {readAtStart}}: RunOptions): BrokerParts {
   return readAtStart === undefined ? parts : {...parts, wal: {...parts.wal, readAtStart: () => readAtStart}}
+}
+
+/** No part of the broker is replaced, and no setting differs from those of the scenario. */
+function isAsShipped({parts, schedule, settings}: RunOptions): boolean {
+  const scenario = scenarioNamed(schedule.scenario)
+  const [own, usual] = [schedule, scenario].map(of => JSON.stringify([of?.settings, of?.core]))
+  return !parts && !settings && own === usual
 }
 
 function allEqual(figures: string): boolean {

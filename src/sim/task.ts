@@ -55,8 +55,8 @@ export async function runTask(task: Task, onTrace: (line: string) => void, pulse
     schedule,
     parts: partsOf(plant, control),
     settings: control?.settings,
-    // When logs contradict each other, nodes may send messages without end. A mutant counts as caught then, so its limit
-    // is far above what the busiest sound runs need.
+    // When logs contradict each other, nodes may send messages without end. A mutant counts as caught then, so its
+    // limit is far above what the busiest sound runs need.
     eventsMax: task.mutant !== undefined ? 40_000 + 30 * schedule.forMs : plant && 20_000 + 12 * schedule.forMs,
     stopAt: v => !caught || caught.includes(v.check),
     scenes: task.scene === undefined ? undefined : [playNamed(task.scene)],

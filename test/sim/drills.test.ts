@@ -24,6 +24,16 @@ describe('drills', () => {
     for (const {name} of DRILLS) expect(reached.get(`at rest: ${name}`), name).toBe(1)
   })
 
+  it('sim: a schedule with settings of its own meets no drill', async () => {
+    for (let seed = 1; seed <= 4; seed++) {
+      const {reached, violations} = await runSchedule({
+        schedule: {...scheduleOf(3), seed, settings: {'replica.lag.time.max.ms': 50_000}},
+      })
+      expect(violations).toEqual([])
+      expect(DRILLS.filter(({name}) => reached.has(`at rest: ${name}`))).toEqual([])
+    }
+  })
+
   it('sim: a broker that reads its newest entries from the disk is seen', async () => {
     const parts = {...defaultBrokerParts, group: {...defaultBrokerParts.group, tailBytesMax: () => 1}}
     expect(await wrongIn(CHEAP_WRITES, {}, parts)).toEqual([expect.stringMatching(/^L8 reads of n\d for the newest/)])

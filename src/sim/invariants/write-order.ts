@@ -21,26 +21,19 @@ interface Segment {
 }
 
 export function outOfOrder(life: Life, doing: Doing<unknown>): string | undefined {
-  const {disk} = life.machine
   // After a failed sync, no later one makes those bytes durable.
-  if (disk.untrue) return undefined
-  const {call, data, path} = doing
-  if (call === 'rename') return overlaps(life, doing) ?? stillOpen(life, path)
-  const segment = call === 'read' || call === 'sync' ? undefined : segmentAt(path)
-  if (!segment) return overlaps(life, doing)
-  switch (call) {
-    case 'create':
-      return overlaps(life, doing) ?? beforeCreate(disk, segment)
-    case 'append':
-      return (
-        overlaps(life, doing) ??
-        (disk.file(path)?.length ? beforeBatch(disk, segment) : beforeHead(disk, segment, data))
-      )
-    case 'truncate':
-      return overlaps(life, doing) ?? beforeCut(life, segment, doing.bytes)
-    default:
-      return call === 'remove' ? beforeRemove(disk, segment) : undefined
-  }
+  if (life.machine.disk.untrue) return undefined
+  return overlaps(life, doing) ?? (CHANGES.has(doing.call) ? tooEarly(life, doing) : undefined)
+}
+
+function tooEarly(life: Life, {bytes, call, data, path}: Doing<unknown>): string | undefined {
+  if (call === 'rename') return stillOpen(life, path)
+  const {disk} = life.machine
+  const segment = segmentAt(path)
+  if (!segment) return undefined
+  if (call === 'create') return beforeCreate(disk, segment)
+  if (call === 'append') return disk.file(path)?.length ? beforeBatch(disk, segment) : beforeHead(disk, segment, data)
+  return call === 'truncate' ? beforeCut(life, segment, bytes) : beforeRemove(disk, segment)
 }
 
 function segmentAt(path: string): Segment | undefined {
