@@ -596,6 +596,13 @@ describe('consumer groups', () => {
     expect(await committed()).toBe(42)
   })
 
+  it('offsets of topics that the node knows are answered also while the metadata has no quorum', async () => {
+    backend.metadata.caughtUp = () => Promise.resolve(false)
+    expect(await committed()).toBe(-1)
+    expect(await commit(42)).toBe(0)
+    expect(await committed()).toBe(42)
+  })
+
   it('groups are listed and described by nobody who may not coordinate any more, or does not know them yet', async () => {
     await stable([joining()])
     for (let p = 0; p < 3; p++) backend.replica(OFFSETS, p).readable = () => Promise.resolve(false)

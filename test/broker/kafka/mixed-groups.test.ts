@@ -121,6 +121,25 @@ describe('groups with members of both protocols', () => {
     expect([await young.beat(), young.partitions, await old.step()]).toEqual([0, ALL, E.UNKNOWN_MEMBER_ID])
   })
 
+  it('a classic member that joins again with nothing new but a longer session gets that, from the next coordinator too', async () => {
+    const [old, young] = [classic(), new Member(client, 'young')]
+    await settle(young, old)
+    const {errorCode} = await client.ask('JoinGroup', {
+      ...old.who,
+      sessionTimeoutMs: CLASSIC_SESSION_MS + 1_000,
+      rebalanceTimeoutMs: REBALANCE_MS,
+      protocolType: 'consumer',
+      protocols: [{name: 'in-turns', metadata: subscription([])}],
+    })
+    expect(errorCode).toBe(0)
+    await changeCoordinator()
+    expect([await old.step(), await young.beat()]).toEqual([0, 0])
+    await backend.clock.advance(CLASSIC_SESSION_MS + 999)
+    expect((await described()).members).toHaveLength(2)
+    await backend.clock.advance(1)
+    expect((await described()).members).toHaveLength(1)
+  })
+
   for (const call of ['join', 'sync'] as const)
     it(`a classic member that only sends heartbeats where it has to ${call} is out after its rebalance timeout`, async () => {
       const [old, young] = [classic(), new Member(client, 'young')]

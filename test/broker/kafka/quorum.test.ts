@@ -70,6 +70,24 @@ it('DescribeQuorum: another broker passes the question on to the leader, and giv
   expect(leader.ended).toBeDefined()
 })
 
+it('DescribeQuorum: the answer of the leader may come byte by byte', async () => {
+  const backend = new FakeBackend()
+  backend.controller = 2
+  const client = new KafkaClient(backend)
+  const asked = client.begin('DescribeQuorum', {
+    topics: [{topicName: '__cluster_metadata', partitions: [{partitionIndex: 0}]}],
+  })
+  await client.settled()
+  const [leader] = backend.net.dialled
+  leader.opened()
+  const there = new FakeBackend()
+  there.quorum = {leader: 2, epoch: 9, highWatermark: 60, voters: [], observers: []}
+  const {bytes} = await new KafkaClient(there).raw(leader.answers()[0])
+  for (const byte of bytes ?? []) leader.send(Uint8Array.of(byte))
+  await client.settled()
+  expect(asked.answer?.topics[0].partitions[0]).toMatchObject({errorCode: 0, leaderId: 2, leaderEpoch: 9})
+})
+
 it('DescribeQuorum: a request that was passed on is not passed on again, and nobody waits for ever', async () => {
   const backend = new FakeBackend()
   backend.controller = 2

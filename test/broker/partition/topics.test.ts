@@ -371,6 +371,21 @@ describe('topics', () => {
     expect(exits).toEqual([74])
   })
 
+  it('topics: one that was deleted while this node was away is put aside when a full disk has room again', async () => {
+    const disk = await lived()
+    const {clock, exits, image, topics} = await topicsOn(disk)
+    disk.meet = ({call, path}) => {
+      if (call === 'rename') throw failure('ENOSPC', path)
+    }
+    image.deleted.add('orders'.repeat(4))
+    topics.reconcile()
+    await settled(clock)
+    expect(disk.files.has(ID)).toBe(true)
+    disk.meet = () => undefined
+    for (let i = 0; i < 3; i++) await settled(clock, 200)
+    expect([disk.files.has(ID), exits]).toEqual([false, []])
+  })
+
   /** Two topics whose names differ in case alone, on a disk that ignores case. */
   const twins = {orders: 'a1'.repeat(16), Orders: 'b2'.repeat(16)}
   const make = ({image, topics}: Awaited<ReturnType<typeof topicsOn>>, topic: keyof typeof twins) => {

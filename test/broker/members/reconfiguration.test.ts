@@ -1,0 +1,31 @@
+import {expect, it} from 'vitest'
+import type {Group} from '../../../src/broker/group/group.ts'
+import {Reconfiguration} from '../../../src/broker/members/reconfiguration.ts'
+import {MetadataImage} from '../../../src/broker/metadata/image.ts'
+import {NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
+import {FakeClock} from '../../helpers/fake-clock.ts'
+
+it('reconfiguration: a leader that is to go hands over once a term; finding nobody to take over does not count', () => {
+  const image = new MetadataImage([1, 2, 3])
+  image.apply({id: 'a', do: 'create-topic', topic: 'orders', topicId: 'i', replicas: [[2, 3]], configs: {}})
+  const answering = new Set<number>()
+  const done: string[] = []
+  const group = {
+    name: 'orders/0',
+    raft: {role: 'leader', leader: 1, term: 4, commit: 0, progress: new Map()},
+    configuration: {...NO_CONF_STATE, voters: [1, 2]},
+    change: () => done.push('changes the members'),
+    handOverTo: (node: number) => answering.has(node) && done.push(`hands over to ${node}`) > 0,
+  } as unknown as Group
+  const reconfiguration = new Reconfiguration(
+    new FakeClock(),
+    image,
+    () => [group],
+    () => Promise.resolve(),
+  )
+  reconfiguration.checkAll()
+  answering.add(2)
+  reconfiguration.checkAll()
+  reconfiguration.checkAll()
+  expect(done).toEqual(['changes the members', 'hands over to 2', 'changes the members'])
+})

@@ -1,0 +1,31 @@
+import {expect, it} from 'vitest'
+import type {Group} from '../../../src/broker/group/group.ts'
+import {AppliedState} from '../../../src/broker/partition/applied.ts'
+import {Trimming} from '../../../src/broker/partition/trimming.ts'
+import {type Entry, EntryType, NO_CONF_STATE, type Snapshot} from '../../../src/formats/eraftpb.ts'
+import {encodeLogStart} from '../../../src/formats/log-start.ts'
+import {CONTEXT_BATCH, CONTEXT_LOG_START} from '../../../src/formats/metadata-command.ts'
+import {encodeBatch} from '../../../src/formats/record-batch.ts'
+
+const NOTHING = new Uint8Array(0)
+
+it('trimming: a snapshot is written when the last record is deleted, and none for a log that holds no record', async () => {
+  const applied = new AppliedState('orders', 0)
+  const snapshots: number[] = []
+  const group = {
+    applied: 0,
+    appliedTerm: 1,
+    raft: {status: () => ({confState: NO_CONF_STATE})},
+    log: {compact: async ({metadata}: Snapshot) => snapshots.push(metadata.index) > 0},
+  }
+  const trimming = new Trimming(applied, () => group as unknown as Group)
+  const commit = (context: Uint8Array, data: Uint8Array): Promise<void> => {
+    applied.apply({type: EntryType.Normal, term: 1, index: ++group.applied, context, data} as Entry)
+    return trimming.trim()
+  }
+  await commit(NOTHING, NOTHING)
+  await commit(CONTEXT_BATCH, encodeBatch({records: [{timestamp: 0}]}))
+  await commit(CONTEXT_LOG_START, encodeLogStart(1))
+  await commit(NOTHING, NOTHING)
+  expect(snapshots).toEqual([3])
+})
