@@ -2,6 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
 import {emptyMessage} from '../../src/raft/messages.ts'
 import {MessageType} from '../../src/raft/types.ts'
+import {Cores} from '../helpers/raft-cores.ts'
 import {type Member, RaftNetwork} from '../helpers/raft-network.ts'
 
 const bytes = (text: string): Uint8Array => utf8(text)
@@ -422,5 +423,31 @@ describe('a hostile network', () => {
       }
     expect(net.member(2).node.commit).toBe(1)
     expect(net.member(1).node.role).toBe('leader')
+  })
+})
+
+describe('what is stable, and what is compacted', () => {
+  it('the stable index is that of the last entry that is synced here', () => {
+    const {leader} = syncedByTwoAlone(1)
+    expect([leader.node.lastIndex, leader.node.stableIndex]).toEqual([2, 1])
+    leader.sync()
+    expect(leader.node.stableIndex).toBe(2)
+  })
+
+  it('a member with a full window whose next entries are compacted gets a snapshot, and no append before it', () => {
+    const cores = new Cores([1, 2, 3], {maxInflightMessages: 1})
+    const leader = cores.elect(1)
+    cores.down.add(3)
+    for (const text of ['a', 'b', 'c']) {
+      leader.propose(text)
+      cores.settle()
+    }
+    leader.compact(leader.raft.commit)
+    cores.down.delete(3)
+    cores.delivered.length = 0
+    cores.tick(1)
+    const types = cores.delivered.filter(m => m.to === 3).map(m => m.type)
+    expect(types.slice(0, 2)).toEqual([MessageType.MsgHeartbeat, MessageType.MsgSnap])
+    expect(cores.node(3).raft.commit).toBe(leader.raft.commit)
   })
 })

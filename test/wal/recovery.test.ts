@@ -30,6 +30,17 @@ async function written(segmentBytesMax = 1 << 20): Promise<{
   return {lab, acknowledged, all}
 }
 
+/** A log with entry 1 whose process died in its first rotation, just before it wrote to segment `number`. */
+async function diedInRotation(number: number): Promise<LogLab> {
+  const lab = new LogLab(undefined, {segmentBytesMax: 600})
+  const log = await lab.open()
+  await log.append(unit([entry(1)], {term: 1, vote: 1, commit: 0}))
+  lab.disk.meet = ({call, path}) => (call === 'append' && path === segment(number) ? new Promise(() => {}) : undefined)
+  void log.append(unit([entry(2)]))
+  await drained()
+  return lab.on(lab.disk.crash())
+}
+
 describe('recovery', () => {
   it('hardening 34: a log cut at any byte keeps every batch before the cut, and says what was cut', async () => {
     const {lab, acknowledged, all} = await written()
@@ -213,6 +224,23 @@ describe('recovery', () => {
     }
   })
 
+  it.each([
+    ['head', 1],
+    ['seal', 0],
+  ])('a rotation of whose %s no byte was written is completed; nothing is said to be cut, or kept aside', async (_, number) => {
+    const lab = await diedInRotation(number)
+    expect((await lab.open()).report).toMatchObject({lastIndex: 1, cuts: []})
+    expect([...lab.disk.files.keys()].sort()).toEqual([segment(0), segment(1)])
+  })
+
+  it('a head that a start writes anew names only synced bytes: the segment before it is synced first', async () => {
+    const lab = await diedInRotation(1)
+    await lab.open()
+    const calls = lab.disk.calls.map(({call, path}) => `${call} ${path}`)
+    expect(calls).toContain(`append ${segment(1)}`)
+    expect(calls.slice(0, calls.indexOf(`append ${segment(1)}`))).toContain(`sync ${segment(0)}`)
+  })
+
   it('a birth that was interrupted at any call is begun anew or goes on', async () => {
     for (let n = 1; ; n++) {
       const lab = new LogLab()
@@ -357,6 +385,12 @@ describe('reads', () => {
       expect(read).toEqual(cached)
       expect(read.length).toBeGreaterThan(0)
     }
+  })
+
+  it('what is in memory is given to the core at once', async () => {
+    const log = await new LogLab().open()
+    await log.append(unit(entries(1, 5), {term: 1, vote: 1, commit: 0}))
+    expect(log.entries(2, 5, 1 << 20, {why: 'apply', low: 2, high: 5})).toEqual(entries(2, 4))
   })
 
   it('what is not in memory is pending; each of those that wait is told, and finds its own entries', async () => {

@@ -58,6 +58,19 @@ describe('the reserve', () => {
     await expect(reserve.refill()).rejects.toMatchObject({code: 'ENOSPC'})
   })
 
+  it.each(['give', 'refill'] as const)('%s settles only after its sync, and fails when that does', async what => {
+    const disk = new MemoryDisk()
+    const reserve = await filled(disk)
+    await reserve.give()
+    let fail = (_error: Error): void => {}
+    disk.meet = ({call}) => (call === 'sync' ? new Promise((_, reject) => (fail = reject)) : undefined)
+    const doing = reserve[what]()
+    expect(await Promise.race([doing, drained().then(() => 'waits')])).toBe('waits')
+    fail(failure('EIO', RESERVE_FILE))
+    await expect(doing).rejects.toMatchObject({code: 'EIO'})
+    expect(reserve.whole).toBe(false)
+  })
+
   it('is given piece by piece, until the work has room or nothing is left', async () => {
     const disk = new MemoryDisk()
     disk.room = RESERVE_BYTES
@@ -99,6 +112,16 @@ describe('a full disk that still votes', () => {
     const again = await lab.on(lab.disk.copy()).open()
     expect(again.report).toMatchObject({term: 5, vote: 2, commit: 1, lastIndex: 4})
     expect(await contents(again)).toEqual([entry(1), ...entries(2, 4, 1, 3000)])
+  })
+
+  it('a vote in a term that is stored already is synced before it is answered', async () => {
+    const {ask, lab, told} = await full()
+    ask(0, 5)
+    await drained()
+    ask(2, 5)
+    await drained()
+    expect(told).toEqual(['vote for 0 in 5', 'vote for 2 in 5'])
+    expect((await lab.on(lab.disk.copy()).open()).report).toMatchObject({term: 5, vote: 2})
   })
 
   it('what waited does not bring an older term or vote back', async () => {
@@ -206,6 +229,24 @@ describe('a full disk that still votes', () => {
     await drained()
     expect(told).toBe(1)
     expect((await lab.on(lab.disk.copy()).open()).report).toMatchObject({term: 2, vote: 3, lastIndex: 1})
+  })
+
+  it('… the vote waits for as long as the sync of the directory takes', async () => {
+    const lab = new LogLab(undefined, {segmentBytesMax: 600})
+    lab.options = {...lab.options, reserve: await filled(lab.disk)}
+    const log = await lab.open()
+    await log.append(unit([entry(1)], STATE))
+    lab.disk.room = 100
+    let synced = (): void => {}
+    lab.disk.meet = ({call}) => (call === 'syncDir' ? new Promise(resolve => (synced = resolve)) : undefined)
+    const before = lab.disk.bytes(segment(0)).length
+    let told = 0
+    void log.append(unit([], {term: 2, vote: 3, commit: 0}), () => told++)
+    await drained()
+    expect([told, lab.disk.bytes(segment(0)).length]).toEqual([0, before])
+    synced()
+    await drained()
+    expect(told).toBe(1)
   })
 
   it('a rotation that found room for its head takes its seal from the reserve', async () => {

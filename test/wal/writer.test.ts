@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {scanWalRecord, WalKind} from '../../src/formats/wal-record.ts'
+import {COMMIT_PROFILES, CommitTurns} from '../../src/wal/commit-turns.ts'
 import {TailBudget} from '../../src/wal/tail-cache.ts'
 import {drained, failure} from '../helpers/memory-disk.ts'
 import {contents, entries, entry, LogLab, segment, unit} from './log-lab.ts'
@@ -313,6 +314,30 @@ describe('a disk that fails', () => {
     expect(lab.full.at(-1)).toBe(false)
     expect(lab.failures).toEqual([])
     expect((await lab.on(lab.disk.copy()).open()).lastIndex()).toBe(2)
+  })
+
+  it('a seal that finds no room is tried every 200 ms, and leaves its turn at the disk to other logs meanwhile', async () => {
+    const turns = new CommitTurns(COMMIT_PROFILES.low)
+    const lab = new LogLab(undefined, {segmentBytesMax: 600, turns})
+    const log = await lab.open()
+    await log.append(unit([entry(1)], STATE))
+    let tries = 0
+    lab.disk.meet = ({call, path}) => {
+      if (call === 'append' && path === segment(0) && ++tries < 3) throw failure('ENOSPC', path)
+    }
+    const waiting = log.append(unit([entry(2)]))
+    for (const [ms, expected] of [
+      [0, 1],
+      [199, 1],
+      [1, 2],
+    ]) {
+      lab.clock.advance(ms)
+      await drained()
+      expect({tries, running: turns.running}).toEqual({tries: expected, running: 0})
+    }
+    lab.clock.advance(200)
+    await waiting
+    expect(log.syncedIndex).toBe(2)
   })
 
   it('hardening 36: a clean stop of a full node does not wait for room, and a full disk starts', async () => {

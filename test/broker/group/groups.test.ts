@@ -1,10 +1,22 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
+import type {Group} from '../../../src/broker/group/group.ts'
+import {HEARTBEAT_TICKS} from '../../../src/broker/peers/heartbeat.ts'
+import {ConfChangeTransition, ConfChangeType, type ConfChangeV2, NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
 import {MessageType} from '../../../src/raft/types.ts'
 import {MemoryDisk} from '../../helpers/memory-disk.ts'
 import {OneGroup, quiet} from '../../helpers/one-group.ts'
 
-const {MsgAppResp, MsgHeartbeat, MsgHeartbeatResp, MsgTimeoutNow, MsgVote, MsgVoteResp} = MessageType
+const {MsgApp, MsgAppResp, MsgHeartbeat, MsgHeartbeatResp, MsgPreVote, MsgSnap, MsgTimeoutNow, MsgVote, MsgVoteResp} =
+  MessageType
+
+/** Node 1, which leads; node 2 has its first entry. */
+async function leader(): Promise<{node: OneGroup; group: Group}> {
+  const node = await OneGroup.open(new MemoryDisk(), 1)
+  await node.lead()
+  node.sent.length = 0
+  return {node, group: node.group as Group}
+}
 
 describe('groups: handing over what is led here', () => {
   it('settles for everybody who asked for it as soon as another leads', async () => {
@@ -207,5 +219,114 @@ describe('groups: what watchers are told', () => {
     const [last, now] = told(node)
     expect(now.synced).toBe(now.commit === undefined ? undefined : now.commit + 1)
     expect(last).toEqual(now)
+  })
+})
+
+describe('groups: while the members change', () => {
+  const adding = (
+    type: ConfChangeType,
+    nodeId: number,
+    transition: ConfChangeTransition = ConfChangeTransition.Auto,
+  ): ConfChangeV2 => ({
+    transition,
+    changes: [{type, nodeId}],
+    context: new Uint8Array(0),
+  })
+
+  it.each([
+    ['has a learner', adding(ConfChangeType.AddLearnerNode, 4), {learners: [4]}],
+    ['is joint', adding(ConfChangeType.AddNode, 4, ConfChangeTransition.JointExplicit), {votersOutgoing: [1, 2, 3]}],
+  ])('a group whose configuration %s does not fall asleep', async (_, change, configuration) => {
+    const {node, group} = await leader()
+    group.change(change)
+    await quiet()
+    await node.hear(MsgAppResp, {from: 2, index: 2})
+    expect(group.state()).toMatchObject({commit: 2, applied: 2, lastIndex: 2, ...configuration})
+    expect(group.quiescentIndex).toBeUndefined()
+  })
+
+  it('a change that is asked for while another is on its way adds nothing to the log', async () => {
+    const {group} = await leader()
+    group.change(adding(ConfChangeType.AddLearnerNode, 4))
+    expect(group.raft.lastIndex).toBe(2)
+    group.change(adding(ConfChangeType.AddLearnerNode, 5))
+    expect(group.raft.lastIndex).toBe(2)
+  })
+
+  it('a learner whose only voter has died forgets that leader, and plans no campaign', async () => {
+    const node = await OneGroup.open(new MemoryDisk(), 1)
+    const confState = {...NO_CONF_STATE, voters: [2], learners: [1]}
+    const snapshot = {data: new Uint8Array(0), metadata: {index: 9, term: 3, confState}}
+    await node.hear(MsgSnap, {from: 2, term: 3, snapshot})
+    expect([node.group?.voters, node.group?.leader]).toEqual([[2], 2])
+    const {timers} = node.clock
+    node.groups.nodeDied(2)
+    await quiet()
+    expect([node.group?.leader, node.clock.timers]).toEqual([0, timers])
+  })
+})
+
+describe('groups: sleep and ticks', () => {
+  it('a sleeping leader sleeps on when a heartbeat is answered, and wakes when a member campaigns', async () => {
+    const {node, group} = await leader()
+    group.fallAsleep(new Set([2, 3]))
+    await node.hear(MsgHeartbeatResp, {from: 2})
+    expect(group.asleep).toBe(true)
+    await node.hear(MsgPreVote, {from: 3, term: group.term + 1})
+    expect([group.role, group.asleep]).toEqual(['leader', false])
+  })
+
+  it.each([
+    0, 4,
+  ])('a follower that wakes after %d silent ticks waits for all the rest of its election timeout', async silent => {
+    const node = await OneGroup.open(new MemoryDisk(), 1)
+    const group = node.group as Group
+    await node.hear(MsgHeartbeat, {from: 2, term: 3})
+    group.raft.pinElectionTimeout(20)
+    group.fallAsleep(new Set())
+    group.wake(silent)
+    let ticks = silent
+    for (; group.role === 'follower' && ticks < 100; ticks++) group.tick(false)
+    expect(ticks).toBe(20)
+  })
+
+  it('a leader that is elected again sends its heartbeats in the same ticks as the others of its node', async () => {
+    const {node, group} = await leader()
+    group.tick(false)
+    await node.hear(MsgAppResp, {from: 2, term: 9})
+    await node.lead()
+    const beaten: number[] = []
+    for (let tick = 0; tick <= 2 * HEARTBEAT_TICKS; tick++) {
+      node.sent.length = 0
+      group.tick(tick % HEARTBEAT_TICKS === 0)
+      await quiet()
+      if (node.sentOf(MsgHeartbeat).length > 0) beaten.push(tick)
+    }
+    expect(beaten).toEqual([0, HEARTBEAT_TICKS, 2 * HEARTBEAT_TICKS])
+  })
+})
+
+describe('groups: one that is closed', () => {
+  it('neither sends nor writes what still waited for its turn', async () => {
+    const {node, group} = await leader()
+    group.propose(utf8('a'), new Uint8Array(0))
+    await node.groups.close(group.name)
+    await quiet()
+    expect([node.sent, group.log.lastIndex()]).toEqual([[], 1])
+  })
+
+  it('does not answer for entries whose sync ends afterwards', async () => {
+    const disk = new MemoryDisk()
+    const node = await OneGroup.open(disk, 1)
+    const held: Array<() => void> = []
+    disk.meet = ({call}) => (call === 'sync' ? new Promise<void>(resolve => held.push(resolve)) : undefined)
+    const entry = {type: 0, term: 3, index: 1, data: utf8('a'), context: new Uint8Array(0)} as const
+    await node.hear(MsgApp, {from: 2, term: 3, entries: [entry]})
+    const closed = node.groups.close('orders/0')
+    disk.meet = () => {}
+    for (const end of held) end()
+    await closed
+    await quiet()
+    expect([held.length, node.group?.log.syncedIndex, node.sent]).toEqual([1, 1, []])
   })
 })

@@ -222,6 +222,13 @@ test('quiescence: the leader is silent, its followers wake after a missed beat w
   expect(net.group(2).ticked).toBe(BEAT_TICKS)
 })
 
+test('quiescence: a group that is awake is not woken again, so its silence is counted once', () => {
+  const net = asleep()
+  net.node(2).wake(net.group(2), 3)
+  net.node(2).wake(net.group(2), 1)
+  expect([net.asleep, net.group(2).ticked]).toEqual([[1, 3], 3])
+})
+
 test('quiescence: a follower dies, the leader wakes, sees its quorum and sleeps without it; it wakes when the follower is back', () => {
   const net = asleep()
   const old = net.node(3)
