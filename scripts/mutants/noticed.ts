@@ -29,6 +29,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/group/group.ts',
+    code: 'if (learners.length > 0 || votersOutgoing.length > 0) return undefined',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
     code: 'if (this.#caughtUp.term !== term) atMs.clear()',
     change: '!== becomes === after this.#caughtUp.term',
     noticedBy: 'test/broker/group/groups.test.ts',
@@ -41,14 +47,44 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/group/group.ts',
+    code: 'if (this.#closed || !this.raft.mayChange) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
     code: "if (this.#closed || this.raft.role !== 'leader') return false",
     change: '!== becomes === after this.raft.role',
     noticedBy: 'test/broker/group/groups.test.ts',
   },
   {
     file: 'src/broker/group/group.ts',
+    code: 'if (this.#closed) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
     code: 'if (this.#lease.isTransferring(raft.term)) return undefined',
     change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'if (this.#led.term !== raft.term) this.#led = {term: raft.term, ticks: 0}',
+    change: '!== becomes === after this.#led.term',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'if (this.#mayCampaign) for (let i = 0; i < ticks; i++) this.raft.tick()',
+    change: '< becomes <= after i',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/group.ts',
+    code: 'if (this.leading) return type !== MessageType.MsgHeartbeatResp',
+    change: '!== becomes === after type',
     noticedBy: 'test/broker/group/groups.test.ts',
   },
   {
@@ -61,6 +97,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/broker/group/group.ts',
     code: "return this.raft.role === 'leader' && (await this.readable()) && this.leading",
     change: '=== becomes !== after this.raft.role',
+    noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/groups.ts',
+    code: 'if (!others.includes(this.#node)) continue',
+    change: 'the guard is taken out',
     noticedBy: 'test/broker/group/groups.test.ts',
   },
   {
@@ -83,6 +125,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/group/quiescence.ts',
+    code: 'if (!group.asleep) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/quiescence.test.ts',
+  },
+  {
+    file: 'src/broker/group/quiescence.ts',
     code: 'if (group?.asleep && group.leader === from) this.wake(group)',
     change: '=== becomes !== after group.leader',
     noticedBy: 'test/broker/group/quiescence.test.ts',
@@ -98,6 +146,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: "const withinMs = this.#withinMs() * (this.#raft.role === 'leader' ? LEADER_PATIENCE : 1)",
     change: '=== becomes !== after this.#raft.role',
     noticedBy: 'test/broker/group/read-barrier.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/accepted-batch.ts',
+    code: "compression === 'none' && !policy.timestamps && !policy.keyed && (policy.compression ?? 'none') === 'none'",
+    change: "=== becomes !== after (policy.compression ?? 'none')",
+    noticedBy: 'test/broker/kafka/configs.test.ts',
   },
   {
     file: 'src/broker/kafka/client.ts',
@@ -124,6 +178,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/kafka/assignors.test.ts',
   },
   {
+    file: 'src/broker/kafka/coordinator/consumer/decisions.ts',
+    code: 'was && now ? was.sessionTimeoutMs === now.sessionTimeoutMs && sameProtocols(was, now) : was === now',
+    change: '=== becomes !== after was.sessionTimeoutMs',
+    noticedBy: 'test/broker/kafka/mixed-groups.test.ts',
+  },
+  {
     file: 'src/broker/kafka/coordinator/consumer/standing.ts',
     code: 'for (const place of owned) if (places.has(place)) return true',
     change: 'the guard is taken out',
@@ -136,16 +196,34 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/kafka/groups.test.ts',
   },
   {
+    file: 'src/broker/kafka/forwarding.ts',
+    code: 'if (length < 0 || length > ANSWER_BYTES_MAX) end()',
+    change: '< becomes <= after length',
+    noticedBy: 'test/broker/kafka/quorum.test.ts',
+  },
+  {
     file: 'src/broker/kafka/handlers/fetch.ts',
     code: 'if (bytes >= request.minBytes || failed || left <= 0 || waiting.length === 0) return response',
     change: '<= becomes < after left',
     noticedBy: 'test/broker/kafka/dispatch.test.ts',
   },
   {
+    file: 'src/broker/kafka/handlers/groups.ts',
+    code: "if (!group || typeof group === 'number' || !coordinator.hasForeignOffsets(group)) return true",
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/kafka/groups.test.ts',
+  },
+  {
     file: 'src/broker/members/outsider.ts',
     code: 'if (metadata?.leader !== 0) this.#silent = undefined',
     change: '!== becomes === after metadata?.leader',
     noticedBy: 'test/broker/members/outsider.test.ts',
+  },
+  {
+    file: 'src/broker/members/reconfiguration.ts',
+    code: 'if (!wanted.some(node => group.handOverTo(node))) return false',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/members/reconfiguration.test.ts',
   },
   {
     file: 'src/broker/metadata/image.ts',
@@ -160,6 +238,36 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/members/members.test.ts',
   },
   {
+    file: 'src/broker/metadata/registration.ts',
+    code: 'if (applied?.done === false) await pause(clock, AGAIN_MS)',
+    change: '=== becomes !== after applied?.done',
+    noticedBy: 'test/broker/metadata/registration.test.ts',
+  },
+  {
+    file: 'src/broker/metadata/view.ts',
+    code: 'if (told && (leader === 0 ? told.term >= epoch : told.term > epoch)) {',
+    change: '=== becomes !== after leader',
+    noticedBy: 'test/broker/metadata/view.test.ts',
+  },
+  {
+    file: 'src/broker/metadata/view.ts',
+    code: 'if (told && (leader === 0 ? told.term >= epoch : told.term > epoch)) {',
+    change: '>= becomes > after told.term',
+    noticedBy: 'test/broker/metadata/view.test.ts',
+  },
+  {
+    file: 'src/broker/node.ts',
+    code: 'await this.#control.listen(network, config.controlPath)',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/node.test.ts',
+  },
+  {
+    file: 'src/broker/node.ts',
+    code: 'if (!this.#metadata) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/node.test.ts',
+  },
+  {
     file: 'src/broker/partition/batch-index.ts',
     code: 'if (this.#base[middle] <= offset) low = middle',
     change: '<= becomes < after this.#base[middle]',
@@ -170,6 +278,36 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: 'await each(log, order.index + 1, log.applied, async entry => {',
     change: 'nobody awaits it',
     noticedBy: 'test/broker/partition/compact-log.test.ts',
+  },
+  {
+    file: 'src/broker/partition/compacting.ts',
+    code: '.filter(({shortened}, i) => i === 0 || !shortened)',
+    change: '=== becomes !== after i',
+    noticedBy: 'test/broker/partition/compacting.test.ts',
+  },
+  {
+    file: 'src/broker/partition/compacting.ts',
+    code: 'await this.#host.pause()',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/compacting.test.ts',
+  },
+  {
+    file: 'src/broker/partition/compacting.ts',
+    code: 'if (next - 1 > applied) break',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/partition/compacting.test.ts',
+  },
+  {
+    file: 'src/broker/partition/compacting.ts',
+    code: 'lastIndex: next - 1,',
+    change: '- 1 is dropped after next',
+    noticedBy: 'test/broker/partition/compacting.test.ts',
+  },
+  {
+    file: 'src/broker/partition/partition.ts',
+    code: 'if (!this.serving) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/partition/compacting.test.ts',
   },
   {
     file: 'src/broker/partition/partition.ts',
@@ -197,6 +335,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/partition/topics.ts',
+    code: 'await this.#putInheritedAside()',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
     code: 'if (isUnreadable(error)) return {file: path, at: error.at, why: UNREADABLE}',
     change: 'the guard is taken out',
     noticedBy: 'test/broker/partition/topics.test.ts',
@@ -214,10 +358,22 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/partition/topics.test.ts',
   },
   {
+    file: 'src/broker/partition/trimming.ts',
+    code: 'if (logStartOffset === nextOffset && batches.length > 0)',
+    change: '> becomes >= after batches.length',
+    noticedBy: 'test/broker/partition/trimming.test.ts',
+  },
+  {
     file: 'src/broker/peers/heartbeat.ts',
     code: 'if (!isCount(beat.n) || !isCount(beat.e)) return undefined',
     change: 'the guard is taken out',
     noticedBy: 'test/broker/peers/heartbeat.test.ts',
+  },
+  {
+    file: 'src/broker/peers/leaders.ts',
+    code: 'for (const [group, {node: leader}] of this.#leads) if (leader === node) this.#leads.delete(group)',
+    change: '=== becomes !== after leader',
+    noticedBy: 'test/broker/peers/leaders.test.ts',
   },
   {
     file: 'src/broker/peers/peers.ts',
@@ -323,6 +479,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/raft/raw-node.ts',
+    code: 'return unstable.snapshot ? 0 : unstable.offset - 1',
+    change: '- 1 is dropped after unstable.offset',
+    noticedBy: 'test/raft/core.test.ts',
+  },
+  {
+    file: 'src/raft/raw-node.ts',
     code: 'switchTo(core, membershipOf(core, options.storage.initialState().confState, core.log.lastIndex))',
     change: 'it comes after the next statement',
     noticedBy: 'test/raft/conformance.test.ts',
@@ -331,6 +493,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/raft/replication.ts',
     code: "if (core.role !== 'leader' || !member || node === core.id) return",
     change: '!== becomes === after core.role',
+    noticedBy: 'test/raft/core.test.ts',
+  },
+  {
+    file: 'src/raft/replication.ts',
+    code: 'if (previousTerm === undefined) return sendSnapshot(core, to)',
+    change: 'the guard is taken out',
     noticedBy: 'test/raft/core.test.ts',
   },
   {
@@ -350,6 +518,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: "if (scannedMark.found === 'short') scannedMark = scan(await reader.view(at, MARK_BYTES_MAX), 0)",
     change: '=== becomes !== after scannedMark.found',
     noticedBy: 'test/wal/sidecars.test.ts',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'await predecessor.file.sync()',
+    change: 'the sync is left out',
+    noticedBy: 'test/wal/recovery.test.ts',
   },
   {
     file: 'src/wal/group-log.ts',
@@ -388,16 +562,52 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/wal/recovery.test.ts',
   },
   {
+    file: 'src/wal/recovery.ts',
+    code: 'if (bytes > 0) cuts.push({file: segment.path, at: segment.size, bytes, why: `torn ${what}: ${segment.unsound}`})',
+    change: '> becomes >= after bytes',
+    noticedBy: 'test/wal/recovery.test.ts',
+  },
+  {
+    file: 'src/wal/reserve.ts',
+    code: 'await this.#file.sync()',
+    change: 'nobody awaits it',
+    noticedBy: 'test/wal/reserve.test.ts',
+  },
+  {
     file: 'src/wal/segment-checks.ts',
     code: 'if (bytes > this.#left) return false',
     change: 'the guard is taken out',
     noticedBy: 'test/wal/sidecars.test.ts',
   },
   {
+    file: 'src/wal/segment-checks.ts',
+    code: 'if (this.#running) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/wal/segment-checks.test.ts',
+  },
+  {
     file: 'src/wal/segment-files.ts',
     code: 'await reserve.refill()',
     change: 'nobody awaits it',
     noticedBy: 'test/wal/reserve.test.ts',
+  },
+  {
+    file: 'src/wal/segment-files.ts',
+    code: 'await this.#durable(() => options.disk.syncDir(options.dir), options.dir)',
+    change: 'nobody awaits it',
+    noticedBy: 'test/wal/reserve.test.ts',
+  },
+  {
+    file: 'src/wal/writer.ts',
+    code: 'await pause(clock, FULL_RETRY_MS)',
+    change: 'it comes after the next statement',
+    noticedBy: 'test/wal/writer.test.ts',
+  },
+  {
+    file: 'src/wal/writer.ts',
+    code: 'await pause(clock, FULL_RETRY_MS)',
+    change: 'nobody awaits it',
+    noticedBy: 'test/wal/writer.test.ts',
   },
   {
     file: 'src/wal/writer.ts',
@@ -409,6 +619,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/wal/writer.ts',
     code: 'const atOnce = turns.running === 0 || this.#whenClosed || this.#ownSnapshots.length > 0',
     change: '=== becomes !== after turns.running',
+    noticedBy: 'test/wal/reserve.test.ts',
+  },
+  {
+    file: 'src/wal/writer.ts',
+    code: 'if (ahead.term !== synced.term || ahead.vote !== synced.vote) {',
+    change: '!== becomes === after ahead.vote',
     noticedBy: 'test/wal/reserve.test.ts',
   },
 ]
