@@ -27,6 +27,8 @@ import {Types} from './types.ts'
 import {UNSEEN} from './unseen.ts'
 
 const ROOMS = ['src/raft', 'src/wal', 'src/broker']
+/** Most mutants are done at once. The workers go on with those behind one that takes long. */
+const AHEAD_A_WORKER = 20
 
 const {values} = parseArgs({
   options: {
@@ -95,10 +97,10 @@ await bundle(root, 'scripts/mutants/worker.ts', program, changed)
 const trials = new Trials(program, workers)
 const types = new Types(root, [...files.keys()])
 const judged: Judged[] = []
-/** As many as there are workers are tried at once; they are told in their order. */
+/** Those that are being tried; they are told in their order. None is begun that may not be wanted. */
 const ahead: Array<{mutant: Mutant; outcome: Promise<Outcome>}> = []
 for (let next = 0; judged.length < wanted && (next < all.length || ahead.length > 0); ) {
-  while (ahead.length < workers && next < all.length) {
+  while (ahead.length < Math.min(AHEAD_A_WORKER * workers, wanted - judged.length) && next < all.length) {
     const mutant = all[next++]
     ahead.push({mutant, outcome: outcomeOf(mutant)})
   }
