@@ -148,6 +148,12 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
     harmless: 'a node asks its own coordinator over a socket, and gets the same answer',
   },
   {
+    file: 'src/broker/metadata/topic-changes.ts',
+    code: 'if (replicas.join() === was.join()) return {error: 0}',
+    change: 'the guard is taken out',
+    harmless: 'a reassignment to the same replicas is committed, and ends at once',
+  },
+  {
     file: 'src/broker/node.ts',
     code: 'this.#groups.standBack()',
     change: 'it comes after the next statement',
@@ -160,6 +166,12 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
     harmless: 'both only set timers',
   },
   {
+    file: 'src/broker/partition/compacting.ts',
+    code: 'if (next - 1 > applied) break',
+    change: '- 1 is dropped after next',
+    harmless: 'a segment is compacted when the first entry of the next one is applied, too',
+  },
+  {
     file: 'src/broker/partition/partition.ts',
     code: 'const ready = this.#fetches.filter(f => all || f.offset < (f.committed ? lastStableOffset : highWatermark))',
     change: '< becomes <= after f.offset',
@@ -170,6 +182,12 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
     code: 'this.#repeat(',
     change: 'it comes after the next statement',
     harmless: 'both only set timers',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
+    code: 'await disk.syncDir(dir)',
+    change: 'it comes after the next statement',
+    harmless: 'both folders are synced before a log is created, in either order',
   },
   {
     file: 'src/broker/partition/topics.ts',
@@ -205,6 +223,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
     file: 'src/broker/peers/snapshot-link.ts',
     code: 'this.#timer?.cancel()',
     change: 'it comes after the next statement',
+    nths: [0, 1],
     harmless: 'the timer and the connection do not know of one another',
   },
   {
@@ -243,6 +262,12 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
     change: 'it comes after the next statement',
     harmless:
       'each removal is still durable before the next; the last segment that goes may come back, and is removed again',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'await predecessor.file.sync()',
+    change: 'nobody awaits it',
+    harmless: 'the writer had synced that segment before the rotation began, and it is synced again before its seal',
   },
   {
     file: 'src/wal/group-log.ts',

@@ -61,6 +61,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/broker/group/group.ts',
     code: 'if (this.#closed) return',
     change: 'the guard is taken out',
+    nths: [1, 3],
     noticedBy: 'test/broker/group/groups.test.ts',
   },
   {
@@ -77,12 +78,6 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/group/group.ts',
-    code: 'if (this.#mayCampaign) for (let i = 0; i < ticks; i++) this.raft.tick()',
-    change: '< becomes <= after i',
-    noticedBy: 'test/broker/group/groups.test.ts',
-  },
-  {
-    file: 'src/broker/group/group.ts',
     code: 'if (this.leading) return type !== MessageType.MsgHeartbeatResp',
     change: '!== becomes === after type',
     noticedBy: 'test/broker/group/groups.test.ts',
@@ -92,12 +87,6 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: 'if (until !== undefined && message.type === MessageType.MsgAppResp && !message.reject)',
     change: '=== becomes !== after message.type',
     noticedBy: 'test/broker/group/rebuild.test.ts',
-  },
-  {
-    file: 'src/broker/group/group.ts',
-    code: "return this.raft.role === 'leader' && (await this.readable()) && this.leading",
-    change: '=== becomes !== after this.raft.role',
-    noticedBy: 'test/broker/group/groups.test.ts',
   },
   {
     file: 'src/broker/group/groups.ts',
@@ -184,6 +173,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/kafka/mixed-groups.test.ts',
   },
   {
+    file: 'src/broker/kafka/coordinator/consumer/group.ts',
+    code: 'this.#alive(id)',
+    change: 'it comes after the next statement',
+    noticedBy: 'test/broker/kafka/consumer-groups.test.ts',
+  },
+  {
     file: 'src/broker/kafka/coordinator/consumer/standing.ts',
     code: 'for (const place of owned) if (places.has(place)) return true',
     change: 'the guard is taken out',
@@ -214,6 +209,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/kafka/groups.test.ts',
   },
   {
+    file: 'src/broker/kafka/transactions/markers.ts',
+    code: 'await Promise.all(own.map(place => keep(place, errors?.get(place) ?? missing)))',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/kafka/markers.test.ts',
+  },
+  {
     file: 'src/broker/members/outsider.ts',
     code: 'if (metadata?.leader !== 0) this.#silent = undefined',
     change: '!== becomes === after metadata?.leader',
@@ -222,6 +223,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   {
     file: 'src/broker/members/reconfiguration.ts',
     code: 'if (!wanted.some(node => group.handOverTo(node))) return false',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/members/reconfiguration.test.ts',
+  },
+  {
+    file: 'src/broker/members/reconfiguration.ts',
+    code: 'if (this.#stopped || !this.#step(group) || this.#waiting) return',
     change: 'the guard is taken out',
     noticedBy: 'test/broker/members/reconfiguration.test.ts',
   },
@@ -242,6 +249,13 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: 'if (applied?.done === false) await pause(clock, AGAIN_MS)',
     change: '=== becomes !== after applied?.done',
     noticedBy: 'test/broker/metadata/registration.test.ts',
+  },
+  {
+    file: 'src/broker/metadata/topic-changes.ts',
+    code: 'await this.#view.caughtUp()',
+    change: 'nobody awaits it',
+    nths: [1],
+    noticedBy: 'test/broker/metadata/topic-changes.test.ts',
   },
   {
     file: 'src/broker/metadata/view.ts',
@@ -298,15 +312,10 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/partition/compacting.test.ts',
   },
   {
-    file: 'src/broker/partition/compacting.ts',
-    code: 'lastIndex: next - 1,',
-    change: '- 1 is dropped after next',
-    noticedBy: 'test/broker/partition/compacting.test.ts',
-  },
-  {
     file: 'src/broker/partition/partition.ts',
     code: 'if (!this.serving) return',
     change: 'the guard is taken out',
+    nths: [1],
     noticedBy: 'test/broker/partition/compacting.test.ts',
   },
   {
@@ -341,6 +350,18 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/partition/topics.ts',
+    code: 'if (!folders.some(other => other !== folder && topicInFolder(other) === name)) await this.#groups.forget(name)',
+    change: '!== becomes === after other',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
+    code: 'if (!folders.some(other => other !== folder && topicInFolder(other) === name)) await this.#groups.forget(name)',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/partition/topics.test.ts',
+  },
+  {
+    file: 'src/broker/partition/topics.ts',
     code: 'if (isUnreadable(error)) return {file: path, at: error.at, why: UNREADABLE}',
     change: 'the guard is taken out',
     noticedBy: 'test/broker/partition/topics.test.ts',
@@ -370,12 +391,6 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/peers/heartbeat.test.ts',
   },
   {
-    file: 'src/broker/peers/leaders.ts',
-    code: 'for (const [group, {node: leader}] of this.#leads) if (leader === node) this.#leads.delete(group)',
-    change: '=== becomes !== after leader',
-    noticedBy: 'test/broker/peers/leaders.test.ts',
-  },
-  {
     file: 'src/broker/peers/peers.ts',
     code: 'if (message.from !== from || message.to !== this.#config.node)',
     change: 'the guard is taken out',
@@ -385,12 +400,6 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/broker/peers/peers.ts',
     code: 'if (this.#config.peers.some(p => p.node === node)) continue',
     change: '=== becomes !== after p.node',
-    noticedBy: 'test/broker/peers/peers.test.ts',
-  },
-  {
-    file: 'src/broker/peers/peers.ts',
-    code: 'if (this.#incarnations.get(node) === incarnation) return',
-    change: '=== becomes !== after this.#incarnations.get(node)',
     noticedBy: 'test/broker/peers/peers.test.ts',
   },
   {
@@ -431,9 +440,15 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/raft/leader.ts',
-    code: "if (core.role === 'leader' && core.heartbeatElapsed >= options.heartbeatTicks) {",
-    change: '>= becomes > after core.heartbeatElapsed',
+    code: 'from.becomeProbe()',
+    change: 'it comes after the next statement',
     noticedBy: 'test/raft/conformance.test.ts',
+  },
+  {
+    file: 'src/raft/leader.ts',
+    code: "if (!from.maybeUpdate(m.index) && !(from.match === m.index && from.state === 'probe')) return",
+    change: 'the guard is taken out',
+    noticedBy: 'test/raft/core.test.ts',
   },
   {
     file: 'src/raft/log.ts',
@@ -491,20 +506,21 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/raft/replication.ts',
-    code: "if (core.role !== 'leader' || !member || node === core.id) return",
-    change: '!== becomes === after core.role',
+    code: 'if (previousTerm === undefined) return sendSnapshot(core, to)',
+    change: 'the guard is taken out',
     noticedBy: 'test/raft/core.test.ts',
   },
   {
     file: 'src/raft/replication.ts',
-    code: 'if (previousTerm === undefined) return sendSnapshot(core, to)',
-    change: 'the guard is taken out',
+    code: "member.forget(0, state === 'probe' ? next : match + 1)",
+    change: '+ 1 is dropped after match',
     noticedBy: 'test/raft/core.test.ts',
   },
   {
     file: 'src/raft/step.ts',
     code: 'if ((options.checkQuorum || options.preVote) && (m.type === MsgHeartbeat || m.type === MsgApp))',
     change: '=== becomes !== after m.type',
+    nths: [0, 1],
     noticedBy: 'test/raft/conformance.test.ts',
   },
   {
@@ -527,8 +543,8 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/wal/group-log.ts',
-    code: 'for (let next = at + 1; next < high && next <= this.#index.last; next++) {',
-    change: '+ 1 is dropped after at',
+    code: 'if (cached) return cached',
+    change: 'the guard is taken out',
     noticedBy: 'test/wal/recovery.test.ts',
   },
   {
@@ -571,7 +587,14 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/wal/reserve.ts',
     code: 'await this.#file.sync()',
     change: 'nobody awaits it',
+    nths: [0, 1],
     noticedBy: 'test/wal/reserve.test.ts',
+  },
+  {
+    file: 'src/wal/segment-checks.ts',
+    code: 'await check(() => pause(this.#clock, PAUSE_MS))',
+    change: 'nobody awaits it',
+    noticedBy: 'test/wal/segment-checks.test.ts',
   },
   {
     file: 'src/wal/segment-checks.ts',
@@ -593,9 +616,21 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/wal/segment-files.ts',
+    code: 'await this.#durable(() => next.file.sync(), next.path)',
+    change: 'it comes after the next statement',
+    noticedBy: 'test/wal/writer.test.ts',
+  },
+  {
+    file: 'src/wal/segment-files.ts',
     code: 'await this.#durable(() => options.disk.syncDir(options.dir), options.dir)',
     change: 'nobody awaits it',
     noticedBy: 'test/wal/reserve.test.ts',
+  },
+  {
+    file: 'src/wal/tail-cache.ts',
+    code: 'while (before - this.#bytes < wanted && this.#entries.length - this.#head > keep) {',
+    change: '> becomes >= after s.#entries.length - this.#head',
+    noticedBy: 'test/wal/tail-cache.test.ts',
   },
   {
     file: 'src/wal/writer.ts',

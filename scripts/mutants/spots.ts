@@ -22,10 +22,15 @@ export interface Mutant {
 }
 
 /** A mutant in a list. It is known again by its line of code, wherever in the file that is now. */
-export type Named = Pick<Mutant, 'file' | 'code' | 'change'>
+export interface Named extends Pick<Mutant, 'file' | 'code' | 'change'> {
+  /** Which ones are meant, from 0, where its file has several with the same code and change; absent: the first. */
+  nths?: readonly number[]
+}
 
-export function listedIn<N extends Named>(list: readonly N[], {change, code, file}: Named): N | undefined {
-  return list.find(one => one.file === file && one.code === code && one.change === change)
+export function listedIn<N extends Named>(list: readonly N[], {change, code, file, nth}: Mutant): N | undefined {
+  return list.find(
+    one => one.file === file && one.code === code && one.change === change && (one.nths ?? [0]).includes(nth),
+  )
 }
 
 /** The characters `from` … `to - 1`. */

@@ -29,6 +29,7 @@ export const UNSEEN: readonly Unseen[] = [
     file: 'src/wal/group-log.ts',
     code: 'if (crc === undefined || crc === segment.crc32) return undefined',
     change: '=== becomes !== after crc',
+    nths: [0, 1],
     why: 'only a node with more than 64 MiB of sealed segments checks them after its start, and no suite writes so much',
   },
   {

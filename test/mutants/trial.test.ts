@@ -94,7 +94,7 @@ describe('mutants on trial', () => {
 
   it('lists: each line names a mutant that there is', () => {
     const isGone = (one: Named): boolean =>
-      !listedIn(mutantsOf(one.file, readFileSync(join(root, one.file), 'utf8')), one)
+      !mutantsOf(one.file, readFileSync(join(root, one.file), 'utf8')).some(mutant => listedIn([one], mutant))
     expect([...DECIDED, ...UNSEEN].filter(isGone)).toEqual([])
   })
 
@@ -115,5 +115,8 @@ describe('mutants on trial', () => {
     const moved: Mutant = {...first, line: 99}
     expect(listedIn(list, moved)).toBe(list[0])
     expect(listedIn(list, {...first, change: 'another'})).toBeUndefined()
+    // The same line may do harm at another place of its file.
+    expect(listedIn(list, {...first, nth: 1})).toBeUndefined()
+    expect(listedIn([{...list[0], nths: [1]}], {...first, nth: 1})).toBeDefined()
   })
 })

@@ -102,13 +102,17 @@ describe('groups with the consumer protocol', () => {
     expect(await a.beat()).toBe(E.UNKNOWN_MEMBER_ID)
   })
 
-  it('who does not give up its partitions within the rebalance timeout is out', async () => {
+  it.each([
+    ['its coordinator', false],
+    ['the next coordinator', true],
+  ])('who does not give up its partitions within the rebalance timeout is put out by %s', async (_, isChanged) => {
     const [a, b] = [new Member(client, 'a'), new Member(client, 'b')]
     await settle(a)
     await b.beat()
     const {owned} = a
     await a.beat()
     a.owned = owned
+    if (isChanged) await changeCoordinator()
     for (let ms = 0; ms < REBALANCE_MS; ms += 1_000) {
       expect([await a.beat({topicPartitions: null}), await b.beat()]).toEqual([0, 0])
       await backend.clock.advance(1_000)

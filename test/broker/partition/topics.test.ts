@@ -386,6 +386,21 @@ describe('topics', () => {
     expect([disk.files.has(ID), exits]).toEqual([false, []])
   })
 
+  it('topics: one that was deleted while this node was away keeps its folder as long as groups.log lists it', async () => {
+    const disk = await lived()
+    const {clock, exits, image, topics} = await topicsOn(disk)
+    disk.meet = ({call, path}) => {
+      if (call === 'append' && path === 'groups.log') throw failure('ENOSPC', path)
+    }
+    image.deleted.add('orders'.repeat(4))
+    topics.reconcile()
+    await settled(clock)
+    expect(disk.files.has(ID)).toBe(true)
+    disk.meet = () => undefined
+    for (let i = 0; i < 3; i++) await settled(clock, 200)
+    expect([disk.files.has(ID), exits]).toEqual([false, []])
+  })
+
   /** Two topics whose names differ in case alone, on a disk that ignores case. */
   const twins = {orders: 'a1'.repeat(16), Orders: 'b2'.repeat(16)}
   const make = ({image, topics}: Awaited<ReturnType<typeof topicsOn>>, topic: keyof typeof twins) => {
