@@ -20,7 +20,7 @@ const FIRST_SEED: Readonly<Record<string, number>> = {
   W08: 8,
   W21: 50,
   W22: 7,
-  W23: 11,
+  W23: 57,
   W24: 2,
 }
 
@@ -35,6 +35,10 @@ describe('planted bugs and controls', () => {
   it('sim: a creation that is committed while the nodes are asked for their topics accuses nobody', async () => {
     const done = await runTask({number: 1, seed: 13, control: 'one-append-at-a-time', forMs: 8_000}, () => {})
     expect(done.violations).toEqual([])
+  }, 60_000)
+
+  it('sim: a late answer about entries that a later leader has replaced by fewer accuses nobody', async () => {
+    expect((await runTask({number: 1, seed: 253}, () => {})).violations).toEqual([])
   }, 60_000)
 
   for (const plant of PLANTS)

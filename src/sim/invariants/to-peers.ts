@@ -89,13 +89,14 @@ export class ToPeers {
         'S1',
         `n${machine.id} acknowledges in ${group} in term ${m.term}; the synced HardState is of term ${hardState.term}`,
       )
+    // A later leader may have replaced these entries, also by fewer, in the batch that was to hold them. That is as if
+    // they had been stored, and this message had been slow.
+    if (hardState.term !== m.term) return
     if (synced.last < m.index)
       this.#known.fail(
         'S1',
         `n${machine.id} acknowledges entry ${m.index} of ${group}; synced is the log up to ${synced.last}`,
       )
-    // In a later term, other entries may rightly stand there.
-    if (hardState.term !== m.term) return
     const [ours, theirs] = [synced.term(m.index), this.#ledLog(m.to, group, m.term)?.term(m.index)]
     if (ours !== undefined && theirs !== undefined && ours !== theirs)
       this.#known.fail(
