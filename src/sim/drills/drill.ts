@@ -51,17 +51,15 @@ export class Ground {
   readonly cluster: SimCluster
   readonly asker: Asker
   readonly nodes: Nodes
-  readonly visited: Visited
   readonly topic: string
   readonly group: GroupName
   readonly log: Log
-  /** The end of the path of its folder. */
+  /** The folder of its log, on each node. */
   readonly folder: string
 
   constructor(cluster: SimCluster, asker: Asker, visited: Visited) {
     this.cluster = cluster
     this.asker = asker
-    this.visited = visited
     this.nodes = visited.nodes
     this.topic = visited.topic
     this.group = groupName(visited.topic, 0)
@@ -82,7 +80,7 @@ export class Ground {
     return this.cluster.machine(node).life?.look?.group(group)
   }
 
-  on(node: NodeId, group = this.group): Group {
+  replica(node: NodeId, group = this.group): Group {
     const found = this.find(node, group)
     if (!found) throw new Wrong(`n${node} has not opened ${group}`)
     return found
@@ -93,7 +91,7 @@ export class Ground {
     const leads = (): NodeId | undefined => this.asker.nodes.find(node => this.find(node, group)?.serving)
     await this.until(`${group} is served`, () => leads() !== undefined, BACK_MS)
     const leader = leads() as NodeId
-    return {leader, followers: this.on(leader, group).voters.filter(node => node !== leader)}
+    return {leader, followers: this.replica(leader, group).voters.filter(node => node !== leader)}
   }
 
   async until(what: string, fact: () => boolean, withinMs: number): Promise<void> {
@@ -122,7 +120,7 @@ export class Ground {
     const {leader, followers} = await this.roles()
     const isBack = (node: NodeId): boolean =>
       !nodes.includes(node) ||
-      (this.find(node)?.leader === leader && this.find(node)?.applied === this.on(leader).applied)
+      (this.find(node)?.leader === leader && this.find(node)?.applied === this.replica(leader).applied)
     await this.until(`${nodes.map(node => `n${node}`)} caught up`, () => followers.every(isBack), BACK_MS)
   }
 

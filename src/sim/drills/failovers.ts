@@ -17,10 +17,10 @@ export const DEAD_LEADER: Drill = {
     await on.write(leader)
     await on.pause(CONNECTED_MS)
     await on.asleep([leader, ...followers])
-    const {term} = on.on(leader)
+    const {term} = on.replica(leader)
     const meter = await on.measure(async soFar => {
       await on.nodes.kill(leader)
-      const next = (): NodeId | undefined => followers.find(node => on.on(node).role === 'leader')
+      const next = (): NodeId | undefined => followers.find(node => on.replica(node).role === 'leader')
       await on.until(`another one leads ${on.group}`, () => next() !== undefined, ELECTION_MS - 20)
       await on.pause(2)
       if (!soFar.sent(on.group, MsgApp)[0]?.entries.length)
@@ -31,7 +31,7 @@ export const DEAD_LEADER: Drill = {
       await on.asleep(followers)
       await on.start(leader)
     })
-    on.asker.same('the term after one death and a restart', [on.on(leader).term], [term + 1])
+    on.asker.same('the term after one death and a restart', [on.replica(leader).term], [term + 1])
     for (const group of [1, 2].map(partition => groupName(on.topic, partition)))
       on.atMost(
         `campaigns in ${group}, whose leader lives`,
@@ -56,29 +56,33 @@ export const SILENT_LEADER: Drill = {
     const {leader, followers} = await on.roles()
     await on.write(leader, 8)
     await on.asleep([leader, ...followers])
-    const shared = on.on(leader).raft.lastIndex
+    const shared = on.replica(leader).raft.lastIndex
     const cutMs = on.nowMs
     setCut(on, leader, true)
     await on.write(leader, 3, {acks: 1})
-    const isConfirmed = on.on(leader).readable()
-    await on.until('a sleeping follower takes over', () => followers.some(node => on.on(node).leading), TIMED_OUT_MS)
+    const isConfirmed = on.replica(leader).readable()
+    await on.until(
+      'a sleeping follower takes over',
+      () => followers.some(node => on.replica(node).leading),
+      TIMED_OUT_MS,
+    )
     // The last heartbeat may have left 40 ms before the cut.
     if (on.nowMs - cutMs < ELECTION_MS - 50) throw new Wrong(`a new leader after ${on.nowMs - cutMs} ms of silence`)
-    await on.until(`n${leader} steps down`, () => on.on(leader).role !== 'leader', 3 * ELECTION_MS)
+    await on.until(`n${leader} steps down`, () => on.replica(leader).role !== 'leader', 3 * ELECTION_MS)
     if (await isConfirmed) throw new Wrong(`n${leader} is sure that it leads, without an answer of anybody`)
     // The leader after the next one has to find out where the logs agree.
     const {leader: second} = await on.roles()
     await on.write(second, 4)
     await on.nodes.kill(second)
     await on.start(second)
-    const {term} = on.on((await on.roles()).leader)
+    const {term} = on.replica((await on.roles()).leader)
     const meter = await on.measure(() => {
       setCut(on, leader, false)
       return on.start(leader)
     })
     const again = on.entriesSent(meter, leader).filter(index => index <= shared)
     on.atMost(`entries sent to n${leader} that it had`, again.length, 0)
-    on.asker.same('the term after the former leader is back', [on.on(leader).term], [term])
+    on.asker.same('the term after the former leader is back', [on.replica(leader).term], [term])
   },
 }
 
@@ -112,13 +116,13 @@ async function stopLeader(on: Ground, {behind}: {behind: boolean}): Promise<void
   await on.write(leader)
   await on.asleep([leader, ...followers])
   const {disk, life} = on.cluster.machine(leader)
-  const {term} = on.on(leader)
+  const {term} = on.replica(leader)
   if (behind) on.setSyncs(followers, 20)
   await on.write(leader, 1, {acks: behind ? 1 : -1})
   on.setSyncs(followers)
   const askedMs = on.nowMs
   await on.nodes.stop(leader)
-  if (!followers.some(node => on.on(node).term > term)) throw new Wrong(`n${leader} has ended without a successor`)
+  if (!followers.some(node => on.replica(node).term > term)) throw new Wrong(`n${leader} has ended without a successor`)
   on.atMost(`ms until n${leader} has ended`, Math.round(on.nowMs - askedMs), ELECTION_MS)
   const open = [...(life?.openFiles ?? [])].map(file => file.path)
   on.asker.same(`files that n${leader} has left open`, open, [])

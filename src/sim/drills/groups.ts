@@ -34,7 +34,7 @@ async function beatInVain(on: Ground): Promise<void> {
   const options = {id: 'only', instanceId: null, topics: [topic], assignor: null, byPattern: false}
   const member = new NewConsumer({asker, groupId: GROUP.id, coordinator: connection, topics}, options)
   while (await member.poll()) await on.pause(5)
-  const {raft} = on.on(node, offsets)
+  const {raft} = on.replica(node, offsets)
   const {lastIndex} = raft
   member.subscribe([topic])
   for (let n = 0; n < 3; n++) await member.poll()

@@ -30,7 +30,7 @@ function wrongIn(meter: Meter, machines: readonly Machine[]): string | undefined
   const hasFormer = (group: GroupName): boolean => machines.some(({id, life}) => life?.look?.image.isFormer(group, id))
   const other = meter.messages.find(({group}) => group !== METADATA_GROUP && !hasFormer(group))
   if (other) return `n${other.from} sends messages in ${other.group}, which sleeps`
-  if (meter.emptyWrites > 0) return 'nothing is written to a socket'
+  if (meter.emptyWrites > 0) return 'a socket is given an empty write'
   for (const {id: from, life, name} of machines) {
     const dialled = [...meter.dialled].find(link => link.startsWith(`${name}>`))
     if (dialled) return `a node dials ${dialled}`

@@ -30,7 +30,7 @@ export const SIDECARS: Drill = {
     const [node] = followers
     await on.write(leader, RECORDS, {bytes: 100})
     await on.asleep([leader, ...followers])
-    const segments = on.on(node).log.segments()
+    const segments = on.replica(node).log.segments()
     const sidecars = range(0, segments.length - 1).map(number => `${on.folder}/wal_0_${number}.idx`)
     const {disk} = on.cluster.machine(node)
     const lacking = (): string[] => sidecars.filter(path => disk.file(path)?.unsynced !== false)
@@ -41,7 +41,7 @@ export const SIDECARS: Drill = {
       if (lost !== undefined) disk.drop(sidecars[lost])
       await on.start(node)
       const {first} = segments[lost ?? segments.length - 1]
-      on.asker.same(`the entry after which n${node} goes on`, [on.on(node).log.resumed?.index], [first - 1])
+      on.asker.same(`the entry after which n${node} goes on`, [on.replica(node).log.resumed?.index], [first - 1])
       await on.until(`n${node} has all sidecars`, () => lacking().length === 0, TIDY_MS)
     }
     await readFromDisk(on, [leader, ...followers])
@@ -59,7 +59,7 @@ async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
   const meter = await on.measure(async () => {
     on.asker.same('all records, from the disk', await on.log.read(0, {to}), range(0, RECORDS).join())
   })
-  const segments = on.on(leader).log.segments().length
+  const segments = on.replica(leader).log.segments().length
   on.atMost(`reads for ${segments} segments`, meter.events(leader, 'read', on.folder), segments)
   on.asker.same('one record, from the disk', await on.log.read(1, {to, bytes: 1}), '1')
 }
@@ -67,7 +67,7 @@ async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
 /** A segment goes with its last record. */
 async function deleteSegments(on: Ground, replicas: NodeId[]): Promise<void> {
   const {leader} = await on.roles()
-  const {first} = on.on(leader).log.segments()[3]
+  const {first} = on.replica(leader).log.segments()[3]
   // The first entry has offset 0.
   on.asker.same('a deletion up to the end of a segment', await on.log.deleteBefore(first - 1), `at ${first - 1}`)
   const {disk} = on.cluster.machine(leader)
@@ -103,12 +103,12 @@ export const COMPACTION: Drill = {
       asker.same('the end of a transaction', await producer.end(isCommitted), 0)
     }
     const {leader, followers} = await on.roles(group)
-    const {lastIndex} = on.on(leader, group).raft
+    const {lastIndex} = on.replica(leader, group).raft
     await table.fillSegments()
     for (const node of [leader, ...followers])
       await on.until(
         `n${node} has compacted ${group}`,
-        () => on.on(node, group).log.firstIndex() > lastIndex,
+        () => on.replica(node, group).log.firstIndex() > lastIndex,
         5 * LOOK_MS,
       )
     asker.same('what is left', await table.records(), table.newest())
@@ -183,7 +183,7 @@ export const METADATA_SNAPSHOTS: Drill = {
       const {responses} = await on.asker.ask(CALLS.IncrementalAlterConfigs, {resources}, on.asker.to(leader))
       on.asker.same('a change of the metadata', responses[0].errorCode, 0)
       await on.pause(10)
-      starts.add(on.on(leader, METADATA_GROUP).log.firstIndex())
+      starts.add(on.replica(leader, METADATA_GROUP).log.firstIndex())
     }
     // The first snapshot may have been taken when many entries were applied at once.
     const [, ...own] = starts

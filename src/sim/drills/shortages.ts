@@ -16,12 +16,16 @@ export const FULL_DISK: Drill = {
     await on.asleep([full, ...followers])
     disk.room = 0
     await produce(on, full, 0)
-    await on.until('a follower takes over', () => followers.some(node => on.on(node).serving), ELECTION_MS)
+    await on.until('a follower takes over', () => followers.some(node => on.replica(node).serving), ELECTION_MS)
     const {leader} = await on.roles()
     const [last] = followers.filter(node => node !== leader)
     await on.write(leader)
     await on.nodes.kill(leader)
-    await on.until(`n${last} is elected with the vote of n${full}`, () => on.on(last).role === 'leader', TIMED_OUT_MS)
+    await on.until(
+      `n${last} is elected with the vote of n${full}`,
+      () => on.replica(last).role === 'leader',
+      TIMED_OUT_MS,
+    )
     disk.room = Number.POSITIVE_INFINITY
     await on.start(full, leader)
     await on.until(`n${full} takes writes again`, () => life?.look?.isDiskFull() === false, 500)

@@ -27,7 +27,7 @@ export const CHEAP_WRITES: Drill = {
     await readBehindAWait(on, leader)
     await on.write(leader)
     const {beats} = await on.measure(() => on.pause(WRITER_PAUSES_MS))
-    if (beats.some(({rest}) => rest?.some(([group]) => group === on.on(leader).address)))
+    if (beats.some(({rest}) => rest?.some(([group]) => group === on.replica(leader).address)))
       throw new Wrong(`n${leader} offers to sleep ${WRITER_PAUSES_MS} ms after a write`)
   },
 }
@@ -44,13 +44,13 @@ async function writeInARow(on: Ground, leader: NodeId, followers: readonly NodeI
 
 async function writeAndRead(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
   await on.pause(BETWEEN_MS)
-  const {address, raft} = on.on(leader)
+  const {address, raft} = on.replica(leader)
   const first = raft.lastIndex + 1
   const meter = await on.measure(async () => {
     for (const index of range(first, WRITES)) {
       const begunMs = on.nowMs
       await on.write(leader)
-      const heard = on.on(leader).replicasSeen()
+      const heard = on.replica(leader).replicasSeen()
       // Their answers renew its lease.
       if (!heard?.some(({heardAgoMs = Infinity, node}) => node !== leader && heardAgoMs <= on.nowMs - begunMs))
         throw new Wrong(`n${leader} has not noted that a follower accepted entry ${index}`)
@@ -98,7 +98,7 @@ export const SLOW_FOLLOWERS: Drill = {
     const {leader, followers} = await on.roles()
     await on.write(leader)
     await on.pause(BETWEEN_MS)
-    const {address, raft} = on.on(leader)
+    const {address, raft} = on.replica(leader)
     const sent = range(raft.lastIndex + 1, 3)
     on.setSyncs(followers, 40)
     const meter = await on.measure(async soFar => {
@@ -125,7 +125,7 @@ export const SLOW_FOLLOWERS: Drill = {
 /** Over slow links a lease has ended when its answers arrive. The leader asks its followers then, and answers. */
 async function readWithoutLease(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
   for (const node of followers) on.setLink(node, leader, {delayMs: SLOW_LINK_MS})
-  await on.until(`the lease of n${leader} runs out`, () => !on.on(leader).serving, 2 * ELECTION_MS)
+  await on.until(`the lease of n${leader} runs out`, () => !on.replica(leader).serving, 2 * ELECTION_MS)
   const answer = await on.log.read(0, {to: on.asker.to(leader), bytes: 1})
   for (const node of followers) on.setLink(node, leader)
   on.asker.same('a read without a lease', answer, '0')
@@ -145,7 +145,7 @@ async function catchUp(on: Ground, {newLeader}: {newLeader: boolean}): Promise<v
   const [away, other] = followers
   await on.write(leader, 5)
   await on.asleep([leader, ...followers])
-  const had = on.on(away).raft.lastIndex
+  const had = on.replica(away).raft.lastIndex
   await on.nodes.kill(away)
   await on.write(leader, 3, {bytes: 0.4 * MESSAGE_BYTES_MAX})
   await on.asleep([leader, other])
@@ -157,7 +157,7 @@ async function catchUp(on: Ground, {newLeader}: {newLeader: boolean}): Promise<v
   const meter = await on.measure(async () => {
     on.setLink(present, away, {delayMs: 5})
     await on.nodes.start(away)
-    const isAskedAgain = (): boolean => on.on(present).raft.progress.get(away)?.match === 0
+    const isAskedAgain = (): boolean => on.replica(present).raft.progress.get(away)?.match === 0
     await on.until(`n${present} forgets what the former process of n${away} had`, isAskedAgain, 2 * ELECTION_MS)
     on.setLink(present, away)
     await on.start(away)

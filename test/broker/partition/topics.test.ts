@@ -371,26 +371,14 @@ describe('topics', () => {
     expect(exits).toEqual([74])
   })
 
-  it('topics: one that was deleted while this node was away is put aside when a full disk has room again', async () => {
+  it.each([
+    ['the new name of its folder', 'rename', ''],
+    ['its removal from groups.log', 'append', 'groups.log'],
+  ])('topics: one that was deleted while this node was away is put aside when there is room for %s', async (_, fails, file) => {
     const disk = await lived()
     const {clock, exits, image, topics} = await topicsOn(disk)
     disk.meet = ({call, path}) => {
-      if (call === 'rename') throw failure('ENOSPC', path)
-    }
-    image.deleted.add('orders'.repeat(4))
-    topics.reconcile()
-    await settled(clock)
-    expect(disk.files.has(ID)).toBe(true)
-    disk.meet = () => undefined
-    for (let i = 0; i < 3; i++) await settled(clock, 200)
-    expect([disk.files.has(ID), exits]).toEqual([false, []])
-  })
-
-  it('topics: one that was deleted while this node was away keeps its folder as long as groups.log lists it', async () => {
-    const disk = await lived()
-    const {clock, exits, image, topics} = await topicsOn(disk)
-    disk.meet = ({call, path}) => {
-      if (call === 'append' && path === 'groups.log') throw failure('ENOSPC', path)
+      if (call === fails && path.endsWith(file)) throw failure('ENOSPC', path)
     }
     image.deleted.add('orders'.repeat(4))
     topics.reconcile()
