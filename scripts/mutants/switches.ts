@@ -69,9 +69,9 @@ export function withSwitches(source: string, numbered: ReadonlyArray<{mutant: Mu
       if (guard) {
         const {number} = guard
         functions.push(
-          `function $${number}(is) { $m.reached[${number}] = 1; if (!is) return false; $m.differs[${number}]++; return $m.on !== ${number} }`,
+          `function $${number}(is) { $m.reached[${number}] = 1; if (is) $m.differs[${number}]++; return is }`,
         )
-        return `if ($${number}((${rendered(node.expression)}\n))) ${rendered(node.thenStatement)}`
+        return `if ($m.on !== ${number} && $${number}((${rendered(node.expression)}\n))) ${rendered(node.thenStatement)}`
       }
     }
     return ts.isExpressionStatement(node) ? statement(node) : inside(node)

@@ -97,6 +97,18 @@ async function grow(log, to) {
     expect(switches.differs[numberOf('<= becomes < after to')]).toBe(1)
   })
 
+  it('spots: the condition of a guard that is taken out is not evaluated', () => {
+    const source = 'function take(queue) {\n  if (!queue.pop()) return\n}'
+    const numbered = mutantsOf('src/log.ts', source).map(mutant => ({mutant, number: 1}))
+    const program = `${preamble(1)}\n${withSwitches(source, numbered)}\nreturn [take, $m]`
+    const [take, switches] = new Function('globalThis', program)({}) as [(queue: number[]) => void, Switches]
+    const queue = [1, 2]
+    take(queue)
+    switches.on = 1
+    take(queue)
+    expect(queue).toEqual([1])
+  })
+
   it('spots: a seed decides the order, and nothing is lost', () => {
     const all = mutantsOf('src/log.ts', SOURCE)
     expect(drawn(all, '7')).toEqual(drawn(all, '7'))
