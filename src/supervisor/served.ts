@@ -6,6 +6,8 @@ import type {NodeHandle} from './processes/node-handle.ts'
 import type {Cluster} from './verbs/verb.ts'
 
 const ASKED_EVERY_MS = 100
+/** A node's answer grows with its partitions, so it is asked that much less often for each one that is waited for. */
+const LATER_PER_PARTITION_MS = 2
 
 type Waiting = Pick<Cluster, 'faults' | 'leader' | 'metadataGroup' | 'nodes' | 'spec' | 'until'>
 
@@ -40,8 +42,8 @@ async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<Gro
     }
     return true
   }
-  while (!(await cluster.until(allServed, Math.min(withinMs, ASKED_EVERY_MS))) && given.now() < untilMs) {
-    // The answer is large where there are many partitions.
+  const waitMs = (): number => Math.min(untilMs - given.now(), ASKED_EVERY_MS + LATER_PER_PARTITION_MS * left.length)
+  while (!(await cluster.until(allServed, waitMs())) && given.now() < untilMs) {
     if (!isOutdated()) continue
     reading = await leader()?.ask()
     left = withoutDeleted(left, reading ? [reading] : [])
