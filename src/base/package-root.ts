@@ -30,6 +30,14 @@ export function packageVersion(): string {
   return version
 }
 
+/**
+ * The arguments with which Node.js runs a program of a cluster. V8 gets one helper thread instead of four: a cluster
+ * has as many processes as a small machine has cores, and helpers that compile or collect would keep them waiting.
+ */
+export function programArgs(name: string): string[] {
+  return ['--v8-pool-size=1', programPath(name)]
+}
+
 /** Path of a built program (`node`, `node-planted`, `supervisor`, `suite-host`). */
 export function programPath(name: string): string {
   const launcher = join(packageRoot(), 'dist', `${name}.cjs`)

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import type {Readable} from 'node:stream'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {METADATA_GROUP} from '../base/ids.ts'
-import {packageVersion, programPath} from '../base/package-root.ts'
+import {packageVersion, programArgs} from '../base/package-root.ts'
 import type {InsideAnswers, InsideOrder} from '../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
@@ -45,7 +45,7 @@ export const embedded: Engine = {
   async launch(node, {dir, plant}) {
     const file = join(dir, `node${node.node}.conf`)
     writeFileSync(file, JSON.stringify(node), {mode: 0o600})
-    const args = plant ? [programPath('node-planted'), file, plant] : [programPath('node'), file]
+    const args = plant ? [...programArgs('node-planted'), file, plant] : [...programArgs('node'), file]
     return {command: process.execPath, args, env: ONE_ARENA, guarded: false}
   },
   attend: (node, life) => new ControlSocket(node, life),

@@ -2,7 +2,7 @@ import {closeSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {programPath} from '../base/package-root.ts'
+import {programArgs} from '../base/package-root.ts'
 import type {Asker} from '../contracts/action.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
@@ -241,7 +241,7 @@ async function startSupervisor(
   r.signal?.throwIfAborted()
   makeFolder(order.dir)
   const log = openChildLog(join(order.dir, 'supervisor.log'))
-  const child = execa(process.execPath, [programPath('supervisor'), JSON.stringify(order)], {
+  const child = execa(process.execPath, [...programArgs('supervisor'), JSON.stringify(order)], {
     detached: true,
     cleanup: false,
     stdio: ['ignore', log, log, 'pipe'],

@@ -7,7 +7,7 @@ import {createInterface} from 'node:readline'
 import {execa} from 'execa'
 import {ChronikError, EXIT, environmentError, isDiskFull} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
-import {packageVersion, programPath} from '../base/package-root.ts'
+import {packageVersion, programArgs} from '../base/package-root.ts'
 import {shellWord} from '../base/shell-word.ts'
 import type {EngineName, EngineOptions} from '../contracts/engine.ts'
 import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
@@ -379,7 +379,7 @@ function hostLine(text: string): HostLine | undefined {
 
 /** It ends by itself when nobody holds its standard input: it has a scratch cluster to give back. */
 function startHost(log: ChildLog) {
-  return execa(process.execPath, [`--max-old-space-size=${HEAP_MB}`, programPath('suite-host')], {
+  return execa(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...programArgs('suite-host')], {
     stdio: ['pipe', log, log, 'pipe'],
     env: hostEnv(process.env),
     extendEnv: false,
