@@ -19,13 +19,14 @@ export const COMMIT_PROFILES = {
   ultra: {writesMax: 20_000, bytesMax: 100_000_000, waitMs: 100},
 } satisfies Record<string, CommitProfile>
 
-/** How many batches of one node may be on their way to the disk at the same time. */
-const SYNCS_MAX = 8
-
 /**
- * Decides which log of a node writes next. At most 8 write at the same time; a log that has just written queues up
- * behind those that wait.
+ * How many batches of one node may be on their way to the disk at the same time. A node learns of finished ones once in
+ * each round of its event loop, which is long when it has many groups: with fewer, the disk would wait for the node.
+ * With more, reads would wait longer behind them.
  */
+const SYNCS_MAX = 32
+
+/** Decides which log of a node writes next. A log that has just written queues up behind those that wait. */
 export class CommitTurns {
   readonly profile: CommitProfile
   #running = 0

@@ -142,10 +142,10 @@ describe('group commit', () => {
     expect(log.lastIndex()).toBe(41)
   })
 
-  it('at most 8 syncs of a node are under way; who waits comes in turn', async () => {
+  it('at most 32 syncs of a node are under way; who waits comes in turn', async () => {
     const node = new Node({writesMax: 10, bytesMax: 100_000, waitMs: 0})
     const logs: Array<Awaited<ReturnType<Node['log']>>> = []
-    for (let n = 0; n < 12; n++) logs.push(await node.log(n))
+    for (let n = 0; n < 36; n++) logs.push(await node.log(n))
     node.holds = true
     const synced: number[] = []
     const write = async (n: number, index: number): Promise<void> => {
@@ -153,18 +153,18 @@ describe('group commit', () => {
       void log.append(unit([entry(index)])).then(() => synced.push(n))
       lab.clock.advance(0)
     }
-    for (let n = 0; n < 12; n++) await write(n, 2)
+    for (let n = 0; n < 36; n++) await write(n, 2)
     await drained()
-    expect(node.syncing).toHaveLength(8)
-    expect(node.turns.running).toBe(8)
+    expect(node.syncing).toHaveLength(32)
+    expect(node.turns.running).toBe(32)
     // Those that were first have more to write: it stands behind those that have had no turn.
-    for (let n = 0; n < 8; n++) await write(n, 3)
+    for (let n = 0; n < 32; n++) await write(n, 3)
     const order: string[] = []
-    for (let n = 0; n < 20; n++) order.push(await node.endSync())
-    expect(node.most).toBe(8)
-    const first = order.slice(0, 12).map(path => path.split('/')[2])
-    expect(new Set(first).size).toBe(12)
-    expect(synced).toHaveLength(20)
+    for (let n = 0; n < 68; n++) order.push(await node.endSync())
+    expect(node.most).toBe(32)
+    const first = order.slice(0, 36).map(path => path.split('/')[2])
+    expect(new Set(first).size).toBe(36)
+    expect(synced).toHaveLength(68)
     expect(node.turns.running).toBe(0)
   })
 
