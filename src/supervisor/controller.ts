@@ -236,13 +236,6 @@ export class Controller implements Cluster {
     }, withinMs)
   }
 
-  async firstLeader(withinMs: number): Promise<NodeHandle | undefined> {
-    return this.until(() => {
-      const leader = this.leader(this.metadataGroup)
-      return leader?.node.group(this.metadataGroup)?.serving ? leader.node : undefined
-    }, withinMs)
-  }
-
   /** Does what is asked, one order after the other. `signal`: whoever asked is gone; what repeats ends then. */
   act(
     action: Action,

@@ -27,7 +27,7 @@ import {Links} from './links/links.ts'
 import {isAlive, startTimeOf} from './processes/process-id.ts'
 import {listedProcesses} from './processes/process-list.ts'
 import {recordSupervisor} from './registry.ts'
-import {unserved} from './served.ts'
+import {getsLeader, unserved} from './served.ts'
 import {Server} from './server.ts'
 
 /** What a supervisor is started with: its only argument, as JSON. */
@@ -172,8 +172,8 @@ class Supervising {
     await controller.startAll(progress => this.#say({progress}))
     // What somebody else started may be in any state: it is shown as it is.
     if (wait && !foreign) {
-      const leader = await controller.firstLeader(LEADER_MS)
-      if (!leader) throw new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, `${controller.leaderless()}.`)
+      if (!(await getsLeader(controller, LEADER_MS)))
+        throw new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, `${controller.leaderless()}.`)
       this.#say({progress: 'leader elected'})
       await this.#finishAdd(controller)
       await controller.allFollow(ALL_FOLLOW_MS)

@@ -11,6 +11,13 @@ const LATER_PER_PARTITION_MS = 2
 
 type Waiting = Pick<Cluster, 'faults' | 'leader' | 'metadataGroup' | 'nodes' | 'spec' | 'until'>
 
+/** Waits until the metadata group has a leader that serves. False when the time is over, or every node has died. */
+export async function getsLeader(cluster: Waiting, withinMs: number): Promise<boolean> {
+  const isLed = (): boolean => isServed(cluster, cluster.metadataGroup)
+  await cluster.until(() => isLed() || areAllDead(cluster) || undefined, withinMs)
+  return isLed()
+}
+
 /**
  * Waits until every partition has a leader that serves, so that clients can be started next. Gives those that have none
  * by then. While a node is down or a fault is in force, some may have none for good: nothing is waited for.
@@ -26,7 +33,6 @@ export async function unserved(cluster: Waiting, withinMs: number): Promise<Grou
 async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   const untilMs = given.now() + withinMs
   const leader = (): NodeHandle | undefined => cluster.leader(cluster.metadataGroup)?.node
-  const isServed = (group: GroupName): boolean => cluster.leader(group)?.node.group(group)?.serving === true
   let reading = await leader()?.ask()
   const topics = reading?.live?.topics ?? []
   let left = topics.flatMap(t => Array.from({length: t.partitions}, (_, p) => `${t.name}/${p}`))
@@ -34,21 +40,30 @@ async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<Gro
     const then = reading?.live?.groups.find(g => g.group === cluster.metadataGroup)
     return (leader()?.group(cluster.metadataGroup)?.commit ?? 0) > (then?.applied ?? 0)
   }
-  const allServed = (): true | undefined => {
+  const isOver = (): true | undefined => {
+    if (areAllDead(cluster)) return true
     // One after the other: who is served once is not looked at again, however many there are.
     for (let last = left.at(-1); last !== undefined; last = left.at(-1)) {
-      if (!isServed(last) && !isRefused(cluster.nodes, last)) return undefined
+      if (!isServed(cluster, last) && !isRefused(cluster.nodes, last)) return undefined
       left.pop()
     }
     return true
   }
   const waitMs = (): number => Math.min(untilMs - given.now(), ASKED_EVERY_MS + LATER_PER_PARTITION_MS * left.length)
-  while (!(await cluster.until(allServed, waitMs())) && given.now() < untilMs) {
+  while (!(await cluster.until(isOver, waitMs())) && given.now() < untilMs) {
     if (!isOutdated()) continue
     reading = await leader()?.ask()
     left = withoutDeleted(left, reading ? [reading] : [])
   }
-  return left.filter(group => !isServed(group))
+  return left.filter(group => !isServed(cluster, group))
+}
+
+function isServed(cluster: Waiting, group: GroupName): boolean {
+  return cluster.leader(group)?.node.group(group)?.serving === true
+}
+
+function areAllDead({nodes}: Waiting): boolean {
+  return !nodes.some(n => n.running)
 }
 
 /** So many nodes refuse its log that it has no leader until that is repaired. */
@@ -60,12 +75,13 @@ function isRefused(nodes: readonly NodeHandle[], group: GroupName): boolean {
 
 async function unservedByAnswers(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   let left: GroupName[] = []
-  const isServed = async (): Promise<true | undefined> => {
+  const isOver = async (): Promise<true | undefined> => {
+    if (areAllDead(cluster)) return true
     const reading = await cluster.leader(cluster.metadataGroup)?.node.ask()
     const without = (reading?.live?.partitions ?? []).filter(p => p.leader === 0)
     left = without.map(p => `${p.topic}/${p.partition}`)
     return left.length === 0 || undefined
   }
-  await given.until(isServed, {withinMs, everyMs: ASKED_EVERY_MS})
+  await given.until(isOver, {withinMs, everyMs: ASKED_EVERY_MS})
   return left
 }

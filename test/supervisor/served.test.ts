@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import type {GroupState, RefusedGroup} from '../../src/contracts/node-state.ts'
 import type {NodeHandle} from '../../src/supervisor/processes/node-handle.ts'
-import {unserved} from '../../src/supervisor/served.ts'
+import {getsLeader, unserved} from '../../src/supervisor/served.ts'
 
 const METADATA = '__raft_metadata/0'
 
@@ -14,13 +14,14 @@ class Cluster {
   answers: Array<Array<{topic: string; partition: number; leader: number}>> = []
   topics = [{name: 'orders', partitions: 3}]
   commit = 7
+  metadataLeader: number | undefined = 1
   faults = {all: (): unknown[] => []}
   metadataGroup = METADATA
   spec = {engine: 'embedded'}
   nodes = [1, 2, 3].map(id => this.#node(id))
 
   leader = (group: string) => {
-    const id = group === METADATA ? 1 : this.serving.get(group)
+    const id = group === METADATA ? this.metadataLeader : this.serving.get(group)
     return id === undefined ? undefined : {node: this.nodes[id - 1], term: 1}
   }
 
@@ -40,11 +41,17 @@ class Cluster {
     for (const look of this.#looks) look()
   }
 
+  dies(node: number): void {
+    Object.assign(this.nodes[node - 1], {running: false})
+    for (const look of this.#looks) look()
+  }
+
   #node(id: number): NodeHandle {
     const {refused, serving} = this
     const metadata = () => ({group: METADATA, serving: id === 1, commit: this.commit, applied: this.commit})
     return {
       state: 'up',
+      running: true,
       get live() {
         return {refused: refused.get(id) ?? []}
       },
@@ -60,7 +67,38 @@ class Cluster {
 const wait = (cluster: Cluster, withinMs: number) =>
   unserved(cluster as unknown as Parameters<typeof unserved>[0], withinMs)
 
+describe('the first leader of the metadata', () => {
+  const waitForLeader = (cluster: Cluster) =>
+    getsLeader(cluster as unknown as Parameters<typeof getsLeader>[0], 600_000)
+
+  it('is waited for as long as a node runs', async () => {
+    const cluster = new Cluster()
+    cluster.metadataLeader = undefined
+    const waiting = waitForLeader(cluster)
+    cluster.dies(3)
+    await new Promise(setImmediate)
+    cluster.metadataLeader = 1
+    cluster.serves(METADATA, 1)
+    expect(await waiting).toBe(true)
+  })
+
+  it('is not waited for any longer when every node has died', async () => {
+    const cluster = new Cluster()
+    cluster.metadataLeader = undefined
+    const waiting = waitForLeader(cluster)
+    for (const node of [1, 2, 3]) cluster.dies(node)
+    expect(await waiting).toBe(false)
+  })
+})
+
 describe('partitions without a leader', () => {
+  it('are not waited for any longer when every node has died', async () => {
+    const cluster = new Cluster()
+    const waiting = wait(cluster, 600_000)
+    for (const node of [1, 2, 3]) cluster.dies(node)
+    expect(await waiting).toEqual(['orders/0', 'orders/1', 'orders/2'])
+  })
+
   it('are waited for until each is served', async () => {
     const cluster = new Cluster()
     let isOver = false
