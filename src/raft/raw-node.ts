@@ -20,7 +20,7 @@ import {proposeAsLeader, sendUnsent} from './proposals.ts'
 import {entriesFetched, memberRestarted} from './replication.ts'
 import {resumeRole} from './roles.ts'
 import {campaign, step, tick} from './step.ts'
-import {allVoters, confStateOf, isJoint} from './tracker.ts'
+import {allVoters, confStateOf} from './tracker.ts'
 import {
   type Dropped,
   type EntriesWanted,
@@ -104,7 +104,7 @@ class Member implements RawNode {
   }
 
   get mayChange(): boolean {
-    return this.#core.role === 'leader' && !isJoint(this.#core.tracker.config) && changeMayFollow(this.#core)
+    return this.#core.role === 'leader' && changeMayFollow(this.#core)
   }
 
   get progress(): ReadonlyMap<NodeId, ProgressStatus> {

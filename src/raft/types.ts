@@ -302,10 +302,7 @@ export interface RawNode {
   ready(): Ready
   advance(): void
   status(): RaftStatus
-  /**
-   * Leaders only: may a change of the configuration be proposed now? Otherwise it would take an index and change
-   * nothing.
-   */
+  /** It leads, and has applied every change of the members so far. Otherwise a change would be an empty entry. */
   readonly mayChange: boolean
   /** For hot paths: the leader's own table, empty on other nodes. Read it at once and do not keep it. */
   readonly progress: ReadonlyMap<NodeId, ProgressStatus>

@@ -2,7 +2,7 @@ import {type GroupName, type Index, METADATA_GROUP, type NodeId, splitGroupName,
 import type {Clock} from '../../io/ports.ts'
 import type {Group} from '../group/group.ts'
 import type {MetadataImage, Topic} from '../metadata/image.ts'
-import {nextChange, sameNodes} from './next-change.ts'
+import {LEAVE_JOINT, nextChange, sameNodes} from './next-change.ts'
 
 /**
  * How often a learner is checked. When it has what was committed at the last check, it has caught up (thesis 4.2.1).
@@ -75,7 +75,7 @@ export class Reconfiguration {
       return target !== undefined && progress?.state === 'replicate' && progress.match >= target
     }
     const change = nextChange(configuration, wanted, isReady, observers)
-    if (change && !this.#handsOver(group, wanted)) group.change(change)
+    if (change === LEAVE_JOINT || (change && !this.#handsOver(group, wanted))) group.change(change)
     return true
   }
 

@@ -33,7 +33,7 @@ describe('members', () => {
   })
 
   it('members: a joint configuration is left before anything follows; nothing is done when all is as wanted', () => {
-    expect(nextChange(state([1, 2, 4], {votersOutgoing: [1, 2, 3]}), [1, 2], always)).toBeUndefined()
+    expect(nextChange(state([1, 2, 4], {votersOutgoing: [1, 2, 3]}), [1, 2], always)?.changes).toEqual([])
     expect(nextChange(state([1, 2, 3]), [3, 2, 1], always)).toBeUndefined()
     expect(nextChange(state([1, 2]), [], always)).toBeUndefined()
   })
