@@ -28,3 +28,7 @@ it('sim: writes at rest are not called late where each of them would begin a new
 it('sim: the first leader of a topic that changed while a stalled disk made its log is not accused (L7q)', async () => {
   expect((await runSchedule({schedule: generate({seed: 1_117})})).violations).toEqual([])
 })
+
+it('sim: heartbeats are not called apart when the news of a commit leaves between them (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 3_464})})).violations).toEqual([])
+}, 60_000)

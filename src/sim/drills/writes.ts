@@ -6,6 +6,7 @@ import {Wrong} from '../../visitor/asker.ts'
 import {CALLS} from '../../visitor/calls.ts'
 import {Log} from '../../visitor/records.ts'
 import {type Drill, ELECTION_MS, type Ground, range} from './drill.ts'
+import type {Meter} from './meter.ts'
 
 const {MsgApp, MsgHeartbeat} = MessageType
 const WRITES = 12
@@ -67,14 +68,25 @@ async function writeAndRead(on: Ground, leader: NodeId, followers: readonly Node
     const [appends, heartbeats] = [MsgApp, MsgHeartbeat].map(type => meter.sent(on.group, type, node).length)
     // One with the entry, one with its commit; the answer to a heartbeat may come between the two.
     on.atMost(`appends to n${node} for ${WRITES} writes`, appends, 2 * WRITES + heartbeats)
-    const beats = meter.beats.filter(({from, to}) => from === leader && to === node).map(beat => beat.write)
-    const own = meter.sent(on.group, MsgHeartbeat, node).map(heartbeat => heartbeat.write)
-    on.asker.same(`packets to n${node} with a heartbeat of ${on.group}, and with one of its leader's node`, own, beats)
+    heartbeatsShareAPacket(on, meter, leader, node)
     const named = meter.beats.filter(({to, led}) => to === node && led?.some(([group]) => group === address))
     on.atMost(`heartbeats that tell n${node} who leads ${on.group}`, named.length, 1)
   }
   on.atMost('orders to wake a group that is awake', meter.beats.filter(({wake}) => wake?.includes(address)).length, 0)
   on.atMost('writes of nothing to a socket', meter.emptyWrites, 0)
+}
+
+/**
+ * The heartbeat of a group leaves with that of its leader's node. But the news of a commit that has waited long enough
+ * may leave between the two, and takes the node's heartbeat along.
+ */
+function heartbeatsShareAPacket(on: Ground, meter: Meter, leader: NodeId, node: NodeId): void {
+  const own = meter.sent(on.group, MsgHeartbeat, node).map(heartbeat => heartbeat.write)
+  const withCommit = meter.sent(on.group, MsgApp, node).flatMap(({entries, write}) => (entries.length > 0 ? [] : write))
+  const beats = meter.beats
+    .filter(({from, to}) => from === leader && to === node)
+    .map(({write}, n) => (withCommit.includes(write) && own[n] > write ? own[n] : write))
+  on.asker.same(`packets to n${node} with a heartbeat of ${on.group}, and with one of its leader's node`, own, beats)
 }
 
 /** An answer that is ready waits for the one before it, and nothing is sent meanwhile. */
