@@ -37,6 +37,10 @@ describe('planted bugs and controls', () => {
     expect(done.violations).toEqual([])
   }, 60_000)
 
+  it('sim: a late answer about entries that a later leader has replaced by fewer accuses nobody', async () => {
+    expect((await runTask({number: 1, seed: 253}, () => {})).violations).toEqual([])
+  }, 60_000)
+
   for (const plant of PLANTS)
     it(`sim: ${plant.id} ${plant.name}, found at the check named for it`, async () => {
       const named = plant.caughtInSim ?? [plant.caughtBy]

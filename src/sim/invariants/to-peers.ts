@@ -90,7 +90,8 @@ export class ToPeers {
         `n${machine.id} acknowledges in ${group} in term ${m.term}; the synced HardState is of term ${hardState.term}`,
       )
     // A later leader may have replaced these entries, also by fewer, in the batch that was to hold them. That is as if
-    // they had been stored, and this message had been slow. A log that ends with an entry of this term was not cut so.
+    // they had been stored, and this message had been slow. But nothing was replaced if the log still ends with an
+    // entry of the message's term.
     if (hardState.term > m.term && synced.term(synced.last) !== m.term) return
     if (synced.last < m.index)
       this.#known.fail(
