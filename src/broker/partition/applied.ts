@@ -137,7 +137,11 @@ export class AppliedState {
     rules: PartitionRules = defaultPartitionRules,
   ): void {
     const newest = ends[ends.length - 1]
+    const logBegins = this.nextOffset
     this.#become(newest.state)
+    // A sidecar may be older than the last compaction, and still name aborted transactions whose markers are gone. A
+    // reader that is told of one skips everything that its producer has written since.
+    this.transactions.forgetBelow(logBegins)
     if (!rules.remembers(newest.index, recovered)) this.producers.restore([])
     for (const {batches} of ends)
       for (const [i, index] of batches.indexes.entries())

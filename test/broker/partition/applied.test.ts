@@ -1,11 +1,13 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {AppliedState} from '../../../src/broker/partition/applied.ts'
+import {beginning} from '../../../src/broker/partition/compact-log.ts'
 import {defaultPartitionRules} from '../../../src/broker/partition/rules.ts'
 import type {Entry} from '../../../src/formats/eraftpb.ts'
 import {CONTEXT_BATCH} from '../../../src/formats/metadata-command.ts'
 import {decodePartitionState, encodePartitionState} from '../../../src/formats/partition-state.ts'
 import {encodeBatch, stampBatch} from '../../../src/formats/record-batch.ts'
+import {encodeMarker} from '../../../src/formats/transaction-marker.ts'
 
 const OFFSETS = '__consumer_offsets'
 
@@ -27,6 +29,18 @@ class Life {
       })),
       ...(producer ? {producerId: producer.id, producerEpoch: 0, baseSequence: producer.sequence} : {}),
     })
+    return this.#append(data)
+  }
+
+  /** One record and the marker that ends its transaction. */
+  transact(producerId: number, sequence: number, committed: boolean): void {
+    const producer = {producerId, producerEpoch: 0}
+    const records = [{key: utf8('k'), value: utf8('v'), timestamp: 1_000}]
+    this.#append(encodeBatch({records, ...producer, baseSequence: sequence, transactional: true}))
+    this.#append(encodeMarker({...producer, committed, coordinatorEpoch: 0}, 1_000))
+  }
+
+  #append(data: Uint8Array): Entry {
     stampBatch(data, this.state.nextOffset, 3)
     const entry: Entry = {type: 0, term: 3, index: ++this.index, data, context: CONTEXT_BATCH}
     this.state.apply(entry)
@@ -93,6 +107,20 @@ describe('what a partition has applied', () => {
     expect(two.state.logStartOffset).toBe(0)
     const batch = {producerId: 7, producerEpoch: 0, baseSequence: 12, count: 1}
     expect(two.state.producers.overlay().check(batch)).toMatchObject({baseOffset: 12})
+  })
+
+  it('a sidecar that is older than a compaction does not bring back the aborted transactions that it removed', () => {
+    const one = new Life('table')
+    one.transact(7, 0, false)
+    const compacted = encodePartitionState(beginning(one.state.state(), 0))
+    one.transact(8, 0, false)
+    one.transact(7, 1, true)
+    const ends = [{index: one.index, state: one.state.state(), batches: one.state.batches.table(3, one.index)}]
+    const two = new Life('table')
+    two.state.restore(compacted)
+    two.state.resume(ends, one.index)
+    // A reader that is told of the first one would wait for its marker, and skip what producer 7 has committed.
+    expect(two.state.transactions.abortedWithin(0, 6)).toEqual([{producerId: 8, firstOffset: 2, lastOffset: 3}])
   })
 
   it('a planted bug that forgets producers or times of what lay in the log forgets those of sidecars too', () => {
