@@ -32,3 +32,11 @@ it('sim: the first leader of a topic that changed while a stalled disk made its 
 it('sim: heartbeats are not called apart when the news of a commit leaves between them (L8)', async () => {
   expect((await runSchedule({schedule: generate({seed: 3_464})})).violations).toEqual([])
 }, 60_000)
+
+it('sim: a node that starts from its sidecars after a compaction hides no committed record (H12)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 3_916})})).violations).toEqual([])
+}, 60_000)
+
+it('sim: two nodes are not measured while they find out that they share no group any more (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 4_241})})).violations).toEqual([])
+}, 60_000)

@@ -1,4 +1,5 @@
 import {type GroupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
+import {REPEAT_BEATS} from '../../broker/group/beat-plan.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import type {SimCluster} from '../cluster.ts'
 import type {Machine} from '../machine.ts'
@@ -9,6 +10,8 @@ const IDLE_FOR = 1_000_000
 /** A heartbeat that was late by chance has woken groups. They sleep again after this time, µs. */
 const STEADY_AFTER = 400_000
 const BEATS = {min: 23, max: 26}
+/** µs */
+const BEAT_EVERY = 40_000
 
 /**
  * While all its groups sleep, a cluster sends nothing but the heartbeats of its nodes: every one to those that vote in
@@ -17,11 +20,19 @@ const BEATS = {min: 23, max: 26}
 export async function wrongWhenIdle(cluster: SimCluster, isOver: () => boolean): Promise<string | undefined> {
   const {machines, network, world} = cluster
   network.isSteady = true
-  await world.run(world.now + STEADY_AFTER, isOver)
+  await world.run(world.now + STEADY_AFTER + partedAfter(machines.length), isOver)
   const meter = new Meter(cluster)
   await world.run(world.now + IDLE_FOR, isOver)
   meter.stop()
   return isOver() ? undefined : wrongIn(meter, machines)
+}
+
+/**
+ * In a large cluster two nodes stay near for a while after their last common group is gone: until each has looked at
+ * its groups again, and has told the other in its turn. µs.
+ */
+function partedAfter(nodes: number): number {
+  return nodes > ALL_VOTE_MAX ? (REPEAT_BEATS + Math.ceil(nodes / 2)) * BEAT_EVERY : 0
 }
 
 function wrongIn(meter: Meter, machines: readonly Machine[]): string | undefined {
