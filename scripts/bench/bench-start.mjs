@@ -37,7 +37,7 @@ export default async function start() {
 /** Milliseconds until the node says that it is ready; then it is killed, so that each start recovers the same log. */
 function nodeUntilReady(config) {
   const begun = performance.now()
-  const child = spawn(process.execPath, [join(root, 'dist', 'node.cjs'), config], {
+  const child = spawn(process.execPath, ['--v8-pool-size=1', join(root, 'dist', 'node.cjs'), config], {
     stdio: ['pipe', 'ignore', 'inherit', 'pipe'],
   })
   return new Promise((resolve, reject) => {

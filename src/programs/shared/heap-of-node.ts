@@ -1,5 +1,5 @@
 import {getHeapStatistics, type HeapInfo, setFlagsFromString} from 'node:v8'
-import {runInNewContext} from 'node:vm'
+import {measureMemory} from 'node:vm'
 
 /** A node is busy when its buffers have grown or shrunk by `BUSY_BYTES` since the last look. */
 const LOOK_MS = {busy: 50, quiet: 250}
@@ -45,18 +45,24 @@ function youngGenerationGrower(): (heap: HeapInfo) => void {
  * gather before it looks. Here it is made to look after 4 MB, or later when a large heap makes looking dear.
  */
 function oldBuffersCollector(): (heap: HeapInfo) => void {
-  let collect: (() => void) | undefined
   let leastBytes = Number.POSITIVE_INFINITY
+  let isCollecting = false
   return ({external_memory: bytes, used_heap_size: heapBytes}) => {
+    if (isCollecting) return
     leastBytes = Math.min(leastBytes, bytes)
     if (bytes - leastBytes < Math.max(DEAD_BYTES_MIN, heapBytes / 3)) return
-    collect ??= collector()
-    collect()
-    leastBytes = Number.POSITIVE_INFINITY
+    isCollecting = true
+    void collect().then(() => {
+      isCollecting = false
+      leastBytes = Number.POSITIVE_INFINITY
+    })
   }
 }
 
-function collector(): () => void {
-  setFlagsFromString('--expose-gc')
-  return runInNewContext('gc') as () => void
+/**
+ * Has V8 collect the old generation in the way that it does by itself. `gc()` would also free the shapes of classes
+ * that have no instance at that moment, and with them all optimised code that reads a message or checks a record.
+ */
+async function collect(): Promise<void> {
+  await measureMemory({execution: 'eager'})
 }

@@ -48,7 +48,8 @@ describe("a node's process", () => {
     const told = JSON.parse(readFileSync(join(odd, 'told.json'), 'utf8'))
     expect(told.argv).toEqual([process.execPath, join(dir, 'program.mjs'), join(odd, 'node1.conf')])
     expect(JSON.stringify(told)).not.toContain('secret of the peers')
-    const allowed = ['PATH', 'HOME', 'TMPDIR', 'TZ', 'LANG', 'LC_ALL', 'CHRONIK_TEST_RUN', 'MALLOC_ARENA_MAX']
+    const ofMalloc = ['MALLOC_ARENA_MAX', 'MALLOC_MMAP_THRESHOLD_', 'MALLOC_TRIM_THRESHOLD_']
+    const allowed = ['PATH', 'HOME', 'TMPDIR', 'TZ', 'LANG', 'LC_ALL', 'CHRONIK_TEST_RUN', ...ofMalloc]
     expect(Object.keys(told.env).filter(name => !allowed.includes(name) && !name.startsWith('__'))).toEqual([])
     // The configuration has the secret: nobody else may read it.
     expect(statSync(join(odd, 'node1.conf')).mode & 0o777).toBe(0o600)
