@@ -27,7 +27,7 @@ import {Links} from './links/links.ts'
 import {isAlive, startTimeOf} from './processes/process-id.ts'
 import {listedProcesses} from './processes/process-list.ts'
 import {recordSupervisor} from './registry.ts'
-import {getsLeader, unserved} from './served.ts'
+import {areAllDead, getsLeader, unserved} from './served.ts'
 import {Server} from './server.ts'
 
 /** What a supervisor is started with: its only argument, as JSON. */
@@ -172,12 +172,12 @@ class Supervising {
     await controller.startAll(progress => this.#say({progress}))
     // What somebody else started may be in any state: it is shown as it is.
     if (wait && !foreign) {
-      if (!(await getsLeader(controller, LEADER_MS)))
-        throw new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, `${controller.leaderless()}.`)
+      if (!(await getsLeader(controller, LEADER_MS))) throw noLeader(controller)
       this.#say({progress: 'leader elected'})
       await this.#finishAdd(controller)
       await controller.allFollow(ALL_FOLLOW_MS)
       const without = await unserved(controller, LEADER_MS)
+      if (areAllDead(controller) && !this.#ending) throw noLeader(controller)
       if (without.length > 0) this.#say({note: withoutLeader(without)})
     }
     if (this.#ending) return
@@ -333,4 +333,8 @@ function shapeOf(error: unknown, dir: string): ErrorShape {
   if (environment) return environment.toShape()
   console.error(error)
   return {code: 'CHRONIK_BUG', message: messageOf(error), exitCode: EXIT.bug}
+}
+
+function noLeader(controller: Controller): ChronikError {
+  return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, `${controller.leaderless()}.`)
 }

@@ -62,7 +62,7 @@ function isServed(cluster: Waiting, group: GroupName): boolean {
   return cluster.leader(group)?.node.group(group)?.serving === true
 }
 
-function areAllDead({nodes}: Waiting): boolean {
+export function areAllDead({nodes}: Waiting): boolean {
   return !nodes.some(n => n.running)
 }
 

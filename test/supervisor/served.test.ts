@@ -136,6 +136,16 @@ describe('partitions without a leader', () => {
     expect(cluster.answers).toEqual([])
   })
 
+  it('are not asked for any longer when every node has died', async () => {
+    const cluster = new Cluster()
+    cluster.spec = {engine: 'kafka'}
+    cluster.answers = [0, 0].map(leader => [{topic: 'orders', partition: 0, leader}])
+    const waiting = wait(cluster, 600_000)
+    for (const node of [1, 2, 3]) cluster.dies(node)
+    expect(await waiting).toEqual(['orders/0'])
+    expect(cluster.answers).toHaveLength(1)
+  })
+
   it('are named when their time is over', async () => {
     const cluster = new Cluster()
     cluster.serves('orders/2', 1)
