@@ -1,6 +1,7 @@
 import type {NodeId} from '../base/ids.ts'
-import {METADATA_GROUP} from '../base/ids.ts'
+import {METADATA_GROUP, TRANSACTIONS_TOPIC} from '../base/ids.ts'
 import {oneOf, type Random} from '../base/random.ts'
+import {readTransactionRecord} from '../broker/kafka/transactions/records.ts'
 import {Progress} from '../raft/progress.ts'
 import type {RawNode} from '../raft/types.ts'
 import type {Asker} from '../visitor/asker.ts'
@@ -18,6 +19,8 @@ import {Watcher} from './watcher.ts'
 const SETTLED_WITHIN = 3_000_000
 /** When nobody asks for anything any more, every group has done all that it had to, and sleeps, after this time, µs. */
 const ASLEEP_WITHIN = 2_000_000
+/** A coordinator waits 5 s for the answer to a marker that a fault has swallowed, and then sends it again. µs. */
+const MARKED_WITHIN = 7_000_000
 const SCENE_MS = 3_000
 const LOOK_EVERY = 20_000
 /** Logs that take no batch for so long have come to rest: the idle mark behind the last one takes 50 ms. */
@@ -64,6 +67,8 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
     return true
   }
   const isSettled = (): boolean => unsettled() === undefined
+  if (!(await until(MARKED_WITHIN, () => unfinishedTransaction(cluster) === undefined)))
+    return isOver() ? undefined : `the transaction of ${unfinishedTransaction(cluster)} is decided, and does not end`
   const asker = clients.asker(
     machines.map(m => m.id),
     Math.min(3, machines.length),
@@ -149,6 +154,18 @@ function nodesOf(cluster: SimCluster, {kafka}: Asker): Nodes {
       for (const machine of cluster.machines) machine.start()
     },
   }
+}
+
+/** A transactional id whose coordinator has decided the outcome, and has not yet written all markers. */
+function unfinishedTransaction({machines}: SimCluster): string | undefined {
+  for (const replica of machines.flatMap(({life}) => [...(life?.look?.replicas() ?? [])])) {
+    if (replica.topic !== TRANSACTIONS_TOPIC || !replica.leading) continue
+    for (const {key, value} of replica.compacted().values) {
+      const record = readTransactionRecord(key, value)
+      if (record?.transaction?.state.startsWith('Prepare')) return record.id
+    }
+  }
+  return undefined
 }
 
 /** How many batches the nodes have written to their logs in their present lives. */

@@ -40,3 +40,7 @@ it('sim: a node that starts from its sidecars after a compaction hides no commit
 it('sim: two nodes are not measured while they find out that they share no group any more (L8)', async () => {
   expect((await runSchedule({schedule: generate({seed: 4_241})})).violations).toEqual([])
 }, 60_000)
+
+it('sim: a cluster is not at rest while a coordinator waits to send a lost marker again (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 6_347})})).violations).toEqual([])
+}, 60_000)
