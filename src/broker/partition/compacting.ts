@@ -119,6 +119,8 @@ export class Compacting {
     this.#running = false
     this.#done = order.index
     if (why !== undefined && !group.closed) this.#host.log(`${group.name} stays as long as it is: ${why}`)
+    // The next order may have come meanwhile, and a group that sleeps gets no turn.
+    this.run()
   }
 
   /** Returns why the log is not compacted; undefined when it is. */

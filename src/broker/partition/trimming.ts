@@ -99,6 +99,8 @@ export class Trimming {
     if (!taken || group.closed) return
     this.#applied.dropped(index)
     this.#ends = this.#ends.filter(end => end.index > index)
+    // The log start may have moved on meanwhile.
+    return this.trim()
   }
 
   #newestBelowStart({applied, appliedTerm, log, raft}: Group): AtSegmentEnd | undefined {

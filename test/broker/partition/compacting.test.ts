@@ -3,7 +3,7 @@ import {utf8} from '../../../src/base/bytes.ts'
 import type {Group} from '../../../src/broker/group/group.ts'
 import {compactionPolicy} from '../../../src/broker/partition/compaction-rule.ts'
 import {PartitionReplica} from '../../../src/broker/partition/partition.ts'
-import {decodeCompactionOrder} from '../../../src/formats/compaction.ts'
+import {decodeCompactionOrder, encodeCompactionOrder} from '../../../src/formats/compaction.ts'
 import {type Entry, EntryType, NO_CONF_STATE, type Snapshot} from '../../../src/formats/eraftpb.ts'
 import {CONTEXT_BATCH} from '../../../src/formats/metadata-command.ts'
 import {encodeBatch, stampBatch} from '../../../src/formats/record-batch.ts'
@@ -103,6 +103,16 @@ describe('compacting a partition', () => {
     expect(ordered()).toEqual([])
     group.serving = true
     expect(ordered()).toHaveLength(1)
+  })
+
+  it('an order that comes while the one before is carried out needs no further turn of the group', async () => {
+    applyTo(3)
+    const [first] = ordered()
+    applyTo(7)
+    group.propose(encodeCompactionOrder({...first, index: 4, offset: 4}), group.entries[6].context)
+    applyTo(8)
+    for (await settled(); pauses.length > 0; await settled()) pauses.shift()?.()
+    expect(group.compactedTo).toBe(4)
   })
 
   it('before each read of the log, everything else has its turn', async () => {
