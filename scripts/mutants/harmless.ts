@@ -365,4 +365,16 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
     change: 'it comes after the next statement',
     harmless: 'the log asks for its next turn just before it gives this one back',
   },
+  {
+    file: 'src/raft/roles.ts',
+    code: 'core.pendingConfIndex = core.log.lastIndex',
+    change: 'it comes after the next statement',
+    harmless: "a new leader's first change of the members also waits for its empty entry",
+  },
+  {
+    file: 'src/broker/group/lease.ts',
+    code: 'if (type !== MsgHeartbeat && type !== MsgApp && type !== MsgSnap) return',
+    change: 'the guard is taken out',
+    harmless: 'a follower also stands by its leader after other messages of that leader, such as the answer to a read',
+  },
 ]

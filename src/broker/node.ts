@@ -358,9 +358,7 @@ class Node implements RunningNode {
       monotonicMs: now,
       kafka: {host: kafka.host, port: kafkaPort},
       raft: {host: raft.host, port: raftPort},
-      groups: [...this.#groups.all()].map(g =>
-        image.isFormer(g.name, node) ? {...g.state(), former: true} : g.state(),
-      ),
+      groups: [...this.#groups.all()].map(g => (g.isFormer ? {...g.state(), former: true} : g.state())),
       refused: this.#groups.refused,
       partitions: [...this.#topics.replicas()].map(p => p.state()),
       topics: [...image.topics.values()].map(t => ({name: t.name, id: t.id, partitions: t.replicas.length})),

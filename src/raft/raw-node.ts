@@ -48,7 +48,7 @@ export function createRawNode(options: RaftOptions): RawNode {
  * Connects the core with its node: passes calls in and hands out Readies, and remembers what was handed out and not
  * answered.
  */
-class Member implements RawNode {
+export class Member implements RawNode {
   readonly #core: Core
   readonly #async: boolean
   #handed: {hardState: HardState; leader: NodeId; role: Role}

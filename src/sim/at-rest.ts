@@ -99,9 +99,9 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
     count(`at rest: ${scene.name}`)
   }
   const notAtRest = (): string[] =>
-    machines.flatMap(({id, life}) =>
+    machines.flatMap(({life}) =>
       [...(life?.look?.groups() ?? [])].flatMap(group => {
-        if (life?.look?.image.isFormer(group.name, id)) return []
+        if (group.isFormer) return []
         const waits = waitsFor(group)
         if (waits !== undefined) return `${life?.name} leads ${group.name}, and waits for n${waits}`
         // Observers are told of their leader by its heartbeats.
@@ -198,9 +198,8 @@ function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string
     const unheard = machines.find(({id}) => !alive?.has(id))
     if (unheard) return `${life?.name} has not heard from ${unheard.name}`
   }
-  for (const {id, life} of machines)
+  for (const {life} of machines)
     for (const group of life?.look?.groups() ?? [])
-      if (group.leader === 0 && !life?.look?.image.isFormer(group.name, id))
-        return `${life?.name} knows no leader of ${group.name}`
+      if (group.leader === 0 && !group.isFormer) return `${life?.name} knows no leader of ${group.name}`
   return undefined
 }

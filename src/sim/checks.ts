@@ -48,4 +48,5 @@ export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [
   {id: 'P2', holds: 'a node refuses what is damaged'},
   {id: 'P5', holds: 'no node ends by itself, or spins'},
   {id: 'S1', holds: 'nothing is promised, or built upon, before it is synced'},
+  {id: 'S2', holds: 'each step of a replica follows the protocol'},
 ]

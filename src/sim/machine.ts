@@ -8,6 +8,7 @@ import {runNode} from '../broker/node.ts'
 import type {BrokerParts} from '../broker/parts.ts'
 import type {NodeConfig} from '../contracts/node-config.ts'
 import type {Cancellable, Io, LogLevel} from '../io/ports.ts'
+import {RESERVE_FILE} from '../wal/reserve.ts'
 import {type DiskCallName, DiskPort, type Doing, type OpenFiles, SimDisk} from './disk.ts'
 import type {Host, SimNetwork} from './network.ts'
 import type {NetCallName} from './socket.ts'
@@ -76,6 +77,8 @@ export class Life implements Owner {
   readonly openFiles: OpenFiles = new Set()
   /** The paths of the files that it has created. */
   readonly created = new Set<string>()
+  /** It has released a piece of its reserve. */
+  hasUsedReserve = false
   stopping = false
   /** It is the first process with this disk. */
   first = false
@@ -337,6 +340,7 @@ export class Machine implements Host {
       this.#events.calls(life, doing)
       life.underWay.add(doing)
       if (call === 'create') life.created.add(path)
+      if (call === 'truncate' && path === RESERVE_FILE) life.hasUsedReserve = true
       const fault = this.#faultOf(life, call, path)
       const stall = typeof fault?.what === 'object' ? fault.what.stallMs * 1_000 : 0
       if (stall > 0) life.stalledCalls++

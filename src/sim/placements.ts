@@ -1,4 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
+import type {Topic} from '../broker/metadata/image.ts'
 import type {Random} from './fault-makers.ts'
 import type {Operation, Scheduled} from './schedule.ts'
 import {between, chance} from './streams.ts'
@@ -71,4 +72,15 @@ export function* forgottenOrders(
     if (!isExplained)
       yield `${order.topic}/${order.partition} is on the nodes ${now}; a move to ${order.replicas?.join(' ')} was acknowledged`
   }
+}
+
+/** Nodes that come and go never leave a partition with more replicas than it was created with, or reassigned to. */
+export function* unorderedReplicas(
+  topics: ReadonlyArray<Pick<Topic, 'born' | 'name' | 'replicas' | 'sizes'>>,
+): Generator<string> {
+  for (const {name, replicas, born = replicas, sizes} of topics)
+    for (const [partition, {length}] of replicas.entries()) {
+      const ordered = sizes?.find(([p]) => p === partition)?.[1] ?? born[partition].length
+      if (length > ordered) yield `${name}/${partition} has ${length} replicas; ${ordered} were ordered`
+    }
 }

@@ -18,7 +18,7 @@ import {Known} from './invariants/known.ts'
 import type {Violation} from './invariants/truth.ts'
 import type {Life} from './machine.ts'
 import {SimMembers} from './members.ts'
-import {forgottenOrders} from './placements.ts'
+import {forgottenOrders, unorderedReplicas} from './placements.ts'
 import {AFTER_CRASH, Recoveries, readingOf} from './recoveries.ts'
 import {RenewedTopics} from './renewed-topics.ts'
 import {isOperation, isTable, type Schedule} from './schedule.ts'
@@ -104,7 +104,10 @@ class Run {
         ...settings,
         ...options.settings,
       },
-      parts: core ? {...parts, group: {...parts.group, core: o => parts.group.core({...o, ...core})}} : parts,
+      parts: {
+        ...parts,
+        group: {...parts.group, core: o => parts.group.core({...o, ...core}), member: o => this.#invariants.member(o)},
+      },
       events: {
         begins: (machine, life) => this.#recoveries.begins(machine, life),
         ended: (machine, life, how, why) => {
@@ -255,6 +258,7 @@ class Run {
     }
     for (const text of forgottenOrders(this.#clients.placements, topic => this.#replicasOf(topic)))
       this.#verdicts.violate('L9', text)
+    for (const text of unorderedReplicas(this.#topicsNow())) this.#verdicts.violate('L9', text)
     const settled = new Set(machines.map(m => m.life))
     const drainer = this.#clients.client('drainer')
     const partitions = this.#schedule.topics.flatMap(t => {

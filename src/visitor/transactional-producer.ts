@@ -65,7 +65,7 @@ export class TransactionalProducer {
   }
 
   /** One record. Returns the error, or its offset as text. */
-  write(baseSequence: number): Promise<number | string> {
+  write(baseSequence: number, to?: KafkaConnection): Promise<number | string> {
     const {id, producerEpoch, producerId} = this
     const batch = batchOf([this.#asker.kafka.clock.wallMs()], {
       producerId,
@@ -73,7 +73,7 @@ export class TransactionalProducer {
       baseSequence,
       transactional: true,
     })
-    return new Log(this.#asker, this.#topic, PARTITION).write(batch, {id})
+    return new Log(this.#asker, this.#topic, PARTITION).write(batch, {to, id})
   }
 
   async addGroup(groupId: string): Promise<number> {

@@ -25,7 +25,13 @@ export class CoreNode {
   applied: Entry[] = []
   #snapshot: Snapshot
 
-  constructor(id: NodeId, confState: Partial<ConfState>, options: Partial<RaftOptions> = {}, stored: Entry[] = []) {
+  constructor(
+    id: NodeId,
+    confState: Partial<ConfState>,
+    options: Partial<RaftOptions> = {},
+    stored: Entry[] = [],
+    create = createRawNode,
+  ) {
     this.id = id
     const metadata = {confState: {...NO_CONF_STATE, ...confState}, index: 1, term: 1}
     this.#snapshot = {data: EMPTY, metadata}
@@ -33,7 +39,7 @@ export class CoreNode {
     this.log.applySnapshot(this.#snapshot)
     this.log.setHardState({term: Math.max(1, stored.at(-1)?.term ?? 1), vote: 0, commit: 1})
     this.log.append(stored)
-    this.raft = createRawNode({
+    this.raft = create({
       id,
       storage: this.log,
       random: new SeededRandom(id),

@@ -2,6 +2,7 @@ import {readdirSync, readFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
+import {CHEAP_WRITES} from '../../src/sim/drills/writes.ts'
 import {generate} from '../../src/sim/generate.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Schedule} from '../../src/sim/schedule.ts'
@@ -30,7 +31,7 @@ it('sim: the first leader of a topic that changed while a stalled disk made its 
 })
 
 it('sim: heartbeats are not called apart when the news of a commit leaves between them (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 3_464})})).violations).toEqual([])
+  expect((await runSchedule({schedule: generate({seed: 3_464}), scenes: [CHEAP_WRITES]})).violations).toEqual([])
 }, 60_000)
 
 it('sim: a node that starts from its sidecars after a compaction hides no committed record (H12)', async () => {

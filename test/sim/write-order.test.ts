@@ -1,8 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
+import {WalKind, walRecordSize, writeWalRecord} from '../../src/formats/wal-record.ts'
 import {type DiskCallName, type Doing, SimDisk} from '../../src/sim/disk.ts'
 import {orderOutlivesRebuild, outOfOrder} from '../../src/sim/invariants/write-order.ts'
 import {Life, type Machine} from '../../src/sim/machine.ts'
+import {RESERVE_BYTES, RESERVE_FILE} from '../../src/wal/reserve.ts'
 
 const DIR = 'wal/orders/0'
 const segment = (number: number): string => `${DIR}/wal_0_${number}.log`
@@ -80,6 +82,40 @@ describe('the order of calls to the disk', () => {
     expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBeUndefined()
     life.openFiles.add({path: segment(0)})
     expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBe(`${segment(0)} is still open`)
+  })
+
+  it('the folder of a topic is renamed when its groups are not listed, and `wal` is synced after that', () => {
+    const {disk, life} = withSegments(1)
+    disk.put('groups.log', utf8('crc + id orders/0\n'))
+    expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBe('groups.log still lists orders/0')
+    disk.file('groups.log')?.append(utf8('crc - id orders/0\n'))
+    expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBeUndefined()
+    life.underWay.add(doing('rename', 'wal/orders'))
+    expect(outOfOrder(life, doing('syncDir', 'wal'))).toBe('the rename of wal/orders has not ended')
+  })
+
+  it('the name of a segment is synced after its head', () => {
+    const {disk, life} = withSegments(1)
+    const next = disk.create(segment(1))
+    life.created.add(segment(1))
+    next.append(utf8('head'))
+    expect(outOfOrder(life, doing('syncDir', DIR))).toBe('the head of wal_0_1.log is not synced')
+    next.synced(next.mark())
+    expect(outOfOrder(life, doing('syncDir', DIR))).toBeUndefined()
+  })
+
+  it('the room of the reserve takes votes, and no entries', () => {
+    const {disk, life} = withSegments(1)
+    const append = (kind: WalKind): string | undefined => {
+      const data = new Uint8Array(walRecordSize(1, 1))
+      writeWalRecord(data, 0, kind, utf8('t'), 0, utf8('d'), 0, 1)
+      return outOfOrder(life, {...doing('append', segment(0)), data})
+    }
+    life.hasUsedReserve = true
+    disk.put(RESERVE_FILE, new Uint8Array(RESERVE_BYTES))
+    expect(append(WalKind.Entry)).toBeUndefined()
+    disk.file(RESERVE_FILE)?.truncate(0)
+    expect([WalKind.HardState, WalKind.Entry].map(append)).toEqual([undefined, 'its reserve is not whole again'])
   })
 
   it('an order to rebuild is gone when its folder is synced', () => {

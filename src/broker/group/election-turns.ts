@@ -4,6 +4,11 @@ import {HEARTBEAT_TICKS} from '../peers/heartbeat.ts'
 
 /** How many groups of one node may look for a leader at the same time. */
 export const ELECTIONS_MAX = 32
+/**
+ * A former replica will probably never hear of a leader again. So it takes no turn, and its election timer runs so many
+ * times slower. The timer does not stop, because this node's metadata may be out of date.
+ */
+export const FORMER_SLOWDOWN = 20
 
 /** The part of a group that its elections need. */
 export interface ElectingGroup {
@@ -12,6 +17,8 @@ export interface ElectingGroup {
   readonly role: Role
   /** This node has the first replica, which Kafka calls the preferred leader. */
   readonly isPreferred: boolean
+  /** A reassignment took this replica away. */
+  readonly isFormer: boolean
   /** Something was proposed here since the group last slept. */
   readonly hasWriters: boolean
   /** Campaigns, unless it has a leader or a campaign already, or has promised not to. */
@@ -42,6 +49,10 @@ export class ElectionTurns<G extends ElectingGroup> {
   /** May this group's timers run in this tick? One without a leader takes a turn that is free, or joins the queue. */
   mayTick(group: G): boolean {
     if (group.leader !== 0) return !this.#skipsHeartbeat(group)
+    if (group.isFormer) {
+      this.forget(group)
+      return this.#ticks % FORMER_SLOWDOWN === 0
+    }
     if (this.#eager.has(group) || this.#patient.has(group)) return false
     if (this.#take(group)) return true
     this.#queue(group)
@@ -98,7 +109,7 @@ export class ElectionTurns<G extends ElectingGroup> {
       }
   }
 
-  closed(group: G): void {
+  forget(group: G): void {
     for (const groups of [this.#turns, this.#eager, this.#patient]) groups.delete(group)
   }
 }

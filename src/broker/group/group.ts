@@ -136,6 +136,8 @@ export class Group implements QuiescentGroup, ElectingGroup {
   /** The group neither ticks nor sends heartbeats: those of the nodes replace its own (broker/group/quiescence). */
   asleep = false
   hasWriters = false
+  /** The metadata says that a reassignment took this replica away. Its own log may not say so. */
+  isFormer = false
   /**
    * When (monotonic ms) each member was last known to have everything committed, in the newest term that was led here.
    */
@@ -321,7 +323,9 @@ export class Group implements QuiescentGroup, ElectingGroup {
   #wakes(message: Message, before: {term: Term; leader: NodeId; commit: Index}): boolean {
     const {raft} = this
     if (raft.term !== before.term || raft.leader !== before.leader || raft.commit !== before.commit) return true
-    const {type} = message
+    const {from, type} = message
+    // A replica that missed its removal goes on asking.
+    if (type === MessageType.MsgPreVote && !this.#voters.includes(from)) return false
     if (this.leading) return type !== MessageType.MsgHeartbeatResp
     return type !== MessageType.MsgHeartbeat && type !== MessageType.MsgVote && type !== MessageType.MsgPreVote
   }

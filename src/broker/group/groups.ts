@@ -3,7 +3,6 @@ import type {NodeSettings} from '../../contracts/node-config.ts'
 import type {RefusedGroup, WalFigures} from '../../contracts/node-state.ts'
 import {NO_CONF_STATE} from '../../formats/eraftpb.ts'
 import type {Io} from '../../io/ports.ts'
-import {createRawNode} from '../../raft/raw-node.ts'
 import type {Message} from '../../raft/types.ts'
 import {COMMIT_PROFILES, CommitTurns} from '../../wal/commit-turns.ts'
 import {openGroupLog} from '../../wal/group-log.ts'
@@ -339,7 +338,7 @@ export class Groups {
       log: (level, line) => this.#say(spec.name, level, line),
       parts: this.#parts.raft,
     })
-    const raft = createRawNode(core)
+    const raft = this.#parts.group.member(core)
     group = new Group(spec.name, this.#node, this.#host, {
       topicId: spec.topicId,
       raft,
@@ -411,7 +410,7 @@ export class Groups {
     if (!group) return
     this.#addressed.delete(group.address)
     this.#quiescence.closed(group)
-    this.#elections.closed(group)
+    this.#elections.forget(group)
     await group.close()
   }
 
@@ -553,8 +552,9 @@ export class Groups {
   async handOver(): Promise<void> {
     const going = [...this.#groups.values()].filter(group => group.handOver())
     if (going.length === 0) return
-    const gone = (): boolean => !going.some(group => group.raft.role === 'leader' && !group.closed)
-    await this.#waits.until(gone, 2 * this.electionMs)
+    // Not only until it has stepped down: its vote for the successor leaves after a sync.
+    const hasSuccessor = ({closed, leader}: Group): boolean => closed || (leader !== 0 && leader !== this.#node)
+    await this.#waits.until(() => going.every(hasSuccessor), 2 * this.electionMs)
     const left = going.filter(group => group.raft.role === 'leader').length
     this.#io.log('INFO', `handed over ${going.length - left} of ${going.length} leaderships`)
   }

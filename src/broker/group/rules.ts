@@ -1,7 +1,8 @@
 import type {NodeId, Term} from '../../base/ids.ts'
 import type {HardState} from '../../formats/eraftpb.ts'
 import type {Clock} from '../../io/ports.ts'
-import type {Message, RaftOptions} from '../../raft/types.ts'
+import {createRawNode} from '../../raft/raw-node.ts'
+import type {Message, RaftOptions, RawNode} from '../../raft/types.ts'
 
 /** How a leader measures the time since it heard from a quorum. */
 export interface QuorumContact {
@@ -26,6 +27,8 @@ export interface GroupRules {
   snapshotOf(state: Uint8Array): Uint8Array
   /** The options of the Raft core: sizes, ticks, random numbers. */
   core(options: RaftOptions): RaftOptions
+  /** Creates the Raft core. The simulator's also checks each step. */
+  member(options: RaftOptions): RawNode
   /** The usual memory for the newest entries of all logs of a node; older ones are read from the disk. */
   tailBytesMax(): number
 }
@@ -38,5 +41,6 @@ export const defaultGroupRules: GroupRules = {
   listed: add => add(),
   snapshotOf: state => state,
   core: options => options,
+  member: createRawNode,
   tailBytesMax: () => 2 * 1024 * 1024,
 }

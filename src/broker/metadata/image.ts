@@ -1,6 +1,6 @@
 import {fromUtf8, utf8} from '../../base/bytes.ts'
 import {sha256Hex} from '../../base/hash.ts'
-import {type GroupName, type NodeId, splitGroupName} from '../../base/ids.ts'
+import type {NodeId} from '../../base/ids.ts'
 import type {Acl} from '../../formats/acl.ts'
 import type {MetadataCommand} from '../../formats/metadata-command.ts'
 import type {Quota} from '../../formats/quota.ts'
@@ -100,12 +100,12 @@ export class MetadataImage {
     return topic && this.configs.ofTopic(topic, node)
   }
 
-  /** Has a finished reassignment taken this node's replica of the partition away? */
-  isFormer(group: GroupName, node: NodeId): boolean {
-    const {topic, partition} = splitGroupName(group)
+  /** The partitions of a topic whose replicas on this node a finished reassignment has taken away. */
+  formerOn(node: NodeId, topic: string): Set<number> {
     const {former = [], moving = []} = this.topics.get(topic) ?? {}
-    const isLeaving = moving.some(([p, before]) => p === partition && before.includes(node))
-    return !isLeaving && former.some(([p, on]) => p === partition && on === node)
+    const partitions = new Set(former.flatMap(([partition, on]) => (on === node ? [partition] : [])))
+    for (const [partition, before] of moving) if (before.includes(node)) partitions.delete(partition)
+    return partitions
   }
 
   #present(node: NodeId): string | undefined {

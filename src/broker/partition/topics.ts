@@ -19,6 +19,14 @@ const FULL_RETRY_MS = 200
 /** How the folder of a deleted topic ends. */
 const ASIDE = /\.deleted-[^/]+$/
 
+interface OpenTopic {
+  id: string
+  folder: string
+  replicas: Map<number, PartitionReplica>
+  /** The partitions that a reassignment took away from this node. */
+  former: ReadonlySet<number>
+}
+
 /**
  * Makes the replicas on this node's disk match the metadata. It compares the disk with the whole image, not with single
  * commands, and makes one change after the other. A directory with another topic id than the image's is neither opened
@@ -33,7 +41,7 @@ export class Topics {
   readonly #parts: Pick<BrokerParts, 'partition' | 'metadata'>
   #looked = false
   /** By topic name. The id is separate because there may be no replicas, when all are refused for their damage. */
-  readonly #open = new Map<string, {id: string; folder: string; replicas: Map<number, PartitionReplica>}>()
+  readonly #open = new Map<string, OpenTopic>()
   /** Topics by id all of whose replicas on this node are open or refused; the value says which replicas these are. */
   readonly #complete = new Map<string, string>()
   /** Directories that were moved aside by earlier processes. */
@@ -76,8 +84,14 @@ export class Topics {
   /** Without those that a reassignment took away. */
   *replicas(): Iterable<PartitionReplica> {
     for (const {replicas} of this.#open.values())
-      for (const replica of replicas.values())
-        if (!this.#image.isFormer(replica.group.name, this.#config.node)) yield replica
+      for (const replica of replicas.values()) if (!replica.group.isFormer) yield replica
+  }
+
+  #markFormer(): void {
+    for (const [name, open] of this.#open) {
+      open.former = this.#image.formerOn(this.#config.node, name)
+      for (const [partition, {group}] of open.replicas) group.isFormer = open.former.has(partition)
+    }
   }
 
   stop(): void {
@@ -86,6 +100,7 @@ export class Topics {
 
   /** To be called when the image has changed. */
   reconcile(): void {
+    this.#markFormer()
     if (this.#running) {
       this.#again = true
       return
@@ -208,8 +223,9 @@ export class Topics {
       // the name of its topic.
       await this.#nameDurably(dir)
     }
-    const opened = this.#open.get(topic.name)?.replicas ?? new Map<number, PartitionReplica>()
-    this.#open.set(topic.name, {id: topic.id, folder, replicas: opened})
+    const replicas = this.#open.get(topic.name)?.replicas ?? new Map<number, PartitionReplica>()
+    const opened = {id: topic.id, folder, replicas, former: this.#image.formerOn(this.#config.node, topic.name)}
+    this.#open.set(topic.name, opened)
     const missing = mine.filter(at => !this.#isOpenOrRefused(topic, at.partition))
     // Waits for all, even if one fails: that one is tried again, and must not run twice at the same time.
     const outcomes = await Promise.allSettled(missing.map(async at => this.#openPartition(topic, at, opened)))
@@ -238,11 +254,7 @@ export class Topics {
     return this.#groups.refused.some(r => r.group === groupName(name, partition))
   }
 
-  async #openPartition(
-    topic: Topic,
-    at: {partition: number; replicas: NodeId[]},
-    opened: Map<number, PartitionReplica>,
-  ): Promise<void> {
+  async #openPartition(topic: Topic, at: {partition: number; replicas: NodeId[]}, opened: OpenTopic): Promise<void> {
     const {node, settings} = this.#config
     const {partition, replicas} = at
     // Read at each use, because it may be changed at any time.
@@ -289,7 +301,8 @@ export class Topics {
       },
     })
     if (!group) return
-    opened.set(partition, replica)
+    opened.replicas.set(partition, replica)
+    group.isFormer = opened.former.has(partition)
     // In a new partition the first replica, the preferred leader, campaigns at once, unless it leads by now.
     if (group.log.report.born && replicas[0] === node && group.raft.role !== 'leader') group.campaign()
   }

@@ -2,6 +2,7 @@ import {type GroupName, groupName, type Index, type NodeId} from '../../base/ids
 import type {Group} from '../../broker/group/group.ts'
 import {MessageType} from '../../raft/types.ts'
 import {type Asker, Wrong} from '../../visitor/asker.ts'
+import {CALLS} from '../../visitor/calls.ts'
 import {batchOf, Log} from '../../visitor/records.ts'
 import type {Scene} from '../../visitor/visit.ts'
 import type {Nodes, Visited} from '../../visitor/visited.ts'
@@ -25,14 +26,16 @@ const BACK_MS = 3_000
  * a new topic of three partitions with three replicas. No sync and no link is slow by chance meanwhile, so it is known
  * beforehand how much work each thing takes, and how long.
  */
-export interface Drill extends Pick<Scene, 'name' | 'configs'> {
+export interface Drill extends Pick<Scene, 'name' | 'configs' | 'withinMs'> {
   play(on: Ground): Promise<void>
 }
 
 /** The drill as a scene of the visitor in this cluster. */
-export function sceneOf({configs, name, play}: Drill, cluster: SimCluster): Scene {
+export function sceneOf({configs, name, play, withinMs = 20_000}: Drill, cluster: SimCluster): Scene {
   const run = async (asker: Asker, visited: Visited): Promise<void> => {
     const ground = new Ground(cluster, asker, visited)
+    // An earlier drill may have killed them.
+    asker.coordinators.clear()
     cluster.network.isSteady = true
     ground.setSyncs(asker.nodes)
     try {
@@ -43,7 +46,7 @@ export function sceneOf({configs, name, play}: Drill, cluster: SimCluster): Scen
       for (const machine of cluster.all) machine.syncMicros = undefined
     }
   }
-  return {name, configs: {'segment.bytes': 8 * 1024 * 1024, ...configs}, withinMs: 20_000, run}
+  return {name, configs: {'segment.bytes': 8 * 1024 * 1024, ...configs}, withinMs, run}
 }
 
 /** What a drill works with. Where no group is named, it is that of partition 0 of the drill's topic. */
@@ -135,6 +138,48 @@ export class Ground {
     cluster.network.setShape(cluster.machine(from).name, cluster.machine(to).name, {...CLEAR, ...shape})
   }
 
+  /** Shapes both directions between any two of these nodes. */
+  setLinksBetween(nodes: readonly NodeId[], shape?: Partial<LinkShape>): void {
+    for (const from of nodes) for (const to of nodes) if (from !== to) this.setLink(from, to, shape)
+  }
+
+  /** Creates another topic, and returns its name. With `timeoutMs` 0 the answer does not wait for leaders. */
+  async create(
+    suffix: string,
+    brokerIds: readonly NodeId[],
+    {at = brokerIds[0], partitions = 1, timeoutMs = 0} = {},
+  ): Promise<string> {
+    const {asker} = this
+    const name = `${this.topic}-${suffix}`
+    const assignments = range(0, partitions).map(partitionIndex => ({partitionIndex, brokerIds: [...brokerIds]}))
+    const topics = [{name, numPartitions: -1, replicationFactor: -1, assignments}]
+    const answer = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs}, asker.to(at), TIMED_OUT_MS)
+    asker.same(`creation of ${name}`, answer.topics[0].errorCode, 0)
+    return name
+  }
+
+  /** Asks the node `at` to move a partition; null cancels a move. */
+  async reassign(at: NodeId, name: string, nodes: readonly NodeId[] | null, partitionIndex = 0): Promise<void> {
+    const {asker} = this
+    const request = {
+      topics: [{name, partitions: [{partitionIndex, replicas: nodes && [...nodes]}]}],
+      timeoutMs: TIMED_OUT_MS,
+    }
+    const {responses} = await asker.ask(CALLS.AlterPartitionReassignments, request, asker.to(at), TIMED_OUT_MS)
+    asker.same(`a reassignment of ${name} by n${at}`, responses[0].partitions[0].errorCode, 0)
+  }
+
+  /** The leader transfers its leadership. */
+  async handOver(leader: NodeId, to: NodeId): Promise<void> {
+    await this.until(`n${leader} hands over to n${to}`, () => this.replica(leader).handOverTo(to), ELECTION_MS)
+    await this.until(`n${to} has taken over`, () => this.replica(to).serving, ELECTION_MS)
+  }
+
+  /** Writes `count` batches of one record to that leader, a millisecond apart, without waiting for answers between. */
+  async writeTogether(leader: NodeId, count: number): Promise<void> {
+    await Promise.all(range(1, count).map(ms => this.pause(ms).then(() => this.write(leader))))
+  }
+
   /** Writes `count` batches of one record to that leader, each after the answer to the one before. */
   async write(leader: NodeId, count = 1, {acks = -1, bytes = 3} = {}): Promise<void> {
     for (let n = 0; n < count; n++) {
@@ -154,10 +199,24 @@ export class Ground {
     }
   }
 
+  /** How long the work takes, ms. */
+  async time(work: () => Promise<unknown>): Promise<number> {
+    const begunMs = this.nowMs
+    await work()
+    return this.nowMs - begunMs
+  }
+
   /** The indexes of the entries that were sent to this node, in their order. */
   entriesSent(meter: Meter, to: NodeId): Index[] {
     return meter.sent(this.group, MessageType.MsgApp, to).flatMap(({entries}) => entries.map(entry => entry.index))
   }
+}
+
+/** A write to partition 0 with acks=all that may take so long. Returns its error. */
+export async function produce(asker: Asker, topic: string, leader: NodeId, timeoutMs: number): Promise<number> {
+  const topicData = [{name: topic, partitionData: [{index: 0, records: batchOf([asker.kafka.clock.wallMs()])}]}]
+  const {responses} = await asker.ask(CALLS.Produce, {acks: -1, timeoutMs, topicData}, asker.to(leader), TIMED_OUT_MS)
+  return responses[0].partitionResponses[0].errorCode
 }
 
 /** `count` whole numbers, from `first` on. */

@@ -1,9 +1,10 @@
 // How soon a group has a new leader, and who is disturbed by that.
 import {groupName, type NodeId} from '../../base/ids.ts'
+import {KafkaError} from '../../formats/kafka/errors.ts'
 import {MessageType} from '../../raft/types.ts'
 import {Wrong} from '../../visitor/asker.ts'
 import {CALLS} from '../../visitor/calls.ts'
-import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
+import {type Drill, ELECTION_MS, type Ground, produce, TIMED_OUT_MS} from './drill.ts'
 
 const {MsgApp, MsgPreVote, MsgVote} = MessageType
 /** A node dials again at once when a connection breaks that was open for so long. */
@@ -13,7 +14,8 @@ export const DEAD_LEADER: Drill = {
   name: 'a dead leader is replaced at once',
   async play(on) {
     const {leader, followers} = await on.roles()
-    const alone = await createAlone(on, followers[0])
+    // The others know the leader of this topic from heartbeats.
+    const alone = await on.create('alone', [followers[0]], {timeoutMs: 200})
     await on.write(leader)
     await on.pause(CONNECTED_MS)
     await on.asleep([leader, ...followers])
@@ -41,15 +43,6 @@ export const DEAD_LEADER: Drill = {
   },
 }
 
-/** A topic of which only this node has a replica: the others know its leader from heartbeats. */
-async function createAlone({asker, topic}: Ground, node: NodeId): Promise<string> {
-  const name = `${topic}-alone`
-  const assignments = [{partitionIndex: 0, brokerIds: [node]}]
-  const request = {topics: [{name, numPartitions: -1, replicationFactor: -1, assignments}], timeoutMs: 200}
-  asker.same(`creation of ${name}`, (await asker.ask(CALLS.CreateTopics, request)).topics[0].errorCode, 0)
-  return name
-}
-
 export const SILENT_LEADER: Drill = {
   name: 'a leader that is cut off is replaced, and its log repaired',
   async play(on) {
@@ -60,6 +53,9 @@ export const SILENT_LEADER: Drill = {
     const cutMs = on.nowMs
     setCut(on, leader, true)
     await on.write(leader, 3, {acks: 1})
+    const refusal = produce(on.asker.beside, on.topic, leader, 2 * TIMED_OUT_MS)
+    // What is wrong before may end the drill.
+    refusal.catch(() => undefined)
     const isConfirmed = on.replica(leader).readable()
     await on.until(
       'a sleeping follower takes over',
@@ -69,6 +65,7 @@ export const SILENT_LEADER: Drill = {
     // The last heartbeat may have left 40 ms before the cut.
     if (on.nowMs - cutMs < ELECTION_MS - 50) throw new Wrong(`a new leader after ${on.nowMs - cutMs} ms of silence`)
     await on.until(`n${leader} steps down`, () => on.replica(leader).role !== 'leader', 3 * ELECTION_MS)
+    on.asker.same('a write that waited for its commit', await refusal, KafkaError.NOT_LEADER_OR_FOLLOWER)
     if (await isConfirmed) throw new Wrong(`n${leader} is sure that it leads, without an answer of anybody`)
     // The leader after the next one has to find out where the logs agree.
     const {leader: second} = await on.roles()
@@ -104,6 +101,9 @@ export const CLEAN_STOPS: Drill = {
     const {leader, followers} = await on.roles()
     const all = [leader, ...followers]
     await on.write(leader)
+    // So that each node leads something, and still runs when it is asked to take over.
+    for (const node of followers) await on.create(`of-${node}`, [node, leader], {timeoutMs: TIMED_OUT_MS})
+    await on.asleep(all)
     const meter = await on.measure(() => Promise.all(all.map(node => on.nodes.stop(node))))
     on.atMost('campaigns of nodes that are stopping', meter.sent(on.group, MsgVote).length, 0)
     await on.start(...all)
@@ -116,13 +116,13 @@ async function stopLeader(on: Ground, {behind}: {behind: boolean}): Promise<void
   await on.write(leader)
   await on.asleep([leader, ...followers])
   const {disk, life} = on.cluster.machine(leader)
-  const {term} = on.replica(leader)
   if (behind) on.setSyncs(followers, 20)
   await on.write(leader, 1, {acks: behind ? 1 : -1})
   on.setSyncs(followers)
   const askedMs = on.nowMs
   await on.nodes.stop(leader)
-  if (!followers.some(node => on.replica(node).term > term)) throw new Wrong(`n${leader} has ended without a successor`)
+  if (!followers.some(node => on.replica(node).role === 'leader'))
+    throw new Wrong(`n${leader} has ended without a successor`)
   on.atMost(`ms until n${leader} has ended`, Math.round(on.nowMs - askedMs), ELECTION_MS)
   const open = [...(life?.openFiles ?? [])].map(file => file.path)
   on.asker.same(`files that n${leader} has left open`, open, [])

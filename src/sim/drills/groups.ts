@@ -1,9 +1,11 @@
 // What consumer groups and transactions cost their coordinators.
-import {groupName, OFFSETS_TOPIC} from '../../base/ids.ts'
+import {groupName, METADATA_GROUP, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
 import {findCoordinator} from '../../client/coordinator.ts'
+import {KafkaError} from '../../formats/kafka/errors.ts'
+import {MessageType} from '../../raft/types.ts'
 import {Wrong} from '../../visitor/asker.ts'
 import {CALLS} from '../../visitor/calls.ts'
-import {NewConsumer} from '../../visitor/consumer.ts'
+import {type KnownGroup, NewConsumer} from '../../visitor/consumer.ts'
 import {coordinatorOf} from '../../visitor/coordinator.ts'
 import {Log} from '../../visitor/records.ts'
 import {PARTITION, TransactionalProducer} from '../../visitor/transactional-producer.ts'
@@ -11,35 +13,105 @@ import type {Drill, Ground} from './drill.ts'
 
 /** Java's hash of this name leaves 1 when it is divided by the three partitions of the offsets. */
 const GROUP = {id: 'drilling', partition: 1}
+const OFFSETS = groupName(OFFSETS_TOPIC, GROUP.partition)
 /** A transaction ends with three commits, one after the other. */
 const ENDED_MS = 30
 
 export const QUIET_COORDINATORS: Drill = {
   name: 'coordinators store what changes, and nothing else',
   async play(on) {
-    await beatInVain(on)
+    const group = await knownGroup(on)
+    await beatInVain(on, group)
+    await commitInVain(on, group)
     await endAtOnce(on)
+    await writeWithoutCoordinator(on)
   },
 }
 
-async function beatInVain(on: Ground): Promise<void> {
+/** A new consumer group for the drill's topic, and the node of its coordinator. */
+interface DrillGroup extends KnownGroup {
+  node: NodeId
+}
+
+async function knownGroup(on: Ground): Promise<DrillGroup> {
   const {asker, topic} = on
   if (!(await findCoordinator(asker.kafka, 'group', GROUP.id, 2_000)))
     throw new Wrong('no coordinator at the first try')
   const {connection, node} = await coordinatorOf(asker, 'group', GROUP.id)
-  const offsets = groupName(OFFSETS_TOPIC, GROUP.partition)
-  asker.same(`the coordinator of ${GROUP.id}`, `n${node}`, `n${(await on.roles(offsets)).leader}`)
+  asker.same(`the coordinator of ${GROUP.id}`, `n${node}`, `n${(await on.roles(OFFSETS)).leader}`)
   const [{topicId}] = (await asker.ask(CALLS.Metadata, {topics: [{name: topic}]})).topics
   const topics = new Map([[topic, {id: topicId, partitions: 3}]])
-  const options = {id: 'only', instanceId: null, topics: [topic], assignor: null, byPattern: false}
-  const member = new NewConsumer({asker, groupId: GROUP.id, coordinator: connection, topics}, options)
+  return {asker, groupId: GROUP.id, coordinator: connection, topics, node}
+}
+
+function memberOf(group: KnownGroup, id: string): NewConsumer {
+  return new NewConsumer(group, {
+    id,
+    instanceId: null,
+    topics: [...group.topics.keys()],
+    assignor: null,
+    byPattern: false,
+  })
+}
+
+async function beatInVain(on: Ground, group: DrillGroup): Promise<void> {
+  const member = memberOf(group, 'only')
   while (await member.poll()) await on.pause(5)
-  const {raft} = on.replica(node, offsets)
+  const {raft} = on.replica(group.node, OFFSETS)
   const {lastIndex} = raft
-  member.subscribe([topic])
+  member.subscribe([on.topic])
   for (let n = 0; n < 3; n++) await member.poll()
   on.atMost('entries for heartbeats that change nothing', raft.lastIndex - lastIndex, 0)
   await member.leave()
+}
+
+/** A commit that is refused stores nothing, and offsets are read without a question to the metadata leader. */
+async function commitInVain(on: Ground, {asker, coordinator, groupId, node}: DrillGroup): Promise<void> {
+  const commit = async (partitionIndex: number): Promise<number> => {
+    const topics = [{name: on.topic, partitions: [{partitionIndex, committedOffset: 7}]}]
+    const request = {groupId, memberId: '', generationIdOrMemberEpoch: -1, topics}
+    return (await asker.ask(CALLS.OffsetCommit, request, coordinator)).topics[0].partitions[0].errorCode
+  }
+  asker.same('a commit', await commit(0), 0)
+  const {raft} = on.replica(node, OFFSETS)
+  const {lastIndex} = raft
+  asker.same('a commit for no partition', await commit(3), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
+  on.atMost('entries for a commit that is refused', raft.lastIndex - lastIndex, 0)
+  const request = {groupId, topics: [{name: on.topic, partitionIndexes: [0]}]}
+  const meter = await on.measure(() => asker.ask(CALLS.OffsetFetch, request, coordinator))
+  on.atMost('questions to the metadata leader', meter.sent(METADATA_GROUP, MessageType.MsgReadIndex).length, 0)
+}
+
+export const FEW_MOVES: Drill = {
+  name: 'consumers keep their partitions where they can',
+  async play(on) {
+    const group = await knownGroup(on)
+    const [first, second, third] = ['c', 'b', 'a'].map(id => memberOf(group, id))
+    await agree(on, [first])
+    await second.poll()
+    // It is told to give up a partition, and says that it still reads all.
+    await first.poll()
+    const {id: topicId} = group.topics.get(on.topic) ?? {}
+    await first.beat({topicPartitions: [{topicId, partitions: [0, 1, 2]}]})
+    await second.poll()
+    on.asker.same(`what ${second.id} gets while ${first.id} reads all`, [...second.reads], [])
+    await agree(on, [first, second])
+    on.atMost('partitions that move for a third member', await agree(on, [first, second, third]), 1)
+    await second.leave()
+    on.atMost('partitions that move when a member leaves', await agree(on, [first, third]), 1)
+    for (const member of [first, third]) await member.leave()
+  },
+}
+
+/** The members send heartbeats until nothing changes. Returns how many partitions have a new reader then. */
+async function agree(on: Ground, members: readonly NewConsumer[]): Promise<number> {
+  const before = members.map(({reads}) => reads)
+  for (let isChanging = true; isChanging; await on.pause(5)) {
+    isChanging = false
+    for (const member of members) if (await member.poll()) isChanging = true
+  }
+  on.asker.same('partitions that are read', [members.flatMap(({reads}) => [...reads]).length], [3])
+  return members.flatMap(({reads}, n) => [...reads].filter(partition => !before[n].has(partition))).length
 }
 
 async function endAtOnce(on: Ground): Promise<void> {
@@ -63,4 +135,18 @@ async function endAtOnce(on: Ground): Promise<void> {
     await new Log(asker, on.topic, PARTITION).offsetOf(-1, {committed: true}),
     'at 4',
   )
+}
+
+/** A leader asks the coordinator about the first write of a transaction, and about no other. */
+async function writeWithoutCoordinator(on: Ground): Promise<void> {
+  const {asker} = on
+  const producer = await new TransactionalProducer(asker, on.topic, `second-writer-of-${on.topic}`).begin()
+  const {node} = await coordinatorOf(asker, 'transactions', producer.id)
+  const {leader} = await on.roles(groupName(on.topic, PARTITION))
+  asker.same('a third transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 4'])
+  const coordinator = on.cluster.machine(node)
+  if (node !== leader) coordinator.pause()
+  const written = await producer.write(1, asker.to(leader)).finally(() => coordinator.resume())
+  asker.same('its second write, while its coordinator stands still', written, 'at 5')
+  asker.same('its commit', await producer.end(true), 0)
 }

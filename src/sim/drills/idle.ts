@@ -37,8 +37,8 @@ function partedAfter(nodes: number): number {
 
 function wrongIn(meter: Meter, machines: readonly Machine[]): string | undefined {
   // Observers are told of their leader by its heartbeats. A replica that was away when a reassignment took it out of
-  // its group never learns of that, and goes on asking for votes.
-  const hasFormer = (group: GroupName): boolean => machines.some(({id, life}) => life?.look?.image.isFormer(group, id))
+  // its group never learns of that, and asks for votes now and then.
+  const hasFormer = (group: GroupName): boolean => machines.some(({life}) => life?.look?.group(group)?.isFormer)
   const other = meter.messages.find(({group}) => group !== METADATA_GROUP && !hasFormer(group))
   if (other) return `n${other.from} sends messages in ${other.group}, which sleeps`
   if (meter.emptyWrites > 0) return 'a socket is given an empty write'

@@ -15,6 +15,8 @@ import {PARTITION, TransactionalProducer} from '../../visitor/transactional-prod
 import {type Drill, type Ground, range} from './drill.ts'
 
 const RECORDS = 24
+/** So many of them are written at once: most of these lie in one batch of the log. */
+const TOGETHER = 6
 /** A head and three batches, each of which takes a sector. */
 const SMALL_SEGMENTS = {'segment.bytes': 2_048}
 /** Sidecars are written, and segments removed, within this time. */
@@ -28,7 +30,12 @@ export const SIDECARS: Drill = {
   async play(on) {
     const {leader, followers} = await on.roles()
     const [node] = followers
-    await on.write(leader, RECORDS, {bytes: 100})
+    // The first segment has only this entry.
+    await on.write(leader, 1, {bytes: 1_200})
+    await on.write(leader, RECORDS - TOGETHER - 1, {bytes: 100})
+    on.setSyncs([leader, ...followers], 2 * TOGETHER)
+    await on.writeTogether(leader, TOGETHER)
+    on.setSyncs([leader, ...followers])
     await on.asleep([leader, ...followers])
     const segments = on.replica(node).log.segments()
     const sidecars = range(0, segments.length - 1).map(number => `${on.folder}/wal_0_${number}.idx`)
@@ -112,6 +119,8 @@ export const COMPACTION: Drill = {
         5 * LOOK_MS,
       )
     asker.same('what is left', await table.records(), table.newest())
+    const {leader: unused} = await on.roles()
+    asker.same(`the first entry of ${on.group}, which has no record`, [on.replica(unused).log.firstIndex()], [1])
   },
 }
 

@@ -1,10 +1,10 @@
 // What a partition does when it lacks room, or a replica.
 import type {NodeId} from '../../base/ids.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
+import {Wrong} from '../../visitor/asker.ts'
 import {CALLS} from '../../visitor/calls.ts'
-import {batchOf} from '../../visitor/records.ts'
 import {RESERVE_BYTES, RESERVE_FILE} from '../../wal/reserve.ts'
-import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
+import {type Drill, ELECTION_MS, produce, TIMED_OUT_MS} from './drill.ts'
 
 export const FULL_DISK: Drill = {
   name: 'a node whose disk is full gives its leadership away, and still votes',
@@ -15,17 +15,24 @@ export const FULL_DISK: Drill = {
     await on.write(full)
     await on.asleep([full, ...followers])
     disk.room = 0
-    await produce(on, full, 0)
+    await produce(on.asker, on.topic, full, 0)
     await on.until('a follower takes over', () => followers.some(node => on.replica(node).serving), ELECTION_MS)
     const {leader} = await on.roles()
     const [last] = followers.filter(node => node !== leader)
     await on.write(leader)
+    await on.until(`n${full} follows n${leader}`, () => on.replica(full).leader === leader, ELECTION_MS)
+    await on.pause(10)
+    const {log} = on.replica(full)
+    const {term} = log.initialState().hardState
+    const {batches} = log.figures()
     await on.nodes.kill(leader)
     await on.until(
       `n${last} is elected with the vote of n${full}`,
       () => on.replica(last).role === 'leader',
       TIMED_OUT_MS,
     )
+    // A pre-vote stores nothing.
+    on.atMost(`batches of n${full} for its votes`, log.figures().batches - batches, on.replica(full).term - term)
     disk.room = Number.POSITIVE_INFINITY
     await on.start(full, leader)
     await on.until(`n${full} takes writes again`, () => life?.look?.isDiskFull() === false, 500)
@@ -46,22 +53,27 @@ export const MISSING_REPLICA: Drill = {
       return topics[0].partitions[0].isrNodes.sort()
     }
     await on.write(leader)
+    await on.pause(5)
+    const caughtUpMs = on.replica(leader).caughtUpMs(dead)
     await on.nodes.kill(dead)
     const askedMs = on.nowMs
-    asker.same('a write that one replica lacks', await produce(on, leader, TIMEOUT_MS), KafkaError.REQUEST_TIMED_OUT)
+    asker.same(
+      'a write that one replica lacks',
+      await produce(asker, topic, leader, TIMEOUT_MS),
+      KafkaError.REQUEST_TIMED_OUT,
+    )
     on.atMost('ms until it is refused', Math.round(on.nowMs - askedMs), TIMEOUT_MS + 5)
+    if (on.replica(leader).caughtUpMs(dead) < caughtUpMs)
+      throw new Wrong(`n${leader} forgets when n${dead} was in sync`)
     await on.pause(cluster.machine(leader).config.settings['replica.lag.time.max.ms'])
     asker.same('the replicas in sync', await inSync(), [leader, other].sort())
-    asker.same('a write with two in sync', await produce(on, leader, TIMEOUT_MS), KafkaError.NOT_ENOUGH_REPLICAS)
+    asker.same(
+      'a write with two in sync',
+      await produce(asker, topic, leader, TIMEOUT_MS),
+      KafkaError.NOT_ENOUGH_REPLICAS,
+    )
     await on.start(dead)
     await asker.soon('the replicas in sync again', inSync, [leader, ...followers].sort())
     await on.write(leader)
   },
-}
-
-/** A write with acks=all that may take so long. Returns its error. */
-async function produce({asker, topic}: Ground, leader: NodeId, timeoutMs: number): Promise<number> {
-  const topicData = [{name: topic, partitionData: [{index: 0, records: batchOf([asker.kafka.clock.wallMs()])}]}]
-  const {responses} = await asker.ask(CALLS.Produce, {acks: -1, timeoutMs, topicData}, asker.to(leader))
-  return responses[0].partitionResponses[0].errorCode
 }

@@ -37,18 +37,8 @@ class Brokers {
     return this.#on.asker.ask(call, request, this.#on.asker.to(node), ANSWERED_MS)
   }
 
-  /** With `timeoutMs` 0 the answer does not wait for a leader. */
-  async #create(suffix: string, brokerIds: NodeId[], timeoutMs = 0): Promise<string> {
-    const name = `${this.#on.topic}-${suffix}`
-    const topics = [{name, numPartitions: -1, replicationFactor: -1, assignments: [{partitionIndex: 0, brokerIds}]}]
-    const [{errorCode}] = (await this.#ask(this.#quick, CALLS.CreateTopics, {topics, timeoutMs})).topics
-    this.#on.asker.same(`creation of ${name}`, errorCode, 0)
-    return name
-  }
-
-  async #reassign(node: NodeId, name: string, replicas: NodeId[]): Promise<number> {
-    const request = {topics: [{name, partitions: [{partitionIndex: 0, replicas}]}], timeoutMs: ANSWERED_MS}
-    return (await this.#ask(node, CALLS.AlterPartitionReassignments, request)).responses[0].partitions[0].errorCode
+  #create(suffix: string, brokerIds: NodeId[], timeoutMs = 0): Promise<string> {
+    return this.#on.create(suffix, brokerIds, {at: this.#quick, timeoutMs})
   }
 
   /** The slow node is asked about a topic before it has synced the entry that creates it. */
@@ -58,7 +48,8 @@ class Brokers {
     const resource = {resourceType: TOPIC, resourceName: name}
     const change = {resources: [{...resource, configs: [{name: 'retention.ms', value: '-1'}]}]}
     const more = {topics: [{name, count: 2, assignments: null}], timeoutMs: 0, validateOnly: true}
-    const errors = await Promise.all([
+    const [, ...errors] = await Promise.all([
+      this.#on.reassign(slow, name, [this.#quick]),
       this.#ask(slow, CALLS.Metadata, {topics: [{name}], allowAutoTopicCreation: false}).then(a => a.topics[0]),
       this.#ask(slow, CALLS.DescribeTopicPartitions, {topics: [{name}], cursor: null}).then(a => a.topics[0]),
       this.#ask(slow, CALLS.DescribeConfigs, {resources: [{...resource, configurationKeys: null}]}).then(
@@ -66,16 +57,15 @@ class Brokers {
       ),
       this.#ask(slow, CALLS.IncrementalAlterConfigs, change).then(a => a.responses[0]),
       this.#ask(slow, CALLS.CreatePartitions, more).then(a => a.results[0]),
-      this.#reassign(slow, name, [this.#quick]).then(errorCode => ({errorCode})),
     ])
     const codes = errors.map(({errorCode}) => errorCode)
-    this.#on.asker.same(`errors of n${slow} about the new ${name}`, codes, [0, 0, 0, 0, 0, 0])
+    this.#on.asker.same(`errors of n${slow} about the new ${name}`, codes, [0, 0, 0, 0, 0])
   }
 
   /** A move to the slow node cannot have ended when that has just learned of it. */
   async knowReassignment(): Promise<void> {
     const name = await this.#create('moved', [this.#quick], ANSWERED_MS)
-    this.#on.asker.same(`a reassignment of ${name}`, await this.#reassign(this.#quick, name, [this.#slow]), 0)
+    await this.#on.reassign(this.#quick, name, [this.#slow])
     const list = async (): Promise<string[]> =>
       (await this.#ask(this.#slow, CALLS.ListPartitionReassignments, {topics: null})).topics.map(topic => topic.name)
     this.#on.asker.same(`reassignments by n${this.#slow}`, await list(), [name])

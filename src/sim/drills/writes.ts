@@ -104,6 +104,31 @@ async function readBehindAWait(on: Ground, leader: NodeId): Promise<void> {
   on.atMost('writes of nothing to a socket', emptyWrites, 0)
 }
 
+const SLOW_SYNC_MS = 20
+/** Four trips over a link, and a sync. */
+const WRITE_MS = 3
+
+export const GROUP_COMMIT: Drill = {
+  name: 'writes share a sync, and nobody waits for an idle disk',
+  async play(on) {
+    const {leader, followers} = await on.roles()
+    const nodes = [leader, ...followers]
+    // The heartbeats of a second term on the same node have to join those of the node again.
+    await on.handOver(leader, followers[0])
+    await on.handOver(followers[0], leader)
+    await on.write(leader)
+    await on.pause(BETWEEN_MS)
+    on.setSyncs(nodes, SLOW_SYNC_MS)
+    const meter = await on.measure(() => on.writeTogether(leader, WRITES).then(() => on.pause(BETWEEN_MS)))
+    on.setSyncs(nodes)
+    on.atMost(`syncs of n${leader} for ${WRITES} writes at once`, meter.events(leader, 'sync', on.folder), 2)
+    on.atMost('ms for the next write', Math.floor(await on.time(() => on.write(leader))), WRITE_MS)
+    const readEnd = (): Promise<unknown> => on.log.read(WRITES + 2, {to: on.asker.to(leader)})
+    on.atMost('ms for a read that may not wait', Math.floor(await on.time(readEnd)), 0)
+    await writeAndRead(on, leader, followers)
+  },
+}
+
 export const SLOW_FOLLOWERS: Drill = {
   name: 'a leader does not wait for slow followers',
   async play(on) {
@@ -175,6 +200,7 @@ async function catchUp(on: Ground, {newLeader}: {newLeader: boolean}): Promise<v
     await on.start(away)
   })
   on.asker.same(`the first entry sent to n${away}`, [Math.min(...on.entriesSent(meter, away))], [had + 1])
+  if (!newLeader) on.atMost(`reads of n${present} for its newest entries`, meter.events(present, 'read', on.folder), 0)
   for (const {entries} of meter.sent(on.group, MsgApp, away)) {
     const bytes = entries.reduce((sum, entry) => sum + entrySize(entry), 0)
     on.atMost(`bytes in an append to n${away}`, bytes, MESSAGE_BYTES_MAX)

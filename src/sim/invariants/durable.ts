@@ -37,3 +37,8 @@ function nameNotSynced(disk: SimDisk, path: string): string | undefined {
   }
   return undefined
 }
+
+export function folderOfLog({log}: Group): string {
+  const [{file = ''} = {}] = log.report.files
+  return file.slice(0, file.lastIndexOf('/'))
+}

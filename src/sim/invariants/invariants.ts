@@ -1,6 +1,9 @@
 import type {GroupName} from '../../base/ids.ts'
+import type {RaftOptions, RawNode} from '../../raft/types.ts'
 import type {Doing} from '../disk.ts'
 import type {Life} from '../machine.ts'
+import {CheckedMember} from './checked-member.ts'
+import {folderOfLog} from './durable.ts'
 import {FULL_EVERY, fullPass} from './full-pass.ts'
 import type {Known} from './known.ts'
 import {OnDisk} from './on-disk.ts'
@@ -29,6 +32,13 @@ export class Invariants {
     this.#running.became = heard
   }
 
+  /** A Raft core for a node, each of whose steps is checked. */
+  member(options: RaftOptions): RawNode {
+    const machine = this.#known.machines[options.id - 1]
+    const name = machine.life?.name
+    return new CheckedMember(options, text => this.#known.fail('S2', `${name} ${text}`))
+  }
+
   /** Checks everything that a node writes to a peer, before it can arrive. Each write has complete frames. */
   sent(life: Life, bytes: Uint8Array): void {
     this.#toPeers.sent(life, bytes)
@@ -42,8 +52,8 @@ export class Invariants {
 
   /** A node says that it has rebuilt the log of this group. */
   rebuilt(life: Life, group: GroupName): void {
-    const [{file = ''} = {}] = life.look?.group(group)?.log.report.files ?? []
-    if (orderOutlivesRebuild(life.machine.disk, file.slice(0, file.lastIndexOf('/'))))
+    const replica = life.look?.group(group)
+    if (replica && orderOutlivesRebuild(life.machine.disk, folderOfLog(replica)))
       this.#known.fail('S1', `${life.name} votes in ${group} again; the removal of its order to rebuild is not synced`)
   }
 

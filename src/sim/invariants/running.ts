@@ -6,10 +6,12 @@ import {PartitionReplica} from '../../broker/partition/partition.ts'
 import type {ConfState} from '../../formats/eraftpb.ts'
 import {type GroupIdentity, groupIdentity, identityOf, idOf, topicKey} from '../group-identity.ts'
 import type {Life} from '../machine.ts'
+import {CheckedMember} from './checked-member.ts'
 import {decides, sameMembers} from './configurations.ts'
 import {notDurable} from './durable.ts'
 import type {Known} from './known.ts'
 import {Leases} from './leases.ts'
+import {leftUndone} from './sleep.ts'
 import type {LogMirror} from './wal-mirror.ts'
 
 interface Seen {
@@ -135,6 +137,8 @@ export class Running {
       this.#known.count(role)
       this.became(life, role, group.name)
       if (role === 'leader') this.#leads(life, group, seen)
+      else if (role !== 'follower' && group.state().rebuilding)
+        this.#known.fail('S2', `${life.name} campaigns in ${group.name}, whose log it is rebuilding`)
       seen.role = role
     }
     if (applied !== seen.applied) {
@@ -143,12 +147,8 @@ export class Running {
       this.#configured(life, group, seen)
     }
     if (seen.newLeader) this.#complete(life, group, seen)
-    // Nobody would repeat what gets lost on its way to the others.
-    if (group.asleep && !group.queued && commit < raft.lastIndex)
-      this.#known.fail(
-        'L8',
-        `${life.name} ${group.name} sleeps with entries up to ${raft.lastIndex}; committed are those up to ${commit}`,
-      )
+    const undone = group.asleep && !group.queued ? leftUndone(group) : undefined
+    if (undone) this.#known.fail('L8', `${life.name} ${group.name} sleeps ${undone}`)
   }
 
   /** `at` is the position among the groups of this process. */
@@ -171,6 +171,7 @@ export class Running {
     const is = identityOf(group)
     const mirror = this.#known.mirrors.get(life.machine.id)?.groups.get(is)
     const {term, commit} = group.raft
+    if (group.raft instanceof CheckedMember) group.raft.group = group
     this.#known.truth(is).configurations.born(group.configuration)
     if (mirror && term < mirror.hardState.term)
       this.#known.fail(

@@ -1,10 +1,13 @@
+import {fromUtf8} from '../../base/bytes.ts'
 import {type GroupAddress, METADATA_GROUP, type NodeId, type Term} from '../../base/ids.ts'
 import {eachFrame, FrameKind} from '../../broker/peers/frame.ts'
+import {REBUILD_FILE} from '../../contracts/rebuild.ts'
 import {decodeMessage} from '../../raft/codec.ts'
 import {type Message, MessageType} from '../../raft/types.ts'
 import {type GroupIdentity, identityOf, idOf, nameOf} from '../group-identity.ts'
 import type {Life, Machine} from '../machine.ts'
 import {eachRaftMessage} from '../peer-frames.ts'
+import {folderOfLog} from './durable.ts'
 import type {Known} from './known.ts'
 import type {LogMirror} from './wal-mirror.ts'
 
@@ -84,6 +87,7 @@ export class ToPeers {
     }
     if (m.reject || m.index === 0) return
     this.#promises(machine, group, m.term)
+    if (this.#known.bad.any) this.#withinOrder(machine, group, m)
     if (hardState.term < m.term)
       this.#known.fail(
         'S1',
@@ -104,6 +108,15 @@ export class ToPeers {
         'S1',
         `n${machine.id} acknowledges entry ${m.index} of ${group}, of term ${theirs}; synced is one of term ${ours}`,
       )
+  }
+
+  /** If a log that is being rebuilt is damaged again, the same order is carried out anew, and brings back no more. */
+  #withinOrder(machine: Machine, group: GroupIdentity, {index}: Message): void {
+    const replica = this.#known.open(machine, group)
+    const order = replica && machine.disk.file(`${folderOfLog(replica)}/${REBUILD_FILE}`)
+    const until = order && /"until":\s*(\d+)/.exec(fromUtf8(order.content()))?.[1]
+    if (until !== undefined && index > Number(until))
+      this.#known.fail('S1', `n${machine.id} acknowledges entry ${index} of ${group}, which it rebuilds up to ${until}`)
   }
 
   /**

@@ -182,15 +182,9 @@ export class WalMirror implements DiskWatcher {
   /** Reads groups.log, all of which is durable. */
   listing(file: Platter | undefined): void {
     this.listed.clear()
-    const names = new Set<GroupName>()
-    for (const line of fromUtf8(file?.content() ?? new Uint8Array(0)).split('\n')) {
-      const [, sign, , group] = line.split(' ')
-      if (sign === '+' && group) names.add(group)
-      else if (sign === '-' && group) names.delete(group)
-    }
     // For a deleted topic, its lines are removed before its directory is renamed. For a new one, they are added after
     // its name is durable. So the directory always tells which topic a line is about.
-    for (const group of names) this.listed.add(this.#now(group))
+    for (const group of listedIn(file)) this.listed.add(this.#now(group))
   }
 
   /** The group of the topic whose directory has this name now. */
@@ -256,4 +250,15 @@ function termsOf(reading: GroupReading): Terms {
     for (let at = from; at < to; at++) terms.set(at, term)
   }
   return terms
+}
+
+/** The groups that this groups.log lists. */
+export function listedIn(file: Platter | undefined): Set<GroupName> {
+  const names = new Set<GroupName>()
+  for (const line of fromUtf8(file?.content() ?? new Uint8Array(0)).split('\n')) {
+    const [, sign, , group] = line.split(' ')
+    if (sign === '+' && group) names.add(group)
+    else if (sign === '-' && group) names.delete(group)
+  }
+  return names
 }

@@ -1,5 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import {ELECTIONS_MAX, type ElectingGroup, ElectionTurns} from '../../../src/broker/group/election-turns.ts'
+import {
+  ELECTIONS_MAX,
+  type ElectingGroup,
+  ElectionTurns,
+  FORMER_SLOWDOWN,
+} from '../../../src/broker/group/election-turns.ts'
 import {HEARTBEAT_TICKS} from '../../../src/broker/peers/heartbeat.ts'
 import type {Role} from '../../../src/raft/types.ts'
 
@@ -9,6 +14,7 @@ class FakeGroup implements ElectingGroup {
   leader = 0
   role: Role = 'follower'
   hasWriters = false
+  isFormer = false
   readonly isPreferred: boolean
 
   constructor(isPreferred: boolean) {
@@ -40,6 +46,17 @@ describe('turns for elections', () => {
     expect(campaigning()).toEqual([])
   })
 
+  it('former replicas give their turns back, and their timers run slowly', () => {
+    const {groups, tick, turns} = nodeWith(600)
+    tick()
+    for (const group of groups.slice(0, -1)) group.isFormer = true
+    tick()
+    const ticked = Array.from({length: FORMER_SLOWDOWN}, tick).flat()
+    expect(ticked.filter(group => !group.isFormer)).toHaveLength(FORMER_SLOWDOWN)
+    expect(ticked.filter(group => group.isFormer)).toHaveLength(599)
+    expect(turns.areQueued).toBe(false)
+  })
+
   it('of many, the preferred replicas campaign first, and the next as soon as one has a leader', () => {
     const {groups, tick, campaigning} = nodeWith(600)
     tick()
@@ -66,7 +83,7 @@ describe('turns for elections', () => {
     const {turns, groups, campaigning} = nodeWith(ELECTIONS_MAX + 5)
     for (const group of groups) turns.campaign(group)
     expect(campaigning()).toHaveLength(ELECTIONS_MAX)
-    turns.closed(groups[0])
+    turns.forget(groups[0])
     turns.tick(TURN_TICKS)
     expect(campaigning()).toHaveLength(ELECTIONS_MAX + 1)
   })

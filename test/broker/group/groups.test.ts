@@ -29,6 +29,9 @@ describe('groups: handing over what is led here', () => {
     await quiet()
     expect([node.sentOf(MsgTimeoutNow).map(m => m.to)[0], settled]).toEqual([2, 0])
     await node.hear(MsgAppResp, {from: 2, term: 9})
+    // A node that stopped now could take its vote for the successor with it.
+    expect([node.group?.raft.role, settled]).toEqual(['follower', 0])
+    await node.hear(MsgHeartbeat, {from: 2})
     expect([node.group?.raft.role, settled, node.clock.timers]).toEqual(['follower', 2, timers])
   })
 
