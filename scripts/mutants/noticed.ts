@@ -28,6 +28,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/group/election-turns.test.ts',
   },
   {
+    file: 'src/broker/group/election-turns.ts',
+    code: 'if (this.#turns.has(group)) return true',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/election-turns.test.ts',
+  },
+  {
     file: 'src/broker/group/group.ts',
     code: 'if (learners.length > 0 || votersOutgoing.length > 0) return undefined',
     change: 'the guard is taken out',
@@ -93,6 +99,13 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: 'if (!others.includes(this.#node)) continue',
     change: 'the guard is taken out',
     noticedBy: 'test/broker/group/groups.test.ts',
+  },
+  {
+    file: 'src/broker/group/lease.ts',
+    code: 'if (type !== MsgHeartbeat && type !== MsgApp && type !== MsgSnap) return',
+    change: '!== becomes === after type',
+    nths: [2],
+    noticedBy: 'test/broker/group/lease.test.ts',
   },
   {
     file: 'src/broker/group/patience.ts',
@@ -215,6 +228,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/kafka/markers.test.ts',
   },
   {
+    file: 'src/broker/kafka/transactions/verification.ts',
+    code: 'await before',
+    change: 'nobody awaits it',
+    noticedBy: 'test/broker/kafka/verification.test.ts',
+  },
+  {
     file: 'src/broker/members/outsider.ts',
     code: 'if (metadata?.leader !== 0) this.#silent = undefined',
     change: '!== becomes === after metadata?.leader',
@@ -242,6 +261,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/broker/metadata/image.ts',
     code: 'replicas.length < size && !replicas.includes(node) ? [...replicas, node] : replicas,',
     change: '< becomes <= after replicas.length',
+    noticedBy: 'test/broker/members/members.test.ts',
+  },
+  {
+    file: 'src/broker/metadata/image.ts',
+    code: "if (known !== undefined && known !== directoryId) return {done: false, why: 'other directory'}",
+    change: '!== becomes === after known',
     noticedBy: 'test/broker/members/members.test.ts',
   },
   {
@@ -558,6 +583,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: 'if (full || place.segment !== first.segment || place.at < end || place.at - end > 4096) break',
     change: '< becomes <= after place.at',
     noticedBy: 'test/wal/recovery.test.ts',
+  },
+  {
+    file: 'src/wal/group-log.ts',
+    code: 'await this.#writer.close()',
+    change: 'it comes after the next statement',
+    noticedBy: 'test/wal/sidecars.test.ts',
   },
   {
     file: 'src/wal/groups-file.ts',

@@ -91,6 +91,28 @@ describe('sidecars', () => {
     expect(again.resumed?.index).toBe(newest)
   })
 
+  it('one is used wherever in its sector the only entry of its segment ends', async () => {
+    const lab = new LogLab(undefined, {sidecars: true, segmentBytesMax: 1_500})
+    const log = await lab.open()
+    const sectorBytes = 512
+    const last = 2 * sectorBytes
+    for (let index = 1; index <= last; index++) {
+      const hardState = index === 1 || index === last ? {term: 1, vote: 1, commit: index} : undefined
+      await log.append(unit(entries(index, index, 1, 1_000 + index), hardState))
+      if (index > 1) keep(log, index - 1)
+    }
+    await log.close()
+    expect((await startAgain(lab)).log.states).toHaveLength(last - 1)
+  })
+
+  it('a log that is closed while it installs a snapshot has removed its old segments by then', async () => {
+    const {lab, log} = await filled()
+    const metadata = {index: 99, term: 1, confState: log.initialState().confState}
+    void log.append({...unit([], {term: 1, vote: 1, commit: 99}), snapshot: {data: utf8('state'), metadata}})
+    await log.close()
+    expect(sidecarsOn(lab.disk)).toEqual([])
+  })
+
   it('a state of what is not known here to be committed is not gone on from', async () => {
     const lab = new LogLab(undefined, {sidecars: true, segmentBytesMax: 20_000})
     const log = await lab.open()

@@ -160,6 +160,11 @@ describe('a lease: from when a promise is counted', () => {
       expect(lease.refuses(heard, 0)).toBe(false)
   })
 
+  it.each([MsgApp, MsgHeartbeat, MsgSnap])('a message of type %i from the leader is a promise', type => {
+    lease.accepted(of(type, {from: 1}), 1_000)
+    expect(lease.hasPromised(1_000)).toBe(true)
+  })
+
   it('a promise is kept whatever becomes of the term, until its time is over or its leader is dead', () => {
     const asks = [of(MsgVote, {from: 3, term: 9}), of(MsgPreVote, {from: 3, term: 9})]
     const refused = (nowMs: number): boolean[] => asks.map(m => lease.refuses(m, nowMs))
