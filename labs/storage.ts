@@ -1,6 +1,6 @@
 // What disks do to data: power lost at any moment, flipped bits, ranges that read as zeros, missing files. Nothing may
 // be lost silently.
-import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab, type NodeHandle} from 'chronik/lab'
+import {type ClusterState, DISK_CHECKS, type DiskReading, HISTORY_CHECKS, lab, type NodeHandle} from 'chronik/lab'
 
 /** How many power losses of each kind there are. */
 const LOSSES = 3
@@ -31,6 +31,18 @@ function drawer(seed: number): (below: number) => number {
 const OF_TOPICS: ReadonlySet<Kind> = new Set(['log of a topic', 'name of a topic'])
 
 type Damage = 'flip' | 'zero' | 'drop-file'
+type Logs = DiskReading['groups']
+
+const DELETED = 'a client has deleted the damaged topic'
+
+/**
+ * False when the topics of all these logs are deleted, as the leader of the metadata knows. The crowd deletes topics all
+ * the time. A node puts their logs aside without reading them, so it has nothing to refuse or to repair.
+ */
+function anyInUse(logs: Logs, state: ClusterState): boolean {
+  const topics = state.readings.find(r => state.of(r.node)?.serving)?.live?.topics
+  return logs.some(({topicId}) => !topics || topicId === undefined || topics.some(t => t.id === topicId))
+}
 
 export default lab(
   {
@@ -110,6 +122,22 @@ export default lab(
       )
     })
 
+    /** Repairs a node that has these damaged logs, and says what came of it. */
+    const repair = async (node: NodeHandle, kind: Kind, logs: Logs): Promise<string> => {
+      const what = `${kind}: repaired from the others`
+      const {did, lines} = await cluster.act({do: 'repair', who: {nodes: [node.id]}})
+      if (did.every(d => d.effect === 'nothing to repair') && (await cluster.seen(s => !anyInUse(logs, s), within))) {
+        check.notApplicable(what, DELETED)
+        return DELETED
+      }
+      const isRepaired = did.every(d => d.effect === 'repaired')
+      check.that(what, isRepaired, {
+        expected: 'what is damaged is moved aside, and rebuilt from the other replicas',
+        seen: lines.join('; '),
+      })
+      return isRepaired ? 'refused, repaired' : 'not repaired'
+    }
+
     /** Damages one file of this kind on a dead node, at a random byte. */
     const damaged = async (how: Damage, kind: Kind, path: RegExp): Promise<string> => {
       const node = await cluster.follower(OF_TOPICS.has(kind) ? load.group() : undefined)
@@ -134,7 +162,7 @@ export default lab(
       // When the metadata group is refused, no topic is known or opened.
       const tells = (s: ClusterState) => {
         const live = s.readings.find(r => r.node === node.id)?.live
-        return live !== undefined && (live.refused.length > 0 || found.length === 0) && live
+        return live !== undefined && (live.refused.length > 0 || !anyInUse(found, s)) && live
       }
       const live = unstarted === undefined ? await cluster.seen(tells, within) : undefined
       await load.acknowledged(20, {...within, what: `while a ${kind} of n${node.id} is damaged`})
@@ -145,32 +173,24 @@ export default lab(
       ]
       const harmless = found.length === 0
       const told = unstarted !== undefined || live !== undefined
-      check.that(
-        `${kind}: ${how} ${file.slice(file.lastIndexOf('/') + 1)}@${at}`,
-        told ? harmless === (where.length === 0) : undefined,
-        {
-          expected: harmless
-            ? 'no byte that counts was hit: the log is recovered as it lies there'
-            : `refused, as the second reader finds it damaged: ${found[0].group} ${found[0].damage[0].file}@${found[0].damage[0].at}`,
-          seen:
-            where.length > 0
-              ? `refused at ${where.join(', ')}`
-              : (unstarted ?? (live ? 'nothing was refused' : 'nothing was told')),
-        },
-      )
-      if (!harmless) {
-        const repaired = await cluster.act({do: 'repair', who: {nodes: [node.id]}})
-        check.that(
-          `${kind}: repaired from the others`,
-          repaired.did.every(d => d.effect === 'repaired'),
-          {
-            expected: 'what is damaged is moved aside, and rebuilt from the other replicas',
-            seen: repaired.lines.join('; '),
-          },
-        )
+      const what = `${kind}: ${how} ${file.slice(file.lastIndexOf('/') + 1)}@${at}`
+      if (!harmless && live && where.length === 0) {
+        check.notApplicable(what, DELETED)
+        await cluster.until(node.caughtUp, within)
+        return `${kind}: ${DELETED}`
       }
+      check.that(what, told ? harmless === (where.length === 0) : undefined, {
+        expected: harmless
+          ? 'no byte that counts was hit: the log is recovered as it lies there'
+          : `refused, as the second reader finds it damaged: ${found[0].group} ${found[0].damage[0].file}@${found[0].damage[0].at}`,
+        seen:
+          where.length > 0
+            ? `refused at ${where.join(', ')}`
+            : (unstarted ?? (live ? 'nothing was refused' : 'nothing was told')),
+      })
+      const outcome = harmless ? 'not hit' : await repair(node, kind, found)
       await cluster.until(node.caughtUp, within)
-      return `${kind}: ${harmless ? 'not hit' : 'refused, repaired'}`
+      return `${kind}: ${outcome}`
     }
 
     for (const [title, how] of [

@@ -33,6 +33,7 @@ async function moveBack(on: Ground, node: NodeId, others: readonly NodeId[]): Pr
   })
   const [append] = meter.sent(on.group, MessageType.MsgApp, node)
   const [heartbeat] = meter.sent(on.group, MessageType.MsgHeartbeat, node)
+  if (!append) throw new Wrong(`the new member n${node} is not sent the log`)
   if (heartbeat?.write < append.write) throw new Wrong(`the new member n${node} gets a heartbeat before the log`)
 }
 
