@@ -19,8 +19,11 @@ import {Watcher} from './watcher.ts'
 const SETTLED_WITHIN = 3_000_000
 /** When nobody asks for anything any more, every group has done all that it had to, and sleeps, after this time, µs. */
 const ASLEEP_WITHIN = 2_000_000
-/** A coordinator waits 5 s for the answer to a marker that a fault has swallowed, and then sends it again. µs. */
-const MARKED_WITHIN = 7_000_000
+/**
+ * A coordinator aborts a transaction that its producer has left open after 2 s. It waits 5 s for the answer to a marker
+ * that a fault has swallowed, and then sends it again. µs.
+ */
+const TRANSACTIONS_END_WITHIN = 7_000_000
 const SCENE_MS = 3_000
 const LOOK_EVERY = 20_000
 /** Logs that take no batch for so long have come to rest: the idle mark behind the last one takes 50 ms. */
@@ -67,8 +70,8 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
     return true
   }
   const isSettled = (): boolean => unsettled() === undefined
-  if (!(await until(MARKED_WITHIN, () => unfinishedTransaction(cluster) === undefined)))
-    return isOver() ? undefined : `the transaction of ${unfinishedTransaction(cluster)} is decided, and does not end`
+  if (!(await until(TRANSACTIONS_END_WITHIN, () => unfinishedTransaction(cluster) === undefined)))
+    return isOver() ? undefined : `the transaction of ${unfinishedTransaction(cluster)} does not end`
   const asker = clients.asker(
     machines.map(m => m.id),
     Math.min(3, machines.length),
@@ -156,13 +159,15 @@ function nodesOf(cluster: SimCluster, {kafka}: Asker): Nodes {
   }
 }
 
-/** A transactional id whose coordinator has decided the outcome, and has not yet written all markers. */
+/** A transactional id whose transaction is open, or is decided and lacks some of its markers. */
 function unfinishedTransaction({machines}: SimCluster): string | undefined {
   for (const replica of machines.flatMap(({life}) => [...(life?.look?.replicas() ?? [])])) {
     if (replica.topic !== TRANSACTIONS_TOPIC || !replica.leading) continue
     for (const {key, value} of replica.compacted().values) {
       const record = readTransactionRecord(key, value)
-      if (record?.transaction?.state.startsWith('Prepare')) return record.id
+      if (!record?.transaction) continue
+      const {state} = record.transaction
+      if (state === 'Ongoing' || state.startsWith('Prepare')) return record.id
     }
   }
   return undefined

@@ -45,3 +45,7 @@ it('sim: two nodes are not measured while they find out that they share no group
 it('sim: a cluster is not at rest while a coordinator waits to send a lost marker again (L8)', async () => {
   expect((await runSchedule({schedule: generate({seed: 6_347})})).violations).toEqual([])
 }, 60_000)
+
+it('sim: a cluster is not at rest until a transaction that its producer left open has timed out (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 7_342})})).violations).toEqual([])
+}, 60_000)
