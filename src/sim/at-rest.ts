@@ -12,6 +12,7 @@ import type {SimCluster} from './cluster.ts'
 import {type Drill, sceneOf} from './drills/drill.ts'
 import {wrongWhenIdle} from './drills/idle.ts'
 import {DRILLS} from './drills/index.ts'
+import {wasMovedAway} from './settled.ts'
 import {chance} from './streams.ts'
 import {Watcher} from './watcher.ts'
 
@@ -104,7 +105,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   const notAtRest = (): string[] =>
     machines.flatMap(({life}) =>
       [...(life?.look?.groups() ?? [])].flatMap(group => {
-        if (group.isFormer) return []
+        if (wasMovedAway(life, group.name)) return []
         const waits = waitsFor(group)
         if (waits !== undefined) return `${life?.name} leads ${group.name}, and waits for n${waits}`
         // Observers are told of their leader by its heartbeats.
@@ -205,6 +206,6 @@ function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string
   }
   for (const {life} of machines)
     for (const group of life?.look?.groups() ?? [])
-      if (group.leader === 0 && !group.isFormer) return `${life?.name} knows no leader of ${group.name}`
+      if (group.leader === 0 && !wasMovedAway(life, group.name)) return `${life?.name} knows no leader of ${group.name}`
   return undefined
 }

@@ -75,7 +75,7 @@ export function* forgottenOrders(
 }
 
 /** Nodes that come and go never leave a partition with more replicas than it was created with, or reassigned to. */
-export function* unorderedReplicas(
+export function* surplusReplicas(
   topics: ReadonlyArray<Pick<Topic, 'born' | 'name' | 'replicas' | 'sizes'>>,
 ): Generator<string> {
   for (const {name, replicas, born = replicas, sizes} of topics)

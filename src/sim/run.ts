@@ -18,7 +18,7 @@ import {Known} from './invariants/known.ts'
 import type {Violation} from './invariants/truth.ts'
 import type {Life} from './machine.ts'
 import {SimMembers} from './members.ts'
-import {forgottenOrders, unorderedReplicas} from './placements.ts'
+import {forgottenOrders, surplusReplicas} from './placements.ts'
 import {AFTER_CRASH, Recoveries, readingOf} from './recoveries.ts'
 import {RenewedTopics} from './renewed-topics.ts'
 import {isOperation, isTable, type Schedule} from './schedule.ts'
@@ -258,7 +258,7 @@ class Run {
     }
     for (const text of forgottenOrders(this.#clients.placements, topic => this.#replicasOf(topic)))
       this.#verdicts.violate('L9', text)
-    for (const text of unorderedReplicas(this.#topicsNow())) this.#verdicts.violate('L9', text)
+    for (const text of surplusReplicas(this.#topicsNow())) this.#verdicts.violate('L9', text)
     const settled = new Set(machines.map(m => m.life))
     const drainer = this.#clients.client('drainer')
     const partitions = this.#schedule.topics.flatMap(t => {

@@ -1,10 +1,9 @@
-import {type GroupName, groupName, type NodeId, splitGroupName} from '../base/ids.ts'
-import type {MetadataImage} from '../broker/metadata/image.ts'
+import {type GroupName, groupName, splitGroupName} from '../base/ids.ts'
 import type {BadCopies} from './bad-copies.ts'
 import type {Clients} from './clients.ts'
 import {groupIdentity, identityOf, nameOf, topicKey} from './group-identity.ts'
 import type {Known} from './invariants/known.ts'
-import type {Machine} from './machine.ts'
+import type {Life, Machine} from './machine.ts'
 import type {SimMembers} from './members.ts'
 import type {Schedule} from './schedule.ts'
 
@@ -42,7 +41,7 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
       if (known.isDeleted(is)) return `${machine.name} has not put ${is} aside`
       open.add(is)
       if (group.serving) serving.add(is)
-      if (bad.isDamaged(machine.id, group.name) || wasMovedAway(look.image, group.name, machine.id)) continue
+      if (bad.isDamaged(machine.id, group.name) || wasMovedAway(machine.life, group.name)) continue
       const at = applied.get(is) ?? new Set()
       applied.set(is, at.add(group.applied))
     }
@@ -82,9 +81,10 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
   return undefined
 }
 
-/** A replica that a reassignment took away gets no more entries. */
-function wasMovedAway({topics}: MetadataImage, group: GroupName, node: NodeId): boolean {
+/** Does this process hold a replica that, by its metadata, a reassignment took away? That gets no more entries. */
+export function wasMovedAway(life: Life | undefined, group: GroupName): boolean {
+  if (!life?.look?.group(group)) return false
   const {topic, partition} = splitGroupName(group)
-  const {replicas = [], sizes = []} = topics.get(topic) ?? {}
-  return sizes.some(([p]) => p === partition) && !replicas[partition].includes(node)
+  const {replicas = [], sizes = []} = life.look.image.topics.get(topic) ?? {}
+  return sizes.some(([p]) => p === partition) && !replicas[partition].includes(life.machine.id)
 }

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {forgottenOrders, type GivenOrder, unorderedReplicas} from '../../src/sim/placements.ts'
+import {forgottenOrders, type GivenOrder, surplusReplicas} from '../../src/sim/placements.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Schedule, Scheduled} from '../../src/sim/schedule.ts'
 
@@ -111,6 +111,6 @@ describe('orders that are forgotten', () => {
 
 it('sim: a partition may have more replicas than at first only when they were ordered', () => {
   const topic = {name: 'orders', born: [[1]], replicas: [[1, 2]]}
-  expect([...unorderedReplicas([topic])]).toEqual(['orders/0 has 2 replicas; 1 were ordered'])
-  expect([...unorderedReplicas([{...topic, sizes: [[0, 2]]}])]).toEqual([])
+  expect([...surplusReplicas([topic])]).toEqual(['orders/0 has 2 replicas; 1 were ordered'])
+  expect([...surplusReplicas([{...topic, sizes: [[0, 2]]}])]).toEqual([])
 })

@@ -3,6 +3,7 @@ import {REPEAT_BEATS} from '../../broker/group/beat-plan.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import type {SimCluster} from '../cluster.ts'
 import type {Machine} from '../machine.ts'
+import {wasMovedAway} from '../settled.ts'
 import {Meter} from './meter.ts'
 
 /** For so long an idle cluster is measured, µs: each node tells all that it leads once in this time. */
@@ -38,7 +39,7 @@ function partedAfter(nodes: number): number {
 function wrongIn(meter: Meter, machines: readonly Machine[]): string | undefined {
   // Observers are told of their leader by its heartbeats. A replica that was away when a reassignment took it out of
   // its group never learns of that, and asks for votes now and then.
-  const hasFormer = (group: GroupName): boolean => machines.some(({life}) => life?.look?.group(group)?.isFormer)
+  const hasFormer = (group: GroupName): boolean => machines.some(({life}) => wasMovedAway(life, group))
   const other = meter.messages.find(({group}) => group !== METADATA_GROUP && !hasFormer(group))
   if (other) return `n${other.from} sends messages in ${other.group}, which sleeps`
   if (meter.emptyWrites > 0) return 'a socket is given an empty write'
