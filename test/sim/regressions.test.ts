@@ -49,3 +49,7 @@ it('sim: a cluster is not at rest while a coordinator waits to send a lost marke
 it('sim: a cluster is not at rest until a transaction that its producer left open has timed out (L8)', async () => {
   expect((await runSchedule({schedule: generate({seed: 7_342})})).violations).toEqual([])
 }, 60_000)
+
+it('sim: a follower may answer the heartbeat that its leader sent just before it fell asleep (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 9_006})})).violations).toEqual([])
+}, 60_000)
