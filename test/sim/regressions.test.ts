@@ -53,3 +53,7 @@ it('sim: a cluster is not at rest until a transaction that its producer left ope
 it('sim: a follower may answer the heartbeat that its leader sent just before it fell asleep (L8)', async () => {
   expect((await runSchedule({schedule: generate({seed: 9_006})})).violations).toEqual([])
 }, 60_000)
+
+it('sim: a drill does not begin while a slow disk still creates a replica of its topic (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 10_968})})).violations).toEqual([])
+}, 60_000)

@@ -1,4 +1,4 @@
-import {type GroupName, groupName, type Index, type NodeId} from '../../base/ids.ts'
+import {type GroupName, groupName, type Index, type NodeId, splitGroupName} from '../../base/ids.ts'
 import type {Group} from '../../broker/group/group.ts'
 import {MessageType} from '../../raft/types.ts'
 import {type Asker, Wrong} from '../../visitor/asker.ts'
@@ -40,6 +40,7 @@ export function sceneOf({configs, name, play, withinMs = 20_000}: Drill, cluster
     ground.setSyncs(asker.nodes)
     try {
       await ground.calm()
+      await ground.opened()
       await play(ground)
     } finally {
       cluster.network.isSteady = false
@@ -110,6 +111,16 @@ export class Ground {
   calm(): Promise<void> {
     const isCalm = (): boolean => this.cluster.machines.every(({life}) => life?.look?.electionMs() === ELECTION_MS)
     return this.until(`the election timeout is ${ELECTION_MS} ms`, isCalm, CALM_MS)
+  }
+
+  /** Until every replica of the topic is open. A majority serves it while a slow disk still creates the last one. */
+  opened(): Promise<void> {
+    const areOpen = (): boolean =>
+      this.cluster.machines
+        .flatMap(({life}) => [...(life?.look?.groups() ?? [])])
+        .filter(({name}) => splitGroupName(name).topic === this.topic)
+        .every(({name, voters}) => voters.every(voter => this.find(voter, name)))
+    return this.until(`every replica of ${this.topic} is open`, areOpen, BACK_MS)
   }
 
   /** Until the group sleeps on all these nodes. */
