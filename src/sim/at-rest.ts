@@ -2,6 +2,7 @@ import type {NodeId} from '../base/ids.ts'
 import {METADATA_GROUP, TRANSACTIONS_TOPIC} from '../base/ids.ts'
 import {oneOf, type Random} from '../base/random.ts'
 import {readTransactionRecord} from '../broker/kafka/transactions/records.ts'
+import {isEnding} from '../broker/kafka/transactions/transaction.ts'
 import {Progress} from '../raft/progress.ts'
 import type {RawNode} from '../raft/types.ts'
 import type {Asker} from '../visitor/asker.ts'
@@ -167,8 +168,7 @@ function unfinishedTransaction({machines}: SimCluster): string | undefined {
     for (const {key, value} of replica.compacted().values) {
       const record = readTransactionRecord(key, value)
       if (!record?.transaction) continue
-      const {state} = record.transaction
-      if (state === 'Ongoing' || state.startsWith('Prepare')) return record.id
+      if (record.transaction.state === 'Ongoing' || isEnding(record.transaction)) return record.id
     }
   }
   return undefined

@@ -21,9 +21,11 @@ async function hearTwice(on: Ground, nodes: readonly NodeId[]): Promise<void> {
   on.setLinksBetween(nodes, {doublePermille: 1_000})
   const {messages} = await on.measure(() => on.pause(ELECTION_MS))
   on.setLinksBetween(nodes)
+  const inGroup = messages.filter(({group}) => group === on.group)
   // The leader may have fallen asleep while its last heartbeat was on its way. That one is still answered.
-  const unasked = messages.filter(({group, type}) => group === on.group && type !== MessageType.MsgHeartbeatResp)
-  on.atMost(`messages in ${on.group}, which sleeps`, unasked.length, 0)
+  const answers = inGroup.filter(({type}) => type === MessageType.MsgHeartbeatResp).length
+  on.atMost(`messages in ${on.group}, which sleeps`, inGroup.length - answers, 0)
+  on.atMost(`answers to heartbeats in ${on.group}, which sleeps`, answers, nodes.length - 1)
 }
 
 /** Before a follower reads its state, it asks its leader what is committed. It gives up after two election timeouts. */
