@@ -67,16 +67,17 @@ export class Running {
     const {look} = life
     if (!look || !life.alive) return
     this.#knowsNow(life, look)
-    this.#noteFirstLeaders(life, look)
     if (this.#known.bad.isWiped(life.machine)) {
       for (const {name, raft} of look.groups())
         if (raft.role === 'leader')
           this.#known.fail('L5', `${life.name} leads ${name}; its disk was replaced by an empty one`)
       return
     }
+    const all = this.#seenIn(life)
     let at = 0
     for (const group of look.groups()) {
-      const seen = this.#seenOf(life, group, at++)
+      const seen = all[at]?.group === group ? all[at] : this.#putAt(life, group, at)
+      at++
       if (!mayHaveMoved(group, seen)) continue
       seen.queued = group.queued
       this.#group(life, group, seen)
@@ -88,10 +89,10 @@ export class Running {
     }
   }
 
-  #noteFirstLeaders(life: Life, {image}: NodeLook): void {
+  #noteFirstLeaders(life: Life): void {
     if (!this.#ledFirst.has(life)) this.#ledFirst.set(life, new Map())
     const known = this.#ledFirst.get(life)
-    for (const {id, led, born, replicas} of image.topics.values()) if (led && !born) known?.set(id, replicas)
+    for (const {id, led, born, replicas} of life.look?.image.topics.values() ?? []) if (led && !born) known?.set(id, replicas)
   }
 
   /** Who leads the group from its beginning, as the metadata said; undefined: its members elect somebody. */
@@ -101,6 +102,7 @@ export class Running {
 
   /** A node only answers for the topic that it knows by the name. */
   #knowsNow(life: Life, {image}: NodeLook): void {
+    if (this.#known.again.size === 0) return
     const before = this.#knows.get(life) ?? new Map<string, string>()
     this.#knows.set(life, before)
     for (const name of this.#known.again) {
@@ -151,20 +153,22 @@ export class Running {
     if (undone) this.#known.fail('L8', `${life.name} ${group.name} sleeps ${undone}`)
   }
 
-  /** `at` is the position among the groups of this process. */
-  #seenOf(life: Life, group: Group, at: number): Seen {
+  #seenIn(life: Life): Seen[] {
     let all = this.#seen.get(life)
     if (!all) {
       all = []
       this.#seen.set(life, all)
     }
-    // The positions change when groups are closed.
-    if (all[at]?.group !== group) {
-      const elsewhere = all.findIndex(s => s.group === group)
-      const [seen] = elsewhere < 0 ? [this.#first(life, group)] : all.splice(elsewhere, 1)
-      all.splice(at, 0, seen)
-    }
-    return all[at]
+    return all
+  }
+
+  /** The group now has this position among the groups of its process: it is new, or an earlier one was closed. */
+  #putAt(life: Life, group: Group, at: number): Seen {
+    const all = this.#seenIn(life)
+    const elsewhere = all.findIndex(s => s.group === group)
+    const [seen] = elsewhere < 0 ? [this.#first(life, group)] : all.splice(elsewhere, 1)
+    all.splice(at, 0, seen)
+    return seen
   }
 
   #first(life: Life, group: Group): Seen {
@@ -284,7 +288,10 @@ export class Running {
           `${life.name} applies entry ${at} of ${group.name} of term ${term}; committed was term ${is} there`,
         )
     }
-    if (group.name === METADATA_GROUP) this.#deletions(life)
+    if (group.name === METADATA_GROUP) {
+      this.#deletions(life)
+      this.#noteFirstLeaders(life)
+    }
     const hash = group.machine.stateHash()
     const known = truth.states.get(applied)
     if (!known) truth.states.set(applied, {hash, by: life.name})
