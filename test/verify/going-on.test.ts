@@ -22,6 +22,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
       return leads || undefined
     },
   }
+  const book = new EvidenceBook(() => performance.now())
   const trial = new TrialRun({
     cluster: cluster as unknown as Cluster,
     app: {} as App,
@@ -30,7 +31,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
     visitor: {} as Visitor,
     seed: 1,
     signal: new AbortController().signal,
-    book: new EvidenceBook(() => performance.now()),
+    book,
     about: () => about,
     again: '',
     title: 'a lab',
@@ -40,7 +41,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
   })
   const passes = async (): Promise<unknown> => trial.check.that('it holds', true)
   const fails = async (): Promise<unknown> => trial.check.that('it holds', false)
-  return {trial, did, steps, passes, fails}
+  return {trial, book, did, steps, passes, fails}
 }
 
 const runsOut = (): Promise<never> => Promise.reject(new NotSeen(5_000, 'n1 follower'))
@@ -59,6 +60,19 @@ describe('a lab that goes on', () => {
     await trial.step('second', passes)
     expect(steps).toEqual(['first: fail', 'second: pass'])
     expect(did).toEqual(['heal', 'start', 'wait 0'])
+  })
+
+  it('when a wait runs out after a node has crashed, the crash is judged, and comes first', async () => {
+    const {trial, book} = trialOf()
+    const nodes = [{id: 1, state: 'CRASHED', detail: 'exit 70', sinceWallMs: 1}]
+    await trial.step('first', () => {
+      book.picture({nodes, quorum: 1} as unknown as ClusterState['snapshot'])
+      return runsOut()
+    })
+    expect(trial.verdicts).toMatchObject([
+      {check: 'P5', result: 'fail', seen: expect.stringContaining('n1 CRASHED (exit 70)')},
+      {result: 'fail', because: 'what had to become true did not'},
+    ])
   })
 
   it('without a leader it waits once, and runs only the steps that need none', async () => {
