@@ -35,15 +35,6 @@ type Logs = DiskReading['groups']
 
 const DELETED = 'a client has deleted the damaged topic'
 
-/**
- * False when the topics of all these logs are deleted, as the leader of the metadata knows. The crowd deletes topics all
- * the time. A node puts their logs aside without reading them, so it has nothing to refuse or to repair.
- */
-function anyInUse(logs: Logs, state: ClusterState): boolean {
-  const topics = state.readings.find(r => state.of(r.node)?.serving)?.live?.topics
-  return logs.some(({topicId}) => !topics || topicId === undefined || topics.some(t => t.id === topicId))
-}
-
 export default lab(
   {
     name: 'storage',
@@ -122,11 +113,22 @@ export default lab(
       )
     })
 
+    /**
+     * True when a client has deleted the topics of all these logs, and the leader of the metadata has carried that out.
+     * The crowd deletes topics all the time. A node puts their logs aside unread, so it has nothing to refuse or repair.
+     */
+    const areDeleted = (logs: Logs, state: ClusterState): boolean => {
+      const known = state.readings.find(r => state.of(r.node)?.serving)?.live?.topics
+      return logs
+        .map(log => log.group.split('/')[0])
+        .every(topic => topics.wasAskedToRemove(topic) && known?.every(t => t.name !== topic))
+    }
+
     /** Repairs a node that has these damaged logs, and says what came of it. */
     const repair = async (node: NodeHandle, kind: Kind, logs: Logs): Promise<string> => {
       const what = `${kind}: repaired from the others`
       const {did, lines} = await cluster.act({do: 'repair', who: {nodes: [node.id]}})
-      if (did.every(d => d.effect === 'nothing to repair') && (await cluster.seen(s => !anyInUse(logs, s), within))) {
+      if (did.every(d => d.effect === 'nothing to repair') && (await cluster.seen(s => areDeleted(logs, s), within))) {
         check.notApplicable(what, DELETED)
         return DELETED
       }
@@ -159,10 +161,14 @@ export default lab(
         () => undefined,
         (error: Error) => error.message,
       )
+      const harmless = found.length === 0
+      let hasOpened = false
       // When the metadata group is refused, no topic is known or opened.
       const tells = (s: ClusterState) => {
         const live = s.readings.find(r => r.node === node.id)?.live
-        return live !== undefined && (live.refused.length > 0 || !anyInUse(found, s)) && live
+        if (!live) return false
+        hasOpened ||= live.groups.some(open => found.some(log => log.group === open.group))
+        return (harmless || live.refused.length > 0 || areDeleted(found, s)) && live
       }
       const live = unstarted === undefined ? await cluster.seen(tells, within) : undefined
       await load.acknowledged(20, {...within, what: `while a ${kind} of n${node.id} is damaged`})
@@ -171,10 +177,10 @@ export default lab(
         ...refused.map(r => `${r.file.slice(r.file.lastIndexOf('/') + 1)}@${r.at}`),
         ...(/refuses (\S+@\d+)/.exec(unstarted ?? '')?.slice(1) ?? []),
       ]
-      const harmless = found.length === 0
       const told = unstarted !== undefined || live !== undefined
       const what = `${kind}: ${how} ${file.slice(file.lastIndexOf('/') + 1)}@${at}`
-      if (!harmless && live && where.length === 0) {
+      const endedByDeletion = !harmless && live?.refused.length === 0
+      if (endedByDeletion && !hasOpened) {
         check.notApplicable(what, DELETED)
         await cluster.until(node.caughtUp, within)
         return `${kind}: ${DELETED}`

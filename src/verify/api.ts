@@ -462,6 +462,8 @@ export interface Topics {
   /** Adds partitions until the topic has so many. True when that was acknowledged. */
   enlarge(name: string, through: NodeHandle, partitions: number): Promise<boolean>
   remove(name: string, through: NodeHandle): Promise<boolean>
+  /** True when the lab or its crowd has asked a node to delete a topic of this name, whatever the answer was. */
+  wasAskedToRemove(name: string): boolean
   /**
    * Writes `records` (100) records of 1 KiB to its partition 0 and has all of them deleted (DeleteRecords). True when
    * that was acknowledged.

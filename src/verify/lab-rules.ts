@@ -189,6 +189,7 @@ const topics: Rules<Topics> = {
   },
   enlarge: {name: text, through: handle, partitions: some},
   remove: {name: text, through: handle},
+  wasAskedToRemove: {name: text},
   shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},
   write: {name: text, o: within.extend({records: some})},
   toldBy: {node: handle, name: text},

@@ -30,6 +30,7 @@ export class LabTopics implements Topics {
   readonly #now: () => number
   readonly #creates: (topic: string) => void
   readonly #keep: (order: TopicOrder) => void
+  readonly #askedToRemove = new Set<string>()
 
   constructor(o: {
     access: Access
@@ -82,7 +83,12 @@ export class LabTopics implements Topics {
   }
 
   remove(name: string, through: Through): Promise<boolean> {
+    this.#askedToRemove.add(name)
     return this.#order('delete', name, 0, through, cluster => deleteTopic(cluster, name, ANSWER_WITHIN_MS))
+  }
+
+  wasAskedToRemove(name: string): boolean {
+    return this.#askedToRemove.has(name)
   }
 
   async shorten(name: string, o: {records?: number} = {}): Promise<boolean> {
