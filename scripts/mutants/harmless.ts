@@ -149,7 +149,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/broker/metadata/topic-changes.ts',
-    code: 'if (replicas.join() === was.join()) return {error: 0}',
+    code: 'if (isCurrent && replicas.join() === was.join()) return {error: 0}',
     change: 'the guard is taken out',
     harmless: 'a reassignment to the same replicas is committed, and ends at once',
   },

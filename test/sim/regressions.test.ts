@@ -57,3 +57,7 @@ it('sim: a follower may answer the heartbeat that its leader sent just before it
 it('sim: a drill does not begin while a slow disk still creates a replica of its topic (L8)', async () => {
   expect((await runSchedule({schedule: generate({seed: 10_968})})).violations).toEqual([])
 }, 60_000)
+
+it('sim: a node with old metadata does not acknowledge a move to where the partition used to be (L9)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 16_297})})).violations).toEqual([])
+}, 60_000)

@@ -172,7 +172,7 @@ export class TopicChanges {
   }
 
   async #reassign(name: string, partition: number, to: NodeId[] | undefined): Attempt {
-    await this.#view.caughtUp()
+    const isCurrent = await this.#view.caughtUp()
     const topic = this.#machine.image.topics.get(name)
     const was = topic?.replicas[partition]
     if (!topic || !was) return unknown(`${name}/${partition}`)
@@ -187,7 +187,8 @@ export class TopicChanges {
         error: KafkaError.INVALID_REPLICA_ASSIGNMENT,
         message: `n${forgetful} was one of the first replicas of ${name}/${partition}, on a disk that was replaced since`,
       }
-    if (replicas.join() === was.join()) return {error: 0}
+    // A node that lags may only know where the partition used to be. Its command is then refused, and computed anew.
+    if (isCurrent && replicas.join() === was.join()) return {error: 0}
     return this.#commit(name, {
       do: 'reassign',
       topic: name,

@@ -92,7 +92,8 @@ export class Running {
   #noteFirstLeaders(life: Life): void {
     if (!this.#ledFirst.has(life)) this.#ledFirst.set(life, new Map())
     const known = this.#ledFirst.get(life)
-    for (const {id, led, born, replicas} of life.look?.image.topics.values() ?? []) if (led && !born) known?.set(id, replicas)
+    for (const {id, led, born, replicas} of life.look?.image.topics.values() ?? [])
+      if (led && !born) known?.set(id, replicas)
   }
 
   /** Who leads the group from its beginning, as the metadata said; undefined: its members elect somebody. */

@@ -64,6 +64,41 @@ describe('authorisation', () => {
     expect(topics).toMatchObject(Array(2).fill({errorCode: TOPIC_AUTHORIZATION_FAILED, partitions: []}))
   })
 
+  describe('a node that reaches no leader, and is asked to delete ACLs that it has not heard of', () => {
+    const filters = [
+      {
+        resourceTypeFilter: 1,
+        resourceNameFilter: null,
+        patternTypeFilter: 1,
+        principalFilter: null,
+        hostFilter: null,
+        operation: 1,
+        permissionType: 1,
+      },
+    ]
+    beforeEach(() => {
+      backend.metadata.caughtUp = async () => false
+    })
+
+    it('does not say that they are gone', async () => {
+      backend.changeAcls = async () => ({error: KafkaError.REQUEST_TIMED_OUT})
+      const {filterResults} = await admin.ask('DeleteAcls', {filters})
+      expect(filterResults).toMatchObject([{errorCode: KafkaError.REQUEST_TIMED_OUT}])
+    })
+
+    it('deletes them when a leader comes in time', async () => {
+      const commit = backend.changeAcls.bind(backend)
+      backend.changeAcls = async change => {
+        backend.changeAcls = commit
+        await allow(TYPE.TOPIC, 'secret', OP.READ)
+        return commit(change)
+      }
+      const {filterResults} = await admin.ask('DeleteAcls', {filters})
+      expect(filterResults).toMatchObject([{errorCode: 0, matchingAcls: [{resourceName: 'secret'}]}])
+      expect(backend.acls()).toEqual([])
+    })
+  })
+
   it('who may only describe neither reads nor writes', async () => {
     await allow(TYPE.TOPIC, 'orders', OP.DESCRIBE)
     const topic = {name: 'orders', topic: 'orders', partitions: [{partition: 0, partitionIndex: 0, timestamp: -1}]}

@@ -31,6 +31,18 @@ it.each(
   expect(await order(new TopicChanges(node, machine, view))).toEqual({error: 0})
 })
 
+it.each([
+  ['is acknowledged at once by a node that has caught up', true, 0],
+  ['is not acknowledged by a node that reaches no leader: they may have changed', false, KafkaError.REQUEST_TIMED_OUT],
+])('a reassignment to the present replicas %s', async (_, isCurrent, error) => {
+  const image = new MetadataImage()
+  image.apply({do: 'create-topic', id: '1', topic: 'orders', topicId: 'a'.repeat(32), replicas: [[1]], configs: {}})
+  const view = {brokers: () => [{node: 1}], caughtUp: async () => isCurrent} as unknown as MetadataView
+  const commitsNothing = {image, propose: async () => undefined} as unknown as MetadataMachine
+  const changes = new TopicChanges({random: new SeededRandom(1), settings: DEFAULT_SETTINGS}, commitsNothing, view)
+  expect(await changes.reassign('orders', 0, [1])).toMatchObject({error})
+})
+
 describe.each<[string, (changes: TopicChanges) => Promise<{error: number}>]>([
   [
     'a new topic',

@@ -109,7 +109,11 @@ const deleteAcls = api<deleteRequests.DeleteAclsRequest, deleteResponses.DeleteA
   write: deleteResponses.writeDeleteAclsResponse,
   answer: async ({filters}, {backend}) => {
     if (!keepsAcls(backend)) return {filterResults: filters.map(() => DISABLED)}
-    await backend.metadata.caughtUp()
+    if (!(await backend.metadata.caughtUp())) {
+      // The filters would miss ACLs that this node has not heard of. It has, once it has applied a change of its own.
+      const {error: errorCode, message: errorMessage = null} = await backend.changeAcls({})
+      if (errorCode !== KafkaError.NONE) return {filterResults: filters.map(() => ({errorCode, errorMessage}))}
+    }
     const all = backend.acls()
     const found = filters.map((filter: AclFilter) => all.filter(acl => matches(filter, acl)))
     const remove = [...new Map(found.flat().map(acl => [aclKey(acl), acl])).values()]
