@@ -61,3 +61,7 @@ it('sim: a drill does not begin while a slow disk still creates a replica of its
 it('sim: a node with old metadata does not acknowledge a move to where the partition used to be (L9)', async () => {
   expect((await runSchedule({schedule: generate({seed: 16_297})})).violations).toEqual([])
 }, 60_000)
+
+it('sim: the news of a commit costs no packet when a message of another group takes it along (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 13_033})})).violations).toEqual([])
+}, 60_000)

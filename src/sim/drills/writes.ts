@@ -33,11 +33,15 @@ export const CHEAP_WRITES: Drill = {
   },
 }
 
-/** The news that an entry is committed travels with the next entry. */
+/** The news that an entry is committed travels with the next entry, or with another message that leaves before it. */
 async function writeInARow(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
   const meter = await on.measure(() => on.write(leader, WRITES))
   for (const node of followers) {
-    const writes = new Set(meter.sent(on.group, MsgApp, node).map(append => append.write))
+    const appends = meter.sent(on.group, MsgApp, node)
+    const leftAnyway = new Set(meter.messages.flatMap(message => (appends.includes(message) ? [] : message.write)))
+    const writes = new Set(
+      appends.flatMap(({entries, write}) => (entries.length === 0 && leftAnyway.has(write) ? [] : write)),
+    )
     const beats = meter.beats.filter(({from, to}) => from === leader && to === node).length
     on.atMost(`packets to n${node} for ${WRITES} writes in a row`, writes.size, WRITES + 1 + 2 * beats)
   }
