@@ -235,7 +235,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/broker/members/outsider.ts',
-    code: 'if (metadata?.leader !== 0) this.#silent = undefined',
+    code: 'if (metadata?.leader !== 0 && !waitsInVain) this.#silent = undefined',
     change: '!== becomes === after metadata?.leader',
     noticedBy: 'test/broker/members/outsider.test.ts',
   },

@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, isDiskFull} from '../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
+import {isObserver} from '../contracts/first-members.ts'
 import type {InsideOrder} from '../contracts/inside.ts'
 import type {NodeConfig, NodeIdentity} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
@@ -180,6 +181,7 @@ class Node implements RunningNode {
       reserve: disk.reserve,
     })
     this.#outsider = new Outsider({
+      isObserver: isObserver(config, node),
       now: () => clock.monotonicMs(),
       electionMs: () => this.#groups.electionMs,
       handOver: () => void this.#groups.handOver(),
@@ -221,6 +223,7 @@ class Node implements RunningNode {
     return {
       message: (group, message) => {
         this.#leaders.heard(message.from)
+        if (group === METADATA_GROUP) this.#outsider.received()
         this.#groups.receive(group, message)
       },
       forwarded: (_from, command) => this.#machine.forwarded(command),

@@ -65,3 +65,7 @@ it('sim: a node with old metadata does not acknowledge a move to where the parti
 it('sim: the news of a commit costs no packet when a message of another group takes it along (L8)', async () => {
   expect((await runSchedule({schedule: generate({seed: 13_033})})).violations).toEqual([])
 }, 60_000)
+
+it('sim: an observer that is removed before it hears of that gives up the partitions that it leads (L8)', async () => {
+  expect((await runSchedule({schedule: generate({seed: 2_538})})).violations).toEqual([])
+}, 60_000)

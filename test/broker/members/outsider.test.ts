@@ -6,11 +6,16 @@ const ELECTION_MS = 150
 function outsider(): {at(ms: number, own: number, told: number): number} {
   let now = 0
   let handed = 0
-  const made = new Outsider({now: () => now, electionMs: () => ELECTION_MS, handOver: () => void handed++})
+  const made = new Outsider({
+    isObserver: false,
+    now: () => now,
+    electionMs: () => ELECTION_MS,
+    handOver: () => void handed++,
+  })
   return {
     at(ms, own, told) {
       now = ms
-      made.observe(told, {leader: own})
+      made.observe(told, {asleep: false, leader: own})
       return handed
     },
   }
@@ -31,4 +36,24 @@ test('members: nothing is handed over during an election, nor by who has just co
   expect(at(1_500, 4, 4), 'heard').toBe(0)
   at(2_000, 0, 4)
   expect(at(3_500, 0, 5), 'another leader').toBe(0)
+})
+
+test.each([
+  ['hands over when its leader sends it nothing any more', {asleep: false, receives: false}, 1],
+  ['keeps what it leads while messages arrive', {asleep: false, receives: true}, 0],
+  ['keeps what it leads while the metadata group sleeps', {asleep: true, receives: false}, 0],
+])('members: an observer %s', (_, {asleep, receives}, handOvers) => {
+  let now = 0
+  let handed = 0
+  const observer = new Outsider({
+    isObserver: true,
+    now: () => now,
+    electionMs: () => ELECTION_MS,
+    handOver: () => void handed++,
+  })
+  for (now of [0, 1_000]) {
+    if (receives) observer.received()
+    observer.observe(4, {asleep, leader: 4})
+  }
+  expect(handed).toBe(handOvers)
 })
