@@ -59,6 +59,11 @@ export class ChronikError extends Error {
     this.reason = options.reason
   }
 
+  /** The same error with other words for people. What programs go by stays: code, reason and exit code. */
+  reworded({message = this.message, next = this.next}: {message?: string; next?: string}): ChronikError {
+    return new ChronikError(this.code, this.exitCode, message, {next, reason: this.reason, cause: this.cause ?? this})
+  }
+
   toShape(): ErrorShape {
     return {code: this.code, message: this.message, next: this.next, reason: this.reason, exitCode: this.exitCode}
   }

@@ -106,8 +106,7 @@ export abstract class BaseCommand extends Command {
     const names = Object.keys({...type.baseFlags, ...type.flags, help: 0})
     const error = explained(thrown, names, (type.id ?? '').replaceAll(':', ' '))
     if (error.next === undefined) throw error
-    const next = this.pointed(error.next)
-    throw new ChronikError(error.code, error.exitCode, error.message, {next, cause: error.cause ?? error})
+    throw error.reworded({next: this.pointed(error.next)})
   }
 
   /** The cluster that is meant: -c, --dir, CHRONIK_CLUSTER, default. */

@@ -130,7 +130,7 @@ export function refused(error: string, message: string | null | undefined): Chro
 /** Why records were not written, and what became of all. */
 export function notWritten({error, message}: Failed, account: string): ChronikError {
   const why = error in KafkaError ? refused(error, message) : unreachable(error)
-  return new ChronikError(why.code, why.exitCode, `${why.message}. ${account}.`, {next: why.next})
+  return why.reworded({message: `${why.message}. ${account}.`})
 }
 
 /** Why a word is no topic name, for people; said before anything is sent. */

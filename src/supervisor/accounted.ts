@@ -15,8 +15,6 @@ export async function accounted<T>(run: () => Promise<T>, busy: (words: string) 
   } catch (error) {
     const words = account()
     if (words === undefined || !(error instanceof ChronikError)) throw error
-    const {code, exitCode, next} = error
-    const message = `${error.message.replace(/\.$/, '')}; ${words}.`
-    throw new ChronikError(code, exitCode, message, {next, cause: error})
+    throw error.reworded({message: `${error.message.replace(/\.$/, '')}; ${words}.`})
   }
 }

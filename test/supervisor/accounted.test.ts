@@ -27,13 +27,14 @@ describe('waits of the supervisor', () => {
     expect(told).toEqual([expect.stringMatching(/^this machine is busy: it gave (less than 1|\d+) % of \d+ ms$/)])
   })
 
-  it('an error after such a wait says so too, with the command that it had', async () => {
+  it('an error after such a wait says so too, and keeps its reason and its next command', async () => {
+    const details = {next: 'chronik status', reason: 'no quorum'}
     const fails = async (): Promise<never> => {
       await waitThroughStandStill()
-      throw new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, 'No leader.', {next: 'chronik status'})
+      throw new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, 'No leader.', details)
     }
     const error = await accounted(fails, () => undefined).catch((e: unknown) => e)
-    expect(error).toMatchObject({code: 'CHRONIK_NO_LEADER', exitCode: EXIT.environment, next: 'chronik status'})
+    expect(error).toMatchObject({code: 'CHRONIK_NO_LEADER', exitCode: EXIT.environment, ...details})
     expect((error as Error).message).toMatch(
       /^No leader; this machine is busy: it gave (less than 1|\d+) % of \d+ ms\.$/,
     )
