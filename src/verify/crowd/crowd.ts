@@ -11,6 +11,7 @@ import {begun} from '../load/begun.ts'
 import {drain} from '../load/drain.ts'
 import type {HistoryFile} from '../load/history-file.ts'
 import type {KafkaClients} from '../load/kafkajs.ts'
+import {rest} from '../load/rest.ts'
 import {Member} from './member.ts'
 import {TopicOwner} from './topic-owner.ts'
 import {Trimmer} from './trimmer.ts'
@@ -140,7 +141,7 @@ export class Crowd {
       topic: this.#topic,
       rest: async paces => {
         const share = (50 + random.below(100)) / 100
-        await after((share * paces * patienceMs) / PACES, signal)
+        await rest((share * paces * patienceMs) / PACES, signal)
         return !signal.aborted
       },
       hasEnded: () => signal.aborted,

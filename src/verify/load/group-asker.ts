@@ -3,6 +3,7 @@ import {after} from './after.ts'
 import {classifyFailure} from './classify.ts'
 import type {HistoryFile} from './history-file.ts'
 import type {KafkaClients} from './kafkajs.ts'
+import {rest} from './rest.ts'
 
 const ASK_EVERY_MS = 200
 /** After a question that was not answered: the first answer of a new coordinator tells the most. */
@@ -36,7 +37,7 @@ export class GroupAsker {
 
   async #ask(): Promise<void> {
     const {signal} = this.#stop
-    while (!signal.aborted) await after((await this.#question()) ? ASK_EVERY_MS : AGAIN_MS, signal)
+    while (!signal.aborted) await rest((await this.#question()) ? ASK_EVERY_MS : AGAIN_MS, signal)
   }
 
   /** Asks for the offset of each partition. False: there was no answer. */

@@ -1,10 +1,10 @@
 import type {Consumer} from 'kafkajs'
-import {after} from './after.ts'
 import {begun} from './begun.ts'
 import {classifyFailure} from './classify.ts'
 import {GroupAsker} from './group-asker.ts'
 import type {HistoryFile} from './history-file.ts'
 import type {KafkaClients} from './kafkajs.ts'
+import {rest} from './rest.ts'
 
 /** The member rests after each commit. Without that, a commit for every second record would be most of the load. */
 const REST_MS = 100
@@ -54,7 +54,7 @@ export class LoadGroup {
         await this.#took(consumer, batch.partition, batch.messages)
         resolveOffset(batch.lastOffset())
         await heartbeat()
-        await after(REST_MS)
+        await rest(REST_MS)
       },
     })
     this.#asker.start()

@@ -18,6 +18,7 @@ import {KafkaClients, type PartitionReader} from './kafkajs.ts'
 import type {LoadProducer} from './load-producer.ts'
 import {OneNodeReader} from './node-reader.ts'
 import {kafkajsProducer, secondClient} from './producers.ts'
+import {rest} from './rest.ts'
 import {TableLoad} from './table.ts'
 import {TransactionalLoad} from './transactions.ts'
 
@@ -405,12 +406,12 @@ export class SteadyLoad implements Load {
     let next = now() + (everyMs * place) / producers
     while (!this.#stopping) {
       const wait = next - now()
-      if (wait > 0) await this.#pause(wait)
+      if (wait > 0) await after(wait)
       if (this.#stopping) break
       next = Math.max(now(), next + everyMs)
       if (!producer) {
         producer = await p.make().catch(() => undefined)
-        if (!producer) await this.#pause(20)
+        if (!producer) await rest(20)
         continue
       }
       const value = `${this.#world.tag}.${p.idempotent ? 'i' : 'p'}${p.partition}.${++this.#sequence}`
@@ -461,10 +462,10 @@ export class SteadyLoad implements Load {
         this.#world.history.read(operation, records, highWatermark)
         if (records.length > 0) from = records[records.length - 1].offset + 1
         // Many small answers cost more than they show.
-        await this.#pause(40)
+        await rest(40)
       } catch (thrown) {
         this.#world.history.ended(operation, 'info', classifyFailure(thrown).error)
-        await this.#pause(30)
+        await rest(30)
       }
     }
   }
@@ -504,10 +505,6 @@ export class SteadyLoad implements Load {
 
   #wake(): void {
     for (const look of [...this.#waiting]) look()
-  }
-
-  #pause(ms: number): Promise<void> {
-    return after(ms)
   }
 }
 

@@ -11,6 +11,7 @@ import {GroupAsker} from './group-asker.ts'
 import type {HistoryFile} from './history-file.ts'
 import type {KafkaClients, PartitionReader} from './kafkajs.ts'
 import {Mover, TRANSACTION_TIMEOUT_MS} from './mover.ts'
+import {rest} from './rest.ts'
 
 const READ_EVERY_MS = 40
 /** A broker answers as soon as it has a record to show, so a long wait hides nothing. */
@@ -268,10 +269,10 @@ export class TransactionalLoad {
         const {highWatermark, lastStable, next, records} = answer
         history.read(operation, records, highWatermark, {next, lastStable})
         from = next
-        await after(READ_EVERY_MS)
+        await rest(READ_EVERY_MS)
       } catch (thrown) {
         history.ended(operation, 'info', classifyFailure(thrown).error)
-        await after(AGAIN_MS)
+        await rest(AGAIN_MS)
       }
     }
   }
