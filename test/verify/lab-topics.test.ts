@@ -52,6 +52,13 @@ describe('orders about topics', () => {
     expect(ends(kept)).toEqual(['enlarge info', 'enlarge fail', 'enlarge ok'])
   })
 
+  it('a deletion counts as asked for whatever the answer was, and only for its own topic', async () => {
+    broker = await fakeBroker({DeleteTopics: () => ({responses: [{name: 't', errorCode: KafkaError.INVALID_TOPIC}]})})
+    const topics = topicsAt(broker, {})
+    expect(await topics.remove('t', node(1))).toBe(false)
+    expect(['t', 'other'].filter(name => topics.wasAskedToRemove(name))).toEqual(['t'])
+  })
+
   it('an order is on record before the broker hears of it', async () => {
     const kept: TopicOrder[] = []
     let then: string[] = []

@@ -76,7 +76,7 @@ export class Running {
     const all = this.#seenIn(life)
     let at = 0
     for (const group of look.groups()) {
-      const seen = all[at]?.group === group ? all[at] : this.#putAt(life, group, at)
+      const seen = all[at]?.group === group ? all[at] : this.#putAt(all, at, life, group)
       at++
       if (!mayHaveMoved(group, seen)) continue
       seen.queued = group.queued
@@ -164,8 +164,7 @@ export class Running {
   }
 
   /** The group now has this position among the groups of its process: it is new, or an earlier one was closed. */
-  #putAt(life: Life, group: Group, at: number): Seen {
-    const all = this.#seenIn(life)
+  #putAt(all: Seen[], at: number, life: Life, group: Group): Seen {
     const elsewhere = all.findIndex(s => s.group === group)
     const [seen] = elsewhere < 0 ? [this.#first(life, group)] : all.splice(elsewhere, 1)
     all.splice(at, 0, seen)

@@ -3,19 +3,23 @@ import {Outsider} from '../../../src/broker/members/outsider.ts'
 
 const ELECTION_MS = 150
 
-function outsider(): {at(ms: number, own: number, told: number): number} {
+function outsider({isObserver = false, asleep = false} = {}): {
+  at(ms: number, own: number, told: number): number
+  received(): void
+} {
   let now = 0
   let handed = 0
   const made = new Outsider({
-    isObserver: false,
+    isObserver,
     now: () => now,
     electionMs: () => ELECTION_MS,
     handOver: () => void handed++,
   })
   return {
+    received: () => made.received(),
     at(ms, own, told) {
       now = ms
-      made.observe(told, {asleep: false, leader: own})
+      made.observe(told, {asleep, leader: own})
       return handed
     },
   }
@@ -43,17 +47,8 @@ test.each([
   ['keeps what it leads while messages arrive', {asleep: false, receives: true}, 0],
   ['keeps what it leads while the metadata group sleeps', {asleep: true, receives: false}, 0],
 ])('members: an observer %s', (_, {asleep, receives}, handOvers) => {
-  let now = 0
-  let handed = 0
-  const observer = new Outsider({
-    isObserver: true,
-    now: () => now,
-    electionMs: () => ELECTION_MS,
-    handOver: () => void handed++,
-  })
-  for (now of [0, 1_000]) {
-    if (receives) observer.received()
-    observer.observe(4, {asleep, leader: 4})
-  }
-  expect(handed).toBe(handOvers)
+  const {at, received} = outsider({isObserver: true, asleep})
+  at(0, 4, 4)
+  if (receives) received()
+  expect(at(1_000, 4, 4)).toBe(handOvers)
 })

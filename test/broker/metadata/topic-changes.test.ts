@@ -9,6 +9,10 @@ import {DEFAULT_SETTINGS} from '../../../src/contracts/node-config.ts'
 import {KafkaError} from '../../../src/formats/kafka/errors.ts'
 import {drained} from '../../helpers/memory-disk.ts'
 
+function createTopic(image: MetadataImage): void {
+  image.apply({do: 'create-topic', id: '1', topic: 'orders', topicId: 'a'.repeat(32), replicas: [[1]], configs: {}})
+}
+
 const ORDERS: Record<string, (changes: TopicChanges) => Promise<unknown>> = {
   'more partitions': changes => changes.addPartitions('orders', 2, undefined, true),
   'other configurations': changes => changes.configure('orders', configs => configs),
@@ -23,7 +27,7 @@ it.each(
     brokers: () => [{node: 1}],
     caughtUp: async () => {
       await drained()
-      image.apply({do: 'create-topic', id: '1', topic: 'orders', topicId: 'a'.repeat(32), replicas: [[1]], configs: {}})
+      createTopic(image)
     },
   } as unknown as MetadataView
   const node = {random: new SeededRandom(1), settings: DEFAULT_SETTINGS}
@@ -36,7 +40,7 @@ it.each([
   ['is not acknowledged by a node that reaches no leader: they may have changed', false, KafkaError.REQUEST_TIMED_OUT],
 ])('a reassignment to the present replicas %s', async (_, isCurrent, error) => {
   const image = new MetadataImage()
-  image.apply({do: 'create-topic', id: '1', topic: 'orders', topicId: 'a'.repeat(32), replicas: [[1]], configs: {}})
+  createTopic(image)
   const view = {brokers: () => [{node: 1}], caughtUp: async () => isCurrent} as unknown as MetadataView
   const commitsNothing = {image, propose: async () => undefined} as unknown as MetadataMachine
   const changes = new TopicChanges({random: new SeededRandom(1), settings: DEFAULT_SETTINGS}, commitsNothing, view)
@@ -55,7 +59,7 @@ describe.each<[string, (changes: TopicChanges) => Promise<{error: number}>]>([
   /** The error of the order, when the metadata refuses it so often because another change came first. */
   async function overtaken(times: number): Promise<number> {
     const image = new MetadataImage()
-    image.apply({do: 'create-topic', id: '1', topic: 'orders', topicId: 'a'.repeat(32), replicas: [[1]], configs: {}})
+    createTopic(image)
     const view = {brokers: () => [{node: 1}, {node: 2}], caughtUp: drained, topic: () => undefined, topics: () => []}
     let proposed = 0
     const machine = {image, propose: async () => (proposed++ < times ? {done: false, why: 'changed'} : {done: true})}

@@ -110,7 +110,7 @@ const deleteAcls = api<deleteRequests.DeleteAclsRequest, deleteResponses.DeleteA
   answer: async ({filters}, {backend}) => {
     if (!keepsAcls(backend)) return {filterResults: filters.map(() => DISABLED)}
     if (!(await backend.metadata.caughtUp())) {
-      // The filters would miss ACLs that this node has not heard of. It has, once it has applied a change of its own.
+      // This node may not know all ACLs yet. An empty change goes through the log, and brings it up to date.
       const {error: errorCode, message: errorMessage = null} = await backend.changeAcls({})
       if (errorCode !== KafkaError.NONE) return {filterResults: filters.map(() => ({errorCode, errorMessage}))}
     }
