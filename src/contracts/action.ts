@@ -118,6 +118,11 @@ export interface NodeEffect {
   event?: number
 }
 
+/** False when the node was already in the state that was ordered. */
+export function hadEffect({effect}: NodeEffect): boolean {
+  return !effect.startsWith('already')
+}
+
 /** The names of the faults that an order has begun, by which `heal` undoes them. */
 export function faultNames({did}: Pick<ActionResult, 'did'>): string[] {
   return [...new Set(did.flatMap(d => (d.event === undefined ? [] : [`f${d.event}`])))]

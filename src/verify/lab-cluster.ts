@@ -1,7 +1,7 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {GroupAddress, GroupName, Index, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
-import {type Action, faultNames, type LinkShape, type Selector} from '../contracts/action.ts'
+import {type Action, faultNames, hadEffect, type LinkShape, type Selector} from '../contracts/action.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import {type GroupState, isInSync, type NodeLive} from '../contracts/node-state.ts'
@@ -287,7 +287,7 @@ export class LabCluster implements Cluster {
     })
     this.changed(await this.#client.snapshot())
     const doneAtMs = this.#book.now()
-    const nodes = result.did.map(d => d.node)
+    const nodes = result.did.filter(hadEffect).map(d => d.node)
     this.#book.acted(action, result, {atMs, doneAtMs, before, snapshot: this.#snapshot})
     if (action.do === 'start' || action.do === 'restart') await this.#answersOf(nodes, before, atMs)
     return {...result, atMs, doneAtMs}

@@ -1,6 +1,6 @@
 import {messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
-import {type Action, type ActionResult, actionToCommand} from '../contracts/action.ts'
+import {type Action, type ActionResult, actionToCommand, hadEffect} from '../contracts/action.ts'
 import type {EngineContract} from '../contracts/engine.ts'
 import {drawNemesis} from '../supervisor/nemesis.ts'
 import type {NemesisDone, NemesisSpec} from './api.ts'
@@ -36,7 +36,7 @@ export async function nemesis<R extends ActionResult>(
     const now: Action = action.do === 'kill' ? {...action, patienceMs: 0} : action
     const {landed, lines} = await w.act(now).then(
       ({did, lines}) => ({
-        landed: did.length > 0 && did.every(d => d.note === undefined && !d.effect.startsWith('already')),
+        landed: did.length > 0 && did.every(d => d.note === undefined && hadEffect(d)),
         lines,
       }),
       (error: unknown) => ({landed: false, lines: [messageOf(error)]}),

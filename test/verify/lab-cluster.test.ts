@@ -146,3 +146,27 @@ describe('the follower that a lab is given', () => {
     expect(await drawn(['h:2'], [1, 2])).toEqual([2])
   })
 })
+
+it('a start of all nodes waits only for those that did not run before', async () => {
+  const nodes = [1, 2].map(id => ({id, state: 'up', incarnation: `old${id}`}))
+  const snapshot = {engine: 'embedded', group: METADATA, nodes} as ClusterSnapshot
+  const asked = new Set<number>()
+  const client = {
+    act: async () => ({
+      did: [
+        {node: 1, effect: 'already up'},
+        {node: 2, effect: 'started'},
+      ],
+    }),
+    snapshot: async () => snapshot,
+    ask: async (ids: number[]) => {
+      for (const id of ids) asked.add(id)
+      return ids.map(id => reading(id, {incarnation: id === 1 ? 'old1' : 'new2'}))
+    },
+  } as unknown as SupervisorClient
+  const book = new EvidenceBook(() => performance.now())
+  const {signal} = new AbortController()
+  await new LabCluster({client, snapshot, book, runDir: '/', seed: 1, signal, isScratch: true}).start({role: 'all'})
+  expect(book.evidence.starts).toMatchObject([{node: 2, incarnation: 'new2'}])
+  expect([...asked]).toEqual([2])
+})
