@@ -1,6 +1,6 @@
 // Which acknowledged records are there when nodes were killed, when one lost its power, and when all lost it at once: in
 // a topic as the cluster makes it, and in one that syncs every record.
-import {type ClusterState, lab, type Ordered} from 'chronik/lab'
+import {type ClusterState, HISTORY_CHECKS, lab, type Ordered} from 'chronik/lab'
 
 const RECORDS = 2_000
 const SYNCED = {'flush.messages': '1'}
@@ -8,13 +8,13 @@ const SYNCED = {'flush.messages': '1'}
 export default lab(
   {
     name: 'power-loss',
-    steps: 4,
+    steps: 5,
     withinMs: 600_000,
     proves: 'Acknowledged records survive the deaths and power losses for which the engine promises that.',
     // No link is touched, and on a busy machine Apache Kafka starts sooner without relays.
     cluster: {nodesMin: 3, disk: 'lossy', settings: {links: 'direct'}},
   },
-  async ({cluster, topics, check, step, note, seed}) => {
+  async ({cluster, load, topics, check, step, note, seed}) => {
     const within = {withinMs: 6 * cluster.patienceMs}
     const plain = `power-${seed.toString(36)}`
     const synced = `${plain}-synced`
@@ -50,6 +50,8 @@ export default lab(
     const [through] = cluster.nodes
     await topics.create(plain, through)
     await topics.create(synced, through, {configs: SYNCED})
+    const hasCrowd = load.whyNoCrowd === undefined
+    if (hasCrowd) await load.start({acks: 'all', rate: 100, crowd: true})
 
     await step('all nodes killed', async () => {
       await survives([plain], () => cluster.act({do: 'kill', who: {role: 'all'}}))
@@ -67,5 +69,11 @@ export default lab(
       await judge(plain, cluster.syncsOnlyWith)
     })
     await step('the same, flush.messages=1', () => judge(synced))
+    if (!hasCrowd) return
+    await step('what the crowd did meanwhile', async () => {
+      await load.acknowledged(20, {...within, what: 'after the power loss'})
+      const history = await load.stop()
+      await check('writes-go-on', ...HISTORY_CHECKS, ...history.crowdChecks)
+    })
   },
 )
