@@ -34,6 +34,12 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
     harmless: 'requests for votes and promises are sent after the same sync, in either order',
   },
   {
+    file: 'src/broker/group/group.ts',
+    code: 'this.#noteCaughtUp()',
+    change: 'it comes after the next statement',
+    harmless: 'a follower counts as in sync one turn later; at worst a waiting write is refused and sent again',
+  },
+  {
     file: 'src/broker/group/groups.ts',
     code: 'for (let i = 0; i < 8; i++) newLogId[i] = random.below(256)',
     change: '< becomes <= after i',
@@ -86,6 +92,12 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
     code: 'if (sentMs !== undefined && sentMs > peer.provenMs) {',
     change: '> becomes >= after sentMs',
     harmless: 'an echo that comes twice is timed twice; only the quickest of eight counts',
+  },
+  {
+    file: 'src/broker/group/quiescence.ts',
+    code: 'if (peer.alive && (peer.silentTicks >= missedTicks || !this.#echoes(peer))) this.#lost(node, peer)',
+    change: '>= becomes > after peer.silentTicks',
+    harmless: 'a silent node counts as lost one tick later',
   },
   {
     file: 'src/broker/group/rebuild.ts',

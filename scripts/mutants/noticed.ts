@@ -4,6 +4,12 @@ import type {Named} from './spots.ts'
 /** Mutants that survive the simulator, and the test that fails for each. */
 export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   {
+    file: 'src/broker/group/compaction.ts',
+    code: 'if (this.#running) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/broker/group/compaction.test.ts',
+  },
+  {
     file: 'src/broker/group/election-turns.ts',
     code: "const isOver = (othersWait && ticks >= turnTicks) || (eagerWait && group.role === 'follower')",
     change: '=== becomes !== after group.role',
@@ -202,6 +208,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: 'if (sound.length === 0) return errors',
     change: 'the guard is taken out',
     noticedBy: 'test/broker/kafka/groups.test.ts',
+  },
+  {
+    file: 'src/broker/kafka/coordinator/mixed/conversion.ts',
+    code: 'const state = revoking.size > 0 ? MEMBER_STATE.UNREVOKED : MEMBER_STATE.STABLE',
+    change: '> becomes >= after revoking.size',
+    noticedBy: 'test/broker/kafka/group-conversion.test.ts',
   },
   {
     file: 'src/broker/kafka/forwarding.ts',
@@ -428,6 +440,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/broker/peers/peers.test.ts',
   },
   {
+    file: 'src/broker/peers/peers.ts',
+    code: 'connection.write([this.#hello, ...this.#early.flat()])',
+    change: 'it comes after the next statement',
+    noticedBy: 'test/broker/peers/peers.test.ts',
+  },
+  {
     file: 'src/raft/elections.ts',
     code: 'const answer = newMessage(m.type === MsgPreVote ? MsgPreVoteResp : MsgVoteResp, m.from, core.term)',
     change: '=== becomes !== after m.type',
@@ -559,6 +577,12 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     code: "if (scannedMark.found === 'short') scannedMark = scan(await reader.view(at, MARK_BYTES_MAX), 0)",
     change: '=== becomes !== after scannedMark.found',
     noticedBy: 'test/wal/sidecars.test.ts',
+  },
+  {
+    file: 'src/wal/commit-turns.ts',
+    code: 'if (this.#running > 0) return',
+    change: 'the guard is taken out',
+    noticedBy: 'test/wal/commit-turns.test.ts',
   },
   {
     file: 'src/wal/group-log.ts',

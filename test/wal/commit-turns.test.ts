@@ -1,5 +1,6 @@
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {COMMIT_PROFILES, type CommitProfile, CommitTurns} from '../../src/wal/commit-turns.ts'
+import {FakeClock} from '../helpers/fake-clock.ts'
 import {drained, MemoryDisk} from '../helpers/memory-disk.ts'
 import {contents, entries, entry, LogLab, unit} from './log-lab.ts'
 
@@ -67,6 +68,17 @@ describe('group commit', () => {
     await node.endSync()
     expect(b.log.lastIndex()).toBe(28)
     expect(b.log.figures().batches).toBe(batches + 1)
+  })
+
+  it('the disk is idle only when the last of its batches is written', () => {
+    const turns = new CommitTurns(COMMIT_PROFILES.low)
+    const go = vi.fn()
+    for (let n = 0; n < 2; n++) turns.take(() => undefined)
+    turns.gather(new FakeClock(), go)
+    turns.give()
+    expect(go).not.toHaveBeenCalled()
+    turns.give()
+    expect(go).toHaveBeenCalledOnce()
   })
 
   it('a busy disk is waited for as long as the profile says, and no longer', async () => {

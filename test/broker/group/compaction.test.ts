@@ -1,4 +1,4 @@
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {Compaction} from '../../../src/broker/group/compaction.ts'
 import type {Snapshot} from '../../../src/formats/eraftpb.ts'
 import {drained} from '../../helpers/memory-disk.ts'
@@ -63,6 +63,13 @@ describe('compaction by the number of entries', () => {
     group.takes = true
     await apply(8)
     expect([group.compacted.map(s => s.metadata.index), group.dropped]).toEqual([[4, 6], [6]])
+  })
+
+  it('no other snapshot is begun while a slow disk still writes one', async () => {
+    const {apply, group} = lab(4)
+    const compact = vi.spyOn(group.log, 'compact').mockReturnValue(new Promise(() => undefined))
+    await apply(20)
+    expect(compact).toHaveBeenCalledOnce()
   })
 
   it('what was taken before a leader sent its own is forgotten', async () => {

@@ -176,6 +176,17 @@ describe('the peer port of n1', () => {
     expect(toOne.writes).toBe(before + 1)
   })
 
+  it('a message that is sent while the connection is being opened leaves behind the hello', async () => {
+    const outside = new FakeNetwork()
+    const peers = await peersOf(configOf(2), outside)
+    peers.send('t/0', message(2, 1))
+    peers.flush()
+    const [toOne] = outside.dialled
+    toOne.opened()
+    net.open(PORT).send(toOne.written())
+    expect(heard).toEqual(['n2 is another process', 't/0 from 2'])
+  })
+
   it('another process of a member is told once, before its first message; what the one before it still says is not heard', async () => {
     const [before, snapshots, other] = [await member(2, 'a'), await member(2, 'a'), await member(3, 'c')]
     before.send(raftFrame(message(2, 1)))
