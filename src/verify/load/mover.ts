@@ -4,10 +4,10 @@ import type {Random} from '../../base/random.ts'
 import type {Operation} from '../../judge/evidence.ts'
 import {valueIn} from '../../judge/transactions.ts'
 import type {TransactionCall} from '../api.ts'
-import {after} from './after.ts'
 import {classifyFailure} from './classify.ts'
 import type {HistoryFile} from './history-file.ts'
 import type {KafkaClients, PartitionReader} from './kafkajs.ts'
+import {rest} from './rest.ts'
 
 /** Its coordinator aborts a transaction that takes longer. */
 export const TRANSACTION_TIMEOUT_MS = 20_000
@@ -72,7 +72,7 @@ export class Mover {
   }
 
   async run(): Promise<void> {
-    while (!this.#stopping) if (!(await this.#move())) await after(AGAIN_MS)
+    while (!this.#stopping) if (!(await this.#move())) await rest(AGAIN_MS)
   }
 
   stop(): void {
@@ -108,7 +108,7 @@ export class Mover {
         await this.replaceBy(await this.successor())
         return true
       } catch {
-        await after(AGAIN_MS)
+        await rest(AGAIN_MS)
       }
     }
     return false

@@ -5,6 +5,8 @@ import {after} from './after.ts'
  * The pause of a client between two requests. Like the rate of the producers, it counts only the time in which the run
  * did not wait for a CPU. Otherwise clients would do more in each step the slower the machine is, and slow it down
  * further. Settles at once when `signal` is aborted.
+ *
+ * `given.after` is for limits: it would count a prolonged pause as a wait that ran out on a busy machine.
  */
 export async function rest(ms: number, signal?: AbortSignal): Promise<void> {
   const untilMs = given.now() + ms

@@ -7,6 +7,7 @@ import {classifyFailure} from './classify.ts'
 import {drain} from './drain.ts'
 import type {HistoryFile} from './history-file.ts'
 import type {KafkaClients} from './kafkajs.ts'
+import {rest} from './rest.ts'
 
 const EVERY_MS = 8
 /** One of so many writes removes its key. */
@@ -68,7 +69,7 @@ export class TableLoad {
       } catch (thrown) {
         history.ended(send, 'info', classifyFailure(thrown).error)
       }
-      await after(EVERY_MS)
+      await rest(EVERY_MS)
     }
   }
 }
