@@ -176,7 +176,7 @@ describe('the peer port of n1', () => {
     expect(toOne.writes).toBe(before + 1)
   })
 
-  it('a message that is sent while the connection is being opened leaves behind the hello', async () => {
+  it('a message that is sent while the connection is being opened follows the hello', async () => {
     const outside = new FakeNetwork()
     const peers = await peersOf(configOf(2), outside)
     peers.send('t/0', message(2, 1))
