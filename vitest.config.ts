@@ -12,6 +12,6 @@ export default defineConfig({
     disableConsoleIntercept: true,
   },
   resolve: {
-    alias: {'chronik/lab': fileURLToPath(new URL('src/verify/api.ts', import.meta.url))},
+    alias: {'chronik/lab': fileURLToPath(new URL('src/verify/lab-entry.ts', import.meta.url))},
   },
 })

@@ -1,25 +1,33 @@
-// A new user comes to a cluster at rest, and knows the right answer to everything that it asks. Where the other suites
+// A new user comes to a cluster without faults, and knows the right answer to everything that it asks. Where the other suites
 // look for what is lost, this one looks for what is answered wrongly.
-import {type ClusterState, DISK_CHECKS, lab} from 'chronik/lab'
+import {type ClusterState, DISK_CHECKS, judgeClients, lab, startWithCrowd} from 'chronik/lab'
+
+/** The Raft groups that the crowd may keep awake. */
+const OF_THE_CROWD = /^(crowd-|__consumer_offsets\/|__raft_metadata\/)/
 
 export default lab(
   {
     name: 'answers',
-    steps: 17,
+    steps: 18,
     goesOn: true,
     withinMs: 600_000,
     // The metadata comes back from a snapshot then.
     cluster: {nodesMin: 3, disk: 'lossy', settings: {acls: 'kept', 'snapshot.interval.entries': 20}},
     proves: 'A new user gets the right answer to each request, also to wrong ones, and after a coordinator died.',
   },
-  async ({cluster, visitor, check, step}) => {
+  async trial => {
+    const {cluster, load, visitor, check, step} = trial
     if (visitor.whyNot !== undefined) {
       check.notApplicable('every answer is right', visitor.whyNot)
       return
     }
+    // If the load cannot begin, the visitor may find out why. The last step reports it.
+    const begun = startWithCrowd(trial)
+    await begun.catch(() => undefined)
     for (const scene of visitor.scenes) await step(scene, () => visitor.visit(scene))
 
     await step('idle groups fall asleep', async () => {
+      await load.stopSteady()
       // The replicas that were awake at every look.
       let awake: string[] | undefined
       const allSlept = (state: ClusterState): boolean => {
@@ -28,8 +36,8 @@ export default lab(
         return awake.length === 0
       }
       await cluster.seen(allSlept, {withinMs: 2 * cluster.patienceMs})
-      check.that('a cluster without clients comes to rest', awake && awake.length === 0, {
-        expected: 'every replica sleeps',
+      check.that('groups without clients come to rest', awake && awake.length === 0, {
+        expected: 'each of their replicas sleeps',
         seen: awake ? `${awake.length} stay awake ${awake.slice(0, 3).join(', ')}`.trim() : 'not every node answers',
       })
     })
@@ -50,11 +58,18 @@ export default lab(
         'nobody-died-alone',
       )
     })
+
+    await step('what the crowd did meanwhile', async () => {
+      await begun
+      await judgeClients(trial)
+    })
   },
 )
 
 function awakeIn({readings}: ClusterState): string[] {
   return readings.flatMap(
-    ({live, node}) => live?.groups.flatMap(g => (g.asleep || g.former ? [] : `n${node} ${g.group}`)) ?? [],
+    ({live, node}) =>
+      live?.groups.flatMap(g => (g.asleep || g.former || OF_THE_CROWD.test(g.group) ? [] : `n${node} ${g.group}`)) ??
+      [],
   )
 }

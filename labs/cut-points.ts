@@ -1,6 +1,6 @@
 // A log is cut before and inside every record, and the node starts with what is left. The result is a table of cuts and
 // outcomes.
-import {type FileRecord, lab, type NodeHandle} from 'chronik/lab'
+import {type ClusterState, type FileRecord, judgeClients, lab, type NodeHandle, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 10_000}
 const METADATA = '__raft_metadata/0'
@@ -56,18 +56,26 @@ function byGroup(records: readonly FileRecord[]): Map<string, FileRecord[]> {
   return groups
 }
 
+/** What a node says once it has opened or refused its metadata log. */
+function afterMetadata({readings}: ClusterState, {id}: NodeHandle): ClusterState['readings'][number]['live'] {
+  const live = readings.find(r => r.node === id)?.live
+  return live && [...live.groups, ...live.refused].some(g => g.group === METADATA) ? live : undefined
+}
+
 type Outcome = 'as it was' | 'cut' | 'refused' | 'wrong' | 'not seen'
 
 export default lab(
   {
     name: 'cut-points',
-    steps: 3,
+    steps: 4,
+    withinMs: 600_000,
     proves:
       'A log that ends anywhere, before any record or inside of it, is recovered up to the batch before, or refused; nothing else.',
     cluster: {nodes: 1, settings: {'segment.bytes': 4_096}},
     damages: true,
   },
-  async ({cluster, load, check, step, note, seed}) => {
+  async trial => {
+    const {cluster, load, check, step, note, seed} = trial
     let node: NodeHandle = cluster.nodes[0]
     const outcomes = new Map<string, number>()
 
@@ -78,7 +86,9 @@ export default lab(
       await node.disk()
       await node.start()
       // Also for the groups that are not cut in this round, because what the node found in them is checked, too.
-      const live = await cluster.seen(node.opened, WITHIN)
+      // But a node never opens a partition that was cut out of its metadata.
+      const cutsMetadata = cuts.some(cut => cut.group === METADATA)
+      const live = await cluster.seen(cutsMetadata ? s => afterMetadata(s, node) : node.opened, WITHIN)
       await node.kill()
       return cuts.map(cut => {
         const refused = live?.refused.find(g => g.group === cut.group)
@@ -90,8 +100,9 @@ export default lab(
       })
     }
 
-    const run = async (rounds: ReadonlyArray<readonly Cut[]>): Promise<void> => {
-      const {restore} = await node.files.save()
+    /** Before each round the logs of `groups` are put back; without `groups`, all files are. */
+    const run = async (rounds: ReadonlyArray<readonly Cut[]>, groups?: readonly string[]): Promise<void> => {
+      const {restore} = await node.files.save(groups)
       const ends: Outcome[] = []
       for (const cuts of rounds) ends.push(...(await round(cuts, restore)))
       await restore()
@@ -110,23 +121,30 @@ export default lab(
       note(`${ends.length} cuts in ${rounds.length} starts`)
     }
 
+    await startWithCrowd(trial, {partitions: PARTITIONS, rate: 100})
+
+    await step('logs of a topic are written', async () => {
+      await load.acknowledged(16 * PARTITIONS, {withinMs: 15_000, what: 'before any cut'})
+      await check('writes-go-on')
+    })
+    // Each further record would mean more cuts.
+    await load.stopSteady()
+
     await step('the metadata log', async () => {
       // After a restart there is more to cut than after the first start.
       await node.kill()
       await node.start()
       await cluster.leader()
+      // The crowd tries in vain meanwhile: whatever the node acknowledged would be lost when its files are put back.
+      const closed = await node.isolate({clients: true})
       await node.kill()
-      await run(cutsOf(node.files.records()).map(cut => [cut]))
+      const cuts = cutsOf(node.files.records().filter(r => r.group === METADATA))
+      // The last round cuts nothing, so that the node opens every partition for the checks.
+      await run([...cuts.map(cut => [cut]), []])
       await check('damage-refused')
       await node.start()
+      await closed.undo()
       await cluster.leader()
-    })
-
-    await step('logs of a topic are written', async () => {
-      await load.start({partitions: PARTITIONS, rate: 200})
-      await load.acknowledged(16 * PARTITIONS, {withinMs: 15_000, what: 'before any cut'})
-      await load.stop()
-      await check('writes-go-on', 'no-lost-write', 'all-read-back', 'one-record-an-offset', 'no-duplicate')
     })
 
     await step('cut before every record and inside every record', async () => {
@@ -134,14 +152,19 @@ export default lab(
       // With many nodes, not each has a replica of the topic.
       ;[node] = await cluster.replicas(load.group())
       await node.kill()
-      const logs = [...byGroup(node.files.records())].filter(([group]) => group !== METADATA).map(([, r]) => cutsOf(r))
+      const records = byGroup(node.files.records())
+      const groups = Array.from({length: PARTITIONS}, (_, p) => load.group(p)).filter(group => records.has(group))
+      const logs = groups.map(group => cutsOf(records.get(group) ?? []))
       // The logs are alike, so each takes every nth place, and together they take all.
       const rounds: Cut[][] = []
       for (let first = 0; first < Math.max(...logs.map(cuts => cuts.length)); first += logs.length)
         rounds.push(logs.flatMap((cuts, i) => cuts[first + ((i + seed) % logs.length)] ?? []))
-      await run(rounds)
+      // The logs of the crowd are neither cut nor put back: damage beside them must not cost them anything.
+      await run(rounds, groups)
       await check('damage-refused')
     })
+
+    await step('what the clients were told', () => judgeClients(trial))
   },
 )
 

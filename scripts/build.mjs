@@ -100,7 +100,7 @@ if (only.length === 0 || only.includes('cli')) {
     chunkNames: 'chunks/[name]-[hash]',
     entryPoints: {
       ...(programs.includes('cli') ? {cli: 'src/programs/cli.ts'} : {}),
-      ...(existsSync('src/verify/api.ts') ? {lab: 'src/verify/api.ts'} : {}),
+      ...(existsSync('src/verify/lab-entry.ts') ? {lab: 'src/verify/lab-entry.ts'} : {}),
       ...(existsSync('src/library/index.ts') ? {index: 'src/library/index.ts'} : {}),
       ...Object.fromEntries(commands.map(f => [f.slice('src/'.length).replace(/\.tsx?$/, ''), f])),
       ...Object.fromEntries(hooks().map(f => [f.slice('src/commands/'.length).replace(/\.tsx?$/, ''), f])),
@@ -110,7 +110,7 @@ if (only.length === 0 || only.includes('cli')) {
   if (labs.length > 0)
     await build({...common, entryPoints: labs, outdir: 'dist/labs', external: [...external, 'chronik/lab']})
   await buildReportPage()
-  if (existsSync('src/verify/api.ts')) writeTypes()
+  if (existsSync('src/verify/lab-entry.ts')) writeTypes()
   if (programs.includes('cli')) await writeManifest()
 }
 if (only.length === 0) {
@@ -204,14 +204,18 @@ function writeTypes() {
     '--declaration --emitDeclarationOnly --noEmit false --noCheck --rootDir src --outDir dist/types --module preserve --moduleResolution bundler'
   const more =
     '--target es2023 --allowImportingTsExtensions --verbatimModuleSyntax --strict --skipLibCheck --types node --jsx react-jsx --ignoreConfig'
-  execFileSync(process.execPath, [tsc, ...`${flags} ${more}`.split(' '), 'src/verify/api.ts', 'src/library/index.ts'], {
-    stdio: ['ignore', 'inherit', 'inherit'],
-  })
+  execFileSync(
+    process.execPath,
+    [tsc, ...`${flags} ${more}`.split(' '), 'src/verify/lab-entry.ts', 'src/library/index.ts'],
+    {
+      stdio: ['ignore', 'inherit', 'inherit'],
+    },
+  )
   for (const file of filesUnder('dist/types')) {
     const text = readFileSync(file, 'utf8')
     writeFileSync(file, text.replace(/(from |import\()(['"])(\.[^'"]*)\.tsx?\2/g, '$1$2$3.js$2'))
   }
-  writeFileSync('dist/lab.d.ts', "export * from './types/verify/api.js'\n")
+  writeFileSync('dist/lab.d.ts', "export * from './types/verify/lab-entry.js'\n")
   writeFileSync('dist/index.d.ts', "export * from './types/library/index.js'\n")
 }
 

@@ -1,6 +1,6 @@
 // A leader is paused most of the time and hears nobody, and its wall clock is set back. By that clock it was heard a
 // moment ago.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Less than an election timeout, so that the leader does not notice the pause. */
@@ -12,8 +12,9 @@ export default lab(
     proves: 'How long ago a leader heard a majority is measured with a clock that never jumps.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async ({cluster, load, check, note}) => {
-    await load.start({acks: 'all', partitions: 1, producers: 2, rate: 200})
+  async trial => {
+    const {cluster, load, check, note} = trial
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 2, rate: 200})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const old = await cluster.leader(load.group())
     const others = {nodes: cluster.nodes.filter(n => n !== old).map(n => n.id)}
@@ -44,8 +45,7 @@ export default lab(
     await next.state()
     await old.resume()
     note(`n${next.id}: ${told}; n${old.id}, after ${naps} naps: ${await asked}`)
-    await cluster.heal()
-    await load.stop()
-    await check('writes-go-on', 'real-time-order')
+    await judgeClients(trial)
+    await check('writes-go-on')
   },
 )

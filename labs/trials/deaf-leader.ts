@@ -1,5 +1,5 @@
 // All nodes hear a leader that hears nobody. It has to step down, or nobody else will ever lead.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -9,8 +9,9 @@ export default lab(
     proves: 'A leader that hears no majority steps down, and another one leads.',
     cluster: {nodesMin: 3},
   },
-  async ({cluster, load, check}) => {
-    await load.start({acks: 'all', partitions: 1, rate: 100})
+  async trial => {
+    const {cluster, load, check} = trial
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, rate: 100})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const old = await cluster.leader()
     const cut = await old.isolate({oneWay: 'in'})
@@ -22,5 +23,6 @@ export default lab(
       {withinMs: cluster.patienceMs},
     )
     await check('fault-happened', 'leader-elected', 'one-leader-a-term')
+    await judgeClients(trial)
   },
 )

@@ -1,5 +1,5 @@
 // The disks of two of three replicas are full for a while. What could not be written must not count as written.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Room for two sectors: the next batches only fit in part, or not at all. */
@@ -7,8 +7,9 @@ const ROOM_BYTES = 1_024
 
 export default lab(
   {name: 'full-for-a-while', proves: 'A log on a full disk waits for room, and goes on whole.', cluster: {nodesMin: 3}},
-  async ({cluster, load, check}) => {
-    await load.start({acks: 'all', partitions: 1, producers: 4, rate: 200})
+  async trial => {
+    const {cluster, load, check} = trial
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 4, rate: 200})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const leader = await cluster.leader(load.group())
     const others = (await cluster.replicas(load.group())).filter(n => n !== leader)
@@ -26,5 +27,6 @@ export default lab(
       'hard-state-fits-log',
       'acknowledged-on-quorum',
     )
+    await judgeClients(trial)
   },
 )

@@ -1,6 +1,6 @@
 // The coordinator of a consumer group is cut off from the other nodes, but not from clients. Offsets that it accepts
 // alone are lost with its leadership.
-import {type ClusterState, lab} from 'chronik/lab'
+import {type ClusterState, judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -16,8 +16,9 @@ export default lab(
     proves: 'Offsets that a group was told are committed are there under the next coordinator.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async ({cluster, load, check, note}) => {
-    await load.start({acks: 'all', groups: 1, rate: 200})
+  async trial => {
+    const {cluster, load, check, note} = trial
+    await startWithCrowd(trial, {acks: 'all', groups: 1, rate: 200})
     await load.acknowledged(30, {...WITHIN, what: 'before any fault'})
     const offsets = await cluster.until(written, WITHIN)
     const old = await cluster.leader(offsets)
@@ -26,7 +27,7 @@ export default lab(
     await load.acknowledged(20, {...WITHIN, what: 'under the new leader'})
     await cut.undo()
     await cluster.until(old.caughtUp, WITHIN)
-    await load.stop()
+    await judgeClients(trial)
     await check('fault-happened', 'writes-go-on', 'group-offsets-kept')
     note(`n${old.id} coordinated, then n${next.id}`)
   },

@@ -1,5 +1,5 @@
 // Clients reach a leader, but other nodes do not. What it acknowledges alone is lost when it is back.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -9,8 +9,9 @@ export default lab(
     proves: 'A leader alone acknowledges nothing.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async ({cluster, load, check}) => {
-    await load.start({acks: 'all', partitions: 1, producers: 2, rate: 200})
+  async trial => {
+    const {cluster, load, check} = trial
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 2, rate: 200})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const old = await cluster.leader(load.group())
     const cut = await old.isolate()
@@ -18,7 +19,7 @@ export default lab(
     await load.acknowledged(20, {...WITHIN, what: 'under the new leader'})
     await cut.undo()
     await cluster.until(old.caughtUp, WITHIN)
-    await load.stop()
-    await check('fault-happened', 'writes-go-on', 'no-lost-write', 'all-read-back', 'one-record-an-offset')
+    await judgeClients(trial)
+    await check('fault-happened', 'writes-go-on')
   },
 )

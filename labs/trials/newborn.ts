@@ -1,6 +1,6 @@
 // All nodes are killed when a topic is newer than their last metadata snapshot. What was written to it must survive the
 // restart.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 const INTERVAL = 16
@@ -11,7 +11,8 @@ export default lab(
     proves: 'A topic that the metadata does not know yet when a node starts is left alone.',
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': INTERVAL}},
   },
-  async ({cluster, load, topics, check, note, seed}) => {
+  async trial => {
+    const {cluster, load, topics, check, note, seed} = trial
     // Creates and deletes topics until every node has taken a snapshot, so that the next one is far away.
     let firsts: number[] | undefined
     for (let n = 0; n < 4 * INTERVAL && !firsts; n++) {
@@ -26,7 +27,7 @@ export default lab(
         {withinMs: 0},
       )
     }
-    await load.start({acks: 'all', partitions: 1, rate: 300})
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, rate: 300})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const now = await cluster.until(s => cluster.nodes.map(n => s.of(n.id)?.firstIndex ?? 0), WITHIN)
     await cluster.kill({role: 'all'})
@@ -36,5 +37,6 @@ export default lab(
     await cluster.disks()
     await check('fault-happened', 'acknowledged-on-quorum')
     note(`logs began at ${firsts?.join(' ') ?? '?'} before the topic was there, at ${now.join(' ')} after`)
+    await judgeClients(trial)
   },
 )

@@ -1,6 +1,6 @@
 // A leader that is cut off goes on writing, so that its log is longer than that of its successor, and older. The
 // successor dies, and the old leader may not win the next election.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -10,15 +10,16 @@ export default lab(
     proves: 'Who leads next is decided by the term of the last entry, and only then by the length of the log.',
     cluster: {nodesMin: 3, nodes: 3, settings: {timing: 'calm'}},
   },
-  async ({cluster, load, check, note}) => {
-    await load.start({acks: '1', partitions: 1, producers: 4, rate: 300})
+  async trial => {
+    const {cluster, load, check, note} = trial
+    await startWithCrowd(trial, {acks: '1', partitions: 1, producers: 4, rate: 300})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const old = await cluster.leader(group)
     const others = cluster.nodes.filter(n => n !== old)
     await cluster.partition([others.map(n => n.id), [old.id]])
     const next = await cluster.leader(group, [old])
-    await load.stop()
+    await load.stopSteady()
     await cluster.act({do: 'kill', who: {nodes: [next.id]}, patienceMs: 0})
     const [rest] = others.filter(n => n !== next)
     const {older, newer} = await cluster.until(s => {
@@ -30,5 +31,6 @@ export default lab(
     const led = await cluster.until(s => [old, rest].find(n => s.of(n.id, group)?.role === 'leader'), WITHIN)
     await check('fault-happened', 'leader-has-committed')
     note(`n${led.id} leads; n${old.id} had ${older} entries and n${rest.id} ${newer}`)
+    await judgeClients(trial)
   },
 )

@@ -1,6 +1,6 @@
 // Two of five nodes go on with a leader that the others do not hear. What they write is overwritten later, on one of
 // them first, and nothing of it may be left.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -10,8 +10,9 @@ export default lab(
     proves: 'Entries that a new leader overwrites are gone for good, with everything after them.',
     cluster: {nodesMin: 5, nodes: 5, settings: {timing: 'calm'}},
   },
-  async ({cluster, load, check, note}) => {
-    await load.start({acks: '1', partitions: 1, producers: 4, replicas: 5, rate: 300})
+  async trial => {
+    const {cluster, load, check, note} = trial
+    await startWithCrowd(trial, {acks: '1', partitions: 1, producers: 4, replicas: 5, rate: 300})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const old = await cluster.leader(group)
@@ -19,7 +20,7 @@ export default lab(
     const rest = cluster.nodes.filter(n => n !== old && n !== beside)
     await cluster.partition([rest.map(n => n.id), [old.id, beside.id]])
     const next = await cluster.leader(group, [old, beside])
-    await load.stop()
+    await load.stopSteady()
     // They have entries that nobody else has, and more of them than the new leader has written since.
     const tail = await cluster.until(s => {
       const [a, b, c] = [old, beside, next].map(n => s.of(n.id, group)?.lastIndex ?? 0)
@@ -39,5 +40,6 @@ export default lab(
     await cluster.seen(old.caughtUp, WITHIN)
     await check('hard-state-recovered', 'entries-recovered')
     note(`entries up to ${tail} stood on n${old.id} and n${beside.id} alone`)
+    await judgeClients(trial)
   },
 )

@@ -1,6 +1,6 @@
 // A node is killed with bytes in its page cache that were never synced. Its recovery reads them, and the node then
 // promises to have them, so they must survive a power loss.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 const SLOW_MS = 1_500
@@ -11,9 +11,10 @@ export default lab(
     proves: 'What recovery reads is synced before it counts. With --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async ({cluster, load, check, note}) => {
+  async trial => {
+    const {cluster, load, check, note} = trial
     // One write at a time: what is not synced is then all that the other nodes lack.
-    await load.start({acks: 'all', partitions: 1, producers: 1, idempotent: true, rate: 50})
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 1, idempotent: true, rate: 50})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const leader = await cluster.leader(group)
@@ -47,5 +48,6 @@ export default lab(
       'acknowledged-on-quorum',
     )
     note(`entry ${written} was written and not synced when n${back.id} was killed, n${beside.id} never synced it`)
+    await judgeClients(trial)
   },
 )

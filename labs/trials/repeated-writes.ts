@@ -1,5 +1,5 @@
 // All nodes are killed before they can answer, and clients repeat their writes when they are back.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 const SLOW_MS = 2_500
@@ -10,9 +10,10 @@ export default lab(
     proves: 'What an idempotent producer repeats is there once, also when all were restarted.',
     cluster: {nodesMin: 3},
   },
-  async ({cluster, load, check}) => {
+  async trial => {
+    const {cluster, load, check} = trial
     // One write at a time: so it is in the page cache of every node when they are killed, and survives.
-    await load.start({acks: 'all', partitions: 1, producers: 1, idempotent: true, rate: 50})
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 1, idempotent: true, rate: 50})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const leader = await cluster.leader(group)
@@ -29,7 +30,7 @@ export default lab(
     await cluster.kill({role: 'all'})
     await cluster.start({role: 'all'})
     await load.acknowledged(20, {...WITHIN, what: 'after the restart of all'})
-    await load.stop()
-    await check('fault-happened', 'writes-go-on', 'no-lost-write', 'all-read-back', 'no-duplicate')
+    await judgeClients(trial)
+    await check('fault-happened', 'writes-go-on')
   },
 )

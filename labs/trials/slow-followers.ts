@@ -1,6 +1,6 @@
 // The power fails while followers may not have synced what was acknowledged last. Their disks are slow, and their
 // leader's is not.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Longer than anything can take on a busy machine between an acknowledgement and the power loss. */
@@ -12,8 +12,9 @@ export default lab(
     proves: 'What is acknowledged has been synced by a majority, however slow their disks are. With --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async ({cluster, load, check}) => {
-    await load.start({acks: 'all', partitions: 1, producers: 4, rate: 200})
+  async trial => {
+    const {cluster, load, check} = trial
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 4, rate: 200})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const leader = await cluster.leader(load.group())
     const followers = (await cluster.replicas(load.group())).filter(n => n !== leader)
@@ -30,5 +31,6 @@ export default lab(
       'one-vote-a-term',
       'acknowledged-on-quorum',
     )
+    await judgeClients(trial)
   },
 )

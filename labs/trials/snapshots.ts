@@ -1,5 +1,5 @@
 // Logs are compacted again and again, until the index of their last entry has one digit more. Then all nodes die.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 export default lab(
   {
@@ -7,7 +7,9 @@ export default lab(
     proves: 'The newest snapshot is kept, and is whole before the log begins after it. Also with --power-loss.',
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': 3}},
   },
-  async ({cluster, topics, check, note, seed}) => {
+  async trial => {
+    const {cluster, topics, check, note, seed} = trial
+    await startWithCrowd(trial)
     // Creates and deletes topics until every log begins after its tenth entry.
     let firsts: number[] | undefined
     for (let n = 0; n < 64 && !firsts; n++) {
@@ -34,5 +36,6 @@ export default lab(
       'snapshots-sound',
     )
     note(`logs begin at ${firsts?.join(' ') ?? '?'}`)
+    await judgeClients(trial)
   },
 )

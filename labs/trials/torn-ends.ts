@@ -1,12 +1,13 @@
 // All nodes die, and every log ends with an incomplete write. Nobody was promised it, and the cluster has to come back.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 10_000}
 
 export default lab(
   {name: 'torn-ends', proves: 'A torn end is cut, and the node goes on.', cluster: {nodesMin: 3}, damages: true},
-  async ({cluster, load, check, note}) => {
-    await load.start({acks: 'all', partitions: 1, rate: 100})
+  async trial => {
+    const {cluster, load, check, note} = trial
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, rate: 100})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     await cluster.kill({role: 'all'})
     let torn = 0
@@ -18,5 +19,6 @@ export default lab(
     await load.acknowledged(10, {...WITHIN, what: 'after all came back'})
     await check('fault-happened', 'leader-elected', 'hard-state-recovered', 'entries-recovered', 'writes-go-on')
     note(`${torn} logs torn`)
+    await judgeClients(trial)
   },
 )

@@ -1,6 +1,6 @@
 // A leader dies, comes back, leads again, and dies for good as soon as its follower has heard of that. What the
 // follower had before must still be there.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** How long each message takes, so that what a follower removes is missing for a while before it is sent again. */
@@ -12,8 +12,9 @@ export default lab(
     proves: 'A follower gives up no entry for a new leader that does not contradict it.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async ({cluster, load, check, note}) => {
-    await load.start({acks: 'all', partitions: 1, producers: 8, rate: 400})
+  async trial => {
+    const {cluster, load, check, note} = trial
+    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 8, rate: 400})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const first = await cluster.leader(group)
@@ -59,15 +60,8 @@ export default lab(
     await check('logs-match')
     await cluster.start({role: 'all'})
     await load.acknowledged(10, {...WITHIN, what: 'with all of them'})
-    await load.stop()
-    await check(
-      'fault-happened',
-      'writes-go-on',
-      'leader-has-committed',
-      'no-lost-write',
-      'all-read-back',
-      'one-record-an-offset',
-    )
+    await judgeClients(trial)
+    await check('fault-happened', 'writes-go-on', 'leader-has-committed')
     note(
       `n${first.id} led, ${ahead ?? 'few'} commits ahead, then n${next.id}${short ? '; who followed had given up entries' : ''}`,
     )

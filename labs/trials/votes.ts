@@ -1,6 +1,6 @@
 // A voter with a slow disk loses power as soon as its vote has made a leader, so the vote has to be on its disk. The
 // new leader is gone, too, and the former one asks the voter for a vote in the same term.
-import {lab} from 'chronik/lab'
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Less than a candidate waits for votes, so that it wins even when voters sync first. */
@@ -14,7 +14,9 @@ export default lab(
     proves: 'A vote is on the disk before it is given, so that it is given once. With --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async ({cluster, topics, check, note, seed}) => {
+  async trial => {
+    const {cluster, topics, check, note, seed} = trial
+    await startWithCrowd(trial)
     for (const disk of ROUNDS) {
       const old = await cluster.leader()
       const voter = await cluster.follower()
@@ -45,5 +47,6 @@ export default lab(
       await cluster.leader()
     }
     await check('one-leader-a-term', 'term-never-falls')
+    await judgeClients(trial)
   },
 )

@@ -191,8 +191,8 @@ export interface FileRecord {
 
 /** The data directory of a node that is dead. What is done to it counts as a fault. */
 export interface NodeFiles {
-  /** Keeps a copy of the whole directory; `restore` puts it back as it was. */
-  save(): Promise<{restore(): Promise<void>}>
+  /** Keeps a copy of the whole directory, or of the logs of these groups; `restore` puts that back as it was. */
+  save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}>
   /** Every file below it that its recovery reads or lists. */
   all(): Array<{file: string; bytes: number}>
   /** Every sound record of its logs, by group, in the order of the files. */
@@ -425,6 +425,8 @@ export interface Load {
    * that has none.
    */
   stoodMs(sinceMs: number): number | undefined
+  /** Stops the producers and readers of its topic, so that those logs grow no more. The crowd works on until `stop`. */
+  stopSteady(): Promise<void>
   /**
    * Stops writing, reads every partition from its start to its high watermark, looks on the disks for what is missing.
    * What is not read within `withinMs` (8 s) is unknown; a transaction that was left open has its timeout before that.

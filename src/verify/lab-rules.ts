@@ -132,7 +132,7 @@ const node: Rules<NodeHandle> = {
 }
 
 const files: Rules<NodeFiles> = {
-  save: {},
+  save: {groups: z.array(text, 'has to be a list of groups').optional()},
   all: {},
   records: {},
   cut: {file: text, at: count},
@@ -176,6 +176,7 @@ const load: Rules<Load> = {
   leaveOpen: {},
   committed: {n: count, o: within},
   stoodMs: {sinceMs: number},
+  stopSteady: {},
   stop: {o: within.optional()},
 }
 

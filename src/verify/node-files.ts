@@ -12,10 +12,11 @@ import {
   unlinkSync,
   writeSync,
 } from 'node:fs'
-import {join, resolve, sep} from 'node:path'
+import {join, relative, resolve, sep} from 'node:path'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {FileWindow} from '../inspect/file-window.ts'
+import type {GroupPlace} from '../inspect/group.ts'
 import {groupPlaces} from '../inspect/node.ts'
 import {walk} from '../inspect/walk.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
@@ -43,14 +44,15 @@ export class DeadNodeFiles implements NodeFiles {
     this.#damaged = o.damaged
   }
 
-  async save(): Promise<{restore(): Promise<void>}> {
+  async save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}> {
     const dataDir = this.#dataDir()
+    const folders = groups?.map(group => relative(dataDir, this.#placeOf(group).dir)) ?? ['.']
     const copy = mkdtempSync(`${dataDir}.saved-`)
-    cpSync(dataDir, copy, CLONE)
+    for (const folder of folders) cpSync(join(dataDir, folder), join(copy, folder), CLONE)
     return {
       restore: async () => {
         this.#mine()
-        rmSync(this.#dataDir(), {recursive: true, force: true})
+        for (const folder of folders) rmSync(join(this.#dataDir(), folder), {recursive: true, force: true})
         cpSync(copy, dataDir, CLONE)
       },
     }
@@ -95,10 +97,7 @@ export class DeadNodeFiles implements NodeFiles {
 
   async tear(group: GroupName, bytes: number): Promise<boolean> {
     const dataDir = this.#dataDir()
-    const last = groupPlaces(nodeFiles, dataDir)
-      .find(p => p.group === group)
-      ?.segments.at(-1)
-    if (!last) throw new ChronikError('CHRONIK_LAB', EXIT.usage, `n${this.#node} has no log of ${group}`)
+    const [last] = this.#placeOf(group).segments.slice(-1)
     const ends = [...walk(new FileWindow(nodeFiles, last.path, last.bytes))]
     if (ends.length === 0 || ends.some(seen => seen.seen !== 'record')) return false
     const file = last.path.slice(dataDir.length + 1)
@@ -140,6 +139,13 @@ export class DeadNodeFiles implements NodeFiles {
       closeSync(fd)
     }
     this.#damaged('flip', `${file}@${at}`)
+  }
+
+  /** Where the log of a group is. It has at least one segment. */
+  #placeOf(group: GroupName): GroupPlace {
+    const place = groupPlaces(nodeFiles, this.#dataDir()).find(p => p.group === group)
+    if (place && place.segments.length > 0) return place
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `n${this.#node} has no log of ${group}`)
   }
 
   #mine(): void {

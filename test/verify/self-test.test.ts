@@ -20,7 +20,8 @@ function made(lab: string, step: string | undefined): string[] {
     ([name, ids]): readonly string[] => (parts[0].includes(`...${name}`) ? ids : []),
   )
   const written = [...parts[0].matchAll(/'([a-z-]+)'/g)].map(match => match[1])
-  return [...written, ...groups].flatMap(name => findCheck(name)?.id ?? [])
+  const ofClients = parts[0].includes('judgeClients(') ? HISTORY_CHECKS : []
+  return [...written, ...groups, ...ofClients].flatMap(name => findCheck(name)?.id ?? [])
 }
 
 describe('verify --self-test', () => {

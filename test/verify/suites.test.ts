@@ -30,3 +30,8 @@ it('a trial that asks for --power-loss gets it among all trials, and by itself r
     expect(findRuns(lab.typed)).toEqual([{lab}])
   }
 })
+
+it('every suite and every trial starts a crowd', () => {
+  const labs = SUITES.flatMap(({name}) => findRuns(name)).map(({lab}) => `labs/${lab.typed}.ts`)
+  expect(labs.filter(file => !/crowd: true|startWithCrowd\(/.test(readFileSync(file, 'utf8')))).toEqual([])
+})

@@ -329,12 +329,19 @@ export class SteadyLoad implements Load {
     return longest
   }
 
+  async stopSteady(): Promise<void> {
+    this.#stopping = true
+    this.#wake()
+    await Promise.race([Promise.all(this.#workers), after(5_000)])
+  }
+
   async stop(o?: {withinMs: number}): Promise<History> {
     const withinMs = o?.withinMs ?? DRAIN_WITHIN_MS
     this.#stopping = true
     await Promise.all([this.#transactions?.end(), this.#table?.end(withinMs), this.#crowd?.end(withinMs)])
-    await this.#halt()
+    await this.stopSteady()
     const {history} = this.#world
+    history.giveUp()
     if (this.#clients) {
       await Promise.all([
         ...this.#acknowledgedOn.map((_, partition) => this.#drain(partition, withinMs)),
@@ -389,13 +396,6 @@ export class SteadyLoad implements Load {
     const closed = Promise.all([this.#clients?.closeAll(), ...[...this.#seconds].map(producer => producer.close())])
     await Promise.race([closed, after(CLOSE_WITHIN_MS)])
     this.#seconds.clear()
-  }
-
-  async #halt(): Promise<void> {
-    this.#stopping = true
-    this.#wake()
-    await Promise.race([Promise.all(this.#workers), after(5_000)])
-    this.#world.history.giveUp()
   }
 
   async #produce(p: Lane, producers: number, place: number): Promise<void> {
