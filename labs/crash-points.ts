@@ -12,6 +12,9 @@ const METADATA = '__raft_metadata/0'
 const INTERVAL = 8
 const SEGMENT_BYTES = 16_384
 
+/** So many topics of earlier steps stay. With all of them, each step would be slower than the one before. */
+const LEFT_OVER_MAX = 3
+
 /** Points that only a replica of a topic reaches. */
 const OF_TOPICS = /^(partition-wal|sidecar|topic-file)/
 
@@ -31,6 +34,8 @@ export default lab(
   async ({cluster, load, topics, check, step, note, seed, now}) => {
     const within = {withinMs: 2 * cluster.patienceMs}
     let made = 0
+    /** Topics that were kept, or whose deletion met a dead node. The oldest comes first. */
+    const leftOver: string[] = []
     /**
      * Creates and deletes topics with a replica on the victim, through each node in turn, until it dies at the point.
      * Requests that a dead node does not answer do not matter.
@@ -47,7 +52,8 @@ export default lab(
           const name = `stir-${seed.toString(36)}-${++made}`
           await topics.create(name, cluster.nodes[made % cluster.nodes.length], {on: victim})
           if (how.shortens) await topics.shorten(name, {records: 40})
-          if (!how.keeps) await topics.remove(name, cluster.nodes[(made + 1) % cluster.nodes.length])
+          const next = cluster.nodes[(made + 1) % cluster.nodes.length]
+          if (how.keeps || !(await topics.remove(name, next))) leftOver.push(name)
         }
       })()
       try {
@@ -139,6 +145,7 @@ export default lab(
       note(
         `${leads ? 'leader' : 'follower'} ${back ? `back after ${Math.round(back.atMs - started.atMs)} ms` : 'not back'}`,
       )
+      for (const name of leftOver.splice(0, leftOver.length - LEFT_OVER_MAX)) await topics.remove(name, victim)
     }
 
     /**
