@@ -1,5 +1,5 @@
-// A new user comes to a cluster without faults, and knows the right answer to everything that it asks. Where the other suites
-// look for what is lost, this one looks for what is answered wrongly.
+// A new user comes to a cluster without faults, and knows the right answer to everything that it asks. Where the other
+// suites look for what is lost, this one looks for what is answered wrongly.
 import {type ClusterState, DISK_CHECKS, judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 /** The Raft groups that the crowd may keep awake. */
@@ -26,20 +26,24 @@ export default lab(
     await begun.catch(() => undefined)
     for (const scene of visitor.scenes) await step(scene, () => visitor.visit(scene))
 
-    await step('idle groups fall asleep', async () => {
-      await load.stopSteady()
+    const checkAsleep = async (title: string, isIdle: (group: string) => boolean): Promise<void> => {
       // The replicas that were awake at every look.
       let awake: string[] | undefined
       const allSlept = (state: ClusterState): boolean => {
         if (state.readings.length < cluster.nodes.length) return false
-        awake = awakeIn(state).filter(replica => awake?.includes(replica) ?? true)
+        awake = awakeIn(state, isIdle).filter(replica => awake?.includes(replica) ?? true)
         return awake.length === 0
       }
       await cluster.seen(allSlept, {withinMs: 2 * cluster.patienceMs})
-      check.that('groups without clients come to rest', awake && awake.length === 0, {
-        expected: 'each of their replicas sleeps',
+      check.that(title, awake && awake.length === 0, {
+        expected: 'every replica sleeps',
         seen: awake ? `${awake.length} stay awake ${awake.slice(0, 3).join(', ')}`.trim() : 'not every node answers',
       })
+    }
+
+    await step('idle groups fall asleep', async () => {
+      await load.stopSteady()
+      await checkAsleep('groups without clients come to rest', group => !OF_THE_CROWD.test(group))
     })
 
     await step('all killed, all restarted', async () => {
@@ -62,14 +66,14 @@ export default lab(
     await step('what the crowd did meanwhile', async () => {
       await begun
       await judgeClients(trial)
+      await checkAsleep('a cluster without clients comes to rest', () => true)
     })
   },
 )
 
-function awakeIn({readings}: ClusterState): string[] {
+function awakeIn({readings}: ClusterState, isIdle: (group: string) => boolean): string[] {
   return readings.flatMap(
     ({live, node}) =>
-      live?.groups.flatMap(g => (g.asleep || g.former || OF_THE_CROWD.test(g.group) ? [] : `n${node} ${g.group}`)) ??
-      [],
+      live?.groups.flatMap(g => (g.asleep || g.former || !isIdle(g.group) ? [] : `n${node} ${g.group}`)) ?? [],
   )
 }

@@ -1,6 +1,14 @@
 // A log is cut before and inside every record, and the node starts with what is left. The result is a table of cuts and
 // outcomes.
-import {type ClusterState, type FileRecord, judgeClients, lab, type NodeHandle, startWithCrowd} from 'chronik/lab'
+import {
+  type ClusterState,
+  type FileRecord,
+  judgeClients,
+  lab,
+  type NodeHandle,
+  type NodeLive,
+  startWithCrowd,
+} from 'chronik/lab'
 
 const WITHIN = {withinMs: 10_000}
 const METADATA = '__raft_metadata/0'
@@ -57,7 +65,7 @@ function byGroup(records: readonly FileRecord[]): Map<string, FileRecord[]> {
 }
 
 /** What a node says once it has opened or refused its metadata log. */
-function afterMetadata({readings}: ClusterState, {id}: NodeHandle): ClusterState['readings'][number]['live'] {
+function afterMetadata({readings}: ClusterState, {id}: NodeHandle): NodeLive | undefined {
   const live = readings.find(r => r.node === id)?.live
   return live && [...live.groups, ...live.refused].some(g => g.group === METADATA) ? live : undefined
 }
