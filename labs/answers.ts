@@ -26,11 +26,11 @@ export default lab(
     await begun.catch(() => undefined)
     for (const scene of visitor.scenes) await step(scene, () => visitor.visit(scene))
 
-    const checkAsleep = async (title: string, isIdle: (group: string) => boolean): Promise<void> => {
+    const checkAsleep = async (title: string, isIdle: (group: string) => boolean, dead = 0): Promise<void> => {
       // The replicas that were awake at every look.
       let awake: string[] | undefined
       const allSlept = (state: ClusterState): boolean => {
-        if (state.readings.length < cluster.nodes.length) return false
+        if (state.readings.length < cluster.nodes.length - dead) return false
         awake = awakeIn(state, isIdle).filter(replica => awake?.includes(replica) ?? true)
         return awake.length === 0
       }
@@ -44,6 +44,12 @@ export default lab(
     await step('idle groups fall asleep', async () => {
       await load.stopSteady()
       await checkAsleep('groups without clients come to rest', group => !OF_THE_CROWD.test(group))
+      const leader = await cluster.leader(load.group())
+      await leader.kill()
+      await cluster.leader(load.group(), [leader])
+      await checkAsleep('a group comes to rest without its dead replica', group => group === load.group(), 1)
+      await leader.start()
+      await cluster.until(leader.caughtUp, {withinMs: 2 * cluster.patienceMs})
     })
 
     await step('all killed, all restarted', async () => {
