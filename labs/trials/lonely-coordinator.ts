@@ -4,10 +4,11 @@ import {type ClusterState, judgeClients, lab, startWithCrowd} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
-/** The partition of the offsets topic with the commits of the load's group. */
-function written(s: ClusterState): string | undefined {
-  const groups = s.readings.flatMap(r => r.live?.groups ?? []).filter(g => g.group.startsWith('__consumer_offsets/'))
-  return groups.find(g => g.role === 'leader' && g.commit > 3)?.group
+/** The partitions of the offsets topic on this node, once one of them holds commits. */
+function offsetsOn(s: ClusterState, node: number): string[] | undefined {
+  const groups = s.readings.find(r => r.node === node)?.live?.groups ?? []
+  const found = groups.filter(g => g.group.startsWith('__consumer_offsets/'))
+  return found.some(g => g.commit > 3) ? found.map(g => g.group) : undefined
 }
 
 export default lab(
@@ -20,15 +21,17 @@ export default lab(
     const {cluster, load, check, note} = trial
     await startWithCrowd(trial, {acks: 'all', groups: 1, rate: 200})
     await load.acknowledged(30, {...WITHIN, what: 'before any fault'})
-    const offsets = await cluster.until(written, WITHIN)
-    const old = await cluster.leader(offsets)
+    const old = cluster.node(await load.coordinator())
+    const offsets = await cluster.until(s => offsetsOn(s, old.id), WITHIN)
     const cut = await old.isolate()
-    const next = await cluster.leader(offsets, [old])
+    for (const partition of offsets) await cluster.leader(partition, [old])
     await load.acknowledged(20, {...WITHIN, what: 'under the new leader'})
     await cut.undo()
     await cluster.until(old.caughtUp, WITHIN)
     await judgeClients(trial)
-    await check('fault-happened', 'writes-go-on', 'group-offsets-kept')
-    note(`n${old.id} coordinated, then n${next.id}`)
+    await check('fault-happened', 'writes-go-on')
+    // With a crowd, the offsets of every group were judged above.
+    if (load.whyNoCrowd !== undefined) await check('group-offsets-kept')
+    note(`n${old.id} coordinated when it was cut off`)
   },
 )

@@ -386,6 +386,8 @@ export interface Load {
   group(partition?: number): GroupName
   /** The Raft group of its compacted topic. */
   table(): GroupName
+  /** The node that coordinates its first consumer group now. */
+  coordinator(): Promise<NodeId>
   /**
    * Idempotent and plain producers (half of the plain ones of a second client library), one of each a partition, one
    * write after another; and a reader a partition.

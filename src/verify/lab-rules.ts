@@ -176,6 +176,7 @@ const load: Rules<Load> = {
   leaveOpen: {},
   committed: {n: count, o: within},
   stoodMs: {sinceMs: number},
+  coordinator: {},
   stopSteady: {},
   stop: {o: within.optional()},
 }

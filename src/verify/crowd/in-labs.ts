@@ -1,6 +1,7 @@
 // The crowd in a lab that is about something else: it is at work before the first fault, and judged after the last.
 import {HISTORY_CHECKS} from '../../judge/check-ids.ts'
 import type {LoadSpec, Trial} from '../api.ts'
+import {tidyUp} from '../going-on.ts'
 import type {Deed} from './deeds.ts'
 
 /** For a lab that needs no writes of its own. */
@@ -15,8 +16,7 @@ export async function startWithCrowd(trial: Trial, spec: LoadSpec = LIGHT_LOAD):
 /** Undoes every fault, stops the load, and checks all that the clients were told. */
 export async function judgeClients(trial: Trial): Promise<void> {
   const {cluster, load, check} = trial
-  await cluster.heal()
-  await cluster.start()
+  await tidyUp(cluster)
   // The faults may have left every earlier order about a topic without an answer.
   await waitFor(trial, 'topic')
   const history = await load.stop()

@@ -247,6 +247,13 @@ export class SteadyLoad implements Load {
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'the load has no compacted topic: load.start({keys: 8})')
   }
 
+  async coordinator(): Promise<NodeId> {
+    const [group] = this.#groups
+    const clients = this.#clients
+    if (group && clients) return begun(() => clients.coordinatorOf('group', group.name))
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'the load has no consumer group: load.start({groups: 1})')
+  }
+
   #transactional(): TransactionalLoad {
     if (this.#transactions) return this.#transactions
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'the load has no transactions: load.start({transactions: 1})')
