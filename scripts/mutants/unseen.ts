@@ -50,4 +50,28 @@ export const UNSEEN: readonly Unseen[] = [
     change: '<= becomes < after this.#indexes[this.#start]',
     why: 'a leader has room for one append less on the way to each follower; it tells nobody of that',
   },
+  {
+    file: 'src/broker/group/group.ts',
+    code: "for (; beats && this.#led.ticks % HEARTBEAT_TICKS !== 0 && raft.role === 'leader'; this.#led.ticks++) raft.tick()",
+    change: '!== becomes === after s.#led.ticks % HEARTBEAT_TICKS',
+    why: "a leader's heartbeats no longer share a packet with those of its node; only the simulator looks into packets",
+  },
+  {
+    file: 'src/raft/leader.ts',
+    code: "if (core.role === 'leader' && core.heartbeatElapsed >= options.heartbeatTicks) {",
+    change: '>= becomes > after core.heartbeatElapsed',
+    why: 'a leader sends a heartbeat every 5 ticks instead of every 4; followers wait 15 or more, so nothing else changes',
+  },
+  {
+    file: 'src/broker/group/election-turns.ts',
+    code: 'if (group.leader !== 0) return !this.#skipsHeartbeat(group)',
+    change: 'the guard is taken out',
+    why: 'groups leave out heartbeats only while more than 32 are awake on one node, and only the simulator counts heartbeats',
+  },
+  {
+    file: 'src/wal/keep-aside.ts',
+    code: 'await file.append([piece])',
+    change: 'nobody awaits it',
+    why: 'the copy of a torn end may be synced too early; it holds nothing that was acknowledged, and no node reads it',
+  },
 ]
