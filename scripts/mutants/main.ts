@@ -7,7 +7,7 @@
 //   --workers N   how many are tried at once (1)
 //   --again       survivors of earlier runs are tried once more
 //   --real N      the first so many of the caught ones are verified on real processes, too (0)
-//   --suites A,B  by these suites alone: a mutant that they miss takes as long as `verify all`
+//   --suites A,B  by these suites alone; otherwise each mutant that is missed takes as long as `verify all`
 // The last line is the sum: `N passed, N failed`. A mutant has failed that survives and is in neither harmless.ts nor
 // noticed.ts, or that the suites pass and that is not in unseen.ts.
 import {createHash} from 'node:crypto'

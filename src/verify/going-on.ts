@@ -15,7 +15,7 @@ export function isOfTheCluster(thrown: unknown): boolean {
 }
 
 /**
- * Undoes what a step has left behind: its faults, and nodes that are dead. One that crashes at its start is
+ * Undoes what a step that failed has left behind: its faults, and nodes that are dead. One that crashes at its start is
  * left to the checks.
  */
 export async function tidyUp(cluster: Cluster): Promise<void> {

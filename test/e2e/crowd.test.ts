@@ -47,3 +47,24 @@ describe('a crowd that works on after the steady load', {timeout: 300_000}, () =
     expect(code).toBe(1)
   })
 })
+
+const LAB_WITH_A_BROKEN_NODE = `
+import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+export default lab({name: 'no-start', proves: 'Nothing.', cluster: {nodes: 3}, damages: true}, async trial => {
+  await startWithCrowd(trial)
+  const node = await trial.cluster.follower()
+  await node.kill()
+  await node.files.flip('groups.log', 30)
+  await judgeClients(trial)
+})
+`
+
+it('judgeClients fails a lab in which a node cannot start again', {timeout: 300_000}, async ({onTestFinished}) => {
+  const home = new Home()
+  onTestFinished(() => home.remove(), 60_000)
+  const file = join(home.dir, 'no-start.ts')
+  writeFileSync(file, LAB_WITH_A_BROKEN_NODE)
+  const {code, stdout} = await home.run(['verify', file])
+  expect(stdout).toMatch(/^FAIL .*nobody died by itself/m)
+  expect(code).toBe(1)
+})

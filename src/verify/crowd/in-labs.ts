@@ -1,7 +1,6 @@
 // The crowd in a lab that is about something else: it is at work before the first fault, and judged after the last.
 import {HISTORY_CHECKS} from '../../judge/check-ids.ts'
 import type {LoadSpec, Trial} from '../api.ts'
-import {tidyUp} from '../going-on.ts'
 import type {Deed} from './deeds.ts'
 
 /** For a lab that needs no writes of its own. */
@@ -16,7 +15,9 @@ export async function startWithCrowd(trial: Trial, spec: LoadSpec = LIGHT_LOAD):
 /** Undoes every fault, stops the load, and checks all that the clients were told. */
 export async function judgeClients(trial: Trial): Promise<void> {
   const {cluster, load, check} = trial
-  await tidyUp(cluster)
+  await cluster.heal()
+  // Unlike `tidyUp`, this throws when a node cannot start: the lab then fails with that crash.
+  await cluster.start()
   // The faults may have left every earlier order about a topic without an answer.
   await waitFor(trial, 'topic')
   const history = await load.stop()
