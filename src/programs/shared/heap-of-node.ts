@@ -8,11 +8,7 @@ const DEAD_BYTES_MIN = 4 * 1024 * 1024
 /** A node with some hundred replicas has such a heap. */
 const LARGE_HEAP_BYTES = 16 * 1024 * 1024
 
-/**
- * An old generation with room to grow is seldom collected for the sake of its objects.
- *
- * To be called after the start: V8 refuses cached bytecode once a flag has changed, also that of Node.js itself.
- */
+/** An old generation with room to grow is seldom collected for the sake of its objects. */
 export function sizeHeapOfNode(): void {
   setFlagsFromString('--heap-growing-percent=300')
   const watchers = [youngGenerationGrower(), oldBuffersCollector()]

@@ -58,9 +58,9 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
       stopAsked: stop,
       injectFault,
     }
-    node = await runNode(io, config, parts, facts)
     sizeHeapOfNode()
     optimiseLater({forMs: 5_000})
+    node = await runNode(io, config, parts, facts)
     tell({ready: {pid: process.pid, controlPath: config.controlPath, ...node.ready}})
   } catch (thrown) {
     const shape = whyNotStarted(thrown)

@@ -1,0 +1,11 @@
+import {execa} from 'execa'
+import {expect, it} from 'vitest'
+import {programArgs} from '../../src/base/package-root.ts'
+
+it('the built node loads the modules of Node.js from their cached bytecode, before it sets flags of V8', async () => {
+  const options = {env: {NODE_DEBUG_NATIVE: 'CODE_CACHE'}, reject: false}
+  // Without a configuration it ends when all is loaded.
+  const {stderr} = await execa(process.execPath, programArgs('node'), options)
+  expect(stderr).toMatch(/Code cache of crypto .*is accepted/)
+  expect(stderr).not.toMatch(/Code cache of (net|tls) .*is rejected/)
+})
