@@ -65,6 +65,16 @@ export function firstBytes(chunks: readonly Uint8Array[], bytes: number): Uint8A
   })
 }
 
+/** What follows the first `bytes` bytes of the chunks, as views. */
+export function bytesAfter(chunks: readonly Uint8Array[], bytes: number): Uint8Array[] {
+  let left = bytes
+  for (let at = 0; at < chunks.length; at++) {
+    if (left < chunks[at].length) return [chunks[at].subarray(left), ...chunks.slice(at + 1)]
+    left -= chunks[at].length
+  }
+  return []
+}
+
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false

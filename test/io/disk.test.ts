@@ -10,8 +10,9 @@ import fs, {
 } from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
+import {afterEach, beforeEach, describe, expect, it, onTestFinished, vi} from 'vitest'
 import {NodeDisk} from '../../src/io/node/disk.ts'
+import {QuickCalls} from '../../src/io/node/quick-calls.ts'
 
 let root: string
 beforeEach(() => {
@@ -23,6 +24,29 @@ beforeEach(() => {
 afterEach(() => rmSync(root, {recursive: true, force: true}))
 
 describe("a node's disk", () => {
+  it.each(['the main thread', 'the pool'])('creates, appends and lists through %s', async way => {
+    const attempt = vi.spyOn(QuickCalls.prototype, 'attempt')
+    onTestFinished(() => attempt.mockRestore())
+    if (way === 'the pool') attempt.mockReturnValue(undefined)
+    const disk = new NodeDisk(join(root, 'data'))
+    const file = await disk.open('wal/a', 'create')
+    const writes = [['ab', 'c'], ['d'.repeat(300_000)], [''], ['e']]
+    for (const texts of writes) await file.append(texts.map(text => Buffer.from(text)))
+    await file.close()
+    expect(readFileSync(join(root, 'data/wal/a'), 'utf8')).toBe(writes.flat().join(''))
+    expect([await disk.list('wal'), await disk.list('none')]).toEqual([['a'], []])
+    await expect(disk.open('wal/a', 'create')).rejects.toMatchObject({code: 'EEXIST'})
+  })
+
+  it('continues a short write', async () => {
+    const short = vi.spyOn(fs, 'writevSync').mockImplementationOnce(fd => fs.writeSync(fd, 'abc', 0))
+    onTestFinished(() => short.mockRestore())
+    const file = await new NodeDisk(join(root, 'data')).open('a', 'create')
+    await file.append(['ab', 'cd', 'ef'].map(text => Buffer.from(text)))
+    await file.close()
+    expect(readFileSync(join(root, 'data/a'), 'utf8')).toBe('abcdef')
+  })
+
   it('hardening 4: its root may be a link, and nothing below it', async () => {
     symlinkSync(join(root, 'data'), join(root, 'link'))
     const disk = new NodeDisk(join(root, 'link'))

@@ -1,11 +1,17 @@
 import fs from 'node:fs'
 import {dirname, resolve, sep} from 'node:path'
-import {concat} from '../../base/bytes.ts'
-import {systemError} from '../../base/errors.ts'
+import {promisify} from 'node:util'
+import {bytesAfter} from '../../base/bytes.ts'
+import {systemCode, systemError} from '../../base/errors.ts'
 import type {Disk, DiskFile} from '../ports.ts'
+import {QuickCalls} from './quick-calls.ts'
 
-const {O_CREAT, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR} = fs.constants
+const {O_CREAT, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_RDWR} = fs.constants
 const FOLDERS_OPEN_MAX = 32
+/** A larger write would keep the main thread for too long. */
+const QUICK_BYTES_MAX = 256 * 1024
+
+const openInPool = promisify(fs.open)
 
 /** The files of one data directory. The directory itself may be a link; links in it are not followed. */
 export class NodeDisk implements Disk {
@@ -14,6 +20,7 @@ export class NodeDisk implements Disk {
   readonly #folders = new Set<string>()
   /** By path. */
   readonly #dirSyncs = new Map<string, DirSync>()
+  readonly #quick = new QuickCalls()
   #syncing = 0
   readonly #waitToSync: Array<() => void> = []
 
@@ -49,38 +56,40 @@ export class NodeDisk implements Disk {
     return full
   }
 
-  open(path: string, mode: 'create' | 'append' | 'read'): Promise<DiskFile> {
+  async open(path: string, mode: 'create' | 'append' | 'read'): Promise<DiskFile> {
     const flags = mode === 'create' ? O_RDWR | O_CREAT | O_EXCL : mode === 'append' ? O_RDWR : O_RDONLY
-    return new Promise((done, refuse) => {
-      const full = this.#unlinkedPath(path)
-      fs.open(full, flags | O_NOFOLLOW, 0o600, (error, fd) => {
-        if (error) return refuse(error)
-        try {
-          // What is known of an open file is in memory, so this waits for no disk.
-          const stat = fs.fstatSync(fd)
-          if (!stat.isFile()) throw systemError('EINVAL', path, `${path} is not a regular file`)
-          done(new NodeFile(fd, stat.size))
-        } catch (failed) {
-          fs.close(fd, () => refuse(failed))
-        }
-      })
-    })
+    const fd = await this.#descriptor(this.#unlinkedPath(path), flags)
+    try {
+      // What is known of an open file is in memory, so this waits for no disk.
+      const stat = fs.fstatSync(fd)
+      if (!stat.isFile()) throw systemError('EINVAL', path, `${path} is not a regular file`)
+      return new NodeFile(fd, stat.size, this.#quick)
+    } catch (error) {
+      fs.closeSync(fd)
+      throw error
+    }
   }
 
-  list(dir: string): Promise<string[]> {
-    return new Promise((done, refuse) => {
-      const full = this.#unlinkedPath(dir)
-      if (
-        full !== this.#root &&
-        !this.#folders.has(full) &&
-        fs.lstatSync(full, {throwIfNoEntry: false})?.isSymbolicLink()
-      )
-        return refuse(systemError('ELOOP', dir, `${dir} is a link`))
-      fs.readdir(full, (error, names) => {
-        if (error && error.code !== 'ENOENT') refuse(error)
-        else done(names ?? [])
-      })
-    })
+  #descriptor(full: string, access: number): number | Promise<number> {
+    // Without O_NONBLOCK, a named pipe in the place of a file would be waited for.
+    const flags = access | O_NOFOLLOW | O_NONBLOCK
+    return this.#quick.attempt(() => fs.openSync(full, flags, 0o600)) ?? openInPool(full, flags, 0o600)
+  }
+
+  async list(dir: string): Promise<string[]> {
+    const full = this.#unlinkedPath(dir)
+    if (full !== this.#root && !this.#folders.has(full)) {
+      const stat = fs.lstatSync(full, {throwIfNoEntry: false})
+      if (!stat) return []
+      if (stat.isSymbolicLink()) throw systemError('ELOOP', dir, `${dir} is a link`)
+      this.#folders.add(full)
+    }
+    try {
+      return this.#quick.attempt(() => fs.readdirSync(full)) ?? (await fs.promises.readdir(full))
+    } catch (error) {
+      if (systemCode(error) === 'ENOENT') return []
+      throw error
+    }
   }
 
   async makeDir(dir: string): Promise<void> {
@@ -104,12 +113,22 @@ export class NodeDisk implements Disk {
   }
 
   async #beginSync(path: string): Promise<void> {
-    const sync: DirSync = {running: this.#inTurn(() => syncFolder(path))}
+    const sync: DirSync = {running: this.#inTurn(() => this.#syncFolder(path))}
     this.#dirSyncs.set(path, sync)
     try {
       await sync.running
     } finally {
       if (!sync.next) this.#dirSyncs.delete(path)
+    }
+  }
+
+  async #syncFolder(path: string): Promise<void> {
+    const fd = await this.#descriptor(path, O_RDONLY)
+    try {
+      await new Promise<void>((done, refuse) => fs.fsync(fd, error => (error ? refuse(error) : done())))
+    } finally {
+      // Nothing was written through it, so closing it waits for no disk.
+      fs.closeSync(fd)
     }
   }
 
@@ -146,30 +165,26 @@ interface DirSync {
   next?: Promise<void>
 }
 
-function syncFolder(path: string): Promise<void> {
-  return new Promise((done, refuse) => {
-    fs.open(path, O_RDONLY | O_NOFOLLOW, (error, fd) => {
-      if (error) return refuse(error)
-      fs.fsync(fd, failed => {
-        // Nothing was written through it, so closing it waits for no disk.
-        fs.closeSync(fd)
-        if (failed) refuse(failed)
-        else done()
-      })
-    })
-  })
-}
-
 class NodeFile implements DiskFile {
   readonly #fd: number
+  readonly #quick: QuickCalls
   #end: number
 
-  constructor(fd: number, size: number) {
+  constructor(fd: number, size: number, quick: QuickCalls) {
+    this.#quick = quick
     this.#fd = fd
     this.#end = size
   }
 
-  append(chunks: readonly Uint8Array[]): Promise<void> {
+  async append(chunks: readonly Uint8Array[]): Promise<void> {
+    const isSmall = chunks.reduce((sum, {length}) => sum + length, 0) <= QUICK_BYTES_MAX
+    const written = isSmall ? (this.#quick.attempt(() => fs.writevSync(this.#fd, chunks, this.#end)) ?? 0) : 0
+    this.#end += written
+    const rest = bytesAfter(chunks, written)
+    if (rest.length > 0) await this.#appendInPool(rest)
+  }
+
+  #appendInPool(chunks: readonly Uint8Array[]): Promise<void> {
     return new Promise((done, refuse) => {
       const writeFrom = (left: readonly Uint8Array[]): void => {
         fs.writev(this.#fd, left, this.#end, (error, written) => {
@@ -180,7 +195,8 @@ class NodeFile implements DiskFile {
           }
           this.#end += written
           // A short write is continued.
-          if (written < left.reduce((sum, chunk) => sum + chunk.length, 0)) writeFrom([concat(left).subarray(written)])
+          const rest = bytesAfter(left, written)
+          if (rest.length > 0) writeFrom(rest)
           else done()
         })
       }

@@ -2,6 +2,7 @@ import {lstatSync, unlinkSync} from 'node:fs'
 import net from 'node:net'
 import {systemCode} from '../../base/errors.ts'
 import type {Address, Connection, ConnectionHandlers, Listener, Network} from '../ports.ts'
+import {asLendingSocket, type Borrower, lendingSocket, writeAtOnce} from './socket-shortcuts.ts'
 
 const ACCEPT_AGAIN_MS_FIRST = 50
 const ACCEPT_AGAIN_MS_MAX = 1_000
@@ -12,29 +13,39 @@ const ACCEPT_AGAIN_MS_MAX = 1_000
 export const TAKEN_MS_MAX = 1_000
 export const TAKEN_AGAIN_MS = 20
 
+/** Gets the bytes that a socket has read, and may keep them. */
+type Take = (bytes: Uint8Array) => void
+
 /** What becomes of a socket before it is a connection. */
 export interface Layer {
-  accept(socket: net.Socket): net.Socket
-  dial(to: Address | {path: string}): net.Socket
+  accept(socket: net.Socket, take: Take): net.Socket
+  dial(to: Address | {path: string}, take: Take): net.Socket
+  /** A quicker way to write than the socket's stream. Returns what is left for the stream. */
+  writeAtOnce?: typeof writeAtOnce
   /** The event after which bytes can be sent. */
   opened: 'connect' | 'secureConnect'
 }
 
 /** TCP and unix sockets. Only the owner can connect to a unix socket. */
-export function networkOf({accept, dial, opened}: Layer): Network {
+export function networkOf(layer: Layer): Network {
   return {
     listen: (at, onConnection, trouble) =>
-      listening(at, socket => onConnection(new NodeConnection(accept(socket), opened)), trouble),
-    connect: to => new NodeConnection(dial(to), opened),
+      listening(at, socket => onConnection(new NodeConnection(layer, take => layer.accept(socket, take))), trouble),
+    connect: to => new NodeConnection(layer, take => layer.dial(to, take)),
   }
 }
 
 /** Without anything between the socket and its user. */
 export const nodeNetwork: Network = networkOf({
-  accept: socket => socket,
-  dial: to => ('path' in to ? net.connect(to.path) : net.connect({host: to.host, port: to.port, noDelay: true})),
+  accept: (socket, take) => asLendingSocket(socket, copying(take)),
+  dial: (to, take) => lendingSocket({}, copying(take)).connect(to),
+  writeAtOnce,
   opened: 'connect',
 })
+
+function copying(take: Take): Borrower {
+  return bytes => take(new Uint8Array(bytes))
+}
 
 function listening(
   at: Address | {path: string},
@@ -46,7 +57,7 @@ function listening(
     let again: NodeJS.Timeout | undefined
     let againMs = ACCEPT_AGAIN_MS_FIRST
     const begunMs = performance.now()
-    const server = net.createServer({allowHalfOpen: true, pauseOnConnect: false}, socket => {
+    const server = net.createServer({allowHalfOpen: true, pauseOnConnect: true}, socket => {
       againMs = ACCEPT_AGAIN_MS_FIRST
       take(socket)
     })
@@ -107,20 +118,22 @@ function removeStale(path: string): void {
 
 class NodeConnection implements Connection {
   readonly #socket: net.Socket
+  readonly #layer: Layer
   readonly remote: string
   #handlers: ConnectionHandlers | undefined
   #error: Error | undefined
   #early: Uint8Array[] = []
 
-  constructor(socket: net.Socket, opened: Layer['opened']) {
-    this.#socket = socket
-    this.remote = `${socket.remoteAddress ?? 'unix'}:${socket.remotePort ?? 0}`
-    socket.setNoDelay(true)
-    socket.on(opened, () => this.#handlers?.open?.())
-    socket.on('data', (bytes: Buffer) => {
+  constructor(layer: Layer, open: (take: Take) => net.Socket) {
+    const socket = open(bytes => {
       if (this.#handlers) this.#handlers.data(bytes)
       else this.#early.push(bytes)
     })
+    this.#layer = layer
+    this.#socket = socket
+    this.remote = `${socket.remoteAddress ?? 'unix'}:${socket.remotePort ?? 0}`
+    socket.setNoDelay(true)
+    socket.on(layer.opened, () => this.#handlers?.open?.())
     socket.on('drain', () => this.#handlers?.drain?.())
     socket.on('end', () => {
       if (this.#handlers?.end) this.#handlers.end()
@@ -133,14 +146,12 @@ class NodeConnection implements Connection {
   }
 
   write(chunks: readonly Uint8Array[]): void {
-    if (this.#socket.destroyed || this.#socket.writableEnded) return
-    if (chunks.length === 1) {
-      this.#socket.write(chunks[0])
-      return
-    }
-    this.#socket.cork()
-    for (const chunk of chunks) this.#socket.write(chunk)
-    this.#socket.uncork()
+    const socket = this.#socket
+    const rest = this.#layer.writeAtOnce?.(socket, chunks) ?? chunks
+    if (rest.length === 0 || socket.destroyed || socket.writableEnded) return
+    socket.cork()
+    for (const chunk of rest) socket.write(chunk)
+    socket.uncork()
   }
 
   bufferedBytes(): number {

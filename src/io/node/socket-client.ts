@@ -100,8 +100,8 @@ export class SocketClient {
           }
         }
         this.#waiting.set(id, {answered, refused: refuse, progress: o.progress})
-        const late = new Unanswered('late', `no answer to ${request.call} for ${o.withinMs} ms`)
-        if (o.withinMs !== undefined) forget = given.after(o.withinMs, () => refuse(late))
+        const late = (): void => refuse(new Unanswered('late', `no answer to ${request.call} for ${o.withinMs} ms`))
+        if (o.withinMs !== undefined) forget = given.after(o.withinMs, late)
         this.#socket.write(`${JSON.stringify({id, ...request})}\n`)
       })
     } finally {

@@ -1,5 +1,4 @@
 import net from 'node:net'
-import tls from 'node:tls'
 import type {Network} from '../ports.ts'
 import {networkOf} from './network.ts'
 
@@ -17,10 +16,12 @@ const VERSION_MIN = 'TLSv1.2'
  * limits connections counts those that never finish it; one that fails is closed with the reason.
  */
 export function tlsNetwork({ca, certificate, key}: TlsKeys): Network {
+  // Loaded only here, because most nodes start without TLS.
+  const tls = process.getBuiltinModule('node:tls')
   const secureContext = tls.createSecureContext({ca, cert: certificate, key, minVersion: VERSION_MIN})
   return networkOf({
-    accept: socket => new tls.TLSSocket(socket, {isServer: true, secureContext}),
-    dial: to => tls.connect({...to, secureContext, servername: nameOf(to)}),
+    accept: (socket, take) => new tls.TLSSocket(socket, {isServer: true, secureContext}).on('data', take),
+    dial: (to, take) => tls.connect({...to, secureContext, servername: nameOf(to)}).on('data', take),
     opened: 'secureConnect',
   })
 }

@@ -7,7 +7,7 @@ export type Place = {host: string; port: number} | {path: string}
 
 /** Where those come in whom a relay takes to its target. */
 export interface Entrance {
-  /** Settles when it is open: whoever comes is handed to `take`, until it is closed. */
+  /** Settles when it is open: whoever comes is handed to `take` before anything is read, until it is closed. */
   open(take: (socket: net.Socket) => void): Promise<void>
   /** Nobody is let in any more, as if nobody listened. Open connections stay. */
   close(): void
@@ -44,7 +44,7 @@ export class OwnAddress implements Entrance {
 
   #listen(take: (socket: net.Socket) => void): Promise<void> {
     return new Promise((done, refuse) => {
-      const server = net.createServer({allowHalfOpen: true, noDelay: true}, take)
+      const server = net.createServer({allowHalfOpen: true, noDelay: true, pauseOnConnect: true}, take)
       this.#server = server
       const begunMs = performance.now()
       // Closed before it listens: then neither of the others is told.

@@ -1,6 +1,7 @@
-import net from 'node:net'
+import type net from 'node:net'
 import {systemCode} from '../../base/errors.ts'
 import type {Random} from '../../base/random.ts'
+import {asLendingSocket, lendingSocket, writeAtOnce} from '../../io/node/socket-shortcuts.ts'
 import type {Entrance, Place} from './entrance.ts'
 import {Lane, Pipe, type PipeEnds} from './lane.ts'
 
@@ -129,6 +130,12 @@ export class Relay {
   }
 }
 
+/** Writes borrowed bytes: what has to wait is copied. False when the socket is full. */
+function handOn(socket: net.Socket, bytes: Buffer): boolean {
+  const rest = writeAtOnce(socket, [bytes])
+  return rest.length === 0 || socket.write(Buffer.from(rest[0]))
+}
+
 /** One connection to the relay, and the one that it makes to the target for it. */
 class Pair {
   readonly #near: net.Socket
@@ -143,14 +150,15 @@ class Pair {
   /** An end that was closed while the other must not know. */
   #hidden = false
 
-  constructor(near: net.Socket, relay: Relay, random: Random, events: {closed(): void; refused(): void}) {
+  constructor(accepted: net.Socket, relay: Relay, random: Random, events: {closed(): void; refused(): void}) {
+    const near = asLendingSocket(accepted, bytes => this.#forth.push(bytes))
     this.#near = near
     this.#relay = relay
     this.#random = random
     this.#events = events
     near.setNoDelay(true)
     const ends: PipeEnds = {
-      write: bytes => this.#far?.write(bytes) ?? false,
+      write: bytes => this.#far !== undefined && handOn(this.#far, bytes),
       end: () => this.#far?.end(),
       broken: () => this.destroy(),
       pause: () => near.pause(),
@@ -164,7 +172,6 @@ class Pair {
       if (relay.isPatient && !this.#far) this.destroy()
       else if (!this.#forth.end() && !this.#far) this.destroy()
     })
-    near.on('data', (bytes: Buffer) => this.#forth.push(bytes))
     near.on('drain', () => this.#back?.drained())
     // Until the target is dialled nothing is read: it waits where it is. What a cut swallows is read at once, to see
     // when who dials gives up; so is what a program will get that takes its time.
@@ -175,10 +182,8 @@ class Pair {
   dial(to: Place): void {
     if (this.#far || this.#over || this.#dialling || this.#relay.forth.cut || this.#forth.lost) return
     this.#dialling = true
-    const far =
-      'path' in to
-        ? net.connect({path: to.path, allowHalfOpen: true})
-        : net.connect({host: to.host, port: to.port, noDelay: true, allowHalfOpen: true})
+    const far = lendingSocket({allowHalfOpen: true}, bytes => this.#back?.push(bytes))
+    far.connect(to).setNoDelay(true)
     const failed = (error: Error): void => {
       this.#dialling = false
       if (this.#over) return
@@ -203,7 +208,7 @@ class Pair {
   #join(far: net.Socket): void {
     this.#far = far
     const ends: PipeEnds = {
-      write: bytes => this.#near.write(bytes),
+      write: bytes => handOn(this.#near, bytes),
       end: () => this.#near.end(),
       broken: () => this.destroy(),
       pause: () => far.pause(),
@@ -211,7 +216,6 @@ class Pair {
     }
     const back = new Pipe(this.#relay.back, this.#random, ends, true)
     this.#back = back
-    far.on('data', (bytes: Buffer) => back.push(bytes))
     far.on('end', () => back.end())
     far.on('drain', () => this.#forth.drained())
     // Closed without being broken: both halves have ended in order, and what was handed on last may still be on its

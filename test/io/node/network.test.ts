@@ -1,3 +1,4 @@
+import {randomBytes} from 'node:crypto'
 import net from 'node:net'
 import {afterEach, describe, expect, it, vi} from 'vitest'
 import {nodeNetwork} from '../../../src/io/node/network.ts'
@@ -56,6 +57,30 @@ describe('TCP', () => {
     await until(async () => (heard.includes(7) ? true : undefined), {what: 'an echo', withinMs: 5_000})
     await until(() => greeted(port), {what: 'the port is listened on again', withinMs: 10_000})
     open.destroy()
+  })
+
+  it('what is written while the socket is full arrives in order, and the reader may keep it', async () => {
+    const sent = [randomBytes(16_000_000)]
+    const kept: Uint8Array[] = []
+    let isClosed = false
+    listener = await nodeNetwork.listen(ANY, accepted =>
+      accepted.on({
+        data: bytes => {
+          kept.push(bytes)
+          // The read has made room in the socket, which this write must not take from the first.
+          if (sent.length === 50) return writer.close()
+          sent.push(randomBytes(10))
+          writer.write(sent.slice(-1))
+        },
+        closed: () => {
+          isClosed = true
+        },
+      }),
+    )
+    const writer = nodeNetwork.connect(listener.address)
+    writer.on({open: () => writer.write([sent[0]]), data: () => undefined, closed: () => undefined})
+    await vi.waitUntil(() => isClosed, 20_000)
+    expect(Buffer.concat(kept).equals(Buffer.concat(sent))).toBe(true)
   })
 
   it('a port that somebody tries is waited for', async () => {

@@ -1,3 +1,4 @@
+import {randomBytes} from 'node:crypto'
 import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import net from 'node:net'
 import {tmpdir} from 'node:os'
@@ -292,6 +293,23 @@ describe('a relay', () => {
     relay.forth.shape = undefined
     await relay.changed()
     await soon('let go, with its end', () => accepted[0].heard === 'abcde' && accepted[0].ended)
+  })
+
+  it.each([
+    ['for a full socket', undefined],
+    ['on a slow lane', {latencyMs: 5}],
+  ])('bytes that wait %s are not overwritten by those of another connection', async (_, shape) => {
+    await running()
+    relay.forth.shape = shape
+    const texts = [1, 2].map(() => randomBytes(2_000_000).toString('latin1'))
+    const ends = texts.map(dial)
+    await soon('both are open', () => accepted.length === 2)
+    accepted[0].socket.pause()
+    for (const [n, {socket}] of ends.entries()) socket.end(texts[n], 'latin1')
+    await soon('one has arrived', () => accepted[1].ended)
+    accepted[0].socket.resume()
+    await soon('the other too', () => accepted[0].ended)
+    expect(accepted.map(({heard}) => texts.indexOf(heard)).sort()).toEqual([0, 1])
   })
 
   it('a rate holds', async () => {
