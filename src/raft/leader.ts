@@ -72,10 +72,12 @@ function appendAnswered(core: Core, m: Message, from: Progress): void {
     from.becomeReplicate()
   }
   const own = from.id === core.id
+  // The second holds until an entry is applied that follows the election, or the last change of the members.
+  const announces = !core.options.piggybackCommit || core.pendingConfIndex >= core.log.applied
   if (maybeCommit(core)) {
     releaseEarlyReads(core)
-    broadcastAppend(core)
-  } else if (!own && from.mayLearnCommit(core.log.committed)) sendAppend(core, from, true)
+    if (announces) broadcastAppend(core)
+  } else if (announces && !own && from.mayLearnCommit(core.log.committed)) sendAppend(core, from, true)
   if (own) return
   while (sendAppend(core, from, false)) {
     // There may be room for more than one.

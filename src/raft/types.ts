@@ -162,6 +162,12 @@ export interface RaftOptions {
    */
   coalesceProposals?: boolean
   /**
+   * Followers learn a new commit index from the next append or heartbeat, as in the Raft paper. Otherwise each gets an
+   * empty append for it, and answers that, which doubles the messages of a write. The first commit of a term and a
+   * change of the members are always announced at once.
+   */
+  piggybackCommit?: boolean
+  /**
    * Handles a leader's message without a term as etcd/raft does: a candidate that gets one falls back to term 0.
    * Unsafe, and only for comparisons with etcd/raft. Otherwise such messages are ignored.
    */

@@ -335,6 +335,8 @@ export class Groups {
       stepDownOnRemoval: true,
       acceptSnapshotOfOthers: true,
       coalesceProposals: true,
+      // Every node answers clients from its own metadata, but no client reads from the follower of a partition.
+      piggybackCommit: spec.name !== METADATA_GROUP,
       log: (level, line) => this.#say(spec.name, level, line),
       parts: this.#parts.raft,
     })

@@ -1,13 +1,13 @@
 import {fromUtf8, toHex, utf8} from '../../base/bytes.ts'
 import {systemCode} from '../../base/errors.ts'
 import {hmacSha256, sameSecret} from '../../base/hash.ts'
-import {type GroupAddress, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
+import type {GroupAddress, NodeId} from '../../base/ids.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import {type ProbeAnswer, probeNonce} from '../../contracts/peer-probe.ts'
 import {ProtobufReader} from '../../formats/protobuf.ts'
 import type {Address, Cancellable, Connection, Io, Listener} from '../../io/ports.ts'
 import {decodeMessage} from '../../raft/codec.ts'
-import {type Message, MessageType} from '../../raft/types.ts'
+import type {Message} from '../../raft/types.ts'
 import {encodeFrame, FRAME_BYTES_MAX, FrameKind, FrameReader, RaftFrame} from './frame.ts'
 import {IncomingSnapshot, SnapshotLink} from './snapshot-link.ts'
 
@@ -21,8 +21,6 @@ const QUEUE_BYTES_MAX = 16 * 1024 * 1024
  * may be larger.
  */
 const FRAME_BYTES_WANTED = 256 * 1024
-/** How long a message that `mayWait` waits for others to leave with. */
-const WAIT_MS_MAX = 2
 const EARLY_FRAMES_MAX = 64
 const HELLO_MS = 5_000
 const HELLO_BYTES_MAX = 4_096
@@ -288,14 +286,6 @@ function proofOf(secret: string, parts: ReadonlyArray<string | number>): string 
   return toHex(hmacSha256(utf8(secret), utf8(JSON.stringify(parts))))
 }
 
-/**
- * After each commit a leader sends an append without entries, which tells the new commit index. No client reads from
- * the follower of a partition, so that can leave with the next write, and the follower wakes once for both.
- */
-function mayWait(group: GroupAddress, {type, entries}: Message): boolean {
-  return type === MessageType.MsgApp && entries.length === 0 && group !== METADATA_GROUP
-}
-
 /** The connection to one peer. */
 class Outgoing {
   readonly #io: Pick<Io, 'clock' | 'network' | 'log'>
@@ -312,9 +302,6 @@ class Outgoing {
   #everOpen = false
   #lost = false
   readonly #frame = new RaftFrame()
-  /** The frame holds a message that has to leave with the next flush. */
-  #isDue = false
-  #waitTimer: Cancellable | undefined
   /** Heartbeats, which leave before the frame. */
   #beats: Uint8Array[] = []
   /** Frames from before the first connection was open. */
@@ -338,7 +325,6 @@ class Outgoing {
   stop(): void {
     this.#stopped = true
     this.#retry?.cancel()
-    this.#waitTimer?.cancel()
     this.#connection?.reset()
   }
 
@@ -391,9 +377,7 @@ class Outgoing {
       return
     }
     this.#frame.add(group, message)
-    const isFull = this.#frame.length > FRAME_BYTES_WANTED
-    this.#isDue ||= isFull || !mayWait(group, message)
-    if (isFull) this.flush()
+    if (this.#frame.length > FRAME_BYTES_WANTED) this.flush()
   }
 
   get bufferedBytes(): number {
@@ -405,8 +389,7 @@ class Outgoing {
   }
 
   flush(): void {
-    if (this.#isDue || this.#beats.length > 0) this.#writeCollected()
-    else if (this.#frame.length > 0) this.#waitTimer ??= this.#io.clock.after(WAIT_MS_MAX, () => this.#writeCollected())
+    if (this.#frame.length > 0 || this.#beats.length > 0) this.#writeCollected()
     if (this.#lost) {
       this.#lost = false
       this.#events.unreachable(this.#node)
@@ -417,9 +400,6 @@ class Outgoing {
     const frame = this.#frame.length > 0 ? this.#frame.take() : []
     const pieces = this.#beats.length > 0 ? [...this.#beats, ...frame] : frame
     this.#beats = []
-    this.#isDue = false
-    this.#waitTimer?.cancel()
-    this.#waitTimer = undefined
     this.#write(pieces)
   }
 

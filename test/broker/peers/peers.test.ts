@@ -127,25 +127,6 @@ describe('the peer port of n1', () => {
     return Buffer.concat(frame.take())
   }
 
-  it("a partition's append without entries leaves with the next message, or alone after 2 ms", async () => {
-    const outside = new FakeNetwork()
-    const peers = await peersOf(configOf(2), outside)
-    const [toOne] = outside.dialled
-    toOne.opened()
-    const leaves = (group: string, type: MessageType): boolean => {
-      const before = toOne.written().length
-      peers.send(group, {...message(2, 1), type})
-      peers.flush()
-      return toOne.written().length > before
-    }
-    expect(leaves('__raft_metadata/0', MessageType.MsgApp)).toBe(true)
-    expect([leaves('t/0', MessageType.MsgApp), leaves('t/0', MessageType.MsgAppResp)]).toEqual([false, true])
-    expect(leaves('t/0', MessageType.MsgApp)).toBe(false)
-    await clock.advance(2)
-    net.open(PORT).send(toOne.written())
-    expect(heard.filter(what => what === 't/0 from 2')).toHaveLength(3)
-  })
-
   it('a member says hello and is heard, in pieces of any size', async () => {
     const connection = net.open(PORT)
     const bytes = Buffer.concat([
