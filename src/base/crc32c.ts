@@ -1,15 +1,11 @@
-import {createRequire} from 'node:module'
+import {nativeChecksums} from './native-checksums.ts'
 
 /**
  * CRC-32C (Castagnoli), reflected polynomial 0x82f63b78, as in Kafka's record batches. Two ways to the same number:
  * @node-rs/crc32 for long inputs, and slicing by 16 (sixteen tables, 16 bytes per step) for short ones, and for all
  * where that package has no binary.
  */
-type Checksum = (bytes: Uint8Array, previous: number) => number
-
 const NATIVE_BYTES_MIN = 512
-/** Loaded at the first use, because loading takes longer than a small command runs. Null: not available. */
-let native: Checksum | null | undefined
 
 const TABLES = makeTables()
 
@@ -31,20 +27,9 @@ function makeTables(): Int32Array {
 
 /** CRC-32C of `bytes[start..end)`, unsigned. `previous` continues a checksum over several pieces. */
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length, previous = 0): number {
-  if (end - start >= NATIVE_BYTES_MIN) {
-    if (native === undefined) native = loadNativeCrc32c() ?? null
-    if (native) return native(bytes.subarray(start, end), previous)
-  }
+  const native = end - start >= NATIVE_BYTES_MIN && nativeChecksums()
+  if (native) return native.crc32c(bytes.subarray(start, end), previous)
   return slicedCrc32c(bytes, start, end, previous)
-}
-
-/** Undefined where the package has no binary for this machine, or is not installed. */
-export function loadNativeCrc32c(): Checksum | undefined {
-  try {
-    return createRequire(import.meta.url)('@node-rs/crc32').crc32c
-  } catch {
-    return undefined
-  }
 }
 
 /** The same without native code. */

@@ -1,9 +1,10 @@
 import fc from 'fast-check'
 import {describe, expect, it, vi} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
-import {crc32c, loadNativeCrc32c, slicedCrc32c} from '../../src/base/crc32c.ts'
+import {crc32c, slicedCrc32c} from '../../src/base/crc32c.ts'
+import {nativeChecksums} from '../../src/base/native-checksums.ts'
 
-const native = loadNativeCrc32c()
+const native = nativeChecksums()?.crc32c
 const noise = Uint8Array.from({length: 70_000}, (_, i) => (Math.imul(i + 1, 0x9e3779b1) >>> 13) & 0xff)
 
 describe('crc32c', () => {
@@ -48,7 +49,7 @@ describe('crc32c', () => {
     }))
     const alone = await import('../../src/base/crc32c.ts')
     vi.doUnmock('node:module')
-    expect(alone.loadNativeCrc32c()).toBeUndefined()
+    expect((await import('../../src/base/native-checksums.ts')).nativeChecksums()).toBeUndefined()
     expect(alone.crc32c(noise)).toBe(crc32c(noise))
   })
 })

@@ -1,0 +1,19 @@
+import {createRequire} from 'node:module'
+
+type Checksum = (bytes: Uint8Array, previous: number) => number
+type Checksums = Record<'crc32' | 'crc32c', Checksum>
+
+let loaded: {checksums?: Checksums} | undefined
+
+/**
+ * The functions of @node-rs/crc32, which use the processor's own instructions. Undefined where the package has no
+ * binary for this machine. It is loaded at the first use, because that takes longer than a small command runs.
+ */
+export function nativeChecksums(): Checksums | undefined {
+  try {
+    loaded ??= {checksums: createRequire(import.meta.url)('@node-rs/crc32')}
+  } catch {
+    loaded = {}
+  }
+  return loaded.checksums
+}
