@@ -16,7 +16,8 @@ export class LineReader {
   push(chunk: Uint8Array): boolean {
     let from = 0
     for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, from)) {
-      const line = concat([...this.#rest, chunk.subarray(from, at)])
+      this.#rest.push(chunk.subarray(from, at))
+      const line = concat(this.#rest)
       this.#rest = []
       this.#bytes = 0
       from = at + 1

@@ -51,6 +51,11 @@ export class ProtobufWriter {
   }
 
   varint(value: number): void {
+    // Most are tags and small numbers, of one byte.
+    if (value < 128 && this.#at < this.#bytes.length) {
+      this.#bytes[this.#at++] = value
+      return
+    }
     this.#room(10)
     const bytes = this.#bytes
     let at = this.#at
@@ -149,8 +154,8 @@ export class ProtobufReader {
     if (this.at >= this.end) return false
     this.tagAt = this.at
     const tag = this.varint()
-    this.field = Math.floor(tag / 8)
     const wire = tag % 8
+    this.field = (tag - wire) / 8
     if (this.field === 0) throw new ProtobufError(this.tagAt, 'field number 0')
     if (wire !== 0 && wire !== 1 && wire !== 2 && wire !== 5) throw new ProtobufError(this.tagAt, `wire type ${wire}`)
     this.wire = wire
@@ -160,6 +165,7 @@ export class ProtobufReader {
   varint(): number {
     const {bytes} = this
     const begun = this.at
+    if (begun < this.end && bytes[begun] < 128) return bytes[this.at++]
     let value = 0
     let scale = 1
     for (let i = 0; i < 10; i++) {

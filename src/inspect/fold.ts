@@ -1,4 +1,5 @@
 import type {Index, Term} from '../base/ids.ts'
+import {merged} from '../base/merged.ts'
 import type {EntryFound, SoundBatch, StateFound} from './batches.ts'
 
 interface Run {
@@ -92,7 +93,7 @@ export class Fold {
   }
 
   state(state: StateFound, file: string): void {
-    const found = {...state, file}
+    const found = merged(state, {file})
     const before = this.hardState
     this.hardState = found
     if (!before || before.term !== state.term || before.vote !== state.vote) this.votes.push(found)

@@ -1,6 +1,7 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
+import {merged} from '../base/merged.ts'
 import type {Random} from '../base/random.ts'
 import {formatAge} from '../base/units.ts'
 import type {Action, Asker, Selector} from '../contracts/action.ts'
@@ -164,7 +165,7 @@ export class Controller implements Cluster {
 
   #groupChanged(handle: NodeHandle, change: GroupChange): void {
     const node = handle.config.node
-    for (const run of this.#groupListeners) run({...change, node, incarnation: handle.incarnation ?? ''})
+    for (const run of this.#groupListeners) run(merged(change, {node, incarnation: handle.incarnation ?? ''}))
     if (change.group === this.metadataGroup) this.#elections.told(node, change)
   }
 

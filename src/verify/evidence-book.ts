@@ -1,5 +1,6 @@
 import {EXIT} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
+import {merged} from '../base/merged.ts'
 import type {Action, ActionResult} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
@@ -47,7 +48,7 @@ export class EvidenceBook {
 
   change(g: GroupChange & {node: NodeId; incarnation: string}): void {
     this.#live(g.node, g.incarnation)
-    this.evidence.changes.push({...g, number: this.evidence.changes.length + 1, atMs: this.now()})
+    this.evidence.changes.push(merged(g, {number: this.evidence.changes.length + 1, atMs: this.now()}))
   }
 
   /** A new picture of the supervisor: crashes, and the first answer of each life. */

@@ -1,6 +1,7 @@
 import {isDiskFull} from '../base/errors.ts'
 import type {Index, Term} from '../base/ids.ts'
 import {invariant} from '../base/invariant.ts'
+import {merged} from '../base/merged.ts'
 import type {RecoveryReport} from '../contracts/node-state.ts'
 import {
   type ConfState,
@@ -77,12 +78,12 @@ export async function openGroupLog(
   const head: HeadState = {hardState: recovered.hardState, confState: recovered.confState, marker: recovered.marker}
   await makeDurable(options, logId, recovered.cuts, segments, rotation, head, index)
   const report = reportOf(options, {
-    ...head,
     index,
     records: recovered.records,
     cuts: recovered.cuts,
     segments,
     born: false,
+    ...head,
   })
   for (const path of recovered.useless) await disk.remove(path)
   const {snapshot, states} = recovered
@@ -522,7 +523,7 @@ class OpenLog implements GroupLog {
   figures(): LogFigures {
     const {units, waiting} = this.#writer
     const {all, figures} = this.#files
-    return {...figures, units, waiting, segments: all.length}
+    return merged(figures, {units, waiting, segments: all.length})
   }
 
   async close(): Promise<void> {

@@ -106,16 +106,15 @@ function refusal({parts}: GroupLogOptions, {facts, places}: Findings): Recovered
 }
 
 function sidecarNames({dir, partition}: GroupLogOptions, inDir: readonly string[]): Set<string> {
-  const pattern = new RegExp(`^wal_${partition}_\\d+\\.idx$`)
-  return new Set(inDir.filter(name => pattern.test(name)).map(name => `${dir}/${name}`))
+  const isOwn = (name: string): boolean => /^wal_(\d+)_\d+\.idx$/.exec(name)?.[1] === String(partition)
+  return new Set(inDir.filter(isOwn).map(name => `${dir}/${name}`))
 }
 
 function segmentNames(options: GroupLogOptions, inDir: readonly string[]): SegmentName[] {
-  const pattern = new RegExp(`^wal_${options.partition}_(0|[1-9]\\d{0,14})\\.log$`)
   const found: Array<{name: string; number: number}> = []
   for (const name of inDir) {
-    const match = pattern.exec(name)
-    if (match) found.push({name, number: Number(match[1])})
+    const match = /^wal_(\d+)_(0|[1-9]\d{0,14})\.log$/.exec(name)
+    if (match?.[1] === String(options.partition)) found.push({name, number: Number(match[2])})
   }
   found.sort(options.parts.segmentOrder)
   return found.map(({name, number}) => ({path: `${options.dir}/${name}`, number}))

@@ -1,5 +1,6 @@
 import {isDiskFull} from '../base/errors.ts'
 import type {Index} from '../base/ids.ts'
+import {merged} from '../base/merged.ts'
 import type {HardState} from '../formats/eraftpb.ts'
 import {BatchEncoder} from './batch-encoder.ts'
 import type {EntryIndex} from './entry-index.ts'
@@ -99,7 +100,7 @@ export class SegmentFiles {
 
   /** What was synced says the same as this HardState. */
   noteHardState(hardState: HardState): void {
-    this.#synced = {...this.#synced, hardState}
+    this.#synced = merged(this.#synced, {hardState})
   }
 
   /** Writes one batch at the end of the last segment and syncs it. `atAnyCost`: the reserve may be used. */

@@ -647,17 +647,19 @@ export class Group implements QuiescentGroup, ElectingGroup {
     const status = raft.status()
     const match: Record<number, Index> = {}
     if (status.progress) for (const [node, p] of status.progress) match[node] = p.match
-    return {
-      ...this.#reporter.current(),
+    const {voters, votersOutgoing, learners} = this.#reporter.members()
+    return Object.assign(this.#reporter.current(), {
       vote: status.hardState.vote,
       firstIndex: log.firstIndex(),
-      ...this.#reporter.members(),
+      voters,
+      votersOutgoing,
+      learners,
       match: status.progress && match,
-      rebuilding: this.#rebuild ? true : undefined,
+      rebuilding: this.#rebuild !== undefined || undefined,
       asleep: this.asleep || undefined,
       stateHash: this.machine.stateHash(),
       recovery: log.report,
-    }
+    })
   }
 
   /** Stops the group: it applies and sends nothing more, and writes only what is queued. */

@@ -34,6 +34,8 @@ export class Patience {
   readonly #told = new Map<NodeId, {atMs: number; ms: number}>()
   /** How long the last answers of each node took. */
   readonly #trips = new Map<NodeId, {atMs: number; ms: number[]}>()
+  /** When the answers of a node were last found to be too slow for the usual timeout. */
+  #slowAtMs = Number.NEGATIVE_INFINITY
   #nodes = 1
 
   constructor(times: {tickMs: number; electionMs: number}, nowMs: number) {
@@ -61,7 +63,9 @@ export class Patience {
   /** An answer of that node came so long after what it answers. */
   answered(node: NodeId, afterMs: number, nowMs: number): void {
     const ms = this.#trips.get(node)?.ms ?? []
-    this.#trips.set(node, {atMs: nowMs, ms: [...ms, afterMs].slice(-TRIPS)})
+    if (ms.push(afterMs) > TRIPS) ms.shift()
+    this.#trips.set(node, {atMs: nowMs, ms})
+    if (TRIPS_COVERED * Math.min(...ms) > this.#electionMs) this.#slowAtMs = nowMs
   }
 
   /** How long it takes until a quorum has answered, as far as others answer at all. */
@@ -99,6 +103,8 @@ export class Patience {
   /** The factor for every wait for a leader or a quorum; 1 on a machine that is not busy, with quick links. */
   get factor(): number {
     const busy = Math.min(FACTOR_MAX, 1 + (STALLS_COVERED * this.#worstLateMs) / this.#electionMs)
+    // Every tick asks, and links are seldom slow.
+    if (this.#slowAtMs < this.#tickedMs - SILENT_TICKS * this.#tickMs) return busy
     return Math.max(busy, (TRIPS_COVERED * this.#quorumMs) / this.#electionMs)
   }
 }

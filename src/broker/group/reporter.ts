@@ -1,4 +1,5 @@
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import {merged} from '../../base/merged.ts'
 import type {GroupChange, MembersInForce} from '../../contracts/node-state.ts'
 import type {ConfState} from '../../formats/eraftpb.ts'
 import {type Message, MessageType, type RawNode} from '../../raft/types.ts'
@@ -107,7 +108,7 @@ export class Reporter {
     this.#hasUntold = false
     this.#tellsAll = false
     const votes = elected ? [...this.#votes.from].sort((a, b) => a - b) : undefined
-    return votes || members ? {...now, votes, members} : now
+    return votes || members ? merged(now, {votes, members}) : now
   }
 
   /** These changes are told in the turn that makes them. */

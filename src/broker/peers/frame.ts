@@ -57,6 +57,7 @@ export class RaftFrame {
   #cuts: Array<{upTo: number; elsewhere: Uint8Array}> = []
   #elsewhere = 0
   readonly #head = new ProtobufWriter(256)
+  readonly #names = new Map<GroupAddress, Uint8Array>()
 
   /** Bytes of the body so far. */
   get length(): number {
@@ -69,7 +70,7 @@ export class RaftFrame {
     encodeMessage(message.entries.length > 0 ? {...message, entries: []} : message, head)
     let size = head.length
     for (const entry of message.entries) size += fieldSize(entrySize(entry))
-    const name = utf8(group)
+    const name = this.#names.get(group) ?? this.#encodeName(group)
     const w = this.#scratch
     w.varint((1 << 3) | 2)
     w.varint(fieldSize(name.length) + fieldSize(size))
@@ -91,6 +92,13 @@ export class RaftFrame {
         this.#elsewhere += data.length
       }
     }
+  }
+
+  #encodeName(group: GroupAddress): Uint8Array {
+    if (this.#names.size >= NAMES_KEPT) this.#names.clear()
+    const name = utf8(group)
+    this.#names.set(group, name)
+    return name
   }
 
   /** Returns the pieces of the whole frame, and begins an empty one. */
@@ -117,6 +125,8 @@ export class RaftFrame {
   }
 }
 
+/** The bytes of so many group addresses are remembered: few groups are awake at a time. */
+const NAMES_KEPT = 256
 const INITIAL_SCRATCH = 512
 /** A scratch buffer that has grown beyond this is given up after its frame. */
 const SCRATCH_BYTES_KEPT = 64 * 1024

@@ -6,7 +6,6 @@ import {packageVersion} from '../../base/package-root.ts'
 import {ENGINE_NAMES} from '../../engines/index.ts'
 import {worst} from '../../judge/verdict.ts'
 import {notUp, readCluster} from '../../supervisor/registry.ts'
-import {judgeElsewhere, parseLog} from '../../verify/elsewhere.ts'
 import {failedRuns} from '../../verify/failed-runs.ts'
 import {plantNamed} from '../../verify/plants.ts'
 import {writeSummary} from '../../verify/report/json.ts'
@@ -181,7 +180,7 @@ export default class Verify extends BaseCommand {
   }
 
   /** Directories and logs of a run that happened somewhere else. */
-  #elsewhere(before: string, flags: Interfaces.InferredFlags<typeof Verify.flags>): ExitCode {
+  async #elsewhere(before: string, flags: Interfaces.InferredFlags<typeof Verify.flags>): Promise<ExitCode> {
     const [suite, after, ...more] = this.words
     const other = ['nodes', 'engine', 'phase', 'plant', 'power-loss', 'seed', 'repeat', 'rate'].find(
       name => (flags as Record<string, unknown>)[name] !== undefined,
@@ -195,6 +194,8 @@ export default class Verify extends BaseCommand {
       throw new UsageError(
         `--from judges what lies in directories: ${other ? `--${other}` : 'that'} means nothing there`,
       )
+    // Only here does this process read disks and judge; a lab has a process of its own.
+    const {judgeElsewhere, parseLog} = await import('../../verify/elsewhere.ts')
     const logs = new Map((flags.log ?? []).map(parseLog))
     const live = new LiveRun(
       this.screen,
