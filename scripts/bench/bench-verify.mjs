@@ -1,23 +1,59 @@
-// The whole of `verify recovery`, with the phases that its own report times.
-import {readFileSync} from 'node:fs'
+// `npm run bench -- verify`: the whole of `verify recovery`, with its CPU time and the phases that its own report times.
+// CHRONIK_BENCH_AGAINST names a built checkout of another version: then both run the lab of that version, turn by turn,
+// so that they gather the same evidence for the same checks. --runs N rounds (5).
+import {copyFileSync, mkdirSync, readFileSync, symlinkSync} from 'node:fs'
+import {cpus} from 'node:os'
 import {join} from 'node:path'
-import {chronik, inScratch, median, row} from './measure.mjs'
+import {ended, inScratch, median, root, row} from './measure.mjs'
 
-export default async function verify() {
-  await inScratch(async dir => {
-    const whole = []
-    const reports = []
-    for (let i = 0; i < 5; i++) {
-      const out = join(dir, `run${i}`)
-      whole.push(chronik('verify', 'recovery', '--out', out).ms)
-      reports.push(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')))
-    }
-    row('verify recovery, whole', `${(median(whole) / 1000).toFixed(1)} s`, 'under 5 s')
-    for (const name of Object.keys(reports[0].times ?? {}))
-      row(
-        `  ${name}`,
-        `${median(reports.map(r => r.times[name])).toFixed(0)} ms`,
-        name === 'writesStoodMs' ? 'under 400 ms' : '',
-      )
+export default async function verify({runs = 5} = {}) {
+  const own = []
+  for (let n = 0; n < runs; n++) own.push(await measured(root, 'recovery'))
+  row('verify recovery, whole', seconds(own.map(r => r.ms)), 'under 5 s')
+  row('  CPU time', seconds(own.map(r => r.cpuMs)))
+  for (const name of Object.keys(own[0].times))
+    row(
+      `  ${name}`,
+      `${median(own.map(r => r.times[name])).toFixed(0)} ms`,
+      name === 'writesStoodMs' ? 'under 400 ms' : '',
+    )
+  const other = process.env.CHRONIK_BENCH_AGAINST
+  if (other) await inScratch(dir => compare(other, labOf(other, dir), runs))
+}
+
+async function compare(other, lab, runs) {
+  const [ours, theirs] = [[], []]
+  for (let n = 0; n < runs; n++) {
+    theirs.push((await measured(other, 'recovery')).cpuMs)
+    ours.push((await measured(root, lab)).cpuMs)
+  }
+  const share = median(ours.map((ms, n) => ms / theirs[n]))
+  row('CPU time for the lab of the other version', `${seconds(ours)} of ${seconds(theirs)}: ${share.toFixed(2)}`)
+}
+
+/** Copies the lab of that checkout into `dir`, where `chronik/lab` is this version's. */
+function labOf(checkout, dir) {
+  mkdirSync(join(dir, 'node_modules'))
+  symlinkSync(root, join(dir, 'node_modules', 'chronik'))
+  const lab = join(dir, 'earlier.mjs')
+  copyFileSync(join(checkout, 'dist', 'labs', 'recovery.mjs'), lab)
+  return lab
+}
+
+function measured(checkout, lab) {
+  return inScratch(async dir => {
+    const out = join(dir, 'run')
+    const before = busyMs()
+    const {ms} = await ended(process.execPath, [join(checkout, 'bin', 'run.js'), 'verify', lab, '--out', out])
+    const cpuMs = busyMs() - before
+    const {times = {}} = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+    return {ms, cpuMs, times}
   })
 }
+
+/** Of the whole machine, which has to be quiet: the supervisor and its nodes are no children of this process. */
+function busyMs() {
+  return cpus().reduce((sum, {times}) => sum + times.user + times.nice + times.sys + times.irq, 0)
+}
+
+const seconds = values => `${(median(values) / 1_000).toFixed(1)} s`
