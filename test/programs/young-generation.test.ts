@@ -2,7 +2,10 @@ import {execa} from 'execa'
 import {expect, it} from 'vitest'
 import {programArgs} from '../../src/base/package-root.ts'
 
-it('the built node loads the modules of Node.js from their cached bytecode, before it sets flags of V8', async () => {
+/** Later versions do not print these lines. */
+const isNode20 = process.versions.node.startsWith('20.')
+
+it.runIf(isNode20)('the built node loads the modules of Node.js from their cached bytecode', async () => {
   const options = {env: {NODE_DEBUG_NATIVE: 'CODE_CACHE'}, reject: false}
   // Without a configuration it ends when all is loaded.
   const {stderr} = await execa(process.execPath, programArgs('node'), options)
