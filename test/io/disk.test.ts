@@ -11,6 +11,7 @@ import fs, {
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, onTestFinished, vi} from 'vitest'
+import {systemError} from '../../src/base/errors.ts'
 import {NodeDisk} from '../../src/io/node/disk.ts'
 import {QuickCalls} from '../../src/io/node/quick-calls.ts'
 
@@ -36,6 +37,23 @@ describe("a node's disk", () => {
     expect(readFileSync(join(root, 'data/wal/a'), 'utf8')).toBe(writes.flat().join(''))
     expect([await disk.list('wal'), await disk.list('none')]).toEqual([['a'], []])
     await expect(disk.open('wal/a', 'create')).rejects.toMatchObject({code: 'EEXIST'})
+  })
+
+  it('tries an interrupted write again, but not one that has failed', async () => {
+    const write = vi.spyOn(fs, 'writevSync')
+    onTestFinished(() => write.mockRestore())
+    const file = await new NodeDisk(join(root, 'data')).open('a', 'create')
+    const appendMeeting = (code: string): Promise<void> => {
+      write.mockImplementationOnce(() => {
+        throw systemError(code, 'a')
+      })
+      return file.append([Buffer.from(`${code} `)])
+    }
+    await appendMeeting('EINTR')
+    await appendMeeting('EAGAIN')
+    await expect(appendMeeting('EIO')).rejects.toMatchObject({code: 'EIO'})
+    await file.close()
+    expect(readFileSync(join(root, 'data/a'), 'utf8')).toBe('EINTR EAGAIN ')
   })
 
   it('continues a short write', async () => {

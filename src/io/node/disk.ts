@@ -12,6 +12,7 @@ const FOLDERS_OPEN_MAX = 32
 const QUICK_BYTES_MAX = 256 * 1024
 
 const openInPool = promisify(fs.open)
+const writeInPool = promisify(fs.writev)
 
 /** The files of one data directory. The directory itself may be a link; links in it are not followed. */
 export class NodeDisk implements Disk {
@@ -176,32 +177,25 @@ class NodeFile implements DiskFile {
     this.#end = size
   }
 
+  /** A short or interrupted write is continued. */
   async append(chunks: readonly Uint8Array[]): Promise<void> {
-    const isSmall = chunks.reduce((sum, {length}) => sum + length, 0) <= QUICK_BYTES_MAX
-    const written = isSmall ? (this.#quick.attempt(() => fs.writevSync(this.#fd, chunks, this.#end)) ?? 0) : 0
-    this.#end += written
-    const rest = bytesAfter(chunks, written)
-    if (rest.length > 0) await this.#appendInPool(rest)
+    for (let left = chunks, isFirst = true; left.length > 0; isFirst = false)
+      try {
+        // Only the first try, so that repeated ones cannot keep the main thread.
+        const atOnce = isFirst ? this.#writeIfQuick(left) : undefined
+        const written = atOnce ?? (await writeInPool(this.#fd, left, this.#end)).bytesWritten
+        this.#end += written
+        left = bytesAfter(left, written)
+      } catch (error) {
+        const code = systemCode(error)
+        if (code !== 'EINTR' && code !== 'EAGAIN') throw error
+      }
   }
 
-  #appendInPool(chunks: readonly Uint8Array[]): Promise<void> {
-    return new Promise((done, refuse) => {
-      const writeFrom = (left: readonly Uint8Array[]): void => {
-        fs.writev(this.#fd, left, this.#end, (error, written) => {
-          if (error) {
-            if ((error as NodeJS.ErrnoException).code === 'EINTR' || (error as NodeJS.ErrnoException).code === 'EAGAIN')
-              return writeFrom(left)
-            return refuse(error)
-          }
-          this.#end += written
-          // A short write is continued.
-          const rest = bytesAfter(left, written)
-          if (rest.length > 0) writeFrom(rest)
-          else done()
-        })
-      }
-      writeFrom(chunks)
-    })
+  /** How many bytes the main thread has written; undefined when the pool has to write them. */
+  #writeIfQuick(chunks: readonly Uint8Array[]): number | undefined {
+    if (chunks.reduce((sum, {length}) => sum + length, 0) > QUICK_BYTES_MAX) return undefined
+    return this.#quick.attempt(() => fs.writevSync(this.#fd, chunks, this.#end))
   }
 
   sync(): Promise<void> {
