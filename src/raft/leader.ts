@@ -72,8 +72,9 @@ function appendAnswered(core: Core, m: Message, from: Progress): void {
     from.becomeReplicate()
   }
   const own = from.id === core.id
-  // The second holds until an entry is applied that follows the election, or the last change of the members.
-  const announces = !core.options.piggybackCommit || core.pendingConfIndex >= core.log.applied
+  // No entry that follows the election, or the last change of the members, is applied yet.
+  const hasJustChanged = core.pendingConfIndex >= core.log.applied
+  const announces = !core.options.piggybackCommit || hasJustChanged
   if (maybeCommit(core)) {
     releaseEarlyReads(core)
     if (announces) broadcastAppend(core)

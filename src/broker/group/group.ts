@@ -1,5 +1,6 @@
 import {type GroupAddress, type GroupName, groupAddress, type Index, type NodeId, type Term} from '../../base/ids.ts'
 import {membersInWords} from '../../base/members-in-words.ts'
+import {merged} from '../../base/merged.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
 import {
   type ConfChangeV2,
@@ -648,7 +649,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     const match: Record<number, Index> = {}
     if (status.progress) for (const [node, p] of status.progress) match[node] = p.match
     const {voters, votersOutgoing, learners} = this.#reporter.members()
-    return Object.assign(this.#reporter.current(), {
+    return merged(this.#reporter.current(), {
       vote: status.hardState.vote,
       firstIndex: log.firstIndex(),
       voters,
