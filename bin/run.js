@@ -1,9 +1,19 @@
 #!/usr/bin/env node
-// `chronik`. Answers --version by itself; everything else is dist/cli.mjs, loaded only then.
-import {existsSync, readFileSync} from 'node:fs'
+// `chronik`. Answers --version by itself, and loads a program of dist/ for everything else. This file is CommonJS
+// (bin/package.json), so that the commands with a script of their own do not start the loader of ES modules.
+const {existsSync} = require('node:fs')
+const {join} = require('node:path')
+
+/** Commands whose start is a large part of their time. All others are dist/cli.mjs. */
+const SCRIPTS = new Map([
+  ['cluster up', 'cli-up.cjs'],
+  ['verify', 'cli-verify.cjs'],
+  ['wal dump', 'cli-wal.cjs'],
+  ['wal verify', 'cli-wal.cjs'],
+])
 
 const [major, minor] = process.versions.node.split('.').map(Number)
-const first = process.argv[2]
+const [first, second] = process.argv.slice(2)
 
 if (major < 20 || (major === 20 && minor < 19) || major === 21) {
   process.stderr.write(`chronik needs Node.js 20.19 or newer (20, 22, 24); this is ${process.versions.node}.\n`)
@@ -12,13 +22,13 @@ if (major < 20 || (major === 20 && minor < 19) || major === 21) {
   process.stderr.write('chronik runs on Linux and macOS; on Windows use WSL 2.\n')
   process.exitCode = 4
 } else if (process.argv.length === 3 && (first === '--version' || first === '-V' || first === 'version')) {
-  const {version} = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'))
+  const {version} = require('../package.json')
   process.stdout.write(`chronik ${version}\n`)
+} else if (existsSync(join(__dirname, '../dist/cli.mjs'))) {
+  const script = SCRIPTS.get(first) || SCRIPTS.get(`${first} ${second}`)
+  if (script) require(`../dist/${script}`)
+  else void import('../dist/cli.mjs')
 } else {
-  const cli = new URL('../dist/cli.mjs', import.meta.url)
-  if (existsSync(cli)) await import(cli.href)
-  else {
-    process.stderr.write('This checkout is not built yet. Try: npm run build (after npm ci), or npm start\n')
-    process.exitCode = 4
-  }
+  process.stderr.write('This checkout is not built yet. Try: npm run build (after npm ci), or npm start\n')
+  process.exitCode = 4
 }

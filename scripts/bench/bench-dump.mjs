@@ -10,7 +10,7 @@ const RUNS = 5
 const JAVA = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData', '-Xshare:auto']
 
 export default async function bench() {
-  await inScratch(async dir => tail(dir))
+  await inScratch(async dir => besideFloor(dir))
   const home = process.env.KAFKA_HOME
   const libs = [home, home && join(home, 'libs')].find(dir => dir && existsSync(dir) && hasTools(dir))
   if (spawnSync('java', ['-version']).status !== 0 || !libs) {
@@ -44,12 +44,22 @@ export default async function bench() {
   })
 }
 
-/** The end of a log of the embedded broker of 1 GB, beside a program that does nothing. */
-function tail(dir) {
+/** A small segment, and the end of a log of 1 GB, turn by turn with a program that does nothing. */
+function besideFloor(dir) {
   made('wal-log.ts', 'fill', dir, 1_024)
-  const timed = (...words) => median(Array.from({length: RUNS}, () => timeOf(process.execPath, words)))
-  const [ours, floor] = [timed(chronikPath, 'wal', 'dump', join(dir, 'g'), '--tail', '5'), timed('-e', '0')]
-  row('wal dump --tail 5 of 1 GB', `${(ours / 1_000).toFixed(2)} s, ${(ours / floor).toFixed(1)} × node -e 0`, '0.5 s')
+  const small = join(dir, '00000000000000000000.log')
+  made('kafka-log.ts', small, 1 / 16)
+  for (const [what, words, aim] of [
+    ['of 64 KiB', [small], '2 × node -e 0'],
+    ['--tail 5 of 1 GB', [join(dir, 'g'), '--tail', '5'], '0.5 s'],
+  ]) {
+    const runs = Array.from({length: 3 * RUNS}, () => ({
+      ours: timeOf(process.execPath, [chronikPath, 'wal', 'dump', ...words]),
+      floor: timeOf(process.execPath, ['-e', '0']),
+    }))
+    const [ms, times] = [median(runs.map(r => r.ours)), median(runs.map(r => r.ours / r.floor))]
+    row(`wal dump ${what}`, `${(ms / 1_000).toFixed(2)} s, ${times.toFixed(1)} × node -e 0`, aim)
+  }
 }
 
 function hasTools(dir) {

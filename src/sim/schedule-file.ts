@@ -1,4 +1,4 @@
-import {z} from 'zod'
+import * as z from 'zod'
 import {NODES_MAX} from '../contracts/first-members.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import type {Fault, Operation, Schedule, Scheduled} from './schedule.ts'

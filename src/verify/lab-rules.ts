@@ -1,4 +1,4 @@
-import {z} from 'zod'
+import * as z from 'zod'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import {NEMESIS_FAULTS} from '../supervisor/nemesis.ts'
 import {SCENES} from '../visitor/visit.ts'

@@ -1,0 +1,93 @@
+import type {Command, Config} from '@oclif/core'
+import {UsageError} from '../../base/errors.ts'
+import {reported} from '../../commands/errors.ts'
+import {HELP_PAGES} from '../../commands/help/pages.ts'
+import {commandHelp, topicHelp} from '../../commands/help/render.ts'
+import {ROOT_HELP, rootFooter} from '../../commands/help/root.ts'
+import {withInvocation} from '../../commands/spelling.ts'
+import {type ClusterEntry, listClusters} from '../../supervisor/registry.ts'
+
+const HELP_FLAGS = new Set(['-h', '--help'])
+
+/** Commands that are part of the program's own file, by their ids. oclif loads any other from dist/commands. */
+type Bundled = Readonly<Record<string, Command.Class>>
+
+/** Runs the command that this process was started with, and ends the process. */
+export async function runCommandLine(bundled: Bundled = {}): Promise<void> {
+  handleStrayErrors()
+  try {
+    await main(process.argv.slice(2), bundled)
+  } catch (error) {
+    const {ExitError} = await import('../../commands/config.ts')
+    const code = error instanceof ExitError ? error.oclif.exit : undefined
+    process.exitCode = code ?? reported(error, process.argv.slice(2))
+  }
+  // All that was said must reach the reader; whatever else is still open does not keep this process.
+  process.stdout.write('', () => process.stderr.write('', () => process.exit()))
+}
+
+function handleStrayErrors(): void {
+  process.removeAllListeners('warning')
+  process.on('warning', () => undefined)
+  for (const stream of [process.stdout, process.stderr])
+    stream.on('error', error => {
+      // The reader has left (`| head`): that is no failure of ours.
+      if ((error as NodeJS.ErrnoException).code === 'EPIPE') process.exit(0)
+      throw error
+    })
+  process.on('uncaughtException', error => process.exit(reported(error, process.argv)))
+  // Otherwise a command that waits for a promise which nothing can settle would end with 0, as if all was well.
+  process.on('beforeExit', () => process.exit(reported(new Error('the command has not come to its end'), process.argv)))
+  process.on('unhandledRejection', error => process.exit(reported(error, process.argv)))
+}
+
+async function main(argv: string[], bundled: Bundled): Promise<void> {
+  const words = argv.slice(0, argv.includes('--') ? argv.indexOf('--') : argv.length)
+  const first = argv[0]
+  if (first === undefined || (argv.length === 1 && (first === 'help' || HELP_FLAGS.has(first)))) return rootHelp()
+  if (first === 'help' && HELP_PAGES[argv[1]] && argv.length === 2) return print(HELP_PAGES[argv[1]]())
+  // Only now: the first page of help needs nothing of oclif.
+  const {configFor} = await import('../../commands/config.ts')
+  const config = await configFor(first)
+  const wantsHelp = first === 'help' || words.some(word => HELP_FLAGS.has(word))
+  const typed = first === 'help' ? argv.slice(1) : argv
+  const {command, rest, plain} = find(config, typed)
+  if (wantsHelp || (!command && plain.length === 1)) {
+    const topic = command ? undefined : topicHelp(config, plain.join(':'))
+    if (command) return print(commandHelp(command))
+    if (topic) return print(topic)
+  }
+  if (!command && plain.length === 0) throw new UsageError(`No flag ${first}.`, 'chronik help')
+  await config.runCommand(command?.id ?? plain.join(':'), rest, command && takenFrom(bundled, command))
+}
+
+function takenFrom(bundled: Bundled, command: Command.Loadable): Command.Loadable {
+  const {id} = command
+  return id in bundled ? {...command, load: async () => Object.assign(bundled[id], {id})} : command
+}
+
+/** The longest run of leading words that is a command. */
+function find(config: Config, typed: string[]) {
+  const flag = typed.findIndex(word => word.startsWith('-'))
+  const plain = flag < 0 ? typed : typed.slice(0, flag)
+  for (let n = plain.length; n > 0; n--) {
+    const command = config.findCommand(plain.slice(0, n).join(':'))
+    if (command) return {command, rest: typed.slice(n), plain}
+  }
+  return {command: undefined, rest: [], plain: plain.slice(0, 3)}
+}
+
+function rootHelp(): void {
+  let clusters: ClusterEntry[] = []
+  try {
+    clusters = listClusters()
+  } catch {
+    // Help is there when the state folder cannot be read, too.
+  }
+  const shown = clusters.map(({name, state, spec}) => ({name, state, engine: spec?.engine ?? '-'}))
+  print(ROOT_HELP + withInvocation(rootFooter(shown)))
+}
+
+function print(text: string): void {
+  process.stdout.write(text)
+}
