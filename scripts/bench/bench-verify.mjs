@@ -24,11 +24,14 @@ export default async function verify({runs = 5} = {}) {
 async function compare(other, lab, runs) {
   const [ours, theirs] = [[], []]
   for (let n = 0; n < runs; n++) {
-    theirs.push((await measured(other, 'recovery')).cpuMs)
-    ours.push((await measured(root, lab)).cpuMs)
+    theirs.push(await measured(other, 'recovery'))
+    ours.push(await measured(root, lab))
   }
-  const share = median(ours.map((ms, n) => ms / theirs[n]))
-  row('CPU time for the lab of the other version', `${seconds(ours)} of ${seconds(theirs)}: ${share.toFixed(2)}`)
+  const shares = ours.map(({cpuMs}, n) => cpuMs / theirs[n].cpuMs)
+  const cpu = [ours, theirs].map(all => seconds(all.map(r => r.cpuMs)))
+  row('CPU time for the lab of the other version', `${cpu.join(' of ')}: ${median(shares).toFixed(2)}`)
+  row('  in single rounds', `${Math.min(...shares).toFixed(2)} to ${Math.max(...shares).toFixed(2)}`)
+  row('  acknowledged writes', [ours, theirs].map(all => median(all.map(r => r.load.acknowledged))).join(' and '))
 }
 
 /** Copies the lab of that checkout into `dir`, where `chronik/lab` is this version's. */
@@ -46,8 +49,8 @@ function measured(checkout, lab) {
     const before = busyMs()
     const {ms} = await ended(process.execPath, [join(checkout, 'bin', 'run.js'), 'verify', lab, '--out', out])
     const cpuMs = busyMs() - before
-    const {times = {}} = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
-    return {ms, cpuMs, times}
+    const {times = {}, load} = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+    return {ms, cpuMs, times, load}
   })
 }
 

@@ -1,6 +1,6 @@
 import {createHash} from 'node:crypto'
 import {type GroupPlace, readGroup} from '../../src/inspect/group.ts'
-import {eachLiveEntry} from '../../src/inspect/live-entries.ts'
+import {eachLiveEntry, type ReadLog} from '../../src/inspect/live-entries.ts'
 import {segmentFiles} from '../../src/inspect/segments.ts'
 import type {ReadOnlyFiles} from '../../src/io/ports.ts'
 import type {Outcome} from './image.ts'
@@ -27,7 +27,8 @@ export function byInspect(
   if (reading.damage.length > 0) return {verdict: 'refused', ...reading.damage[0]}
   const {commit, term, vote} = reading.hardState ?? {term: 0, vote: 0, commit: 0}
   const entries: Array<{index: number; term: number; type: number; dataSha256: string}> = []
-  eachLiveEntry(files, place, {from: 0, to: Number.POSITIVE_INFINITY}, () => {
+  const read: ReadLog = listener => readGroup(files, place, undefined, listener)
+  eachLiveEntry(read, {from: 0, to: Number.POSITIVE_INFINITY}, () => {
     entries.length = 0
     return ({dataAt, dataBytes, index, term, type}, file) => {
       const data = new Uint8Array(dataBytes)

@@ -5,48 +5,50 @@ import {BATCH_HEADER_BYTES, iterateRecords, readBatchHeader} from '../formats/re
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import {type EntryFound, TAG_BATCH} from './batches.ts'
 import {FileWindow, WINDOW_BYTES} from './file-window.ts'
-import type {GroupPlace} from './group.ts'
+import {type GroupPlace, readGroup} from './group.ts'
 import {isKafkaNode, readKafkaRecords} from './kafka/node.ts'
-import {eachLiveEntry} from './live-entries.ts'
-import {type AboveWhich, groupPlaces, namer} from './node.ts'
-import type {RecordFound} from './reading.ts'
+import {eachLiveEntry, type ReadLog} from './live-entries.ts'
+import {type AboveWhich, groupPlaces, namer, readNode} from './node.ts'
+import type {GroupReading, RecordFound} from './reading.ts'
 import {topicIdOf} from './topic-file.ts'
 
 /** Larger batches are not unpacked: no client of chronik can have sent them. */
 const BATCH_BYTES_MAX = 128 * 1024 * 1024
 
 /**
- * The records that clients wrote, from the logs in a data directory: by group, in the order of the log, without
+ * What `readNode` finds in a data directory, with the checksums of the entries above `above`.
+ *
+ * The same pass finds the records that clients wrote there: by group, in the order of the log, without
  * overwritten entries. With `wanted`, only records with these values. Compressed batches are skipped, because their
- * values cannot be seen. Memory grows with what is wanted, not with what is there.
+ * values cannot be seen.
  */
-export function readClientRecords(
+export function readNodeAndRecords(
   files: ReadOnlyFiles,
   dataDir: string,
   wanted: ReadonlySet<string> | undefined,
   above: AboveWhich = () => 0,
-): RecordFound[] {
-  if (wanted?.size === 0) return []
+): {groups: GroupReading[]; records: RecordFound[]} {
   const name = namer(dataDir)
   if (isKafkaNode(files, dataDir)) {
     // Kafka's logs begin with offset 0, where others have index 1: nothing before the first record is -1 there.
     const last: AboveWhich = (...log) => above(...log) || -1
-    return readKafkaRecords(files, dataDir, name, wanted, last)
+    const records = wanted?.size === 0 ? [] : readKafkaRecords(files, dataDir, name, wanted, last)
+    return {groups: readNode(files, dataDir, {sums: above}), records}
   }
-  const found: RecordFound[] = []
-  for (const place of groupPlaces(files, dataDir)) {
-    if (!holdsClientRecords(place)) continue
+  const records: RecordFound[] = []
+  const alongside = (place: GroupPlace, read: ReadLog): void => {
+    if (wanted?.size === 0 || !holdsClientRecords(place)) return
     const from = above(place.group, topicIdOf(files, place)) + 1
-    if (from === Number.POSITIVE_INFINITY) continue
-    const before = found.length
-    eachClientRecord(files, place, {from, to: Number.POSITIVE_INFINITY}, name, () => {
-      found.length = before
+    if (from === Number.POSITIVE_INFINITY) return
+    const before = records.length
+    eachClientRecord(files, {group: place.group, read}, {from, to: Number.POSITIVE_INFINITY}, name, () => {
+      records.length = before
       return record => {
-        if (!wanted || wanted.has(record.value)) found.push(record)
+        if (!wanted || wanted.has(record.value)) records.push(record)
       }
     })
   }
-  return found
+  return {groups: readNode(files, dataDir, {sums: above, alongside}), records}
 }
 
 function holdsClientRecords({topic}: GroupPlace): boolean {
@@ -80,18 +82,20 @@ export function recordsByLog(files: ReadOnlyFiles, dataDir: string): RecordsOfLo
   )
   return (group, range, begin) => {
     const place = places.get(group)
-    if (place) eachClientRecord(files, place, range, name, begin)
+    if (!place) return
+    const read: ReadLog = listener => readGroup(files, place, name, listener)
+    eachClientRecord(files, {group, read}, range, name, begin)
   }
 }
 
 function eachClientRecord(
   files: ReadOnlyFiles,
-  place: GroupPlace,
+  {group, read}: {group: GroupName; read: ReadLog},
   range: {from: Index; to: Index},
   name: (path: string) => string,
   begin: () => (record: RecordFound) => void,
 ): void {
-  eachLiveEntry(files, place, range, () => {
+  eachLiveEntry(read, range, () => {
     const take = begin()
     let window: FileWindow | undefined
     let file = ''
@@ -101,7 +105,7 @@ function eachClientRecord(
         window = new FileWindow(files, path, files.stat(path)?.size ?? 0)
         file = name(path)
       }
-      for (const record of recordsOf(place.group, entry, dataOf(files, window, entry), file)) take(record)
+      for (const record of recordsOf(group, entry, dataOf(files, window, entry), file)) take(record)
     }
   })
 }

@@ -1,11 +1,12 @@
 import type {Index} from '../base/ids.ts'
-import type {ReadOnlyFiles} from '../io/ports.ts'
 import type {EntryFound} from './batches.ts'
 import type {FoldListener} from './fold.ts'
-import {type GroupPlace, readGroup} from './group.ts'
 
 /** How many of the newest entries are held back, because a later one may replace them. */
 const WAITING = 4_096
+
+/** Reads one log from its beginning, and tells the listener of its entries. */
+export type ReadLog = (listener: FoldListener) => void
 
 /** Receives one entry. The caller uses the object again. */
 export type TakeEntry = (entry: EntryFound, file: string) => void
@@ -15,15 +16,10 @@ export type TakeEntry = (entry: EntryFound, file: string) => void
  * with the log. When an entry turns out to have been replaced after it was handed over, all of it begins again with a
  * new callback from `begin`.
  */
-export function eachLiveEntry(
-  files: ReadOnlyFiles,
-  place: GroupPlace,
-  {from, to}: {from: Index; to: Index},
-  begin: () => TakeEntry,
-): void {
+export function eachLiveEntry(read: ReadLog, {from, to}: {from: Index; to: Index}, begin: () => TakeEntry): void {
   for (let first = from, waiting = WAITING; ; waiting *= 16) {
     const entries = new SettledEntries({from: first, to, waiting, take: begin()})
-    readGroup(files, place, undefined, entries)
+    read(entries)
     if (entries.end()) return
     first = Math.max(first, entries.dropped + 1)
   }

@@ -3,9 +3,11 @@ import {type GroupName, groupName, type Index, METADATA_TOPIC, splitGroupName, t
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import {EntrySums} from './entry-sums.ts'
 import {FileWindow} from './file-window.ts'
+import type {FoldListener} from './fold.ts'
 import {firstLogId, type GroupPlace, readGroup} from './group.ts'
 import {type Listing, readGroupsLog} from './groups-log.ts'
 import {isKafkaNode, readKafkaNode} from './kafka/node.ts'
+import type {ReadLog} from './live-entries.ts'
 import type {GroupReading} from './reading.ts'
 import {resync, scanAt} from './scan.ts'
 import {type SegmentFile, segmentFiles, segmentNumbers} from './segments.ts'
@@ -25,7 +27,7 @@ const PUT_ASIDE = /\.deleted-([^/]+)$/
 export function readNode(
   files: ReadOnlyFiles,
   dataDir: string,
-  o: {sums?: AboveWhich; only?: GroupName} = {},
+  o: {sums?: AboveWhich; only?: GroupName; alongside?: Alongside} = {},
 ): GroupReading[] {
   const name = namer(dataDir)
   if (isKafkaNode(files, dataDir)) return readKafkaNode(files, dataDir, name, o)
@@ -34,9 +36,17 @@ export function readNode(
   for (const place of groupPlaces(files, dataDir)) {
     if (o.only !== undefined && place.group !== o.only) continue
     const topicId = owned ? topicIdOf(files, place) : undefined
-    const sums = o.sums && new EntrySums(o.sums(place.group, topicId))
-    const {reading, marked} = readGroup(files, place, name, sums)
-    if (sums && marked) reading.sums = sums.found
+    const read = (listener?: FoldListener): GroupReading => {
+      const sums = o.sums && new EntrySums(o.sums(place.group, topicId))
+      const found = readGroup(files, place, name, both(sums, listener))
+      if (sums && found.marked) found.reading.sums = sums.found
+      return found.reading
+    }
+    let reading: GroupReading | undefined
+    o.alongside?.(place, listener => {
+      reading = read(listener)
+    })
+    reading ??= read()
     if (topicId !== undefined) reading.topicId = topicId
     if (isToBeRebuilt(files, place)) reading.rebuilding = true
     const unnamed = owned && topicFileDamage(files, place)
@@ -46,6 +56,23 @@ export function readNode(
   const damage = groupsLog(files, dataDir)?.damage
   if (damage && readings[0]) readings[0].damage.push({file: 'groups.log', at: damage.at, bytes: 0, why: damage.why})
   return readings
+}
+
+/** Is offered each log. If it reads the log, that pass serves `readNode` too. Not for the logs of Apache Kafka. */
+type Alongside = (place: GroupPlace, read: ReadLog) => void
+
+function both(a: FoldListener | undefined, b: FoldListener | undefined): FoldListener | undefined {
+  if (!a || !b) return a ?? b
+  return {
+    append(entry, file) {
+      a.append(entry, file)
+      b.append(entry, file)
+    },
+    drop(index, all) {
+      a.drop(index, all)
+      b.drop(index, all)
+    },
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 import {METADATA_GROUP, type NodeId, splitGroupName} from '../base/ids.ts'
 import type {Topic} from '../broker/metadata/image.ts'
 import {type BrokerParts, defaultBrokerParts} from '../broker/parts.ts'
-import {readClientRecords} from '../inspect/client-records.ts'
+import {readNodeAndRecords} from '../inspect/client-records.ts'
 import {readNode} from '../inspect/node.ts'
 import {type EvidenceSet, emptyEvidence, type Operation} from '../judge/evidence.ts'
 import {lostValues} from '../judge/tables.ts'
@@ -438,7 +438,7 @@ class Run {
         after: '',
         copiedAtMs: nowMs,
         groups: readNode(machine.disk.readOnly(), '.').filter(g => !this.#bad.isDamaged(machine.id, g.group)),
-        records: readClientRecords(machine.disk.readOnly(), '.', undefined).map(r => ({
+        records: readNodeAndRecords(machine.disk.readOnly(), '.', undefined).records.map(r => ({
           ...r,
           group: this.#renewed.keyOf(machine, r.group),
         })),

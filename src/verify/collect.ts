@@ -1,7 +1,7 @@
 import {join} from 'node:path'
 import type {NodeId} from '../base/ids.ts'
-import {readClientRecords} from '../inspect/client-records.ts'
-import {type AboveWhich, readNode, topicsPutAside} from '../inspect/node.ts'
+import {readNodeAndRecords} from '../inspect/client-records.ts'
+import {type AboveWhich, topicsPutAside} from '../inspect/node.ts'
 import type {GroupReading} from '../inspect/reading.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
 import type {DiskReading, RecordFound} from '../judge/evidence.ts'
@@ -31,13 +31,14 @@ export function collectDisk(o: {
   const {above = () => 0} = o
   const dir = o.copies.take(o.node, o.dataDir, o.name)
   const copy = join(o.runDir, dir)
+  const {groups, records} = readNodeAndRecords(nodeFiles, copy, o.wanted, above)
   const reading: DiskReading = {
     node: o.node,
     dir,
     after: o.after,
     copiedAtMs: o.atMs,
-    groups: readNode(nodeFiles, copy, {sums: above}).map(g => (g.rebuilding && g.damage.length > 0 ? emptied(g) : g)),
-    records: readClientRecords(nodeFiles, copy, o.wanted, above),
+    groups: groups.map(g => (g.rebuilding && g.damage.length > 0 ? emptied(g) : g)),
+    records,
   }
   const putAside = topicsPutAside(nodeFiles, copy)
   if (putAside.length > 0) reading.putAside = putAside

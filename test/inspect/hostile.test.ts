@@ -3,7 +3,7 @@ import {mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, truncateSyn
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {crc32} from '../../src/base/crc32.ts'
 import {WalKind, writeWalRecord} from '../../src/formats/wal-record.ts'
-import {readClientRecords} from '../../src/inspect/client-records.ts'
+import {readNodeAndRecords} from '../../src/inspect/client-records.ts'
 import {FileWindow, WINDOW_BYTES} from '../../src/inspect/file-window.ts'
 import {readNode} from '../../src/inspect/node.ts'
 import {type Seen, walk} from '../../src/inspect/walk.ts'
@@ -95,7 +95,7 @@ describe('hostile files', () => {
     symlinkSync(folder.path('outside'), folder.path('wal/linked'))
     const readings = readNode(nodeFiles, folder.dir)
     expect(readings.flatMap(r => r.files)).toEqual([])
-    expect(readClientRecords(nodeFiles, folder.dir, undefined)).toEqual([])
+    expect(readNodeAndRecords(nodeFiles, folder.dir, undefined).records).toEqual([])
     for (const name of ['wal_0_0.log', 'wal_0_1.log', 'wal_0_2.log', 'wal_0_3.log'])
       expect(() => nodeFiles.readAt(folder.path(`${GROUP}/${name}`), 0, new Uint8Array(8)), name).toThrow()
   })
@@ -158,7 +158,7 @@ describe('hostile files', () => {
         .map(p => [p, readFileSync(p, 'hex'), statSync(p).mtimeMs])
     const before = picture()
     readNode(nodeFiles, folder.dir)
-    readClientRecords(nodeFiles, folder.dir, undefined)
+    readNodeAndRecords(nodeFiles, folder.dir, undefined)
     walked(folder.path(FILE))
     expect(picture()).toEqual(before)
   })

@@ -4,7 +4,7 @@ import {join, resolve} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
 import {encodeBatch, readBatchHeader, stampAppendTime} from '../../src/formats/record-batch.ts'
-import {readClientRecords} from '../../src/inspect/client-records.ts'
+import {readNodeAndRecords} from '../../src/inspect/client-records.ts'
 import {readNode} from '../../src/inspect/node.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {framesSound} from '../../src/judge/checks/disk.ts'
@@ -71,18 +71,22 @@ describe('inspect: the directory of a Kafka node, in the words of a Raft group',
   })
 
   it('records of clients by offset, of topics only', () => {
-    const records = readClientRecords(nodeFiles, dir, undefined)
+    const records = readNodeAndRecords(nodeFiles, dir, undefined).records
     expect(records.length).toBeGreaterThan(0)
     expect(new Set(records.map(r => r.group))).toEqual(new Set(['orders/0']))
     const [first] = records
-    expect(readClientRecords(nodeFiles, dir, new Set([first.value])).every(r => r.value === first.value)).toBe(true)
+    expect(readNodeAndRecords(nodeFiles, dir, new Set([first.value])).records.every(r => r.value === first.value)).toBe(
+      true,
+    )
   })
 
   it('the first record of a log, also when it is alone in its batch', () => {
     const batch = encodeBatch({records: [{value: utf8('first'), timestamp: 0}]})
     mkdirSync(join(dir, 'data/alone-0'))
     writeFileSync(join(dir, 'data/alone-0/00000000000000000000.log'), batch)
-    expect(readClientRecords(nodeFiles, dir, new Set(['first']))).toMatchObject([{group: 'alone/0', offset: 0}])
+    expect(readNodeAndRecords(nodeFiles, dir, new Set(['first'])).records).toMatchObject([
+      {group: 'alone/0', offset: 0},
+    ])
   })
 })
 

@@ -2,7 +2,7 @@ import {mkdirSync} from 'node:fs'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
 import {encodeBatch} from '../../src/formats/record-batch.ts'
-import {readClientRecords} from '../../src/inspect/client-records.ts'
+import {readNodeAndRecords} from '../../src/inspect/client-records.ts'
 import {readNode} from '../../src/inspect/node.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {entry, Folder, hardState, listing, SegmentBuilder} from './fixtures.ts'
@@ -205,13 +205,13 @@ describe('inspect: records of clients', () => {
     const topic = 'orders'
     log.batch([entry(2, 2, {topic, data: batchOf(2, 'c'), tag: 1}), hardState({term: 2, vote: 1, commit: 1}, {topic})])
     folder.write('wal/orders/0/wal_0_0.log', log.bytes())
-    const found = readClientRecords(nodeFiles, folder.dir, undefined)
+    const found = readNodeAndRecords(nodeFiles, folder.dir, undefined).records
     expect(found.map(f => [f.group, f.index, f.offset, f.value])).toEqual([
       ['orders/0', 1, 0, 'a'],
       ['orders/0', 1, 1, 'b'],
       ['orders/0', 2, 2, 'c'],
     ])
     expect(found[0].file).toBe('wal/orders/0/wal_0_0.log')
-    expect(readClientRecords(nodeFiles, folder.dir, new Set(['c', 'lost'])).map(f => f.value)).toEqual(['c'])
+    expect(readNodeAndRecords(nodeFiles, folder.dir, new Set(['c', 'lost'])).records.map(f => f.value)).toEqual(['c'])
   })
 })
