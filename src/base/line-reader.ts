@@ -12,19 +12,18 @@ export class LineReader {
     this.#max = max
   }
 
-  /** False: a line is too long, and the stream must not be used any more. */
+  /** False: a line is too long, and the stream must not be used any more. The caller may use `chunk` again. */
   push(chunk: Uint8Array): boolean {
-    let from = 0
-    for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, from)) {
-      this.#rest.push(chunk.subarray(from, at))
-      const line = concat(this.#rest)
+    const from = chunk.lastIndexOf(10) + 1
+    if (from > 0) {
+      this.#rest.push(chunk.subarray(0, from - 1))
+      const lines = fromUtf8(concat(this.#rest)).split('\n')
       this.#rest = []
       this.#bytes = 0
-      from = at + 1
-      this.#line(fromUtf8(line))
+      for (const line of lines) this.#line(line)
     }
     if (from < chunk.length) {
-      this.#rest.push(chunk.subarray(from))
+      this.#rest.push(new Uint8Array(chunk.subarray(from)))
       this.#bytes += chunk.length - from
     }
     return this.#bytes <= this.#max

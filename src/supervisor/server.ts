@@ -8,10 +8,13 @@ import type {Action, Asker} from '../contracts/action.ts'
 import {inWords} from '../contracts/facts-in-words.ts'
 import {LINE_BYTES_MAX, SUPERVISOR_PROTOCOL} from '../contracts/rpc.ts'
 import type {SupervisorReply, SupervisorRequest} from '../contracts/supervisor-protocol.ts'
+import {nodeClock} from '../io/node/clock.ts'
 import {given} from '../io/node/given-time.ts'
 import {readLines} from '../io/node/read-lines.ts'
+import {writeText} from '../io/node/socket-shortcuts.ts'
 import type {Controller} from './controller.ts'
 import {newestState} from './newest-state.ts'
+import {Replies} from './replies.ts'
 import {requestOf} from './request.ts'
 
 const CLIENTS_MAX = 64
@@ -71,16 +74,11 @@ export class Server {
     const gone = new AbortController()
     const open = new Set<number>()
     let who: Asker = {name: 'somebody', pid: 0}
-    const send = (reply: SupervisorReply): void => {
-      if (socket.destroyed) return
-      // Changes of groups come many at a time, and leave in one write.
-      if ('group' in reply && socket.writableCorked === 0) {
-        socket.cork()
-        setImmediate(() => socket.uncork())
-      }
+    const replies = new Replies(text => {
       if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy()
-      else socket.write(`${JSON.stringify(reply)}\n`)
-    }
+      if (!socket.destroyed) writeText(socket, text)
+    }, nodeClock)
+    const send = (reply: SupervisorReply): void => replies.send(reply)
     const take = (line: string): void => {
       const request = requestOf(line)
       if ('wrong' in request) {

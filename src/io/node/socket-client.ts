@@ -1,7 +1,8 @@
-import net from 'node:net'
+import type net from 'node:net'
 import {ChronikError, type ErrorShape} from '../../base/errors.ts'
 import {given} from './given-time.ts'
-import {readLines} from './read-lines.ts'
+import {lineCutter} from './read-lines.ts'
+import {lendingSocket, writeText} from './socket-shortcuts.ts'
 
 /** A request without an answer: the connection was closed, or the time was over. */
 export class Unanswered extends Error {
@@ -48,7 +49,8 @@ export class SocketClient {
     o: {withinMs?: number; bytesMax: number; told(line: Record<string, unknown>): void},
   ): Promise<SocketClient> {
     return new Promise((settle, refuse) => {
-      const socket = net.connect(path)
+      const client = new SocketClient(o)
+      const socket = client.#socket.connect(path)
       let forget = (): void => undefined
       const failed = (error: Error): void => {
         forget()
@@ -61,19 +63,20 @@ export class SocketClient {
       socket.once('connect', () => {
         forget()
         socket.removeListener('error', failed)
-        settle(new SocketClient(socket, o))
+        settle(client)
       })
     })
   }
 
-  private constructor(socket: net.Socket, o: {bytesMax: number; told(line: Record<string, unknown>): void}) {
+  private constructor(o: {bytesMax: number; told(line: Record<string, unknown>): void}) {
+    const socket = lendingSocket({}, bytes => cut(bytes))
     this.#socket = socket
     const take = (text: string): void => {
       const line = JSON.parse(text) as Record<string, unknown>
       if (typeof line.id === 'number') this.#reply(line as Reply)
       else o.told(line)
     }
-    readLines(socket, take, o.bytesMax)
+    const cut = lineCutter(socket, take, o.bytesMax)
     socket.on('error', () => undefined)
     this.closed = new Promise(done => {
       socket.once('close', () => {
@@ -102,7 +105,7 @@ export class SocketClient {
         this.#waiting.set(id, {answered, refused: refuse, progress: o.progress})
         const late = (): void => refuse(new Unanswered('late', `no answer to ${request.call} for ${o.withinMs} ms`))
         if (o.withinMs !== undefined) forget = given.after(o.withinMs, late)
-        this.#socket.write(`${JSON.stringify({id, ...request})}\n`)
+        writeText(this.#socket, `${JSON.stringify({id, ...request})}\n`)
       })
     } finally {
       forget()

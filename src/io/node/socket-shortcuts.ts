@@ -48,3 +48,8 @@ export function writeAtOnce(socket: WithHandle, chunks: readonly Uint8Array[]): 
     return chunks
   }
 }
+
+/** As `socket.write(text)`. */
+export function writeText(socket: net.Socket, text: string): void {
+  for (const rest of writeAtOnce(socket, [Buffer.from(text)])) socket.write(rest)
+}

@@ -13,9 +13,9 @@ const ASK_MS = 2_000
 const MEMBERS_MS = 12_000
 /**
  * Groups are often made many at a time: one question for all of them. The answer is as long as there are groups, so it
- * is put off as long as `stillMany` more appear in every `waitMs`.
+ * is put off as long as `stillMany` more appear in every `waitMs`, and a millisecond more for each that has appeared.
  */
-const NEW_GROUPS = {waitMs: 100, stillMany: 8}
+const NEW_GROUPS = {waitMs: 100, longerMsMax: 200, stillMany: 8}
 
 export interface NodeEvents {
   /** Something about the node is different: its state word, or what it told of itself. */
@@ -184,7 +184,7 @@ export abstract class NodeHandle {
       const isUnknown = [...this.#newGroups].some(group => !this.group(group))
       this.#newGroups.clear()
       if (isUnknown) void this.ask()
-    }, NEW_GROUPS.waitMs).unref()
+    }, NEW_GROUPS.waitMs + Math.min(before, NEW_GROUPS.longerMsMax)).unref()
   }
 
   /** A fresh answer of the node, or why there is none. */

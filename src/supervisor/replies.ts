@@ -1,0 +1,62 @@
+import type {GroupChange} from '../contracts/node-state.ts'
+import type {SupervisorReply} from '../contracts/supervisor-protocol.ts'
+import type {Cancellable, Clock} from '../io/ports.ts'
+
+/** How long the news that a log has grown may wait for more of its kind. */
+export const PROGRESS_WAITS_MS = 15
+/** Topics come and go. The next change of a replica that was forgotten does not wait. */
+const REPLICAS_KEPT = 4_096
+
+/**
+ * The lines for one client of the supervisor, in their order. Under load every write changes the commit index on each
+ * replica, and waking the client for each change costs more than the change itself. So such changes wait a moment, or
+ * until any other line leaves. A new role, term or leader leaves with the others of the same event loop turn.
+ */
+export class Replies {
+  readonly #write: (text: string) => void
+  readonly #clock: Pick<Clock, 'after' | 'soon'>
+  /** The last change of each replica, by node, process and group. */
+  readonly #last = new Map<string, GroupChange>()
+  #waiting = ''
+  #timer: Cancellable | undefined
+  #leavesSoon = false
+
+  constructor(write: (text: string) => void, clock: Pick<Clock, 'after' | 'soon'>) {
+    this.#write = write
+    this.#clock = clock
+  }
+
+  send(reply: SupervisorReply): void {
+    this.#waiting += `${JSON.stringify(reply)}\n`
+    if (!('group' in reply)) {
+      this.#flush()
+      return
+    }
+    const replica = `${reply.group.node} ${reply.group.incarnation} ${reply.group.group}`
+    const before = this.#last.get(replica)
+    if (this.#last.size >= REPLICAS_KEPT) this.#last.clear()
+    this.#last.set(replica, reply.group)
+    if (this.#leavesSoon) return
+    if (before && isOnlyProgress(before, reply.group))
+      this.#timer ??= this.#clock.after(PROGRESS_WAITS_MS, () => this.#flush())
+    else {
+      this.#leavesSoon = true
+      this.#clock.soon(() => this.#flush())
+    }
+  }
+
+  #flush(): void {
+    const text = this.#waiting
+    this.#waiting = ''
+    this.#timer?.cancel()
+    this.#timer = undefined
+    this.#leavesSoon = false
+    if (text !== '') this.#write(text)
+  }
+}
+
+function isOnlyProgress(before: GroupChange, now: GroupChange): boolean {
+  const {role, term, vote, leader, serving, members} = now
+  const isSameElection = role === before.role && term === before.term && vote === before.vote
+  return isSameElection && leader === before.leader && serving === before.serving && !members
+}
