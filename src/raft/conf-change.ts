@@ -98,20 +98,15 @@ export function restore(base: Omit<ChangeBase, keyof Membership>, state: ConfSta
     ...state.learners.map(change(ConfChangeType.AddLearnerNode)),
     ...state.learnersNext.map(change(ConfChangeType.AddLearnerNode)),
   ]
-  let now: Membership = {
-    config: {voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false},
-    members: new Map(),
+  const {lastIndex, newInflights} = base
+  const nobody = {voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false}
+  const draft = new Draft({lastIndex, newInflights, config: nobody, members: new Map()})
+  if (state.votersOutgoing.length === 0) {
+    if (incoming.length > 0) draft.apply(incoming)
+    return draft.finish(false)
   }
-  const then = (made: Membership) => {
-    now = made
-  }
-  const from = () => ({lastIndex: base.lastIndex, newInflights: base.newInflights, ...now})
-  if (state.votersOutgoing.length === 0) for (const one of incoming) then(simple(from(), [one]))
-  else {
-    for (const voter of state.votersOutgoing) then(simple(from(), [{type: ConfChangeType.AddNode, nodeId: voter}]))
-    then(enterJoint(from(), state.autoLeave, incoming))
-  }
-  return now
+  draft.apply(state.votersOutgoing.map(change(ConfChangeType.AddNode)))
+  return enterJoint({lastIndex, newInflights, ...draft.finish(false)}, state.autoLeave, incoming)
 }
 
 export function sameMembers(a: ConfState, b: ConfState): boolean {

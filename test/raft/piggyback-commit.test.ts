@@ -20,8 +20,8 @@ describe('a leader with piggybackCommit', () => {
     net.elect(1)
   })
 
-  it('announces the first commit of its term at once', () => {
-    expect(net.member(2).node.commit).toBe(1)
+  it('announces the first commit of its term at once, also to the follower that answers after it', () => {
+    expect(commits()).toEqual([1, 1, 1])
   })
 
   it('tells later ones with the next append or heartbeat', () => {
