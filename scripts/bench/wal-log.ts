@@ -19,7 +19,7 @@ async function open(listed: boolean, sidecars = true) {
   const opened = await openGroupLog({
     ...options,
     sidecars,
-    segmentBytesMax: 250 * 1024 * 1024,
+    segmentLimits: () => ({bytes: 250 * 1024 * 1024}),
     tails: new TailBudget(1 << 20),
   })
   if ('refused' in opened) throw new Error(JSON.stringify(opened.refused))

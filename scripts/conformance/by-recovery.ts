@@ -28,7 +28,7 @@ export function logOptions(
     logId,
     newLogId: NEW_LOG_ID,
     birthConfState: {voters: [1], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false},
-    segmentBytesMax: 1 << 20,
+    segmentLimits: () => ({bytes: 1 << 20}),
     tails: new TailBudget(1 << 20),
     parts: defaultWalParts,
     reserve: NO_RESERVE,

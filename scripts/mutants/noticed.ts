@@ -574,7 +574,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/wal/batch-scan.ts',
-    code: "if (scannedMark.found === 'short') scannedMark = scan(await reader.view(at, MARK_BYTES_MAX), 0)",
+    code: "if (scannedMark.found === 'short') return {needs: MARK_BYTES_MAX, isExact: false}",
     change: '=== becomes !== after scannedMark.found',
     noticedBy: 'test/wal/sidecars.test.ts',
   },

@@ -75,7 +75,7 @@ export function writeWalRecord(
   writeInt64(view, at + 30 + t + d, offset, true)
   view.setInt32(at + 38 + t + d, recordCount, true)
   const end = at + FIXED_BYTES + t + d
-  view.setUint32(at + 8, crc32(into.subarray(at + 12, end), HEAD_CRCS[kind]), true)
+  view.setUint32(at + 8, crc32(into.subarray(at + 12, end), headCrc(kind)), true)
   view.setUint32(at + 4, LENGTH_BASE + t + d, true)
   return end
 }
@@ -118,16 +118,19 @@ export function scanWalRecord(bytes: Uint8Array, at: number, end = bytes.length)
 
 /** CRC-32 of the record of `size` bytes at `at`. Magic and version must be right. */
 export function walRecordCrc(bytes: Uint8Array, at: number, size: number): number {
-  return crc32(bytes.subarray(at + 12, at + size), HEAD_CRCS[bytes[at + 3]])
+  return crc32(bytes.subarray(at + 12, at + size), headCrc(bytes[at + 3]))
 }
 
 /**
  * The CRC of the first 8 bytes (magic, version, flags, a length of 0), by the flags byte: every record's CRC begins
  * with it.
  */
-const HEAD_CRCS = Array.from({length: 256}, (_, flags) =>
-  crc32(new Uint8Array([WAL_MAGIC & 0xff, WAL_MAGIC >> 8, 2, flags, 0, 0, 0, 0])),
-)
+function headCrc(flags: number): number {
+  headCrcs[flags] ??= crc32(new Uint8Array([WAL_MAGIC & 0xff, WAL_MAGIC >> 8, 2, flags, 0, 0, 0, 0]))
+  return headCrcs[flags]
+}
+
+const headCrcs: number[] = []
 
 export function topicBytes(topic: string): Uint8Array {
   return utf8(topic)

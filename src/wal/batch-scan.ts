@@ -25,28 +25,43 @@ export async function scanBatch(
   parts: WalParts,
 ): Promise<Batch | {unsound: string}> {
   // The writer's marks take less than two sectors, but readers do not rely on that.
+  for (let wanted = 1536; ; ) {
+    const found = batchIn(await reader.view(at, wanted), at, group, parts)
+    if (!('needs' in found)) return found
+    if (found.needs <= wanted || (found.isExact && at + found.needs > reader.size)) return {unsound: 'ends early'}
+    wanted = found.needs
+  }
+}
+
+/** The same for the bytes of the file from `at` on, as far as they are in memory. `needs`: they are too few. */
+export function batchIn(
+  bytes: Uint8Array,
+  at: number,
+  group: GroupIdentity,
+  parts: WalParts,
+): Batch | {unsound: string} | {needs: number; isExact: boolean} {
   const {scan} = parts.records
-  let scannedMark = scan(await reader.view(at, 1536), 0)
-  if (scannedMark.found === 'short') scannedMark = scan(await reader.view(at, MARK_BYTES_MAX), 0)
-  if (scannedMark.found === 'short') return {unsound: 'ends early'}
+  const scannedMark = scan(bytes, 0, Math.min(bytes.length, MARK_BYTES_MAX))
+  if (scannedMark.found === 'short') return {needs: MARK_BYTES_MAX, isExact: false}
   if (scannedMark.found === 'corrupt') return {unsound: scannedMark.why}
   const mark = markOf(scannedMark.record, group)
   if (typeof mark === 'string') return {unsound: mark}
   if (mark.at !== at) return {unsound: `mark of byte ${mark.at}`}
   if (mark.batchBytes < scannedMark.bytes) return {unsound: 'its mark names a length that is too short'}
-  if (at + mark.batchBytes > reader.size) return {unsound: 'ends early'}
-  const bytes = await reader.view(at, mark.batchBytes)
+  if (mark.batchBytes > bytes.length) return {needs: mark.batchBytes, isExact: true}
+  // Not a view, which would keep the whole window alive.
+  mark.logId = group.logId ?? mark.logId.slice()
   const batch: Batch = {
     at,
     end: at + mark.batchBytes,
-    mark: {...mark, logId: group.logId ?? mark.logId.slice()},
+    mark,
     seal: scannedMark.record.recordCount === 1,
     entries: [],
     records: 1,
   }
   let from = scannedMark.bytes
-  while (from < bytes.length) {
-    const scanned = scan(bytes, from)
+  while (from < mark.batchBytes) {
+    const scanned = scan(bytes, from, mark.batchBytes)
     const why =
       scanned.found === 'record'
         ? takeRecord(batch, scanned.record, group, at + from, scanned.bytes, parts)

@@ -76,7 +76,8 @@ export class SegmentFiles {
 
   /** The last segment is large or old enough. */
   get isFinished(): boolean {
-    const {clock, segmentBytesMax, segmentMsMax} = this.#options
+    const {clock} = this.#options
+    const {bytes: segmentBytesMax, ms: segmentMsMax} = this.#options.segmentLimits()
     const isOld = segmentMsMax !== undefined && clock.monotonicMs() - this.#begunMs > segmentMsMax
     return this.#last.size >= segmentBytesMax || isOld
   }

@@ -1,3 +1,4 @@
+import {EMPTY} from '../base/bytes.ts'
 import {messageOf, systemCode} from '../base/errors.ts'
 import type {Disk, DiskFile} from '../io/ports.ts'
 import {LogReadError} from './read-error.ts'
@@ -10,7 +11,7 @@ export class SegmentReader {
   readonly #file: DiskFile
   readonly size: number
   readonly #windowBytes: number
-  #window: Uint8Array = new Uint8Array(0)
+  #window: Uint8Array = EMPTY
   #from = 0
 
   constructor(path: string, file: DiskFile, size: number, windowBytes = WINDOW_BYTES) {
@@ -18,6 +19,11 @@ export class SegmentReader {
     this.#file = file
     this.size = size
     this.#windowBytes = windowBytes
+  }
+
+  /** All that the window holds from `at` on. */
+  held(at: number): Uint8Array {
+    return at < this.#from ? EMPTY : this.#window.subarray(at - this.#from)
   }
 
   /** `bytes` bytes from `at`, fewer at the end of the file. Valid until the next call. */

@@ -3,7 +3,7 @@ import type {Index} from '../base/ids.ts'
 import type {ConfState} from '../formats/eraftpb.ts'
 import type {DiskFile} from '../io/ports.ts'
 import type {Batch} from './batch.ts'
-import {type GroupIdentity, scanBatch} from './batch-scan.ts'
+import {batchIn, type GroupIdentity, scanBatch} from './batch-scan.ts'
 import type {WalParts} from './parts.ts'
 import {SegmentReader} from './segment-reader.ts'
 
@@ -77,28 +77,39 @@ export async function scanSegment(
     afterSeal: undefined,
     unsound: undefined,
   }
+  const {reader} = segment
   while (segment.size < fileBytes) {
-    const batch = await scanBatch(segment.reader, segment.size, group, parts)
-    if ('unsound' in batch) {
-      segment.unsound = batch.unsound
+    const from = segment.size
+    const first = await scanBatch(reader, from, group, parts)
+    if ('unsound' in first) {
+      segment.unsound = first.unsound
       break
     }
-    if (segment.batches === 0) {
-      segment.hasHead = isHead(batch)
-      segment.confState = batch.confState
-      segment.markerIndex = batch.marker?.index ?? 0
-      segment.predecessorBytes = batch.mark.predecessorBytes
+    // That read has brought many batches into memory. They need no promise each, and share one checksum call.
+    let batch: ReturnType<typeof batchIn> = first
+    while ('mark' in batch) {
+      count(segment, batch)
+      each(batch)
+      batch = batchIn(reader.held(batch.end), batch.end, group, parts)
     }
-    if (segment.sealAt !== undefined) segment.afterSeal ??= batch.at
-    if (batch.seal) segment.sealAt ??= batch.at
-    segment.batches++
-    segment.records += batch.records
-    segment.crc32 = crc32(await segment.reader.view(batch.at, batch.end - batch.at), segment.crc32)
-    segment.lastBatchAt = batch.at
-    segment.size = batch.end
-    each(batch)
+    segment.crc32 = crc32(reader.held(from).subarray(0, segment.size - from), segment.crc32)
   }
   return segment
+}
+
+function count(segment: ScannedSegment, batch: Batch): void {
+  if (segment.batches === 0) {
+    segment.hasHead = isHead(batch)
+    segment.confState = batch.confState
+    segment.markerIndex = batch.marker?.index ?? 0
+    segment.predecessorBytes = batch.mark.predecessorBytes
+  }
+  if (segment.sealAt !== undefined) segment.afterSeal ??= batch.at
+  if (batch.seal) segment.sealAt ??= batch.at
+  segment.batches++
+  segment.records += batch.records
+  segment.lastBatchAt = batch.at
+  segment.size = batch.end
 }
 
 export function isHead(batch: Batch): boolean {

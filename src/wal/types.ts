@@ -109,9 +109,11 @@ export interface GroupLogOptions {
   birthConfState: ConfState
   /** The HardState there; all 0 when absent. */
   birthHardState?: HardState
-  segmentBytesMax: number
-  /** A segment that is older is closed, and a new one begins; undefined: segments do not age. */
-  segmentMsMax?: number
+  /**
+   * A segment that is larger or older is closed, and a new one begins; without `ms`, segments do not age. Asked before
+   * each batch, because a topic's settings may change at any time.
+   */
+  segmentLimits(): {bytes: number; ms?: number}
   /**
    * Limits the memory for the newest entries, which followers and fetches then read without the disk; shared by all
    * logs of a node.

@@ -108,7 +108,7 @@ async function open(
     logId,
     newLogId: LOG_ID,
     birthConfState: VOTERS,
-    segmentBytesMax,
+    segmentLimits: () => ({bytes: segmentBytesMax}),
     tails: new TailBudget(1),
     parts,
     disk,

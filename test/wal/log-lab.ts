@@ -22,10 +22,10 @@ export class LogLab {
   failures: Array<{message: string; file: string}> = []
   full: boolean[] = []
   fetched: Array<Parameters<GroupLogOptions['fetched']>[0]> = []
-  options: Partial<GroupLogOptions> = {}
+  options: Partial<GroupLogOptions> & {segmentBytesMax?: number} = {}
   readonly confState = {voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false}
 
-  constructor(disk = new MemoryDisk(), options: Partial<GroupLogOptions> = {}) {
+  constructor(disk = new MemoryDisk(), options: LogLab['options'] = {}) {
     this.disk = disk
     this.options = options
   }
@@ -40,7 +40,7 @@ export class LogLab {
       logId: this.listed,
       newLogId: LOG_ID,
       birthConfState: this.confState,
-      segmentBytesMax: 1 << 20,
+      segmentLimits: () => ({bytes: this.options.segmentBytesMax ?? 1 << 20}),
       tails: new TailBudget(1 << 20),
       parts: defaultWalParts,
       disk: this.disk,

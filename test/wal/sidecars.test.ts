@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
 import {decodeSidecar, type SegmentState} from '../../src/formats/sidecar.ts'
 import {SegmentChecks} from '../../src/wal/segment-checks.ts'
-import type {GroupLog, GroupLogOptions} from '../../src/wal/types.ts'
+import type {GroupLog} from '../../src/wal/types.ts'
 import {drained, failure, type ManualClock, type MemoryDisk} from '../helpers/memory-disk.ts'
 import {contents, DIR, entries, LogLab, segment, unit} from './log-lab.ts'
 
@@ -10,7 +10,7 @@ const sidecar = (number: number): string => `${DIR}/wal_0_${number}.idx`
 const NOTHING_AT_START = 0
 
 /** Ten entries a segment of some 20 KB: five segments, and one that is written to. */
-async function filled(options: Partial<GroupLogOptions> = {}): Promise<{lab: LogLab; log: GroupLog}> {
+async function filled(options: LogLab['options'] = {}): Promise<{lab: LogLab; log: GroupLog}> {
   const lab = new LogLab(undefined, {sidecars: true, segmentBytesMax: 20_000, ...options})
   const log = await lab.open()
   for (let n = 0; n < 55; n++) await add(log, n + 1)
@@ -34,7 +34,7 @@ function batchesOf(low: number, high: number): SegmentState['batches'] {
 }
 
 /** Another start on what `lab` has left. */
-async function startAgain(lab: LogLab, options: Partial<GroupLogOptions> = {}, disk = lab.disk.copy()) {
+async function startAgain(lab: LogLab, options: LogLab['options'] = {}, disk = lab.disk.copy()) {
   const next = lab.on(disk)
   next.options = {...next.options, checks: new SegmentChecks(next.clock, NOTHING_AT_START), ...options}
   const log = await next.open()

@@ -586,6 +586,8 @@ export class Group implements QuiescentGroup, ElectingGroup {
     }
     const stored = hardState === unit.hardState ? unit : {...unit, hardState}
     const appended = this.log.append(stored, votes.length > 0 ? voted : undefined)
+    // Nothing waits for a commit index alone.
+    if (!unit.mustSync && unit.after.length === 0 && asking.length === 0) return
     void appended.then(() => {
       if (this.#closed) return
       if (unit.snapshot) this.#install(unit.snapshot)
@@ -625,6 +627,8 @@ export class Group implements QuiescentGroup, ElectingGroup {
    * the same order begins again.
    */
   #send(message: Message): void {
+    // A leader's own heartbeats have a context. This answers the one that `heardLeader` has made up.
+    if (message.type === MessageType.MsgHeartbeatResp && message.context === undefined) return
     const until = this.#rebuild?.until
     if (until !== undefined && message.type === MessageType.MsgAppResp && !message.reject)
       message.index = Math.min(message.index, until)

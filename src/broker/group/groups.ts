@@ -72,8 +72,7 @@ export interface OpenGroup {
   /** Snapshots keep its log short. */
   compacted: boolean
   /** Size and age at which a segment is closed; default: the node's settings. */
-  segmentBytes?: number
-  segmentMs?: number
+  segmentLimits?: GroupLogOptions['segmentLimits']
 }
 
 /**
@@ -99,6 +98,7 @@ export class Groups {
   #early: Array<{to: GroupAddress; message: Message}> = []
   #ticks = 0
   #standsBack = false
+  #hasHurriedMetadata = false
   #stopped = false
   /** Calls that wait until leaderships were transferred. */
   readonly #waits: Waits
@@ -269,12 +269,7 @@ export class Groups {
       newLogId,
       birthHardState: born && {term: born.term, vote: born.vote, commit: 0},
       birthConfState: {...NO_CONF_STATE, voters: [...spec.voters], learners: [...(spec.learners ?? [])]},
-      get segmentBytesMax() {
-        return spec.segmentBytes ?? settings['segment.bytes']
-      },
-      get segmentMsMax() {
-        return spec.segmentMs ?? settings['segment.ms']
-      },
+      segmentLimits: spec.segmentLimits ?? (() => ({bytes: settings['segment.bytes'], ms: settings['segment.ms']})),
       tails: this.#tails,
       parts: this.#parts.wal,
       disk: this.#parts.wal.disk(disk),
@@ -337,7 +332,7 @@ export class Groups {
       coalesceProposals: true,
       // Every node answers clients from its own metadata, but no client reads from the follower of a partition.
       piggybackCommit: spec.name !== METADATA_GROUP,
-      log: (level, line) => this.#say(spec.name, level, line),
+      log: this.#host.logsVerbosely(spec.name) ? (level, line) => this.#say(level, line) : undefined,
       parts: this.#parts.raft,
     })
     const raft = this.#parts.group.member(core)
@@ -354,6 +349,7 @@ export class Groups {
       rebuild: rebuild && {until: rebuild.until, done: () => this.#rebuilt(spec)},
     })
     spec.machine.attach(group)
+    if (firstLeader === this.#node) this.#sayLeads(group, ', the first one')
     this.#groups.set(spec.name, group)
     const {address} = group
     this.#addressed.set(address, group)
@@ -485,11 +481,14 @@ export class Groups {
   }
 
   /** Removes this node's number from the beginning of the core's lines: the whole log is this node's. */
-  #say(group: GroupName, level: 'DEBUG' | 'INFO' | 'WARN' | 'ERROR', line: string): void {
+  #say(level: 'DEBUG' | 'INFO' | 'WARN' | 'ERROR', line: string): void {
     const name = `${this.#node.toString(16)} `
-    const what = line.startsWith(name) ? line.slice(name.length) : line
-    if (this.#host.logsVerbosely(group)) this.#io.log(level, what)
-    else if (what.startsWith('became leader')) this.#io.log(level, `${group} ${what}`)
+    this.#io.log(level, line.startsWith(name) ? line.slice(name.length) : line)
+  }
+
+  /** The only line about the elections of a partition. Its core does not even put the others into words. */
+  #sayLeads({name, term}: Group, how = ''): void {
+    if (!this.#host.logsVerbosely(name)) this.#io.log('INFO', `${name} became leader at term ${term}${how}`)
   }
 
   #scheduleTurn(group: Group): void {
@@ -533,17 +532,37 @@ export class Groups {
       this.#quiescence.beat()
     }
     this.#elections.tick(TURN_TICKS * this.#factor)
-    // The metadata group waits for no other.
-    for (const group of this.#quiescence.awake)
-      if (group.name === METADATA_GROUP || this.#elections.mayTick(group)) group.tick(together)
+    for (const group of this.#quiescence.awake) if (this.#mayTick(group)) group.tick(together)
     if (beats && !this.#scheduled) this.#events.flush()
     this.#io.clock.after(this.#tickMs, () => this.#tick())
   }
 
+  #mayTick(group: Group): boolean {
+    // The metadata group waits for no other.
+    if (group.name === METADATA_GROUP) return true
+    // Its heartbeats would only hold up the elections of others.
+    if (this.#elections.areQueued && this.#quiescence.isAboutToSleep(group)) return false
+    return this.#elections.mayTick(group)
+  }
+
   #changed(group: Group, news: GroupNews): void {
+    if (news.votes) {
+      this.#sayLeads(group)
+      if (this.#elections.areQueued) this.#hurryMetadata()
+    }
     this.#quiescence.changed(group)
     this.#waits.recheck()
     this.#events.changed(news)
+  }
+
+  /**
+   * After a start with many partitions, their elections keep the nodes so busy that the election timeout of the
+   * metadata group takes seconds. So its first voter campaigns, once, when a partition has shown that others answer.
+   */
+  #hurryMetadata(): void {
+    const metadata = this.#groups.get(METADATA_GROUP)
+    if (!this.#hasHurriedMetadata && metadata?.isPreferred) metadata.campaignIfIdle()
+    this.#hasHurriedMetadata = true
   }
 
   /**

@@ -11,6 +11,8 @@ const REST_BEATS = 5
 const restBeats = (group: QuiescentGroup): number => (group.hasWriters ? REST_BEATS : 0)
 /** How many sent heartbeats are remembered: over slow links their echoes come late, and tell how slow those are. */
 const BEATS_KEPT = 512
+/** A follower that has not accepted an offer after so many heartbeats lacks something that only its leader can send. */
+const OFFER_BEATS = 12
 export const NOBODY: ReadonlySet<NodeId> = new Set()
 
 /** The part of a group that quiescence uses. */
@@ -50,6 +52,18 @@ interface Peer {
   slept: Array<[GroupAddress, Term, Index]>
   wake: GroupAddress[]
   awoke: GroupAddress[]
+}
+
+/** A group that is led here, has nothing to do, and does not sleep yet. */
+interface AtRest {
+  term: Term
+  index: Index
+  /** For how many heartbeats that has been so. */
+  beats: number
+  /** The followers that have accepted the offer to sleep. */
+  slept: Set<NodeId>
+  /** When (monotonic ms) the offer was last sent. */
+  offeredMs: number
 }
 
 export interface QuiescenceHost<G extends QuiescentGroup> {
@@ -103,7 +117,7 @@ export class Quiescence<G extends QuiescentGroup> {
   readonly #awake = new Set<G>()
   #beat = 0
   readonly #sentMs = new Map<number, number>()
-  readonly #atRest = new Map<G, {term: Term; index: Index; beats: number; slept: Set<NodeId>}>()
+  readonly #atRest = new Map<G, AtRest>()
   readonly #plan: BeatPlan
   /**
    * Sleeping followers, with the node whose heartbeats they rely on. When they wake, they may know another leader, or
@@ -246,9 +260,10 @@ export class Quiescence<G extends QuiescentGroup> {
   /** Sends a heartbeat to each peer that is to get this one; to be called every `beatTicks`. */
   beat(): void {
     const n = ++this.#beat
-    this.#sentMs.set(n, this.#host.now())
+    const nowMs = this.#host.now()
+    this.#sentMs.set(n, nowMs)
     this.#sentMs.delete(n - BEATS_KEPT)
-    const offers = this.#offers()
+    const offers = this.#offers(nowMs)
     const planned = this.#plan.plan(n)
     const late = this.#host.lateMs()
     for (const [node, peer] of this.#peers) {
@@ -267,7 +282,7 @@ export class Quiescence<G extends QuiescentGroup> {
     }
   }
 
-  #offers(): Array<{voters: readonly NodeId[]; offer: [GroupAddress, Term, Index]}> {
+  #offers(nowMs: number): Array<{voters: readonly NodeId[]; offer: [GroupAddress, Term, Index]}> {
     const offers: Array<{voters: readonly NodeId[]; offer: [GroupAddress, Term, Index]}> = []
     for (const group of this.#awake) {
       const index = group.leading && this.#mayRest(group) ? group.quiescentIndex : undefined
@@ -277,14 +292,31 @@ export class Quiescence<G extends QuiescentGroup> {
       }
       const known = this.#atRest.get(group)
       const same = known && known.index === index && known.term === group.term
-      const rest = same ? known : {term: group.term, index, beats: 0, slept: new Set<NodeId>()}
+      const rest = same
+        ? known
+        : {term: group.term, index, beats: 0, slept: new Set<NodeId>(), offeredMs: Number.NEGATIVE_INFINITY}
       rest.beats++
       this.#atRest.set(group, rest)
       if (rest.beats <= restBeats(group)) continue
-      if (group.voters.length > 1) offers.push({voters: group.voters, offer: [group.address, rest.term, index]})
-      else this.#sleep(group, rest.slept)
+      // The last answer may have come while the group waited for a turn.
+      if (this.#allSleep(group, rest)) this.#sleep(group, rest.slept)
+      else if (this.#isAnswered(group, rest)) {
+        rest.offeredMs = nowMs
+        offers.push({voters: group.voters, offer: [group.address, rest.term, index]})
+      }
     }
     return offers
+  }
+
+  /** The answer to an offer comes with the echo of its heartbeat, so repeating the offer before that is of no use. */
+  #isAnswered(group: G, {offeredMs}: AtRest): boolean {
+    return group.voters.every(voter => !this.isAlive(voter) || this.provenMs(voter) >= offeredMs)
+  }
+
+  /** Has this leader, to which nobody writes, lately offered to sleep? Its followers take each offer as a heartbeat. */
+  isAboutToSleep(group: G): boolean {
+    const rest = this.#atRest.get(group)
+    return rest !== undefined && rest.beats <= OFFER_BEATS && !group.hasWriters
   }
 
   /**
@@ -358,8 +390,9 @@ export class Quiescence<G extends QuiescentGroup> {
     const group = this.#host.group(name)
     const peer = this.#peers.get(from)
     if (!group || !peer?.alive || group.leading || group.leader !== from || group.term !== term) return false
-    if (group.quiescentIndex !== index) return false
+    const hasAll = group.quiescentIndex === index
     group.heardLeader()
+    if (!hasAll) return false
     if (group.asleep) return true
     this.#under.set(group, from)
     this.#sleep(group, NOBODY)
@@ -373,9 +406,14 @@ export class Quiescence<G extends QuiescentGroup> {
     // The follower may have woken since it accepted such an old offer.
     if (rest.beats <= restBeats(group)) return
     rest.slept.add(from)
-    const all = group.voters.every(v => v === this.#node || rest.slept.has(v) || !this.#peers.get(v)?.alive)
-    if (!all || !group.leading || group.quiescentIndex !== index || group.term !== term || !this.#mayRest(group)) return
+    if (!this.#allSleep(group, rest)) return
+    if (!group.leading || group.quiescentIndex !== index || group.term !== term || !this.#mayRest(group)) return
     this.#sleep(group, rest.slept)
+  }
+
+  /** Has every follower that is alive accepted the offer? */
+  #allSleep(group: G, {slept}: AtRest): boolean {
+    return group.voters.every(voter => voter === this.#node || slept.has(voter) || !this.isAlive(voter))
   }
 
   #sleep(group: G, sleepers: ReadonlySet<NodeId>): void {

@@ -1,5 +1,6 @@
 import {fromUtf8, utf8} from '../../base/bytes.ts'
 import {isDiskFull} from '../../base/errors.ts'
+import {fewAtATime} from '../../base/few-at-a-time.ts'
 import {groupName, isTopicName, keepsValues, type NodeId, topicFolder, topicInFolder} from '../../base/ids.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import {REBUILD_FILE} from '../../contracts/rebuild.ts'
@@ -13,6 +14,9 @@ import type {MetadataImage, Topic} from '../metadata/image.ts'
 import type {BrokerParts} from '../parts.ts'
 import {compacts} from './compaction-rule.ts'
 import {type PartitionHost, PartitionReplica} from './partition.ts'
+
+/** Enough replicas to share syncs of their directories. A thousand half-opened ones would only burden the collector. */
+const OPENING_MAX = 48
 
 /** How soon a full disk is tried again. */
 const FULL_RETRY_MS = 200
@@ -228,8 +232,9 @@ export class Topics {
     this.#open.set(topic.name, opened)
     const missing = mine.filter(at => !this.#isOpenOrRefused(topic, at.partition))
     // Waits for all, even if one fails: that one is tried again, and must not run twice at the same time.
-    const outcomes = await Promise.allSettled(missing.map(async at => this.#openPartition(topic, at, opened)))
-    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+    await fewAtATime(missing, OPENING_MAX, async at => {
+      if (!this.#stopped) await this.#openPartition(topic, at, opened)
+    })
     this.#complete.set(topic.id, places)
   }
 
@@ -259,16 +264,14 @@ export class Topics {
     const {partition, replicas} = at
     // Read at each use, because it may be changed at any time.
     const image = this.#image
-    const config = (name: string): number | undefined => {
-      const value = image.configsOf(topic.name, node)?.[name]
-      return value === undefined ? undefined : Number(value)
-    }
     const replica = new PartitionReplica(
       {topic: topic.name, topicId: topic.id, partition, replicas, node},
       this.#host,
       {
         get minInsyncReplicas() {
-          const configured = config('min.insync.replicas') ?? settings['min.insync.replicas']
+          const configured = Number(
+            image.configsOf(topic.name, node)?.['min.insync.replicas'] ?? settings['min.insync.replicas'],
+          )
           // More replicas than at the beginning may have been ordered, and none may be there yet.
           const ordered = image.topics.get(topic.name)?.sizes?.find(([p]) => p === partition)?.[1]
           const size = Math.min(replicas.length, ordered ?? replicas.length)
@@ -289,15 +292,15 @@ export class Topics {
       first: topic.led && {vote: replicas[0], leads: topic.born === undefined},
       machine: replica,
       compacted: keepsValues(topic.name),
-      get segmentBytes() {
-        return config('segment.bytes')
-      },
-      get segmentMs() {
+      segmentLimits: () => {
+        const configs = image.configsOf(topic.name, node) ?? {}
+        const ms = Number(configs['segment.ms'] ?? settings['segment.ms'])
         // What is to be compacted soon has to be in an older segment by then.
-        const lagMs = compacts(image.configsOf(topic.name, node) ?? {}) ? config('max.compaction.lag.ms') : undefined
-        return lagMs === undefined
-          ? config('segment.ms')
-          : Math.min(lagMs, config('segment.ms') ?? settings['segment.ms'])
+        const lagMs = configs['max.compaction.lag.ms']
+        return {
+          bytes: Number(configs['segment.bytes'] ?? settings['segment.bytes']),
+          ms: lagMs !== undefined && compacts(configs) ? Math.min(Number(lagMs), ms) : ms,
+        }
       },
     })
     if (!group) return

@@ -453,3 +453,44 @@ test.each([
   net.run(60)
   expect(net.asleep).toEqual(sleepers)
 })
+
+/** Nobody writes, and the leader offers to sleep. n3 lacks something, and declines. */
+function offering(): Net {
+  const net = new Net()
+  net.group(1).hasWriters = false
+  net.group(3).quiescentIndex = undefined
+  net.run(4 * BEAT_TICKS)
+  expect(net.asleep).toEqual([2])
+  return net
+}
+
+test('quiescence: an offer counts as a heartbeat even if it is declined, and is repeated only after its echo', () => {
+  const net = offering()
+  const before = net.group(3).heard
+  for (let n = 0; n < 3; n++) {
+    net.now++
+    net.node(1).beat()
+  }
+  expect(net.group(3).heard).toBe(before + 1)
+  net.run(2 * BEAT_TICKS)
+  expect(net.group(3).heard).toBe(before + 2)
+})
+
+test('quiescence: a leader whose offers are declined does not count as about to sleep for long', () => {
+  const net = offering()
+  expect(net.node(1).isAboutToSleep(net.group(1))).toBe(true)
+  net.run(12 * BEAT_TICKS)
+  expect(net.node(1).isAboutToSleep(net.group(1))).toBe(false)
+})
+
+test('quiescence: a leader that was busy when the last follower accepted sleeps without another offer', () => {
+  const net = offering()
+  net.group(3).quiescentIndex = 5
+  net.node(1).beat()
+  net.group(1).quiescentIndex = undefined
+  net.node(3).beat()
+  expect(net.asleep).toEqual([2, 3])
+  net.group(1).quiescentIndex = 5
+  net.node(1).beat()
+  expect(net.asleep).toEqual([1, 2, 3])
+})
