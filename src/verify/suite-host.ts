@@ -1,5 +1,6 @@
 import {mkdirSync, writeFileSync, writeSync} from 'node:fs'
 import {copyFile} from 'node:fs/promises'
+import {createRequire} from 'node:module'
 import {basename, extname, join} from 'node:path'
 import {performance} from 'node:perf_hooks'
 import {pathToFileURL} from 'node:url'
@@ -410,7 +411,7 @@ function plan(request: HostRequest, cluster: LabCluster) {
 async function loadLab(module: string): Promise<Lab> {
   let loaded: {default?: unknown}
   showPlaces()
-  if (/\.mjs$/.test(module)) loaded = await import(pathToFileURL(module).href)
+  if (/\.mjs$/.test(module) && findsPackage(module)) loaded = await import(pathToFileURL(module).href)
   else {
     // By name, so that the bundler leaves it where it is installed.
     const name = 'jiti'
@@ -428,6 +429,16 @@ async function loadLab(module: string): Promise<Lab> {
   const why = misfit({lab: ABOUT}, [lab.about])
   if (why !== undefined) throw new ChronikError('CHRONIK_NO_LAB', EXIT.usage, `${module}: what lab() was told: ${why}`)
   return lab as Lab
+}
+
+/** Can Node.js itself resolve `chronik/lab` from that file? */
+function findsPackage(module: string): boolean {
+  try {
+    createRequire(module).resolve('chronik/lab')
+    return true
+  } catch {
+    return false
+  }
 }
 
 function aborted(signal: AbortSignal): Promise<never> {

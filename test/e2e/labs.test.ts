@@ -83,6 +83,14 @@ describe('lab new', () => {
     expect(done.code).toBe(0)
   })
 
+  it('its starter also runs as .mjs, in a folder where chronik is not installed', async () => {
+    const cwd = folder('module')
+    await home.run(['lab', 'new', 'plain'], {cwd})
+    writeFileSync(join(cwd, 'plain.mjs'), readFileSync(join(cwd, 'plain.ts')))
+    const done = await home.run(['verify', './plain.mjs'], {cwd})
+    expect(done.code, done.stderr).toBe(0)
+  })
+
   it('with the line that its comment names it fails, and says why', {timeout: 240_000}, async () => {
     const cwd = folder('starter')
     const path = join(cwd, 'no-majority.ts')
