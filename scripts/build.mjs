@@ -99,10 +99,12 @@ await Promise.all(
 )
 
 if (wanted('second-client') && existsSync('src/verify/load/second-client.ts'))
-  await build({
+  await buildWithLauncher('second-client', {
     ...common,
     entryPoints: ['src/verify/load/second-client.ts'],
     alias: {
+      // Only its schema registry reads Avro.
+      avsc: join(root, 'scripts/empty-module.mjs'),
       'ajv/dist/2020.js': join(root, 'scripts/no-validators.mjs'),
       '@platformatic/wasm-utils': '@platformatic/wasm-utils/bundled',
     },
@@ -154,7 +156,7 @@ async function buildWithLauncher(name, options) {
     format: 'cjs',
     outExtension: {},
     define: {...options.define, 'import.meta.url': '__url'},
-    banner: {js: '(function(require,__import,__url){"use strict";'},
+    banner: {js: '(function(require,__import,__url,module){"use strict";'},
     footer: {js: '})'},
   })
   const file = `dist/${name}.js`

@@ -1,10 +1,12 @@
 // Runs one lab in a process of its own: the request is the first line of standard input, everything is said on fd 3.
+import './shared/forget-heap-flags.ts'
 import {createInterface} from 'node:readline'
 import type {HostRequest} from '../verify/host-protocol.ts'
 import {runSuite} from '../verify/suite-host.ts'
 import {optimiseLater} from './shared/optimise-later.ts'
 
-optimiseLater({forMs: 20_000})
+// That changes a flag, too. So the loader of ES modules, which the lab needs, is loaded before.
+void import('node:dns').then(() => optimiseLater({forMs: 20_000}))
 
 const stop = new AbortController()
 let running = false

@@ -23,6 +23,8 @@ import {makeRunDir, pointLatest, prune, trim} from './runs.ts'
 import type {LabModule} from './suites.ts'
 
 const HEAP_MB = 1_024
+/** The evidence only grows, so collecting a small heap again and again would free little. */
+const HEAP_AT_START = ['--min-semi-space-size=8', '--initial-old-space-size=96']
 /** What a lab may print, and how many checks it may make: more is a lab that has run wild. */
 const PRINTED_BYTES_MAX = 64 << 20
 const CHECKS_MAX = 10_000
@@ -379,7 +381,7 @@ function hostLine(text: string): HostLine | undefined {
 
 /** It ends by itself when nobody holds its standard input: it has a scratch cluster to give back. */
 function startHost(log: ChildLog) {
-  return execa(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...programArgs('suite-host')], {
+  return execa(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START, ...programArgs('suite-host')], {
     stdio: ['pipe', log, log, 'pipe'],
     env: hostEnv(process.env),
     extendEnv: false,

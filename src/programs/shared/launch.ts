@@ -4,7 +4,12 @@
 import {pathToFileURL} from 'node:url'
 import {compileCached} from './code-cache.ts'
 
-type Program = (require: NodeJS.Require, importModule: (name: string) => Promise<unknown>, url: string) => void
+type Program = (
+  require: NodeJS.Require,
+  importModule: (name: string) => Promise<unknown>,
+  url: string,
+  module: NodeJS.Module,
+) => void
 
 const program: Program = compileCached(__filename.replace(/\.cjs$/, '.js')).runInThisContext()
-program(require, name => import(name), pathToFileURL(__filename).href)
+program(require, name => import(name), pathToFileURL(__filename).href, module)

@@ -29,6 +29,6 @@ let second: Promise<Second> | undefined
 
 /** The second client library, read from its own file when it is needed first. */
 export function secondClient(): Promise<Second> {
-  second ??= import(pathToFileURL(programPath('second-client')).href) as Promise<Second>
+  second ??= import(pathToFileURL(programPath('second-client')).href).then(launcher => launcher.default)
   return second
 }
