@@ -74,6 +74,14 @@ export class ProtobufWriter {
 
   numberField(field: number, value: number): void {
     if (value === 0) return
+    const bytes = this.#bytes
+    const at = this.#at
+    if (field < 16 && value < 128 && at + 2 <= bytes.length) {
+      bytes[at] = field << 3
+      bytes[at + 1] = value
+      this.#at = at + 2
+      return
+    }
     this.varint(field << 3)
     this.varint(value)
   }
@@ -151,9 +159,12 @@ export class ProtobufReader {
 
   /** Moves to the next field; false at the end of the message. */
   next(): boolean {
-    if (this.at >= this.end) return false
-    this.tagAt = this.at
-    const tag = this.varint()
+    const {at} = this
+    if (at >= this.end) return false
+    this.tagAt = at
+    let tag = this.bytes[at]
+    if (tag < 128) this.at = at + 1
+    else tag = this.varint()
     const wire = tag % 8
     this.field = (tag - wire) / 8
     if (this.field === 0) throw new ProtobufError(this.tagAt, 'field number 0')
@@ -166,6 +177,10 @@ export class ProtobufReader {
     const {bytes} = this
     const begun = this.at
     if (begun < this.end && bytes[begun] < 128) return bytes[this.at++]
+    if (begun + 1 < this.end && bytes[begun + 1] < 128) {
+      this.at = begun + 2
+      return (bytes[begun] & 127) | (bytes[begun + 1] << 7)
+    }
     let value = 0
     let scale = 1
     for (let i = 0; i < 10; i++) {
@@ -182,13 +197,13 @@ export class ProtobufReader {
   }
 
   number(): number {
-    this.#expect(0)
+    if (this.wire !== 0) throw wrongWire(this, 0)
     return this.varint()
   }
 
   /** A view, not a copy. */
   view(): Uint8Array {
-    this.#expect(2)
+    if (this.wire !== 2) throw wrongWire(this, 2)
     const begun = this.at
     const length = this.varint()
     if (length > this.end - this.at)
@@ -217,7 +232,7 @@ export class ProtobufReader {
   }
 
   fixed32(): number {
-    this.#expect(5)
+    if (this.wire !== 5) throw wrongWire(this, 5)
     if (this.end - this.at < 4) throw new ProtobufError(this.at, 'fixed32 ends early')
     this.at += 4
     return new DataView(this.bytes.buffer, this.bytes.byteOffset).getUint32(this.at - 4, true)
@@ -233,9 +248,8 @@ export class ProtobufReader {
       this.at += size
     }
   }
+}
 
-  #expect(wire: Wire): void {
-    if (this.wire !== wire)
-      throw new ProtobufError(this.tagAt, `field ${this.field} has wire type ${this.wire}, expected ${wire}`)
-  }
+function wrongWire({field, tagAt, wire}: ProtobufReader, expected: Wire): ProtobufError {
+  return new ProtobufError(tagAt, `field ${field} has wire type ${wire}, expected ${expected}`)
 }

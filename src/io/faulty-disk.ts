@@ -41,6 +41,12 @@ export class FaultyDisk implements Disk {
     return this.#trouble
   }
 
+  /** Then the calls of every write are passed on without promises of their own. */
+  get #isSound(): boolean {
+    const {eio, roomBytes, syncDelayMs} = this.#trouble
+    return !eio && !syncDelayMs && roomBytes === undefined
+  }
+
   /** Replaces the current trouble. */
   set(trouble: DiskTrouble): void {
     this.#trouble = {...trouble, eio: trouble.eio && {...trouble.eio}}
@@ -86,11 +92,8 @@ export class FaultyDisk implements Disk {
 
   #file(file: DiskFile, path: string): DiskFile {
     return {
-      append: chunks => this.#append(file, path, chunks),
-      sync: async () => {
-        await this.#syncWait(path)
-        await file.sync()
-      },
+      append: chunks => (this.#isSound ? file.append(chunks) : this.#append(file, path, chunks)),
+      sync: () => (this.#isSound ? file.sync() : this.#syncWait(path).then(() => file.sync())),
       read: async (at, into) => {
         this.#mayFail('read', path)
         return file.read(at, into)

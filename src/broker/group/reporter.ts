@@ -92,15 +92,15 @@ export class Reporter {
 
   /** What watchers have to be told at the end of this turn, if anything. It counts as told from now on. */
   takeNews(): GroupNews | undefined {
-    if (!this.#hasNewsForNow()) {
-      this.#hasUntold = this.#hasWrittenOrApplied()
+    const now = this.current()
+    const {configuration, leading} = this.#group
+    const members = configuration === this.#toldMembers ? undefined : this.members()
+    if (!members && leading === this.#ledWhenTold && !isNewsForNow(this.#told, now)) {
+      this.#hasUntold = hasWrittenOrApplied(this.#told, now)
       const isDue = this.#hasUntold && this.#tellsAll
       this.#tellsAll = false
       if (!isDue) return undefined
     }
-    const now = this.current()
-    const {configuration, leading} = this.#group
-    const members = configuration === this.#toldMembers ? undefined : this.members()
     const elected = now.role === 'leader' && this.#told.role !== 'leader'
     this.#told = now
     this.#toldMembers = configuration
@@ -110,36 +110,29 @@ export class Reporter {
     const votes = elected ? [...this.#votes.from].sort((a, b) => a - b) : undefined
     return votes || members ? merged(now, {votes, members}) : now
   }
+}
 
-  /** These changes are told in the turn that makes them. */
-  #hasNewsForNow(): boolean {
-    const group = this.#group
-    const {log, raft} = group
-    const told = this.#told
-    return (
-      group.configuration !== this.#toldMembers ||
-      told.role !== raft.role ||
-      told.leader !== raft.leader ||
-      told.term !== raft.term ||
-      told.vote !== group.vote ||
-      told.commit !== raft.commit ||
-      told.syncedTerm !== log.syncedHardState.term ||
-      // Committed entries that are synced here survive this process. Entries that wait for their commit may not.
-      Math.min(told.commit, told.synced) !== Math.min(told.commit, group.syncedHere) ||
-      this.#ledWhenTold !== group.leading ||
-      told.serving !== group.countsAsServing
-    )
-  }
+/** These changes are told in the turn that makes them. */
+function isNewsForNow(told: Told, now: Told): boolean {
+  return (
+    told.role !== now.role ||
+    told.leader !== now.leader ||
+    told.term !== now.term ||
+    told.vote !== now.vote ||
+    told.commit !== now.commit ||
+    told.syncedTerm !== now.syncedTerm ||
+    // Committed entries that are synced here survive this process. Entries that wait for their commit may not.
+    Math.min(told.commit, told.synced) !== Math.min(told.commit, now.synced) ||
+    told.serving !== now.serving
+  )
+}
 
-  /** These change with every write, so watchers are told at the next tick. */
-  #hasWrittenOrApplied(): boolean {
-    const group = this.#group
-    const told = this.#told
-    return (
-      told.applied !== group.applied ||
-      told.lastIndex !== group.raft.lastIndex ||
-      told.lastTerm !== group.raft.lastTerm ||
-      told.synced !== group.syncedHere
-    )
-  }
+/** These change with every write, so watchers are told at the next tick. */
+function hasWrittenOrApplied(told: Told, now: Told): boolean {
+  return (
+    told.applied !== now.applied ||
+    told.lastIndex !== now.lastIndex ||
+    told.lastTerm !== now.lastTerm ||
+    told.synced !== now.synced
+  )
 }
