@@ -130,7 +130,8 @@ describe('package', () => {
         'package.json',
       ].sort(),
     )
-    expect(statSync(tarball).size).toBeLessThan(3_000_000)
+    // 0.65 MB of it are the commands that are there a second time, as scripts that start quickly.
+    expect(statSync(tarball).size).toBeLessThan(3_500_000)
     // A compiler that slips into the bundle of every command is 7 MB to read at each start.
     expect([...sizes].filter(([name, size]) => name.startsWith('dist/chunks/') && size > 1_500_000)).toEqual([])
   })
