@@ -1,16 +1,8 @@
 #!/usr/bin/env node
 // `chronik`. Answers --version by itself, and loads a program of dist/ for everything else. This file is CommonJS
-// (bin/package.json), so that the commands with a script of their own do not start the loader of ES modules.
+// (bin/package.json), so that `wal dump` and `wal verify` do not start the loader of ES modules.
 const {existsSync} = require('node:fs')
 const {join} = require('node:path')
-
-/** Commands whose start is a large part of their time. All others are dist/cli.mjs. */
-const SCRIPTS = new Map([
-  ['cluster up', 'cli-up.cjs'],
-  ['verify', 'cli-verify.cjs'],
-  ['wal dump', 'cli-wal.cjs'],
-  ['wal verify', 'cli-wal.cjs'],
-])
 
 const [major, minor] = process.versions.node.split('.').map(Number)
 const [first, second] = process.argv.slice(2)
@@ -25,8 +17,8 @@ if (major < 20 || (major === 20 && minor < 19) || major === 21) {
   const {version} = require('../package.json')
   process.stdout.write(`chronik ${version}\n`)
 } else if (existsSync(join(__dirname, '../dist/cli.mjs'))) {
-  const script = SCRIPTS.get(first) || SCRIPTS.get(`${first} ${second}`)
-  if (script) require(`../dist/${script}`)
+  // For a small file, starting is nearly all of their time.
+  if (first === 'wal' && (second === 'dump' || second === 'verify')) require('../dist/cli-wal.cjs')
   else void import('../dist/cli.mjs')
 } else {
   process.stderr.write('This checkout is not built yet. Try: npm run build (after npm ci), or npm start\n')

@@ -84,16 +84,15 @@ const oclifOnDemand = {
 }
 
 // Each long-running program is one file: it starts by itself, without the rest of the package.
-const alone = programs.filter(name => name !== 'cli' && wanted(name.replace(/^cli-.*/, 'cli')))
+const alone = programs.filter(name => name !== 'cli' && wanted(name === 'cli-wal' ? 'cli' : name))
 // Under virtual time nothing may wait for a real file.
 const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart, oclifOnDemand])
-const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host', 'cli-up', 'cli-verify', 'cli-wal']
+const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host', 'cli-wal']
 await Promise.all(
   alone.map(name => {
     const options = {...common, plugins: pluginsOf(name), entryPoints: [`src/programs/${name}.ts`]}
     // oclif goes by the names of classes. `wal` starts a process only for --decoder.
-    if (name.startsWith('cli-')) options.keepNames = true
-    if (name === 'cli-wal') options.external = [...external, 'execa']
+    if (name === 'cli-wal') Object.assign(options, {keepNames: true, external: [...external, 'execa']})
     return STARTED_OFTEN.includes(name) ? buildWithLauncher(name, options) : build(options)
   }),
 )

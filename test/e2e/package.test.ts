@@ -92,7 +92,8 @@ describe('package', () => {
         'THIRD-PARTY.txt',
         'bin/package.json',
         'bin/run.js',
-        ...['up', 'verify', 'wal'].flatMap(name => [`dist/cli-${name}.cjs`, `dist/cli-${name}.js`]),
+        'dist/cli-wal.cjs',
+        'dist/cli-wal.js',
         'dist/chunks/*.mjs',
         'dist/cli.mjs',
         'dist/commands/*.mjs',
@@ -130,8 +131,7 @@ describe('package', () => {
         'package.json',
       ].sort(),
     )
-    // 0.65 MB of it are the commands that are there a second time, as scripts that start quickly.
-    expect(statSync(tarball).size).toBeLessThan(3_500_000)
+    expect(statSync(tarball).size).toBeLessThan(3_000_000)
     // A compiler that slips into the bundle of every command is 7 MB to read at each start.
     expect([...sizes].filter(([name, size]) => name.startsWith('dist/chunks/') && size > 1_500_000)).toEqual([])
   })
