@@ -16,7 +16,7 @@ import {topicIdOf} from './topic-file.ts'
 const BATCH_BYTES_MAX = 128 * 1024 * 1024
 
 /**
- * What `readNode` finds in a data directory, with the checksums of the entries above `above`.
+ * What `readNode` finds in a data directory. With `above`, also the checksums of the entries above that index.
  *
  * The same pass finds the records that clients wrote there: by group, in the order of the log, without
  * overwritten entries. With `wanted`, only records with these values. Compressed batches are skipped, because their
@@ -26,19 +26,19 @@ export function readNodeAndRecords(
   files: ReadOnlyFiles,
   dataDir: string,
   wanted: ReadonlySet<string> | undefined,
-  above: AboveWhich = () => 0,
+  above?: AboveWhich,
 ): {groups: GroupReading[]; records: RecordFound[]} {
   const name = namer(dataDir)
   if (isKafkaNode(files, dataDir)) {
     // Kafka's logs begin with offset 0, where others have index 1: nothing before the first record is -1 there.
-    const last: AboveWhich = (...log) => above(...log) || -1
+    const last: AboveWhich = (...log) => above?.(...log) || -1
     const records = wanted?.size === 0 ? [] : readKafkaRecords(files, dataDir, name, wanted, last)
     return {groups: readNode(files, dataDir, {sums: above}), records}
   }
   const records: RecordFound[] = []
   const alongside = (place: GroupPlace, read: ReadLog): void => {
     if (wanted?.size === 0 || !holdsClientRecords(place)) return
-    const from = above(place.group, topicIdOf(files, place)) + 1
+    const from = (above?.(place.group, topicIdOf(files, place)) ?? 0) + 1
     if (from === Number.POSITIVE_INFINITY) return
     const before = records.length
     eachClientRecord(files, {group: place.group, read}, {from, to: Number.POSITIVE_INFINITY}, name, () => {

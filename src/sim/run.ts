@@ -2,7 +2,6 @@ import {METADATA_GROUP, type NodeId, splitGroupName} from '../base/ids.ts'
 import type {Topic} from '../broker/metadata/image.ts'
 import {type BrokerParts, defaultBrokerParts} from '../broker/parts.ts'
 import {readNodeAndRecords} from '../inspect/client-records.ts'
-import {readNode} from '../inspect/node.ts'
 import {type EvidenceSet, emptyEvidence, type Operation} from '../judge/evidence.ts'
 import {lostValues} from '../judge/tables.ts'
 import {type SeenTransactions, tornTransactions} from '../judge/transactions.ts'
@@ -432,13 +431,14 @@ class Run {
     const nowMs = world.now / 1_000 + 1
     this.#evidence.disks = machines
       .filter(m => !this.#bad.isWiped(m))
-      .map(machine => ({
+      .map(machine => ({machine, ...readNodeAndRecords(machine.disk.readOnly(), '.', undefined)}))
+      .map(({machine, groups, records}) => ({
         node: machine.id,
         dir: machine.name,
         after: '',
         copiedAtMs: nowMs,
-        groups: readNode(machine.disk.readOnly(), '.').filter(g => !this.#bad.isDamaged(machine.id, g.group)),
-        records: readNodeAndRecords(machine.disk.readOnly(), '.', undefined).records.map(r => ({
+        groups: groups.filter(g => !this.#bad.isDamaged(machine.id, g.group)),
+        records: records.map(r => ({
           ...r,
           group: this.#renewed.keyOf(machine, r.group),
         })),
