@@ -41,7 +41,7 @@ export class FaultyDisk implements Disk {
     return this.#trouble
   }
 
-  /** Then the calls of every write are passed on without promises of their own. */
+  /** No trouble is set, so appends and syncs go straight to the disk below. */
   get #isSound(): boolean {
     const {eio, roomBytes, syncDelayMs} = this.#trouble
     return !eio && !syncDelayMs && roomBytes === undefined

@@ -5,7 +5,8 @@ import type {HostRequest} from '../verify/host-protocol.ts'
 import {runSuite} from '../verify/suite-host.ts'
 import {optimiseLater} from './shared/optimise-later.ts'
 
-// That changes a flag, too. So the loader of ES modules, which the lab needs, is loaded before.
+// `optimiseLater` changes a flag of V8, after which the modules of Node.js load slowly. The lab needs the loader of ES
+// modules, so an import() of any module loads that first.
 void import('node:dns').then(() => optimiseLater({forMs: 20_000}))
 
 const stop = new AbortController()

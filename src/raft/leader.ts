@@ -75,12 +75,12 @@ function appendAnswered(core: Core, m: Message, from: Progress): void {
   // No entry that follows the election, or the last change of the members, is applied yet.
   const hasJustChanged = core.pendingConfIndex >= core.log.applied
   const announces = !core.options.piggybackCommit || hasJustChanged
-  // It was still being probed when the others were told of that commit.
-  const hasMissedIt = from.sentCommit <= core.pendingConfIndex
+  // A follower that was still being probed has missed the announcement of that entry's commit.
+  const isUntold = from.sentCommit <= core.pendingConfIndex
   if (maybeCommit(core)) {
     releaseEarlyReads(core)
     if (announces) broadcastAppend(core)
-  } else if ((announces || hasMissedIt) && !own && from.mayLearnCommit(core.log.committed)) sendAppend(core, from, true)
+  } else if ((announces || isUntold) && !own && from.mayLearnCommit(core.log.committed)) sendAppend(core, from, true)
   if (own) return
   while (sendAppend(core, from, false)) {
     // There may be room for more than one.

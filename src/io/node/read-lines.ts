@@ -6,7 +6,7 @@ export function readLines(socket: net.Socket, line: (line: string) => void, max:
   socket.on('data', lineCutter(socket, line, max))
 }
 
-/** The same as a function that is given the bytes of the socket. It keeps none of them without a copy. */
+/** For a socket that emits no `data`: returns the function that takes its bytes, which may be overwritten later. */
 export function lineCutter(socket: net.Socket, line: (line: string) => void, max: number): (bytes: Uint8Array) => void {
   const reader = new LineReader(line, max)
   return chunk => {
