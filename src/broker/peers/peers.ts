@@ -214,6 +214,7 @@ export class Peers {
     this.#incarnations.set(node, incarnation)
     for (const [connection, hello] of this.#incoming)
       if (hello?.node === node && hello.incarnation !== incarnation) connection.reset()
+    this.#outgoing.get(node)?.dialNow()
     this.#events.restarted(node)
   }
 
@@ -326,6 +327,13 @@ class Outgoing {
     this.#stopped = true
     this.#retry?.cancel()
     this.#connection?.reset()
+  }
+
+  /** The peer has just started, so the wait before the next try would only keep its leaders from it. */
+  dialNow(): void {
+    if (this.#connection) return
+    this.#retry?.cancel()
+    this.#dial()
   }
 
   #dial(): void {

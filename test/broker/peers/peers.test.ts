@@ -127,6 +127,23 @@ describe('the peer port of n1', () => {
     return Buffer.concat(frame.take())
   }
 
+  it('a member that is back is dialled as soon as it says hello, and not again when the old wait is over', async () => {
+    for (let tries = 0; tries < 6; tries++) {
+      await clock.advance(200)
+      for (const connection of net.dialled.splice(0)) connection.breakOff()
+    }
+    await member(2, 'restarted')
+    expect(net.dialled).toHaveLength(1)
+    // The second is n3, which has said nothing.
+    await clock.advance(1_000)
+    expect(net.dialled).toHaveLength(2)
+  })
+
+  it('a hello does not replace a connection to that member that is being opened', async () => {
+    await member(2, 'restarted')
+    expect(net.dialled).toHaveLength(2)
+  })
+
   it('a member says hello and is heard, in pieces of any size', async () => {
     const connection = net.open(PORT)
     const bytes = Buffer.concat([
