@@ -1,5 +1,5 @@
-import {isDeepStrictEqual} from 'node:util'
 import type {NodeId} from '../base/ids.ts'
+import {sameJson} from '../base/same-json.ts'
 import type {GroupState, NodeLive} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
 
@@ -32,5 +32,5 @@ function shareGroup(before: GroupState | undefined, now: GroupState): GroupState
 }
 
 function equalOr<T>(before: T | undefined, now: T): T {
-  return before !== undefined && isDeepStrictEqual(before, now) ? before : now
+  return before !== undefined && sameJson(before, now) ? before : now
 }

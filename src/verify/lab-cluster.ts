@@ -580,6 +580,7 @@ export class LabCluster implements Cluster {
       const timer = setTimeout(end, ms)
       // Several changes arrive together: one look for all of them.
       const soon = (): void => {
+        this.#waiting.delete(soon)
         setTimeout(end, 2)
       }
       this.#waiting.add(soon)

@@ -1,5 +1,5 @@
-import {isDeepStrictEqual} from 'node:util'
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import {sameJson} from '../../base/same-json.ts'
 import type {Action} from '../../contracts/action.ts'
 import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
@@ -152,7 +152,7 @@ export abstract class NodeHandle {
     // Some lives tell how far they are in nothing but such answers, and others wait for that. An answer without news
     // wakes nobody: whoever asks when something changed would ask for ever.
     const parts = ['refused', 'groups', ...(live.groups.length === 0 ? (['partitions'] as const) : [])] as const
-    if (parts.some(part => !isDeepStrictEqual(before?.[part], live[part]))) this.events.changed()
+    if (parts.some(part => !sameJson(before?.[part], live[part]))) this.events.changed()
   }
 
   protected change(change: GroupChange): void {
