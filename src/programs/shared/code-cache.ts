@@ -8,9 +8,9 @@ import {crc32} from 'node:zlib'
 
 /**
  * A cache file begins with a CRC-32 of the source and the bytecode together. V8 compares only the length of the source,
- * and would run damaged bytecode.
+ * and would run damaged bytecode. Four zeros follow, because V8 copies bytecode that is not aligned to 8 bytes.
  */
-const CRC_BYTES = 4
+const HEADER_BYTES = 8
 
 /** Compiles a script. Its cache lies in `cache/` beside it: whoever can change the one can change the other. */
 export function compileCached(filename: string): Script {
@@ -33,7 +33,7 @@ export function compileCached(filename: string): Script {
 function readCache(file: string, sourceCrc: number): Buffer | undefined {
   try {
     const stored = readFileSync(file)
-    const bytecode = stored.subarray(CRC_BYTES)
+    const bytecode = stored.subarray(HEADER_BYTES)
     return stored.readUInt32LE() === crc32(bytecode, sourceCrc) ? bytecode : undefined
   } catch {
     return undefined
@@ -52,11 +52,11 @@ function canWriteTo(folder: string): boolean {
 
 /** Nodes start side by side, so each writes a file of its own and renames it. */
 function writeCache(file: string, sourceCrc: number, bytecode: Buffer): void {
-  const crc = Buffer.alloc(CRC_BYTES)
-  crc.writeUInt32LE(crc32(bytecode, sourceCrc))
+  const header = Buffer.alloc(HEADER_BYTES)
+  header.writeUInt32LE(crc32(bytecode, sourceCrc))
   const own = `${file}.${process.pid}`
   try {
-    writeFileSync(own, Buffer.concat([crc, bytecode]))
+    writeFileSync(own, Buffer.concat([header, bytecode]))
     renameSync(own, file)
   } catch {
     rmSync(own, {force: true})

@@ -33,6 +33,7 @@ function youngGenerationGrower(): (heap: HeapInfo) => void {
     if (mayGrow || heapBytes <= LARGE_HEAP_BYTES) return
     mayGrow = true
     setFlagsFromString('--semi-space-growth-factor=4')
+    setFlagsFromString('--parallel-scavenge')
   }
 }
 
