@@ -2,7 +2,7 @@
 // run: after they were created, after `up` of the stopped cluster, and after all nodes were killed and started. Served means that
 // every partition has a leader, which tells where its log ends. --count N partitions (1,000), --runs N rounds (1).
 import {areServed} from './kafka-wire.mjs'
-import {bootstrapsOf, chronikPath, ended, largestMegabytes, median, row, until, withCluster} from './measure.mjs'
+import {bootstrapsOf, chronikPath, ended, largestMegabytes, median, row, until, withClusters} from './measure.mjs'
 
 const SETUPS = {embedded: [], Kafka: ['--engine', 'kafka']}
 const AIMS = {created: '2 ×', 'up again': '5 s for 1,000'}
@@ -11,13 +11,17 @@ const WITHIN_MS = 300_000
 
 export default async function partitions({count = 1_000, runs = 1} = {}) {
   const figures = new Map()
-  for (let round = 0; round < runs; round++)
-    for (const [name, flags] of Object.entries(SETUPS))
-      try {
-        await withCluster(flags, here => measured(here, count, (what, n) => add(figures, what, name, n)))
-      } catch (error) {
-        row(`${name}, round ${round + 1}, not measured`, error.message.split('\n')[0])
-      }
+  // No cluster is deleted before the last round is over. ext4 without a journal looks past every recently deleted inode
+  // when it creates a file, so each round would pay for the thousands of files of the round before.
+  await withClusters(async up => {
+    for (let round = 0; round < runs; round++)
+      for (const [name, flags] of Object.entries(SETUPS))
+        try {
+          await measured(await up(flags), count, (what, n) => add(figures, what, name, n))
+        } catch (error) {
+          row(`${name}, round ${round + 1}, not measured`, error.message.split('\n')[0])
+        }
+  })
   for (const [what, by] of figures) {
     const [ours, theirs] = Object.keys(SETUPS).map(name => by.get(name) && median(by.get(name)))
     const unit = what === 'memory of the largest node' ? 'MB' : 's'
@@ -45,10 +49,14 @@ async function measured(here, count, tell) {
     await until(`${count} partitions served`, served, WITHIN_MS)
     tell(what, (performance.now() - begun) / 1_000)
   }
-  await timed('created', 'topic', 'create', TOPIC, '--partitions', `${count}`, '--replication-factor', '3')
-  tell('memory of the largest node', largestMegabytes(here))
-  tell('down', (await order('cluster', 'down')).ms / 1_000)
-  await timed('up again', 'cluster', 'up')
-  await order('kill', '--all')
-  await timed('started after a kill of all', 'start')
+  try {
+    await timed('created', 'topic', 'create', TOPIC, '--partitions', `${count}`, '--replication-factor', '3')
+    tell('memory of the largest node', largestMegabytes(here))
+    tell('down', (await order('cluster', 'down')).ms / 1_000)
+    await timed('up again', 'cluster', 'up')
+    await order('kill', '--all')
+    await timed('started after a kill of all', 'start')
+  } finally {
+    await order('cluster', 'down')
+  }
 }

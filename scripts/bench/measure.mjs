@@ -176,15 +176,25 @@ export async function inScratch(run) {
 }
 
 /** A cluster of its own, gone afterwards, also when it did not come up. */
-export async function withCluster(flags, run) {
-  return inScratch(async dir => {
-    const here = ['--dir', join(dir, 'c')]
-    const purge = () =>
-      spawnSync(process.execPath, [chronikPath, 'cluster', 'purge', '--yes', ...here], {stdio: 'ignore'})
-    return andUndo(purge, async () => {
+export function withCluster(flags, run) {
+  return withClusters(async up => run(await up(flags)))
+}
+
+/** The same for several: `up(flags)` starts one, and returns the flags that name it. All are deleted at the end. */
+export function withClusters(run) {
+  return inScratch(dir => {
+    const made = []
+    const up = async flags => {
+      const here = ['--dir', join(dir, `c${made.length}`)]
+      made.push(here)
       await chronikAside('cluster', 'up', '--new-ports', ...flags, ...here)
-      return run(here)
-    })
+      return here
+    }
+    const purge = () => {
+      for (const here of made)
+        spawnSync(process.execPath, [chronikPath, 'cluster', 'purge', '--yes', ...here], {stdio: 'ignore'})
+    }
+    return andUndo(purge, () => run(up))
   })
 }
 
