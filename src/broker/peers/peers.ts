@@ -329,7 +329,7 @@ class Outgoing {
     this.#connection?.reset()
   }
 
-  /** The peer has just started, so the wait before the next try would only keep its leaders from it. */
+  /** Ends the wait between two tries. For a peer that has just said hello: it listens, and waits for its leaders. */
   dialNow(): void {
     if (this.#connection) return
     this.#retry?.cancel()

@@ -7,5 +7,5 @@ import {setFlagsFromString} from 'node:v8'
 for (const name of ['cluster', 'crypto', 'dns', 'fs/promises', 'module', 'net', 'perf_hooks'])
   process.getBuiltinModule(name)
 setFlagsFromString('--semi-space-growth-factor=1')
-// So little is collected sooner than a second thread is woken and waited for.
+// One thread collects such a small generation faster than two, because the second has to be woken and waited for.
 setFlagsFromString('--no-parallel-scavenge')
