@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import {isTopicName} from '../base/ids.ts'
 import {NODES_MAX} from '../contracts/first-members.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import type {Fault, Operation, Schedule, Scheduled} from './schedule.ts'
@@ -27,6 +28,10 @@ const anyMs = z
   .max(366 * DAY_MS)
 const permille = z.int().min(0).max(1_000)
 const name = z.string().min(1).max(249)
+const topic = z.string().refine(isTopicName, {
+  error: ({input}) =>
+    `is not a valid topic name: ${JSON.stringify(input).slice(0, 60)}; use 1 to 249 of A-Z a-z 0-9 . _ -`,
+})
 
 const DISK_CALLS = [
   'open',
@@ -60,7 +65,7 @@ function keysOfKinds(machines: number) {
   const lastsMs = {who, forMs: ms}
   const staysDown = {who, downMs: ms}
   const onDisk = {who, call: diskCall, path: z.string(), skip: count}
-  const at = {topic: name, partition: count}
+  const at = {topic, partition: count}
   const client = {client: name}
   // The compiler checks that every kind is here with all its keys.
   return {
@@ -107,22 +112,22 @@ function keysOfKinds(machines: number) {
     read: {...client, ...at},
     'list-end': {...client, ...at},
     'delete-records': {...client, ...at, keep: count},
-    'create-topic': {...client, topic: name, partitions: z.int().min(1).max(1_000), replicationFactor: node},
-    'delete-topic': {...client, topic: name},
-    'add-partitions': {...client, topic: name, count: z.int().min(1).max(1_000)},
+    'create-topic': {...client, topic, partitions: z.int().min(1).max(1_000), replicationFactor: node},
+    'delete-topic': {...client, topic},
+    'add-partitions': {...client, topic, count: z.int().min(1).max(1_000)},
     reassign: {...client, ...at, replicas: z.array(node).min(1).nullable()},
     'commit-offset': {...client, ...at, group: name},
     'read-offset': {...client, ...at, group: name},
     'join-group': {...client, ...at, group: name, forMs: ms, vanishes: z.boolean()},
     transact: {
       ...client,
-      topic: name,
+      topic,
       partitions: z.array(count),
       commit: z.boolean().optional(),
       group: name.optional(),
     },
     put: {...client, ...at, key: name, how: z.enum(['write', 'remove', 'commit', 'abort'])},
-    'read-committed': {...client, topic: name, partitions: z.array(count), forMs: ms},
+    'read-committed': {...client, topic, partitions: z.array(count), forMs: ms},
   } satisfies {[Kind in Do]: Record<KeysOf<Kind>, z.ZodType>}
 }
 
@@ -156,7 +161,7 @@ function scheduleOf(machines: number): z.ZodType<Schedule> {
       .optional(),
     topics: z.array(
       z.strictObject({
-        topic: name,
+        topic,
         partitions: z.int().min(1).max(1_000),
         replicationFactor: nodeOf(machines),
         configs: z.record(z.string(), z.string()).optional(),

@@ -27,6 +27,11 @@ describe('a schedule that is read from a file', () => {
     ['a key that does not exist', {list: [kill, {...kill, downMS: 1}]}, 'list[1] (kill) has no key "downMS"'],
     ['a node that does not exist', {list: [{...kill, who: 7}]}, 'list[0] (kill).who is not a number from 1 to 3'],
     ['a key that is missing', {list: [{atMs: 1, do: 'stop', who: 1}]}, 'list[0] (stop).downMs is missing'],
+    [
+      'a topic name that no broker accepts',
+      {topics: [{topic: ' a ', partitions: 1, replicationFactor: 3}]},
+      'topics[0].topic is not a valid topic name: " a "',
+    ],
     ['no end', {forMs: undefined}, 'forMs is missing'],
     ['a setting that does not exist', {settings: {'segment.byte': 1}}, 'settings has no key "segment.byte"'],
     ['another file', {format: undefined}, 'it is not a schedule of chronik sim'],
