@@ -6,7 +6,7 @@ import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import {contractOf} from '../engines/index.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
-import {CountedLoad, type LoadFigures, type LoadTotals, type Moment} from '../verify/load/counted-load.ts'
+import {CountedLoad, isBroken, type LoadFigures, type LoadTotals, type Moment} from '../verify/load/counted-load.ts'
 import {duration, whole} from './base.ts'
 import {flagValue} from './errors.ts'
 import {KafkaCommand} from './kafka.ts'
@@ -134,7 +134,7 @@ export default class Load extends KafkaCommand {
   }
 
   private verdict(t: LoadTotals, acks: string): ExitCode {
-    if (t.missing.length > 0) return EXIT.failed
+    if (isBroken(t)) return EXIT.failed
     const unknown = (code: string, message: string): ChronikError =>
       new ChronikError(code, EXIT.unknown, message, {next: 'chronik status'})
     if (t.deleted > 0)

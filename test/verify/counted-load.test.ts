@@ -3,7 +3,7 @@ import {KafkaCluster} from '../../src/client/metadata.ts'
 import {readBatchHeader, stampBatch} from '../../src/formats/record-batch.ts'
 import {nodeClock} from '../../src/io/node/clock.ts'
 import {nodeNetwork} from '../../src/io/node/network.ts'
-import {CountedLoad} from '../../src/verify/load/counted-load.ts'
+import {CountedLoad, isBroken} from '../../src/verify/load/counted-load.ts'
 import {type Answers, type FakeBroker, fakeBroker} from '../helpers/fake-broker.ts'
 import {until} from '../helpers/nodes.ts'
 
@@ -13,6 +13,8 @@ const NOT_ENOUGH_REPLICAS = 19
 
 interface Behaviour {
   refusesWrites?(): boolean
+  /** Appends every batch twice. */
+  duplicates?: true
   /** How many batches an answer holds, and whether its high watermark ends behind them. */
   shows?(from: number): {batches: number; noMore: boolean} | undefined
   /** The first offset that is still there. */
@@ -51,6 +53,12 @@ async function forgetfulBroker(how: Behaviour = {}): Promise<FakeBroker & {appen
         stampBatch(batch, end, 1)
         known.set(key, end)
         appended.push(batch)
+        end += recordCount
+      }
+      if (how.duplicates) {
+        const again = batch.slice()
+        stampBatch(again, end, 1)
+        appended.push(again)
         end += recordCount
       }
       const errorCode = fresh && appended.length === 1 ? UNKNOWN_SERVER_ERROR : 0
@@ -94,6 +102,20 @@ function loadOn(broker: FakeBroker): CountedLoad {
 }
 
 describe('a counted load', {timeout: 60_000}, () => {
+  it('fails a broker that appends a batch of the idempotent producer twice', async () => {
+    const broker = await forgetfulBroker({duplicates: true})
+    const load = loadOn(broker)
+    try {
+      load.start()
+      await until(async () => broker.appended.length >= 10 || undefined, {what: 'five writes', withinMs: 5_000})
+      const totals = await load.stop(5_000)
+      expect([isBroken(totals), isBroken({...totals, twice: 0})]).toEqual([true, false])
+    } finally {
+      load.close()
+      broker.close()
+    }
+  })
+
   it('accuses nobody after a write that was appended and not acknowledged', async () => {
     const broker = await forgetfulBroker()
     const load = loadOn(broker)

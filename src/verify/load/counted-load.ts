@@ -57,6 +57,11 @@ export interface LoadTotals {
   p50Ms: number
 }
 
+/** A duplicate is the broker's fault: with acks=all the producer is idempotent, and otherwise it never sends again. */
+export function isBroken({missing, twice}: LoadTotals): boolean {
+  return missing.length > 0 || twice > 0
+}
+
 /** One partition: a writer that waits for each answer before it sends on, and a reader behind it. */
 interface Lane {
   topic: string
