@@ -42,12 +42,13 @@ export default lab(
         seen: `${landed.length} of ${faults.length}: ${faults.map(f => `${f.command.replace('chronik ', '')}${f.landed ? '' : ' (not seen)'}`).join(', ')}`,
       })
       const healedMs = now()
-      const leads = await cluster.seen(oneServes, within)
+      // Where the metadata leader cannot be observed, catching up shows that every partition has a leader.
+      const leaderless = cluster.showsElections && !(await cluster.seen(oneServes, within))
       const whole = await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       await load.acknowledged(60, {...within, what: 'after healing'})
-      check.that(`well within ${within.withinMs / 1_000} s of healing`, leads !== undefined && whole.every(Boolean), {
+      check.that(`well within ${within.withinMs / 1_000} s of healing`, !leaderless && whole.every(Boolean), {
         expected: 'a leader that serves, and every node holds all that was committed',
-        seen: `${leads ? 'a leader serves' : 'nobody leads'}; caught up: ${
+        seen: `${leaderless ? 'nobody leads; ' : ''}caught up: ${
           cluster.nodes
             .filter((_, i) => whole[i])
             .map(n => `n${n.id}`)
@@ -90,9 +91,7 @@ export default lab(
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.crowdChecks)
-      note(
-        `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, once, in order`,
-      )
+      note(history.summary)
     })
   },
 )

@@ -121,9 +121,7 @@ export default lab(
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.crowdChecks)
-      note(
-        `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, once, in order`,
-      )
+      note(history.summary)
     })
   },
 )

@@ -1,5 +1,5 @@
-// Which acknowledged records are there when nodes were killed, when one lost its power, and when all lost it at once: in
-// a topic as the cluster makes it, and in one that syncs every record.
+// Which acknowledged records can be read back after nodes were killed, after one lost its power, and after all lost it
+// at once: in a topic with the cluster's defaults, and in one that fsyncs every record.
 import {type ClusterState, HISTORY_CHECKS, lab, type Ordered} from 'chronik/lab'
 
 const RECORDS = 2_000
@@ -16,59 +16,46 @@ export default lab(
   },
   async ({cluster, load, topics, check, step, note, seed}) => {
     const within = {withinMs: 6 * cluster.patienceMs}
-    const plain = `power-${seed.toString(36)}`
-    const synced = `${plain}-synced`
-    /** How many records each topic has to hold. */
-    const written = new Map([plain, synced].map(name => [name, 0]))
+    // A topic for each step, so that each count belongs to one fault.
+    const [killed, one, all, synced] = ['killed', 'one', 'all', 'synced'].map(n => `power-${seed.toString(36)}-${n}`)
 
-    const write = async (name: string, records: number): Promise<number> => {
-      const before = await topics.write(name, {records, ...within})
-      if (before === undefined) throw new Error(`${records} writes to ${name} were not acknowledged in time`)
-      written.set(name, before + records)
-      return before
-    }
-    /** Writes, does that to the cluster, and starts what is dead. */
-    const survives = async (names: readonly string[], harm: () => Promise<Ordered>): Promise<void> => {
-      for (const name of names) await write(name, RECORDS)
-      await harm()
+    /** Writes, injects the fault, and starts what is dead. */
+    const writeBefore = async (names: readonly string[], fault: () => Promise<Ordered>): Promise<void> => {
+      for (const name of names)
+        if ((await topics.write(name, {records: RECORDS, tracked: true, ...within})) === undefined)
+          throw new Error(`${RECORDS} writes to ${name} were not acknowledged in time`)
+      await fault()
       await cluster.start({role: 'all'})
     }
-    /** The next record stands behind all that are left. */
-    const judge = async (name: string, allowedWithout?: string): Promise<void> => {
-      const wanted = written.get(name) ?? 0
-      const lost = wanted - (await write(name, 1))
-      const seen = `${Math.min(lost, RECORDS).toLocaleString('en')} of ${RECORDS.toLocaleString('en')} acknowledged records lost`
-      note(seen)
-      if (lost > 0 && allowedWithout !== undefined)
-        check.notApplicable(
-          'acknowledged records are there',
-          `${seen}: allowed, this engine acknowledges what lies in page caches; ${allowedWithout} syncs it first`,
-        )
-      else check.that('acknowledged records are there', lost === 0, {expected: 'none is lost', seen})
+    const readBack = async (name: string): Promise<void> => {
+      const history = await topics.readBack(name, within)
+      check.history('acknowledged records are there', history)
+      note(history.summary)
     }
 
     const [through] = cluster.nodes
-    await topics.create(plain, through)
+    for (const name of [killed, one, all]) await topics.create(name, through)
     await topics.create(synced, through, {configs: SYNCED})
     const hasCrowd = load.whyNoCrowd === undefined
     if (hasCrowd) await load.start({acks: 'all', rate: 100, crowd: true})
 
     await step('all nodes killed', async () => {
-      await survives([plain], () => cluster.act({do: 'kill', who: {role: 'all'}}))
-      await judge(plain)
+      await writeBefore([killed], () => cluster.act({do: 'kill', who: {role: 'all'}}))
+      await readBack(killed)
     })
     await step('power of one node cut', async () => {
       const leads = (s: ClusterState): number | undefined =>
-        s.readings.flatMap(r => r.live?.partitions ?? []).find(p => p.topic === plain && p.leader > 0)?.leader
-      const leader = await cluster.until(leads, within)
-      await survives([plain], () => cluster.kill({nodes: [leader]}, {losesAll: true}))
-      await judge(plain)
+        s.readings.flatMap(r => r.live?.partitions ?? []).find(p => p.topic === one && p.leader > 0)?.leader
+      await writeBefore([one], async () =>
+        cluster.kill({nodes: [await cluster.until(leads, within)]}, {losesAll: true}),
+      )
+      await readBack(one)
     })
     await step('power of all nodes cut', async () => {
-      await survives([synced, plain], () => cluster.kill({role: 'all'}, {losesAll: true}))
-      await judge(plain, cluster.syncsOnlyWith)
+      await writeBefore([synced, all], () => cluster.kill({role: 'all'}, {losesAll: true}))
+      await readBack(all)
     })
-    await step('the same, flush.messages=1', () => judge(synced))
+    await step('the same, flush.messages=1', () => readBack(synced))
     if (!hasCrowd) return
     await step('what the crowd did meanwhile', async () => {
       await load.acknowledged(20, {...within, what: 'after the power loss'})

@@ -21,8 +21,8 @@ function saysAfter(order: Ordered, killed: readonly number[], roles: readonly st
 
 const electedAfter = (order: Ordered, killed: readonly number[]) => saysAfter(order, killed, ['leader'])
 
-/** A check of what is waited for only when a leader was elected. */
-const onlyIf = (elected: unknown, name: CheckName): CheckName[] => (elected ? [name] : [])
+/** A check that has evidence only under a condition. */
+const onlyIf = (holds: unknown, name: CheckName): CheckName[] => (holds ? [name] : [])
 
 /** The nodes, sorted by how many partitions they lead, most first. */
 function byLed(s: ClusterState): number[] {
@@ -111,6 +111,9 @@ export default lab(
         seen: `caught up: ${cluster.nodes.flatMap((n, i) => (back[i] ? [`n${n.id}`] : [])).join(' ') || 'none'}`,
       })
     }
+    /** Does not wait for a change of role that cannot be observed. */
+    const seenInQuorum: Cluster['seen'] = async (fact, o) =>
+      cluster.showsElections ? cluster.seen(fact, o) : undefined
     await load.start({
       acks: cluster.acks,
       groups: noGroups === undefined ? 1 : 0,
@@ -141,23 +144,24 @@ export default lab(
     await step('leader killed, another leads', async () => {
       const old: NodeHandle = await cluster.leader()
       const killed = await old.kill()
-      const elected = await cluster.seen(electedAfter(killed, [old.id]), {
+      const elected = await seenInQuorum(electedAfter(killed, [old.id]), {
         // The order has waited for the election already.
         withinMs: Math.max(1_000, cluster.patienceMs - (killed.doneAtMs - killed.atMs)),
       })
-      if (elected) await load.acknowledged(20, {...within, what: 'under the new leader'})
+      const mayServe = elected || !cluster.showsElections
+      if (mayServe) await load.acknowledged(20, {...within, what: 'under the new leader'})
       await old.disk()
       await old.start()
       // Without a leader there is nobody to catch up with.
-      if (elected) await cluster.seen(old.caughtUp, within)
+      if (mayServe) await cluster.seen(old.caughtUp, within)
       await check(
         'fault-happened',
         'leader-elected',
         'one-leader-a-term',
-        ...onlyIf(elected, 'writes-go-on'),
+        ...onlyIf(mayServe, 'writes-go-on'),
         'hard-state-recovered',
         'entries-recovered',
-        ...onlyIf(elected, 'rejoined-and-caught-up'),
+        ...onlyIf(mayServe, 'rejoined-and-caught-up'),
       )
       const stood = load.stoodMs(killed.atMs)
       if (elected) note(`election ${Math.round(elected.atMs - killed.atMs)} ms`)
@@ -214,16 +218,17 @@ export default lab(
     await step('restarted in an election', async () => {
       const old = await cluster.leader()
       const killed = await cluster.act({do: 'kill', who: {nodes: [old.id]}, patienceMs: 0})
-      const stands = await cluster.seen(saysAfter(killed, [old.id], ['candidate', 'leader']), within)
+      const stands = await seenInQuorum(saysAfter(killed, [old.id], ['candidate', 'leader']), within)
       if (stands) {
         await cluster.act({do: 'kill', who: {nodes: [stands.node]}, patienceMs: 0})
         await cluster.node(stands.node).disk()
         await cluster.start({nodes: [stands.node]})
       }
-      check.that('a node stood for election, and was restarted for it', stands ? true : undefined, {
-        expected: `a candidate or a new leader within ${cluster.patienceMs / 1_000} s of the death of the old one`,
-        seen: stands ? `n${stands.node} as ${stands.role} in term ${stands.term}` : 'none',
-      })
+      if (cluster.showsElections)
+        check.that('a node stood for election, and was restarted for it', stands ? true : undefined, {
+          expected: `a candidate or a new leader within ${cluster.patienceMs / 1_000} s of the death of the old one`,
+          seen: stands ? `n${stands.node} as ${stands.role} in term ${stands.term}` : 'none',
+        })
       await old.disk()
       await old.start()
       await allBack()
@@ -313,13 +318,14 @@ export default lab(
       // Only disks of the embedded broker can be made slow.
       if (cluster.losesPower && cluster.crashPoints.length > 0) await powerLost((await cluster.until(byLed, within))[0])
       await cluster.kill({role: 'all'})
-      await cluster.disks()
+      const disks = await cluster.disks()
       const started = await cluster.start({role: 'all'})
       // Counted from the start: while the nodes were killed one after the other, the last ones may have elected a
       // leader that died, too.
-      const elected = await cluster.seen(electedAfter(started, []), within)
-      hasNoLeader = !elected
-      if (elected) {
+      const elected = await seenInQuorum(electedAfter(started, []), within)
+      const mayServe = elected || !cluster.showsElections
+      hasNoLeader = !mayServe
+      if (mayServe) {
         await load.acknowledged(20, {...within, what: 'after the restart of all'})
         await allBack()
         await cluster.topics()
@@ -335,15 +341,19 @@ export default lab(
         'one-vote-a-term',
         'acknowledged-on-quorum',
         'leader-elected',
-        ...onlyIf(elected, 'writes-go-on'),
+        ...onlyIf(mayServe, 'writes-go-on'),
         'one-leader-a-term',
         'term-never-falls',
         'commit-never-falls',
-        ...onlyIf(elected, 'same-topics'),
+        ...onlyIf(mayServe, 'same-topics'),
         'nobody-died-alone',
+        ...onlyIf(
+          disks.some(d => d.groups.some(g => g.sums)),
+          'logs-match',
+        ),
       )
       const allowed = verdicts.find(v => v.check === 'D7' && v.result === 'not applicable')
-      if (allowed) note(allowed.because)
+      if (allowed && !allowed.loss) note(allowed.because)
       if (elected) note(`leader after ${((elected.atMs - started.atMs) / 1_000).toFixed(1)} s`)
       time('restartMs', elected && elected.atMs - started.atMs)
     })
@@ -351,7 +361,7 @@ export default lab(
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const committed = !hasNoLeader && (await committedOne())
       const history = await load.stop(hasNoLeader ? {withinMs: LAST_TRY_MS} : undefined)
-      const verdicts = await check(...HISTORY_CHECKS)
+      await check(...HISTORY_CHECKS)
       if (noGroups === undefined) await check('group-offsets-kept')
       else check.notApplicable('an offset that a group committed is never older later', noGroups)
       if (noTransactions === undefined) {
@@ -363,10 +373,7 @@ export default lab(
         await check('nothing-open-is-read', 'transactions-whole', 'no-transaction-hangs')
       } else check.notApplicable('a transaction is there as a whole or not at all', noTransactions)
       if (load.whyNoCrowd === undefined) await check('topics-as-ordered')
-      const lost = verdicts.some(v => v.result === 'not applicable')
-      note(
-        `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back, ${lost ? 'others lost with the power, as this engine may' : 'once, in order'}`,
-      )
+      note(history.summary)
     })
   },
 )

@@ -131,9 +131,7 @@ export default lab(
         'logs-match',
         'nobody-died-alone',
       )
-      note(
-        `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back`,
-      )
+      note(history.summary)
     })
   },
 )

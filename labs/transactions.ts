@@ -32,7 +32,12 @@ export default lab(
       })
     }
     await load.start({acks: cluster.acks, rate: 150, idempotent: true, transactions: 3, crowd: true})
-    await goesOn('before any fault')
+    const first = await load.committed(SOME, within)
+    check.that('transactions are committed before any fault', first >= SOME || undefined, {
+      expected: `${SOME} within ${cluster.patienceMs / 1_000} s`,
+      seen: first >= SOME ? `${first}` : `${first}: the cluster does not serve transactions, so no fault was injected`,
+    })
+    if (first < SOME) return
 
     /** Before each call of a transaction one of those dies that have to do with it. */
     const killed = async (who: (at: TransactionHeld) => Promise<number>): Promise<void> => {

@@ -132,9 +132,7 @@ export default lab(
     await step('every acknowledged write', async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.crowdChecks)
-      note(
-        `${history.acknowledged.toLocaleString('en')} acknowledged, ${history.readBack.toLocaleString('en')} read back`,
-      )
+      note(history.summary)
     })
   },
 )

@@ -23,9 +23,9 @@ const ROOMS: Record<string, readonly string[]> = {
   app: ['judge', 'client', 'io', 'formats'],
   engines: ['client', 'contracts', 'io'],
   supervisor: ['engines', 'inspect', 'contracts', 'io'],
-  verify: ['app', 'visitor', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io'],
+  verify: ['app', 'visitor', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],
   library: ['supervisor', 'client', 'contracts', 'io'],
-  tui: ['supervisor', 'verify', 'contracts'],
+  tui: ['supervisor', 'verify', 'judge', 'contracts'],
   commands: [
     'formats',
     'io',

@@ -142,7 +142,7 @@ function endOf(report: Report): string {
 }
 
 function toneOf(report: Report): 'good' | 'bad' | 'warn' {
-  return report.result === 'pass' ? 'good' : report.result === 'fail' ? 'bad' : 'warn'
+  return report.result === 'pass' && !report.loss ? 'good' : report.result === 'fail' ? 'bad' : 'warn'
 }
 
 /** `2026-11-24T12:40:58.263Z INFO …` with the time of this machine's clock on the wall. */

@@ -1,11 +1,10 @@
 import {join} from 'node:path'
 import {oneLine} from '../base/one-line.ts'
 import {runsRoot} from '../supervisor/registry.ts'
-import type {HostLine, NumberedVerdict} from '../verify/host-protocol.ts'
+import type {HostLine} from '../verify/host-protocol.ts'
 import type {Report} from '../verify/report/report.ts'
 import {
   afterSteps,
-  firstFailure,
   headLine,
   interruptedLine,
   type Look,
@@ -40,7 +39,6 @@ export class LiveRun {
   readonly #several: boolean
   readonly #beside: boolean
   readonly #kept: string[] = []
-  #first: NumberedVerdict | undefined
   /** The run folder. */
   dir = ''
 
@@ -54,10 +52,8 @@ export class LiveRun {
   tell(line: HostLine): void {
     const name = this.#beside ? `${this.#request.suite}  ` : ''
     if (line.say === 'cluster') this.#during([headLine({...this.#request, cluster: line.cluster})])
-    else if (line.say === 'stepDone') {
-      this.#first ??= firstFailure([line.step])
-      this.#during(stepLines(line.step, this.#look, this.#first))
-    } else if (line.say === 'step') this.#running(`${name}${line.number}  ${oneLine(line.title)}`)
+    else if (line.say === 'stepDone') this.#during(stepLines(line.step, this.#look))
+    else if (line.say === 'step') this.#running(`${name}${line.number}  ${oneLine(line.title)}`)
     else if (line.say === 'progress') this.#running(`${name}${oneLine(line.text)}`)
   }
 

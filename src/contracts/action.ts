@@ -53,7 +53,8 @@ export type Action =
    * as soon as it is up.
    */
   | {do: 'start'; who?: Selector; patienceMs?: number}
-  | {do: 'restart'; who: Selector; rolling?: boolean}
+  /** `patienceMs`: how long a node may take to catch up. Once one has not, the others are not waited for. */
+  | {do: 'restart'; who: Selector; rolling?: boolean; patienceMs?: number}
   | {do: 'pause'; who: Selector; forMs?: number}
   | {do: 'resume'; who?: Selector}
   /** Damages files of nodes that do not run. */

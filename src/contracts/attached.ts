@@ -19,6 +19,8 @@ export interface AttachedOptions {
   runs?: Runs
   /** Added to a broker's number to get its node's: there may be a broker 0, while node 0 means "none". */
   shift?: 1
+  /** Some voters of the metadata quorum are not among the brokers. */
+  separateControllers?: true
   nodes: AttachedNode[]
   /** A shell command for each verb, with placeholders for the node. */
   exec: Partial<Record<ExecVerb, string>>
@@ -26,9 +28,12 @@ export interface AttachedOptions {
   cwd: string
 }
 
-/** Kafka with ZooKeeper, and Redpanda, answer no DescribeQuorum: only their partitions show how they are. */
-export function hidesQuorum(attached: {runs?: string} | undefined): boolean {
-  return attached !== undefined && attached.runs === undefined
+/**
+ * Elections cannot be observed, and only partitions show how the brokers are: they answer no DescribeQuorum (Kafka with
+ * ZooKeeper, Redpanda), or the quorum runs on other nodes.
+ */
+export function hidesQuorum(attached: {runs?: string; separateControllers?: true} | undefined): boolean {
+  return attached !== undefined && (attached.runs === undefined || attached.separateControllers === true)
 }
 
 export interface AttachedNode {

@@ -38,7 +38,7 @@ export interface EngineRules {
   cutsAndFetchesAgain: boolean
   /**
    * After an election, clients may be told a lower high watermark than before, and an older committed offset of a
-   * consumer group.
+   * consumer group. `judge/promise/permissions.ts` has the limits and sources of this exception and the next.
    */
   highWatermarkMayLag: boolean
   /**
@@ -62,7 +62,11 @@ export interface EngineRules {
   /**
    * What is acknowledged lies in page caches, and is synced first only with this setting. Undefined: it always is.
    */
-  syncsOnlyWith?: {name: string; value: string}
+  syncsOnlyWith?: {name: string; brokerName?: string; value: string}
+  /** acks=all waits for every in-sync replica, of which there are min.insync.replicas or more, not for a majority. */
+  acksFromIsr?: boolean
+  /** A node has caught up only when it is in the ISR of all its partitions. */
+  catchesUpByIsr?: boolean
   /** The acks that labs use for their own load. */
   loadAcks: '1' | 'all'
   /** How soon (ms) there has to be a leader after a kill, or after the start of all nodes, even on a busy machine. */

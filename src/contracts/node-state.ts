@@ -167,6 +167,8 @@ export interface NodeLive {
   partitions: PartitionState[]
   /** The topics in the metadata. */
   topics: Array<{name: string; id: string; partitions: number}>
+  /** Its broker did not respond: `topics` and `partitions` are not known, rather than empty. */
+  topicsUnknown?: true
   connections: number
   /** Absent for engines that do not report it. */
   wal?: WalFigures
@@ -204,7 +206,12 @@ export interface GroupChange {
   members?: MembersInForce
 }
 
-/** Is the node among the in-sync replicas of every partition that it holds, by its own answer? */
-export function isInSync({node, partitions}: NodeLive): boolean {
-  return partitions.every(p => !p.replicas.includes(node) || (p.leader !== 0 && p.isr.includes(node)))
+/** The partitions of this node that have no leader, or whose ISR lacks it, by its own report. */
+export function outOfSync({node, partitions}: NodeLive): PartitionState[] {
+  return partitions.filter(p => p.replicas.includes(node) && (p.leader === 0 || !p.isr.includes(node)))
+}
+
+/** Is the node known to be an in-sync replica of every partition that it holds? */
+export function isInSync(live: NodeLive): boolean {
+  return !live.topicsUnknown && outOfSync(live).length === 0
 }

@@ -66,9 +66,10 @@ export class LifeReporter {
 
   /**
    * The node's state: its group as its watcher knows it (undefined: not known), and the topics that its broker
-   * reported.
+   * reported (undefined: it did not respond).
    */
-  live(group: GroupState | undefined, topics: readonly TopicSeen[]): NodeLive {
+  live(group: GroupState | undefined, reported: readonly TopicSeen[] | undefined): NodeLive {
+    const topics = reported ?? []
     const {node, clusterId, kafka, raft} = this.#node
     return {
       node,
@@ -96,6 +97,7 @@ export class LifeReporter {
       topics: topics
         .filter(t => !t.name.startsWith('__'))
         .map(t => ({name: t.name, id: t.id, partitions: t.partitions.length})),
+      topicsUnknown: reported ? undefined : true,
       connections: 0,
       residentBytes: 0,
     }

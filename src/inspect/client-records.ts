@@ -1,39 +1,40 @@
-import {fromUtf8} from '../base/bytes.ts'
 import type {GroupName, Index} from '../base/ids.ts'
 import {keepsValues, METADATA_TOPIC} from '../base/ids.ts'
-import {BATCH_HEADER_BYTES, iterateRecords, readBatchHeader} from '../formats/record-batch.ts'
+import type {Codecs} from '../formats/kafka/codecs.ts'
+import {BATCH_HEADER_BYTES, readBatchHeader} from '../formats/record-batch.ts'
 import type {ReadOnlyFiles} from '../io/ports.ts'
+import {BATCH_BYTES_MAX, BatchValues} from './batch-values.ts'
 import {type EntryFound, TAG_BATCH} from './batches.ts'
 import {FileWindow, WINDOW_BYTES} from './file-window.ts'
 import {type GroupPlace, readGroup} from './group.ts'
 import {isKafkaNode, readKafkaRecords} from './kafka/node.ts'
 import {eachLiveEntry, type ReadLog} from './live-entries.ts'
 import {type AboveWhich, groupPlaces, namer, readNode} from './node.ts'
-import type {GroupReading, RecordFound} from './reading.ts'
+import type {GroupReading, RecordFound, Undecoded} from './reading.ts'
 import {topicIdOf} from './topic-file.ts'
-
-/** Larger batches are not unpacked: no client of chronik can have sent them. */
-const BATCH_BYTES_MAX = 128 * 1024 * 1024
 
 /**
  * What `readNode` finds in a data directory. With `above`, also the checksums of the entries above that index.
  *
  * The same pass finds the records that clients wrote there: by group, in the order of the log, without
- * overwritten entries. With `wanted`, only records with these values. Compressed batches are skipped, because their
- * values cannot be seen.
+ * overwritten entries. With `wanted`, only records with these values. What could not be decoded, for example
+ * because its codec is not among `codecs`, is listed in `undecoded`.
  */
 export function readNodeAndRecords(
   files: ReadOnlyFiles,
   dataDir: string,
   wanted: ReadonlySet<string> | undefined,
   above?: AboveWhich,
-): {groups: GroupReading[]; records: RecordFound[]} {
+  codecs?: Codecs,
+): {groups: GroupReading[]; records: RecordFound[]; undecoded: Undecoded[]} {
+  const values = new BatchValues(codecs)
+  const {undecoded} = values
   const name = namer(dataDir)
   if (isKafkaNode(files, dataDir)) {
     // Kafka's logs begin with offset 0, where others have index 1: nothing before the first record is -1 there.
     const last: AboveWhich = (...log) => above?.(...log) || -1
-    const records = wanted?.size === 0 ? [] : readKafkaRecords(files, dataDir, name, wanted, last)
-    return {groups: readNode(files, dataDir, {sums: above}), records}
+    const records = wanted?.size === 0 ? [] : readKafkaRecords(files, dataDir, name, wanted, last, values)
+    return {groups: readNode(files, dataDir, {sums: above}), records, undecoded}
   }
   const records: RecordFound[] = []
   const alongside = (place: GroupPlace, read: ReadLog): void => {
@@ -41,14 +42,16 @@ export function readNodeAndRecords(
     const from = (above?.(place.group, topicIdOf(files, place)) ?? 0) + 1
     if (from === Number.POSITIVE_INFINITY) return
     const before = records.length
-    eachClientRecord(files, {group: place.group, read}, {from, to: Number.POSITIVE_INFINITY}, name, () => {
+    eachClientRecord(files, {group: place.group, read, values}, {from, to: Number.POSITIVE_INFINITY}, name, () => {
       records.length = before
       return record => {
         if (!wanted || wanted.has(record.value)) records.push(record)
       }
     })
   }
-  return {groups: readNode(files, dataDir, {sums: above, alongside}), records}
+  const groups = readNode(files, dataDir, {sums: above, alongside})
+  if (groups.some(g => g.guessed && g.records > 0)) undecoded.push({why: 'only its metadata log is in a known format'})
+  return {groups, records, undecoded}
 }
 
 function holdsClientRecords({topic}: GroupPlace): boolean {
@@ -66,13 +69,14 @@ export type RecordsOfLog = (
 ) => void
 
 /** Reads the client records of a data directory, one log at a time. */
-export function recordsByLog(files: ReadOnlyFiles, dataDir: string): RecordsOfLog {
+export function recordsByLog(files: ReadOnlyFiles, dataDir: string, codecs?: Codecs): RecordsOfLog {
+  const values = new BatchValues(codecs)
   const name = namer(dataDir)
   if (isKafkaNode(files, dataDir))
     return (group, {from, to}, begin) => {
       const above = (other: GroupName): Index => (other === group ? from - 1 : Number.POSITIVE_INFINITY)
       const take = begin()
-      for (const record of readKafkaRecords(files, dataDir, name, undefined, above))
+      for (const record of readKafkaRecords(files, dataDir, name, undefined, above, values))
         if (record.index <= to) take(record)
     }
   const places = new Map(
@@ -84,13 +88,13 @@ export function recordsByLog(files: ReadOnlyFiles, dataDir: string): RecordsOfLo
     const place = places.get(group)
     if (!place) return
     const read: ReadLog = listener => readGroup(files, place, name, listener)
-    eachClientRecord(files, {group, read}, range, name, begin)
+    eachClientRecord(files, {group, read, values}, range, name, begin)
   }
 }
 
 function eachClientRecord(
   files: ReadOnlyFiles,
-  {group, read}: {group: GroupName; read: ReadLog},
+  {group, read, values}: {group: GroupName; read: ReadLog; values: BatchValues},
   range: {from: Index; to: Index},
   name: (path: string) => string,
   begin: () => (record: RecordFound) => void,
@@ -105,7 +109,7 @@ function eachClientRecord(
         window = new FileWindow(files, path, files.stat(path)?.size ?? 0)
         file = name(path)
       }
-      for (const record of recordsOf(group, entry, dataOf(files, window, entry), file)) take(record)
+      for (const record of recordsOf(group, entry, dataOf(files, window, entry), file, values)) take(record)
     }
   })
 }
@@ -122,10 +126,9 @@ function* recordsOf(
   {at, bytes, dataBytes, index}: EntryFound,
   data: Uint8Array,
   file: string,
+  values: BatchValues,
 ): Generator<RecordFound> {
   if (data.length < dataBytes || data.length < BATCH_HEADER_BYTES) return
-  const header = readBatchHeader(data)
-  if (header.magic !== 2 || header.compression !== 'none' || header.control) return
-  for (const {offset, value} of iterateRecords(data))
-    yield {file, at, bytes, value: value ? fromUtf8(value) : '', group, offset, index}
+  for (const {offset, value} of values.of(group, readBatchHeader(data), data))
+    yield {file, at, bytes, value, group, offset, index}
 }

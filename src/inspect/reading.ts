@@ -50,8 +50,14 @@ export interface GroupReading {
    * power loss may take any page.
    */
   damage: Array<Place & {why: string; chain?: true; fold?: true; unflushed?: true}>
-  /** Records whose payload cannot be decoded as their kind, or would be encoded differently. */
-  undecodable: Array<Place & {why: string}>
+  /**
+   * Records whose payload cannot be decoded as their kind, or would be encoded differently. `unsupported`: chronik does
+   * not know their kind or version, so they may be valid.
+   */
+  undecodable: Array<Place & {why: string; unsupported?: true}>
+  /** For a topic partition of Kafka: its checkpointed high watermark, and the base offset of its last segment. */
+  highWatermark?: Offset
+  lastSegmentOffset?: Offset
   files: Array<{file: string; bytes: number}>
   /** Only when asked for, and not for files of other programs. */
   sums?: LogSums
@@ -90,4 +96,11 @@ export interface RecordFound extends Place {
   group: GroupName
   offset: Offset
   index: Index
+}
+
+/** Client records that a reader could not decode. */
+export interface Undecoded {
+  why: string
+  /** Their offsets, ends included. Absent: any record on the disk. */
+  batch?: {group: GroupName; from: Offset; to: Offset}
 }

@@ -1,5 +1,5 @@
 import {type GroupName, groupAddress} from '../base/ids.ts'
-import type {EvidenceSet} from './evidence.ts'
+import type {Evidence} from './evidence.ts'
 
 /** Something about a group that also names its topic's id. */
 interface OfTopic {
@@ -7,13 +7,13 @@ interface OfTopic {
   topicId?: string
 }
 
-const known = new WeakMap<EvidenceSet, EvidenceSet>()
+const known = new WeakMap<Evidence, Evidence>()
 
 /**
  * Renames the groups of deleted topics (`orders/0@1f…`) when another topic was created under the same name: its groups
  * are other ones, whose terms and logs begin anew. The newest topic keeps the name.
  */
-export function byTopic(evidence: EvidenceSet): EvidenceSet {
+export function byTopic(evidence: Evidence): Evidence {
   const before = known.get(evidence)
   if (before) return before
   const own = renamed(evidence)
@@ -21,7 +21,7 @@ export function byTopic(evidence: EvidenceSet): EvidenceSet {
   return own
 }
 
-function renamed(evidence: EvidenceSet): EvidenceSet {
+function renamed(evidence: Evidence): Evidence {
   /** For each name, the ids of its topics, and when each was first seen. */
   const ids = new Map<GroupName, Map<string, number>>()
   const note = ({group, topicId}: OfTopic, atMs: number): void => {

@@ -1,7 +1,7 @@
 import {messageOf} from '../base/errors.ts'
 import {byTopic} from './by-topic.ts'
 import type {CheckId} from './check-ids.ts'
-import type {About, EvidenceSet} from './evidence.ts'
+import type {About, Evidence, EvidenceSet} from './evidence.ts'
 import {type Judgement, unknown, type Verdict} from './verdict.ts'
 
 /**
@@ -12,18 +12,21 @@ export interface Check {
   id: CheckId
   title: string
   needs: ReadonlyArray<keyof EvidenceSet>
-  judge(evidence: EvidenceSet, about: About): Judgement
+  judge(evidence: Evidence, about: About): Judgement
 }
 
+/** In the reason for an unknown verdict, this comes before what the cluster cannot show. */
+export const WOULD_NEED = 'it would need'
+
 /** Runs one check. Missing evidence, or an error in the check, is unknown and never a pass. */
-export function runCheck(c: Check, evidence: EvidenceSet, about: About, again: string): Verdict {
+export function runCheck(c: Check, evidence: Evidence, about: About, again: string): Verdict {
   return {check: c.id, title: c.title, again, ...judgeSafely(c, evidence, about)}
 }
 
-function judgeSafely(c: Check, evidence: EvidenceSet, about: About): Judgement {
+function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
   const never = about.lacking?.[c.id]
   if (never !== undefined)
-    return unknown({expected: c.title, seen: 'nothing of that', because: `it would need ${never}`})
+    return unknown({expected: c.title, seen: 'nothing of that', because: `${WOULD_NEED} ${never}`})
   const missing = c.needs.filter(need => evidence[need].length === 0)
   if (missing.length > 0)
     return unknown({
@@ -41,5 +44,5 @@ function judgeSafely(c: Check, evidence: EvidenceSet, about: About): Judgement {
 /** `; it would need …`, or nothing. */
 export function wouldNeed({lacking}: About, ...kinds: string[]): string {
   const needs = [...new Set(kinds.flatMap(kind => lacking?.[kind] ?? []))]
-  return needs.length > 0 ? `; it would need ${needs.join(', and ')}` : ''
+  return needs.length > 0 ? `; ${WOULD_NEED} ${needs.join(', and ')}` : ''
 }

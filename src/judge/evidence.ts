@@ -3,7 +3,7 @@ import type {EngineContract} from '../contracts/engine.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
-import type {GroupReading, HardStateFound, Place, RecordFound} from '../inspect/reading.ts'
+import type {GroupReading, HardStateFound, Place, RecordFound, Undecoded} from '../inspect/reading.ts'
 
 export type {GroupReading, HardStateFound, Place, RecordFound}
 
@@ -24,6 +24,8 @@ export interface DiskReading {
   putAside?: string[]
   /** Client records by group, in the order of the log; only when asked for. */
   records: RecordFound[]
+  /** Client records that may be on this disk but could not be decoded. Their absence from `records` proves nothing. */
+  undecoded?: Undecoded[]
 }
 
 /** A change of role, term, vote or commit that a node reported without being asked. */
@@ -53,6 +55,8 @@ export interface FaultRecord {
   cutOff?: NodeId[]
   /** When it was seen to be over. */
   healedAtMs?: number
+  /** It ends by itself after this time. */
+  forMs?: number
   event?: EventNumber
   why?: string
 }
@@ -102,6 +106,8 @@ export interface TopicOrder {
   name: string
   /** How many the topic has afterwards. */
   partitions: number
+  /** The configuration that it is created with. */
+  configs?: Record<string, string>
   through: NodeId
   atMs: number
   endedAtMs: number
@@ -163,7 +169,8 @@ export interface Operation {
   key?: string
   /**
    * For a send or a commit: the transaction that it is a part of, by a name that is unique in the run. It ends as that
-   * does: `ok` when it was committed, `fail` when nobody asked for that.
+   * does: `ok` when it was committed, `fail` when nobody asked for that. For a `committed`: the transaction whose
+   * outcome the group's coordinator must know by then.
    */
   transaction?: string
   /** When the commit of its transaction was asked for; absent: never. */
@@ -180,6 +187,8 @@ export interface Operation {
   reassigned?: boolean
   /** One of the final reads, which cover everything from the log start to the high watermark. */
   final?: boolean
+  /** For a final read: no broker knows the partition any more, and nobody asked to delete its topic. */
+  topicMissing?: true
 }
 
 /** A period in which writes had to be acknowledged. */
@@ -191,6 +200,8 @@ export interface WindowRecord {
   wanted: number
   /** Present when others took enough: the partitions that took no write. `acknowledged` is then one too few. */
   idle?: GroupName[]
+  /** The wait was shortened, so a shortfall proves nothing. */
+  shortened?: true
 }
 
 /** All evidence that checks may use. A lab collects it, and checks only read it. */
@@ -206,6 +217,22 @@ export interface EvidenceSet {
   metadata: MetadataReading[]
   topicOrders: TopicOrder[]
   windows: WindowRecord[]
+}
+
+/** What one check is given. */
+export interface Evidence extends EvidenceSet {
+  /** The faults of the whole run, where `faults` has only those of the check's step. */
+  runFaults?: FaultRecord[]
+}
+
+/** What an acknowledgement promises. With no field set: acks=all means fsynced on a majority of the replicas. */
+export interface DurabilityPromise {
+  /** The copies are on every in-sync replica, and on at least this many. */
+  inSyncMin?: number
+  /** The copies are in page caches only, except in these topics. `setting` would fsync them first. */
+  unsynced?: {setting: string; exceptTopics: string[]}
+  /** acks=1 promises as much as acks=all. */
+  coversAcks1?: true
 }
 
 export function emptyEvidence(): EvidenceSet {
@@ -238,11 +265,11 @@ export interface About {
    * synced.
    */
   losesUnsynced: boolean
-  /**
-   * What the engine acknowledges it has in page caches only: it may be gone once so many nodes (`inSyncMin`) have lost
-   * their power since. `setting` would have it synced first.
-   */
-  mayLose?: {setting: string; inSyncMin: number; powerLosses: Array<{node: NodeId; atMs: number}>}
+  promise?: DurabilityPromise
+  /** Faults were injected that the evidence does not list, as in the simulator. */
+  faultsUnrecorded?: true
+  /** Only the operations on this topic are checked. */
+  topic?: string
   /** The first copies of all disks are from the same moment, when every node was dead. */
   oneMoment?: true
   /** The group with topics and brokers, and how the engine's state may change; undefined: the embedded broker. */

@@ -1,12 +1,12 @@
 import type {Offset} from '../base/ids.ts'
 import type {Operation} from './evidence.ts'
-import {Anomalies, type Anomaly, type AnomalyKind} from './history/anomaly.ts'
-import {type Columns, eachShown, type PartitionColumns, promised, toColumns} from './history/columns.ts'
+import {Anomalies, type Anomaly, type AnomalyKind, KEPT} from './history/anomaly.ts'
+import {type Columns, eachShown, type PartitionColumns, toColumns} from './history/columns.ts'
 import {deletions} from './history/deletions.ts'
 import {type Drain, finalDrain, isLate} from './history/drain.ts'
 import {groupOffsets} from './history/groups.ts'
+import {type Found, lostWrites, vanished} from './history/losses.ts'
 import {pollOrder, refusedRetries, sendOrder} from './history/order.ts'
-import {passedIn} from './history/passed.ts'
 import {type Lag, realTime} from './history/real-time.ts'
 
 export type {Anomaly, AnomalyKind, Lag}
@@ -14,6 +14,9 @@ export type {Anomaly, AnomalyKind, Lag}
 /** What a client history shows. */
 export interface HistoryReading {
   acknowledged: number
+  /** Acknowledged records that the final read lacks, and those that no final read covers. */
+  lost: number
+  unread: number
   failed: number
   /** Operations that may have happened: timeouts, lost connections, and those that were never answered. */
   undecided: number
@@ -49,9 +52,22 @@ export function readHistory(history: readonly Operation[]): HistoryReading {
   return reading
 }
 
-function readAnew(history: readonly Operation[]): HistoryReading {
+/** Visits every anomaly of these kinds. If there are more than a reading keeps, the history is analysed again. */
+export function eachAnomaly(
+  history: readonly Operation[],
+  kinds: readonly AnomalyKind[],
+  visit: (anomaly: Anomaly) => void,
+): void {
+  const {anomalies, counts} = readHistory(history)
+  const offer = (anomaly: Anomaly): void => {
+    if (kinds.includes(anomaly.kind)) visit(anomaly)
+  }
+  if (kinds.some(kind => (counts[kind] ?? 0) > KEPT)) readAnew(history, new Anomalies(offer))
+  else anomalies.forEach(offer)
+}
+
+function readAnew(history: readonly Operation[], anomalies = new Anomalies()): HistoryReading {
   const c = toColumns(history)
-  const anomalies = new Anomalies()
   const places = new Places(c)
   const lag: Lag = {answers: 0, records: 0, ms: 0}
   const undrained: string[] = []
@@ -64,19 +80,29 @@ function readAnew(history: readonly Operation[]): HistoryReading {
     drains.push(drain)
     if (drain.complete) ends.set(p.key, endOf(p, c, drain))
     if (p.sends.length > 0 && !drain.complete) undrained.push(p.key)
-    if (drain.complete) vanished(p, c, drain, anomalies)
     refusedRetries(p, c, anomalies)
-    sendOrder(p, c, anomalies)
+    sendOrder(p, c, drain, anomalies)
     pollOrder(p, c, anomalies)
     realTime(p, c, drain, anomalies, lag)
     deletions(p, c, anomalies)
   }
   // A value may be read at another place than where it was sent, so what is missing is only known at the end.
-  for (const [n, p] of c.partitions.entries())
-    if (missing(p, c, places, drains[n], anomalies).unjudged && drains[n].complete) undrained.push(p.key)
-  places.judge(anomalies)
+  const finalCopies = new Uint8ClampedArray(c.values.length)
+  for (const {valueAt} of drains) for (const id of valueAt) if (id >= 0) finalCopies[id]++
+  const found: Found = {byAnyRead: id => places.wasRead(id), byFinalRead: id => finalCopies[id] > 0}
+  let unread = 0
+  for (const [n, p] of c.partitions.entries()) {
+    const uncovered = lostWrites(p, c, drains[n], found, anomalies)
+    unread += uncovered
+    if (!drains[n].complete) continue
+    if (uncovered > 0) undrained.push(p.key)
+    vanished(p, c, drains[n], found, anomalies)
+  }
+  places.judge(anomalies, finalCopies)
   groupOffsets(c, ends, anomalies)
-  return {...countsOf(c, drains), undrained, anomalies: anomalies.list, counts: anomalies.counts, lag}
+  const {counts, list} = anomalies
+  const lost = (counts['lost-write'] ?? 0) + (counts.unseen ?? 0)
+  return {...countsOf(c, drains), lost, unread, undrained, anomalies: list, counts, lag}
 }
 
 function countsOf(c: Columns, drains: readonly Drain[]) {
@@ -177,7 +203,7 @@ class Places {
     return this.#by[id] >= 0
   }
 
-  judge(anomalies: Anomalies): void {
+  judge(anomalies: Anomalies, finalCopies: Uint8ClampedArray): void {
     const {values, history, partitions, sentBy} = this.#c
     const nobodySent = sentBy.every(at => at < 0)
     for (let id = 0; id < values.length; id++) {
@@ -197,6 +223,7 @@ class Places {
           key,
           value,
           text: `${value} stands at ${this.#where(id, send).join(' and ')}`,
+          inFinalLog: finalCopies[id] > 1,
           operations: [
             ...(send ? [send.number] : []),
             history[by].number,
@@ -239,69 +266,4 @@ function endOf(p: PartitionColumns, c: Columns, drain: Drain): Offset {
     if (offset >= end && isLate(c.history[at], c, drain)) end = offset + 1
   })
   return end
-}
-
-/**
- * Finds records that were acknowledged with acks=all and that nobody read. At or below the highest offset that was
- * read, they are lost; above it, unseen. `unjudged`: some were acknowledged too late for the final reads, or lie where
- * nobody has looked.
- */
-function missing(
-  p: PartitionColumns,
-  c: Columns,
-  places: Places,
-  drain: Drain,
-  anomalies: Anomalies,
-): {unjudged: boolean} {
-  let highest = -1
-  let unjudged = false
-  let passed: ((offset: Offset) => boolean) | undefined
-  for (const at of p.reads) for (const {offset} of c.history[at].records ?? []) if (offset > highest) highest = offset
-  for (const at of p.sends) {
-    const o = c.history[at]
-    const {offset} = o
-    if (!promised(o) || o.value === undefined || places.wasRead(c.ids.get(o.value) as number)) continue
-    if (offset !== undefined && offset < p.deletedTo) continue
-    const judged = drain.complete && !isLate(o, c, drain)
-    let lost = offset !== undefined && offset <= highest
-    if (lost && !judged) {
-      passed ??= passedIn(p, c)
-      lost = passed(offset as Offset)
-    }
-    if (!lost && !judged) {
-      unjudged = true
-      continue
-    }
-    anomalies.add(lost ? 'lost-write' : 'unseen', () => ({
-      key: p.key,
-      value: o.value,
-      offset,
-      text: `${o.value} was acknowledged at ${p.key} offset ${offset ?? '?'} and ${lost ? `is not there, though offset ${highest} was read` : 'was never read'}`,
-      operations: [o.number],
-    }))
-  }
-  return {unjudged}
-}
-
-/**
- * Finds records that were read once and were not there when everything was read in the end: they were shown before
- * their commit, or lost.
- */
-function vanished(p: PartitionColumns, c: Columns, drain: Drain, anomalies: Anomalies): void {
-  for (const at of p.reads) {
-    const o = c.history[at]
-    if (o.final) continue
-    for (const {offset, value} of o.records ?? []) {
-      const there = drain.valueAt[p.slotOf(offset)]
-      if (there === c.ids.get(value) || (there < 0 && offset < p.deletedTo)) continue
-      if (offset >= drain.end && isLate(o, c, drain)) continue
-      anomalies.add('vanished', () => ({
-        key: p.key,
-        value,
-        offset,
-        text: `${value} was read at ${p.key} offset ${offset}, which in the end holds ${there >= 0 ? c.values[there] : 'nothing'}`,
-        operations: [o.number, ...(drain.first < 0 ? [] : [c.history[drain.first].number])],
-      }))
-    }
-  }
 }

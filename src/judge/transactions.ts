@@ -12,6 +12,8 @@ type TransactionOutcome = 'committed' | 'aborted' | 'unknown' | 'open'
 export interface WrittenTransaction {
   value: string
   partitions: readonly number[]
+  /** The value written to each element of `partitions`, which may then repeat. Absent: `valueIn` of each. */
+  values?: readonly string[]
   outcome: TransactionOutcome
 }
 
@@ -28,22 +30,62 @@ export function valueIn(partition: number, {value}: Pick<WrittenTransaction, 'va
 
 /** Says where a transaction was not read as it ended: as a whole when it was committed, not at all when aborted. */
 export function tornTransactions({read, written}: SeenTransactions): Array<{value: string; text: string}> {
-  const seen = new Map([...read].map(([partition, values]) => [partition, timesOf(values)]))
+  const seen = new Map([...read].map(([partition, values]) => [partition, placesOf(values)]))
   return written.flatMap(one => {
     const {outcome, partitions, value} = one
-    const times = partitions.map(p => seen.get(p)?.get(valueIn(p, one)) ?? 0)
+    const places = partitions.map((p, i) => seen.get(p)?.get(one.values?.[i] ?? valueIn(p, one)) ?? [])
+    const times = places.map(at => at.length)
     const [first] = times
     const whole = times.every(n => n === first) && first <= 1
     const right = outcome === 'committed' ? first === 1 : outcome === 'aborted' ? first === 0 : true
     const text = `${value} (${outcome}) was read ${times.join(', ')} times in ${partitions.join(', ')}`
-    return whole && right ? [] : [{value, text}]
+    if (!whole || !right) return [{value, text}]
+    const reordered = partitions.find((p, i) => i > 0 && partitions[i - 1] === p && places[i][0] < places[i - 1][0])
+    return reordered === undefined ? [] : [{value, text: `${value} (${outcome}) was read out of order in ${reordered}`}]
   })
 }
 
-function timesOf(values: readonly string[]): Map<string, number> {
-  const times = new Map<string, number>()
-  for (const value of values) times.set(value, (times.get(value) ?? 0) + 1)
-  return times
+function placesOf(values: readonly string[]): Map<string, number[]> {
+  const places = new Map<string, number[]>()
+  for (const [at, value] of values.entries()) places.set(value, [...(places.get(value) ?? []), at])
+  return places
+}
+
+/**
+ * Compares the offsets of a transaction whose commit got no response with its output: both take effect, or neither.
+ * The final read shows the output. The offset must show in a response that the workload requested for that purpose, or
+ * in the group's last response if that came `settleMs` or more after the commit.
+ */
+export function offsetsApartFromOutput(
+  history: readonly Operation[],
+  settleMs: number,
+): Array<{value: string; text: string}> {
+  const read = new Set(history.flatMap(o => (o.final ? (o.records ?? []).map(r => r.value) : [])))
+  const hasOutput = new Map<string | undefined, boolean>()
+  for (const {do: what, transaction, value = ''} of history)
+    if (what === 'send' && transaction) hasOutput.set(transaction, hasOutput.get(transaction) || read.has(value))
+  const endOf = (o: Operation): number => o.endedAtMs ?? Infinity
+  const undecided = history.filter(o => o.do === 'commit' && o.result === 'info' && hasOutput.has(o.transaction))
+  return undecided.flatMap(commit => {
+    const {group, offset, partition, topic, transaction: value = ''} = commit
+    const own = history.filter(o => o.group === group && o.topic === topic && o.partition === partition)
+    const responses = own.filter(o => o.do === 'committed' && o.result === 'ok')
+    const others = own.filter(
+      o => o.do === 'commit' && o !== commit && o.result !== 'fail' && hasOutput.get(o.transaction) !== false,
+    )
+    const explains = (other: Operation, response: Operation): boolean =>
+      other.offset === response.offset && (other.commitAskedAtMs ?? other.invokedAtMs) <= endOf(response)
+    if (!hasOutput.get(value)) {
+      const moved = responses.some(r => r.offset === offset && !others.some(other => explains(other, r)))
+      return moved ? [{value, text: `${value} moved ${group} to offset ${offset}, but its output is missing`}] : []
+    }
+    const later = others.filter(o => o.invokedAtMs > commit.invokedAtMs)
+    const isSettled = (r: Operation): boolean =>
+      r.transaction === value || (r === responses.at(-1) && r.invokedAtMs >= endOf(commit) + settleMs)
+    const stale = responses.find(r => isSettled(r) && r.offset !== offset && !later.some(other => explains(other, r)))
+    const text = `the output of ${value} is committed, but ${group} has offset ${stale?.offset ?? 'none'}, not ${offset}`
+    return stale ? [{value, text}] : []
+  })
 }
 
 const OUTCOMES: Record<Operation['result'], TransactionOutcome> = {
@@ -56,12 +98,13 @@ const OUTCOMES: Record<Operation['result'], TransactionOutcome> = {
 /** The transactions of a client history by their topics, and what its final reads found of them. */
 export function transactionsIn(history: readonly Operation[]): Map<string, SeenTransactions> {
   const topics = new Map<string, {written: Map<string, WrittenTransaction>; read: Map<number, string[]>}>()
-  for (const {do: what, partition, result, topic, transaction} of history) {
+  for (const {do: what, partition, result, topic, transaction, value = ''} of history) {
     if (what !== 'send' || transaction === undefined) continue
     const of = topics.get(topic) ?? {written: new Map(), read: new Map()}
     topics.set(topic, of)
     const partitions = [...(of.written.get(transaction)?.partitions ?? []), partition]
-    of.written.set(transaction, {value: transaction, partitions, outcome: OUTCOMES[result]})
+    const values = [...(of.written.get(transaction)?.values ?? []), value]
+    of.written.set(transaction, {value: transaction, partitions, values, outcome: OUTCOMES[result]})
   }
   for (const {final, partition, records = [], topic} of history) {
     const read = final ? topics.get(topic)?.read : undefined

@@ -21,6 +21,14 @@ export interface VerdictLine {
   text: string
 }
 
+/** Data that clients wrote and that is gone. */
+export interface DataLoss {
+  /** The injected faults exceed what the engine promises to survive. */
+  permitted: boolean
+  /** `LOST 2,000 of 2,000 (permitted: no fsync before the ack; flush.messages=1 prevents it)` */
+  summary: string
+}
+
 export interface Verdict {
   /** `E`: a comparison that the lab made itself; `H`: all checks of the client history in one. */
   check: CheckId | 'E' | 'H'
@@ -34,12 +42,28 @@ export interface Verdict {
   /** Details for people, in this order: disk, node, cause, see. */
   lines: VerdictLine[]
   cites: Cite[]
+  /** Never present with `pass`: a permitted loss has the result `not applicable`, and is shown as LOST. */
+  loss?: DataLoss
   /** The command that repeats it. */
   again: string
 }
 
 /** What a check returns. The runner adds the check's id and how to repeat it. */
 export type Judgement = Omit<Verdict, 'check' | 'title' | 'again'>
+
+/** Why a check is unknown when its wait was shortened. */
+export const STALLED = 'the cluster stalled after an earlier failure, and was not waited for again'
+
+/** Why a lab's own check is unknown when its condition is undefined. */
+export const NOT_OBSERVED = 'it could not be seen'
+
+/** A result as people are shown it. */
+export type Outcome = Result | 'lost'
+
+/** A verdict, step or run with a permitted loss is shown as LOST, never as PASS. */
+export function outcomeOf({result, loss}: {result: Result; loss?: DataLoss}): Outcome {
+  return loss && (result === 'pass' || result === 'not applicable') ? 'lost' : result
+}
 
 const RANK: Record<Result, number> = {fail: 3, unknown: 2, pass: 1, 'not applicable': 0}
 
@@ -50,9 +74,22 @@ export function worst(results: readonly Result[]): Result {
   return found === 'not applicable' ? 'unknown' : found
 }
 
-/** The worst result of a step's checks; "not applicable" only when that is the result of all. */
-export function worstOfStep(results: readonly Result[]): Result {
-  return results.length > 0 && results.every(r => r === 'not applicable') ? 'not applicable' : worst(results)
+/** The worst result of a step's checks. It is "not applicable" when all are, or when a loss was permitted. */
+export function worstOfStep(checks: ReadonlyArray<Pick<Verdict, 'result' | 'loss'>>): Result {
+  if (checks.length > 0 && checks.every(c => c.result === 'not applicable')) return 'not applicable'
+  const result = worst(checks.map(c => c.result))
+  return result === 'pass' && checks.some(c => c.loss) ? 'not applicable' : result
+}
+
+/** The result of a run. A permitted loss is a verdict, and keeps the promise: the run exits 0. */
+export function worstOfRun(checks: ReadonlyArray<Pick<Verdict, 'result' | 'loss'>>): Result {
+  return worst(checks.map(c => (c.result === 'not applicable' && c.loss ? 'pass' : c.result)))
+}
+
+/** The loss to show for several verdicts, steps or runs: the first that is not permitted, or else the first. */
+export function worstLoss(all: ReadonlyArray<{loss?: DataLoss}>): DataLoss | undefined {
+  const losses = all.flatMap(one => one.loss ?? [])
+  return losses.find(loss => !loss.permitted) ?? losses[0]
 }
 
 interface Parts {

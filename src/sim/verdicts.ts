@@ -53,6 +53,7 @@ export class Verdicts {
       replicas: topics[0]?.replicationFactor ?? nodes,
       leaderWithinMs: HEALED_WITHIN / 1_000,
       losesUnsynced: true,
+      faultsUnrecorded: true,
     }
     const verdict = runCheck(check, evidence, about, '')
     this.#host.count(`judged ${id} ${verdict.result}`)

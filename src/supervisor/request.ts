@@ -84,7 +84,7 @@ const ACTIONS = {
   }),
   stop: ofAction<'stop'>({do: text, who, 'forMs?': ms}),
   start: ofAction<'start'>({do: text, 'who?': who, 'patienceMs?': ms}),
-  restart: ofAction<'restart'>({do: text, who, 'rolling?': flag}),
+  restart: ofAction<'restart'>({do: text, who, 'rolling?': flag, 'patienceMs?': ms}),
   pause: ofAction<'pause'>({do: text, who, 'forMs?': ms}),
   resume: ofAction<'resume'>({do: text, 'who?': who}),
   damage: ofAction<'damage'>({

@@ -1,12 +1,14 @@
 import {oneLine} from '../base/one-line.ts'
+import {type Outcome, outcomeOf} from '../judge/verdict.ts'
 import type {NumberedVerdict} from '../verify/host-protocol.ts'
 import {cells, fitted, type Line, span, type Tone} from './lines.ts'
 import type {VerifyView} from './model.ts'
 import {checksOf} from './verify-model.ts'
 
-const WORDS: Record<NumberedVerdict['result'], [string, Tone | undefined]> = {
+const WORDS: Record<Outcome, [string, Tone | undefined]> = {
   pass: ['PASS', 'good'],
   fail: ['FAIL', 'bad'],
+  lost: ['LOST', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a', 'dim'],
 }
@@ -51,7 +53,7 @@ function list(view: VerifyView, height: number): Line[] {
   for (const [i, check] of checks.entries()) {
     const chosen = i === view.chosen
     if (chosen) chosenAt = lines.length
-    const [word, tone] = WORDS[check.result]
+    const [word, tone] = WORDS[outcomeOf(check)]
     const nodes = check.nodes.length > 0 ? `   ${check.nodes.map(n => `n${n}`).join(' ')}` : ''
     const why = check.result === 'pass' ? '' : `   ${oneLine(check.result === 'fail' ? check.seen : check.because)}`
     lines.push([
@@ -70,7 +72,7 @@ function list(view: VerifyView, height: number): Line[] {
 function evidence(view: VerifyView, width: number): Line[] {
   const check = checksOf(view)[view.chosen]
   if (!check) return []
-  const [word, tone] = WORDS[check.result]
+  const [word, tone] = WORDS[outcomeOf(check)]
   const lines: Line[] = [[span(` ${word}  `, tone), span(`${check.number}  ${oneLine(check.title)}`, 'strong')]]
   const say = (label: string, text: string): void => {
     if (text === '') return

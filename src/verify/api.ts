@@ -62,6 +62,8 @@ export interface About {
   /**
    * Each step needs no more than a cluster that runs. So on a cluster of the lab's own, a wait that runs out or a node
    * that does not start ends one step, not the lab. Faults are healed and dead nodes started before the next one.
+   * Once a check has failed and the cluster has then stalled, waits are shortened and steps that need a leader are left
+   * out.
    */
   goesOn?: boolean
   /** How many steps it has, where it is known beforehand: for whoever shows how far it is. */
@@ -152,7 +154,7 @@ export interface NodeHandle {
   logHash(): Promise<string>
   /**
    * Holds when the node has synced, of every log that it has a replica of, all entries that were committed when the
-   * waiting began.
+   * waiting began. On Apache Kafka and attached brokers, it must also be in the ISR of all its partitions.
    */
   readonly caughtUp: Fact<ClusterState>
   /**
@@ -241,6 +243,11 @@ export interface Cluster {
   readonly cutOffNodesMislead: boolean
   /** A leader that hears of no majority steps down by itself. Raft does not demand that. */
   readonly checksQuorum: boolean
+  /**
+   * Elections of the metadata leader can be observed. False for attached brokers without DescribeQuorum, or with
+   * separate controllers: do not wait for one there.
+   */
+  readonly showsElections: boolean
   /** The faults that this engine cannot be given, each with the reason. A nemesis leaves them out. */
   readonly cannot: EngineContract['cannot']
   /**
@@ -358,6 +365,12 @@ export interface History {
   operations: readonly Operation[]
   acknowledged: number
   readBack: number
+  /** Acknowledged records that the final read lacks, whether or not the engine's promise permits that. */
+  lost: number
+  /** For a step's note: `948 acknowledged: 0 lost, 0 duplicated, 0 reordered`. */
+  summary: string
+  /** It has only the operations on `topic`, and `check.history` checks only those. */
+  singleTopic?: true
   /** Those that judge what a crowd did, beside `HISTORY_CHECKS`; none when there was no crowd. */
   crowdChecks: readonly CheckName[]
 }
@@ -431,7 +444,8 @@ export interface Load {
   stopSteady(): Promise<void>
   /**
    * Stops writing, reads every partition from its start to its high watermark, looks on the disks for what is missing.
-   * What is not read within `withinMs` (8 s) is unknown; a transaction that was left open has its timeout before that.
+   * What is not read within `withinMs` (`cluster.patienceMs`, at least 8 s) is unknown; a transaction that was left
+   * open has its timeout before that.
    */
   stop(o?: {withinMs: number}): Promise<History>
 }
@@ -449,7 +463,7 @@ export interface Check {
    */
   notApplicable(title: string, because: string): Verdict
   /** Every check of a client history in one verdict. */
-  history(title: string, h: Omit<History, 'crowdChecks'>): Verdict
+  history(title: string, h: Omit<History, 'crowdChecks' | 'lost' | 'summary'>): Verdict
 }
 
 /** Orders about topics, each through one node that is named; every one is kept as evidence for L9a. */
@@ -475,9 +489,12 @@ export interface Topics {
   shorten(name: string, o?: {records?: number}): Promise<boolean>
   /**
    * Writes `records` records to its partition 0 with acks=all. Gives how many were there before, as the offset of the
-   * first one says; undefined: not all were acknowledged in time.
+   * first one says; undefined: not all were acknowledged in time. `tracked`: the records are unique and are kept in the
+   * client history, for `readBack`. Do not mix tracked and other writes in one topic.
    */
-  write(name: string, o: {records: number; withinMs: number}): Promise<number | undefined>
+  write(name: string, o: {records: number; withinMs: number; tracked?: boolean}): Promise<number | undefined>
+  /** Reads back what `write` has tracked in this topic. Pass the result to `check.history`. */
+  readBack(name: string, o: {withinMs: number}): Promise<History>
   /** Is it among the topics that this node tells a client of? Undefined: it did not answer. */
   toldBy(node: NodeHandle, name: string): Promise<boolean | undefined>
 }

@@ -1,5 +1,6 @@
 import {join} from 'node:path'
 import type {NodeId} from '../base/ids.ts'
+import type {Codecs} from '../formats/kafka/codecs.ts'
 import {readNodeAndRecords} from '../inspect/client-records.ts'
 import {type AboveWhich, topicsPutAside} from '../inspect/node.ts'
 import type {GroupReading} from '../inspect/reading.ts'
@@ -21,8 +22,7 @@ export function collectDisk(o: {
   /** The incarnation that had ended; empty when the node was alive. */
   after: string
   atMs: number
-  /** Values of client records to look for; undefined: all of them. */
-  wanted?: ReadonlySet<string>
+  codecs?: Codecs
   above?: AboveWhich
   before?: DiskReading
   /** Where the copy goes, relative to the run folder; undefined: the next free name. */
@@ -31,7 +31,7 @@ export function collectDisk(o: {
   const {above = () => 0} = o
   const dir = o.copies.take(o.node, o.dataDir, o.name)
   const copy = join(o.runDir, dir)
-  const {groups, records} = readNodeAndRecords(nodeFiles, copy, o.wanted, above)
+  const {groups, records, undecoded} = readNodeAndRecords(nodeFiles, copy, undefined, above, o.codecs)
   const reading: DiskReading = {
     node: o.node,
     dir,
@@ -40,6 +40,7 @@ export function collectDisk(o: {
     groups: groups.map(g => (g.rebuilding && g.damage.length > 0 ? emptied(g) : g)),
     records,
   }
+  if (undecoded.length > 0) reading.undecoded = undecoded
   const putAside = topicsPutAside(nodeFiles, copy)
   if (putAside.length > 0) reading.putAside = putAside
   return keepNew(reading, o.before)

@@ -149,7 +149,9 @@ class DirectoryTrial {
     step('what the nodes recovered', {}, ['D8', 'D8e'], '')
     const first = evidence.disks.length
     for (const [node, path] of after) this.#disk(dir, node, path, 'after')
-    step('the disks after it', {disks: first}, ['D1', 'D2', 'D3', 'D4', 'D5'], '')
+    const comparable = evidence.disks.slice(first).filter(d => d.groups.some(g => g.highWatermark !== undefined))
+    const replicas = comparable.length > 1 ? ['L6'] : []
+    step('the disks after it', {disks: first}, ['D1', 'D2', 'D3', 'D4', 'D5', ...replicas], '')
     step('before and after', {}, ['D9', 'L8o'], '')
     const report = this.#report(dir, cluster, {nodes, metadata, again})
     new EvidenceWriter(dir, {evidence, judged: this.#judged, clock: [[0, performance.timeOrigin]]}).add()

@@ -3,10 +3,11 @@ import type {GroupName, NodeId} from '../base/ids.ts'
 import {merged} from '../base/merged.ts'
 import type {Action, ActionResult} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
-import type {GroupChange} from '../contracts/node-state.ts'
+import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import {type ClusterSnapshot, type NodeReading, PORT_TAKEN} from '../contracts/supervisor-protocol.ts'
 import {
   type DiskReading,
+  type Evidence,
   type EvidenceSet,
   emptyEvidence,
   type MetadataReading,
@@ -37,6 +38,9 @@ export class EvidenceBook {
   readonly #hopeless = new Map<WindowRecord, string>()
   /** Disks fail by an order: a node whose sync or write fails has to end. */
   #disksFail = false
+  #wasDisturbed = false
+  /** By incarnation: the leaders and ISRs that it reported last. */
+  readonly #replication = new Map<string, string>()
 
   constructor(now: () => number) {
     this.now = now
@@ -51,7 +55,7 @@ export class EvidenceBook {
     this.evidence.changes.push(merged(g, {number: this.evidence.changes.length + 1, atMs: this.now()}))
   }
 
-  /** A new picture of the supervisor: crashes, and the first answer of each life. */
+  /** A new picture of the supervisor: crashes, the first answer of each life, and changes of leaders and ISRs. */
   picture(s: ClusterSnapshot): void {
     this.#down.picture(s, this.now())
     for (const node of s.nodes) {
@@ -60,7 +64,7 @@ export class EvidenceBook {
       else if (!this.#stillMs.has(node.id)) this.#stillMs.set(node.id, this.now())
       if (live) {
         this.#live(node.id, live.incarnation)
-        if (!this.#firstAnswers.has(live.incarnation)) {
+        if (this.#replicationChanged(live) || !this.#firstAnswers.has(live.incarnation)) {
           this.#firstAnswers.add(live.incarnation)
           this.evidence.readings.push({
             node: node.id,
@@ -91,6 +95,20 @@ export class EvidenceBook {
     }
   }
 
+  /** Only for nodes whose partitions are not Raft groups: the others push every change. */
+  #replicationChanged({groups, incarnation, partitions}: NodeLive): boolean {
+    if (groups.length > 1 || partitions.length === 0) return false
+    const now = partitions.map(p => `${p.leader} ${p.epoch} ${p.isr}`).join(';')
+    const before = this.#replication.get(incarnation)
+    this.#replication.set(incarnation, now)
+    return now !== before
+  }
+
+  /** Has the lab injected a fault, or changed the cluster in another way? */
+  get wasDisturbed(): boolean {
+    return this.#wasDisturbed
+  }
+
   readings(readings: readonly NodeReading[]): NodeReading[] {
     const own = readings.map(r => ({...r, monotonicMs: this.now()}))
     for (const r of own) {
@@ -115,7 +133,7 @@ export class EvidenceBook {
   window(w: WindowRecord): void {
     this.evidence.windows.push(w)
     const why = this.#down.noMajoritySince(w.fromMs)
-    if (why !== undefined) this.#hopeless.set(w, why)
+    if (why !== undefined && this.#wasDisturbed) this.#hopeless.set(w, why)
   }
 
   /** Why nothing could be written in all of this time: the lab's own orders left no majority. */
@@ -139,6 +157,7 @@ export class EvidenceBook {
 
   /** An order is about to be given. A node may die of it before it has answered. */
   orders(action: Action): void {
+    if (action.do !== 'mark') this.#wasDisturbed = true
     if (action.do === 'disk' && action.trouble.eio) this.#disksFail = true
   }
 
@@ -149,9 +168,12 @@ export class EvidenceBook {
     o: {atMs: number; doneAtMs: number; before: ReadonlyMap<NodeId, string>; snapshot: ClusterSnapshot},
   ): void {
     if (action.do === 'heal') {
-      this.#healed(result, o.doneAtMs)
+      this.#healed(result, o.doneAtMs, !action.who && !action.faults)
       this.#disksFail = false
     }
+    if (action.do === 'resume')
+      for (const fault of this.evidence.faults)
+        if (fault.what === 'pause' && fault.nodes.every(n => !this.#stillMs.has(n))) fault.healedAtMs ??= o.doneAtMs
     if (action.do === 'partition' || action.do === 'link') this.#cutOff(action, result, o)
     if (action.do !== 'kill' && action.do !== 'stop' && action.do !== 'pause' && action.do !== 'restart') return
     const nodes = result.did.map(d => d.node)
@@ -177,6 +199,7 @@ export class EvidenceBook {
       landedAtMs: Math.min(o.doneAtMs, Math.max(o.atMs, ...seenMs)),
       doneAtMs: o.doneAtMs,
       ended,
+      forMs: action.do === 'pause' ? action.forMs : undefined,
       ...(result.did[0]?.event === undefined ? {} : {event: result.did[0].event}),
       ...(missed.length > 0 ? {why: missed.map(n => `n${n} is ${states.get(n) ?? 'unknown'}`).join(', ')} : {}),
     })
@@ -206,16 +229,18 @@ export class EvidenceBook {
       atMs: o.atMs,
       landed,
       landedAtMs: o.doneAtMs,
+      forMs: action.forMs,
       ...(action.do === 'partition' && action.who ? {cutOff: nodes} : {}),
       ...(event === undefined ? {} : {event}),
       ...(landed ? {} : {why: result.lines.at(-1) ?? 'not seen in force'}),
     })
   }
 
-  #healed(result: ActionResult, atMs: number): void {
+  #healed(result: ActionResult, atMs: number, isAll: boolean): void {
     const events = new Set(result.did.map(d => d.event))
     for (const fault of this.evidence.faults)
-      if (fault.event !== undefined && events.has(fault.event)) fault.healedAtMs ??= atMs
+      if ((isAll && !fault.ended?.length) || (fault.event !== undefined && events.has(fault.event)))
+        fault.healedAtMs ??= atMs
   }
 
   topicOrder(o: TopicOrder): void {
@@ -250,11 +275,12 @@ export class EvidenceBook {
    * What checks of a step may look at: faults, copies, starts, windows and topic lists of this step; changes, answers,
    * exits and history of the whole run.
    */
-  since(mark: Mark | undefined): EvidenceSet {
+  since(mark: Mark | undefined): Evidence {
     if (!mark) return {...this.evidence}
     const {disks, faults, starts, windows, metadata} = this.evidence
     return {
       ...this.evidence,
+      runFaults: faults,
       disks: disks.slice(mark.disks),
       faults: faults.slice(mark.faults),
       starts: starts.slice(mark.starts),

@@ -1,3 +1,4 @@
+import type {PromiseName} from './promise.ts'
 import {listRuns} from './runs.ts'
 
 /** A run that has to be done again as it was. */
@@ -7,6 +8,7 @@ export interface Again {
   seed: string
   plant?: string
   powerLoss?: true
+  promise?: PromiseName
   nodes?: number
 }
 
@@ -27,6 +29,7 @@ export function failedRuns(root?: string): Again[] {
       seed: report.seed,
       ...(report.plant ? {plant: report.plant} : {}),
       ...(report.powerLoss ? {powerLoss: true} : {}),
+      ...(report.promise ? {promise: report.promise} : {}),
       ...(report.cluster ? {nodes: report.cluster.nodes} : {}),
     })
   }

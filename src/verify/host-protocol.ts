@@ -1,9 +1,11 @@
 import type {AppSpec} from '../app/on-trial.ts'
 import type {EngineName, EngineOptions} from '../contracts/engine.ts'
 import type {HardStateFound} from '../judge/evidence.ts'
-import type {Result, Verdict} from '../judge/verdict.ts'
+import type {RecordCounts} from '../judge/record-counts.ts'
+import type {DataLoss, Result, Verdict} from '../judge/verdict.ts'
 import type {ClusterPlace} from '../supervisor/registry.ts'
 import type {NemesisSpec} from './api.ts'
+import type {PromiseName} from './promise.ts'
 
 /**
  * What the suite host is asked to run: one JSON line on its standard input. The line `interrupt` asks it to end early;
@@ -25,6 +27,8 @@ export interface HostRequest {
   plant?: string
   /** Every kill is a power loss too; a scratch cluster gets lossy disks. */
   powerLoss?: boolean
+  /** Undefined: the engine's own. */
+  promise?: PromiseName
   rate?: number
   /** Only these steps, by title; the others are passed over. */
   only?: string[]
@@ -55,6 +59,7 @@ export interface StepReport {
   /** Words behind the line: `election 158 ms, writes blocked 190 ms`. */
   note: string
   checks: NumberedVerdict[]
+  loss?: DataLoss
 }
 
 /** Before (disk) and after (node) of one node's HardState in the metadata group. */
@@ -102,6 +107,8 @@ export type HostLine =
       say: 'end'
       times: Record<string, number>
       load?: LoadReport
+      records?: RecordCounts
+      loss?: DataLoss
       findings?: string[]
       table: BeforeAfter[]
       withheldMs?: number

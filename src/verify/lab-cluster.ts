@@ -1,12 +1,20 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {GroupAddress, GroupName, Index, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
-import {type Action, faultNames, hadEffect, type LinkShape, type Selector} from '../contracts/action.ts'
+import {
+  type Action,
+  type ActionResult,
+  faultNames,
+  hadEffect,
+  type LinkShape,
+  type Selector,
+} from '../contracts/action.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import type {LinkView} from '../contracts/faults.ts'
-import {type GroupState, isInSync, type NodeLive} from '../contracts/node-state.ts'
+import {type GroupState, isInSync, type NodeLive, outOfSync} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
+import type {Codecs} from '../formats/kafka/codecs.ts'
 import {recordsByLog} from '../inspect/client-records.ts'
 import {readNode} from '../inspect/node.ts'
 import {CRASH_POINTS, type CrashPoint} from '../io/crash-points.ts'
@@ -15,6 +23,7 @@ import type {DiskReading, GroupReading, MetadataReading} from '../judge/evidence
 import {addressOf, replicasOf, replicasOfEach} from '../judge/replicas.ts'
 import {disagreements, notCarriedOut, wasDeleted} from '../judge/topic-orders.ts'
 import {lacksTopicOf} from '../judge/topics-gone.ts'
+import {some} from '../judge/words.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {
   Cluster,
@@ -37,6 +46,8 @@ import {after} from './load/after.ts'
 import {LogsBefore} from './logs-before.ts'
 import {DeadNodeFiles} from './node-files.ts'
 import {type DiskLogs, SharedLogs} from './shared-log.ts'
+import {ClusterUnusable} from './unusable.ts'
+import {WaitLimits} from './wait-limits.ts'
 
 /** A fact was not seen in time. */
 export class NotSeen extends ChronikError {
@@ -66,6 +77,12 @@ export class LabCluster implements Cluster {
   readonly patienceMs: number
   readonly cutOffNodesMislead: boolean
   readonly checksQuorum: boolean
+  readonly showsElections: boolean
+  readonly waits: WaitLimits
+  /** A directory of an attached node held no log that chronik can decode. */
+  hasUnknownFiles = false
+  readonly #codecs: Codecs | undefined
+  readonly #catchesUpByIsr: boolean
   readonly cannot: Cluster['cannot']
   /** Its nodes tell of the metadata group alone. */
   readonly #opaqueTopics: boolean
@@ -91,6 +108,7 @@ export class LabCluster implements Cluster {
     /** Every kill is a power loss. */
     powerLoss?: boolean
     syncsOnlyWith?: string
+    codecs?: Codecs
   }) {
     this.#client = o.client
     this.isScratch = o.isScratch
@@ -109,6 +127,10 @@ export class LabCluster implements Cluster {
     this.patienceMs = rules.leaderWithinMs
     this.cutOffNodesMislead = rules.cutOffNodesMislead
     this.checksQuorum = !rules.leadsWithoutQuorum
+    this.showsElections = !hidesQuorum(attached)
+    this.waits = new WaitLimits(rules.leaderWithinMs)
+    this.#codecs = o.codecs
+    this.#catchesUpByIsr = rules.catchesUpByIsr === true
     this.acks = rules.loadAcks
     this.#opaqueTopics = rules.opaqueTopics
     // In a cluster of somebody's own no lab writes into files; where power can be cut their ends may change.
@@ -162,11 +184,13 @@ export class LabCluster implements Cluster {
     const find = isPartition ? leaderOfPartition : hidesQuorum(this.#snapshot.attached) ? leaderOfMost : leaderOf
     // Nobody but the lab starts a node of its own cluster that has crashed.
     const isHopeless = this.isScratch && majorityCrashed(this.#snapshot)
-    return this.node(
-      await this.until(s => find(s.readings.filter(others), group ?? s.snapshot.group), {
-        withinMs: isHopeless && group === undefined ? ANSWER_WITHIN_MS : this.patienceMs,
-      }),
-    )
+    const withinMs = isHopeless && group === undefined ? ANSWER_WITHIN_MS : this.patienceMs
+    try {
+      return this.node(await this.until(s => find(s.readings.filter(others), group ?? s.snapshot.group), {withinMs}))
+    } catch (error) {
+      if (!(error instanceof NotSeen) || this.#book.wasDisturbed || except.length > 0) throw error
+      throw new ClusterUnusable(`a leader of ${group ?? this.#snapshot.group} was ${error.message}`)
+    }
   }
 
   async follower(group: GroupName = this.#snapshot.group): Promise<NodeHandle> {
@@ -280,7 +304,7 @@ export class LabCluster implements Cluster {
     const before = new Map(this.#snapshot.nodes.map(n => [n.id, n.incarnation ?? n.live?.incarnation ?? '']))
     const atMs = this.#book.now()
     this.#book.orders(action)
-    const result = await this.#client.act(action).catch(async error => {
+    const result = await this.#send(action).catch(async error => {
       // What the others recovered is judged all the same.
       if (action.do === 'start' || action.do === 'restart') await this.#answersOfBegun(before, atMs)
       throw error
@@ -290,7 +314,31 @@ export class LabCluster implements Cluster {
     const nodes = result.did.filter(hadEffect).map(d => d.node)
     this.#book.acted(action, result, {atMs, doneAtMs, before, snapshot: this.#snapshot})
     if (action.do === 'start' || action.do === 'restart') await this.#answersOf(nodes, before, atMs)
+    if (action.do === 'start' && nodes.length === this.nodes.length) this.waits.restartedAll()
     return {...result, atMs, doneAtMs}
+  }
+
+  /** The supervisor waits for an election after a kill, and for a restarted node. A failing run limits both. */
+  async #send(action: Action): Promise<ActionResult> {
+    if (!this.waits.hasFailed || (action.do !== 'kill' && action.do !== 'restart') || action.patienceMs === 0)
+      return this.#client.act(action)
+    const send = async (patienceMs: number): Promise<{result: ActionResult; isLate: boolean}> => {
+      const beganMs = this.#book.now()
+      const result = await this.#client.act({...action, patienceMs})
+      const tookMs = this.#book.now() - beganMs
+      const hasSlowNode = action.do === 'kill' || result.did.some(d => (d.afterMs ?? 0) >= patienceMs)
+      return {result, isLate: tookMs >= patienceMs && hasSlowNode}
+    }
+    return (await this.waits.wait(action.patienceMs ?? this.patienceMs, send, done => !done.isLate)).result
+  }
+
+  /** Does a working cluster deny that this topic exists, although the lab has not asked to delete it? */
+  async isTopicMissing(topic: string): Promise<boolean> {
+    const {health, nodes} = this.#snapshot
+    if (health !== 'HEALTHY' && health !== 'DEGRADED') return false
+    if (wasDeleted(`${topic}/0`, this.#book.evidence.topicOrders)) return false
+    const readings = await this.#ask(nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])))
+    return readings.every(({live}) => live && !live.topicsUnknown && !live.topics.some(t => t.name === topic))
   }
 
   /** Of those that were started, though the order failed; one that has crashed may have told its log first. */
@@ -334,14 +382,21 @@ export class LabCluster implements Cluster {
   async topics(): Promise<void> {
     const askedAtMs = this.#book.now()
     const {topicOrders: orders} = this.#book.evidence
-    for (;;) {
-      const answers = topicsIn(await this.#ask(this.#snapshot.nodes.map(n => n.id)), askedAtMs)
-      // A node hears of an order a moment after another one has acknowledged it. What differs for longer is judged.
-      const mayLag = orders.length > 0 && this.#book.now() < askedAtMs + this.patienceMs && !this.#signal.aborted
-      if (!mayLag || notCarriedOut(orders, answers).length + disagreements(orders, answers).length === 0)
-        return this.#book.topics(answers)
-      await this.#pause(POLL_MS)
+    const ask = async (limitMs: number): Promise<boolean> => {
+      for (;;) {
+        const readings = await this.#ask(this.#snapshot.nodes.map(n => n.id))
+        const answers = topicsIn(readings, askedAtMs)
+        const differences = notCarriedOut(orders, answers).length + disagreements(orders, answers).length
+        const isSettled = differences === 0 && !readings.some(r => r.live?.topicsUnknown)
+        // A node hears of a change a moment after another one has acknowledged it. What differs for longer is judged.
+        if (isSettled || this.#book.now() >= askedAtMs + limitMs || this.#signal.aborted) {
+          this.#book.topics(answers)
+          return isSettled
+        }
+        await this.#pause(POLL_MS)
+      }
     }
+    await this.waits.wait(this.patienceMs, ask, isSettled => isSettled)
   }
 
   async disks(): Promise<DiskReading[]> {
@@ -353,7 +408,7 @@ export class LabCluster implements Cluster {
     const found = await this.#watchFor(fact, o.withinMs, s => {
       last = s
     })
-    if (found === undefined) throw new NotSeen(o.withinMs, last ? inWords(last) : 'nothing')
+    if (found === undefined) throw new NotSeen(o.withinMs, last ? inWords(last, this.#catchesUpByIsr) : 'nothing')
     return found
   }
 
@@ -361,28 +416,32 @@ export class LabCluster implements Cluster {
     return this.#watchFor(fact, o.withinMs, () => undefined)
   }
 
-  /** Looks for values on every disk, wherever the nodes are: copies of what lies there now. */
-  search(values: ReadonlySet<string>): void {
+  /** Copies every disk as it is now, so that a verdict can say where a lost record still is. */
+  search(): void {
     for (const view of this.#snapshot.nodes) {
       if (whyUnreadable(this.#snapshot, view) !== undefined) continue
       const after = DEAD.has(view.state) ? (view.incarnation ?? '') : ''
-      this.#book.disk(this.#copy(view, after, values))
+      this.#copy(view, after)
     }
   }
 
-  #copy(view: NodeView, after: string, wanted?: ReadonlySet<string>): DiskReading {
+  #copy(view: NodeView, after: string): DiskReading {
     const written = new Set(this.#opaqueTopics ? this.#book.evidence.history.map(o => o.topic) : [])
-    return collectDisk({
+    const reading = collectDisk({
       node: view.id,
       dataDir: view.dataDir,
       runDir: this.#runDir,
       copies: this.#copies,
       after,
       atMs: this.#book.now(),
-      wanted,
+      codecs: this.#codecs,
       above: (group, topicId) => this.#before.lastOf(group, topicId, written),
       before: this.#book.evidence.disks.findLast(d => d.node === view.id),
     })
+    // A running broker has logs. If none is found in its directory, that is not evidence of an empty disk.
+    if (this.#snapshot.attached && reading.groups.length === 0) this.hasUnknownFiles = true
+    else this.#book.disk(reading)
+    return reading
   }
 
   /** Keeps what lies on the disks in the end: `nodes/nN-end`. */
@@ -414,9 +473,7 @@ export class LabCluster implements Cluster {
         // What cannot be read is no evidence: checks say what it would need.
         if (whyUnreadable(this.#snapshot, view) !== undefined)
           return {node: id, dir: '', after: '', copiedAtMs: this.#book.now(), groups: [], records: []}
-        const reading = this.#copy(view, this.#book.lastLife(id))
-        this.#book.disk(reading)
-        return reading
+        return this.#copy(view, this.#book.lastLife(id))
       },
       files: new DeadNodeFiles({
         node: id,
@@ -457,7 +514,12 @@ export class LabCluster implements Cluster {
    */
   #caughtUp(id: NodeId): Fact<ClusterState> {
     if (hidesQuorum(this.#snapshot.attached))
-      return state => state.readings.some(r => r.node === id && r.live && isInSync(r.live)) && state
+      return state => {
+        const own = state.readings.find(r => r.node === id)?.live
+        if (!own || !isInSync(own)) return undefined
+        this.#book.caughtUp(id, own.incarnation)
+        return state
+      }
     // When all were dead nobody has opened a topic yet: what it held itself it must have opened too.
     const held = this.#copied(id)?.filter(g => g.entries > 0) ?? []
     let target: Map<GroupAddress, Index> | undefined
@@ -472,6 +534,7 @@ export class LabCluster implements Cluster {
       const follows = (g: GroupState): boolean => g.leader !== 0 || (source === 'log' && g.term === leaderTerm)
       const replicas = replicasOfEach(state.readings)
       if (!own || !speaksOf(own, stillThere(held, state), replicas)) return undefined
+      if (this.#catchesUpByIsr && !isInSync(own)) return undefined
       for (const [address, index] of target) {
         const here = own.groups.find(g => addressOf(g) === address)
         if ((!here || here.former) && !replicas.get(address)?.includes(id)) continue
@@ -518,7 +581,7 @@ export class LabCluster implements Cluster {
     const why = whyUnreadable(this.#snapshot, view)
     if (why !== undefined) throw lacks(why)
     const {dataDir} = view
-    return {groups: readNode(nodeFiles, dataDir), eachRecord: recordsByLog(nodeFiles, dataDir)}
+    return {groups: readNode(nodeFiles, dataDir), eachRecord: recordsByLog(nodeFiles, dataDir, this.#codecs)}
   }
 
   async #ask(nodes: readonly NodeId[]): Promise<NodeReading[]> {
@@ -526,7 +589,15 @@ export class LabCluster implements Cluster {
     return this.#book.readings(readings)
   }
 
-  async #watchFor<T>(fact: Fact<T>, withinMs: number, look: (s: ClusterState) => void): Promise<T | undefined> {
+  #watchFor<T>(fact: Fact<T>, withinMs: number, look: (s: ClusterState) => void): Promise<T | undefined> {
+    return this.waits.wait(
+      withinMs,
+      limitMs => this.#poll(fact, limitMs, look),
+      found => found !== undefined,
+    )
+  }
+
+  async #poll<T>(fact: Fact<T>, withinMs: number, look: (s: ClusterState) => void): Promise<T | undefined> {
     const untilMs = this.#book.now() + withinMs
     for (;;) {
       const state = await this.#look()
@@ -611,7 +682,7 @@ function stillThere(held: readonly GroupReading[], {readings, snapshot}: Cluster
 
 function topicsIn(readings: readonly NodeReading[], askedAtMs: number): MetadataReading[] {
   return readings.flatMap(({live, monotonicMs: atMs, node}) => {
-    if (!live) return []
+    if (!live || live.topicsUnknown) return []
     const topics = Object.fromEntries(live.topics.map(({id, name, partitions}) => [name, {id, partitions}]))
     return {node, askedAtMs, atMs, topics}
   })
@@ -624,11 +695,13 @@ function commits(readings: readonly NodeReading[]): Map<GroupAddress, Index> {
   return found
 }
 
-function inWords(state: ClusterState): string {
+function inWords(state: ClusterState, withIsr: boolean): string {
   const words = state.snapshot.nodes.map(n => {
     const live = state.readings.find(r => r.node === n.id)?.live
     const group = live?.groups.find(g => g.group === state.snapshot.group)
-    return group ? `n${n.id} ${group.role} at term ${group.term}, commit ${group.commit}` : `n${n.id} ${n.state}`
+    const behind = live && withIsr ? outOfSync(live).map(p => `${p.topic}/${p.partition}`) : []
+    const isr = behind.length > 0 ? `, outside the ISR of ${some(behind)}` : ''
+    return `n${n.id} ${group ? `${group.role} at term ${group.term}, commit ${group.commit}` : n.state}${isr}`
   })
   return words.join('; ')
 }

@@ -193,7 +193,8 @@ const topics: Rules<Topics> = {
   remove: {name: text, through: handle},
   wasAskedToRemove: {name: text},
   shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},
-  write: {name: text, o: within.extend({records: some})},
+  write: {name: text, o: within.extend({records: some, tracked: flag.optional()})},
+  readBack: {name: text, o: within},
   toldBy: {node: handle, name: text},
 }
 

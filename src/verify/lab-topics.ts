@@ -7,7 +7,9 @@ import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import {nodeClock} from '../io/node/clock.ts'
 import type {Address, Clock} from '../io/ports.ts'
 import type {TopicOrder} from '../judge/evidence.ts'
-import type {NodeHandle, Topics} from './api.ts'
+import type {History, NodeHandle, Topics} from './api.ts'
+import {labHistory} from './history-verdict.ts'
+import {type DrainWorld, drain} from './load/drain.ts'
 
 const ANSWER_WITHIN_MS = 5_000
 const RECORDS = 100
@@ -30,6 +32,9 @@ export class LabTopics implements Topics {
   readonly #now: () => number
   readonly #creates: (topic: string) => void
   readonly #keep: (order: TopicOrder) => void
+  readonly #reading: DrainWorld
+  /** By topic: the offset of the first tracked record. */
+  readonly #trackedFrom = new Map<string, number>()
   readonly #askedToRemove = new Set<string>()
 
   constructor(o: {
@@ -42,6 +47,7 @@ export class LabTopics implements Topics {
     /** Told before a topic is created. */
     creates(topic: string): void
     keep(order: TopicOrder): void
+    reading: DrainWorld
   }) {
     this.#access = o.access
     this.nodes = o.nodes
@@ -50,6 +56,7 @@ export class LabTopics implements Topics {
     this.#now = o.now
     this.#creates = o.creates
     this.#keep = o.keep
+    this.#reading = o.reading
   }
 
   create(
@@ -60,12 +67,18 @@ export class LabTopics implements Topics {
     const partitions = o.partitions ?? 1
     const replicas = o.on && this.#replicasWith(o.on.id)
     this.#creates(name)
-    return this.#order('create', name, partitions, through, cluster =>
-      createTopic(
-        cluster,
-        {topic: name, partitions, replicationFactor: this.#replicas(), replicas, configs: o.configs},
-        ANSWER_WITHIN_MS,
-      ),
+    return this.#order(
+      'create',
+      name,
+      partitions,
+      through,
+      cluster =>
+        createTopic(
+          cluster,
+          {topic: name, partitions, replicationFactor: this.#replicas(), replicas, configs: o.configs},
+          ANSWER_WITHIN_MS,
+        ),
+      o.configs,
     )
   }
 
@@ -105,7 +118,7 @@ export class LabTopics implements Topics {
     }
   }
 
-  async write(name: string, {records, withinMs}: {records: number; withinMs: number}): Promise<number | undefined> {
+  async write(name: string, {records, tracked, withinMs}: Parameters<Topics['write']>[1]): Promise<number | undefined> {
     // As long as that takes of the time that the machine gives.
     const clock: Clock = {...nodeClock, monotonicMs: this.#now}
     const cluster = this.#cluster(this.nodes().map(this.#addressOf), clock)
@@ -114,13 +127,50 @@ export class LabTopics implements Topics {
       const producer = producerOf(cluster, withinMs)
       let first: number | undefined
       for (let left = records; left > 0; left -= RECORDS) {
-        const sent = await producer.sendAll(name, 0, Array(Math.min(left, RECORDS)).fill({value}))
+        const count = Math.min(left, RECORDS)
+        const sent = await (tracked
+          ? this.#sendTracked(producer, name, count)
+          : producer.sendAll(name, 0, Array(count).fill({value})))
         if (sent.result !== 'ok') return undefined
         first ??= sent.offset
       }
       return first
     } finally {
       cluster.close()
+    }
+  }
+
+  /** One batch of unique values, each with an operation in the history. */
+  async #sendTracked(producer: Producer, topic: string, count: number): ReturnType<Producer['sendAll']> {
+    const {history} = this.#reading
+    const first = history.operations.length
+    const values = Array.from({length: count}, (_, n) => `${topic}.${first + n}`)
+    const what = {process: `writer-of-${topic}`, do: 'send', topic, partition: 0, acks: -1, idempotent: true} as const
+    const sends = values.map(value => history.invoke({...what, value}))
+    const sent = await producer.sendAll(
+      topic,
+      0,
+      values.map(value => ({value: utf8(value)})),
+    )
+    for (const [n, send] of sends.entries())
+      if (sent.result === 'ok') history.acknowledged(send, sent.offset + n)
+      else history.ended(send, 'info', sent.error)
+    if (sent.result === 'ok')
+      this.#trackedFrom.set(topic, Math.min(sent.offset, this.#trackedFrom.get(topic) ?? Infinity))
+    return sent
+  }
+
+  async readBack(topic: string, {withinMs}: {withinMs: number}): Promise<History> {
+    const {clients, history} = this.#reading
+    const from = this.#trackedFrom.get(topic)
+    if (from !== undefined) await drain(this.#reading, {topic, partition: 0, from}, {withinMs})
+    await clients.closeAll()
+    return {
+      ...labHistory(
+        topic,
+        history.operations.filter(o => o.topic === topic),
+      ),
+      singleTopic: true,
     }
   }
 
@@ -145,10 +195,11 @@ export class LabTopics implements Topics {
     partitions: number,
     through: Through,
     ask: (cluster: KafkaCluster) => Promise<number>,
+    configs?: Record<string, string>,
   ): Promise<boolean> {
     const atMs = this.#now()
     const cluster = this.#cluster([this.#addressOf(through.id)])
-    const kept = {do: what, name, partitions, through: through.id, atMs}
+    const kept = {do: what, name, partitions, configs, through: through.id, atMs}
     this.#keep({...kept, endedAtMs: atMs, result: 'open'})
     try {
       const code = await ask(cluster)

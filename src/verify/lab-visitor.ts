@@ -1,24 +1,27 @@
 import type {NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
-import {busyWords} from '../base/units.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import {nodeClock} from '../io/node/clock.ts'
 import {given} from '../io/node/given-time.ts'
 import type {Address, Clock} from '../io/ports.ts'
+import type {Evidence} from '../judge/evidence.ts'
 import {type Judgement, notApplicable} from '../judge/verdict.ts'
 import {Asker} from '../visitor/asker.ts'
+import {Sessions} from '../visitor/sessions.ts'
 import {SCENES, type Scene, sceneNamed, visit} from '../visitor/visit.ts'
 import type {Nodes} from '../visitor/visited.ts'
 import type {Cluster, Visitor} from './api.ts'
 import {tidyUp} from './going-on.ts'
-import {judgeVisits, VISITS_MAX, type Visit} from './visits.ts'
+import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from './visits.ts'
 
 /** Of the visitor's partitions: with fewer, none could lose its leader. */
 const REPLICAS = 3
 /** The right answers are those of brokers with the defaults of these settings. */
 const ASSUMED = ['retention.ms', 'retention.bytes', 'message.max.bytes', 'min.insync.replicas'] as const
+
+const REPORTED_MS = 300
 
 /** Limits count the time that the machine gives. */
 const clock: Clock = {
@@ -32,6 +35,7 @@ export interface VisitorWorld {
   access: Access
   addressOf(node: NodeId): Address
   seed: number
+  evidence: Evidence
   judged(title: string, judgement: Judgement): void
   note(text: string): void
 }
@@ -66,7 +70,7 @@ export class LabVisitor implements Visitor {
     do {
       await this.#comeToRest()
       visits.push(await this.#visitOnce(sceneNamed(name), 2 ** visits.length))
-    } while (visits.length < VISITS_MAX && visits.at(-1)?.wrong !== undefined)
+    } while (visits.length < VISITS_MAX && visits.at(-1)?.explained !== undefined)
     const judgement = judgeVisits(visits)
     judged(title, judgement)
     if (judgement.result === 'pass') note(judgement.seen)
@@ -81,24 +85,29 @@ export class LabVisitor implements Visitor {
 
   /** `timeoutFactor`: how many times as long as in the simulator its sessions are. */
   async #visitOnce(scene: Scene, timeoutFactor: number): Promise<Visit> {
-    const {access, addressOf, cluster, seed} = this.#world
+    const {access, addressOf, cluster, evidence, seed} = this.#world
     const nodes = cluster.nodes.map(({id}) => id)
     const ports = {...clientPorts(access), clock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
     const leeway = {graceMs: (timeoutFactor * cluster.patienceMs) / 2, timeoutFactor}
-    const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway})
-    const begun = {wallMs: performance.now(), withheldMs: given.withheldMs}
+    const sessions = new Sessions()
+    const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway, sessions})
+    const topic = `visited-${++this.#visits}`
+    const beganMs = given.now()
     try {
       const wrong = await visit(asker, scene, {
-        topic: `visited-${++this.#visits}`,
+        topic,
         nodes: nodesOf(cluster),
         keepsAcls: cluster.snapshot().settings.acls === 'kept',
         clocksAgree: true,
         // A visit that is repeated draws the same.
         random: new SeededRandom(`${seed} ${scene.name}`),
       })
-      const busy = busyWords(performance.now() - begun.wallMs, given.withheldMs - begun.withheldMs)
-      return {right: asker.right, wrong, busy}
+      if (wrong === undefined) return {right: asker.right, wrong, explained: undefined}
+      const {expired} = sessions
+      // A response can arrive before the node's report of the election that caused it.
+      const election = (): string | undefined => unplannedElection(evidence, topic, beganMs)
+      return {right: asker.right, wrong, explained: expired ?? (await cluster.seen(election, {withinMs: REPORTED_MS}))}
     } finally {
       for (const client of clients) client.close()
     }

@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {formatBytes} from '../base/units.ts'
+import {hidesQuorum} from '../contracts/attached.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import type {About} from '../judge/evidence.ts'
 
@@ -14,8 +15,14 @@ const COPIED_BYTES_MAX = 2 * 1024 ** 3
 const QUORUM = 'brokers that answer DescribeQuorum'
 const OWN_STATE = "each node's own word: over the Kafka protocol the leader alone speaks, for all of them"
 
-/** What a cluster that the lab did not start cannot show, with what it would need. Undefined: it is the lab's own. */
-export function lackingOf({attached, nodes}: Pick<ClusterSnapshot, 'attached' | 'nodes'>): About['lacking'] {
+/**
+ * What a cluster that the lab did not start cannot show, with what it would need. Undefined: it is the lab's own.
+ * `hasUnknownFiles`: a node's directory was read, and holds no log that chronik can decode.
+ */
+export function lackingOf(
+  {attached, nodes}: Pick<ClusterSnapshot, 'attached' | 'nodes'>,
+  hasUnknownFiles = false,
+): About['lacking'] {
   if (!attached) return undefined
   const without = (have: readonly NodeId[]): string =>
     nodes.flatMap(n => (have.includes(n.id) ? [] : [`n${n.id}`])).join(' ')
@@ -25,13 +32,15 @@ export function lackingOf({attached, nodes}: Pick<ClusterSnapshot, 'attached' | 
     .join(' and ')
   const files = without(attached.files)
   const logs = without(attached.logs)
+  const quorum = attached.separateControllers ? 'brokers that are also the controllers' : QUORUM
   return {
+    ...(hasUnknownFiles ? {disks: 'data directories in a format that chronik can decode'} : {}),
     L2: OWN_STATE,
     L3: OWN_STATE,
     ...(commands === '' ? {} : {faults: commands, starts: commands}),
     ...(files === '' ? {} : {disks: `files of ${files} (cluster attach --node-dir N=PATH, or --exec fetch='CMD')`}),
     ...(logs === '' ? {} : {told: `the log of ${logs} (cluster attach --node-log N=PATH)`}),
-    ...(attached.runs ? {} : {changes: QUORUM, L8r: QUORUM}),
+    ...(hidesQuorum(attached) ? {changes: quorum, L1: quorum, L5: quorum, L8: quorum} : {}),
   }
 }
 

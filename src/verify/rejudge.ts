@@ -1,10 +1,10 @@
 import {runCheck} from '../judge/check.ts'
 import {CHECKS} from '../judge/checks/index.ts'
 import type {Verdict} from '../judge/verdict.ts'
+import {historyVerdict} from './history-verdict.ts'
 import type {NumberedVerdict} from './host-protocol.ts'
 import {type Report, verdictsOf} from './report/report.ts'
 import {asJudged, type StoredEvidence} from './stored-evidence.ts'
-import {historyVerdict} from './trial.ts'
 
 /** One verdict of a stored run, judged again. */
 export interface Rejudged {

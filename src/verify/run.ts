@@ -12,10 +12,11 @@ import {shellWord} from '../base/shell-word.ts'
 import type {EngineName, EngineOptions} from '../contracts/engine.ts'
 import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
 import {given} from '../io/node/given-time.ts'
-import {worst} from '../judge/verdict.ts'
+import {worstLoss, worstOfRun} from '../judge/verdict.ts'
 import {type ClusterPlace, runsRoot} from '../supervisor/registry.ts'
 import {type GivenBack, givenBack} from './given-back.ts'
 import type {HostLine, HostRequest, NumberedVerdict, StepReport} from './host-protocol.ts'
+import type {PromiseName} from './promise.ts'
 import {writeReports} from './report/json.ts'
 import {countsOf, exitCodeOf, type Report} from './report/report.ts'
 import {RunLimit} from './run-limit.ts'
@@ -45,6 +46,8 @@ export interface RunRequest {
   engineOptions?: EngineOptions
   plant?: string
   powerLoss?: boolean
+  /** Undefined: the engine's own. */
+  promise?: PromiseName
   rate?: number
   /** Only these steps of the lab, by title. */
   only?: string[]
@@ -97,6 +100,7 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
     ...(request.settings ? {settings: request.settings} : {}),
     ...(request.app ? {app: request.app} : {}),
     ...(request.withinMs === undefined ? {} : {withinMs: request.withinMs}),
+    promise: request.promise,
     failFast: request.failFast ?? false,
     keepAlways: request.keepAlways ?? false,
     who: request.who,
@@ -153,7 +157,7 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
     } catch (error) {
       throw noRoom(dir, error)
     }
-    if (report.result === 'pass' && !report.interrupted && !request.keepAlways) trim(dir)
+    if (report.result === 'pass' && !report.loss && !report.interrupted && !request.keepAlways) trim(dir)
     pointLatest(dir)
     if (request.out === undefined) prune()
     return report
@@ -231,7 +235,7 @@ export function noRoom(dir: string, error: unknown): unknown {
 }
 
 /** What was said so far; a step that never ended counts as it stands. */
-class Heard {
+export class Heard {
   lab: Extract<HostLine, {say: 'lab'}> | undefined
   cluster: Extract<HostLine, {say: 'cluster'}> | undefined
   end: Extract<HostLine, {say: 'end'}> | undefined
@@ -264,7 +268,8 @@ class Heard {
   }
 }
 
-function assemble(
+/** The report of a run, from what its suite host said. */
+export function assemble(
   request: RunRequest,
   heard: Heard,
   o: {dir: string; startedWallMs: number; tookMs: number; interrupted: boolean; error?: Report['error']},
@@ -275,7 +280,7 @@ function assemble(
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),
   }))
   const verdicts = steps.flatMap(s => s.checks)
-  const result = worst(verdicts.map(v => v.result))
+  const result = worstOfRun(verdicts)
   const exitCode = exitCodeOf({verdicts, interrupted: o.interrupted, error: o.error})
   return {
     schema: 1,
@@ -288,7 +293,10 @@ function assemble(
     tookMs: o.tookMs,
     result: result === 'pass' && (o.error || o.interrupted) ? 'unknown' : result,
     exitCode,
+    loss: worstLoss([heard.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
+    records: heard.end?.records,
+    promise: request.promise,
     interrupted: o.interrupted,
     ...(o.interrupted && steps.length > 0 ? {interruptedIn: steps[steps.length - 1].number} : {}),
     ...(heard.cluster ? {cluster: heard.cluster.cluster} : {}),
@@ -313,12 +321,7 @@ export function machine(withheldMs?: number): Pick<Report, 'chronik' | 'machine'
 }
 
 /** The one command that repeats the run. */
-function againCommand(
-  r: Pick<
-    RunRequest,
-    'lab' | 'seed' | 'cluster' | 'here' | 'nodes' | 'engine' | 'engineOptions' | 'plant' | 'powerLoss' | 'rate' | 'app'
-  >,
-): string {
+function againCommand(r: RunRequest): string {
   const words = ['chronik verify', quoted(r.lab.typed)]
   if (r.cluster) words.push(r.here?.trim() || `-c ${r.cluster.name}`)
   if (r.nodes !== undefined) words.push(`-n ${r.nodes}`)
@@ -327,6 +330,7 @@ function againCommand(
   if (r.engineOptions?.kafkaHome) words.push(`--kafka-home ${quoted(r.engineOptions.kafkaHome)}`)
   if (r.plant) words.push(`--plant ${r.plant}`)
   if (r.powerLoss) words.push('--power-loss')
+  if (r.promise) words.push(`--promise ${r.promise}`)
   if (r.rate !== undefined) words.push(`--rate ${r.rate}/s`)
   if (r.app) words.push(r.app.flags)
   words.push(`--seed ${r.seed}`)

@@ -1,7 +1,14 @@
 import {existsSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
-import {type About, type DiskReading, type EvidenceSet, emptyEvidence, type Operation} from '../judge/evidence.ts'
+import {
+  type About,
+  type DiskReading,
+  type Evidence,
+  type EvidenceSet,
+  emptyEvidence,
+  type Operation,
+} from '../judge/evidence.ts'
 import type {ClockPoint} from './clock-track.ts'
 import {EqualParts} from './equal-parts.ts'
 import {gzipMember, unpackedMembers} from './gzip-members.ts'
@@ -190,7 +197,7 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
       // Earlier versions told the one on the wall at 0 of the lab's clock.
       if (value.wallAtZeroMs !== undefined) clock.push([0, Number(value.wallAtZeroMs)])
     } else if (value.clock) clock.push(value.clock as ClockPoint)
-    else if (value.judged) stored.judged.push(value.judged as Judged)
+    else if (value.judged) stored.judged.push(upgraded(value.judged as Judged))
     else if (value.piece) pieces.push({name: '', items: value.piece as unknown[]})
     else {
       const kind = KINDS.find(k => value[k] !== undefined)
@@ -204,6 +211,14 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
   stored.evidence.events = readEvents(dir)
   if (history) stored.evidence.history = readHistory(dir)
   return stored
+}
+
+/** Runs of 87b1907f and earlier have the promise of an engine that does not fsync in `mayLose`. */
+function upgraded(judged: Judged): Judged {
+  const {mayLose, ...about} = judged.about as About & {mayLose?: {setting: string; inSyncMin: number}}
+  if (!mayLose) return judged
+  const promise = {inSyncMin: mayLose.inSyncMin, unsynced: {setting: mayLose.setting, exceptTopics: []}}
+  return {...judged, about: {...about, promise}}
 }
 
 function readHistory(dir: string): Operation[] {
@@ -220,8 +235,8 @@ function readEvents(dir: string): EvidenceSet['events'] {
 }
 
 /** The evidence as it stood when this verdict was judged. */
-export function asJudged({evidence}: StoredEvidence, judged: Judged): EvidenceSet {
-  const then = emptyEvidence()
+export function asJudged({evidence}: StoredEvidence, judged: Judged): Evidence {
+  const then: Evidence = {...emptyEvidence(), runFaults: evidence.faults.slice(0, judged.to.faults)}
   for (const kind of KINDS) {
     const elements = evidence[kind].slice(judged.from[kind], judged.to[kind])
     Object.assign(then, {[kind]: elements})

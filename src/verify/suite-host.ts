@@ -12,8 +12,12 @@ import {busyWords} from '../base/units.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import {embedded} from '../engines/embedded.ts'
 import {contractOf} from '../engines/index.ts'
+import {allCodecs} from '../formats/kafka/codecs.ts'
 import {clientPorts} from '../io/node/client-ports.ts'
 import {given} from '../io/node/given-time.ts'
+import type {About} from '../judge/evidence.ts'
+import {lostRecords} from '../judge/promise/assess.ts'
+import {recordCounts} from '../judge/record-counts.ts'
 import {notApplicable, worst} from '../judge/verdict.ts'
 import {accessTo} from '../supervisor/access.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
@@ -38,9 +42,9 @@ import {KafkaClients} from './load/kafkajs.ts'
 import {SteadyLoad} from './load/load.ts'
 import {MadeTopics} from './made-topics.ts'
 import {MalformedAnswers} from './malformed-answers.ts'
+import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import {Story} from './story.ts'
 import {LabStopped, TrialRun} from './trial.ts'
-import {lackedForSync, mayLose} from './unsynced-promise.ts'
 
 /** Every time and every limit of a run is of this clock: what a busy machine withholds accuses nobody. */
 const now = (): number => given.now()
@@ -76,12 +80,13 @@ async function onCluster(
 ): Promise<Omit<Extract<HostLine, {say: 'end'}>, 'say'>> {
   const beganMs = now()
   const powerLoss = request.powerLoss === true || lab.about.cluster?.disk === 'lossy'
-  const up = await cluster({...request, powerLoss}, lab, signal)
+  const [up, codecs] = await Promise.all([cluster({...request, powerLoss}, lab, signal), allCodecs()])
   times.upMs = Math.round(now() - beganMs)
   const {client, snapshot} = up
   const contract = contractOf({engine: snapshot.engine, runs: snapshot.attached?.runs})
   const seed = new SeededRandom(request.seed).u32()
-  const lacked = powerLoss ? lackedForSync(contract.rules, snapshot) : undefined
+  const rules = rulesUnder(request.promise, contract.rules)
+  const lacked = lackedForSync(rules, snapshot)
   const book = new EvidenceBook(now)
   const history = new HistoryFile(join(request.runDir, 'history.jsonl'), now)
   const labCluster = new LabCluster({
@@ -93,7 +98,8 @@ async function onCluster(
     signal,
     isScratch: !request.cluster,
     powerLoss,
-    syncsOnlyWith: lacked,
+    syncsOnlyWith: powerLoss ? lacked : undefined,
+    codecs,
   })
   const malformed = new MalformedAnswers()
   const access = accessTo(snapshot, {malformed: malformed.add})
@@ -108,6 +114,7 @@ async function onCluster(
   /** Of a cluster of somebody's own, once it is held. */
   let made: MadeTopics | undefined
   const creates = (topic: string): void => made?.creates(topic)
+  const isTopicMissing = (topic: string): Promise<boolean> => labCluster.isTopicMissing(topic)
   const topics: LabTopics = new LabTopics({
     access,
     nodes: () => labCluster.snapshot().nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])),
@@ -116,6 +123,7 @@ async function onCluster(
     now,
     creates,
     keep: order => book.topicOrder(order),
+    reading: {history, clients: new KafkaClients(bootstrap, access), now, signal, isTopicMissing},
   })
   const whyNot = whyNoCrowd(labCluster)
   const load = new SteadyLoad({
@@ -137,7 +145,10 @@ async function onCluster(
       ? {whyNot}
       : {topics, addresses: () => labCluster.snapshot().nodes.map(n => n.kafka), askTopics: () => labCluster.topics()},
     window: w => book.window(w),
-    search: async values => labCluster.search(values),
+    waits: labCluster.waits,
+    wasDisturbed: () => book.wasDisturbed,
+    isTopicMissing,
+    search: () => labCluster.search(),
   })
   book.evidence.history = history.operations
   const app = new LabApp({
@@ -156,8 +167,26 @@ async function onCluster(
     access,
     addressOf,
     seed,
+    evidence: book.evidence,
     judged: (title, judgement) => trial.found(title, judgement),
     note: text => trial.note(text),
+  })
+  // The members that there are now: a lab may add and remove some.
+  const about = (): About => ({
+    nodes: labCluster.snapshot().nodes.map(n => n.id),
+    quorum: labCluster.snapshot().quorum,
+    replicas: load.replicas,
+    leaderWithinMs: labCluster.patienceMs,
+    losesUnsynced: powerLoss,
+    promise: promiseOf({
+      name: request.promise,
+      rules,
+      lacked,
+      inSyncMin: snapshot.settings['min.insync.replicas'],
+      topicOrders: book.evidence.topicOrders,
+    }),
+    lacking: lackingOf(snapshot, labCluster.hasUnknownFiles),
+    engine: contract === embedded.contract ? undefined : {metadataGroup: contract.metadataGroup, rules},
   })
   const trial: TrialRun = new TrialRun({
     cluster: labCluster,
@@ -168,24 +197,13 @@ async function onCluster(
     seed,
     signal,
     book,
-    // The members that there are now: a lab may add and remove some.
-    about: () => ({
-      nodes: labCluster.snapshot().nodes.map(n => n.id),
-      quorum: labCluster.snapshot().quorum,
-      replicas: load.replicas,
-      leaderWithinMs: labCluster.patienceMs,
-      losesUnsynced: powerLoss,
-      ...mayLose(lacked, snapshot, book.evidence.faults),
-      ...(snapshot.attached ? {lacking: lackingOf(snapshot)} : {}),
-      ...(contract === embedded.contract
-        ? {}
-        : {engine: {metadataGroup: contract.metadataGroup, rules: contract.rules}}),
-    }),
+    about,
     again: '',
     title: lab.about.name,
     failFast: request.failFast,
     // On a cluster of somebody's own, what failed stays as it is, to be looked at.
     goesOn: lab.about.goesOn === true && !request.cluster,
+    limits: lab.about.goesOn ? labCluster.waits : undefined,
     only: request.only,
     busy: () => busyWords(performance.now(), given.withheldMs),
     say: line => {
@@ -241,6 +259,8 @@ async function onCluster(
     await judgeDisks()
   }
   trial.close()
+  const records = history.operations.length > 0 ? recordCounts(history.operations) : undefined
+  const loss = lostRecords(book.evidence, about())
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)
   const result = worst(trial.verdicts.map(v => v.result))
@@ -249,7 +269,7 @@ async function onCluster(
       await giveBack(client, result === 'fail' ? undefined : made)
     : {
         stopped: await leave(request, client, labCluster, {
-          keep: result !== 'pass' || request.keepAlways || signal.aborted,
+          keep: result !== 'pass' || loss !== undefined || request.keepAlways || signal.aborted,
         }),
       }
   history.close()
@@ -260,6 +280,8 @@ async function onCluster(
     times,
     withheldMs: Math.round(given.withheldMs),
     load: load.report(),
+    records,
+    loss,
     findings: malformed.findings,
     table: book.beforeAfter(
       snapshot.nodes.map(n => n.id),
@@ -308,7 +330,7 @@ function sayTooFew(title: string, nodes: number, nodesMin: number): void {
 
 /** The lab's own failure is already a verdict; only what is no verdict ends the run with an error. */
 function isVerdict(thrown: unknown): boolean {
-  const codes = ['CHRONIK_NOT_SEEN', 'CHRONIK_LAB', 'CHRONIK_LOAD_NOT_BEGUN']
+  const codes = ['CHRONIK_NOT_SEEN', 'CHRONIK_LAB', 'CHRONIK_LOAD_NOT_BEGUN', 'CHRONIK_UNUSABLE']
   return thrown instanceof ChronikError && codes.includes(thrown.code)
 }
 

@@ -1,12 +1,24 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {runCheck} from '../judge/check.ts'
-import {CHECK_IDS, type CheckName, HISTORY_CHECKS} from '../judge/check-ids.ts'
+import {runCheck, WOULD_NEED} from '../judge/check.ts'
+import {CHECK_IDS, type CheckName} from '../judge/check-ids.ts'
 import {findCheck} from '../judge/checks/index.ts'
-import type {About, EvidenceSet, WindowRecord} from '../judge/evidence.ts'
-import {fail, type Judgement, notApplicable, unknown, type Verdict, worst, worstOfStep} from '../judge/verdict.ts'
+import type {About, WindowRecord} from '../judge/evidence.ts'
+import {lostRecords} from '../judge/promise/assess.ts'
+import {
+  fail,
+  type Judgement,
+  NOT_OBSERVED,
+  notApplicable,
+  STALLED,
+  unknown,
+  type Verdict,
+  worstLoss,
+  worstOfStep,
+} from '../judge/verdict.ts'
 import type {App, Check, Cluster, Load, Topics, Trial, Visitor} from './api.ts'
 import type {EvidenceBook, Mark} from './evidence-book.ts'
 import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './going-on.ts'
+import {historyVerdict} from './history-verdict.ts'
 import type {HostLine, NumberedVerdict, StepReport} from './host-protocol.ts'
 import {NotSeen} from './lab-cluster.ts'
 import {inPlace, messageInPlace} from './lab-place.ts'
@@ -14,6 +26,8 @@ import {compared, notAValue, shown} from './lab-values.ts'
 import {LACKS} from './lacking.ts'
 import {LoadNotBegun} from './load/load.ts'
 import {countsOfKinds, type Judged} from './stored-evidence.ts'
+import {ClusterUnusable} from './unusable.ts'
+import type {WaitLimits} from './wait-limits.ts'
 
 /** The lab is over before its end: interrupted, or `--fail-fast` and something failed. */
 export class LabStopped extends ChronikError {
@@ -27,6 +41,8 @@ type OpenStep = StepReport & {
   /** Of the clock on the wall, as the length of the whole run. */
   beganWallMs: number
   mark: Mark
+  /** How many waits had run out when it began. */
+  ranOut: WaitLimits['ranOut']
   /** Begun by a check that a lab made outside of its steps; the next step ends it. */
   betweenSteps: boolean
 }
@@ -49,6 +65,8 @@ const DISKS_HOLD: readonly CheckName[] = [
   'one-vote-a-term',
   'logs-match',
 ]
+/** Checks that fail when something has not happened yet. */
+const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
 const DAMAGE: ReadonlySet<string> = new Set(['damage', 'cut', 'tear', 'wipe', 'lost file', 'flip', 'replace', 'repair'])
 
 /** Steps, checks, figures: what a lab says about what it did. Everything is told on at once. */
@@ -68,6 +86,7 @@ export class TrialRun implements Trial {
   readonly #again: string
   readonly #failFast: boolean
   readonly #goesOn: boolean
+  readonly #limits: WaitLimits | undefined
   /** Of a lab without steps: the name of its only one. */
   readonly #title: string
   readonly #beganMs: number
@@ -90,6 +109,7 @@ export class TrialRun implements Trial {
   #failedStep = 0
   /** The last step that was not left out. */
   #lastRun: StepReport | undefined
+  #tidiedAfter: StepReport | undefined
 
   constructor(o: {
     cluster: Cluster
@@ -106,6 +126,8 @@ export class TrialRun implements Trial {
     failFast: boolean
     /** As `goesOn` of a lab. */
     goesOn?: boolean
+    /** Told of failures, so that it can shorten the waits after them. */
+    limits?: WaitLimits
     /** Only these steps, by title. */
     only?: readonly string[]
     /** Why it may be the machine's fault when something could not be seen; undefined: it is not. */
@@ -125,6 +147,7 @@ export class TrialRun implements Trial {
     this.#again = o.again
     this.#failFast = o.failFast
     this.#goesOn = o.goesOn ?? false
+    this.#limits = o.limits
     this.#only = o.only
     this.#busy = o.busy ?? (() => undefined)
     this.#title = o.title
@@ -159,15 +182,21 @@ export class TrialRun implements Trial {
   async #run(title: string, run: () => Promise<unknown>, needsLeader: boolean): Promise<void> {
     this.#throwIfStopped()
     if (this.#only && !this.#only.includes(title)) return
-    const failed = this.#goesOn && this.#lastRun?.result === 'fail' ? this.#lastRun : undefined
-    if (failed && !(await this.#mayFollow(failed, needsLeader))) return this.#leaveOut(title, failed)
+    if (this.#limits?.isStalled && needsLeader) return this.#leaveOut(title, 'the step was left out', STALLED)
+    const failed =
+      this.#goesOn && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled) ? this.#lastRun : undefined
+    if (failed && !(await this.#mayFollow(failed, needsLeader)))
+      return this.#leaveOut(title, `no leader since step ${failed.number}`, 'the step was left out')
     const step = this.#begin(title)
     try {
       await run()
     } catch (thrown) {
       this.failed(thrown)
       const isLacking = thrown instanceof ChronikError && thrown.code === LACKS
-      const goesOn = this.#goesOn && isOfTheCluster(thrown) && step.checks.some(c => c.result === 'fail')
+      const goesOn =
+        this.#goesOn &&
+        isOfTheCluster(thrown) &&
+        (this.#limits?.isStalled || step.checks.some(c => c.result === 'fail'))
       if (!isLacking && !goesOn) throw thrown
     } finally {
       this.#judgeWaits()
@@ -178,15 +207,15 @@ export class TrialRun implements Trial {
 
   /** Gets the cluster ready for the step after one that failed. False: that step would lack its leader. */
   async #mayFollow(failed: StepReport, needsLeader: boolean): Promise<boolean> {
-    const isFirstAfter = failed === this.#steps.at(-1)
+    const isFirstAfter = failed !== this.#tidiedAfter
+    this.#tidiedAfter = failed
     if (isFirstAfter) await tidyUp(this.cluster)
     return !needsLeader || hasLeader(this.cluster, {waits: isFirstAfter && !waitedInVain(failed)})
   }
 
-  #leaveOut(title: string, failed: StepReport): void {
+  #leaveOut(title: string, seen: string, because: string): void {
     const step = this.#begin(title)
-    const seen = `no leader since step ${failed.number}`
-    const judgement = unknown({expected: 'a leader to begin with', seen, because: 'the step was left out'})
+    const judgement = unknown({expected: 'a leader to begin with', seen, because})
     this.#add({...this.#own(title), ...judgement, onAnyMachine: true})
     this.#finish(step)
   }
@@ -219,7 +248,7 @@ export class TrialRun implements Trial {
     const judgement =
       thrown instanceof NotSeen
         ? fail({expected: 'what the lab waits for there', seen, because: 'what had to become true did not'})
-        : thrown instanceof LoadNotBegun && noMajority !== undefined
+        : thrown instanceof LoadNotBegun && noMajority !== undefined && this.#book.wasDisturbed
           ? fail({expected: 'a load that begins', seen: `${seen}; ${noMajority}`, because: noMajority})
           : unknown({expected: 'the lab runs to its end', seen, because: 'the lab could not go on'})
     this.#add({
@@ -237,6 +266,7 @@ export class TrialRun implements Trial {
    */
   async judgeDisks(): Promise<void> {
     if (this.#failure === undefined || isMistakeOfLab(this.#failure) || this.#wasDamaged()) return
+    if (this.#failure instanceof ClusterUnusable && !this.verdicts.some(v => v.result === 'fail')) return
     const since = this.#steps.slice(this.#failedStep).flatMap(s => s.checks)
     if (since.some(c => c.check === CHECK_IDS['records-sound'])) return
     await this.step({title: 'could not go on: all killed, every disk read', needsLeader: false}, async () => {
@@ -293,9 +323,29 @@ export class TrialRun implements Trial {
   /** Ends what is open, for a lab that made checks outside of steps or was cut short. */
   close(): void {
     this.#judgeWaits()
+    this.#judgeUncheckedLoss()
     if (this.#open) this.#finish(this.#open)
     // A lab that was cut short may still be on its way to its next check: what it says from here on is not of this run.
     this.#over = true
+  }
+
+  /** A run does not pass over lost records because its lab did not ask for that check. */
+  #judgeUncheckedLoss(): void {
+    const about = this.#about()
+    const evidence = this.#book.since(this.#open?.mark)
+    const loss = lostRecords(evidence, about)
+    if (!loss || this.verdicts.some(v => v.loss && (loss.permitted || !v.loss.permitted))) return
+    for (const check of ['no-lost-write', 'nothing-vanished'].flatMap(name => findCheck(name) ?? [])) {
+      const verdict = runCheck(check, evidence, about, this.#again)
+      if (verdict.loss) this.#judged(this.#add(verdict), about)
+    }
+  }
+
+  /** Would this failure need a longer wait than its step was given? */
+  #isPremature({check, result}: Verdict): boolean {
+    const [now, before] = [this.#limits?.ranOut, this.#open?.ranOut]
+    if (result !== 'fail' || !now || !before || now.shortened === before.shortened) return false
+    return check === 'L8' ? now.full === before.full : AFTER_A_WAIT.has(check)
   }
 
   #checks(): Check {
@@ -330,13 +380,13 @@ export class TrialRun implements Trial {
         // As a number of its own: that it is back after 0.4 s says nothing of 0 writes.
         this.#waitJudged(n => new RegExp(`(?<!\\w|\\d[.,])${n}(?!\\w|[.,]\\d)`).test(seen))
         const unfit = Array.isArray(holds) ? 'was given a list: say what has to hold of it' : notAValue(holds)
-        const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? 'it could not be seen' : ''
+        const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? NOT_OBSERVED : ''
         const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
         return this.#add({...this.#own(title), result, expected, seen, because, onAnyMachine: unfit !== undefined})
       },
       notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
-      history: (title: string) => {
-        const about = this.#about()
+      history: (title: string, h: Parameters<Check['history']>[1]) => {
+        const about = h.singleTopic ? {...this.#about(), topic: h.topic} : this.#about()
         const evidence = this.#book.since(this.#open?.mark)
         return this.#judged(this.#add(historyVerdict(title, evidence, about, this.#again)), about)
       },
@@ -399,9 +449,12 @@ export class TrialRun implements Trial {
 
   /** `onAnyMachine`: a busy machine is not why it is unknown. A mistake in the lab is such a case. */
   #add({onAnyMachine = false, ...found}: Verdict & {onAnyMachine?: boolean}): Verdict {
+    if (this.#isPremature(found)) Object.assign(found, {result: 'unknown', because: STALLED})
+    if (found.result === 'fail') this.#limits?.checkFailed()
     // Checks of chronik's own say themselves what they lacked.
     const noMajority = found.check === 'E' || found.check === 'H' ? this.#book.noMajority : undefined
-    const why = found.result === 'unknown' && !onAnyMachine ? (noMajority ?? this.#busy()) : undefined
+    const why =
+      found.result === 'unknown' && !onAnyMachine && !hasOwnCause(found) ? (noMajority ?? this.#busy()) : undefined
     const verdict = why === undefined ? found : {...found, because: `${found.because}; ${why}`}
     if (this.#over) return verdict
     const step = this.#open ?? this.#begin(this.#title, true)
@@ -421,6 +474,7 @@ export class TrialRun implements Trial {
       note: betweenSteps ? this.#noted.join(', ') : '',
       checks: [],
       betweenSteps,
+      ranOut: {full: 0, shortened: 0, ...this.#limits?.ranOut},
       beganMs: betweenSteps && number === 1 ? this.#beganMs : this.now(),
       beganWallMs: betweenSteps && number === 1 ? this.#beganWallMs : performance.now(),
       // A lab without steps: everything that was collected belongs to its one.
@@ -435,9 +489,10 @@ export class TrialRun implements Trial {
   #finish(step: OpenStep): void {
     if (this.#open !== step) return
     this.#open = undefined
-    const {beganMs, beganWallMs, mark: _, betweenSteps: __, ...rest} = step
+    const {beganMs, beganWallMs, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step
     const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
-    report.result = worstOfStep(report.checks.map(c => c.result))
+    report.result = worstOfStep(report.checks)
+    report.loss = worstLoss(report.checks)
     // The checks that it did not get to might have failed.
     if (report.result === 'pass' && this.signal.aborted) report.result = 'unknown'
     this.#steps.push(report)
@@ -451,16 +506,9 @@ export class TrialRun implements Trial {
   }
 }
 
-/** Every check of a client history in one verdict: the worst of them speaks. */
-export function historyVerdict(title: string, evidence: EvidenceSet, about: About, again: string): Verdict {
-  // Groups are asked for only where a load has some.
-  const groups: CheckName[] = evidence.history.some(o => o.do === 'committed') ? ['group-offsets-kept'] : []
-  const parts = [...HISTORY_CHECKS, ...groups]
-    .map(findCheck)
-    .flatMap(c => (c ? [runCheck(c, evidence, about, again)] : []))
-  const result = worst(parts.map(p => p.result))
-  const telling = parts.find(p => p.result === result) as Verdict
-  return {...telling, check: 'H', title}
+/** It would be unknown on a quiet machine, too. */
+function hasOwnCause({because}: Verdict): boolean {
+  return because === STALLED || because.includes(WOULD_NEED)
 }
 
 /** Checks look at the faults, copies, restarts and windows of their step, and at everything else of the whole run. */

@@ -5,6 +5,7 @@ import type {KafkaCluster} from '../client/metadata.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import type {Address} from '../io/ports.ts'
 import {CALLS, type Named} from './calls.ts'
+import type {Sessions} from './sessions.ts'
 
 /**
  * A cluster at rest answers within this time: a request that is written passes two links and two syncs, each of which
@@ -34,6 +35,8 @@ export interface Asked {
   address(node: NodeId): Address
   /** Absent: none. */
   leeway?: Leeway
+  /** Is shown every request and response. */
+  sessions?: Sessions
 }
 
 /** Asks brokers, and compares what they answer with what is known to be right. */
@@ -88,7 +91,11 @@ export class Asker {
 
   async ask<Q, P>(call: Named<Q, P>, request: Q, to = this.any(), withinMs = PROMPT_MS): Promise<P> {
     try {
-      return await to.ask(call, request, this.limit(withinMs))
+      const {clock} = this.kafka
+      const sentMs = clock.wallMs()
+      const response = await to.ask(call, request, this.limit(withinMs))
+      this.#asked.sessions?.responded(request, response, {sentMs, nowMs: clock.wallMs()})
+      return response
     } catch (error) {
       if (error instanceof Unanswered) throw new Wrong(`${call.name} after ${this.#last}: ${error.message}`)
       throw error

@@ -53,18 +53,10 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
   }, async () => {
     const out = join(home.dir, 'power-loss')
     const run = await chronik('verify', 'power-loss', '--engine', 'kafka', '--out', out)
-    const lost = verdictsOf(report(out)).map(v => [
-      v.result,
-      /([\d,]+) of 2,000 acknowledged/.exec(v.seen || v.because)?.[1],
-    ])
-    expect(lost).toEqual([
-      ['pass', '0'],
-      ['pass', '0'],
-      // All of them, unless the machine was so slow that the system had written some back.
-      ['not applicable', expect.stringMatching(/^[1-9]/)],
-      ['pass', '0'],
-    ])
-    expect(run.stdout).toContain('flush.messages=1 syncs it first')
+    // All of them, unless the machine was so slow that the system had written some back.
+    const lost = expect.stringMatching(/^LOST [\d,]+ of 2,000 \(permitted: .*flush.messages=1 prevents it\)$/)
+    expect(verdictsOf(report(out)).map(v => v.loss?.summary ?? v.result)).toEqual(['pass', 'pass', lost, 'pass'])
+    expect(run.stdout).toMatch(/^LOST +3 +power of all nodes cut[\s\S]*^LOST [\d,]+ of 8,000/m)
     expect(run.code).toBe(0)
   })
 

@@ -22,7 +22,7 @@ const failing = (r: Report) => verdicts(r).filter(v => v.result === 'fail')
 describe('verify recovery', () => {
   it('the sound build passes every check, and says so as the README does', async () => {
     const done = await home.run(['verify', 'recovery', '--seed', SEED])
-    expect(`${done.stdout}\n${done.stderr}`).toMatch(/91 passed, 0 failed, 0 unknown/)
+    expect(`${done.stdout}\n${done.stderr}`).toMatch(/92 passed, 0 failed, 0 unknown/)
     expect(done.code).toBe(0)
     expect(done.stderr).toBe('')
     const lines = done.stdout.trimEnd().split('\n')
@@ -37,7 +37,7 @@ describe('verify recovery', () => {
       ['restarted in an election', /^n\d as (candidate|leader) of term \d+$/],
       ['restarted in a snapshot', /^n\d at snapshot\.rename\.before$/],
       ['all killed, all restarted', /^leader after \d+\.\d s$/],
-      ['every acknowledged write', /^[\d,]+ acknowledged, [\d,]+ read back, once, in order$/],
+      ['every acknowledged write', /^[\d,]+ acknowledged: 0 lost, 0 duplicated, 0 reordered$/],
     ]
     for (const [i, [title, note]] of steps.entries()) {
       const line = lines[3 + i]
@@ -48,7 +48,7 @@ describe('verify recovery', () => {
     for (const n of [1, 2, 3])
       expect(lines[9 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
     expect(lines[13]).toMatch(
-      /^91 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}report ~\/\.local\/state\/chronik\/runs\/latest\/report\.html \(chronik report open\)$/,
+      /^92 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}report ~\/\.local\/state\/chronik\/runs\/latest\/report\.html \(chronik report open\)$/,
     )
     const r = report()
     expect(r).toMatchObject({result: 'pass', exitCode: 0, seed: SEED, interrupted: false, suite: 'recovery', phase: 4})

@@ -152,6 +152,19 @@ describe('what the brokers of a cluster say of it', () => {
     expect((await asked(brokers, [3, 18, 64])).runs).toBeUndefined()
   })
 
+  it.each([
+    [1, undefined],
+    [9, true],
+  ])('with broker 1 and voter %i, the controllers are separate: %s', async (voter, separate) => {
+    const partitions = [{leaderId: voter, currentVoters: [{replicaId: voter}]}]
+    const broker = await fakeBroker(
+      {Metadata: at => ({brokers: [{nodeId: 1, ...at}]}), DescribeQuorum: () => ({topics: [{partitions}]})},
+      [3, 18, 55, 64],
+    )
+    const found = await discover([broker.at], 10_000).finally(broker.close)
+    expect(found.separateControllers).toBe(separate)
+  })
+
   it('where there is a broker 0, nodes are numbered one above: 0 is nobody', async () => {
     const brokers = [0, 1].map(nodeId => ({nodeId, host: 'k', port: 9_092 + nodeId}))
     expect(await asked(brokers)).toEqual({

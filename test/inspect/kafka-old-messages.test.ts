@@ -2,11 +2,11 @@ import {gzipSync} from 'node:zlib'
 import {compressFrameSync} from 'lz4-napi'
 import {describe, expect, it} from 'vitest'
 import {crc32} from '../../src/base/crc32.ts'
+import {allCodecs} from '../../src/formats/kafka/codecs.ts'
 import {FileWindow} from '../../src/inspect/file-window.ts'
 import {recordsOf} from '../../src/inspect/kafka/records.ts'
 import {type KafkaSeen, walkKafka} from '../../src/inspect/kafka/segment.ts'
 import type {ReadOnlyFiles} from '../../src/io/ports.ts'
-import {allCodecs} from '../helpers/kafka-codecs.ts'
 
 const codecs = await allCodecs()
 

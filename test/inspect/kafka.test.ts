@@ -2,7 +2,7 @@ import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
-import {loadCodec, plainCodecs} from '../../src/formats/kafka/codecs.ts'
+import {allCodecs, loadCodec, plainCodecs} from '../../src/formats/kafka/codecs.ts'
 import {batchCrcOk} from '../../src/formats/record-batch.ts'
 import {FileWindow} from '../../src/inspect/file-window.ts'
 import {kafkaFiles, readEpochCheckpoint, readMetaProperties, readQuorumState} from '../../src/inspect/kafka/files.ts'
@@ -11,7 +11,6 @@ import {type KafkaSeen, walkKafka} from '../../src/inspect/kafka/segment.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import type {ReadOnlyFiles} from '../../src/io/ports.ts'
 import {projectRoot} from '../helpers/chronik.ts'
-import {allCodecs} from '../helpers/kafka-codecs.ts'
 
 const fixtures = join(projectRoot, 'test/fixtures/kafka')
 const codecs = await allCodecs()

@@ -5,6 +5,7 @@ import {EvidenceBook} from '../../src/verify/evidence-book.ts'
 import {hasLeader} from '../../src/verify/going-on.ts'
 import {NotSeen} from '../../src/verify/lab-cluster.ts'
 import {TrialRun} from '../../src/verify/trial.ts'
+import {WaitLimits} from '../../src/verify/wait-limits.ts'
 import {about} from '../judge/evidence.ts'
 
 /** A lab on a cluster that is not there. `did`: what the lab and its host ordered and waited for. */
@@ -23,7 +24,9 @@ function trialOf({goesOn = true, leads = true} = {}) {
     },
   }
   const book = new EvidenceBook(() => performance.now())
+  const limits = new WaitLimits(5_000)
   const trial = new TrialRun({
+    limits,
     cluster: cluster as unknown as Cluster,
     app: {} as App,
     load: {} as Load,
@@ -41,7 +44,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
   })
   const passes = async (): Promise<unknown> => trial.check.that('it holds', true)
   const fails = async (): Promise<unknown> => trial.check.that('it holds', false)
-  return {trial, book, did, steps, passes, fails}
+  return {trial, limits, book, did, steps, passes, fails}
 }
 
 const runsOut = (): Promise<never> => Promise.reject(new NotSeen(5_000, 'n1 follower'))
@@ -125,4 +128,36 @@ it.each([
   }
   expect(await hasLeader({seen} as unknown as Cluster, {waits: true})).toBe(false)
   expect(did).toBe(does)
+})
+
+describe('a cluster that stalls', () => {
+  /** How long a wait of 5 s is given, which then runs out. */
+  const inVain = (limits: WaitLimits) =>
+    limits.wait(
+      5_000,
+      async ms => ms,
+      () => false,
+    )
+
+  it('is waited for in full as long as no check has failed', async () => {
+    const {limits} = trialOf()
+    expect([await inVain(limits), await inVain(limits)]).toEqual([5_000, 5_000])
+  })
+
+  it('after a failure is waited for once, and once more after a restart of all', async () => {
+    const {trial, limits, fails} = trialOf()
+    await trial.step('first', fails)
+    expect([await inVain(limits), await inVain(limits)]).toEqual([5_000, 200])
+    limits.restartedAll()
+    expect([await inVain(limits), await inVain(limits)]).toEqual([5_000, 200])
+  })
+
+  it('is not failed for a shortened wait, and runs only the steps that need no leader', async () => {
+    const {trial, limits, steps, passes, fails} = trialOf()
+    await trial.step('first', fails)
+    await trial.step('second', () => inVain(limits).then(fails))
+    await trial.step('third', passes)
+    await trial.step({title: 'fourth', needsLeader: false}, () => inVain(limits).then(runsOut))
+    expect(steps).toEqual(['first: fail', 'second: fail', 'third: unknown', 'fourth: unknown'])
+  })
 })

@@ -210,6 +210,7 @@ describe('the border between a lab and chronik', () => {
 
     it('fails when the lab has left no majority: no machine is so quick that it could be written', async () => {
       const verdicts = await judged(async ({load}, book) => {
+        book.orders({do: 'kill', who: {nodes: [1]}})
         book.picture(states('killed', 'up', 'paused'))
         await load.acknowledged(50, {withinMs: 5_000})
         book.picture(states('killed', 'up', 'up'))
@@ -222,8 +223,19 @@ describe('the border between a lab and chronik', () => {
       expect(verdicts[1].because).toContain('this machine is busy')
     })
 
+    it('is unknown when the nodes were down before the lab began', async () => {
+      const verdicts = await judged(async ({load}, book) => {
+        book.picture(states('killed', 'killed', 'up'))
+        await load.acknowledged(50, {withinMs: 5_000})
+        throw new LoadNotBegun(new Error('timed out'))
+      })
+      expect(verdicts.map(v => v.result)).toEqual(['unknown', 'unknown'])
+      expect(verdicts[1].because).toContain('n1 killed, n2 killed')
+    })
+
     it('comes before what the lab could not go on with', async () => {
       const verdicts = await judged(async ({load}, book) => {
+        book.orders({do: 'kill', who: {nodes: [1, 2]}})
         book.picture(states('killed', 'killed', 'up'))
         await load.acknowledged(50, {withinMs: 5_000})
         throw new LoadNotBegun(new Error('timed out'))

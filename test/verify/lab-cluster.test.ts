@@ -1,3 +1,6 @@
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {EngineName} from '../../src/contracts/engine.ts'
 import type {ClusterSnapshot, NodeReading} from '../../src/contracts/supervisor-protocol.ts'
@@ -169,4 +172,60 @@ it('a start of all nodes waits only for those that did not run before', async ()
   await new LabCluster({client, snapshot, book, runDir: '/', seed: 1, signal, isScratch: true}).start({role: 'all'})
   expect(book.evidence.starts).toMatchObject([{node: 2, incarnation: 'new2'}])
   expect([...asked]).toEqual([2])
+})
+
+describe('a foreign broker', () => {
+  const leads = [group({role: 'leader', serving: true, leader: 1})]
+  function clusterOf(live: Parameters<typeof reading>[1], parts: object = {}, runDir = '/') {
+    // Each look at the clock takes a minute, so that no wait takes any time.
+    let ms = 0
+    const book = new EvidenceBook(() => (ms += 60_000))
+    const snapshot = {engine: 'kafka', group: METADATA, nodes: [{id: 1, state: 'up'}], ...parts} as ClusterSnapshot
+    const client = {ask: async () => [reading(1, live)]} as unknown as SupervisorClient
+    const {signal} = new AbortController()
+    return {book, cluster: new LabCluster({client, snapshot, book, runDir, seed: 1, signal, isScratch: true})}
+  }
+
+  it('has caught up only when it is known to be in the ISR of its partitions', async () => {
+    const caughtUp = async (live: Parameters<typeof reading>[1]) => {
+      const {cluster} = clusterOf({groups: leads, ...live})
+      return (await cluster.seen(cluster.node(1).caughtUp, {withinMs: 0})) !== undefined
+    }
+    const partition = {topic: 't', partition: 0, leader: 2, epoch: 1, replicas: [1, 2]}
+    expect(await caughtUp({partitions: [{...partition, isr: [1, 2]}]})).toBe(true)
+    expect(await caughtUp({partitions: [{...partition, isr: [2]}]})).toBe(false)
+    expect(await caughtUp({partitions: [], topicsUnknown: true})).toBe(false)
+  })
+
+  it('that does not respond has unknown topics, not none', async () => {
+    const {book, cluster} = clusterOf({topics: [], topicsUnknown: true}, {health: 'HEALTHY'})
+    await cluster.topics()
+    expect([book.evidence.metadata, await cluster.isTopicMissing('t')]).toEqual([[], false])
+    expect(await clusterOf({topics: []}, {health: 'HEALTHY'}).cluster.isTopicMissing('t')).toBe(true)
+  })
+
+  it('without a leader is unusable before the first fault, and fails after it', async () => {
+    const {book, cluster} = clusterOf({})
+    await expect(cluster.leader()).rejects.toMatchObject({code: 'CHRONIK_UNUSABLE', exitCode: 3})
+    book.orders({do: 'kill', who: {nodes: [2]}})
+    await expect(cluster.leader()).rejects.toMatchObject({code: 'CHRONIK_NOT_SEEN'})
+  })
+
+  it('with files in an unknown format gives no evidence of an empty disk', async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'chronik-unknown-'))
+    try {
+      const dataDir = join(dir, 'data')
+      mkdirSync(dataDir)
+      writeFileSync(join(dataDir, 'log'), 'its own format')
+      const {book, cluster} = clusterOf(
+        {},
+        {engine: 'attached', attached: {}, nodes: [{id: 1, state: 'killed', dataDir}]},
+        dir,
+      )
+      await cluster.disks()
+      expect([book.evidence.disks, cluster.hasUnknownFiles]).toEqual([[], true])
+    } finally {
+      rmSync(dir, {recursive: true})
+    }
+  })
 })

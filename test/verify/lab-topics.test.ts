@@ -13,6 +13,7 @@ const ends = (orders: readonly TopicOrder[]): string[] =>
 function topicsAt({at}: FakeBroker, own: Partial<ConstructorParameters<typeof LabTopics>[0]>): LabTopics {
   return new LabTopics({
     access: {},
+    reading: {} as never,
     nodes: () => [1],
     addressOf: () => at,
     replicas: () => 1,

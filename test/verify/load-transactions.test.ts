@@ -2,6 +2,7 @@ import {performance} from 'node:perf_hooks'
 import {afterEach, expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/judge/transactions.ts'
 import {TransactionalLoad, type TransactionsWorld} from '../../src/verify/load/transactions.ts'
+import {WaitLimits} from '../../src/verify/wait-limits.ts'
 
 afterEach(() => {
   vi.useRealTimers()
@@ -29,7 +30,8 @@ it('the final reads wait for the timeout of a transaction that was left open whi
   }
   const load = new TransactionalLoad({
     clients,
-    history: {invoke: vi.fn(), ended: vi.fn(), read: vi.fn()},
+    waits: new WaitLimits(1_000),
+    history: {operations: [], invoke: vi.fn(), ended: vi.fn(), read: vi.fn()},
     // The machine gave a quarter of the first 40 s, and gives all the time after them.
     now: () => Date.now() - 30_000,
     signal: new AbortController().signal,

@@ -10,6 +10,8 @@ const exitCode = z.union([0, 1, 2, 3, 4, 5, 70, 74, 130].map(code => z.literal(c
 const hardState = {term: count, vote: count.optional(), commit: count.optional()}
 const place = {file: z.string(), at: count, bytes: count}
 
+const loss = z.strictObject({permitted: z.boolean(), summary: z.string()}).optional()
+
 const cite = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('place'),
@@ -40,6 +42,7 @@ const check = z.strictObject({
   because: z.string(),
   lines: z.array(z.strictObject({label: z.string(), text: z.string()})),
   cites: z.array(cite),
+  loss,
   again: z.string(),
 })
 
@@ -51,6 +54,7 @@ const step = z.strictObject({
   tookMs: ms,
   note: z.string(),
   checks: z.array(check),
+  loss,
 })
 
 export const reportSchema = z.strictObject({
@@ -64,6 +68,18 @@ export const reportSchema = z.strictObject({
   tookMs: ms,
   result,
   exitCode,
+  loss,
+  records: z
+    .strictObject({
+      acknowledged: count,
+      lost: count,
+      unread: count,
+      duplicated: count,
+      reordered: count,
+      examples: z.array(z.string()),
+    })
+    .optional(),
+  promise: z.enum(['synced', 'kafka']).optional(),
   counts: z.strictObject({passed: count, failed: count, unknown: count, notApplicable: count}),
   interrupted: z.boolean(),
   interruptedIn: count.optional(),

@@ -51,6 +51,10 @@ describe('terminal', () => {
     expect(reportLines(sample('fail'), look)).toEqual([
       'recovery on a scratch cluster: 3 nodes, embedded, planted guess-payload-kind, seed 7f3a91 (default is not touched)',
       'PASS  1  follower killed, rejoins      1 check     0.7 s   rejoin 0.3 s',
+      'FAIL  2  all killed, all restarted     3 checks    1.4 s   2 failed, 1 unknown',
+      BEFORE_AFTER,
+      'n1    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
+      'n2    term 3 vote 1 commit 31   term 1 vote 1 commit 0    DIFFERS',
       'FAIL  2.1  HardState recovered as it lay on the disk   n2',
       '      disk  term 3 vote 1 commit 31   wal_0_0.log@3496 (63 bytes, crc ok)',
       '      node  term 1 vote 1 commit 0   asked after the restart',
@@ -58,26 +62,23 @@ describe('terminal', () => {
       '      see   chronik wal dump ~/.local/state/chronik/runs/latest/nodes/n2/wal --at 3496 --hex',
       'FAIL  2.2  a leader is elected after the restart        none within 5 s',
       '????  2.3  topics exist on every node, and are the same no answer of n2: every node has to be asked',
-      '      BEFORE (disk)             AFTER (node)',
-      'n1    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
-      'n2    term 3 vote 1 commit 31   term 1 vote 1 commit 0    DIFFERS',
-      'First of 2 failures: 2.1  HardState recovered as it lay on the disk   n2',
-      '      cause the record also reads as Entry type 3 term 1 index 31: recovered as a phantom entry',
-      '      see   chronik wal dump ~/.local/state/chronik/runs/latest/nodes/n2/wal --at 3496 --hex',
       'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
       '1 passed, 2 failed, 1 unknown    again: chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
     ])
   })
 
-  it('what fails after the first failure is named in a line each', () => {
+  it('each finding is shown once with its count, data loss first; unknowns with one cause take one line', () => {
     const report = sample('fail')
     const [, failed] = report.steps
-    report.steps.push({...failed, number: 3, checks: failed.checks.map(c => ({...c, seen: 'x'.repeat(400)}))})
-    const lines = reportLines(report, look)
-    expect(lines.filter(line => line.startsWith('      cause'))).toHaveLength(2)
-    const later = lines.slice(lines.findIndex(line => line.startsWith('????')) + 1, lines.indexOf(BEFORE_AFTER))
-    expect(later.map(line => line.slice(0, 4))).toEqual(['FAIL', 'FAIL', '????'])
-    expect(later.filter(line => line.length > 160)).toEqual([])
+    const loss = {permitted: false, summary: 'LOST 3 of 9'}
+    const lost = (['H1', 'H2'] as const).map(check => ({...failed.checks[1], number: '3.4', check, title: check, loss}))
+    report.steps.push({...failed, number: 3, checks: [...failed.checks.map(c => ({...c, seen: 'other'})), ...lost]})
+    expect(reportLines(report, look).filter(line => /^\S+ +\d\.\d/.test(line))).toEqual([
+      expect.stringMatching(/^FAIL {2}3.4 {2}H1: LOST 3 of 9/),
+      'FAIL  2.1  HardState recovered as it lay on the disk (2 times)   n2',
+      'FAIL  2.2  a leader is elected after the restart (2 times) none within 5 s',
+      '????  2.3  and 1 more: every node has to be asked',
+    ])
   })
 
   it('on a narrow terminal what was found goes on below in whole words; commands stay on one line', () => {
@@ -85,7 +86,7 @@ describe('terminal', () => {
     const narrow = reportLines(sample('fail'), {...look, columns: 60})
     const words = (lines: string[]): string[] => lines.join(' ').split(/ +/)
     expect(words(narrow)).toEqual(words(wide))
-    const findings = narrow.filter(line => /^(FAIL|\?{4}|First| )/.test(line) && !line.startsWith('      see'))
+    const findings = narrow.filter(line => /^(\S+ +\d\.\d| )/.test(line) && !line.startsWith('      see'))
     expect(findings.filter(line => line.length > 60)).toEqual([])
     expect(narrow).toContain(wide.find(line => line.startsWith('      see')))
   })

@@ -1,27 +1,61 @@
 import {describe, expect, it} from 'vitest'
-import {judgeVisits, type Visit} from '../../src/verify/visits.ts'
+import {KafkaError} from '../../src/formats/kafka/errors.ts'
+import {judgeVisits, unplannedElection} from '../../src/verify/visits.ts'
+import {Sessions} from '../../src/visitor/sessions.ts'
+import {change, fault} from '../judge/evidence.ts'
 
-const BUSY = 'this machine is busy: it gave 20 % of 9.0 s'
-const visit = (wrong: string | undefined, busy?: string): Visit => ({right: 7, wrong, busy})
+const visit = (wrong?: string, explained?: string) => ({right: 7, wrong, explained})
 
-describe('the visits of a scene', () => {
-  it('pass when one is right, and tell what went wrong before', () => {
-    expect(judgeVisits([visit(undefined)])).toMatchObject({result: 'pass', seen: '7 answers'})
-    expect(judgeVisits([visit('a heartbeat: 25; right is 0'), visit(undefined)])).toMatchObject({
+describe('the attempts at a test case', () => {
+  const disturbed = visit('error 6', 'an election')
+
+  it('pass when one is right and every wrong response before it is explained', () => {
+    expect(judgeVisits([visit()])).toMatchObject({result: 'pass', seen: '7 answers'})
+    expect(judgeVisits([disturbed, visit()])).toMatchObject({
       result: 'pass',
-      seen: '7 answers, at visit 2; before that a heartbeat: 25; right is 0',
+      seen: '7 answers, at attempt 2; before that error 6 (an election)',
     })
   })
 
-  it('fail when each went wrong at the same question, however busy the machine was', () => {
-    const visits = [1, 2, 3].map(n => visit(`visited-${n} by n${n}: 3; right is 0`, BUSY))
-    expect(judgeVisits(visits)).toMatchObject({result: 'fail', seen: 'visited-1 by n1: 3; right is 0'})
+  it('fail for one unexplained wrong response, even if another attempt is right', () => {
+    expect(judgeVisits([disturbed, visit('error 25'), visit()])).toMatchObject({result: 'fail', seen: 'error 25'})
   })
 
-  it('that went wrong at several questions fail on a quiet machine, and are unknown on a busy one', () => {
-    const [one, other] = [visit('a commit: 16; right is 0'), visit('a heartbeat: 25; right is 0')]
-    const quiet = judgeVisits([one, other, one])
-    expect([quiet.result, ...quiet.lines.map(line => line.text)]).toEqual(['fail', one.wrong, other.wrong, one.wrong])
-    expect(judgeVisits([one, {...other, busy: BUSY}, one]).result).toBe('unknown')
+  it('are unknown when all were disturbed', () => {
+    expect(judgeVisits([disturbed, disturbed, disturbed]).result).toBe('unknown')
   })
+})
+
+describe('an election explains a wrong response', () => {
+  const timedOut = {role: 'pre-candidate', term: 1, atMs: 20} as const
+  const explains = (
+    node: number,
+    next: object,
+    {group = 'mine/0', faults = [] as Array<ReturnType<typeof fault>>} = {},
+  ) => {
+    const changes = [change(1, {group, role: 'leader', term: 1, atMs: 1}), change(node, {group, ...next})]
+    return unplannedElection({changes, faults}, 'mine', 10) !== undefined
+  }
+
+  it('when a follower timed out, or the leader lost its quorum', () => {
+    expect([explains(2, timedOut), explains(1, {...timedOut, role: 'follower'})]).toEqual([true, true])
+  })
+
+  it('not when the test case caused it, or when it was earlier or in another topic', () => {
+    expect(explains(2, timedOut, {faults: [fault({atMs: 15, ended: ['new1']})]})).toBe(false)
+    expect(explains(2, {role: 'candidate', term: 2, atMs: 20})).toBe(false)
+    expect(explains(2, {...timedOut, atMs: 5})).toBe(false)
+    expect(explains(2, timedOut, {group: 'other/0'})).toBe(false)
+  })
+})
+
+it.each([
+  [1_000, KafkaError.UNKNOWN_MEMBER_ID, true],
+  [999, KafkaError.UNKNOWN_MEMBER_ID, false],
+  [1_000, KafkaError.INVALID_REQUEST, false],
+])('a session of 1 s, silent for %i ms and then given error %i, has expired: %s', (nowMs, errorCode, expired) => {
+  const sessions = new Sessions()
+  sessions.responded({memberId: '', sessionTimeoutMs: 1_000}, {memberId: 'm', errorCode: 0}, {sentMs: 0, nowMs: 1})
+  sessions.responded({memberId: 'm'}, {errorCode}, {sentMs: nowMs - 1, nowMs})
+  expect(sessions.expired !== undefined).toBe(expired)
 })

@@ -60,7 +60,7 @@ export default class ClusterAttach extends BaseCommand {
         `There is a cluster ${place.name} already (${there.spec.engine}, ${there.state}).`,
         {next: 'chronik cluster purge'},
       )
-    const {nodes, runs, shift} = await discover(bootstrap, Math.min(this.timeoutMs, 10_000))
+    const {nodes, runs, separateControllers, shift} = await discover(bootstrap, Math.min(this.timeoutMs, 10_000))
     const unknown = await unresolvable({nodes, shift})
     if (unknown.length === nodes.length)
       throw new ChronikError('CHRONIK_NOT_ATTACHED', EXIT.environment, unknown.join('\n'))
@@ -70,6 +70,7 @@ export default class ClusterAttach extends BaseCommand {
     const attached: AttachedOptions = {
       ...(runs ? {runs} : {}),
       ...(shift ? {shift} : {}),
+      ...(separateControllers ? {separateControllers} : {}),
       nodes: nodes.map(n => ({
         ...n,
         ...(dirs.has(n.node) ? {dataDir: dirs.get(n.node)} : {}),

@@ -1,7 +1,7 @@
 import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {Result} from '../../judge/verdict.ts'
-import {worst} from '../../judge/verdict.ts'
+import type {DataLoss, Outcome, Result} from '../../judge/verdict.ts'
+import {outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
 import {type Rejudged, rejudge} from '../../verify/rejudge.ts'
 import {exitCodeOf} from '../../verify/report/report.ts'
 import {atRun} from '../../verify/report/text.ts'
@@ -12,13 +12,20 @@ import {withInvocation} from '../spelling.ts'
 import {tildePath} from '../status-table.ts'
 import {painted} from '../terminal.ts'
 
-const WORD: Record<Result, string> = {pass: 'PASS', fail: 'FAIL', unknown: '????', 'not applicable': 'n/a'}
+const WORD: Record<Outcome, string> = {
+  lost: 'LOST',
+  pass: 'PASS',
+  fail: 'FAIL',
+  unknown: '????',
+  'not applicable': 'n/a',
+}
 
 export interface JudgedAgain {
   id: string
   dir: string
   checks: Rejudged[]
   result: Result
+  loss?: DataLoss
   exitCode: ExitCode
 }
 
@@ -52,7 +59,8 @@ export function judgeAgain(run: RunEntry): JudgedAgain {
     id: run.id,
     dir: run.dir,
     checks,
-    result: worst(checks.map(r => r.now?.result ?? r.was.result)),
+    result: worstOfRun(checks.map(r => r.now ?? r.was)),
+    loss: worstLoss(checks.map(r => r.now ?? r.was)),
     exitCode: exitCodeOf({verdicts: checks.map(r => ({...r.was, ...r.now})), interrupted: false}),
   }
 }
@@ -61,6 +69,7 @@ export function rejudgedJson(judged: JudgedAgain) {
   return {
     run: judged.id,
     result: judged.result,
+    loss: judged.loss,
     exitCode: judged.exitCode,
     checks: judged.checks.map(r => ({
       number: r.was.number,
@@ -75,7 +84,7 @@ export function rejudgedJson(judged: JudgedAgain) {
 }
 
 /** What did not pass, or not as before; and the sum. */
-export function rejudgedLines({id, dir, checks}: JudgedAgain, colour: boolean): string[] {
+export function rejudgedLines({id, dir, checks, loss}: JudgedAgain, colour: boolean): string[] {
   const results = checks.map(r => r.now?.result ?? r.was.result)
   const differ = checks.filter(r => !r.same).length
   const kept = checks.filter(r => !r.now)
@@ -86,16 +95,16 @@ export function rejudgedLines({id, dir, checks}: JudgedAgain, colour: boolean): 
       .filter(r => !r.same || (r.now?.result ?? r.was.result) !== 'pass')
       .flatMap(r => linesOf(r, tildePath(dir), colour)),
     `${id}: ${checks.length - kept.length} checks judged again${taken}; ${differ} differ${differ === 1 ? 's' : ''}`,
-    `${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,
+    `${loss ? `${oneLine(loss.summary)}; ` : ''}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,
   ]
 }
 
 function linesOf(r: Rejudged, runPath: string, colour: boolean): string[] {
   const verdict = r.now ?? r.was
-  const was = r.same ? '' : `   (it was ${WORD[r.was.result]}: ${oneLine(r.was.seen)})`
+  const was = r.same ? '' : `   (it was ${WORD[outcomeOf(r.was)]}: ${oneLine(r.was.seen)})`
   const tone = verdict.result === 'fail' ? 'bad' : verdict.result === 'pass' ? 'good' : 'warn'
   return [
-    `${painted(WORD[verdict.result], tone, colour)}  ${r.was.number}  ${oneLine(verdict.title)}   ${oneLine(verdict.seen || verdict.because)}${was}`,
+    `${painted(WORD[outcomeOf(verdict)], tone, colour)}  ${r.was.number}  ${oneLine(verdict.title)}   ${oneLine(verdict.seen || verdict.because)}${was}`,
     ...(verdict.result === 'fail'
       ? verdict.lines.map(l => withInvocation(`      ${oneLine(l.label).padEnd(5)} ${oneLine(atRun(l.text, runPath))}`))
       : []),

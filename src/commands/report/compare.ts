@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {outcomeOf} from '../../judge/verdict.ts'
 import {compare} from '../../verify/compare.ts'
 import type {Report} from '../../verify/report/report.ts'
 import {countsLine, seconds, TIME_WORDS} from '../../verify/report/text.ts'
@@ -60,11 +61,18 @@ function withReport(run: RunEntry): RunEntry & {report: Report} {
 }
 
 function head({id, report}: RunEntry & {report: Report}) {
-  return {run: id, suite: report.suite, result: report.result, counts: report.counts, tookMs: report.tookMs}
+  return {
+    run: id,
+    suite: report.suite,
+    result: report.result,
+    loss: report.loss,
+    counts: report.counts,
+    tookMs: report.tookMs,
+  }
 }
 
 function resultOf(report: Report): string {
-  return report.interrupted ? 'interrupted' : report.result
+  return report.interrupted ? 'interrupted' : outcomeOf(report)
 }
 
 function ms(value: number | undefined): string {

@@ -1,5 +1,6 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {outcomeOf} from '../../judge/verdict.ts'
 import {countsLine, seconds} from '../../verify/report/text.ts'
 import {listRuns, readSummary} from '../../verify/runs.ts'
 import {BaseCommand} from '../base.ts'
@@ -19,6 +20,7 @@ export default class ReportLs extends BaseCommand {
           dir,
           suite: report?.suite ?? null,
           result: report?.result ?? null,
+          loss: report?.loss,
           counts: report?.counts ?? null,
           seed: report?.seed ?? null,
           plant: report?.plant ?? null,
@@ -33,7 +35,7 @@ export default class ReportLs extends BaseCommand {
           ? [
               id,
               report.suite,
-              report.interrupted ? 'interrupted' : report.result,
+              report.interrupted ? 'interrupted' : outcomeOf(report),
               countsLine(report.counts),
               seconds(report.tookMs),
               report.seed,
@@ -52,5 +54,5 @@ export default class ReportLs extends BaseCommand {
 /** The sum of several runs, or the folder of one that never ended. */
 function withoutReport(id: string, dir: string): string[] {
   const sum = readSummary(dir)
-  return [id, '-', ...(sum ? [sum.result, `${sum.runs.length} runs`] : ['no report', '']), '', '', '']
+  return [id, '-', ...(sum ? [outcomeOf(sum), `${sum.runs.length} runs`] : ['no report', '']), '', '', '']
 }

@@ -8,6 +8,7 @@ import {worst} from '../../judge/verdict.ts'
 import {notUp, readCluster} from '../../supervisor/registry.ts'
 import {failedRuns} from '../../verify/failed-runs.ts'
 import {plantNamed} from '../../verify/plants.ts'
+import {PROMISES} from '../../verify/promise.ts'
 import {writeSummary} from '../../verify/report/json.ts'
 import {type Report, type SideBySide, type SummaryReport, worstExit} from '../../verify/report/report.ts'
 import {sideBySide} from '../../verify/report/side-by-side.ts'
@@ -50,6 +51,11 @@ export default class Verify extends BaseCommand {
       summary: 'run brokers with this planted bug, which has to be found (verify ls --plants)',
     }),
     'power-loss': Flags.boolean({summary: 'cut the power instead of killing: what was not synced may be lost'}),
+    promise: Flags.option({
+      options: PROMISES,
+      summary:
+        "replace the engine's promise. synced: every acknowledged record is fsynced on a quorum. kafka: Apache Kafka's, for an attached broker",
+    })(),
     seed: Flags.string({helpValue: 'S', summary: 'random seed: 1 to 16 of 0-9 a-f'}),
     repeat: whole({min: 1, max: 1_000, summary: 'number of runs'}),
     rate: Flags.string({helpValue: 'R/s', summary: 'writes a second (600/s)'}),
@@ -97,6 +103,10 @@ export default class Verify extends BaseCommand {
     const engines = await chosenEngines(flags)
     const many = jobs.length * repeat * engines.length > 1
     const cluster = await this.#named({plant, nodes: flags.nodes, engine: flags.engine})
+    if (flags.promise === 'kafka' && (!cluster || readCluster(cluster).spec?.engine !== 'attached'))
+      throw new UsageError(
+        '--promise kafka is for an attached cluster (-c NAME) whose brokers chronik does not recognise',
+      )
     const top = many && flags.out !== undefined ? makeRunDir('all', {out: flags.out, atWallMs: Date.now()}) : undefined
     const tasks = Array.from({length: repeat}, () => this.#applicable(jobs, engines)).flat()
     // Different suites run side by side when cores allow; the same one again and again is measured alone.
@@ -124,6 +134,7 @@ export default class Verify extends BaseCommand {
         ...(plant ? {plant} : {}),
         ...(flags['power-loss'] ? {powerLoss: true} : {}),
         ...(rate === undefined ? {} : {rate}),
+        promise: flags.promise,
         ...as,
         failFast: flags['fail-fast'],
         keepAlways: flags.keep === 'always',
@@ -182,7 +193,7 @@ export default class Verify extends BaseCommand {
   /** Directories and logs of a run that happened somewhere else. */
   async #elsewhere(before: string, flags: Interfaces.InferredFlags<typeof Verify.flags>): Promise<ExitCode> {
     const [suite, after, ...more] = this.words
-    const other = ['nodes', 'engine', 'phase', 'plant', 'power-loss', 'seed', 'repeat', 'rate'].find(
+    const other = ['nodes', 'engine', 'phase', 'plant', 'power-loss', 'promise', 'seed', 'repeat', 'rate'].find(
       name => (flags as Record<string, unknown>)[name] !== undefined,
     )
     if (suite !== 'recovery' || after === undefined || more.length > 0)

@@ -2,7 +2,7 @@ import {lookup} from 'node:dns/promises'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
-import {DESCRIBE_QUORUM} from '../../client/quorum.ts'
+import {DESCRIBE_QUORUM, describeQuorum} from '../../client/quorum.ts'
 import {type AttachedNode, nodeOfBroker, type Runs} from '../../contracts/attached.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
@@ -18,6 +18,7 @@ export interface Discovered {
   nodes: AttachedNode[]
   runs?: Runs
   shift?: 1
+  separateControllers?: true
 }
 
 /** Asks the brokers of a cluster who they are and what they support, one after the other until one answers. */
@@ -30,7 +31,9 @@ export async function discover(bootstrap: readonly Address[], withinMs: number):
         await cluster.refresh([], withinMs, cluster.to(at))
         const apis = await cluster.to(at).versions(withinMs)
         const runs = runsOf(apis, cluster.clusterId)
-        return {...nodesOf(cluster.brokers), runs}
+        const quorum = runs === 'kafka' && (await describeQuorum(cluster.to(at), withinMs).catch(() => undefined))
+        const isSeparate = typeof quorum === 'object' && quorum.voters.some(v => !cluster.brokers.has(v.node))
+        return {...nodesOf(cluster.brokers), runs, separateControllers: isSeparate || undefined}
       } catch (error) {
         if (error instanceof ChronikError) throw error
         silent.push(`${at.host}:${at.port} ${messageOf(error)}`)

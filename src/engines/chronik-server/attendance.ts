@@ -47,7 +47,7 @@ export class ServerAttendance implements Attendance {
   #term = 0
   #vote = 0
   #commit = 0
-  #topics: TopicSeen[] = []
+  #topics: TopicSeen[] | undefined
 
   get incarnation(): string {
     return this.#reporter.incarnation

@@ -15,7 +15,7 @@ export const contract: EngineContract = {
     winnerForgetsItsVote: false,
     opaqueTopics: true,
     cutsAndFetchesAgain: false,
-    highWatermarkMayLag: true,
+    highWatermarkMayLag: false,
     cutOffNodesMislead: true,
     leadsWithoutQuorum: true,
     brokersStandAlone: true,

@@ -47,7 +47,7 @@ export class KafkaAttendance implements Attendance {
   #end = -1
   #commit = -1
   #quorum: Quorum | undefined
-  #topics: TopicSeen[] = []
+  #topics: TopicSeen[] | undefined
   readonly #connections = new Map<string, KafkaConnection>()
   #broker: KafkaCluster | undefined
   #polling: NodeJS.Timeout | undefined
@@ -198,7 +198,7 @@ export class KafkaAttendance implements Attendance {
       this.#topics = await broker.refresh(undefined, ANSWER_MS, broker.to(this.#node.kafka))
     } catch {
       // It does not answer, and old answers are not its current state.
-      this.#topics = []
+      this.#topics = undefined
     }
   }
 

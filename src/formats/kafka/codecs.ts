@@ -177,3 +177,10 @@ function zstdContentBytes(bytes: Uint8Array): number {
   for (let i = 0; i < width; i++) value += (bytes[at++] ?? 0) * 2 ** (8 * i)
   return value
 }
+
+/** Every codec that this machine has. */
+export async function allCodecs(): Promise<Codecs> {
+  const codecs = plainCodecs()
+  await Promise.all((Object.keys(LOADERS) as Compression[]).map(name => loadCodec(codecs, name)))
+  return codecs
+}

@@ -1,17 +1,18 @@
-import {fromUtf8} from '../../base/bytes.ts'
 import type {Index} from '../../base/ids.ts'
-import {BATCH_HEADER_BYTES, iterateRecords} from '../../formats/record-batch.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
+import {BATCH_BYTES_MAX, type BatchValues} from '../batch-values.ts'
 import {EntrySums} from '../entry-sums.ts'
 import {FileWindow} from '../file-window.ts'
 import type {GroupReading, HardStateFound, RecordFound} from '../reading.ts'
 import {type KafkaFile, kafkaFiles, readQuorumState} from './files.ts'
-import {recordsOf} from './records.ts'
+import {type RecordSaid, recordsOf} from './records.ts'
 import {walkKafka} from './segment.ts'
 import {readSideFile} from './side-files.ts'
 
 const METADATA = '__cluster_metadata-0'
-const BATCH_BYTES_MAX = 128 << 20
+/** The attribute that the log cleaner sets on a batch with tombstones or markers (KIP-534). */
+const DELETE_HORIZON = 0x40
+const RECORDS_IN_BATCH_MAX = 1 << 20
 
 /** Is it the data directory of a node that runs Apache Kafka, or a lab's folder with one? */
 export function isKafkaNode(files: ReadOnlyFiles, dataDir: string): boolean {
@@ -28,7 +29,8 @@ function logDirOf(files: ReadOnlyFiles, dataDir: string): string | undefined {
 /**
  * Reads every log of a Kafka node in the terms of a Raft group: offset for index, leader epoch for term, and
  * `quorum-state` for the HardState (without a commit). Topic partitions have no vote and no term of their own. With
- * `sums`, each entry of the metadata log gets the checksum of its batch, which followers copy as it is.
+ * `sums`, each entry gets the checksum of its batch, which followers copy as it is. A compacted log gets none, because
+ * each replica rewrites its own batches.
  */
 export function readKafkaNode(
   files: ReadOnlyFiles,
@@ -38,21 +40,34 @@ export function readKafkaNode(
 ): GroupReading[] {
   const logDir = logDirOf(files, dataDir) ?? dataDir
   const found: GroupReading[] = []
-  const points = recoveryPoints(files, logDir)
+  // From its recovery point on, Kafka may not have flushed a log. A start cuts off damage from there on.
+  const points = checkpoint(files, `${logDir}/recovery-point-offset-checkpoint`)
+  const highWatermarks = checkpoint(files, `${logDir}/replication-offset-checkpoint`)
   for (const folder of files.list(logDir).sort()) {
     const group = groupOf(folder)
     if (group === undefined || files.stat(`${logDir}/${folder}`)?.kind !== 'directory') continue
     if (only !== undefined && group !== only) continue
-    const sums = sumsAbove && isMetadata(group) ? new EntrySums(sumsAbove(group, undefined)) : undefined
+    const sums = sumsAbove && new EntrySums(sumsAbove(group, undefined))
     const recoveryPoint = isMetadata(group) ? Number.POSITIVE_INFINITY : (points.get(group) ?? 0)
-    found.push(readPartition(files, `${logDir}/${folder}`, group, name, {sums, recoveryPoint}))
+    const reading = readPartition(files, `${logDir}/${folder}`, group, name, {sums, recoveryPoint})
+    if (sums && !isMetadata(group)) {
+      reading.topicId = topicIdIn(files, `${logDir}/${folder}/partition.metadata`)
+      reading.highWatermark = highWatermarks.get(group)
+      reading.lastSegmentOffset = Number(/(\d{20})\.log$/.exec(reading.files.at(-1)?.file ?? '')?.[1] ?? 0)
+    }
+    found.push(reading)
   }
   return found.sort((a, b) => Number(isMetadata(b.group)) - Number(isMetadata(a.group)))
 }
 
-/** For each partition, the first offset that Kafka may not have flushed. A start cuts off damage from there on. */
-function recoveryPoints(files: ReadOnlyFiles, logDir: string): Map<string, Index> {
-  const path = `${logDir}/recovery-point-offset-checkpoint`
+function topicIdIn(files: ReadOnlyFiles, path: string): string | undefined {
+  const said = files.stat(path) && readSideFile(files, path, 'partition.metadata', Number.POSITIVE_INFINITY)
+  const id = typeof said === 'object' ? said.shown.find(row => row.topic_id)?.topic_id : undefined
+  return id === undefined ? undefined : Buffer.from(String(id), 'base64url').toString('hex')
+}
+
+/** The offset that a checkpoint file has for each partition. */
+function checkpoint(files: ReadOnlyFiles, path: string): Map<string, number> {
   const said = files.stat(path) && readSideFile(files, path, 'offset checkpoint', Number.POSITIVE_INFINITY)
   const rows = typeof said === 'object' ? said.shown : []
   return new Map(rows.map(({topic, partition, offset}) => [`${topic}/${partition}`, Number(offset)]))
@@ -94,14 +109,15 @@ function readPartition(
     undecodable: [],
     files: segments.map(s => ({file: name(s.path), bytes: s.bytes})),
   }
-  for (const [i, segment] of segments.entries())
+  const read = segments.map((segment, i) =>
     readSegment(files, segment, reading, name(segment.path), {
       last: i === segments.length - 1,
       raft: isMetadata(group),
       sums,
       recoveryPoint,
-    })
-  if (sums) reading.sums = sums.found
+    }),
+  )
+  if (sums && !read.some(segment => segment.isCompacted)) reading.sums = sums.found
   if (isMetadata(group)) quorumState(files, `${dir}/quorum-state`, reading, name)
   return reading
 }
@@ -112,7 +128,8 @@ function readSegment(
   reading: GroupReading,
   file: string,
   o: {last: boolean; raft: boolean; sums: EntrySums | undefined; recoveryPoint: Index},
-): void {
+): {isCompacted: boolean} {
+  let isCompacted = false
   const window = new FileWindow(files, segment.path, segment.bytes)
   for (const seen of walkKafka(window)) {
     const {at, bytes} = seen
@@ -134,13 +151,24 @@ function readSegment(
     reading.entries += lastOffsetDelta + 1
     reading.lastIndex = baseOffset + lastOffsetDelta
     if (reading.terms.at(-1)?.term !== term) reading.terms.push({from: baseOffset, term})
+    if (!o.raft) {
+      const isFull = header.magic === 2 && header.recordCount === lastOffsetDelta + 1
+      isCompacted ||= !isFull || (header.attributes & DELETE_HORIZON) !== 0 || reading.holes.length > 0
+      // The checksum of a forged header may be right, and its count of any size.
+      isCompacted ||= header.recordCount > RECORDS_IN_BATCH_MAX
+      if (!isCompacted)
+        for (let n = 0; n <= lastOffsetDelta; n++) o.sums?.append({index: baseOffset + n, crc32: header.crc})
+    }
     if (!o.raft || bytes > BATCH_BYTES_MAX) continue
     const {records, why} = recordsOf(window.view(at, bytes).slice(), seen.header, {}, true)
     // No CRC covers a base offset, so a hole may be of any size. A log that has one is not compared.
     if (reading.holes.length === 0) for (const {offset} of records) o.sums?.append({index: offset, crc32: header.crc})
-    const odd = why ?? records.find(r => r.why !== undefined)?.why
-    if (odd !== undefined) reading.undecodable.push({file, at, bytes, why: odd})
+    const odd: Pick<RecordSaid, 'why' | 'unsupported'> | undefined = why
+      ? {why}
+      : records.find(r => r.why !== undefined)
+    if (odd?.why) reading.undecodable.push({file, at, bytes, why: odd.why, unsupported: odd.unsupported})
   }
+  return {isCompacted}
 }
 
 function newestSnapshot(own: readonly KafkaFile[]): {index: number; term: number} {
@@ -166,16 +194,14 @@ function quorumState(files: ReadOnlyFiles, path: string, reading: GroupReading, 
   reading.votes = [found]
 }
 
-/**
- * The records that clients wrote, as they are in the segments. Compressed batches and messages from before Kafka 0.11
- * are skipped: no client of a lab writes them.
- */
+/** The records that clients wrote, as they are in the segments. */
 export function readKafkaRecords(
   files: ReadOnlyFiles,
   dataDir: string,
   name: (path: string) => string,
   wanted: ReadonlySet<string> | undefined,
   above: (group: string, topicId: undefined) => Index,
+  values: BatchValues,
 ): RecordFound[] {
   const logDir = logDirOf(files, dataDir) ?? dataDir
   const found: RecordFound[] = []
@@ -189,12 +215,9 @@ export function readKafkaRecords(
       if (segment.kind !== 'segment') continue
       const window = new FileWindow(files, segment.path, segment.bytes)
       for (const seen of walkKafka(window)) {
-        if (seen.seen !== 'batch' || seen.header.control || seen.header.compression !== 'none') continue
-        if (seen.header.magic !== 2) continue
-        if (seen.bytes > BATCH_BYTES_MAX || seen.bytes < BATCH_HEADER_BYTES) continue
+        if (seen.seen !== 'batch' || seen.bytes > BATCH_BYTES_MAX) continue
         if (Number(seen.header.baseOffset) + seen.header.lastOffsetDelta <= last) continue
-        for (const {offset, value} of iterateRecords(window.view(seen.at, seen.bytes).slice())) {
-          const text = value ? fromUtf8(value) : ''
+        for (const {offset, value: text} of values.of(group, seen.header, window.view(seen.at, seen.bytes).slice())) {
           if (!wanted || wanted.has(text))
             found.push({
               file: name(segment.path),

@@ -30,6 +30,8 @@ export interface RecordSaid {
   value?: string
   /** Why the value cannot be read. */
   why?: string
+  /** The reason is that chronik does not know its kind or version. */
+  unsupported?: true
 }
 
 type Read = (r: WireReader, version: number) => object
@@ -144,7 +146,8 @@ function metadataRecord(value: Uint8Array): Partial<RecordSaid> {
   const key = r.varint()
   const version = r.varint()
   const known = METADATA_RECORDS.get(key)
-  if (!known) return {type: `record ${key}`, why: 'a kind of record that is not known here'}
-  if (version > known.last) return {type: known.name, why: `version ${version} is newer than what is known here`}
+  if (!known) return {type: `record ${key}`, why: 'a kind of record that is not known here', unsupported: true}
+  if (version > known.last)
+    return {type: known.name, why: `version ${version} is newer than what is known here`, unsupported: true}
   return {type: known.name, fields: known.read(r, version)}
 }

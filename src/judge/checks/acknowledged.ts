@@ -1,10 +1,12 @@
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {membersInWords} from '../../base/members-in-words.ts'
+import {formatCount} from '../../base/units.ts'
 import type {MembersInForce} from '../../contracts/node-state.ts'
-import {allowedLoss, lostPower} from '../allowed-loss.ts'
 import type {Check} from '../check.ts'
-import type {About, DiskReading, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
+import type {About, DiskReading, Evidence, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
+import {permittedLoss} from '../promise/assess.ts'
+import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {wasSeenDeleted} from '../topics-gone.ts'
@@ -16,7 +18,7 @@ export const acknowledgedOnQuorum: Check = {
   id: 'D7',
   title: 'every acknowledged record, and all that was told as committed, is on the disks of a quorum',
   needs: ['disks', 'history'],
-  judge: (e, about) => committedShort(e, about) ?? onDisks(e, about, -1, majorityOf),
+  judge: (e, about) => committedShort(e, about) ?? onDisks(e, about, -1),
 }
 
 /**
@@ -99,7 +101,7 @@ export const acknowledgedByLeader: Check = {
   id: 'D7o',
   title: 'what a leader alone acknowledged (acks=1) is on a disk',
   needs: ['disks', 'history'],
-  judge: (e, about) => onDisks(e, about, 1, () => 1),
+  judge: (e, about) => onDisks(e, about, 1),
 }
 
 /** Up to where records of a partition may be missing because somebody asked to delete them. */
@@ -138,15 +140,25 @@ function entriesWith(copies: readonly DiskReading[]): Map<string, Map<string, Se
   return found
 }
 
-/** `quorumOf`: how many of so many replicas must have what was acknowledged. */
-function onDisks(
-  {disks, history, readings, topicOrders}: EvidenceSet,
-  about: About,
-  acks: -1 | 1,
-  quorumOf: (replicas: number) => number,
-): Judgement {
+/** Why this copy cannot show whether its node has the record; undefined: it can. */
+function whyNoProof(copy: DiskReading | undefined, o: Operation, about: About): string | undefined {
+  const group = `${o.topic}/${o.partition}`
+  const log = copy?.groups.find(g => g.group === group)
+  if (!copy || log?.rebuilding) return 'too few disks were copied, or hold a whole log'
+  // A broker that the lab did not start may have more than one log directory.
+  if (!log && about.lacking) return `the directory of n${copy.node} has no log of ${group}`
+  const offset = o.offset ?? 0
+  const undecoded = copy.undecoded?.find(
+    ({batch}) => !batch || (batch.group === group && batch.from <= offset && offset <= batch.to),
+  )
+  return undecoded && `records of n${copy.node} could not be decoded: ${undecoded.why}`
+}
+
+function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
+  const {disks, history, readings, topicOrders} = evidence
+  const permissions = new Permissions(evidence, about)
+  const quorumOf = (replicas: number): number => (acks === 1 ? 1 : permissions.requiredCopies(replicas))
   const copies = newestCopies(disks)
-  const copied = new Set(copies.map(c => c.node))
   const usual = quorumOf(about.replicas)
   const expected = `each record acknowledged (acks=${acks === -1 ? 'all' : 1}) before the copies lies in the bytes of ${usual} of ${about.replicas} nodes`
   const cutMs = Math.min(...copies.map(c => c.copiedAtMs))
@@ -188,19 +200,39 @@ function onDisks(
     return of
   }
   const short = sends.filter(o => holdersOf(o).size < partitionOf(o).wanted)
-  const rebuilt = copies.map(c => c.groups.flatMap(g => (g.rebuilding ? [`${c.node} ${g.group}`] : [])))
-  const rebuilding = new Set(rebuilt.flat())
-  /**
-   * Disks without it that are no proof: not copied, with a log that is being rebuilt, or of a node that lost it with
-   * its power, as the engine may.
-   */
-  const excused = (o: Operation): number => {
-    const lost = lostPower(about, o.endedAtMs ?? 0)
-    const isNoProof = (n: NodeId): boolean =>
-      !copied.has(n) || lost.has(n) || rebuilding.has(`${n} ${o.topic}/${o.partition}`)
-    return partitionOf(o).replicas.filter(n => !holdersOf(o).has(n) && isNoProof(n)).length
+  const lacking: Operation[] = []
+  const gonePermitted: Operation[] = []
+  const reasons = new Set<string>()
+  let unproven: string | undefined
+  for (const o of short) {
+    const group = `${o.topic}/${o.partition}`
+    const holders = holdersOf(o)
+    const {replicas, wanted} = partitionOf(o)
+    const sinceAck = {fromMs: o.endedAtMs ?? 0, toMs: cutMs}
+    const destroyed = permissions.withoutCopy(group, sinceAck)
+    const others = replicas.filter(n => !holders.has(n))
+    const blind = new Map(
+      others.map(n => [
+        n,
+        whyNoProof(
+          copies.find(c => c.node === n),
+          o,
+          about,
+        ),
+      ]),
+    )
+    const excused = others.filter(n => destroyed.includes(n) || blind.get(n) !== undefined)
+    const whyBlind = [...blind.values()].find(why => why !== undefined)
+    const whyGone = permissions.whyCopiesAreGone(group, sinceAck)
+    if (whyGone === undefined && holders.size + excused.length < wanted) lacking.push(o)
+    else if (whyBlind !== undefined) unproven ??= whyBlind
+    else if (holders.size > 0) continue
+    else if (whyGone === undefined) lacking.push(o)
+    else {
+      gonePermitted.push(o)
+      reasons.add(whyGone)
+    }
   }
-  const lacking = short.filter(o => holdersOf(o).size + excused(o) < partitionOf(o).wanted)
   const limit = about.losesUnsynced
     ? ''
     : ' (in their bytes: the page cache survives a kill; whether they were synced only --power-loss shows)'
@@ -208,14 +240,14 @@ function onDisks(
     return pass({expected, seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${limit}`})
   const seen = (few: readonly Operation[]): string =>
     `${count(few.length, 'acknowledged record')} of ${sends.length.toLocaleString('en')} on fewer disks`
-  if (lacking.length === 0 && short.some(o => lostPower(about, o.endedAtMs ?? 0).size > 0))
-    return allowedLoss(expected, seen(short), about)
-  if (lacking.length === 0)
-    return unknown({
-      expected,
-      seen: `copies of ${nodeWords(copies.map(c => c.node))}`,
-      because: 'too few disks were copied, or hold a whole log',
-    })
+  if (lacking.length === 0 && unproven !== undefined)
+    return unknown({expected, seen: `copies of ${nodeWords(copies.map(c => c.node))}`, because: unproven})
+  if (lacking.length === 0) {
+    const what = `${formatCount(gonePermitted.length)} of ${formatCount(sends.length)}`
+    const loss = gonePermitted.length > 0 ? permittedLoss(what, [...reasons].join('; ')) : undefined
+    const because = loss?.summary ?? `${seen(short)}: injected faults destroyed some of their copies`
+    return {...notApplicable(because), expected, seen: seen(short), loss}
+  }
   const first = lacking[0]
   const on = [...holdersOf(first)]
   return fail({

@@ -1,9 +1,8 @@
-import type {EngineRules} from '../../contracts/engine.ts'
-import {allowedLoss, isAllowed} from '../allowed-loss.ts'
 import type {Check} from '../check.ts'
 import type {CheckId} from '../check-ids.ts'
-import type {DiskReading, Operation} from '../evidence.ts'
+import type {About, DiskReading, Evidence, Operation} from '../evidence.ts'
 import {type Anomaly, type HistoryReading, readHistory} from '../history.ts'
+import {assess, lostRecords, permittedLoss, reasonsOf, type Tally} from '../promise/assess.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, inRun, placeWords, some} from '../words.ts'
 
@@ -12,6 +11,8 @@ interface Rule {
   title: string
   expected: string
   kinds: ReadonlyArray<Anomaly['kind']>
+  /** What its anomalies mean the loss of, if anything. */
+  loses?: 'records' | 'offsets'
   /** It can only be decided after everything was read to the end. */
   afterDrain: boolean
   /** What else has to be in the history; returns why it is missing, and then the result is unknown. */
@@ -20,75 +21,51 @@ interface Rule {
   sound(h: HistoryReading): string
 }
 
-/**
- * A new leader knows how far its log is committed only when its followers have fetched (KIP-207), and a coordinator
- * answers by that. Apache Kafka also tells the high watermark from before it read the records beside it.
- */
-const LAGGING: ReadonlyArray<Anomaly['kind']> = [
-  'high-watermark-regress',
-  'stale-high-watermark',
-  'read-above-high-watermark',
-  'stale-group-offset',
-]
-
-function mayShow(rules: EngineRules | undefined, kind: Anomaly['kind']): boolean {
-  if (kind === 'deleted-read') return rules?.logStartMayFall === true
-  return rules?.highWatermarkMayLag === true && LAGGING.includes(kind)
-}
-
 function rule(r: Rule): Check {
-  return {
-    id: r.id,
-    title: r.title,
-    needs: ['history'],
-    judge: ({history, disks}, about) => {
-      const reading = readHistory(history)
-      const allowed = r.kinds.filter(kind => mayShow(about.engine?.rules, kind))
-      const kinds = r.kinds.filter(kind => !allowed.includes(kind))
-      const all = reading.anomalies.filter(a => kinds.includes(a.kind))
-      const found = all.filter(
-        ({operations}) =>
-          !isAllowed(
-            operations.flatMap(n => numbered(history, n) ?? []),
-            about,
-          ),
-      )
-      const times = kinds.reduce((sum, kind) => sum + (reading.counts[kind] ?? 0), 0) - (all.length - found.length)
-      if (found.length > 0) return broken(r, found, times, history, disks)
-      if (all.length > 0) return allowedLoss(r.expected, `${count(times + all.length, 'time')}: ${all[0].text}`, about)
-      if (reading.acknowledged === 0)
-        return unknown({
-          expected: r.expected,
-          seen: 'no write was acknowledged',
-          because: history.some(o => o.do === 'send')
-            ? 'nothing was promised that could be missing'
-            : 'there was no load',
-        })
-      if (r.afterDrain && (reading.undrained.length > 0 || reading.readBack === 0))
-        return unknown({
-          expected: r.expected,
-          seen:
-            reading.undrained.length > 0 ? `not read to the end: ${some(reading.undrained)}` : 'nothing was read back',
-          because: 'what was not read cannot be judged',
-        })
-      const unseen = r.unseen?.(reading)
-      if (unseen !== undefined)
-        return unknown({expected: r.expected, seen: unseen, because: 'what was not seen cannot be judged'})
-      const lagged = allowed.reduce((sum, kind) => sum + (reading.counts[kind] ?? 0), 0)
-      const also =
-        lagged > 0 ? `; ${count(lagged, 'answer')} from below what was known before, which this engine may give` : ''
-      return pass({expected: r.expected, seen: `${r.sound(reading)}${also}`})
-    },
-  }
+  return {id: r.id, title: r.title, needs: ['history'], judge: (evidence, about) => judge(r, evidence, about)}
 }
 
-function broken(
+function judge(r: Rule, evidence: Evidence, about: About): Judgement {
+  const {expected} = r
+  const reading = readHistory(evidence.history)
+  const {violation, undecided, documented, 'permitted loss': permitted} = assess(evidence, about, r.kinds)
+  const isAffected = violation.count + undecided.count + permitted.count > 0
+  const loss = r.loses === 'records' && isAffected ? lostRecords(evidence, about) : undefined
+  if (violation.count > 0) return {...broken(r, violation, evidence), loss}
+  if (undecided.count > 0)
+    return {...broken(r, undecided, evidence), result: 'unknown', because: reasonsOf(undecided), loss}
+  const missing = missingEvidence(r, reading, evidence.history)
+  if (missing) return {...unknown({expected, ...missing}), loss}
+  if (permitted.count > 0) {
+    const why = reasonsOf(permitted)
+    const lost = r.loses === 'offsets' ? permittedLoss('committed offsets', why) : loss
+    const because = lost?.summary ?? `follows from a permitted loss (${why})`
+    return {...broken(r, permitted, evidence), result: 'not applicable', because, loss: lost}
+  }
+  const stale = `; ${count(documented.count, 'stale response')}, permitted: ${reasonsOf(documented)}`
+  return pass({expected, seen: `${r.sound(reading)}${documented.count > 0 ? stale : ''}`})
+}
+
+function missingEvidence(
   r: Rule,
-  found: Anomaly[],
-  times: number,
+  reading: HistoryReading,
   history: readonly Operation[],
-  disks: readonly DiskReading[],
-): Judgement {
+): {seen: string; because: string} | undefined {
+  const {acknowledged, lost, readBack, undrained} = reading
+  if (acknowledged === 0) {
+    const wasLoaded = history.some(o => o.do === 'send')
+    const because = wasLoaded ? 'nothing was promised that could be missing' : 'there was no load'
+    return {seen: 'no write was acknowledged', because}
+  }
+  if (r.afterDrain && (undrained.length > 0 || readBack + lost === 0)) {
+    const seen = undrained.length > 0 ? `not read to the end: ${some(undrained)}` : 'nothing was read back'
+    return {seen, because: 'what was not read cannot be judged'}
+  }
+  const seen = r.unseen?.(reading)
+  return seen === undefined ? undefined : {seen, because: 'what was not seen cannot be judged'}
+}
+
+function broken(r: Rule, {count: times, examples: found}: Tally, {disks, history}: Evidence): Judgement {
   const first = found[0]
   return fail({
     expected: r.expected,
@@ -134,7 +111,9 @@ function onDisks(found: readonly Anomaly[], disks: readonly DiskReading[]): Verd
         label: `n${d.node}`,
         text:
           at.length === 0
-            ? 'not on its disk'
+            ? d.undecoded
+              ? 'not among the records that could be decoded'
+              : 'not on its disk'
             : at.map(r => `on its disk: ${r.group} offset ${r.offset}, ${placeWords(r)}`).join(', '),
       }
     })
@@ -162,8 +141,9 @@ function placesOf(found: readonly Anomaly[], disks: readonly DiskReading[]): Cit
 export const noLostWrite: Check = rule({
   id: 'H1',
   title: 'no acknowledged record is lost',
-  expected: 'every acknowledged record at or below the highest offset that was read is read',
-  kinds: ['lost-write', 'deleted-too-much'],
+  expected: 'every acknowledged record that nobody deleted is in the final read',
+  kinds: ['lost-write', 'unseen', 'deleted-too-much'],
+  loses: 'records',
   afterDrain: true,
   because: 'a client was told that this record is safe',
   sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back`,
@@ -173,9 +153,10 @@ export const allSeen: Check = rule({
   id: 'H2',
   title: 'every acknowledged record is read back in the end',
   expected: 'reading every partition from its start to its high watermark shows every acknowledged record',
-  kinds: ['unseen'],
+  kinds: ['lost-write', 'unseen'],
+  loses: 'records',
   afterDrain: true,
-  because: 'the log ends before a record that a client was told is safe',
+  because: 'the final read lacks a record that a client was told is safe',
   sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more were never answered)`,
 })
 
@@ -226,6 +207,7 @@ export const nothingVanished: Check = rule({
   title: 'what was read once stays',
   expected: 'a record that any reader got is still at its offset in the end',
   kinds: ['vanished'],
+  loses: 'records',
   afterDrain: true,
   because: 'it was shown above the high watermark, or lost',
   sound: () => 'everything read earlier is there in the end',
@@ -268,6 +250,7 @@ export const groupOffsetsKept: Check = rule({
   expected:
     'each question for a group offset is answered with the last commit, or one under way; none lies beyond the log',
   kinds: ['group-offset-regress', 'stale-group-offset', 'offset-beyond-log'],
+  loses: 'offsets',
   afterDrain: false,
   unseen: h => (h.questions.groupOffsets === 0 ? 'nobody asked for the offset of a group' : undefined),
   because: 'a group would read again what it had done, or miss what it had not',

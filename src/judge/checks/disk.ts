@@ -15,6 +15,8 @@ interface Found {
   /** … or something that a node reported. */
   cite?: Cite
   words: string
+  /** chronik cannot decode it, which does not make it wrong. */
+  unsupported?: true
 }
 
 /** Checks every group on every disk, and combines what is wrong into one verdict. */
@@ -27,7 +29,12 @@ function judgeGroups(
   const groups = disks.flatMap(d => d.groups)
   if (groups.length === 0)
     return unknown({expected, seen: 'copies without any group', because: 'the copies hold no log'})
-  const found = disks.flatMap(d => d.groups.flatMap(g => look(d, g)))
+  const all = disks.flatMap(d => d.groups.flatMap(g => look(d, g)))
+  const found = all.filter(f => !f.unsupported)
+  if (found.length === 0 && all.length > 0) {
+    const seen = some(all.map(f => `n${f.node} ${f.group}: ${f.words}`))
+    return unknown({expected, seen, because: 'chronik cannot decode these records'})
+  }
   const without = distinct(disks.flatMap(d => (d.groups.length === 0 ? [d.node] : [])))
   if (found.length === 0 && without.length > 0)
     return unknown({expected, seen: `no log of ${nodeWords(without)}`, because: 'every node has one', nodes: without})
@@ -119,6 +126,7 @@ export const payloadsDecode: Check = {
           dir: disk.dir,
           place: u as Place,
           words: u.why,
+          unsupported: u.unsupported,
         })),
         ...group.terms
           .filter(t => t.term === 0)

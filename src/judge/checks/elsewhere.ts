@@ -12,6 +12,7 @@ import {wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
 import {distinct, raftLogs} from './disk.ts'
+import {committedRecordsGone} from './topic-replicas.ts'
 
 interface Lost {
   disk: DiskReading
@@ -45,6 +46,16 @@ export const nothingTakenBack: Check = {
         ? before.groups.flatMap(g => takenBack(before, after, g, keptFrom(e, before, g, first, about), winner))
         : [],
     )
+    const unmatched: string[] = []
+    for (const node of distinct(e.disks.map(d => d.node))) {
+      const [disk, ...later] = e.disks.filter(d => d.node === node)
+      const after = later.at(-1)
+      if (!after) continue
+      lost.push(...committedRecordsGone(disk, after, e, about).map(gone => ({disk, ...gone})))
+      for (const g of disk.groups)
+        if (g.highWatermark && !after.groups.some(now => now.group === g.group) && !isGone(g, after, e.topicOrders))
+          unmatched.push(`n${node} ${g.group}`)
+    }
     if (lost.length > 0)
       return fail({
         expected,
@@ -69,6 +80,12 @@ export const nothingTakenBack: Check = {
         expected,
         seen: `put aside as deleted: ${some(aside)}`,
         because: 'whether somebody has deleted these topics is not known here',
+      })
+    if (unmatched.length > 0)
+      return unknown({
+        expected,
+        seen: `missing from the later copy: ${some(unmatched)}`,
+        because: 'whether these partitions were deleted or reassigned is not known here',
       })
     const groups = pairs.flatMap(p => p.before.groups)
     if (groups.length === 0)

@@ -1,7 +1,8 @@
 import type {GroupName, NodeId, Term} from '../../base/ids.ts'
+import {outOfSync} from '../../contracts/node-state.ts'
 import type {Check} from '../check.ts'
 import {type About, type EvidenceSet, type FaultRecord, metadataGroupOf, type PushedChange} from '../evidence.ts'
-import {fail, type Judgement, pass, unknown} from '../verdict.ts'
+import {fail, type Judgement, pass, STALLED, unknown} from '../verdict.ts'
 import {changeCite, changeWords, count, nodeWords, some} from '../words.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './deaths.ts'
 import {distinct} from './disk.ts'
@@ -260,6 +261,7 @@ export const writesGoOn: Check = {
     const seen = short.map(w => `${got(w)} ${w.what} in ${Math.round(w.toMs - w.fromMs)} ms`).join(', ')
     if (!earlier)
       return unknown({expected, seen, because: 'no write had been acknowledged before either: there was no load'})
+    if (short.every(w => w.shortened)) return unknown({expected, seen, because: STALLED})
     const none = withoutQuorum(deathsOf(e), about.nodes, about.quorum)
     const dead = none.find(({fromMs, toMs}) => fromMs <= first.fromMs && first.toMs <= toMs)?.dead
     if (dead) {
@@ -290,6 +292,15 @@ export const rejoinedAsFollower: Check = {
     const group = (r: (typeof own)[number]) => r.live?.groups.find(g => g.group === metadata)
     const last = own[own.length - 1]
     const state = group(last)
+    const ofNode = {expected, nodes: [start.node], cites: [readingCite(last)]}
+    if (start.caughtUpAtMs === undefined && last.live && about.engine?.rules.catchesUpByIsr) {
+      const behind = outOfSync(last.live).map(p => `${p.topic}/${p.partition}`)
+      if (behind.length > 0) return fail({...ofNode, seen: `n${start.node} is outside the ISR of ${some(behind)}`})
+    }
+    if (!state && about.lacking)
+      return start.caughtUpAtMs === undefined
+        ? unknown({...ofNode, seen: `n${start.node} responds`, because: 'it was not observed to catch up'})
+        : pass({...ofNode, seen: `n${start.node} is in the ISR of all its partitions again`})
     if (!state)
       return fail({
         expected,

@@ -5,6 +5,7 @@ import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import type {LogSums} from '../../inspect/reading.ts'
 import type {Check} from '../check.ts'
 import type {DiskReading, GroupReading, Operation, PushedChange} from '../evidence.ts'
+import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
 import {type Cite, fail, pass, unknown} from '../verdict.ts'
 import {changeCite, count, nodeWords, placeCite, some} from '../words.ts'
@@ -83,7 +84,9 @@ export const logsMatch: Check = {
   id: 'L6',
   title: 'logs that meet in index and term are the same before it',
   needs: ['disks'],
-  judge: ({changes, disks}) => {
+  judge: (e, about) => {
+    const {changes, disks} = e
+    const permissions = new Permissions(e, about)
     const expected =
       'where two nodes hold an entry of the same index and term, or both hold it for committed, all before it is the same, byte for byte'
     const logs = new Map<GroupName, OneLog[]>()
@@ -92,8 +95,14 @@ export const logsMatch: Check = {
       const told = toldCommitted(changes, copy)
       for (const reading of groups) {
         if (!reading.sums || !isWhole(reading)) continue
+        // After a permitted loss, a replica that was down still has the old records below its high watermark.
+        const {group, highWatermark = 0} = reading
+        const isVoid = highWatermark > 0 && permissions.whyCopiesAreGone(group, {fromMs: 0, toMs: copy.copiedAtMs})
         // Kafka's first entry has the index 0.
-        const commit = Math.max(reading.hardState?.commit ?? -1, told.get(reading.group) ?? -1)
+        const commit = Math.max(
+          reading.hardState?.commit ?? (isVoid ? -1 : highWatermark - 1),
+          told.get(reading.group) ?? -1,
+        )
         const log = {node, dir, reading, sums: {...reading.sums}, commit}
         logs.set(reading.group, [...(logs.get(reading.group) ?? []), log])
       }

@@ -83,7 +83,8 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
       const isGone = (): boolean => wasDeleted(onDisk.group, topicOrders) || wasSeenDeleted(onDisk, readings)
       if (!speaks && (isGone() || isElsewhere(readings, onDisk.group, disk.node))) continue
       const reading = speaks ?? life[life.length - 1]
-      const settled = start.caughtUpAtMs !== undefined
+      // Over the Kafka protocol a broker does not report which logs it has opened.
+      const settled = start.caughtUpAtMs !== undefined && about.lacking === undefined
       if (!speaks && settled && reading.live && lacksTopicOf(reading.live, onDisk)) {
         const why = `${onDisk.group} is not in its metadata any more, and whether somebody has deleted it is not known`
         silent.push({node: disk.node, why})
@@ -108,7 +109,7 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
         log,
         report,
         refused: reading.live?.refused.find(r => r.group === onDisk.group),
-        settled,
+        settled: settled && !group,
       })
     }
   }

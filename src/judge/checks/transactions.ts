@@ -1,6 +1,6 @@
 import type {Check} from '../check.ts'
 import type {Operation} from '../evidence.ts'
-import {LEFT_OPEN_MS, tornTransactions, transactionsIn} from '../transactions.ts'
+import {LEFT_OPEN_MS, offsetsApartFromOutput, tornTransactions, transactionsIn} from '../transactions.ts'
 import {fail, pass, unknown} from '../verdict.ts'
 import {count, some} from '../words.ts'
 
@@ -57,12 +57,15 @@ export const transactionsWhole: Check = {
   id: 'H13',
   title: 'a transaction is there as a whole or not at all',
   needs: ['history'],
-  judge: ({history}) => {
+  judge: ({history}, about) => {
     const expected =
-      'in the end a committed transaction is read in each of its partitions, once; an aborted one in none; one whose commit was not answered in all or in none'
+      'in the end a committed transaction is read in each of its partitions, once; an aborted one in none; one whose commit was not answered in all or in none, and together with its offsets'
     const topics = [...transactionsIn(history)]
     const all = topics.flatMap(([, {written}]) => written)
-    const torn = topics.flatMap(([, seen]) => tornTransactions(seen))
+    const torn = [
+      ...topics.flatMap(([, seen]) => tornTransactions(seen)),
+      ...offsetsApartFromOutput(history, about.leaderWithinMs),
+    ]
     const unread = unreadPartitions(history)
     if (all.length === 0) return unknown({expected, seen: 'no transaction', because: 'there was nothing to compare'})
     if (unread.length > 0)

@@ -8,7 +8,7 @@ export type AnomalyKind =
   | 'duplicate'
   /** An idempotent producer sent its next batch, and was told that it is not the next one. */
   | 'retry-refused'
-  /** An acknowledged record at or below the highest offset that was read, which nobody read. */
+  /** An acknowledged record at or below the highest offset that was read, which the final read lacks. */
   | 'lost-write'
   /** An acknowledged record above all that was read, although everything was read. */
   | 'unseen'
@@ -42,10 +42,7 @@ export type AnomalyKind =
   | 'high-watermark-regress'
   /** The answer for a group's offset was older than an acknowledged commit, or nobody had committed it. */
   | 'group-offset-regress'
-  /**
-   * The answer was older than an acknowledged commit, but the last answer was right again: so it was late, and nothing
-   * was lost.
-   */
+  /** The same, but the last response was right again. That may be lag, or a loss that a later commit hides. */
   | 'stale-group-offset'
   /** A group's offset lies beyond the end of the log. */
   | 'offset-beyond-log'
@@ -60,19 +57,31 @@ export interface Anomaly {
   /** The anomaly in words, with its values. */
   text: string
   operations: number[]
+  /** The record is nowhere in the final read. `goneAtMs`: when that was first evident. */
+  lost?: {acknowledged: boolean; wasRead: boolean; topicMissing?: true; goneAtMs: number}
+  /** The final read itself shows it, so it does not come from offsets that were used again after a loss. */
+  inFinalLog?: boolean
 }
 
 /** How many of each kind are kept with their words; all are counted. */
-const KEPT = 1_000
+export const KEPT = 1_000
 
 export class Anomalies {
   readonly list: Anomaly[] = []
   readonly counts: Partial<Record<AnomalyKind, number>> = {}
 
-  /** `words` is only called for those that are kept. */
+  readonly #visit: ((anomaly: Anomaly) => void) | undefined
+
+  /** With `visit`, every anomaly is passed to it, and none is kept. */
+  constructor(visit?: (anomaly: Anomaly) => void) {
+    this.#visit = visit
+  }
+
+  /** `words` is only called for those that are kept or visited. */
   add(kind: AnomalyKind, words: () => Omit<Anomaly, 'kind'>): void {
     const n = (this.counts[kind] ?? 0) + 1
     this.counts[kind] = n
-    if (n <= KEPT) this.list.push({kind, ...words()})
+    if (this.#visit) this.#visit({kind, ...words()})
+    else if (n <= KEPT) this.list.push({kind, ...words()})
   }
 }

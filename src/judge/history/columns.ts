@@ -104,6 +104,11 @@ export function toColumns(history: readonly Operation[]): Columns {
   return {history, partitions, ids, values, sentBy, sentTwice, groups}
 }
 
+/** With acks=0 there is no response. */
+export function isAcknowledged(o: Operation): boolean {
+  return o.result === 'ok' && o.acks !== 0
+}
+
 /** Was it sent with acks=all? Only that promise survives the leader. */
 export function promised(o: Operation): boolean {
   return o.result === 'ok' && (o.acks ?? -1) === -1

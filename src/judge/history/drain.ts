@@ -22,6 +22,11 @@ export function finalDrain(p: PartitionColumns, c: Columns): Drain {
   for (const at of p.reads) {
     const o = c.history[at]
     if (!o.final || o.result !== 'ok') continue
+    if (o.reassigned) {
+      // The partition is read from its start again, and the newest pass counts.
+      Object.assign(drain, {valueAt: drain.valueAt.fill(-1), end: 0, first: -1})
+      next = undefined
+    }
     if (next !== undefined && o.from !== undefined && o.from !== next) return {...drain, complete: false}
     if (drain.first < 0) drain.first = at
     drain.last = at
@@ -43,4 +48,9 @@ export function finalDrain(p: PartitionColumns, c: Columns): Drain {
  */
 export function isLate(o: Operation, c: Columns, {complete, last}: Drain): boolean {
   return complete && (o.endedAtMs ?? Number.POSITIVE_INFINITY) > c.history[last].invokedAtMs
+}
+
+/** Did the final read find this send's record at the offset that was acknowledged? */
+export function survived({offset, value}: Operation, p: PartitionColumns, c: Columns, drain: Drain): boolean {
+  return offset !== undefined && value !== undefined && c.values[drain.valueAt[p.slotOf(offset)]] === value
 }

@@ -73,7 +73,7 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
         key,
         offset: final.offset,
         text: `${final.group} stands at offset ${final.offset} of ${key}, which ends at ${end}`,
-        operations: [final.number],
+        operations: [...commits.filter(o => o.offset === final.offset).slice(0, 1), final].map(o => o.number),
       }))
   }
 }

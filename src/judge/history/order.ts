@@ -1,5 +1,6 @@
 import type {Anomalies} from './anomaly.ts'
-import {type Columns, type PartitionColumns, promised} from './columns.ts'
+import {type Columns, isAcknowledged, type PartitionColumns, promised} from './columns.ts'
+import {type Drain, survived} from './drain.ts'
 
 /** All client libraries name the error like this. */
 const OUT_OF_ORDER = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
@@ -26,21 +27,25 @@ export function refusedRetries(p: PartitionColumns, c: Columns, anomalies: Anoma
   }
 }
 
-/** Within one process, a later send must not get a lower offset. */
-export function sendOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
+/** Within one process, a later send must not get a lower offset. A lost acks=1 record has no place in the order. */
+export function sendOrder(p: PartitionColumns, c: Columns, drain: Drain, anomalies: Anomalies): void {
   const last = new Map<string, number>()
   for (const at of p.sends) {
     const o = c.history[at]
-    if (!promised(o) || o.offset === undefined) continue
+    if (!isAcknowledged(o) || o.offset === undefined || !(promised(o) || survived(o, p, c, drain))) continue
     const place = last.get(o.process)
     const before = place === undefined ? undefined : c.history[place]
-    if (before?.offset !== undefined && o.offset <= before.offset && (before.endedAtMs ?? 0) <= o.invokedAtMs)
+    // The sends of a transaction end together, but each waits for the response to the one before.
+    const follows =
+      (before?.endedAtMs ?? 0) <= o.invokedAtMs || (o.transaction && o.transaction === before?.transaction)
+    if (before?.offset !== undefined && o.offset <= before.offset && follows)
       anomalies.add('nonmonotonic-send', () => ({
         key: p.key,
         value: o.value,
         offset: o.offset,
         text: `${o.process} sent ${before.value} (offset ${before.offset}), then ${o.value}, which got offset ${o.offset}`,
         operations: [before.number, o.number],
+        inFinalLog: survived(before, p, c, drain) && survived(o, p, c, drain),
       }))
     last.set(o.process, at)
   }

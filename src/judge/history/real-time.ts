@@ -2,7 +2,7 @@ import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, type PartitionColumns, promised} from './columns.ts'
-import type {Drain} from './drain.ts'
+import {type Drain, survived} from './drain.ts'
 import {firstWhere} from './first-where.ts'
 
 /**
@@ -24,7 +24,8 @@ class Heights {
   readonly #places: number[] = []
 
   add(atMs: number, height: number, place: number): void {
-    if (height <= (this.#heights.at(-1) ?? Number.NEGATIVE_INFINITY)) return
+    // The newest operation with the highest value is the one that a later, lower value contradicts.
+    if (height < (this.#heights.at(-1) ?? Number.NEGATIVE_INFINITY)) return
     this.#times.push(atMs)
     this.#heights.push(height)
     this.#places.push(place)
@@ -61,6 +62,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         offset: o.offset,
         text: `${earlier.value} was acknowledged at ${p.key} offset ${earlier.offset} before ${o.value} was sent, which got offset ${o.offset}`,
         operations: [earlier.number, o.number],
+        inFinalLog: survived(earlier, p, c, drain) && survived(o, p, c, drain),
       }))
     }
   }

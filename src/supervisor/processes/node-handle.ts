@@ -151,7 +151,11 @@ export abstract class NodeHandle {
     this.asOfWallMs = Date.now()
     // Some lives tell how far they are in nothing but such answers, and others wait for that. An answer without news
     // wakes nobody: whoever asks when something changed would ask for ever.
-    const parts = ['refused', 'groups', ...(live.groups.length === 0 ? (['partitions'] as const) : [])] as const
+    const parts = [
+      'refused',
+      'groups',
+      ...(live.groups.length <= 1 ? (['partitions', 'topicsUnknown'] as const) : []),
+    ] as const
     if (parts.some(part => !sameJson(before?.[part], live[part]))) this.events.changed()
   }
 

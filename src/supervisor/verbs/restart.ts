@@ -1,19 +1,20 @@
 import type {Outcome} from '../../contracts/fact.ts'
-import {served, startOne} from './start.ts'
+import {isLate, served, startOne} from './start.ts'
 import {stopOne} from './stop.ts'
 import {allDone, onEach, type Verb} from './verb.ts'
 
 /** Stops and starts: all at once, or one after the other. */
 export const restart: Verb<'restart'> = {
-  async run({who: selector, rolling}, cluster, {by}) {
+  async run({who: selector, rolling, patienceMs}, cluster, {by}) {
     const who = await cluster.chosen(selector)
     const done: Outcome = {did: [], facts: []}
     for (const group of rolling ? who.map(n => [n]) : [who]) {
       await allDone(group.map(n => stopOne(n, cluster, by)))
-      const {did, facts} = await onEach(group, n => startOne(n, cluster, by))
+      const waitMs = patienceMs !== undefined && isLate(done) ? 0 : patienceMs
+      const {did, facts} = await onEach(group, n => startOne(n, cluster, by, waitMs))
       done.did.push(...did)
       done.facts.push(...facts)
     }
-    return served(done, cluster)
+    return served(done, cluster, patienceMs)
   },
 }

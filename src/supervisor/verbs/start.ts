@@ -2,7 +2,8 @@ import type {Index} from '../../base/ids.ts'
 import type {Asker} from '../../contracts/action.ts'
 import {hidesQuorum} from '../../contracts/attached.ts'
 import type {Outcome} from '../../contracts/fact.ts'
-import {isInSync} from '../../contracts/node-state.ts'
+import {outOfSync} from '../../contracts/node-state.ts'
+import {contractOf} from '../../engines/index.ts'
 import {readNode} from '../../inspect/node.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -26,9 +27,13 @@ export const start: Verb<'start'> = {
 /** The next thing may be a client of any partition. */
 export async function served(done: Outcome, cluster: Cluster, patienceMs = CAUGHT_UP_MS): Promise<Outcome> {
   // A node that has not caught up has used up the time of the order.
-  const isLate = done.facts.some(f => f.fact === 'started' && f.is.now === 'up' && !f.is.caughtUp && !f.is.noQuorum)
-  const groups = await unserved(cluster, isLate ? 0 : patienceMs)
+  const groups = await unserved(cluster, isLate(done) ? 0 : patienceMs)
   return groups.length === 0 ? done : {...done, facts: [...done.facts, {fact: 'unserved', groups}]}
+}
+
+/** Has a node that was started failed to catch up in time? */
+export function isLate({facts}: Outcome): boolean {
+  return facts.some(f => f.fact === 'started' && f.is.now === 'up' && !f.is.caughtUp && !f.is.noQuorum)
 }
 
 export async function startOne(n: NodeHandle, cluster: Cluster, by: Asker, patienceMs = CAUGHT_UP_MS): Promise<Effect> {
@@ -62,13 +67,21 @@ function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' 
   const {metadataGroup: group} = cluster
   // What was committed when it came up: some logs never stand still.
   let target: Index | undefined
+  const {engine, engineOptions} = cluster.spec
+  const {catchesUpByIsr} = contractOf({engine, runs: engineOptions?.attached?.runs}).rules
+  // A partition without a leader may be waiting for a node that is still down.
+  const isInIsr = (): boolean =>
+    n.live !== undefined &&
+    !n.live.topicsUnknown &&
+    outOfSync(n.live).every(p => p.leader === 0 && cluster.nodes.some(other => !other.running))
   return () => {
     if (!n.running) return 'gone'
     // A damaged log is not caught up by waiting.
     if (n.otherDisk || n.live?.refused.some(r => r.group === group)) return 'refused'
     // Without a quorum nobody leads, however long that is waited for.
     if (cluster.voters.filter(other => other.running && !other.paused).length < cluster.quorum) return 'no quorum'
-    if (hidesQuorum(cluster.spec.engineOptions?.attached)) return n.live && isInSync(n.live) ? 'caught up' : undefined
+    if (catchesUpByIsr && !isInIsr()) return undefined
+    if (hidesQuorum(engineOptions?.attached)) return 'caught up'
     const leader = cluster.leader(group)
     const own = n.group(group)
     const theirs = leader?.node.group(group)

@@ -8,9 +8,7 @@ import type {Cluster, Deed} from '../api.ts'
 import type {LabTopics} from '../lab-topics.ts'
 import {after} from '../load/after.ts'
 import {begun} from '../load/begun.ts'
-import {drain} from '../load/drain.ts'
-import type {HistoryFile} from '../load/history-file.ts'
-import type {KafkaClients} from '../load/kafkajs.ts'
+import {type DrainWorld, drain} from '../load/drain.ts'
 import {rest} from '../load/rest.ts'
 import {Member} from './member.ts'
 import {TopicOwner} from './topic-owner.ts'
@@ -24,9 +22,7 @@ const AGAIN_MS = 20
 /** Small, so that deletions remove files. Apache Kafka takes no less than 1 MiB. */
 const SEGMENT_BYTES = {embedded: 64 * 1_024, foreign: 1_024 * 1_024}
 
-export interface CrowdWorld {
-  history: HistoryFile
-  clients: KafkaClients
+export interface CrowdWorld extends DrainWorld {
   topics: LabTopics
   /** Asks every node for its topics; kept as evidence. */
   askTopics(): Promise<void>
@@ -37,8 +33,6 @@ export interface CrowdWorld {
   seed: number
   replicas: number
   patienceMs: number
-  now(): number
-  signal: AbortSignal
 }
 
 /** Why a load has no crowd on this cluster; undefined: it may have one. */

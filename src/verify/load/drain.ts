@@ -1,4 +1,5 @@
 import type {Offset} from '../../base/ids.ts'
+import type {Operation} from '../../judge/evidence.ts'
 import {after} from './after.ts'
 import {classifyFailure} from './classify.ts'
 import type {HistoryFile} from './history-file.ts'
@@ -7,39 +8,47 @@ import type {KafkaClients, PartitionReader} from './kafkajs.ts'
 const AGAIN_MS = 30
 const WAIT_MS = 50
 
+export interface DrainWorld {
+  history: HistoryFile
+  clients: KafkaClients
+  now(): number
+  signal: AbortSignal
+  /** The cluster is up, no broker knows the topic, and the lab has not asked to delete it. */
+  isTopicMissing(topic: string): Promise<boolean>
+}
+
 /**
- * Reads a partition from `from`, or from where its log begins, to its high watermark. `committed`: as a reader of
- * committed records, which gets there when every transaction has ended. `table`: not every offset has a record there,
- * and keys are kept.
+ * The final read of a partition: from `from`, or from where its log begins, to its high watermark. `committed`: as a
+ * reader of committed records, which gets there when every transaction has ended. `table`: not every offset has a
+ * record there, and keys are kept.
  */
 export async function drain(
-  world: {history: HistoryFile; clients: KafkaClients; now(): number; signal: AbortSignal},
+  world: DrainWorld,
   {topic, partition, from: first}: {topic: string; partition: number; from: Offset},
   {withinMs, committed, table}: {withinMs: number; committed?: true; table?: true},
 ): Promise<void> {
   const {history, clients, now, signal} = world
   const untilMs = now() + withinMs
+  const own = history.operations.filter(o => o.topic === topic && o.partition === partition)
+  const expectedEnd = own.reduce((end, o) => Math.max(end, endShownBy(o)), 0)
+  const what = {process: `final-${partition}`, do: 'read', topic, partition, final: true, table} as const
+  let reassigned = own.some(o => o.final) || undefined
   let reader: PartitionReader | undefined
   let from: number | undefined
-  // The node that it asked first may be one that the others refuse, and knows nothing: the next one draws anew.
-  const another = async (): Promise<void> => {
-    if (reader) await clients.drop(reader)
-    reader = undefined
-    await after(AGAIN_MS)
-  }
+  let error: string | undefined
   while (now() < untilMs && !signal.aborted) {
+    let operation: Operation | undefined
     try {
-      reader ??= await clients.reader(`final-${partition}`)
+      reader ??= await clients.reader(what.process)
       from ??= Math.max(first, await reader.logStart(topic, partition))
-    } catch {
-      await another()
-      continue
-    }
-    const what = {process: `final-${partition}`, topic, partition, from, final: true, ...(table && {table})} as const
-    const operation = history.invoke({...what, do: 'read'})
-    try {
-      const answer = await reader.fetch(topic, partition, from, WAIT_MS, committed)
-      const {records, highWatermark, next, lastStable} = answer
+      // The log may have lost even what it held before the run.
+      if (error === 'OFFSET_OUT_OF_RANGE' && from === first)
+        from = Math.min(first, await reader.logEnd(topic, partition))
+      operation = history.invoke({...what, from, reassigned})
+      const {records, highWatermark, next, lastStable} = await reader.fetch(topic, partition, from, WAIT_MS, committed)
+      // A new leader's high watermark may lag. It refuses ListOffsets until it has caught up (KIP-207).
+      const endsEarly = next >= highWatermark && highWatermark < expectedEnd
+      const end = endsEarly ? await reader.logEnd(topic, partition) : highWatermark
       history.read(
         operation,
         table ? records : records.map(({offset, value}) => ({offset, value})),
@@ -47,10 +56,25 @@ export async function drain(
         committed ? {next, lastStable} : table && {next},
       )
       from = next
-      if (from >= highWatermark) return
+      reassigned = undefined
+      error = undefined
+      if (next >= Math.max(end, highWatermark)) return
     } catch (thrown) {
-      history.ended(operation, 'info', classifyFailure(thrown).error)
-      await another()
+      error = classifyFailure(thrown).error
+      if (operation) history.ended(operation, 'info', error)
+      // The node that it asked first may be cut off and know nothing, so a new reader picks another at random.
+      if (reader) await clients.drop(reader)
+      reader = undefined
+      await after(AGAIN_MS)
     }
   }
+  if (error !== 'UNKNOWN_TOPIC_OR_PARTITION' || signal.aborted || !(await world.isTopicMissing(topic))) return
+  const missing = history.invoke({...what, from: 0, reassigned: true, topicMissing: true})
+  history.read(missing, [], 0, committed && {next: 0, lastStable: 0})
+}
+
+/** The log must reach this offset if nothing is lost. */
+function endShownBy(o: Operation): Offset {
+  if (o.result !== 'ok') return 0
+  return ((o.do === 'send' ? o.offset : o.records?.at(-1)?.offset) ?? -1) + 1
 }

@@ -40,12 +40,17 @@ export class GroupAsker {
     while (!signal.aborted) await rest((await this.#question()) ? ASK_EVERY_MS : AGAIN_MS, signal)
   }
 
+  /** Asks now, for the outcome of this transaction. The first request may go to a coordinator that is gone. */
+  async askAfter(transaction: string): Promise<void> {
+    if (!(await this.#question(transaction))) await this.#question(transaction)
+  }
+
   /** Asks for the offset of each partition. False: there was no answer. */
-  async #question(): Promise<boolean> {
+  async #question(transaction?: string): Promise<boolean> {
     const {history, clients, topic, partitions} = this.#world
     const group = this.#group
     const asked = partitions.map(partition =>
-      history.invoke({process: `asker-of-${group}`, do: 'committed', topic, partition, group}),
+      history.invoke({process: `asker-of-${group}`, do: 'committed', topic, partition, group, transaction}),
     )
     try {
       this.#admin ??= await inTime(clients.admin(`asker-of-${group}`))
@@ -69,7 +74,7 @@ export class GroupAsker {
     const {now} = this.#world
     this.#stop.abort()
     await Promise.race([this.#asking, after(untilMs - now())])
-    while (!(await this.#question()) && now() < untilMs) await after(AGAIN_MS)
+    while (now() < untilMs && !(await this.#question())) await after(AGAIN_MS)
   }
 }
 

@@ -19,6 +19,8 @@ type Invocation = Pick<
   | 'uncommitted'
   | 'table'
   | 'key'
+  | 'reassigned'
+  | 'topicMissing'
 >
 
 /**

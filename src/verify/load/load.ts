@@ -7,7 +7,10 @@ import type {Operation, WindowRecord} from '../../judge/evidence.ts'
 import {readHistory} from '../../judge/history.ts'
 import type {Deed, History, Load, LoadSpec, NodeHandle, TransactionCall, TransactionHeld} from '../api.ts'
 import {Crowd, type CrowdWorld} from '../crowd/crowd.ts'
+import {labHistory} from '../history-verdict.ts'
 import type {LoadReport} from '../host-protocol.ts'
+import {ClusterUnusable, whyNoWrites} from '../unusable.ts'
+import type {WaitLimits} from '../wait-limits.ts'
 import {after} from './after.ts'
 import {begun} from './begun.ts'
 import {classifyFailure} from './classify.ts'
@@ -32,6 +35,9 @@ export class LoadNotBegun extends ChronikError {
 const DEFAULT_RATE = 600
 const DRAIN_WITHIN_MS = 8_000
 const CLOSE_WITHIN_MS = 2_000
+const STOP_WITHIN_MS = 5_000
+/** A cluster is unusable if it acknowledges no write to a partition for this long, before any fault. */
+const UNUSABLE_AFTER_MS = 5_000
 
 const CROWD_CHECKS: History['crowdChecks'] = ['group-offsets-kept', 'topics-as-ordered']
 
@@ -57,8 +63,12 @@ export interface LoadWorld {
   /** Where a load may have a crowd: what that needs. Else why it may not. */
   crowd: Pick<CrowdWorld, 'topics' | 'addresses' | 'askTopics'> | {whyNot: string}
   window(w: WindowRecord): void
-  /** Looks for values on the disks of the nodes; kept as evidence. */
-  search(values: ReadonlySet<string>): Promise<void>
+  waits: WaitLimits
+  /** Has the lab injected a fault yet? */
+  wasDisturbed(): boolean
+  isTopicMissing(topic: string): Promise<boolean>
+  /** Copies the disks of the nodes as evidence. */
+  search(): void
 }
 
 /** Which producers a partition has; the first says what counts as acknowledged. */
@@ -106,6 +116,7 @@ export class SteadyLoad implements Load {
   #replicas = 3
   #rate = DEFAULT_RATE
   #tried = 0
+  #awaitsAcks = false
   #stopping = false
   #workers: Array<Promise<void>> = []
   #sequence = 0
@@ -144,6 +155,7 @@ export class SteadyLoad implements Load {
     if (this.#clients) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
     this.#topic = spec.topic ?? `verify-${this.#world.tag}`
     this.#partitions = spec.partitions ?? 3
+    this.#awaitsAcks = spec.acks !== '0'
     this.#replicas = spec.replicas ?? 3
     this.#rate = this.#world.rate ?? spec.rate ?? DEFAULT_RATE
     const clients = new KafkaClients(() => this.#world.bootstrap(), this.#world.access)
@@ -200,7 +212,7 @@ export class SteadyLoad implements Load {
 
   /** What is written in transactions has a topic of its own: it always begins with this load. */
   async #transact(clients: KafkaClients, movers: number, openMs: number): Promise<void> {
-    const {creates, history, now, patienceMs, seed, signal, tag} = this.#world
+    const {creates, history, isTopicMissing, now, patienceMs, seed, signal, tag, waits} = this.#world
     const topic = `${this.#topic}-moved-${tag}`
     creates(topic)
     await begun(() => clients.createTopic(topic, this.#partitions, this.replicas))
@@ -213,6 +225,8 @@ export class SteadyLoad implements Load {
       seed,
       patienceMs,
       openMs,
+      isTopicMissing,
+      waits,
       input: {topic: this.#topic, begins: this.#begins},
       output: {topic, partitions: this.#partitions},
     })
@@ -220,11 +234,21 @@ export class SteadyLoad implements Load {
   }
 
   async #compact(clients: KafkaClients, keys: number): Promise<void> {
-    const {creates, history, now, seed, signal, tag} = this.#world
+    const {creates, history, isTopicMissing, now, seed, signal, tag} = this.#world
     const topic = `${this.#topic}-table-${tag}`
     creates(topic)
     const random = new SeededRandom(`${seed} keys`)
-    const world = {history, clients, now: () => now(), signal, random, tag, topic, replicas: this.replicas}
+    const world = {
+      history,
+      clients,
+      now: () => now(),
+      signal,
+      isTopicMissing,
+      random,
+      tag,
+      topic,
+      replicas: this.replicas,
+    }
     this.#table = new TableLoad(world)
     await this.#table.start(keys)
   }
@@ -276,7 +300,12 @@ export class SteadyLoad implements Load {
   }
 
   async committed(n: number, o: {withinMs: number}): Promise<number> {
-    return this.#transactional().committed(n, o)
+    const transactions = this.#transactional()
+    return this.#world.waits.wait(
+      o.withinMs,
+      withinMs => transactions.committed(n, {withinMs}),
+      seen => seen >= n,
+    )
   }
 
   async #second(clients: KafkaClients, name: string): Promise<LoadProducer> {
@@ -291,11 +320,23 @@ export class SteadyLoad implements Load {
     const before = [...this.#acknowledgedOn]
     const seen = (): number => this.#acknowledgedOn.reduce((sum, have, p) => sum + have - before[p], 0)
     const enough = (): boolean => seen() >= n && this.#acknowledgedOn.every((have, p) => have > before[p])
-    await this.#waitFor(enough, o.withinMs)
+    const {history, signal, waits} = this.#world
+    const limitMs = await waits.wait(o.withinMs, ms => this.#waitFor(enough, ms).then(() => ms), enough)
     // Enough in number, and one partition without any: that is not enough.
     const acknowledged = enough() ? seen() : Math.min(seen(), n - 1)
     const idle = this.#acknowledgedOn.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
-    const window = {what: o.what ?? 'in the window', fromMs, toMs: this.#world.now(), acknowledged, wanted: n}
+    const unserved = this.#acknowledgedOn.flatMap((have, p) => (have > 0 ? [] : this.group(p)))
+    const isUnserved = this.#awaitsAcks && unserved.length > 0 && this.#world.now() - fromMs >= UNUSABLE_AFTER_MS
+    if (isUnserved && !this.#world.wasDisturbed() && !signal.aborted)
+      throw new ClusterUnusable(whyNoWrites(history.operations, unserved))
+    const window: WindowRecord = {
+      what: o.what ?? 'in the window',
+      fromMs,
+      toMs: this.#world.now(),
+      acknowledged,
+      wanted: n,
+    }
+    if (limitMs < o.withinMs) window.shortened = true
     this.#world.window(acknowledged < seen() ? {...window, idle} : window)
     return acknowledged
   }
@@ -339,38 +380,32 @@ export class SteadyLoad implements Load {
   async stopSteady(): Promise<void> {
     this.#stopping = true
     this.#wake()
-    await Promise.race([Promise.all(this.#workers), after(5_000)])
+    await Promise.race([Promise.all(this.#workers), after(this.#world.waits.forCleanup(STOP_WITHIN_MS))])
   }
 
   async stop(o?: {withinMs: number}): Promise<History> {
-    const withinMs = o?.withinMs ?? DRAIN_WITHIN_MS
+    const {history, patienceMs, waits} = this.#world
+    const withinMs = waits.forFinalRead(o?.withinMs ?? Math.max(DRAIN_WITHIN_MS, patienceMs))
+    const endMs = waits.forCleanup(withinMs)
     this.#stopping = true
-    await Promise.all([this.#transactions?.end(), this.#table?.end(withinMs), this.#crowd?.end(withinMs)])
+    await Promise.all([this.#transactions?.end(), this.#table?.end(endMs), this.#crowd?.end(endMs)])
     await this.stopSteady()
-    const {history} = this.#world
     history.giveUp()
     if (this.#clients) {
-      await Promise.all([
+      const read = Promise.all([
         ...this.#acknowledgedOn.map((_, partition) => this.#drain(partition, withinMs)),
         ...this.#groups.map(group => group.stop(withinMs)),
         this.#transactions?.drain(o?.withinMs),
         this.#crowd?.drain(withinMs),
         this.#table?.drain(withinMs),
       ])
-      const missing = readHistory(history.operations).anomalies.filter(
-        a => a.kind === 'lost-write' || a.kind === 'unseen',
-      )
-      if (missing.length > 0) await this.#world.search(new Set(missing.flatMap(a => a.value ?? [])))
+      // A request to a stalled cluster may take longer than the whole final read is given.
+      await (waits.isStalled ? Promise.race([read, after(withinMs + endMs)]) : read)
+      const lost = readHistory(history.operations).anomalies.filter(a => a.lost?.acknowledged)
+      if (lost.some(a => history.operations[a.operations[0] - 1].acks !== 1)) this.#world.search()
       await this.#closeAll()
     }
-    const reading = readHistory(history.operations)
-    return {
-      topic: this.#topic,
-      operations: history.operations,
-      acknowledged: reading.acknowledged,
-      readBack: reading.readBack,
-      crowdChecks: this.#crowd ? CROWD_CHECKS : [],
-    }
+    return {...labHistory(this.#topic, history.operations), crowdChecks: this.#crowd ? CROWD_CHECKS : []}
   }
 
   /** Ends the clients without reading back: the run is over. */
@@ -401,7 +436,7 @@ export class SteadyLoad implements Load {
     this.#crowd?.close()
     // A client whose node does not answer may take long to close.
     const closed = Promise.all([this.#clients?.closeAll(), ...[...this.#seconds].map(producer => producer.close())])
-    await Promise.race([closed, after(CLOSE_WITHIN_MS)])
+    await Promise.race([closed, after(this.#world.waits.forCleanup(CLOSE_WITHIN_MS))])
     this.#seconds.clear()
   }
 
@@ -479,8 +514,7 @@ export class SteadyLoad implements Load {
 
   /** Everything that the load may have written to one partition, up to the high watermark. */
   #drain(partition: number, withinMs: number): Promise<void> {
-    const {history, now, signal} = this.#world
-    const world = {history, now, signal, clients: this.#clients as KafkaClients}
+    const world = {...this.#world, clients: this.#clients as KafkaClients}
     const place = {topic: this.#topic, partition, from: this.#begins[partition] ?? 0}
     return drain(world, place, {withinMs})
   }

@@ -31,6 +31,8 @@ export interface MoverWorld {
   output: {topic: string; partitions: number}
   /** It comes to this call of a transaction, and may be held there. */
   comesTo(call: TransactionCall, mover: Mover, partitions: readonly number[]): Promise<void>
+  /** Records the group's offset, at a time when its coordinator must know the outcome of this transaction. */
+  fetchOffset(transaction: string): Promise<unknown>
   /** One of its transactions is over. `error`: why it was not ended as it wanted. */
   over(mover: Mover, committed: boolean, error?: string): void
 }
@@ -44,7 +46,7 @@ interface Open {
 }
 
 /**
- * A transactional producer. It reads some records of a partition, writes one to several partitions of another topic,
+ * A transactional producer. It reads some records of a partition, writes to several partitions of another topic,
  * and moves the offset of its group: all of that in one transaction, one after the other.
  */
 export class Mover {
@@ -63,6 +65,8 @@ export class Mover {
   #stopping = false
   /** Offsets that were committed, but perhaps not by everybody who has to know: until the next transaction begins. */
   #unsettled: Operation | undefined
+  /** The last transaction whose commit got no response, until the group's offset has been fetched. */
+  #inDoubt: string | undefined
 
   constructor(id: string, world: MoverWorld) {
     this.id = id
@@ -106,6 +110,7 @@ export class Mover {
     while (this.#world.now() < untilMs) {
       try {
         await this.replaceBy(await this.successor())
+        await this.#fetchOffsetInDoubt()
         return true
       } catch {
         await rest(AGAIN_MS)
@@ -134,9 +139,11 @@ export class Mover {
       if (this.#stopping) return false
       const producer = this.#producer as Producer
       const transaction = await producer.transaction()
-      for (const partition of partitions) {
+      const records = partitions.map(partition => ({partition, value: valueIn(partition, {value: name})}))
+      // Two requests to one partition, so that a tear or a reordering within a partition can show.
+      records.splice(1, 0, {partition: first, value: `${records[0].value}.2`})
+      for (const {partition, value} of records) {
         if (open.sends.size > 0) await comesTo('send')
-        const value = valueIn(partition, {value: name})
         const what = {process: this.#process, topic: output.topic, partition, value, transaction: name} as const
         const send = history.invoke({...what, do: 'send', acks: -1, idempotent: true})
         open.sends.set(send, undefined)
@@ -152,6 +159,8 @@ export class Mover {
       open.offsets = history.invoke({...what, do: 'commit'})
       const topics = [{topic, partitions: [{partition, offset: String(offset)}]}]
       await transaction.sendOffsets({consumerGroupId: group, topics})
+      // The coordinator has just replicated a later write, and this transaction has not replaced the offset yet.
+      await this.#fetchOffsetInDoubt()
       const commits = (await this.#world.keepOpen()).mustCommit || !aborts
       await comesTo(commits ? 'commit' : 'abort')
       if (commits) {
@@ -169,6 +178,7 @@ export class Mover {
     } catch (thrown) {
       // Only before a commit is asked for it is sure that none comes.
       const {error} = classifyFailure(thrown)
+      if (asked) this.#inDoubt = name
       this.#over(open, asked ? 'info' : 'fail', error)
       this.#world.over(this, false, error)
       // The number of its next batch may be one that the broker has seen: a new epoch begins anew.
@@ -176,6 +186,12 @@ export class Mover {
       this.#producer = undefined
       return false
     }
+  }
+
+  async #fetchOffsetInDoubt(): Promise<void> {
+    const transaction = this.#inDoubt
+    this.#inDoubt = undefined
+    if (transaction !== undefined) await this.#world.fetchOffset(transaction)
   }
 
   get #process(): string {

@@ -4,9 +4,7 @@ import type {Random} from '../../base/random.ts'
 import {after} from './after.ts'
 import {begun} from './begun.ts'
 import {classifyFailure} from './classify.ts'
-import {drain} from './drain.ts'
-import type {HistoryFile} from './history-file.ts'
-import type {KafkaClients} from './kafkajs.ts'
+import {type DrainWorld, drain} from './drain.ts'
 import {rest} from './rest.ts'
 
 const EVERY_MS = 8
@@ -15,11 +13,7 @@ const REMOVES_EVERY = 10
 /** Whatever can be cleaned is cleaned at once. */
 const CONFIGS = {'cleanup.policy': 'compact', 'segment.bytes': '4096', 'min.cleanable.dirty.ratio': '0.01'}
 
-interface TableWorld {
-  history: HistoryFile
-  clients: KafkaClients
-  now(): number
-  signal: AbortSignal
+interface TableWorld extends DrainWorld {
   random: Random
   tag: string
   topic: string

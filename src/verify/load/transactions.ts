@@ -3,13 +3,13 @@ import type {GroupName, Offset} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {LEFT_OPEN_MS, valueIn} from '../../judge/transactions.ts'
 import type {TransactionCall, TransactionHeld} from '../api.ts'
+import type {WaitLimits} from '../wait-limits.ts'
 import {after} from './after.ts'
 import {begun} from './begun.ts'
 import {classifyFailure} from './classify.ts'
-import {drain} from './drain.ts'
+import {type DrainWorld, drain} from './drain.ts'
 import {GroupAsker} from './group-asker.ts'
-import type {HistoryFile} from './history-file.ts'
-import type {KafkaClients, PartitionReader} from './kafkajs.ts'
+import type {PartitionReader} from './kafkajs.ts'
 import {Mover, TRANSACTION_TIMEOUT_MS} from './mover.ts'
 import {rest} from './rest.ts'
 
@@ -18,11 +18,8 @@ const READ_EVERY_MS = 40
 const READ_WAIT_MS = 500
 const AGAIN_MS = 30
 
-export interface TransactionsWorld {
-  history: HistoryFile
-  clients: KafkaClients
-  now(): number
-  signal: AbortSignal
+export interface TransactionsWorld extends DrainWorld {
+  waits: WaitLimits
   tag: string
   seed: number
   /** A new leader may take so long. */
@@ -77,6 +74,7 @@ export class TransactionalLoad {
         input: {topic: input.topic, partition, from: input.begins[partition]},
         output,
         comesTo: (call, mover, partitions) => this.#comesTo(call, mover, partitions),
+        fetchOffset: transaction => this.#askers[n].askAfter(transaction),
         over: (...what) => {
           for (const watch of [...this.#watching]) watch(...what)
         },
@@ -191,25 +189,28 @@ export class TransactionalLoad {
 
   /** Ends what is under way. */
   async end(): Promise<void> {
-    const {now, patienceMs} = this.#world
+    const {now, waits} = this.#world
+    const patienceMs = waits.forCleanup(this.#world.patienceMs)
     for (const mover of this.#movers) mover.stop()
     this.#hurry.abort()
     this.#holds.length = 0
     await Promise.race([Promise.all(this.#moving), after(patienceMs)])
     const untilMs = now() + patienceMs
-    const ended = await Promise.all(this.#movers.map(mover => mover.end(untilMs)))
-    if (ended.includes(false)) this.#openAfterEndMs = TRANSACTION_TIMEOUT_MS
+    const ending = Promise.all(this.#movers.map(mover => mover.end(untilMs)))
+    // One attempt of kafkajs may go on for minutes.
+    const ended = await (waits.hasFailed ? Promise.race([ending, after(patienceMs)]) : ending)
+    if (!ended || ended.includes(false)) this.#openAfterEndMs = TRANSACTION_TIMEOUT_MS
     this.#stopping = true
   }
 
   /** Reads everything that is committed, and asks for the offsets of the groups. */
   async drain(patienceMs = this.#world.patienceMs): Promise<void> {
-    const {clients, history, now, output, signal} = this.#world
-    const world = {clients, history, now, signal}
+    const world = this.#world
+    const {now, output, signal, waits} = world
     // A machine that was busier then than now has made such a timeout longer than the final reads wait.
     await after(this.#leftOpenUntilWallMs - performance.now(), signal)
-    const limits = {withinMs: this.#openAfterEndMs + patienceMs, committed: true} as const
-    const untilMs = now() + patienceMs
+    const limits = {withinMs: waits.forFinalRead(this.#openAfterEndMs + patienceMs), committed: true} as const
+    const untilMs = now() + waits.forFinalRead(patienceMs)
     await Promise.all([
       ...Array.from({length: output.partitions}, (_, partition) =>
         drain(world, {topic: output.topic, partition, from: 0}, limits),

@@ -1,3 +1,4 @@
+import {recordCountsLine} from '../../judge/record-counts.ts'
 import type {NumberedVerdict} from '../host-protocol.ts'
 import type {Report} from './report.ts'
 
@@ -12,13 +13,20 @@ export function junitReport(report: Report): string {
   for (const step of report.steps) {
     const of = (result: NumberedVerdict['result']): number => step.checks.filter(c => c.result === result).length
     lines.push(
-      `  <testsuite name="${attribute(`${step.number} ${step.title}`)}" tests="${step.checks.length}" failures="${of('fail')}" errors="${of('unknown')}" skipped="${of('not applicable')}" time="${inSeconds(step.tookMs)}" timestamp="${report.startedAt.slice(0, 19)}">`,
+      `  <testsuite name="${attribute(`${step.number} ${step.title}${step.loss ? `: ${step.loss.summary}` : ''}`)}" tests="${step.checks.length}" failures="${of('fail')}" errors="${of('unknown')}" skipped="${of('not applicable')}" time="${inSeconds(step.tookMs)}" timestamp="${report.startedAt.slice(0, 19)}">`,
     )
     for (const v of step.checks) lines.push(...testCase(report, v))
+    if (step === report.steps.at(-1)) lines.push(...recordsOutput(report))
     lines.push('  </testsuite>')
   }
   lines.push('</testsuites>', '')
   return lines.join('\n')
+}
+
+/** JUnit has no place for output of the whole run, so it goes with the last step. */
+function recordsOutput({loss, records}: Report): string[] {
+  const text = [...(records ? [recordCountsLine(records), ...records.examples] : []), ...(loss ? [loss.summary] : [])]
+  return text.length === 0 ? [] : [`    <system-out>${content(text.join('\n'))}</system-out>`]
 }
 
 function testCase(report: Report, v: NumberedVerdict): string[] {

@@ -1,17 +1,21 @@
 import {oneLine} from '../../base/one-line.ts'
+import {recordCountsLine} from '../../judge/record-counts.ts'
+import {outcomeOf} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
-import {atRun, countsLine, machineWords, notPassed, seconds, TIME_WORDS, whereWords} from './text.ts'
+import {atRun, machineWords, notPassed, resultLine, seconds, TIME_WORDS, whereWords} from './text.ts'
 
-const WORD = {pass: 'PASS', fail: '**FAIL**', unknown: '????', 'not applicable': 'n/a'} as const
+const WORD = {pass: 'PASS', fail: '**FAIL**', lost: '**LOST**', unknown: '????', 'not applicable': 'n/a'} as const
 
 /** `report.md`: for people, and for the summary of a CI job. */
 export function markdownReport(report: Report): string {
   const out: string[] = []
   const {cluster} = report
-  out.push(`# ${text(report.suite)}: ${report.interrupted ? 'interrupted' : report.result}`, '')
-  out.push(`${countsLine(report.counts)} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
+  out.push(`# ${text(report.suite)}: ${report.interrupted ? 'interrupted' : outcomeOf(report)}`, '')
+  out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
+  const {records} = report
+  if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [
     cluster ? `${text(whereWords(cluster))}, ${cluster.nodes} nodes, ${text(cluster.engine)}` : 'no cluster',
     ...(cluster?.directories ? [] : [`seed \`${code(report.seed)}\``]),
@@ -27,7 +31,7 @@ export function markdownReport(report: Report): string {
   const bad = notPassed(verdictsOf(report))
   for (const v of bad) {
     const nodes = v.nodes.length > 0 ? ` (${v.nodes.map(n => `n${n}`).join(' ')})` : ''
-    out.push(`## ${v.result === 'fail' ? 'FAIL' : '????'} ${v.number} ${text(v.title)}${nodes}`, '')
+    out.push(`## ${WORD[outcomeOf(v)].replaceAll('*', '')} ${v.number} ${text(v.title)}${nodes}`, '')
     out.push(`- expected: ${text(v.expected)}`, `- seen: ${text(v.seen)}`)
     if (v.because) out.push(`- because: ${text(v.because)}`)
     if (v.lines.length > 0) {
@@ -41,7 +45,7 @@ export function markdownReport(report: Report): string {
   out.push('| | step | checks | took | |', '|---|---|---|---|---|')
   for (const s of report.steps)
     out.push(
-      `| ${WORD[s.result]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text(s.note)} |`,
+      `| ${WORD[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text(s.loss?.summary ?? s.note)} |`,
     )
   out.push('')
 
@@ -73,7 +77,7 @@ export function markdownReport(report: Report): string {
   // What a lab compares itself has no check of chronik's behind it.
   const idOf = ({check}: {check: string}): string => (check === 'E' || check === 'H' ? '' : `${text(check)}: `)
   for (const v of verdictsOf(report))
-    out.push(`| ${WORD[v.result]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
+    out.push(`| ${WORD[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
   out.push('', '</details>', '', `Again: \`${code(report.again)}\``, '')
   return out.join('\n')
 }
@@ -81,14 +85,14 @@ export function markdownReport(report: Report): string {
 /** Of several runs: one line each. */
 export function markdownSummary(summary: SummaryReport): string {
   const out = [
-    `# ${summary.runs.length} runs: ${summary.result}`,
+    `# ${summary.runs.length} runs: ${outcomeOf(summary)}`,
     '',
     '| | run | seed | checks | took |',
     '|---|---|---|---|---|',
   ]
   for (const r of summary.runs)
     out.push(
-      `| ${WORD[r.result]} | [${text(r.dir)}](${encodeURI(r.dir)}/report.md) ${text(r.suite)} | \`${code(r.seed)}\` | ${countsLine(r.counts)} | ${seconds(r.tookMs)} |`,
+      `| ${WORD[outcomeOf(r)]} | [${text(r.dir)}](${encodeURI(r.dir)}/report.md) ${text(r.suite)} | \`${code(r.seed)}\` | ${text(resultLine(r))} | ${seconds(r.tookMs)} |`,
     )
   out.push('')
   for (const {columns, rows} of summary.engines ?? []) {

@@ -1,6 +1,8 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
-import {type Result, worst} from '../../judge/verdict.ts'
+import type {RecordCounts} from '../../judge/record-counts.ts'
+import {type DataLoss, type Result, worstOfRun} from '../../judge/verdict.ts'
 import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from '../host-protocol.ts'
+import type {PromiseName} from '../promise.ts'
 
 /**
  * `report.json`: all that a run has to say. docs/report.md describes it; every other report is made from it and the run
@@ -18,6 +20,12 @@ export interface Report {
   tookMs: number
   result: Result
   exitCode: ExitCode
+  /** Data was lost. If the promise permits that, `result` and `exitCode` are those of a promise that was kept. */
+  loss?: DataLoss
+  /** What became of the records that clients wrote. */
+  records?: RecordCounts
+  /** From `--promise`; absent: the engine's own. */
+  promise?: PromiseName
   counts: {passed: number; failed: number; unknown: number; notApplicable: number}
   interrupted: boolean
   /** Number of the step in which it was interrupted; absent before the first. */
@@ -57,12 +65,14 @@ export interface SummaryReport {
   chronik: string
   result: Result
   exitCode: ExitCode
+  loss?: DataLoss
   runs: Array<{
     dir: string
     suite: string
     seed: string
     result: Result
     exitCode: ExitCode
+    loss?: DataLoss
     counts: Report['counts']
     tookMs: number
     engine?: string
@@ -87,7 +97,7 @@ export function exitCodeOf(o: {
   error?: {exitCode: number}
 }): ExitCode {
   if (o.interrupted) return EXIT.interrupted
-  const result = worst(o.verdicts.map(v => v.result))
+  const result = worstOfRun(o.verdicts)
   if (result === 'fail') return EXIT.failed
   if (o.error) return o.error.exitCode === EXIT.failed ? EXIT.unknown : (o.error.exitCode as ExitCode)
   return result === 'pass' ? EXIT.ok : EXIT.unknown

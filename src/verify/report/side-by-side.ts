@@ -1,4 +1,4 @@
-import {worst} from '../../judge/verdict.ts'
+import {outcomeOf, worst} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
 import type {NumberedVerdict} from '../host-protocol.ts'
 import type {Report, SideBySide} from './report.ts'
@@ -12,18 +12,19 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
   const row = (name: string, of: (r: Report) => string): void => {
     rows.push([name, ...reports.map(of)])
   }
-  row('result', r => r.result)
+  row('result', outcomeOf)
   row('checks passed', r => String(r.counts.passed))
   if (reports.some(r => r.counts.failed + r.counts.unknown > 0)) {
     row('checks failed', r => String(r.counts.failed))
     row('checks unknown', r => String(r.counts.unknown))
   }
   for (const title of new Set(reports.flatMap(r => r.steps.map(s => s.title))))
-    row(title, r => r.steps.find(s => s.title === title)?.result ?? NOT_MEASURED)
+    row(title, r => r.steps.filter(s => s.title === title).map(outcomeOf)[0] ?? NOT_MEASURED)
   for (const name of Object.keys(TIME_WORDS))
     if (reports.some(r => r.times[name] !== undefined))
       row(TIME_WORDS[name], r => (r.times[name] === undefined ? NOT_MEASURED : timeWords(r.times[name])))
   row('writes acknowledged', r => (r.load ? String(r.load.acknowledged) : NOT_MEASURED))
+  if (reports.some(r => r.loss)) row('records lost', r => (r.records ? String(r.records.lost) : NOT_MEASURED))
   const nodes = [...new Set(reports.flatMap(r => r.table.map(t => t.node)))].sort((a, b) => a - b)
   for (const node of nodes) {
     const of = (r: Report) => r.table.find(t => t.node === node)

@@ -1,4 +1,5 @@
 import {oneLine} from '../../base/one-line.ts'
+import {outcomeOf} from '../../judge/verdict.ts'
 import type {ClusterReport, NumberedVerdict} from '../host-protocol.ts'
 import type {Report} from './report.ts'
 
@@ -12,9 +13,9 @@ export function seeCommandOf(text: string): string {
   return atRun(text, '.')
 }
 
-/** The failing ones first, then those that could not be seen, in the order of the run. */
+/** The failing ones first, then permitted losses, then those that could not be seen, in the order of the run. */
 export function notPassed(verdicts: readonly NumberedVerdict[]): NumberedVerdict[] {
-  return [...verdicts.filter(v => v.result === 'fail'), ...verdicts.filter(v => v.result === 'unknown')]
+  return ['fail', 'lost', 'unknown'].flatMap(outcome => verdicts.filter(v => outcomeOf(v) === outcome))
 }
 
 /** What the times of a report are called. */
@@ -34,6 +35,11 @@ export function seconds(ms: number): string {
 export function countsLine(counts: Report['counts']): string {
   const applicable = counts.notApplicable > 0 ? `, ${counts.notApplicable} n/a` : ''
   return `${counts.passed} passed, ${counts.failed} failed, ${counts.unknown} unknown${applicable}`
+}
+
+/** The counts of a run, after what it lost. */
+export function resultLine({counts, loss}: Pick<Report, 'counts' | 'loss'>): string {
+  return loss ? `${oneLine(loss.summary)}; ${countsLine(counts)}` : countsLine(counts)
 }
 
 const TEXT_MAX = 300

@@ -1,10 +1,12 @@
 import {oneLine} from '../../base/one-line.ts'
 import {CHECK_IDS} from '../../judge/check-ids.ts'
-import type {Result} from '../../judge/verdict.ts'
-import {hardStateWords} from '../../judge/words.ts'
+import {recordCountsLine} from '../../judge/record-counts.ts'
+import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
+import {count, hardStateWords} from '../../judge/words.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../host-protocol.ts'
-import type {Report} from './report.ts'
-import {atRun, countsLine, notPassed, sameState, seconds, whereWords} from './text.ts'
+import {causeOf, type Finding, failuresIn, unknownsIn} from './findings.ts'
+import {type Report, verdictsOf} from './report.ts'
+import {atRun, resultLine, sameState, seconds, whereWords} from './text.ts'
 
 /** Letters of what was found, in the line of a check after the first that failed. */
 const SHORT = 100
@@ -20,9 +22,10 @@ export interface Look {
   columns?: number
 }
 
-const WORD: Record<Result, [string, Tone]> = {
+const WORD: Record<Outcome, [string, Tone]> = {
   pass: ['PASS', 'good'],
   fail: ['FAIL', 'bad'],
+  lost: ['LOST', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a ', 'dim'],
 }
@@ -49,34 +52,52 @@ export function headLine(o: {
   )
 }
 
-/** The failure that others may follow from. */
-export function firstFailure(steps: readonly StepReport[]): NumberedVerdict | undefined {
-  for (const {checks} of steps) {
-    const first = checks.find(v => v.result === 'fail')
-    if (first) return first
+/** One line for a step, when it ends. What its checks found follows the last step, each finding once. */
+export function stepLines(step: StepReport, look: Look): string[] {
+  const outcome = outcomeOf(step)
+  const [word, tone] = WORD[outcome]
+  const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  `
+  if (outcome === 'not applicable') return [`${head}${oneLine(step.checks[0].because)}`]
+  const of = (result: Outcome, name: string): string[] => {
+    const n = step.checks.filter(v => v.result === result).length
+    return n > 0 ? [`${n} ${name}`] : []
   }
-  return undefined
+  const note = [...of('fail', 'failed'), ...of('unknown', 'unknown')].join(', ') || oneLine(step.note)
+  const line = `${head}${count(step.checks.length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
+  if (outcome !== 'lost' || !step.loss) return [`${line}${note}`.trimEnd()]
+  return [line.trimEnd(), ...fitted('      ', 6, oneLine(step.loss.summary), look)]
 }
 
 /**
- * One line for a step that passed, and one for each check that did not. The first failure of a run is told with all
- * that shows it. A crash does not say why it happened, so the other failures of its step are told in that way, too.
+ * Each distinct finding once. Lost records and the first failure of the run come with their evidence. A crash does not
+ * say why it happened, so the other failures of its step do, too.
  */
-export function stepLines(step: StepReport, look: Look, first: NumberedVerdict | undefined): string[] {
-  const bad = notPassed(step.checks)
-  if (bad.length === 0) {
-    const [word, tone] = WORD[step.result]
-    if (step.result === 'not applicable')
-      return [
-        `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  ${oneLine(step.checks[0].because)}`,
-      ]
-    const checks = `${step.checks.length} ${step.checks.length === 1 ? 'check' : 'checks'}`
-    const line = `${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  ${checks.padEnd(12)}${seconds(step.tookMs).padEnd(8)}${oneLine(step.note)}`
-    return [`${look.paint(word, tone)}  ${line.trimEnd()}`]
-  }
-  const beginsWithCrash = first?.check === CHECK_IDS['nobody-died-alone'] && bad.includes(first)
-  const isInFull = (v: NumberedVerdict): boolean => v === first || (beginsWithCrash && v.result === 'fail')
-  return bad.flatMap(v => (isInFull(v) ? verdictLines(v, look) : verdictLine(v, look, first !== undefined)))
+function findingLines(report: Report, look: Look): string[] {
+  const verdicts = verdictsOf(report)
+  const first = verdicts.find(v => v.result === 'fail')
+  const isCrash = first?.check === CHECK_IDS['nobody-died-alone']
+  const inFull = (isCrash && report.steps.find(s => s.checks.includes(first))?.checks) || [first]
+  const failures = failuresIn(verdicts).flatMap(finding => {
+    const [v] = finding
+    if (v.loss) return verdictLines({...v, title: `${v.title}: ${v.loss.summary}`}, look)
+    const counted = finding.length > 1 ? {...v, title: `${v.title} (${finding.length} times)`} : v
+    return inFull.includes(v) ? verdictLines(counted, look) : verdictLine(counted, look, true)
+  })
+  return [...failures, ...unknownsIn(verdicts).flatMap(finding => unknownLines(finding, look, first !== undefined))]
+}
+
+function unknownLines([v, ...others]: Finding, look: Look, isShort: boolean): string[] {
+  if (others.length === 0) return verdictLine(v, look, isShort)
+  const isSameSeen = v.because.startsWith(causeOf(v)) && others.every(other => other.seen === v.seen)
+  return headed(v, `and ${others.length} more: ${oneLine(isSameSeen ? foundWords(v) : causeOf(v))}`, look)
+}
+
+/** What became of the records, unless a step's line has said just that. */
+function recordLines({records, steps}: Report, look: Look): string[] {
+  if (!records) return []
+  const line = recordCountsLine(records)
+  if (steps.some(s => outcomeOf(s) === 'pass' && s.note === line)) return []
+  return [line, ...records.examples].flatMap((text, n) => fitted(n === 0 ? 'DATA  ' : '      ', 6, oneLine(text), look))
 }
 
 /** `text` behind `head`, which is `indent` columns wide. What does not fit goes on below, in whole words. */
@@ -141,24 +162,6 @@ function shownLine({label, text}: NumberedVerdict['lines'][number], look: Look):
   return label === 'see' ? [`${head}${shown}`] : fitted(head, head.length, shown, look)
 }
 
-/** Where to begin, after a run in which more than one check did not pass. */
-function beginHere(report: Report, look: Look): string[] {
-  const first = firstFailure(report.steps)
-  if (!first || report.counts.failed + report.counts.unknown === 1) return []
-  const shows = first.lines.filter(l => l.label === 'cause' || l.label === 'see')
-  const found = shows.length > 0 ? shows : firstWithItsText(first.lines)
-  const {failed} = report.counts
-  const which = `${failed > 1 ? `of ${failed} failures` : 'failure'}: ${first.number}  ${titleAndNodes(first)}`
-  const what = first.lines.length > 0 ? '' : `   ${oneLine(foundWords(first))}`
-  return [...fitted('First ', 6, `${which}${what}`, look), ...found.flatMap(l => shownLine(l, look))]
-}
-
-/** The first line, and those below it that belong to it: they have no label. */
-function firstWithItsText(lines: NumberedVerdict['lines']): NumberedVerdict['lines'] {
-  const next = lines.findIndex((l, i) => i > 0 && l.label !== '')
-  return next < 0 ? lines : lines.slice(0, next)
-}
-
 /** Before (disk) and after (node): every node's HardState of the metadata group. */
 function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
   if (table.length === 0) return []
@@ -179,7 +182,7 @@ export function afterSteps(report: Report, look: Look): string[] {
   const findings = (report.findings ?? []).flatMap(text =>
     fitted(`${look.paint('NOTE', 'warn')}  `, 6, oneLine(text), look),
   )
-  return [...tableLines(report.table, look), ...findings, ...beginHere(report, look)]
+  return [...tableLines(report.table, look), ...recordLines(report, look), ...findings, ...findingLines(report, look)]
 }
 
 /** The page that a person reads, and how to open it. */
@@ -189,9 +192,9 @@ export function reportWords({runPath}: Look): string {
 
 /** The sum of it all, and where to read or how to repeat it. */
 export function lastLine(report: Report, look: Look): string {
-  const counts = countsLine(report.counts)
+  const counts = resultLine(report)
   if (report.result === 'pass')
-    return `${look.paint(counts, 'good')}    ${seconds(report.tookMs)}    ${reportWords(look)}`
+    return `${look.paint(counts, report.loss ? 'warn' : 'good')}    ${seconds(report.tookMs)}    ${reportWords(look)}`
   return `${look.paint(counts, report.result === 'fail' ? 'bad' : 'warn')}    again: ${oneLine(report.again)}`
 }
 
@@ -212,11 +215,7 @@ export function interruptedLine(report: Report, look: Look): string {
 export function reportLines(report: Report, look: Look): string[] {
   const lines: string[] = []
   if (report.cluster) lines.push(headLine({...report, cluster: report.cluster}))
-  let first: NumberedVerdict | undefined
-  for (const step of report.steps) {
-    first ??= firstFailure([step])
-    lines.push(...stepLines(step, look, first))
-  }
+  for (const step of report.steps) lines.push(...stepLines(step, look))
   lines.push(...afterSteps(report, look))
   if (report.error) lines.push(oneLine(report.error.message))
   if (report.result !== 'pass') lines.push(reportWords(look))

@@ -1,6 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {Oversized, type Unpack} from '../../../src/formats/kafka/codecs.ts'
-import {allCodecs} from '../../helpers/kafka-codecs.ts'
+import {allCodecs, Oversized, type Unpack} from '../../../src/formats/kafka/codecs.ts'
 import {PACK} from '../../helpers/packed-batch.ts'
 
 const codecs = await allCodecs()

@@ -111,7 +111,7 @@ const PLANTED: Record<AnomalyKind, {planted: Book; also?: AnomalyKind[]; sound: 
   },
   'high-watermark-regress': {
     planted: sent().read(0, three).drained({0: 'a', 1: 'b'}, 2),
-    also: ['vanished'],
+    also: ['lost-write', 'vanished'],
     sound: sent()
       .sent('d', 3, {acks: 1})
       .drained({...three, 3: 'd'}, 4),
@@ -243,7 +243,7 @@ describe('anomalies', () => {
     expect(kinds(passed.operations)).toEqual(['lost-write'])
   })
 
-  it('acks=1 and 0 promise nothing: what is lost with its leader, and what takes its place, is no anomaly', () => {
+  it('acks=1 records that go with their leader are lost; what takes their place is no anomaly', () => {
     const lost = new Book()
       .sent('a', 0, {process: 'one', acks: 1})
       .sent('b', 1, {process: 'one', acks: 1})
@@ -252,7 +252,7 @@ describe('anomalies', () => {
       .sent('d', 1, {process: 'one', acks: 1})
       .drained({0: 'c', 1: 'd'}, 2)
     const reading = readHistory(lost.operations)
-    expect(reading.anomalies).toEqual([])
+    expect(reading.anomalies.map(a => `${a.kind} ${a.value}`)).toEqual(['lost-write a', 'lost-write b'])
     // With acks=0 nobody acknowledges.
     expect(reading.acknowledged).toBe(4)
     const kept = new Book().sent('a', 0).sent('c', 0).drained({0: 'c'}, 1)

@@ -1,11 +1,13 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageRoot} from '../../../base/package-root.ts'
+import {recordCountsLine} from '../../../judge/record-counts.ts'
+import {type Outcome, outcomeOf} from '../../../judge/verdict.ts'
 import {hardStateWords} from '../../../judge/words.ts'
 import type {NumberedVerdict, StepReport} from '../../host-protocol.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
-import {countsLine, machineWords, sameState, seconds, TIME_WORDS, whereWords} from '../text.ts'
+import {countsLine, machineWords, resultLine, sameState, seconds, TIME_WORDS, whereWords} from '../text.ts'
 import {cspHash, island, text} from './escape.ts'
 import {PageFacts} from './facts.ts'
 import {timelineOf} from './timeline.ts'
@@ -17,12 +19,12 @@ const part = (name: string): string => readFileSync(join(packageRoot(), 'dist', 
 export function htmlReport(report: Report, dir: string): string {
   const facts = new PageFacts(report, dir)
   const timeline = timelineOf(report, dir, facts.stored)
-  const result = report.interrupted ? 'interrupted' : report.result
+  const result = report.interrupted ? 'interrupted' : outcomeOf(report)
   const body = `
 <header>
 <p class="eyebrow">chronik verify · ${text(report.run)}</p>
-<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[report.result]}">${text(result.toUpperCase())}</span> ${text(report.suite)}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
-<p class="lead">${summary(report)}</p>
+<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(report.suite)}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
+<p class="lead">${report.loss ? `<strong>${text(report.loss.summary)}.</strong> ` : ''}${summary(report)}</p>${recordsOf(report)}
 <p><strong>Claim tested:</strong> ${text(report.proves)}</p>
 <ul class="facts">${factsOf(report)
     .map(f => `<li>${f}</li>`)
@@ -49,12 +51,12 @@ export function htmlSummary(s: SummaryReport): string {
   const rows = s.runs
     .map(
       r =>
-        `<tr><td>${badge(r.result)}</td><td><a href="${text(encodeURI(r.dir))}/report.html">${text(r.dir)}</a></td><td>${text(r.suite)}</td><td><code>${text(r.seed)}</code></td><td>${text(countsLine(r.counts))}</td><td>${seconds(r.tookMs)}</td></tr>`,
+        `<tr><td>${badge(r)}</td><td><a href="${text(encodeURI(r.dir))}/report.html">${text(r.dir)}</a></td><td>${text(r.suite)}</td><td><code>${text(r.seed)}</code></td><td>${text(resultLine(r))}</td><td>${seconds(r.tookMs)}</td></tr>`,
     )
     .join('')
-  const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[s.result]}">${WORD[s.result]}</span> ${s.runs.length} runs</h1></header>
+  const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${s.runs.length} runs</h1></header>
 <main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${(s.engines ?? []).map(beside).join('')}</main>`
-  return page(`${s.runs.length} runs: ${s.result}`, body)
+  return page(`${s.runs.length} runs: ${outcomeOf(s)}`, body)
 }
 
 function beside({columns, rows}: SideBySide): string {
@@ -98,8 +100,15 @@ function summary(report: Report): string {
   if (first)
     return `${text(report.counts.failed)} of ${text(judged)} failed. The first, <a href="#check-${text(first.number)}">${text(first.number)} ${text(first.title)}</a>: ${text(firstWords(first))}.${report.counts.failed > 1 ? ' What failed later may follow from it.' : ''}`
   if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
+  if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'
   if (report.result === 'pass') return `Every one of ${text(judged)} passed.`
   return `Nothing failed, but ${text(report.counts.unknown || 'no check')} of ${text(judged)} could not be judged: that is not a pass.`
+}
+
+function recordsOf({records}: Report): string {
+  if (!records) return ''
+  const examples = records.examples.map(example => `<li>${text(example)}</li>`).join('')
+  return `\n<p><strong>Records:</strong> ${text(recordCountsLine(records))}</p>${examples && `<ul>${examples}</ul>`}`
 }
 
 /** The cause where the check knows it, else what was seen. */
@@ -122,8 +131,8 @@ function factsOf(report: Report): string[] {
 }
 
 function why(report: Report, facts: PageFacts): string {
-  const of = (result: 'fail' | 'unknown') =>
-    report.steps.flatMap(step => step.checks.filter(v => v.result === result).map(v => ({v, step})))
+  const of = (result: Outcome) =>
+    report.steps.flatMap(step => step.checks.filter(v => outcomeOf(v) === result).map(v => ({v, step})))
   const failed = of('fail')
   const unknown = of('unknown')
   const out: string[] = []
@@ -140,12 +149,18 @@ function why(report: Report, facts: PageFacts): string {
   }
   if (failed.length + unknown.length === 0) {
     out.push('<h2 id="why-h">Verdict</h2>')
-    const asked = report.steps.map(
-      s => `<li>${badge(s.result)} ${text(s.title)}${s.note ? `: ${text(s.note)}` : ''}</li>`,
-    )
+    const asked = report.steps.map(s => `<li>${badge(s)} ${text(s.title)}${noteOf(s, ': ')}</li>`)
     out.push(asked.length > 0 ? `<ol class="plain">${asked.join('')}</ol>` : '<p>No check was made.</p>')
   }
+  const lost = of('lost')
+  if (lost.length > 0)
+    out.push('<h2>What was lost</h2>', ...lost.map(({v, step}, n) => verdictArticle(v, step, facts, n === 0)))
   return `<section id="why" aria-labelledby="why-h">${out.join('\n')}</section>`
+}
+
+function noteOf({loss, note}: StepReport, separator: string): string {
+  const words = loss?.summary ?? note
+  return words && `${separator}${text(words)}`
 }
 
 function stepSection(step: StepReport, facts: PageFacts): string {
@@ -159,11 +174,11 @@ function stepSection(step: StepReport, facts: PageFacts): string {
   const rows = step.checks
     .map(
       v =>
-        `<tr><td>${badge(v.result)}</td><td>${v.result === 'fail' || v.result === 'unknown' ? `<a href="#check-${text(v.number)}">${text(v.number)}</a>` : text(v.number)}</td><td>${text(v.title)}</td><td>${text(v.expected)}</td><td>${text(v.seen || v.because)}</td></tr>`,
+        `<tr><td>${badge(v)}</td><td>${v.result === 'fail' || v.result === 'unknown' ? `<a href="#check-${text(v.number)}">${text(v.number)}</a>` : text(v.number)}</td><td>${text(v.title)}</td><td>${text(v.expected)}</td><td>${text(v.seen || v.because)}</td></tr>`,
     )
     .join('')
   const bad = step.result === 'fail' || step.result === 'unknown'
-  return `<article class="step"><h3>${badge(step.result)} Step ${text(step.number)}: ${text(step.title)} <small>${seconds(step.tookMs)}${step.note ? ` · ${text(step.note)}` : ''}</small></h3>
+  return `<article class="step"><h3>${badge(step)} Step ${text(step.number)}: ${text(step.title)} <small>${seconds(step.tookMs)}${noteOf(step, ' · ')}</small></h3>
 ${list ? `<h4>What was done, and what happened</h4><ol class="done">${list}</ol>` : ''}
 <details${bad ? ' open' : ''}><summary>${step.checks.length} ${step.checks.length === 1 ? 'check' : 'checks'}</summary><div class="scroll"><table class="checks"><thead><tr><th>result</th><th>no.</th><th>check</th><th>expected</th><th>seen</th></tr></thead><tbody>${rows}</tbody></table></div></details></article>`
 }

@@ -1,5 +1,5 @@
 import type {Operation} from '../../../judge/evidence.ts'
-import type {Cite} from '../../../judge/verdict.ts'
+import {type Cite, outcomeOf} from '../../../judge/verdict.ts'
 import type {NumberedVerdict, StepReport} from '../../host-protocol.ts'
 import {seeCommandOf} from '../text.ts'
 import {bytesAt, type ShownBytes} from './bytes.ts'
@@ -7,15 +7,16 @@ import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import type {LogLine} from './timeline.ts'
 
-export const WORD = {pass: 'PASS', fail: 'FAIL', unknown: '????', 'not applicable': 'n/a'} as const
-export const CLASS = {pass: 'pass', fail: 'fail', unknown: 'unknown', 'not applicable': 'na'} as const
+export const WORD = {pass: 'PASS', fail: 'FAIL', lost: 'LOST', unknown: '????', 'not applicable': 'n/a'} as const
+export const CLASS = {pass: 'pass', fail: 'fail', lost: 'unknown', unknown: 'unknown', 'not applicable': 'na'} as const
 
 const PLACES_MAX = 4
 const OPERATIONS_MAX = 12
 const LOG_BEFORE = 4
 const LOG_AFTER = 14
 
-export function badge(result: NumberedVerdict['result']): string {
+export function badge(of: Pick<NumberedVerdict, 'result' | 'loss'>): string {
+  const result = outcomeOf(of)
   return `<span class="badge ${CLASS[result]}">${WORD[result]}</span>`
 }
 
@@ -23,12 +24,12 @@ export function badge(result: NumberedVerdict['result']): string {
 export function verdictArticle(v: NumberedVerdict, step: StepReport, facts: PageFacts, open: boolean): string {
   const nodes =
     v.nodes.length > 0 ? ` <span class="nodes">${[...new Set(v.nodes)].map(n => `n${text(n)}`).join(' ')}</span>` : ''
-  return `<details class="verdict ${CLASS[v.result]}" id="check-${text(v.number)}"${open ? ' open' : ''}>
-<summary>${badge(v.result)} <span class="number">${text(v.number)}</span> <strong>${text(v.title)}</strong>${nodes}</summary>
+  return `<details class="verdict ${CLASS[outcomeOf(v)]}" id="check-${text(v.number)}"${open ? ' open' : ''}>
+<summary>${badge(v)} <span class="number">${text(v.number)}</span> <strong>${text(v.title)}</strong>${nodes}</summary>
 <dl class="story">
 <dt>What was done</dt><dd>${doneIn(step, facts)}</dd>
 <dt>Expected</dt><dd>${text(v.expected)}</dd>
-<dt>${v.result === 'fail' ? 'What happened' : 'What was seen'}</dt><dd>${text(v.seen)}</dd>
+<dt>${v.result !== 'unknown' ? 'What happened' : 'What was seen'}</dt><dd>${text(v.seen)}</dd>
 ${causeOf(v)}
 </dl>
 ${linesTable(v)}
@@ -45,7 +46,7 @@ function causeOf(v: NumberedVerdict): string {
   const why = [...new Set([...cause, ...(v.because ? [v.because] : [])])]
   return why.length === 0
     ? ''
-    : `<dt>${v.result === 'fail' ? 'Why' : 'Why not'}</dt><dd>${why.map(w => text(w)).join('<br>')}</dd>`
+    : `<dt>${v.result !== 'unknown' ? 'Why' : 'Why not'}</dt><dd>${why.map(w => text(w)).join('<br>')}</dd>`
 }
 
 function doneIn(step: StepReport, facts: PageFacts): string {

@@ -1,0 +1,111 @@
+// Measures which records are lost. Nothing here depends on the engine, the faults or the `acks` of a write.
+import type {Offset} from '../../base/ids.ts'
+import type {Operation} from '../evidence.ts'
+import type {Anomalies} from './anomaly.ts'
+import {type Columns, eachShown, isAcknowledged, type PartitionColumns} from './columns.ts'
+import {type Drain, isLate} from './drain.ts'
+import {passedIn} from './passed.ts'
+
+/** Where values were found, by value id, over all partitions. */
+export interface Found {
+  byAnyRead(id: number): boolean
+  byFinalRead(id: number): boolean
+}
+
+/**
+ * Finds acknowledged records that the final read lacks, whether or not a consumer saw them earlier. Returns how many
+ * acknowledged records no final read covers.
+ */
+export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found: Found, anomalies: Anomalies): number {
+  let highest = -1
+  let unread = 0
+  let passed: ((offset: Offset) => boolean) | undefined
+  const goneAt = goneAtIn(p, c)
+  for (const at of p.reads) for (const {offset} of c.history[at].records ?? []) if (offset > highest) highest = offset
+  for (const at of p.sends) {
+    const o = c.history[at]
+    const {offset, value} = o
+    if (!isAcknowledged(o) || value === undefined) continue
+    const id = c.ids.get(value) as number
+    if (found.byFinalRead(id) || (offset !== undefined && offset < p.deletedTo)) continue
+    const wasRead = found.byAnyRead(id)
+    if (!drain.complete || isLate(o, c, drain)) {
+      if (wasRead && drain.complete) continue
+      passed ??= passedIn(p, c)
+      if (wasRead || offset === undefined || !passed(offset)) {
+        unread++
+        continue
+      }
+    }
+    const isBelowRead = offset !== undefined && offset <= highest
+    const topicMissing = c.history[drain.last]?.topicMissing
+    const fate = topicMissing
+      ? 'its topic no longer exists'
+      : wasRead
+        ? 'was read once, but the final read lacks it'
+        : isBelowRead
+          ? `is not there, though offset ${highest} was read`
+          : 'was never read'
+    anomalies.add(isBelowRead ? 'lost-write' : 'unseen', () => ({
+      key: p.key,
+      value,
+      offset,
+      text: `${value} was acknowledged at ${p.key} offset ${offset ?? '?'} and ${fate}`,
+      operations: [o.number],
+      lost: {acknowledged: true, wasRead, topicMissing, goneAtMs: goneAt(o, offset, value, drain)},
+    }))
+  }
+  return unread
+}
+
+/** Finds records that a consumer saw and that the final read does not find at that offset. Each counts once. */
+export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: Found, anomalies: Anomalies): void {
+  const reported = new Set<number>()
+  const goneAt = goneAtIn(p, c)
+  for (const at of p.reads) {
+    const o = c.history[at]
+    if (o.final && at >= drain.first) continue
+    for (const {offset, value} of o.records ?? []) {
+      const id = c.ids.get(value) as number
+      const there = drain.valueAt[p.slotOf(offset)]
+      if (there === id || (there < 0 && offset < p.deletedTo) || reported.has(id)) continue
+      if (offset >= drain.end && isLate(o, c, drain)) continue
+      reported.add(id)
+      const send: Operation | undefined = c.history[c.sentBy[id]]
+      const acknowledged = send !== undefined && isAcknowledged(send)
+      const {topicMissing} = c.history[drain.last]
+      anomalies.add('vanished', () => ({
+        key: p.key,
+        value,
+        offset,
+        text: `${value} was read at ${p.key} offset ${offset}, which in the end holds ${there >= 0 ? c.values[there] : 'nothing'}`,
+        operations: [...(acknowledged ? [send.number] : []), o.number, c.history[drain.first].number],
+        lost: found.byFinalRead(id)
+          ? undefined
+          : {acknowledged, wasRead: true, topicMissing, goneAtMs: goneAt(o, offset, value, drain)},
+      }))
+    }
+  }
+}
+
+type GoneAt = (seenBy: Operation, offset: Offset | undefined, value: string, drain: Drain) => number
+
+/**
+ * When a record was first known to be gone: when its offset held another value, or else at the final read. A fault
+ * after that time cannot explain the loss.
+ */
+function goneAtIn(p: PartitionColumns, c: Columns): GoneAt {
+  const others = new Map<Offset, Array<{value: string; atMs: number}>>()
+  let isIndexed = false
+  return (seenBy, offset, value, drain) => {
+    if (!isIndexed)
+      eachShown(p, c.history, (at, shown, place) => {
+        if (c.values[p.valueAt[p.slotOf(at)]] === shown) return
+        others.set(at, [...(others.get(at) ?? []), {value: shown, atMs: c.history[place].endedAtMs ?? Infinity}])
+      })
+    isIndexed = true
+    const later = (others.get(offset ?? -1) ?? []).filter(o => o.value !== value && o.atMs > (seenBy.endedAtMs ?? 0))
+    const finalMs = drain.complete ? c.history[drain.last].endedAtMs : undefined
+    return Math.min(finalMs ?? Infinity, ...later.map(o => o.atMs))
+  }
+}

@@ -1,0 +1,222 @@
+// The one place that decides whether an anomaly is permitted. Its inputs are the promise that the cluster is held to,
+// and what happened to the replicas of the affected partition at that time.
+
+import {type GroupName, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
+import {majorityOf} from '../../base/majority.ts'
+import type {About, DurabilityPromise, Evidence, FaultRecord, Operation} from '../evidence.ts'
+import type {Anomaly, AnomalyKind} from '../history.ts'
+import {coordinatorPartition} from './coordinator-partition.ts'
+import {endOf, OBSERVATION_LAG_MS, PartitionTimeline, type Period} from './timeline.ts'
+
+export type Decision =
+  | {is: 'violation'}
+  /** Data is gone, or the anomaly follows from that, and the promise does not cover these faults. */
+  | {is: 'permitted loss'; why: string}
+  /** No data is gone: a response was out of date, in a way that the engine documents. */
+  | {is: 'documented'; why: string}
+  /** The evidence neither explains it nor shows a broken promise. */
+  | {is: 'undecided'; why: string}
+
+const VIOLATION: Decision = {is: 'violation'}
+
+/** What clients see when the end of a log is lost and its offsets are used again. */
+const FOLLOWS_LOSS: ReadonlySet<AnomalyKind> = new Set([
+  'vanished',
+  'inconsistent-offsets',
+  'duplicate',
+  'retry-refused',
+  'nonmonotonic-send',
+  'realtime-order',
+  'stale-high-watermark',
+  'stale-end',
+  'high-watermark-regress',
+  'offset-beyond-log',
+])
+
+/** The default of `log.flush.start.offset.checkpoint.interval.ms`. */
+const LOG_START_CHECKPOINT_MS = 60_000
+
+/** Sources are those of Apache Kafka 4.3.1; docs/promises.md explains each. */
+const DOCUMENTED = {
+  highWatermark: 'the high watermark lags around a leader change (KIP-207; Partition.fetchOffsetForTimestamp)',
+  concurrentCommit: 'a fetch reports the high watermark from before it read the records (Partition.readRecords)',
+  logStart:
+    'all in-sync replicas crashed before the log start offset was checkpointed (UnifiedLog.maybeIncrementLogStartOffset)',
+  groupOffset: 'a new coordinator responds from its lagging high watermark (CoordinatorLoaderImpl)',
+} as const
+
+export class Permissions {
+  readonly #evidence: Evidence
+  readonly #about: About
+  readonly #promise: DurabilityPromise
+  readonly #timelines = new Map<GroupName, PartitionTimeline>()
+  #byNumber: Map<number, Operation> | undefined
+  #offsetsPartitions: number | undefined
+
+  constructor(evidence: Evidence, about: About) {
+    this.#evidence = evidence
+    this.#about = about
+    this.#promise = about.promise ?? {}
+  }
+
+  decide(anomaly: Anomaly): Decision {
+    this.#byNumber ??= new Map(this.#evidence.history.map(o => [o.number, o]))
+    const operations = anomaly.operations.flatMap(n => this.#byNumber?.get(n) ?? [])
+    if (operations.length === 0) return VIOLATION
+    if (anomaly.lost) return this.#lostRecord(anomaly.key, anomaly.lost, operations)
+    const loss = this.#followsLoss(anomaly, operations)
+    if (loss !== undefined) return {is: 'permitted loss', why: loss}
+    const documented = this.#documented(anomaly, operations)
+    return documented === undefined ? VIOLATION : {is: 'documented', why: documented}
+  }
+
+  /** Two operations contradict each other, and between them the partition was permitted to lose its end. */
+  #followsLoss(anomaly: Anomaly, operations: readonly Operation[]): string | undefined {
+    const isGroupOffset = anomaly.kind === 'group-offset-regress' || anomaly.kind === 'stale-group-offset'
+    if ((!isGroupOffset && !FOLLOWS_LOSS.has(anomaly.kind)) || anomaly.inFinalLog) return undefined
+    if (operations.length < 2) return undefined
+    const partition = isGroupOffset ? this.#offsetsPartition(operations[0]) : anomaly.key
+    const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: Math.max(...operations.map(endedAt))}
+    return this.whyCopiesAreGone(partition, period)
+  }
+
+  /** How many replicas must hold a record before it is acknowledged with acks=all. */
+  requiredCopies(replicas: number): number {
+    return Math.min(replicas, this.#promise.inSyncMin ?? majorityOf(replicas))
+  }
+
+  /**
+   * Why data committed at `fromMs` may be gone at `toMs`: at one moment in between, faults had destroyed every copy
+   * that the promise requires. Undefined: some copy must have survived.
+   */
+  whyCopiesAreGone(partition: GroupName, period: Period): string | undefined {
+    if (this.#allCopiesHit(partition, period, isWipe)) return 'the disks with its copies were wiped'
+    if (!this.#allCopiesHit(partition, period, f => this.#destroys(partition, f))) return undefined
+    return `no fsync before the ack; ${this.#promise.unsynced?.setting} prevents it`
+  }
+
+  /** The replicas that may lack at `toMs` what they held at `fromMs`. */
+  withoutCopy(partition: GroupName, period: Period): NodeId[] {
+    return this.#timeline(partition).withoutCopy(period, f => this.#destroys(partition, f))
+  }
+
+  #destroys(partition: GroupName, fault: FaultRecord): boolean {
+    const {unsynced} = this.#promise
+    const isUnsynced = unsynced !== undefined && !unsynced.exceptTopics.some(t => partition.startsWith(`${t}/`))
+    return isWipe(fault) || (isUnsynced && fault.what === 'power loss')
+  }
+
+  #allCopiesHit(partition: GroupName, period: Period, destroys: (fault: FaultRecord) => boolean): boolean {
+    const timeline = this.#timeline(partition)
+    const {replicas} = timeline
+    return timeline
+      .faultsIn(period)
+      .filter(destroys)
+      .some(fault => {
+        const untilThen = {fromMs: period.fromMs, toMs: endOf(fault)}
+        const hit = timeline.withoutCopy(untilThen, destroys)
+        if (hit.length < this.requiredCopies(replicas.length)) return false
+        // With an ISR, the acknowledgement promises a copy on each of its members, not only on the minimum.
+        const hasIsr = this.#promise.inSyncMin !== undefined
+        return !hasIsr || replicas.every(node => hit.includes(node) || timeline.wasOutsideIsr(node, untilThen))
+      })
+  }
+
+  #lostRecord(partition: GroupName, lost: NonNullable<Anomaly['lost']>, operations: readonly Operation[]): Decision {
+    // Every engine promises to fsync its metadata.
+    if (lost.topicMissing) return VIOLATION
+    const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: lost.goneAtMs}
+    const why = this.whyCopiesAreGone(partition, period)
+    if (why !== undefined) return {is: 'permitted loss', why}
+    const [send] = operations
+    // A record that a consumer saw was committed, whatever its producer had asked for.
+    return send.acks === 1 && !lost.wasRead ? this.#lostByLeader(partition, send) : VIOLATION
+  }
+
+  /** acks=1 promises the leader's copy only, which is dropped when another replica leads before it has fetched it. */
+  #lostByLeader(partition: GroupName, send: Operation): Decision {
+    const timeline = this.#timeline(partition)
+    if (this.#promise.coversAcks1 || timeline.replicas.length === 1) return VIOLATION
+    if (this.#about.faultsUnrecorded) return {is: 'undecided', why: 'acks=1, and the faults were not recorded'}
+    const {leaderWithinMs} = this.#about
+    const around = {fromMs: send.invokedAtMs - OBSERVATION_LAG_MS, toMs: endedAt(send) + leaderWithinMs}
+    const faults = timeline.faultsIn(around)
+    // Until the followers can fetch again, the leader's copy stays the only one.
+    const isAlone = timeline.inSyncAt(endedAt(send)) <= 1
+    const toMs = isAlone ? Infinity : Math.max(around.toMs, ...faults.map(endOf))
+    const exposed = {fromMs: send.invokedAtMs, toMs}
+    if (!timeline.leaderDisturbed(exposed)) return VIOLATION
+    return timeline.faultsIn({...around, toMs}).length > 0
+      ? {is: 'permitted loss', why: 'acks=1, and the leader failed before replicating; acks=all prevents it'}
+      : {is: 'undecided', why: 'acks=1, and the leader changed without an injected fault'}
+  }
+
+  #documented({kind, key, offset = 0}: Anomaly, operations: readonly Operation[]): string | undefined {
+    const rules = this.#about.engine?.rules
+    const [earlier, later = earlier] = operations
+    if (kind === 'deleted-read')
+      return rules?.logStartMayFall && this.#crashedBeforeCheckpoint(key, earlier, later)
+        ? DOCUMENTED.logStart
+        : undefined
+    if (!rules?.highWatermarkMayLag) return undefined
+    if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later)) return DOCUMENTED.highWatermark
+    if (kind === 'stale-group-offset' && this.#mayLag(this.#offsetsPartition(later), earlier, later))
+      return DOCUMENTED.groupOffset
+    if (kind === 'read-above-high-watermark' && this.#wasCommittedMeanwhile(key, offset, later))
+      return DOCUMENTED.concurrentCommit
+    return undefined
+  }
+
+  /**
+   * A new leader's high watermark lags until its followers have fetched, which it gets the time of an election for; it
+   * does not advance at all below the minimum ISR. A deposed leader responds until it learns of its successor.
+   */
+  #mayLag(partition: GroupName, earlier: Operation, stale: Operation): boolean {
+    const timeline = this.#timeline(partition)
+    const isUnderMinIsr = timeline.inSyncAt(stale.invokedAtMs) < this.requiredCopies(timeline.replicas.length)
+    const recently = isUnderMinIsr ? -Infinity : stale.invokedAtMs - this.#about.leaderWithinMs
+    return timeline.leaderDisturbed({fromMs: Math.max(earlier.invokedAtMs, recently), toMs: endedAt(stale)})
+  }
+
+  /** The high watermark did pass the record during that fetch if the next fetch reports it above the record. */
+  #wasCommittedMeanwhile(partition: GroupName, offset: number, read: Operation): boolean {
+    const next = this.#evidence.history.find(
+      o => o.invokedAtMs >= endedAt(read) && o.highWatermark !== undefined && `${o.topic}/${o.partition}` === partition,
+    )
+    return !next || (next.highWatermark ?? 0) > offset || this.#mayLag(partition, read, next)
+  }
+
+  #crashedBeforeCheckpoint(partition: GroupName, deletion: Operation, read: Operation): boolean {
+    const fromMs = endedAt(deletion)
+    const period = {fromMs, toMs: Math.min(endedAt(read), fromMs + LOG_START_CHECKPOINT_MS)}
+    return this.#allCopiesHit(partition, period, f => f.what === 'kill' || f.what === 'power loss')
+  }
+
+  /** The partition that stores the offsets of this operation's consumer group. */
+  #offsetsPartition({group = ''}: Operation): GroupName {
+    this.#offsetsPartitions ??= this.#evidence.readings.reduce(
+      (most, {live}) => Math.max(most, live?.partitions.filter(p => p.topic === OFFSETS_TOPIC).length ?? 0),
+      1,
+    )
+    return `${OFFSETS_TOPIC}/${coordinatorPartition(group, this.#offsetsPartitions)}`
+  }
+
+  #timeline(partition: GroupName): PartitionTimeline {
+    const timeline = this.#timelines.get(partition) ?? new PartitionTimeline(partition, this.#evidence, this.#about)
+    this.#timelines.set(partition, timeline)
+    return timeline
+  }
+}
+
+function isWipe(fault: FaultRecord): boolean {
+  return fault.what === 'wipe'
+}
+
+function endedAt(o: Operation): number {
+  return o.endedAtMs ?? o.invokedAtMs
+}
+
+/** An operation in a transaction ends with the transaction, but was written when it was sent. */
+function writtenAt(o: Operation): number {
+  return o.transaction === undefined ? endedAt(o) : o.invokedAtMs
+}

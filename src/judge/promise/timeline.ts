@@ -1,0 +1,142 @@
+import type {GroupName, NodeId} from '../../base/ids.ts'
+import type {PartitionState} from '../../contracts/node-state.ts'
+import type {About, Evidence, FaultRecord} from '../evidence.ts'
+import {replicasOf} from '../replicas.ts'
+
+/** Brokers are polled for their metadata, at worst every 2 s. A change may be observed this much after it happened. */
+export const OBSERVATION_LAG_MS = 3_000
+
+/** A period of the lab's clock, ends included. */
+export interface Period {
+  fromMs: number
+  toMs: number
+}
+
+/** A change in what one broker process reports about the partition. */
+interface View {
+  node: NodeId
+  incarnation: string
+  atMs: number
+  state: PartitionState
+  /** Its previous report; undefined for its first. */
+  before: PartitionState | undefined
+}
+
+/** Faults that stay in force until they are healed. */
+const LASTING: ReadonlySet<string> = new Set(['pause', 'partition', 'link'])
+
+/** What happened to the replicas of one partition: injected faults, and observed changes of leader and ISR. */
+export class PartitionTimeline {
+  readonly replicas: readonly NodeId[]
+  /** The faults of the whole run that hit a replica. */
+  readonly faults: readonly FaultRecord[]
+  readonly #views: View[] = []
+  readonly #elections: number[] = []
+  readonly #outsideIsr = new Map<NodeId, Period[]>()
+
+  constructor(partition: GroupName, e: Evidence, about: About) {
+    this.replicas = replicasOf(e.readings, partition) ?? about.nodes
+    this.faults = (e.runFaults ?? e.faults).filter(f => f.landed && f.nodes.some(n => this.replicas.includes(n)))
+    const last = new Map<string, PartitionState>()
+    for (const {node, live, monotonicMs: atMs} of e.readings) {
+      const state = live?.partitions.find(p => `${p.topic}/${p.partition}` === partition)
+      if (!live || !state) continue
+      const before = last.get(live.incarnation)
+      if (before?.leader === state.leader && before.epoch === state.epoch && `${before.isr}` === `${state.isr}`)
+        continue
+      last.set(live.incarnation, state)
+      this.#views.push({node, incarnation: live.incarnation, atMs, state, before})
+    }
+    this.#findElections(partition, e)
+    for (const node of this.replicas) this.#outsideIsr.set(node, this.#absences(node))
+  }
+
+  /** Was a new leader, or a new leader epoch, observed that may date from this period? */
+  sawElection({fromMs, toMs}: Period): boolean {
+    return this.#elections.some(atMs => atMs >= fromMs && atMs - OBSERVATION_LAG_MS <= toMs)
+  }
+
+  faultsIn({fromMs, toMs}: Period): FaultRecord[] {
+    return this.faults.filter(f => f.atMs <= toMs && endOf(f) >= fromMs)
+  }
+
+  /** Was there an election in this period, or a fault in force on a node that led when the fault began? */
+  leaderDisturbed(period: Period): boolean {
+    return this.sawElection(period) || this.faultsIn(period).some(f => this.#mayHaveLed(f.nodes, f.atMs))
+  }
+
+  /** How many replicas were certainly in the ISR at this time. */
+  inSyncAt(atMs: number): number {
+    return this.replicas.filter(node => !this.wasOutsideIsr(node, {fromMs: atMs, toMs: atMs})).length
+  }
+
+  wasOutsideIsr(node: NodeId, {fromMs, toMs}: Period): boolean {
+    return this.#outsideIsr.get(node)?.some(out => out.fromMs <= fromMs && toMs <= out.toMs) ?? false
+  }
+
+  /**
+   * The replicas whose copy of something written at `fromMs` was destroyed by one of these faults, and not fetched
+   * again by `toMs`.
+   */
+  withoutCopy({fromMs, toMs}: Period, destroys: (fault: FaultRecord) => boolean): NodeId[] {
+    const faults = this.faultsIn({fromMs, toMs}).filter(destroys)
+    return this.replicas.filter(node => faults.some(f => f.nodes.includes(node) && toMs <= this.#rejoinedAt(node, f)))
+  }
+
+  /**
+   * When the node was back in the ISR, by its own report: other brokers list a dead node until its session expires.
+   * Without any report about the partition there is no evidence that a copy stayed missing until another fault.
+   */
+  #rejoinedAt(node: NodeId, fault: FaultRecord): number {
+    if (this.#views.length === 0) return this.faults.find(f => f.atMs > endOf(fault)) ? endOf(fault) : Infinity
+    const isBack = (v: View): boolean =>
+      v.node === node && v.atMs > endOf(fault) && !fault.ended?.includes(v.incarnation) && v.state.isr.includes(node)
+    return this.#views.find(isBack)?.atMs ?? Infinity
+  }
+
+  #mayHaveLed(nodes: readonly NodeId[], atMs: number): boolean {
+    const known = this.#views.filter(v => v.atMs <= atMs && v.state.leader !== 0)
+    if (known.length === 0) return true
+    const newest = known.reduce((a, b) => (b.state.epoch >= a.state.epoch ? b : a))
+    return nodes.includes(newest.state.leader)
+  }
+
+  #findElections(partition: GroupName, {changes}: Evidence): void {
+    let epoch = this.#views[0]?.state.epoch ?? 0
+    for (const {atMs, before, state} of this.#views) {
+      if (state.epoch > epoch || (before && before.leader !== state.leader)) this.#elections.push(atMs)
+      epoch = Math.max(epoch, state.epoch)
+    }
+    let term: number | undefined
+    for (const c of changes) {
+      if (c.group !== partition || c.role !== 'leader') continue
+      if (term !== undefined && c.term > term) this.#elections.push(c.atMs)
+      term = Math.max(term ?? 0, c.term)
+    }
+  }
+
+  #absences(node: NodeId): Period[] {
+    const periods: Period[] = []
+    let open: Period | undefined
+    for (const {atMs, before, state} of this.#views) {
+      const isIn = state.isr.includes(node)
+      if (before?.isr.includes(node) === isIn) continue
+      if (isIn && open) {
+        open.toMs = atMs
+        open = undefined
+      } else if (!isIn && !open) {
+        // It did not leave before the fault that made it leave.
+        const cause = this.faults.findLast(f => f.nodes.includes(node) && f.atMs <= atMs)
+        open = {fromMs: Math.max(atMs - OBSERVATION_LAG_MS, cause?.atMs ?? -Infinity), toMs: Infinity}
+        periods.push(open)
+      }
+    }
+    return periods
+  }
+}
+
+/** A command may wait before it acts, so a kill counts until its command has returned. */
+export function endOf(f: FaultRecord): number {
+  const doneAtMs = f.doneAtMs ?? f.landedAtMs ?? f.atMs
+  return LASTING.has(f.what) ? Math.min(f.healedAtMs ?? Infinity, doneAtMs + (f.forMs ?? Infinity)) : doneAtMs
+}

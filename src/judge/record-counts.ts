@@ -1,0 +1,38 @@
+import {formatCount} from '../base/units.ts'
+import type {Operation} from './evidence.ts'
+import {type AnomalyKind, readHistory} from './history.ts'
+
+/** What became of the records in a client history. It is the same for every engine, promise and `acks`. */
+export interface RecordCounts {
+  acknowledged: number
+  /** Acknowledged, not deleted on request, and missing from the final read. */
+  lost: number
+  /** Acknowledged, but no final read covers them: they may or may not be lost. */
+  unread: number
+  duplicated: number
+  reordered: number
+  /** The first few lost, duplicated and reordered records. */
+  examples: string[]
+}
+
+const EXAMPLES_OF_EACH = 3
+const LOST: readonly AnomalyKind[] = ['lost-write', 'unseen']
+const DUPLICATED: readonly AnomalyKind[] = ['duplicate']
+const REORDERED: readonly AnomalyKind[] = ['nonmonotonic-send', 'nonmonotonic-poll', 'int-nonmonotonic-poll']
+
+export function recordCounts(history: readonly Operation[]): RecordCounts {
+  const {acknowledged, anomalies, counts, lost, unread} = readHistory(history)
+  const total = (kinds: readonly AnomalyKind[]): number => kinds.reduce((sum, kind) => sum + (counts[kind] ?? 0), 0)
+  const examples = [LOST, DUPLICATED, REORDERED]
+    .flatMap(kinds => anomalies.filter(a => kinds.includes(a.kind)).slice(0, EXAMPLES_OF_EACH))
+    .map(a => a.text)
+  return {acknowledged, lost, unread, duplicated: total(DUPLICATED), reordered: total(REORDERED), examples}
+}
+
+/** `948 acknowledged: 0 lost, 0 duplicated, 0 reordered`. A zero is only claimed when everything was read back. */
+export function recordCountsLine({acknowledged, lost, unread, duplicated, reordered}: RecordCounts): string {
+  const known = Object.entries({lost, duplicated, reordered}).filter(([, n]) => n > 0 || unread === 0)
+  const parts = known.map(([name, n]) => `${formatCount(n)} ${name}`)
+  if (unread > 0) parts.push(`${formatCount(unread)} not read back`)
+  return `${formatCount(acknowledged)} acknowledged: ${parts.join(', ')}`
+}

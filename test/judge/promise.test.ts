@@ -1,0 +1,284 @@
+import {describe, expect, it} from 'vitest'
+import {attachedContract} from '../../src/engines/attached/contract.ts'
+import {coordinatorPartition} from '../../src/judge/promise/coordinator-partition.ts'
+import {recordCounts, recordCountsLine} from '../../src/judge/record-counts.ts'
+import {outcomeOf} from '../../src/judge/verdict.ts'
+import {lackedForSync, promiseOf, rulesUnder} from '../../src/verify/promise.ts'
+import {about, disk} from './evidence.ts'
+import {Incident, KAFKA} from './incident.ts'
+
+const ALL = [1, 2, 3]
+const POWER = 'power loss'
+const written = (replicas = ALL) => new Incident(replicas).send(10, 'a', 0)
+const lost = (incident: Incident, of = KAFKA) => outcomeOf(incident.final(9_000, []).check('H1', of))
+
+function attached(name?: 'kafka' | 'synced', runs?: 'kafka') {
+  const contract = attachedContract(runs)
+  const rules = rulesUnder(name, contract.rules)
+  const lacked = lackedForSync(rules, {dir: '/nonexistent'})
+  return {
+    ...about,
+    engine: {...contract, rules},
+    promise: promiseOf({name, rules, lacked, inSyncMin: 2, topicOrders: []}),
+  }
+}
+
+describe('what happened', () => {
+  it.each(['H1', 'H2', 'H7'])('%s fails for a record that a consumer saw and the final read lacks', id => {
+    const verdict = written().send(11, 'b', 1).read(12, ['a', 'b']).final(20, ['a']).check(id)
+    expect(verdict).toMatchObject({result: 'fail', loss: {permitted: false, summary: 'LOST 1 of 2'}})
+  })
+
+  it('a record that was read but never acknowledged is lost too', () => {
+    const incident = written().send(11, 'b', undefined, {result: 'info'}).read(12, ['a', 'b']).final(20, ['a'])
+    expect(incident.check('H7').loss?.summary).toBe('LOST 1 read but never acknowledged')
+  })
+
+  it('a topic that has vanished has lost all its records, and no power loss permits that', () => {
+    const verdict = written().fault(20, POWER, ALL).final(30, [], {topicMissing: true}).check('H1')
+    expect(verdict).toMatchObject({result: 'fail', seen: expect.stringContaining('its topic no longer exists')})
+  })
+
+  it.each([-1, 1] as const)('is counted in the same way with acks=%i', acks => {
+    const own = {acks, process: 'p'}
+    const {evidence} = new Incident()
+      .send(1, 'a', 1, own)
+      .send(2, 'b', 0, own)
+      .send(3, 'c', 3, own)
+      .final(9, ['b', 'a', 'a'])
+    const counts = recordCounts(evidence.history)
+    expect(recordCountsLine(counts)).toBe('3 acknowledged: 1 lost, 1 duplicated, 1 reordered')
+    expect(counts.examples).toHaveLength(3)
+  })
+
+  it('no zero is claimed without a final read', () => {
+    const {evidence} = written().read(11, ['a'])
+    expect(recordCountsLine(recordCounts(evidence.history))).toBe('1 acknowledged: 1 not read back')
+  })
+
+  it('the newest of two final reads counts', () => {
+    expect(written().final(11, ['a']).final(12, [], {reassigned: true}).check('H1').result).toBe('fail')
+  })
+})
+
+describe('the loss of an acks=all record on an engine that does not fsync', () => {
+  it('is permitted when every replica lost its power, and names the setting', () => {
+    expect(written().fault(20, POWER, ALL).final(30, []).check('H1')).toMatchObject({
+      result: 'not applicable',
+      because: 'LOST 1 of 1 (permitted: no fsync before the ack; flush.messages=1 prevents it)',
+    })
+  })
+
+  const shrunk = () =>
+    new Incident()
+      .fault(1, 'kill', [3])
+      .reports(3, 1, {isr: [1, 2]})
+      .send(10, 'a', 0)
+  it.each([
+    ['both of its two replicas lost power', 'lost', written([1, 2]).fault(20, POWER, [1, 2])],
+    ['one replica and a node without a replica did', 'fail', written([1, 2]).fault(20, POWER, [1, 3])],
+    ['a third in-sync replica kept its power', 'fail', written().fault(20, POWER, [1, 2])],
+    ['the third replica was outside the ISR', 'lost', shrunk().fault(20, POWER, [1, 2])],
+    ['it had rejoined the ISR by then', 'fail', shrunk().reports(15, 1, {}).fault(20, POWER, [1, 2])],
+    [
+      'it was killed after the ack',
+      'fail',
+      written()
+        .fault(11, 'kill', [3])
+        .reports(12, 1, {isr: [1, 2]})
+        .fault(20, POWER, [1, 2]),
+    ],
+    [
+      'the second lost power before the first had rejoined',
+      'lost',
+      written([1, 2]).fault(20, POWER, [1]).fault(3_600, POWER, [2]),
+    ],
+    [
+      'the first had rejoined',
+      'fail',
+      written([1, 2]).fault(20, POWER, [1]).reports(30, 1, {leader: 2}).fault(3_600, POWER, [2]),
+    ],
+    ['all were only killed', 'fail', written().fault(20, 'kill', ALL)],
+    ['the power was lost before the ack', 'fail', written().fault(9, POWER, ALL)],
+    ['the fault did not take effect', 'fail', written().fault(20, POWER, ALL, {landed: false})],
+    ['its offset had been used again before the fault', 'fail', written().send(15, 'b', 0).fault(20, POWER, ALL)],
+  ])('when %s: %s', (_, outcome, incident) => expect(lost(incident)).toBe(outcome))
+
+  it('separate power losses do not add up when the ISR was never observed', () => {
+    const incident = written().fault(20, POWER, [1]).fault(3_600, POWER, [2, 3])
+    incident.evidence.readings = []
+    expect(lost(incident)).toBe('fail')
+  })
+
+  it.each([
+    ['the embedded broker', 'fail', about],
+    ['an unknown attached broker', 'fail', attached()],
+    ['that broker with --promise kafka', 'lost', attached('kafka')],
+    ['attached Kafka', 'lost', attached(undefined, 'kafka')],
+    ['Kafka with --promise synced', 'fail', attached('synced', 'kafka')],
+    ['a topic with flush.messages=1', 'fail', {...KAFKA, promise: {unsynced: {setting: '', exceptTopics: ['t']}}}],
+  ])('after all lost power, on %s: %s', (_, outcome, of) => {
+    expect(lost(written().fault(20, POWER, ALL), of)).toBe(outcome)
+  })
+
+  it('one forbidden loss fails, however many permitted ones come before it', () => {
+    const incident = new Incident()
+    for (let n = 0; n < 1_500; n++) incident.send(1, `v${n}`, n)
+    const {loss, result} = incident.fault(2, POWER, ALL).send(3, 'late', 1_500).final(4, []).check('H1')
+    expect([result, loss?.summary]).toEqual(['fail', 'LOST 1,501 of 1,501 (1,500 of them permitted)'])
+  })
+
+  it.each([
+    ['H3', {}],
+    ['H5', {process: 'p1'}],
+    ['H4', {process: 'p1', idempotent: true, result: 'info', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER'}],
+  ] as const)('%s permits what follows from it only across the power loss', (id, second) => {
+    const result = (at: number) =>
+      new Incident()
+        .send(10, 'a', 0, {idempotent: true})
+        .fault(at, POWER, ALL)
+        .send(30, 'b', 0, second)
+        .final(50, ['b'])
+        .check(id).result
+    expect([5, 20, 40].map(result)).toEqual(['fail', 'not applicable', 'fail'])
+  })
+
+  it('does not permit a duplicate in the final log', () => {
+    expect(written().fault(20, POWER, ALL).final(30, ['a', 'a']).check('H4').result).toBe('fail')
+  })
+
+  it('on the disks, only replicas that lost their power may lack it', () => {
+    const outcome = (nodes: number[]) => {
+      const incident = written().fault(20, POWER, nodes)
+      incident.evidence.disks = ALL.map(node => disk(node, {copiedAtMs: 30_000}))
+      return outcomeOf(incident.check('D7'))
+    }
+    expect([ALL, [1, 2], [1]].map(outcome)).toEqual(['lost', 'fail', 'fail'])
+  })
+})
+
+it('a record on a majority of the disks may be lost only when a majority is wiped', () => {
+  expect([[1], [1, 2]].map(nodes => lost(written().fault(20, 'wipe', nodes), about))).toEqual(['fail', 'lost'])
+})
+
+describe('the loss of an acks=1 record', () => {
+  const unsafe = (replicas = ALL) => new Incident(replicas).send(10, 'a', 0, {acks: 1})
+  it.each([
+    ['its leader was cut off', 'lost', unsafe().fault(5, 'partition', [1])],
+    ['that cut had been healed', 'fail', unsafe().fault(1, 'partition', [1], {healedAtMs: 9_000})],
+    ['its leader was killed soon after', 'lost', unsafe().fault(29, 'kill', [1])],
+    ['its leader was killed long after', 'fail', unsafe().fault(31, 'kill', [1])],
+    ['a follower was killed', 'fail', unsafe().fault(11, 'kill', [2])],
+    ['a consumer had seen it', 'fail', unsafe().read(11, ['a']).fault(12, 'kill', [1])],
+    ['there is no other replica to take over', 'fail', unsafe([1]).fault(11, 'kill', [1])],
+    ['nothing happened', 'fail', unsafe()],
+    ['the leader changed without a fault', 'unknown', unsafe().reports(11, 1, {leader: 2, epoch: 1})],
+  ])('when %s: %s', (_, outcome, incident) => expect(lost(incident)).toBe(outcome))
+
+  it('fails with --promise synced', () => {
+    expect(lost(unsafe().fault(11, 'kill', [1]), attached('synced', 'kafka'))).toBe('fail')
+  })
+})
+
+/** Each exception passes on Kafka only inside its limit, and never on a broker that does not declare it. */
+function exception(id: string, cases: Array<[string, 'pass' | 'fail', Incident]>) {
+  it.each(cases)('%s: %s', (_, result, incident) => {
+    expect(incident.check(id).result).toBe(result)
+    expect([about, attached()].map(of => incident.check(id, of).result)).toEqual(['fail', 'fail'])
+  })
+}
+
+const elected = {leader: 2, epoch: 1}
+
+describe('a high watermark that falls', () => {
+  const seen = () => written().read(11, ['a'])
+  const falls = (incident: Incident, at: number) => incident.read(at, []).final(100, ['a'])
+  exception('H10', [
+    ['without a fault', 'fail', falls(seen(), 30)],
+    ['after a follower was killed', 'fail', falls(seen().fault(20, 'kill', [2]), 21)],
+    ['19 s after an election', 'pass', falls(seen().reports(20, 2, elected), 39)],
+    ['21 s after it', 'fail', falls(seen().reports(20, 2, elected), 41)],
+    ['21 s after it, below the minimum ISR', 'pass', falls(seen().reports(20, 2, {...elected, isr: [2]}), 41)],
+    ['after the new leader had caught up', 'fail', falls(seen().reports(20, 2, elected).read(21, ['a']), 22)],
+    ['while the former leader is cut off', 'pass', falls(seen().fault(5, 'partition', [1]), 60)],
+    ['after that cut has ended', 'fail', falls(seen().fault(5, 'partition', [1], {forMs: 2_000}), 60)],
+  ])
+})
+
+describe('a record above the high watermark of its own response', () => {
+  const above = () => written().read(10, ['a'], {highWatermark: 0})
+  exception('H10', [
+    ['when the next response shows it committed', 'pass', above().final(20, ['a'])],
+    ['when the next one does not', 'fail', above().read(11, []).final(20, ['a'])],
+  ])
+})
+
+describe('deleted records that return', () => {
+  const deleted = () => written().send(11, 'b', 1).did(20, {do: 'delete', offset: 1, logStart: 1})
+  const returns = (incident: Incident) => incident.final(100, ['a', 'b'])
+  exception('H10', [
+    ['without a fault', 'fail', returns(deleted())],
+    ['when all replicas crashed 59 s later', 'pass', returns(deleted().fault(79, 'kill', ALL))],
+    ['61 s later', 'fail', returns(deleted().fault(81, 'kill', ALL))],
+    ['when one in-sync replica lived on', 'fail', returns(deleted().fault(21, 'kill', [1, 2]))],
+    ['when all were shut down cleanly', 'fail', returns(deleted().fault(21, 'stop', ALL))],
+  ])
+})
+
+describe('a group offset that is missing for a while', () => {
+  const group = 'g'
+  const committed = () => written().did(11, {do: 'commit', group, offset: 1})
+  const stale = (incident: Incident, at: number) =>
+    incident
+      .did(at, {do: 'committed', group})
+      .did(90, {do: 'commit', group, offset: 2})
+      .did(91, {do: 'committed', group, offset: 2})
+  exception('H11', [
+    ['without a fault', 'fail', stale(committed(), 21)],
+    ['19 s after its coordinator moved', 'pass', stale(committed().reports(20, 2, elected), 39)],
+    ['21 s after that', 'fail', stale(committed().reports(20, 2, elected), 41)],
+    ['when the new coordinator took that commit', 'fail', stale(committed().reports(5, 2, elected), 12)],
+    ['after another broker was killed', 'fail', stale(committed().fault(20, 'kill', [3]), 21)],
+    ['and until the end', 'fail', committed().reports(20, 2, elected).did(21, {do: 'committed', group})],
+  ])
+
+  it('is shown as lost after all replicas lost their power', () => {
+    expect(stale(committed().fault(20, POWER, ALL), 21).check('H11').loss?.summary).toMatch(/^LOST committed offsets/)
+  })
+
+  it("is looked for in the partition that Java's hash gives", () => {
+    // The hash codes are 97, -1008770331 and Integer.MIN_VALUE.
+    expect(['a', 'orders', 'polygenelubricants'].map(name => coordinatorPartition(name, 50))).toEqual([47, 31, 0])
+  })
+})
+
+describe('a transaction whose commit got no response', () => {
+  const tx = {transaction: 'x', result: 'info', commitAskedAtMs: 12_000} as const
+  const inDoubt = () =>
+    new Incident()
+      .send(10, 'x/0', undefined, tx)
+      .send(11, 'x/0.2', undefined, tx)
+      .did(12, {do: 'commit', group: 'g', offset: 2, ...tx})
+  const result = (incident: Incident, output: string[]) =>
+    incident.final(100, output, {next: 3, lastStable: 3, highWatermark: 3}).check('H13').result
+  const fetched = (offset: number | undefined, at = 13, transaction = 'x') =>
+    inDoubt().did(at, {do: 'committed', group: 'g', offset, transaction})
+  const both = ['x/0', 'x/0.2']
+
+  it.each([
+    ['offset and output', 'pass', fetched(2), both],
+    ['neither', 'pass', fetched(undefined), []],
+    ['its offset without its output', 'fail', fetched(2), []],
+    ['its output without its offset', 'fail', fetched(undefined), both],
+    ['its output, and a response from before its markers', 'pass', fetched(undefined, 13, ''), both],
+    ['its output, and no offset in the end', 'fail', fetched(undefined, 90, ''), both],
+    [
+      'an offset that another commit explains',
+      'pass',
+      fetched(2, 15).did(14, {do: 'commit', group: 'g', offset: 2}),
+      [],
+    ],
+    ['one of its two records in a partition', 'fail', fetched(2), ['x/0']],
+    ['those records in the wrong order', 'fail', fetched(2), both.toReversed()],
+  ])('has %s: %s', (_, expected, incident, output) => expect(result(incident, output)).toBe(expected))
+})
