@@ -60,7 +60,7 @@ describe('transcripts', () => {
           now += `$ ${typed}\n${last}\n`
           continue
         }
-        const head = /\| head -(\d+)$/.exec(typed)?.[1]
+        const grep = /\| grep -m1 -A(\d+) (\w+)$/.exec(typed)
         const [command, ...args] = typed
           .replace(/\s+\|.*$/, '')
           .replace(/\s+#.*$/, '')
@@ -68,7 +68,9 @@ describe('transcripts', () => {
         expect(command, typed).toBe('chronik')
         const done = await home.run(args)
         last = done.code ?? 130
-        const printed = done.stdout.split('\n').slice(0, head === undefined ? undefined : Number(head))
+        const lines = done.stdout.split('\n')
+        const match = grep ? lines.findIndex(line => line.includes(grep[2])) : 0
+        const printed = grep ? lines.slice(match, match + 1 + Number(grep[1])) : lines
         const text = `${printed.join('\n').trimEnd()}\n`.replaceAll(home.dir, '~')
         now += `$ ${typed}\n${text}${last === 0 || done.stdout ? '' : done.stderr}`
       }
