@@ -1,6 +1,6 @@
 import {runCheck} from '../judge/check.ts'
 import {CHECKS} from '../judge/checks/index.ts'
-import type {Verdict} from '../judge/verdict.ts'
+import {STALLED, type Verdict} from '../judge/verdict.ts'
 import {historyVerdict} from './history-verdict.ts'
 import type {NumberedVerdict} from './host-protocol.ts'
 import {type Report, verdictsOf} from './report/report.ts'
@@ -23,6 +23,7 @@ export interface Rejudged {
 export function rejudge(report: Report, stored: StoredEvidence): Rejudged[] {
   return verdictsOf(report).map((was): Rejudged => {
     if (was.check === 'E') return {was, why: 'the lab compared it itself', same: true}
+    if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}
     const judged = stored.judged.find(j => j.number === was.number)
     const check = CHECKS.get(was.check)
     if (!judged || (!check && was.check !== 'H')) return {was, why: 'what it was judged on was not kept', same: true}

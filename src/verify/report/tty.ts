@@ -1,4 +1,5 @@
 import {oneLine} from '../../base/one-line.ts'
+import {WOULD_NEED} from '../../judge/check.ts'
 import {CHECK_IDS} from '../../judge/check-ids.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
@@ -79,16 +80,17 @@ function findingLines(report: Report, look: Look): string[] {
   const inFull = (isCrash && report.steps.find(s => s.checks.includes(first))?.checks) || [first]
   const failures = failuresIn(verdicts).flatMap(finding => {
     const [v] = finding
-    if (v.loss) return verdictLines({...v, title: `${v.title}: ${v.loss.summary}`}, look)
-    const counted = finding.length > 1 ? {...v, title: `${v.title} (${finding.length} times)`} : v
-    return inFull.includes(v) ? verdictLines(counted, look) : verdictLine(counted, look, true)
+    // Several checks report the same loss.
+    const times = finding.filter(other => other.check === v.check).length
+    const title = `${v.title}${v.loss ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
+    return v.loss || inFull.includes(v) ? verdictLines({...v, title}, look) : verdictLine({...v, title}, look, true)
   })
   return [...failures, ...unknownsIn(verdicts).flatMap(finding => unknownLines(finding, look, first !== undefined))]
 }
 
 function unknownLines([v, ...others]: Finding, look: Look, isShort: boolean): string[] {
   if (others.length === 0) return verdictLine(v, look, isShort)
-  const isSameSeen = v.because.startsWith(causeOf(v)) && others.every(other => other.seen === v.seen)
+  const isSameSeen = !v.because.includes(WOULD_NEED) && others.every(other => other.seen === v.seen)
   return headed(v, `and ${others.length} more: ${oneLine(isSameSeen ? foundWords(v) : causeOf(v))}`, look)
 }
 
