@@ -9,14 +9,19 @@ import {fileURLToPath} from 'node:url'
 export const root = dirname(dirname(fileURLToPath(import.meta.url)))
 /** Holds the hash of the sources that dist/ was built from. */
 export const BUILT_FROM = join(root, 'dist', '.built')
+const CODECS = join(root, 'src', 'formats', 'kafka', 'generated')
 
 /** Gives an exit code other than 0 when the set-up failed; everything has been said by then. */
 export function setUp() {
-  return install() || build()
+  return installPackages() || build()
 }
 
-/** Node.js and the packages alone. */
+/** What scripts need that run from the sources, without dist/: the packages and the generated codecs. */
 export function install() {
+  return installPackages() || (isBuilt() ? 0 : runScript('kafka-codecs.mjs'))
+}
+
+function installPackages() {
   const [major, minor] = process.versions.node.split('.').map(Number)
   if (major < 20 || (major === 20 && minor < 19) || major === 21) {
     say(`chronik needs Node.js 20.19 or newer (20, 22 and 24 are tested); this is ${process.versions.node}.`)
@@ -66,13 +71,17 @@ function isInstalled() {
 }
 
 function isBuilt() {
-  return existsSync(BUILT_FROM) && readFileSync(BUILT_FROM, 'utf8') === sourcesHash()
+  return existsSync(CODECS) && existsSync(BUILT_FROM) && readFileSync(BUILT_FROM, 'utf8') === sourcesHash()
 }
 
 function build() {
   if (isBuilt()) return 0
   say('Building (some seconds) …')
-  const made = spawnSync(process.execPath, [join(root, 'scripts', 'build.mjs')], {
+  return runScript('build.mjs')
+}
+
+function runScript(name) {
+  const made = spawnSync(process.execPath, [join(root, 'scripts', name)], {
     cwd: root,
     stdio: ['ignore', 'inherit', 'inherit'],
   })
