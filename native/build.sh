@@ -19,4 +19,6 @@ for cpu in x64:x86_64 arm64:aarch64; do
   $ZIG cc $target -shared -nostdlib -s -o "$objects/library" "$objects/journal.o" "$objects/calls.o"
   mv "$objects/library" "unsynced-${cpu%:*}.so"
 done
+# A test compares these sums, so that changed sources cannot ship with old libraries.
+shasum -a 256 *.c *.h unsynced-*.so > SHA256SUMS
 ls -l unsynced-*.so

@@ -121,6 +121,7 @@ describe('package', () => {
         'dist/supervisor.js',
         'dist/supervisor.cjs',
         'dist/types/**',
+        'native/SHA256SUMS',
         'native/build.sh',
         'native/calls.c',
         'native/journal.c',
