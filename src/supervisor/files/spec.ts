@@ -4,9 +4,8 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../../contracts/node-config.ts'
-import {type ClusterSecurity, SECURITY_LEVELS} from '../../contracts/security.ts'
-import {isHost} from '../../engines/attached/command.ts'
-import {ENGINE_NAMES} from '../../engines/index.ts'
+import type {ClusterSecurity} from '../../contracts/security.ts'
+import {invalidField} from './spec-schema.ts'
 
 const BYTES_MAX = 1_000_000
 
@@ -91,18 +90,8 @@ function readAt(path: string): ClusterSpec | undefined {
   const spec = value as ClusterSpec
   if (spec?.formatVersion !== 1)
     throw refuse(path, `has format version ${String(spec?.formatVersion)}; this chronik reads 1`)
-  const sound =
-    typeof spec.name === 'string' &&
-    /^[0-9a-f]{32}$/.test(spec.clusterId) &&
-    (spec.engine === 'attached' ? isAttachedOptions(spec) : ENGINE_NAMES.includes(spec.engine)) &&
-    (spec.disk === undefined || spec.disk === 'lossy') &&
-    (spec.security === undefined || isSecurity(spec.security)) &&
-    Array.isArray(spec.nodes) &&
-    spec.nodes.length > 0 &&
-    spec.nodes.every(
-      n => Number.isInteger(n.id) && isPort(n.kafkaPort) && isPort(n.raftPort) && /^[0-9a-f]{32}$/.test(n.directoryId),
-    )
-  if (!sound) throw refuse(path, 'does not describe a cluster')
+  const field = invalidField(spec)
+  if (field !== undefined) throw refuse(path, `does not describe a cluster: ${field} is missing or invalid`)
   // Nodes on several hosts may well have the same ports.
   const ports = spec.engine === 'attached' ? [] : spec.nodes.flatMap(n => [n.kafkaPort, n.raftPort])
   const twice = ports.find((port, i) => ports.indexOf(port) !== i)
@@ -110,29 +99,6 @@ function readAt(path: string): ClusterSpec | undefined {
   const unknown = Object.keys(spec.settings ?? {}).find(key => !Object.hasOwn(DEFAULT_SETTINGS, key))
   if (unknown) throw refuse(path, `has an unknown setting "${unknown}"`)
   return {...spec, settings: {...DEFAULT_SETTINGS, ...spec.settings}}
-}
-
-function isAttachedOptions({engineOptions, nodes}: ClusterSpec): boolean {
-  const {cwd, exec, nodes: told} = engineOptions?.attached ?? {}
-  return (
-    typeof cwd === 'string' &&
-    typeof exec === 'object' &&
-    Array.isArray(told) &&
-    told.length === nodes.length &&
-    told.every(n => Number.isInteger(n.node) && typeof n.host === 'string' && isHost(n.host) && isPort(n.port))
-  )
-}
-
-function isSecurity({level, ca, certificate, key, users}: ClusterSecurity): boolean {
-  return (
-    SECURITY_LEVELS.includes(level) &&
-    [ca, certificate, key].every(pem => typeof pem === 'string') &&
-    (level === 'tls' || Array.isArray(users))
-  )
-}
-
-function isPort(n: unknown): boolean {
-  return Number.isInteger(n) && (n as number) > 0 && (n as number) < 65_536
 }
 
 function refuse(path: string, why: string): ChronikError {

@@ -1,0 +1,47 @@
+// Nearly every command reads cluster.json, so this uses zod/mini, of which the bundler keeps only what is called.
+import * as z from 'zod/mini'
+import {SECURITY_LEVELS} from '../../contracts/security.ts'
+import {isHost} from '../../engines/attached/command.ts'
+import {ENGINE_NAMES} from '../../engines/index.ts'
+
+const text = z.string()
+const hexId = text.check(z.regex(/^[0-9a-f]{32}$/))
+const port = z.int().check(z.gte(1), z.lte(65_535))
+
+const security = z
+  .object({
+    level: z.enum(SECURITY_LEVELS),
+    ca: text,
+    certificate: text,
+    key: text,
+    users: z.optional(z.array(z.unknown())),
+  })
+  .check(z.refine(({level, users}) => level === 'tls' || users !== undefined, {path: ['users']}))
+
+const common = {
+  name: text,
+  clusterId: hexId,
+  disk: z.optional(z.literal('lossy')),
+  security: z.optional(security),
+  nodes: z.array(z.object({id: z.int(), directoryId: hexId, kafkaPort: port, raftPort: port})).check(z.minLength(1)),
+}
+
+const attached = z.object({
+  cwd: text,
+  exec: z.object({}),
+  nodes: z.array(z.object({node: z.int(), host: text.check(z.refine(isHost)), port})),
+})
+
+const spec = z.discriminatedUnion('engine', [
+  z.object({...common, engine: z.enum(ENGINE_NAMES)}),
+  z
+    .object({...common, engine: z.literal('attached'), engineOptions: z.object({attached})})
+    .check(
+      z.refine(({nodes, engineOptions}) => nodes.length === engineOptions.attached.nodes.length, {path: ['nodes']}),
+    ),
+])
+
+/** The path of the first invalid field of a cluster.json, such as `nodes.0.kafkaPort`. Unknown fields are allowed. */
+export function invalidField(value: object): string | undefined {
+  return spec.safeParse(value).error?.issues[0].path.join('.')
+}
