@@ -6,11 +6,10 @@ export function sha256(...pieces: Uint8Array[]): Uint8Array {
   return hash.digest()
 }
 
-/** Compares two secrets in constant time. */
+/** Compares two secrets in constant time. They are hashed first, because `timingSafeEqual` needs equal lengths. */
 export function sameSecret(a: string, b: string): boolean {
-  let different = a.length ^ b.length
-  for (let i = 0; i < b.length; i++) different |= a.charCodeAt(i) ^ b.charCodeAt(i)
-  return different === 0
+  // UTF-8 would map different lone surrogates to the same bytes.
+  return timingSafeEqual(sha256(Buffer.from(a, 'utf16le')), sha256(Buffer.from(b, 'utf16le')))
 }
 
 export function sha256Hex(...pieces: Uint8Array[]): string {

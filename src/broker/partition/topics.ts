@@ -1,6 +1,6 @@
+import {pMapSettled} from 'p-map'
 import {fromUtf8, utf8} from '../../base/bytes.ts'
 import {isDiskFull} from '../../base/errors.ts'
-import {fewAtATime} from '../../base/few-at-a-time.ts'
 import {groupName, isTopicName, keepsValues, type NodeId, topicFolder, topicInFolder} from '../../base/ids.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import {REBUILD_FILE} from '../../contracts/rebuild.ts'
@@ -232,9 +232,11 @@ export class Topics {
     this.#open.set(topic.name, opened)
     const missing = mine.filter(at => !this.#isOpenOrRefused(topic, at.partition))
     // Waits for all, even if one fails: that one is tried again, and must not run twice at the same time.
-    await fewAtATime(missing, OPENING_MAX, async at => {
+    const open = async (at: (typeof missing)[number]): Promise<void> => {
       if (!this.#stopped) await this.#openPartition(topic, at, opened)
-    })
+    }
+    for (const result of await pMapSettled(missing, open, {concurrency: OPENING_MAX}))
+      if (result.status === 'rejected') throw result.reason
     this.#complete.set(topic.id, places)
   }
 
