@@ -28,9 +28,12 @@ export function plainText(line: Line): string {
   return line.map(s => s.text).join('')
 }
 
+/** ASCII and box drawing, which most rows consist of. string-width is slow for anything but ASCII. */
+const ONE_COLUMN_EACH = /^[ -~·…─-▟]*$/
+
 /** How many columns of a terminal a text takes. */
 export function cells(text: string): number {
-  return stringWidth(oneLine(text))
+  return ONE_COLUMN_EACH.test(text) ? text.length : stringWidth(oneLine(text))
 }
 
 /** Cut at the end: what does not fit is `…`. */
@@ -45,9 +48,10 @@ export function cutMiddle(text: string, width: number): string {
 
 /** cli-truncate keeps a wide character that straddles the cut, so its result can be too wide. */
 function truncate(text: string, width: number, position: 'end' | 'middle'): string {
+  if (cells(text) <= width) return text
   for (let columns = width; columns > 0; columns--) {
     const result = cliTruncate(text, columns, {position})
-    if (stringWidth(result) <= width) return result
+    if (cells(result) <= width) return result
   }
   return ''
 }
