@@ -52,6 +52,8 @@ export async function chosenEngine(flags: {
   const kafkaHome = home ?? process.env.KAFKA_HOME
   const program = binary ?? process.env.CHRONIK_SERVER
   if (engine.name === 'kafka' && kafkaHome) options.kafkaHome = resolve(kafkaHome)
+  const jvmOptions = process.env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g)
+  if (engine.name === 'kafka' && jvmOptions) options.jvmOptions = jvmOptions
   if (engine.name === 'chronik-server' && program) options.binary = resolve(program)
   if (Object.keys(own).length > 0) options.properties = own
   const there = await engine.availability(options)

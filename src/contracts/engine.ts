@@ -79,6 +79,8 @@ export interface EngineOptions {
   binary?: string
   /** kafka: a distribution, or a folder of jars. */
   kafkaHome?: string
+  /** kafka: JVM options that replace the lab's, from CHRONIK_KAFKA_JVM_OPTS. */
+  jvmOptions?: string[]
   /** kafka: properties of the brokers, from `--set`. */
   properties?: Record<string, string>
   /** attached: where its nodes are, and what may be done to them. */

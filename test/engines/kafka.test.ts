@@ -3,6 +3,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {Readable} from 'node:stream'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
+import {chosenEngine} from '../../src/commands/engine-choice.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../src/contracts/node-config.ts'
 import {findKafka, installedHome} from '../../src/engines/kafka/find.ts'
 import {kafka} from '../../src/engines/kafka/index.ts'
@@ -135,6 +136,18 @@ describe('how a Kafka node is prepared', () => {
     return join(node.dataDir, 'data')
   }
   const FORMATS = 'mkdir data; echo features > data/bootstrap.checkpoint; echo other > data/meta.properties'
+
+  it("CHRONIK_KAFKA_JVM_OPTS replaces the lab's JVM options", async () => {
+    await prepared('node2', FORMATS)
+    const optionsWith = async (value: string): Promise<string[]> => {
+      vi.stubEnv('CHRONIK_KAFKA_JVM_OPTS', value)
+      const {engineOptions = {}} = await chosenEngine({engine: 'kafka', 'kafka-home': dir})
+      const {args} = await kafka.launch(config(), {dir, options: engineOptions})
+      return args.filter(arg => arg.startsWith('-X'))
+    }
+    expect(await optionsWith(' -Xmx1G  -XX:+UseG1GC')).toEqual(['-Xmx1G', '-XX:+UseG1GC'])
+    expect(await optionsWith('')).toContain('-XX:TieredStopAtLevel=1')
+  })
 
   it('a new log directory gets its identity; one that has lost it does not get another', async () => {
     const file = join(await prepared('node2', FORMATS), 'meta.properties')

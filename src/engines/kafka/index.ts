@@ -64,7 +64,7 @@ export const kafka: Engine = {
     const env = /[^\u0020-\u007e]/.test(dir) && process.platform === 'linux' ? {LC_ALL: 'C.UTF-8'} : undefined
     return keepsUnsynced(node, {
       command: install.java,
-      args: kafkaArgs(install, log4j2, properties),
+      args: kafkaArgs(install, log4j2, properties, [], options.jvmOptions),
       guarded: true,
       env,
     })
@@ -73,9 +73,15 @@ export const kafka: Engine = {
 }
 
 /** The arguments of `java` that run one node. */
-export function kafkaArgs(install: KafkaInstall, log4j2: string, properties: string, more: string[] = []): string[] {
+export function kafkaArgs(
+  install: KafkaInstall,
+  log4j2: string,
+  properties: string,
+  more: string[] = [],
+  jvmOptions: readonly string[] = JVM_FLAGS,
+): string[] {
   return [
-    ...JVM_FLAGS,
+    ...jvmOptions,
     ...(install.hasArchive ? [`-XX:SharedArchiveFile=${install.archive}`] : []),
     ...more,
     `-Dlog4j2.configurationFile=${pathToFileURL(log4j2).href}`,
