@@ -14,10 +14,14 @@ const names = words.filter((word, i) => !word.startsWith('--') && !/^--[a-z]+$/.
 /** `--kills=2`, `--kills 2`: numbers for the benchmarks that take them. */
 const flags = {}
 for (const [, name, value] of words.join(' ').matchAll(/--([a-z]+)[= ]([\d.]+)/g)) flags[name] = Number(value)
+const malformed = /--(?![a-z]+[= ]\d+(\.\d+)?( |$))\S*/.exec(words.join(' '))?.[0]
 const unknown = names.find(name => !all.includes(name))
 
 if (unknown !== undefined) {
   process.stderr.write(`No benchmark "${unknown}". There are: ${all.join(' ')}\n`)
+  process.exitCode = 2
+} else if (malformed !== undefined) {
+  process.stderr.write(`${malformed}: a flag takes a number, as in --runs=3\n`)
   process.exitCode = 2
 } else {
   process.exitCode = setUp()

@@ -1,11 +1,13 @@
 // What `npm run bench -- engines` loads every engine with: Kafka's own producer, acks=all, as fast as it goes or at a rate.
-// Usage: java -cp … Produce BOOTSTRAP WARM_MS MEASURED_MS CELL…      a CELL: TOPIC:BYTES:PER_SECOND[:MEASURED_MS] (0: as fast as it goes)
-// Prints a line a cell: acknowledged a second, then the 50th, 95th and 99th percentile of the time from send to acknowledgement in ms, of what was
-// acknowledged while it was measured; or why there is none.
+// Reads one load per line of standard input, so that one warmed-up JVM serves a whole benchmark:
+//   BOOTSTRAP TOPIC BYTES PER_SECOND WARM_MS MEASURED_MS      (PER_SECOND 0: unthrottled)
+// Answers each with a line: acknowledged records per second, then the 50th and 99th percentile of the latency in ms; or "failed" and the reason.
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.Random;
+import java.util.Scanner;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -14,17 +16,17 @@ public class Produce {
   private static final int KEPT = 4_000_000;
 
   public static void main(String[] args) {
-    long warmNs = Long.parseLong(args[1]) * 1_000_000;
-    long measuredNs = Long.parseLong(args[2]) * 1_000_000;
-    for (int n = 3; n < args.length; n++) {
+    Scanner input = new Scanner(System.in);
+    while (input.hasNextLine()) {
       String said;
       try {
-        String[] cell = args[n].split(":");
-        said = new Produce().cell(args[0], cell, warmNs, cell.length > 3 ? Long.parseLong(cell[3]) * 1_000_000 : measuredNs);
+        String[] load = input.nextLine().split(" ");
+        said = new Produce().run(load[0], load[1], Integer.parseInt(load[2]), Integer.parseInt(load[3]),
+            Long.parseLong(load[4]) * 1_000_000, Long.parseLong(load[5]) * 1_000_000);
       } catch (Exception error) {
         said = "failed " + String.valueOf(error.getMessage()).replaceAll("\\s+", " ");
       }
-      System.out.println(args[n] + " " + said);
+      System.out.println(said);
     }
   }
 
@@ -33,8 +35,7 @@ public class Produce {
   private volatile Exception failed;
   private volatile boolean over;
 
-  private String cell(String bootstrap, String[] cell, long warmNs, long measuredNs) throws Exception {
-    int perSecond = Integer.parseInt(cell[2]);
+  private String run(String bootstrap, String topic, int bytes, int perSecond, long warmNs, long measuredNs) throws Exception {
     Properties properties = new Properties();
     properties.put("bootstrap.servers", bootstrap);
     properties.put("acks", "all");
@@ -42,13 +43,13 @@ public class Produce {
     properties.put("request.timeout.ms", "15000");
     properties.put("delivery.timeout.ms", "30000");
     if (perSecond > 0) properties.put("linger.ms", "0");
-    byte[] value = new byte[Integer.parseInt(cell[1])];
+    byte[] value = new byte[bytes];
     new Random(7).nextBytes(value);
     KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
     try {
       // Connecting and finding the leaders is not what is measured.
-      for (int n = 0; n < 20; n++) producer.send(new ProducerRecord<>(cell[0], value)).get();
+      for (int n = 0; n < 20; n++) producer.send(new ProducerRecord<>(topic, value)).get();
       long begun = System.nanoTime();
       long from = begun + warmNs;
       long until = from + measuredNs;
@@ -58,18 +59,18 @@ public class Produce {
           if (dueNs > 0) Thread.sleep(dueNs / 1_000_000, (int) (dueNs % 1_000_000));
         }
         long sent = System.nanoTime();
-        producer.send(new ProducerRecord<>(cell[0], value), (metadata, error) -> ended(sent, from, until, error));
+        producer.send(new ProducerRecord<>(topic, value), (metadata, error) -> ended(sent, from, until, error));
       }
       over = true;
     } finally {
       // What is still waiting to be sent is not waited for.
-      producer.close(Duration.ofSeconds(3));
+      producer.close(Duration.ZERO);
     }
     if (failed != null) throw failed;
     int kept = Math.min(acknowledged, KEPT);
     if (kept == 0) return "failed nothing was acknowledged while it was measured";
     Arrays.sort(tookUs, 0, kept);
-    return String.format("%.1f %.3f %.3f %.3f", acknowledged * 1e9 / measuredNs, at(kept, 50), at(kept, 95), at(kept, 99));
+    return String.format(Locale.ROOT, "%.1f %.3f %.3f", acknowledged * 1e9 / measuredNs, at(kept, 50), at(kept, 99));
   }
 
   /** Called by one thread, the producer's own. */

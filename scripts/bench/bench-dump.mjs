@@ -3,11 +3,17 @@
 import {spawnSync} from 'node:child_process'
 import {existsSync, readdirSync} from 'node:fs'
 import {join} from 'node:path'
+import {SECONDS, withRange} from './figures.mjs'
 import {chronikPath, inScratch, median, root, row, timeOf} from './measure.mjs'
+import {KAFKA_PERFORMANCE_OPTIONS} from './setups.mjs'
 
 const MB = Number(process.env.CHRONIK_BENCH_MB ?? 300)
 const RUNS = 5
-const JAVA = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData', '-Xshare:auto']
+/** The options of kafka-dump-log.sh, and options for a quick start. The faster of the two is compared. */
+const JVMS = [
+  ['-Xmx256M', ...KAFKA_PERFORMANCE_OPTIONS],
+  ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData', '-Xshare:auto'],
+]
 
 export default async function bench() {
   await inScratch(async dir => besideFloor(dir))
@@ -17,7 +23,7 @@ export default async function bench() {
     row('kafka-dump-log', 'not run', 'needs Java, and KAFKA_HOME with kafka-tools among its jars')
     return
   }
-  const java = ['-cp', join(libs, '*'), ...JAVA, 'org.apache.kafka.tools.DumpLogSegments', '--files']
+  const java = ['-cp', join(libs, '*'), 'org.apache.kafka.tools.DumpLogSegments', '--files']
   await inScratch(async dir => {
     for (const [what, mb, ours, theirs, aim] of [
       [`batches of ${MB} MB`, MB, ['verify'], [], '1.5 ×'],
@@ -30,15 +36,14 @@ export default async function bench() {
       for (let n = 0; n < RUNS; n++)
         runs.push({
           ours: timeOf(process.execPath, [chronikPath, 'wal', ...ours, file]),
-          theirs: timeOf('java', [...java, file, ...theirs]),
+          theirs: JVMS.map(options => timeOf('java', [...options, ...java, file, ...theirs])),
         })
-      const [a, b] = [median(runs.map(r => r.ours)), median(runs.map(r => r.theirs))]
-      row(
-        `${what}: wal ${ours[0]} to kafka-dump-log, ${RUNS} runs`,
-        `${median(runs.map(r => r.theirs / r.ours)).toFixed(1)} × as fast`,
-        aim,
-      )
-      row('  each', `${(a / 1_000).toFixed(2)} s, ${(b / 1_000).toFixed(2)} s`)
+      const oursMs = runs.map(r => r.ours)
+      const theirsMs = JVMS.map((_, n) => runs.map(r => r.theirs[n]))
+      const [a, b] = [median(oursMs), Math.min(...theirsMs.map(median))]
+      row(`${what}: wal ${ours[0]} to kafka-dump-log, ${RUNS} runs`, `${(b / a).toFixed(1)} × as fast`, aim)
+      row('  chronik', withRange(oursMs, SECONDS))
+      for (const [n, options] of JVMS.entries()) row(`  java ${options.join(' ')}`, withRange(theirsMs[n], SECONDS))
       row('  records', `${Math.round(records / (a / 1_000)).toLocaleString('en')}/s`)
     }
   })

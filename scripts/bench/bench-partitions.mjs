@@ -3,8 +3,9 @@
 // every partition has a leader, which tells where its log ends. --count N partitions (1,000), --runs N rounds (1).
 import {areServed} from './kafka-wire.mjs'
 import {bootstrapsOf, chronikPath, ended, largestMegabytes, median, row, until, withClusters} from './measure.mjs'
+import {CHRONIK, KAFKAS} from './setups.mjs'
 
-const SETUPS = {embedded: [], Kafka: ['--engine', 'kafka']}
+const SETUPS = [CHRONIK, ...KAFKAS]
 const AIMS = {created: '2 ×', 'up again': '5 s for 1,000'}
 const TOPIC = 'many'
 const WITHIN_MS = 300_000
@@ -15,19 +16,21 @@ export default async function partitions({count = 1_000, runs = 1} = {}) {
   // when it creates a file, so each round would pay for the thousands of files of the round before.
   await withClusters(async up => {
     for (let round = 0; round < runs; round++)
-      for (const [name, flags] of Object.entries(SETUPS))
+      for (const {name, flags, env} of SETUPS)
         try {
-          await measured(await up(flags), count, (what, n) => add(figures, what, name, n))
+          await measured(await up(flags, env), count, (what, n) => add(figures, what, name, n))
         } catch (error) {
           row(`${name}, round ${round + 1}, not measured`, error.message.split('\n')[0])
         }
   })
   for (const [what, by] of figures) {
-    const [ours, theirs] = Object.keys(SETUPS).map(name => by.get(name) && median(by.get(name)))
+    const [ours, ...kafkas] = SETUPS.map(({name}) => by.get(name) && median(by.get(name)))
+    const theirs = kafkas.includes(undefined) ? undefined : Math.min(...kafkas)
     const unit = what === 'memory of the largest node' ? 'MB' : 's'
     const shown = n => (n === undefined ? '-' : `${n.toFixed(unit === 's' ? 1 : 0)} ${unit}`)
     const ratio = ours === undefined || theirs === undefined ? '-' : `${(theirs / ours).toFixed(1)} ×`
     row(`${count} partitions, ${what}`, `${shown(ours)}, Kafka ${shown(theirs)}: ${ratio}`, AIMS[what])
+    for (const [n, {name}] of KAFKAS.entries()) row(`  ${name}`, shown(kafkas[n]))
   }
 }
 

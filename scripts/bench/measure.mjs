@@ -88,9 +88,9 @@ export function bootstrapsOf(here) {
 }
 
 /** Runs a program to its end, while this process may be told to end; throws when it does not exit 0 in time: `code` says how it ended. */
-export async function ended(command, args, withinMs = 120_000) {
+export async function ended(command, args, withinMs = 120_000, env = {}) {
   const begun = performance.now()
-  const child = spawn(command, args, {stdio: ['ignore', 'pipe', 'pipe'], env: {...process.env, NO_COLOR: '1'}})
+  const child = spawn(command, args, {stdio: ['ignore', 'pipe', 'pipe'], env: {...process.env, ...env, NO_COLOR: '1'}})
   return andUndo(
     () => child.kill('SIGKILL'),
     () =>
@@ -180,14 +180,14 @@ export function withCluster(flags, run) {
   return withClusters(async up => run(await up(flags)))
 }
 
-/** The same for several: `up(flags)` starts one, and returns the flags that name it. All are deleted at the end. */
+/** The same for several: `up(flags, env)` starts one, and returns the flags that name it. All are deleted at the end. */
 export function withClusters(run) {
   return inScratch(dir => {
     const made = []
-    const up = async flags => {
+    const up = async (flags, env) => {
       const here = ['--dir', join(dir, `c${made.length}`)]
       made.push(here)
-      await chronikAside('cluster', 'up', '--new-ports', ...flags, ...here)
+      await ended(process.execPath, [chronikPath, 'cluster', 'up', '--new-ports', ...flags, ...here], undefined, env)
       return here
     }
     const purge = () => {
