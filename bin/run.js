@@ -1,11 +1,11 @@
 #!/usr/bin/env node
 // `chronik`. Answers --version by itself, and loads a program of dist/ for everything else. This file is CommonJS
-// (bin/package.json), so that `wal dump` and `wal verify` do not start the loader of ES modules.
+// (bin/package.json), so that --version does not start the loader of ES modules.
 const {existsSync} = require('node:fs')
 const {join} = require('node:path')
 
 const [major, minor] = process.versions.node.split('.').map(Number)
-const [first, second] = process.argv.slice(2)
+const [first] = process.argv.slice(2)
 
 if (major < 20 || (major === 20 && minor < 19) || major === 21) {
   process.stderr.write(`chronik needs Node.js 20.19 or newer (20, 22, 24); this is ${process.versions.node}.\n`)
@@ -17,9 +17,7 @@ if (major < 20 || (major === 20 && minor < 19) || major === 21) {
   const {version} = require('../package.json')
   process.stdout.write(`chronik ${version}\n`)
 } else if (existsSync(join(__dirname, '../dist/cli.mjs'))) {
-  // For a small file, starting is nearly all of their time.
-  if (first === 'wal' && (second === 'dump' || second === 'verify')) require('../dist/cli-wal.cjs')
-  else void import('../dist/cli.mjs')
+  void import('../dist/cli.mjs')
 } else {
   process.stderr.write('This checkout is not built yet. Try: npm run build (after npm ci), or npm start\n')
   process.exitCode = 4

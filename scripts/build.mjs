@@ -67,32 +67,14 @@ await build({
   entryPoints: Object.entries(SELDOM).map(([name, out]) => ({in: name, out})),
 })
 
-// oclif imports these at once, and calls them only without a manifest, for its own help or for a spinner. They are half
-// of its size. A stand-in loads each from beside the installed oclif when it is first used.
-const oclifOnDemand = {
-  name: 'oclif on demand',
-  setup(bundler) {
-    bundler.onResolve({filter: /^(cli-spinners|ejs|lilconfig|minimatch|semver|tinyglobby)$/}, ({path, importer}) =>
-      importer.includes('/@oclif/core/') ? {path, namespace: 'on-demand'} : undefined,
-    )
-    bundler.onResolve({filter: /./, namespace: 'on-demand'}, ({path}) => ({path, external: true}))
-    bundler.onLoad({filter: /./, namespace: 'on-demand'}, ({path}) => ({
-      contents: `const load = () => require('node:module').createRequire(require.resolve('@oclif/core'))('${path}')
-        module.exports = new Proxy({}, {get: (_, key) => key === '__esModule' || (key === 'default' ? load() : load()[key])})`,
-    }))
-  },
-}
-
 // Each long-running program is one file: it starts by itself, without the rest of the package.
-const alone = programs.filter(name => name !== 'cli' && wanted(name === 'cli-wal' ? 'cli' : name))
+const alone = programs.filter(name => name !== 'cli' && wanted(name))
 // Under virtual time nothing may wait for a real file.
-const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart, oclifOnDemand])
-const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host', 'cli-wal']
+const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart])
+const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host']
 await Promise.all(
   alone.map(name => {
     const options = {...common, plugins: pluginsOf(name), entryPoints: [`src/programs/${name}.ts`]}
-    // oclif goes by the names of classes. `wal` starts a process only for --decoder.
-    if (name === 'cli-wal') Object.assign(options, {keepNames: true, external: [...external, 'execa']})
     return STARTED_OFTEN.includes(name) ? buildWithLauncher(name, options) : build(options)
   }),
 )
@@ -104,7 +86,6 @@ if (wanted('second-client') && existsSync('src/verify/load/second-client.ts'))
     alias: {
       // Only its schema registry reads Avro.
       avsc: join(root, 'scripts/empty-module.mjs'),
-      'ajv/dist/2020.js': join(root, 'scripts/no-validators.mjs'),
       '@platformatic/wasm-utils': '@platformatic/wasm-utils/bundled',
     },
   })
@@ -116,7 +97,6 @@ if (only.length === 0 || only.includes('cli')) {
     // oclif and ink go by names. A call for each function that is made is nothing for the long-running programs.
     keepNames: true,
     minifyIdentifiers: true,
-    plugins: [oclifOnDemand],
     splitting: true,
     chunkNames: 'chunks/[name]-[hash]',
     entryPoints: {

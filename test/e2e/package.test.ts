@@ -92,8 +92,6 @@ describe('package', () => {
         'THIRD-PARTY.txt',
         'bin/package.json',
         'bin/run.js',
-        'dist/cli-wal.cjs',
-        'dist/cli-wal.js',
         'dist/chunks/*.mjs',
         'dist/cli.mjs',
         'dist/commands/*.mjs',

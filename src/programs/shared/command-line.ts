@@ -1,4 +1,4 @@
-import type {Command, Config} from '@oclif/core'
+import type {Config} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import {reported} from '../../commands/errors.ts'
 import {HELP_PAGES} from '../../commands/help/pages.ts'
@@ -9,14 +9,11 @@ import {type ClusterEntry, listClusters} from '../../supervisor/registry.ts'
 
 const HELP_FLAGS = new Set(['-h', '--help'])
 
-/** Commands that are part of the program's own file, by their ids. oclif loads any other from dist/commands. */
-type Bundled = Readonly<Record<string, Command.Class>>
-
 /** Runs the command that this process was started with, and ends the process. */
-export async function runCommandLine(bundled: Bundled = {}): Promise<void> {
+export async function runCommandLine(): Promise<void> {
   handleStrayErrors()
   try {
-    await main(process.argv.slice(2), bundled)
+    await main(process.argv.slice(2))
   } catch (error) {
     const {ExitError} = await import('../../commands/config.ts')
     const code = error instanceof ExitError ? error.oclif.exit : undefined
@@ -41,7 +38,7 @@ function handleStrayErrors(): void {
   process.on('unhandledRejection', error => process.exit(reported(error, process.argv)))
 }
 
-async function main(argv: string[], bundled: Bundled): Promise<void> {
+async function main(argv: string[]): Promise<void> {
   const words = argv.slice(0, argv.includes('--') ? argv.indexOf('--') : argv.length)
   const first = argv[0]
   if (first === undefined || (argv.length === 1 && (first === 'help' || HELP_FLAGS.has(first)))) return rootHelp()
@@ -58,12 +55,7 @@ async function main(argv: string[], bundled: Bundled): Promise<void> {
     if (topic) return print(topic)
   }
   if (!command && plain.length === 0) throw new UsageError(`No flag ${first}.`, 'chronik help')
-  await config.runCommand(command?.id ?? plain.join(':'), rest, command && takenFrom(bundled, command))
-}
-
-function takenFrom(bundled: Bundled, command: Command.Loadable): Command.Loadable {
-  const {id} = command
-  return id in bundled ? {...command, load: async () => Object.assign(bundled[id], {id})} : command
+  await config.runCommand(command?.id ?? plain.join(':'), rest, command)
 }
 
 /** The longest run of leading words that is a command. */

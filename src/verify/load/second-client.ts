@@ -1,5 +1,4 @@
-// A program of its own for the bundler: loaded only when a load begins, without the validators of its options, which
-// take longer than all the rest.
+// A program of its own for the bundler: loaded only when a load begins.
 import {type Broker, GenericError, kGetConnection, Producer} from '@platformatic/kafka'
 import type {Access} from '../../io/node/client-ports.ts'
 import type {LoadProducer} from './load-producer.ts'
