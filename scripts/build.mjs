@@ -30,7 +30,8 @@ const common = {
   legalComments: 'none',
   minifySyntax: true,
   minifyWhitespace: true,
-  sourcemap: false,
+  sourcemap: true,
+  sourcesContent: false,
   logLevel: 'warning',
   jsx: 'automatic',
   // What oclif and ink would load in a checkout of theirs only: the compiler alone is 7 MB to parse at every start.

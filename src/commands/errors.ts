@@ -9,6 +9,7 @@ import {
   messageOf,
   UsageError,
 } from '../base/errors.ts'
+import {withSourceLines} from '../base/source-lines.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {nearest} from './help/nearest.ts'
@@ -111,7 +112,7 @@ function keepTrace(error: ChronikError): string {
   const path = join(dir, 'crash.txt')
   const stacks: string[] = []
   for (let e: unknown = error; e instanceof Error && stacks.length < 8; e = e.cause) stacks.push(e.stack ?? e.message)
-  const text = `${new Date().toISOString()}\n${process.argv.slice(2).join(' ')}\nNode.js ${process.version} ${process.platform} ${process.arch}\n\n${stacks.join('\n\n')}\n`
+  const text = `${new Date().toISOString()}\n${process.argv.slice(2).join(' ')}\nNode.js ${process.version} ${process.platform} ${process.arch}\n\n${withSourceLines(stacks.join('\n\n'))}\n`
   if (process.env.DEBUG) process.stderr.write(text)
   try {
     makeFolder(dir)

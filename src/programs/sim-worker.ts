@@ -1,6 +1,7 @@
 // Runs simulations one after the other, each in a world of its own: a worker thread of `chronik sim`.
 import {parentPort, workerData} from 'node:worker_threads'
 import {messageOf} from '../base/errors.ts'
+import {withSourceLines} from '../base/source-lines.ts'
 import type {FromWorker, WorkerData} from '../sim/pool.ts'
 import {runTask, type Task} from '../sim/task.ts'
 
@@ -22,7 +23,8 @@ port.on('message', (task: Task) => {
   runTask(task, onTrace, (workerData as WorkerData).pulse).then(
     done => {
       flush()
-      say({done})
+      const violations = done.violations.map(v => ({...v, text: withSourceLines(v.text)}))
+      say({done: {...done, violations}})
     },
     error => say({failed: messageOf(error), number: task.number}),
   )

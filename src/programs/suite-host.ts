@@ -1,6 +1,7 @@
 // Runs one lab in a process of its own: the request is the first line of standard input, everything is said on fd 3.
 import './shared/forget-heap-flags.ts'
 import {createInterface} from 'node:readline'
+import {printError, printUncaughtErrors} from '../base/source-lines.ts'
 import type {HostRequest} from '../verify/host-protocol.ts'
 import {runSuite} from '../verify/suite-host.ts'
 import {optimiseLater} from './shared/optimise-later.ts'
@@ -8,6 +9,8 @@ import {optimiseLater} from './shared/optimise-later.ts'
 // `optimiseLater` changes a flag of V8, after which the modules of Node.js load slowly. The lab needs the loader of ES
 // modules, so an import() of any module loads that first.
 void import('node:dns').then(() => optimiseLater({forMs: 20_000}))
+
+printUncaughtErrors()
 
 const stop = new AbortController()
 let running = false
@@ -24,7 +27,7 @@ lines.on('line', line => {
     runSuite(JSON.parse(line) as HostRequest, stop.signal).then(
       () => process.exit(0),
       error => {
-        console.error(error)
+        printError(error)
         process.exit(70)
       },
     )
@@ -37,5 +40,5 @@ lines.on('close', () => {
 })
 process.on('unhandledRejection', error => {
   // A lab that forgot to wait for something: it goes on, and the log says so.
-  console.error(error)
+  printError(error)
 })

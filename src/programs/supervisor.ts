@@ -1,7 +1,10 @@
 // The supervisor of one cluster: `node dist/supervisor.cjs ORDER` (JSON, see supervisor/main.ts). Started by commands,
 // detached.
+
+import {printUncaughtErrors} from '../base/source-lines.ts'
 import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
 import {optimiseLater} from './shared/optimise-later.ts'
 
 optimiseLater({forMs: 10_000})
+printUncaughtErrors()
 void runSupervisor(JSON.parse(process.argv[2] ?? '') as SupervisorOrder)

@@ -4,6 +4,7 @@ import {join} from 'node:path'
 import {ChronikError, type ErrorShape, EXIT, type ExitCode, environmentError, messageOf} from '../base/errors.ts'
 import {packageVersion} from '../base/package-root.ts'
 import {SeededRandom} from '../base/random.ts'
+import {printError} from '../base/source-lines.ts'
 import type {Asker} from '../contracts/action.ts'
 import type {Fact} from '../contracts/fact.ts'
 import {inWords, withoutLeader} from '../contracts/facts-in-words.ts'
@@ -294,7 +295,7 @@ class Supervising {
       // A first start that was not finished leaves no cluster behind; when it failed, its logs say why.
       else if (this.#created && !this.#ready && this.#spec) removeCluster(dir, this.#spec.clusterId, o)
     } catch (error) {
-      console.error(error)
+      printError(error)
     }
     if (o.failed) this.#say({failed: o.failed})
     process.exit(code)
@@ -331,7 +332,7 @@ function shapeOf(error: unknown, dir: string): ErrorShape {
   if (error instanceof ChronikError) return error.toShape()
   const environment = environmentError(error, dir)
   if (environment) return environment.toShape()
-  console.error(error)
+  printError(error)
   return {code: 'CHRONIK_BUG', message: messageOf(error), exitCode: EXIT.bug}
 }
 

@@ -76,6 +76,7 @@ describe('package', () => {
     const kinds = new Set(
       names.map(name =>
         name
+          .replace(/\.map$/, '')
           .replace(/^dist\/chunks\/.*\.mjs$/, 'dist/chunks/*.mjs')
           .replace(/^dist\/commands\/.*\.mjs$/, 'dist/commands/*.mjs')
           .replace(/^dist\/labs\/.*\.mjs$/, 'dist/labs/*.mjs')
@@ -135,8 +136,14 @@ describe('package', () => {
     expect([...sizes].filter(([name, size]) => name.startsWith('dist/chunks/') && size > 1_500_000)).toEqual([])
   })
 
+  it('has the source map of every bundle', () => {
+    const bundles = names.filter(name => /^dist\/(chunks\/.*|cli|node|supervisor|suite-host)\.[cm]?js$/.test(name))
+    // This one only imports node.cjs.
+    expect(bundles.filter(name => !sizes.has(`${name}.map`))).toEqual(['dist/node.mjs'])
+  })
+
   it('names no path of the machine that built it', () => {
-    for (const name of names.filter(n => /\.([cm]?js|json)$/.test(n)))
+    for (const name of names.filter(n => /\.([cm]?js|json|map)$/.test(n)))
       expect(readFileSync(join(projectRoot, name), 'utf8').includes(projectRoot), name).toBe(false)
   })
 

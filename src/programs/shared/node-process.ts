@@ -1,5 +1,6 @@
 import {readFileSync, writeSync} from 'node:fs'
 import {ChronikError, type ErrorShape, EXIT, type ExitCode, messageOf, systemCode} from '../../base/errors.ts'
+import {withSourceLines} from '../../base/source-lines.ts'
 import {type RunningNode, runNode} from '../../broker/node.ts'
 import type {BrokerParts} from '../../broker/parts.ts'
 import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/node-config.ts'
@@ -10,7 +11,6 @@ import {optimiseLater} from './optimise-later.ts'
 
 /** Wires a broker to this process: real ports, signals, standard input, the line that says ready. */
 export async function startNodeProgram(parts: BrokerParts): Promise<void> {
-  const config = JSON.parse(readFileSync(process.argv[2] ?? '', 'utf8')) as NodeConfig
   const log = (level: string, line: string): void => {
     try {
       writeSync(1, `${new Date().toISOString()} ${level} ${line}\n`)
@@ -23,11 +23,12 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
   }
   const end = (code: ExitCode): never => process.exit(code)
   const crash = (thrown: unknown): void => {
-    log('ERROR', thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown))
+    log('ERROR', thrown instanceof Error ? withSourceLines(thrown.stack ?? thrown.message) : String(thrown))
     end(thrown instanceof ChronikError ? thrown.exitCode : EXIT.bug)
   }
   process.on('uncaughtException', crash)
   process.on('unhandledRejection', crash)
+  const config = JSON.parse(readFileSync(process.argv[2] ?? '', 'utf8')) as NodeConfig
   let node: RunningNode | undefined
   let stopping = false
   const stop = (): void => {
