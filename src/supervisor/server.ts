@@ -11,7 +11,6 @@ import type {SupervisorReply, SupervisorRequest} from '../contracts/supervisor-p
 import {nodeClock} from '../io/node/clock.ts'
 import {given} from '../io/node/given-time.ts'
 import {readLines} from '../io/node/read-lines.ts'
-import {writeText} from '../io/node/socket-shortcuts.ts'
 import type {Controller} from './controller.ts'
 import {newestState} from './newest-state.ts'
 import {Replies} from './replies.ts'
@@ -76,7 +75,7 @@ export class Server {
     let who: Asker = {name: 'somebody', pid: 0}
     const replies = new Replies(text => {
       if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy()
-      if (!socket.destroyed) writeText(socket, text)
+      if (!socket.destroyed) socket.write(text)
     }, nodeClock)
     const send = (reply: SupervisorReply): void => replies.send(reply)
     const take = (line: string): void => {

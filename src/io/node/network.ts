@@ -2,7 +2,6 @@ import {lstatSync, unlinkSync} from 'node:fs'
 import net from 'node:net'
 import {systemCode} from '../../base/errors.ts'
 import type {Address, Connection, ConnectionHandlers, Listener, Network} from '../ports.ts'
-import {asLendingSocket, type Borrower, lendingSocket, writeAtOnce} from './socket-shortcuts.ts'
 
 const ACCEPT_AGAIN_MS_FIRST = 50
 const ACCEPT_AGAIN_MS_MAX = 1_000
@@ -20,8 +19,6 @@ type Take = (bytes: Uint8Array) => void
 export interface Layer {
   accept(socket: net.Socket, take: Take): net.Socket
   dial(to: Address | {path: string}, take: Take): net.Socket
-  /** A quicker way to write than the socket's stream. Returns what is left for the stream. */
-  writeAtOnce?: typeof writeAtOnce
   /** The event after which bytes can be sent. */
   opened: 'connect' | 'secureConnect'
 }
@@ -37,14 +34,16 @@ export function networkOf(layer: Layer): Network {
 
 /** Without anything between the socket and its user. */
 export const nodeNetwork: Network = networkOf({
-  accept: (socket, take) => asLendingSocket(socket, copying(take)),
-  dial: (to, take) => lendingSocket({}, copying(take)).connect(to),
-  writeAtOnce,
+  accept: (socket, take) => reading(socket, take),
+  dial: (to, take) => reading(net.connect(to), take),
   opened: 'connect',
 })
 
-function copying(take: Take): Borrower {
-  return bytes => take(new Uint8Array(bytes))
+/** Delivers plain Uint8Arrays, as the simulator does: `slice` of a Buffer would not copy. */
+function reading(socket: net.Socket, take: Take): net.Socket {
+  return socket
+    .on('data', (bytes: Buffer) => take(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)))
+    .resume()
 }
 
 function listening(
@@ -118,7 +117,6 @@ function removeStale(path: string): void {
 
 class NodeConnection implements Connection {
   readonly #socket: net.Socket
-  readonly #layer: Layer
   readonly remote: string
   #handlers: ConnectionHandlers | undefined
   #error: Error | undefined
@@ -129,7 +127,6 @@ class NodeConnection implements Connection {
       if (this.#handlers) this.#handlers.data(bytes)
       else this.#early.push(bytes)
     })
-    this.#layer = layer
     this.#socket = socket
     this.remote = `${socket.remoteAddress ?? 'unix'}:${socket.remotePort ?? 0}`
     socket.setNoDelay(true)
@@ -147,10 +144,9 @@ class NodeConnection implements Connection {
 
   write(chunks: readonly Uint8Array[]): void {
     const socket = this.#socket
-    const rest = this.#layer.writeAtOnce?.(socket, chunks) ?? chunks
-    if (rest.length === 0 || socket.destroyed || socket.writableEnded) return
+    if (socket.destroyed || socket.writableEnded) return
     socket.cork()
-    for (const chunk of rest) socket.write(chunk)
+    for (const chunk of chunks) socket.write(chunk)
     socket.uncork()
   }
 

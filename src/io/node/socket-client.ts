@@ -1,8 +1,7 @@
-import type net from 'node:net'
+import net from 'node:net'
 import {ChronikError, type ErrorShape} from '../../base/errors.ts'
 import {given} from './given-time.ts'
-import {lineCutter} from './read-lines.ts'
-import {lendingSocket, writeText} from './socket-shortcuts.ts'
+import {readLines} from './read-lines.ts'
 
 /** A request without an answer: the connection was closed, or the time was over. */
 export class Unanswered extends Error {
@@ -69,14 +68,14 @@ export class SocketClient {
   }
 
   private constructor(o: {bytesMax: number; told(line: Record<string, unknown>): void}) {
-    const socket = lendingSocket({}, bytes => cut(bytes))
+    const socket = new net.Socket()
     this.#socket = socket
     const take = (text: string): void => {
       const line = JSON.parse(text) as Record<string, unknown>
       if (typeof line.id === 'number') this.#reply(line as Reply)
       else o.told(line)
     }
-    const cut = lineCutter(socket, take, o.bytesMax)
+    readLines(socket, take, o.bytesMax)
     socket.on('error', () => undefined)
     this.closed = new Promise(done => {
       socket.once('close', () => {
@@ -105,7 +104,7 @@ export class SocketClient {
         this.#waiting.set(id, {answered, refused: refuse, progress: o.progress})
         const late = (): void => refuse(new Unanswered('late', `no answer to ${request.call} for ${o.withinMs} ms`))
         if (o.withinMs !== undefined) forget = given.after(o.withinMs, late)
-        writeText(this.#socket, `${JSON.stringify({id, ...request})}\n`)
+        this.#socket.write(`${JSON.stringify({id, ...request})}\n`)
       })
     } finally {
       forget()

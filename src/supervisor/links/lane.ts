@@ -70,17 +70,16 @@ export class Pipe {
     this.#blocked = !farIsOpen
   }
 
-  /** The bytes are only borrowed: those that have to wait are copied. */
   push(bytes: Buffer): void {
     const lane = this.#lane
     if (lane.cut || this.lost) {
       lane.swallowedBytes += bytes.length
       this.lost = true
     } else if (!lane.shape && this.#blocked) {
-      this.#enqueue({dueMs: 0, bytes: Buffer.from(bytes)})
+      this.#enqueue({dueMs: 0, bytes})
       if (this.#queuedBytes > QUEUE_BYTES_MIN) this.#ends.pause()
     } else if (!lane.shape && this.#queue.length === 0) this.#write(bytes)
-    else this.#shaped(Buffer.from(bytes), lane.shape ?? {})
+    else this.#shaped(bytes, lane.shape ?? {})
   }
 
   /** The near end closed its half. False: a cut keeps that from the far end. */

@@ -1,7 +1,6 @@
-import type net from 'node:net'
+import net from 'node:net'
 import {systemCode} from '../../base/errors.ts'
 import type {Random} from '../../base/random.ts'
-import {asLendingSocket, lendingSocket, writeAtOnce} from '../../io/node/socket-shortcuts.ts'
 import type {Entrance, Place} from './entrance.ts'
 import {Lane, Pipe, type PipeEnds} from './lane.ts'
 
@@ -130,12 +129,6 @@ export class Relay {
   }
 }
 
-/** Writes borrowed bytes: what has to wait is copied. False when the socket is full. */
-function handOn(socket: net.Socket, bytes: Buffer): boolean {
-  const rest = writeAtOnce(socket, [bytes])
-  return rest.length === 0 || socket.write(Buffer.from(rest[0]))
-}
-
 /** One connection to the relay, and the one that it makes to the target for it. */
 class Pair {
   readonly #near: net.Socket
@@ -150,21 +143,21 @@ class Pair {
   /** An end that was closed while the other must not know. */
   #hidden = false
 
-  constructor(accepted: net.Socket, relay: Relay, random: Random, events: {closed(): void; refused(): void}) {
-    const near = asLendingSocket(accepted, bytes => this.#forth.push(bytes))
+  constructor(near: net.Socket, relay: Relay, random: Random, events: {closed(): void; refused(): void}) {
     this.#near = near
     this.#relay = relay
     this.#random = random
     this.#events = events
     near.setNoDelay(true)
     const ends: PipeEnds = {
-      write: bytes => this.#far !== undefined && handOn(this.#far, bytes),
+      write: bytes => this.#far?.write(bytes) ?? false,
       end: () => this.#far?.end(),
       broken: () => this.destroy(),
       pause: () => near.pause(),
       resume: () => near.resume(),
     }
     this.#forth = new Pipe(relay.forth, random, ends, false)
+    near.on('data', (bytes: Buffer) => this.#forth.push(bytes))
     near.on('error', () => undefined)
     near.on('close', broken => this.#nearClosed(broken))
     near.on('end', () => {
@@ -176,13 +169,13 @@ class Pair {
     // Until the target is dialled nothing is read: it waits where it is. What a cut swallows is read at once, to see
     // when who dials gives up; so is what a program will get that takes its time.
     if (relay.forth.cut) this.#forth.lost = true
-    else if (!relay.isPatient) near.pause()
+    if (relay.forth.cut || relay.isPatient) near.resume()
   }
 
   dial(to: Place): void {
     if (this.#far || this.#over || this.#dialling || this.#relay.forth.cut || this.#forth.lost) return
     this.#dialling = true
-    const far = lendingSocket({allowHalfOpen: true}, bytes => this.#back?.push(bytes))
+    const far = new net.Socket({allowHalfOpen: true})
     far.connect(to).setNoDelay(true)
     const failed = (error: Error): void => {
       this.#dialling = false
@@ -208,7 +201,7 @@ class Pair {
   #join(far: net.Socket): void {
     this.#far = far
     const ends: PipeEnds = {
-      write: bytes => handOn(this.#near, bytes),
+      write: bytes => this.#near.write(bytes),
       end: () => this.#near.end(),
       broken: () => this.destroy(),
       pause: () => far.pause(),
@@ -216,6 +209,7 @@ class Pair {
     }
     const back = new Pipe(this.#relay.back, this.#random, ends, true)
     this.#back = back
+    far.on('data', (bytes: Buffer) => back.push(bytes))
     far.on('end', () => back.end())
     far.on('drain', () => this.#forth.drained())
     // Closed without being broken: both halves have ended in order, and what was handed on last may still be on its
