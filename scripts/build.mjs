@@ -136,11 +136,12 @@ async function buildWithLauncher(name, options) {
     format: 'cjs',
     outExtension: {},
     define: {...options.define, 'import.meta.url': '__url'},
-    banner: {js: '(function(require,__import,__url,module){"use strict";'},
+    banner: {js: '(function(require,__load,__url,module){"use strict";'},
     footer: {js: '})'},
   })
   const file = `dist/${name}.js`
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/(?<![.\w$])import\(/g, '__import('))
+  // The new name is as long as the old one, so the source map stays valid.
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/(?<![.\w$])import\(/g, '__load('))
   const entryPoints = {[name]: 'src/programs/shared/launch.ts'}
   await build({...common, format: 'cjs', outExtension: {'.js': '.cjs'}, banner: {}, entryPoints})
   // A supervisor that outlives an upgrade starts its nodes by this name.

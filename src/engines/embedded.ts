@@ -4,6 +4,7 @@ import type {Readable} from 'node:stream'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {METADATA_GROUP} from '../base/ids.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
+import {mallocEnvironment} from '../base/tuning/malloc.ts'
 import type {InsideAnswers, InsideOrder} from '../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
@@ -15,11 +16,6 @@ import type {Attendance, Engine, ProcessLife} from './engine.ts'
 /** The first line of a node is short. */
 const FIRST_LINE_BYTES_MAX = 65_536
 const WATCH_AGAIN_MS = 100
-/**
- * Makes glibc give freed memory back. By default it keeps what each of V8's helper threads has freed, and the room that
- * the buffers of a past load have taken.
- */
-const THRIFTY_MALLOC = {MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '32768', MALLOC_TRIM_THRESHOLD_: '524288'}
 /** A node calls `vm.measureMemory` (heap-of-node.ts); that Node.js calls it experimental is no news for its log. */
 const NO_WARNING = '--disable-warning=ExperimentalWarning'
 
@@ -51,7 +47,7 @@ export const embedded: Engine = {
     const file = join(dir, `node${node.node}.conf`)
     writeFileSync(file, JSON.stringify(node), {mode: 0o600})
     const args = plant ? [...programArgs('node-planted'), file, plant] : [...programArgs('node'), file]
-    return {command: process.execPath, args: [NO_WARNING, ...args], env: THRIFTY_MALLOC, guarded: false}
+    return {command: process.execPath, args: [NO_WARNING, ...args], env: mallocEnvironment(), guarded: false}
   },
   attend: (node, life) => new ControlSocket(node, life),
 }

@@ -1,5 +1,5 @@
 // One broker: `node dist/node.cjs CONFIG_FILE`.
-import './shared/young-generation.ts'
+import '../base/tuning/young-generation.ts'
 import {defaultBrokerParts} from '../broker/parts.ts'
 import {startNodeProgram} from './shared/node-process.ts'
 

@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {programArgs} from '../base/package-root.ts'
+import {NO_TUNING} from '../base/tuning/switch.ts'
 import type {Asker} from '../contracts/action.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
@@ -42,6 +43,7 @@ const ENVIRONMENT = [
   'SSH_AUTH_SOCK',
   'KUBECONFIG',
   'CHRONIK_TEST_RUN',
+  NO_TUNING,
 ]
 
 function passedOn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {

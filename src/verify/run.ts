@@ -9,6 +9,7 @@ import {ChronikError, EXIT, environmentError, isDiskFull} from '../base/errors.t
 import {oneLine} from '../base/one-line.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
 import {shellWord} from '../base/shell-word.ts'
+import {NO_TUNING} from '../base/tuning/switch.ts'
 import type {EngineName, EngineOptions} from '../contracts/engine.ts'
 import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
 import {given} from '../io/node/given-time.ts'
@@ -362,6 +363,7 @@ const PASSED_ON = [
   'JAVA_HOME',
   'NODE_ENV',
   'CHRONIK_TEST_RUN',
+  NO_TUNING,
 ]
 
 function hostEnv(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {

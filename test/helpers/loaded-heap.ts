@@ -1,8 +1,8 @@
 // A program that treats its heap as a node under load does: it checks batches, and its buffers grow old before they
 // die. It ends after eight collections of the old generation, and prints the most memory that buffers have taken.
 import {constants, PerformanceObserver} from 'node:perf_hooks'
+import {sizeHeapOfNode} from '../../src/base/tuning/heap-of-node.ts'
 import {checkBatch, encodeBatch} from '../../src/formats/record-batch.ts'
-import {sizeHeapOfNode} from '../../src/programs/shared/heap-of-node.ts'
 
 const batch = encodeBatch({records: Array.from({length: 100}, () => ({value: new Uint8Array(100), timestamp: 0}))})
 const waiting: Uint8Array[] = []

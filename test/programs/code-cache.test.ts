@@ -2,7 +2,7 @@ import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'nod
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {compileCached} from '../../src/programs/shared/code-cache.ts'
+import {compileCached} from '../../src/base/tuning/code-cache.ts'
 
 describe('the bytecode that a program keeps for its next start', () => {
   let dir: string

@@ -30,6 +30,8 @@ ${EXIT_MEANINGS.map(({code, meaning}) => `  ${String(code).padStart(3)}  ${meani
   XDG_RUNTIME_DIR   where sockets go when their path would be too long
   NO_COLOR          no colour      FORCE_COLOR  colour without a terminal
   DEBUG             stack traces of chronik's own failures
+  CHRONIK_NO_TUNING        no bytecode cache, no tuning of V8 or malloc
+  CHRONIK_KAFKA_JVM_OPTS   JVM options of a new Kafka cluster
 `,
   files: () => `Files
 

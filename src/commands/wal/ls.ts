@@ -1,6 +1,7 @@
 import {basename} from 'node:path'
 import type {Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
 import {formatCount} from '../../base/units.ts'
 import {BaseCommand} from '../base.ts'
 import {groupFlags, groupOf} from '../nodes.ts'
@@ -9,7 +10,6 @@ import {columns} from '../terminal.ts'
 import {type CheckedSidecar, checkJson, checkSources, sidecarCheckJson, snapshotCheckJson} from './checks.ts'
 import {checkKafka, type KafkaSource, kafkaCheckJson, kafkaWords} from './kafka.ts'
 import {labelOf} from './label.ts'
-import {keepHeapSmall} from './small-heap.ts'
 import {walSources} from './sources.ts'
 
 const NO_COUNTS = ['-', '-', '-']

@@ -1,6 +1,7 @@
 import {basename} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
 import {formatCount} from '../../base/units.ts'
 import {BaseCommand} from '../base.ts'
 import {groupFlags, groupOf} from '../nodes.ts'
@@ -18,7 +19,6 @@ import {
 } from './checks.ts'
 import {checkKafka, type KafkaSource, kafkaCheckJson, kafkaWords} from './kafka.ts'
 import {labelOf} from './label.ts'
-import {keepHeapSmall} from './small-heap.ts'
 import {walSources} from './sources.ts'
 
 type Word = CheckWord | CheckedSnapshot['word'] | CheckedSidecar['word']

@@ -2,7 +2,7 @@
 // The program itself is dist/NAME.js: a script whose value is one function, because Node.js 20 caches no bytecode of
 // modules. scripts/build.mjs makes both.
 import {pathToFileURL} from 'node:url'
-import {compileCached} from './code-cache.ts'
+import {compileCached} from '../../base/tuning/code-cache.ts'
 
 type Program = (
   require: NodeJS.Require,

@@ -1,11 +1,11 @@
 import {readFileSync, writeSync} from 'node:fs'
 import {ChronikError, type ErrorShape, EXIT, type ExitCode, messageOf, systemCode} from '../../base/errors.ts'
 import {withSourceLines} from '../../base/source-lines.ts'
+import {sizeHeapOfNode} from '../../base/tuning/heap-of-node.ts'
 import {type RunningNode, runNode} from '../../broker/node.ts'
 import type {BrokerParts} from '../../broker/parts.ts'
 import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/node-config.ts'
 import {openFilesMax} from '../../io/node/open-files.ts'
-import {sizeHeapOfNode} from './heap-of-node.ts'
 import {ioOfNode} from './node-io.ts'
 import {optimiseLater} from './optimise-later.ts'
 

@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import type {Duplex} from 'node:stream'
 import {execa} from 'execa'
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import {NO_TUNING} from '../../base/tuning/switch.ts'
 import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
@@ -34,7 +35,7 @@ const READY_MS = 600_000
 const GRACE_MS = 10_000
 
 /** What a node's process is given of our environment, and nothing else. */
-const ENVIRONMENT = ['PATH', 'HOME', 'TMPDIR', 'TZ', 'LANG', 'LC_ALL', 'CHRONIK_TEST_RUN']
+const ENVIRONMENT = ['PATH', 'HOME', 'TMPDIR', 'TZ', 'LANG', 'LC_ALL', 'CHRONIK_TEST_RUN', NO_TUNING]
 
 type Child = ReturnType<typeof started>
 

@@ -5,6 +5,7 @@ import {basename, dirname, join} from 'node:path'
 import {setFlagsFromString} from 'node:v8'
 import {Script} from 'node:vm'
 import {crc32} from 'node:zlib'
+import {isTuned} from './switch.ts'
 
 /**
  * A cache file begins with a CRC-32 of the source and the bytecode together. V8 compares only the length of the source,
@@ -16,6 +17,7 @@ const HEADER_BYTES = 8
 export function compileCached(filename: string): Script {
   const bytes = readFileSync(filename)
   const source = bytes.toString()
+  if (!isTuned()) return new Script(source, {filename})
   const sourceCrc = crc32(bytes)
   const file = join(dirname(filename), 'cache', `${basename(filename)}-${process.version}-${process.arch}`)
   const cachedData = readCache(file, sourceCrc)

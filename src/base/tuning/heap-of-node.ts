@@ -1,5 +1,6 @@
 import {getHeapStatistics, type HeapInfo, setFlagsFromString} from 'node:v8'
 import {measureMemory} from 'node:vm'
+import {isTuned} from './switch.ts'
 
 /** A node is busy when its buffers have grown or shrunk by `BUSY_BYTES` since the last look. */
 const LOOK_MS = {busy: 50, quiet: 250}
@@ -10,6 +11,7 @@ const LARGE_HEAP_BYTES = 16 * 1024 * 1024
 
 /** An old generation with room to grow is seldom collected for the sake of its objects. */
 export function sizeHeapOfNode(): void {
+  if (!isTuned()) return
   setFlagsFromString('--heap-growing-percent=300')
   const watchers = [youngGenerationGrower(), oldBuffersCollector()]
   let lastBytes = 0

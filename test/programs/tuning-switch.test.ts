@@ -1,0 +1,26 @@
+import {mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {setFlagsFromString} from 'node:v8'
+import {expect, it, onTestFinished, vi} from 'vitest'
+import {compileCached} from '../../src/base/tuning/code-cache.ts'
+import {sizeHeapOfNode} from '../../src/base/tuning/heap-of-node.ts'
+import {keepHeapSmall} from '../../src/base/tuning/small-heap.ts'
+
+vi.mock('node:v8', async original => ({...(await original<object>()), setFlagsFromString: vi.fn()}))
+
+it('with CHRONIK_NO_TUNING, no V8 flag is changed and no bytecode is cached', async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'chronik-tuning-'))
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    rmSync(dir, {recursive: true})
+  })
+  vi.stubEnv('CHRONIK_NO_TUNING', '1')
+  writeFileSync(join(dir, 'program.js'), '1 + 1')
+  expect(compileCached(join(dir, 'program.js')).runInThisContext()).toBe(2)
+  await import('../../src/base/tuning/young-generation.ts')
+  sizeHeapOfNode()
+  keepHeapSmall()
+  expect(setFlagsFromString).not.toHaveBeenCalled()
+  expect(readdirSync(dir)).toEqual(['program.js'])
+})
