@@ -4,7 +4,7 @@ import {createInterface} from 'node:readline'
 import {printError, printUncaughtErrors} from '../base/source-lines.ts'
 import type {HostRequest} from '../verify/host-protocol.ts'
 import {runSuite} from '../verify/suite-host.ts'
-import {optimiseLater} from './shared/optimise-later.ts'
+import {optimiseLater} from '../base/tuning/optimise-later.ts'
 
 // `optimiseLater` changes a flag of V8, after which the modules of Node.js load slowly. The lab needs the loader of ES
 // modules, so an import() of any module loads that first.

@@ -1,4 +1,5 @@
 import {mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs'
+import {optimiseLater} from '../../src/base/tuning/optimise-later.ts'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {setFlagsFromString} from 'node:v8'
@@ -21,6 +22,7 @@ it('with CHRONIK_NO_TUNING, no V8 flag is changed and no bytecode is cached', as
   await import('../../src/base/tuning/young-generation.ts')
   sizeHeapOfNode()
   keepHeapSmall()
+  optimiseLater({forMs: 1})
   expect(setFlagsFromString).not.toHaveBeenCalled()
   expect(readdirSync(dir)).toEqual(['program.js'])
 })

@@ -7,7 +7,7 @@ import type {BrokerParts} from '../../broker/parts.ts'
 import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/node-config.ts'
 import {openFilesMax} from '../../io/node/open-files.ts'
 import {ioOfNode} from './node-io.ts'
-import {optimiseLater} from './optimise-later.ts'
+import {optimiseLater} from '../../base/tuning/optimise-later.ts'
 
 /** Wires a broker to this process: real ports, signals, standard input, the line that says ready. */
 export async function startNodeProgram(parts: BrokerParts): Promise<void> {

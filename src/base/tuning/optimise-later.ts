@@ -1,4 +1,5 @@
 import {setFlagsFromString} from 'node:v8'
+import {isTuned} from './switch.ts'
 
 /** How much bytecode a function runs before V8 thinks of optimising it. */
 const BUDGET = {usual: 67_584, high: 1_000_000}
@@ -9,7 +10,7 @@ const BUDGET = {usual: 67_584, high: 1_000_000}
  * Node.js do not know this flag.
  */
 export function optimiseLater({forMs}: {forMs: number}): void {
-  if (!process.versions.node.startsWith('20.')) return
+  if (!isTuned() || !process.versions.node.startsWith('20.')) return
   setFlagsFromString(`--interrupt-budget=${BUDGET.high}`)
   setTimeout(() => setFlagsFromString(`--interrupt-budget=${BUDGET.usual}`), forMs).unref()
 }
