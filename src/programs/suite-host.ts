@@ -1,15 +1,11 @@
 // Runs one lab in a process of its own: the request is the first line of standard input, everything is said on fd 3.
-import './shared/forget-heap-flags.ts'
 import {createInterface} from 'node:readline'
 import {printError, printUncaughtErrors} from '../base/source-lines.ts'
 import type {HostRequest} from '../verify/host-protocol.ts'
 import {runSuite} from '../verify/suite-host.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
 
-// `optimiseLater` changes a flag of V8, after which the modules of Node.js load slowly. The lab needs the loader of ES
-// modules, so an import() of any module loads that first.
-void import('node:dns').then(() => optimiseLater({forMs: 20_000}))
-
+optimiseLater({forMs: 20_000})
 printUncaughtErrors()
 
 const stop = new AbortController()
