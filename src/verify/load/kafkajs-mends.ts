@@ -1,8 +1,6 @@
-import RequestQueue from 'kafkajs/src/network/requestQueue/index.js'
 import apiVersions from 'kafkajs/src/protocol/requests/apiVersions/index.js'
+import {stopIdlePolling} from '../../base/tuning/kafkajs-polling.ts'
 import {teachCodecs} from './codecs.ts'
-
-const {scheduleCheckPendingRequests} = RequestQueue.prototype
 
 /** What the lab changes in its own copy of kafkajs 2.2.4, before it makes a client. */
 export function mendKafkajs(): void {
@@ -10,8 +8,5 @@ export function mendKafkajs(): void {
   // Every broker answers version 0 alike. chronik-server 2.5.0 has the fields of later versions in another order, so
   // that kafkajs would read an empty list.
   apiVersions.versions = ['0']
-  // With no request waiting, each connection would look for one a thousand times a second.
-  RequestQueue.prototype.scheduleCheckPendingRequests = function (this: RequestQueue): void {
-    if (this.pending.length > 0) scheduleCheckPendingRequests.call(this)
-  }
+  stopIdlePolling()
 }
