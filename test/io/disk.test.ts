@@ -13,7 +13,6 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, onTestFinished, vi} from 'vitest'
 import {systemError} from '../../src/base/errors.ts'
 import {NodeDisk} from '../../src/io/node/disk.ts'
-import {QuickCalls} from '../../src/io/node/quick-calls.ts'
 
 let root: string
 beforeEach(() => {
@@ -25,10 +24,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, {recursive: true, force: true}))
 
 describe("a node's disk", () => {
-  it.each(['the main thread', 'the pool'])('creates, appends and lists through %s', async way => {
-    const attempt = vi.spyOn(QuickCalls.prototype, 'attempt')
-    onTestFinished(() => attempt.mockRestore())
-    if (way === 'the pool') attempt.mockReturnValue(undefined)
+  it('creates, appends and lists', async () => {
     const disk = new NodeDisk(join(root, 'data'))
     const file = await disk.open('wal/a', 'create')
     const writes = [['ab', 'c'], ['d'.repeat(300_000)], [''], ['e']]
@@ -40,13 +36,11 @@ describe("a node's disk", () => {
   })
 
   it('tries an interrupted write again, but not one that has failed', async () => {
-    const write = vi.spyOn(fs, 'writevSync')
+    const write = vi.spyOn(fs, 'writev')
     onTestFinished(() => write.mockRestore())
     const file = await new NodeDisk(join(root, 'data')).open('a', 'create')
     const appendMeeting = (code: string): Promise<void> => {
-      write.mockImplementationOnce(() => {
-        throw systemError(code, 'a')
-      })
+      write.mockImplementationOnce((_fd, chunks, _at, done) => done(systemError(code, 'a'), 0, chunks))
       return file.append([Buffer.from(`${code} `)])
     }
     await appendMeeting('EINTR')
@@ -57,7 +51,7 @@ describe("a node's disk", () => {
   })
 
   it('continues a short write', async () => {
-    const short = vi.spyOn(fs, 'writevSync').mockImplementationOnce(fd => fs.writeSync(fd, 'abc', 0))
+    const short = vi.spyOn(fs, 'writev').mockImplementationOnce((fd, chunks, _at, done) => done(null, fs.writeSync(fd, 'abc', 0), chunks))
     onTestFinished(() => short.mockRestore())
     const file = await new NodeDisk(join(root, 'data')).open('a', 'create')
     await file.append(['ab', 'cd', 'ef'].map(text => Buffer.from(text)))

@@ -4,15 +4,11 @@ import {promisify} from 'node:util'
 import {bytesAfter} from '../../base/bytes.ts'
 import {systemCode, systemError} from '../../base/errors.ts'
 import type {Disk, DiskFile} from '../ports.ts'
-import {QuickCalls} from './quick-calls.ts'
 
 const {O_CREAT, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_RDWR} = fs.constants
 const FOLDERS_OPEN_MAX = 32
-/** A larger write would keep the main thread for too long. */
-const QUICK_BYTES_MAX = 256 * 1024
 
-const openInPool = promisify(fs.open)
-const writeInPool = promisify(fs.writev)
+const openFile = promisify(fs.open)
 
 /** The files of one data directory. The directory itself may be a link; links in it are not followed. */
 export class NodeDisk implements Disk {
@@ -21,7 +17,6 @@ export class NodeDisk implements Disk {
   readonly #folders = new Set<string>()
   /** By path. */
   readonly #dirSyncs = new Map<string, DirSync>()
-  readonly #quick = new QuickCalls()
   #syncing = 0
   readonly #waitToSync: Array<() => void> = []
 
@@ -64,17 +59,17 @@ export class NodeDisk implements Disk {
       // What is known of an open file is in memory, so this waits for no disk.
       const stat = fs.fstatSync(fd)
       if (!stat.isFile()) throw systemError('EINVAL', path, `${path} is not a regular file`)
-      return new NodeFile(fd, stat.size, this.#quick)
+      return new NodeFile(fd, stat.size)
     } catch (error) {
       fs.closeSync(fd)
       throw error
     }
   }
 
-  #descriptor(full: string, access: number): number | Promise<number> {
+  #descriptor(full: string, access: number): Promise<number> {
     // Without O_NONBLOCK, a named pipe in the place of a file would be waited for.
     const flags = access | O_NOFOLLOW | O_NONBLOCK
-    return this.#quick.attempt(() => fs.openSync(full, flags, 0o600)) ?? openInPool(full, flags, 0o600)
+    return openFile(full, flags, 0o600)
   }
 
   async list(dir: string): Promise<string[]> {
@@ -86,7 +81,7 @@ export class NodeDisk implements Disk {
       this.#folders.add(full)
     }
     try {
-      return this.#quick.attempt(() => fs.readdirSync(full)) ?? (await fs.promises.readdir(full))
+      return await fs.promises.readdir(full)
     } catch (error) {
       if (systemCode(error) === 'ENOENT') return []
       throw error
@@ -168,22 +163,18 @@ interface DirSync {
 
 class NodeFile implements DiskFile {
   readonly #fd: number
-  readonly #quick: QuickCalls
   #end: number
 
-  constructor(fd: number, size: number, quick: QuickCalls) {
-    this.#quick = quick
+  constructor(fd: number, size: number) {
     this.#fd = fd
     this.#end = size
   }
 
   /** A short or interrupted write is continued. */
   async append(chunks: readonly Uint8Array[]): Promise<void> {
-    for (let left = chunks, isFirst = true; left.length > 0; isFirst = false)
+    for (let left = chunks; left.length > 0; )
       try {
-        // Only the first try, so that repeated ones cannot keep the main thread.
-        const atOnce = isFirst ? this.#writeIfQuick(left) : undefined
-        const written = atOnce ?? (await writeInPool(this.#fd, left, this.#end)).bytesWritten
+        const written = await this.#write(left)
         this.#end += written
         left = bytesAfter(left, written)
       } catch (error) {
@@ -192,10 +183,10 @@ class NodeFile implements DiskFile {
       }
   }
 
-  /** How many bytes the main thread has written; undefined when the pool has to write them. */
-  #writeIfQuick(chunks: readonly Uint8Array[]): number | undefined {
-    if (chunks.reduce((sum, {length}) => sum + length, 0) > QUICK_BYTES_MAX) return undefined
-    return this.#quick.attempt(() => fs.writevSync(this.#fd, chunks, this.#end))
+  #write(chunks: readonly Uint8Array[]): Promise<number> {
+    return new Promise((done, refuse) => {
+      fs.writev(this.#fd, chunks, this.#end, (error, written) => (error ? refuse(error) : done(written)))
+    })
   }
 
   sync(): Promise<void> {
