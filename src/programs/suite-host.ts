@@ -1,9 +1,9 @@
 // Runs one lab in a process of its own: the request is the first line of standard input, everything is said on fd 3.
 import {createInterface} from 'node:readline'
 import {printError, printUncaughtErrors} from '../base/source-lines.ts'
+import {optimiseLater} from '../base/tuning/optimise-later.ts'
 import type {HostRequest} from '../verify/host-protocol.ts'
 import {runSuite} from '../verify/suite-host.ts'
-import {optimiseLater} from '../base/tuning/optimise-later.ts'
 
 optimiseLater({forMs: 20_000})
 printUncaughtErrors()

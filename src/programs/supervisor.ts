@@ -3,8 +3,8 @@
 
 import '../base/tuning/young-generation.ts'
 import {printUncaughtErrors} from '../base/source-lines.ts'
-import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
+import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
 
 optimiseLater({forMs: 10_000})
 printUncaughtErrors()

@@ -51,7 +51,9 @@ describe("a node's disk", () => {
   })
 
   it('continues a short write', async () => {
-    const short = vi.spyOn(fs, 'writev').mockImplementationOnce((fd, chunks, _at, done) => done(null, fs.writeSync(fd, 'abc', 0), chunks))
+    const short = vi
+      .spyOn(fs, 'writev')
+      .mockImplementationOnce((fd, chunks, _at, done) => done(null, fs.writeSync(fd, 'abc', 0), chunks))
     onTestFinished(() => short.mockRestore())
     const file = await new NodeDisk(join(root, 'data')).open('a', 'create')
     await file.append(['ab', 'cd', 'ef'].map(text => Buffer.from(text)))

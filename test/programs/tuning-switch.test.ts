@@ -1,11 +1,11 @@
 import {mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs'
-import {optimiseLater} from '../../src/base/tuning/optimise-later.ts'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {setFlagsFromString} from 'node:v8'
 import {expect, it, onTestFinished, vi} from 'vitest'
 import {compileCached} from '../../src/base/tuning/code-cache.ts'
 import {sizeHeapOfNode} from '../../src/base/tuning/heap-of-node.ts'
+import {optimiseLater} from '../../src/base/tuning/optimise-later.ts'
 import {keepHeapSmall} from '../../src/base/tuning/small-heap.ts'
 
 vi.mock('node:v8', async original => ({...(await original<object>()), setFlagsFromString: vi.fn()}))

@@ -2,12 +2,12 @@ import {readFileSync, writeSync} from 'node:fs'
 import {ChronikError, type ErrorShape, EXIT, type ExitCode, messageOf, systemCode} from '../../base/errors.ts'
 import {withSourceLines} from '../../base/source-lines.ts'
 import {sizeHeapOfNode} from '../../base/tuning/heap-of-node.ts'
+import {optimiseLater} from '../../base/tuning/optimise-later.ts'
 import {type RunningNode, runNode} from '../../broker/node.ts'
 import type {BrokerParts} from '../../broker/parts.ts'
 import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/node-config.ts'
 import {openFilesMax} from '../../io/node/open-files.ts'
 import {ioOfNode} from './node-io.ts'
-import {optimiseLater} from '../../base/tuning/optimise-later.ts'
 
 /** Wires a broker to this process: real ports, signals, standard input, the line that says ready. */
 export async function startNodeProgram(parts: BrokerParts): Promise<void> {
