@@ -3,7 +3,10 @@ import {fromHex, fromUtf8, readInt64, toHex, utf8, viewOf, writeInt64} from '../
 /** The length of a string that is not compact is a signed 16-bit number. */
 const STRING_BYTES_MAX = 32_767
 
-/** Kafka's id for "none". */
+/**
+ * Kafka's id for "none".
+ * @public Imported by the generated codecs, which knip skips because git ignores them.
+ */
 export const NO_UUID = '0'.repeat(32)
 
 /** A message to be written: fields that are absent get their default, and bytes may come in pieces. */
