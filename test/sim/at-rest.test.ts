@@ -11,6 +11,7 @@ import {runSchedule} from '../../src/sim/run.ts'
 import type {Fault, Schedule} from '../../src/sim/schedule.ts'
 import {Watcher} from '../../src/sim/watcher.ts'
 import {SCENES, sceneNamed} from '../../src/visitor/visit.ts'
+import {savedSchedule} from '../helpers/saved-schedule.ts'
 
 const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
 
@@ -34,29 +35,37 @@ describe('a cluster at rest', () => {
 
   it('sim: the visitor does not come while a disk still stalls', async () => {
     // n9 has applied all that the others have, while its last sync has not returned.
-    const drawn = generate({seed: 231})
-    const list = drawn.list.map(f => (f.do === 'disk-stall' && f.who === 9 ? {...f, skip: 6, stallMs: 5_000} : f))
     expect(
-      (await runSchedule({schedule: {...drawn, list}, scenes: [sceneNamed('configurations are changed')]})).violations,
+      (
+        await runSchedule({
+          schedule: savedSchedule('disk-still-stalled'),
+          scenes: [sceneNamed('configurations are changed')],
+        })
+      ).violations,
     ).toEqual([])
   }, 120_000)
 
   it('sim: the visitor does not come before a node that was cut off has heard its leader again', async () => {
     expect(
-      (await runSchedule({schedule: generate({seed: 431}), scenes: [sceneNamed('topics come and go')]})).violations,
+      (await runSchedule({schedule: savedSchedule('leader-not-heard-yet'), scenes: [sceneNamed('topics come and go')]}))
+        .violations,
     ).toEqual([])
   }, 120_000)
 
   it('sim: the visitor does not come while a node counts its disk as full, and gives away what it leads', async () => {
     expect(
-      (await runSchedule({schedule: generate({seed: 748}), scenes: [sceneNamed('a group changes its protocol')]}))
-        .violations,
+      (
+        await runSchedule({
+          schedule: savedSchedule('disk-still-full'),
+          scenes: [sceneNamed('a group changes its protocol')],
+        })
+      ).violations,
     ).toEqual([])
   }, 120_000)
 
   it('sim: the visitor leaves no transaction open for a coordinator whose clock is ahead', async () => {
     const scenes = [sceneNamed('all nodes die, and remember')]
-    expect((await runSchedule({schedule: generate({seed: 248}), scenes})).violations).toEqual([])
+    expect((await runSchedule({schedule: savedSchedule('coordinator-clock-ahead'), scenes})).violations).toEqual([])
   }, 120_000)
 
   it('sim: a broker that appends a repeated batch again is seen (L8)', async () => {

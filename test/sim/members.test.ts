@@ -6,6 +6,7 @@ import {generate} from '../../src/sim/generate.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import {MEMBERS} from '../../src/sim/scenarios.ts'
 import {isOperation, type Schedule, type Scheduled} from '../../src/sim/schedule.ts'
+import {savedSchedule} from '../helpers/saved-schedule.ts'
 
 const leader = {leaderOf: METADATA_GROUP}
 
@@ -44,7 +45,7 @@ describe('members that change', () => {
   }, 60_000)
 
   it('sim: a node that lags gives no new topic to nodes that have left', async () => {
-    expect((await runSchedule({schedule: generate({seed: 789})})).violations).toEqual([])
+    expect((await runSchedule({schedule: savedSchedule('membership-change')})).violations).toEqual([])
   }, 120_000)
 
   it('sim: a leader that is taken out and leads on is seen (L7)', async () => {

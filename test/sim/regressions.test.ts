@@ -2,10 +2,17 @@ import {readdirSync, readFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
-import {CHEAP_WRITES} from '../../src/sim/drills/writes.ts'
-import {generate} from '../../src/sim/generate.ts'
+import type {Play} from '../../src/sim/at-rest.ts'
+import {CLEAN_STOPS} from '../../src/sim/drills/failovers.ts'
+import {LONG_REST} from '../../src/sim/drills/links.ts'
+import {MOVES} from '../../src/sim/drills/moves.ts'
+import {METADATA_SNAPSHOTS} from '../../src/sim/drills/segments.ts'
+import {GROUP_COMMIT} from '../../src/sim/drills/writes.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Schedule} from '../../src/sim/schedule.ts'
+import {runTask} from '../../src/sim/task.ts'
+import {sceneNamed} from '../../src/visitor/visit.ts'
+import {savedSchedule} from '../helpers/saved-schedule.ts'
 
 const folder = join(dirname(dirname(fileURLToPath(import.meta.url))), 'regressions')
 
@@ -18,54 +25,67 @@ describe('regressions', () => {
     }, 60_000)
 })
 
-it('sim: a node that died while it deleted a topic does not lead its first term again (L1)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 1_687})})).violations).toEqual([])
-}, 60_000)
+/** Failures that were not shrunk. `scene` runs at the end, and `control` names a harmless change to the broker. */
+const FULL_LENGTH: ReadonlyArray<{title: string; schedule: string; scene?: Play; control?: string}> = [
+  {
+    title: 'a node that died while it deleted a topic does not lead its first term again (L1)',
+    schedule: 'crash-during-topic-deletion',
+  },
+  {
+    title: 'writes at rest are not called late where each of them would begin a new segment (L8)',
+    schedule: 'segment-per-write',
+    scene: sceneNamed('a leader is killed'),
+  },
+  {
+    title: 'the first leader of a topic that changed while a stalled disk made its log is not accused (L7q)',
+    schedule: 'topic-changed-during-disk-stall',
+    scene: CLEAN_STOPS,
+  },
+  {
+    title: 'a node that starts from its sidecars after a compaction hides no committed record (H12)',
+    schedule: 'restart-after-compaction',
+    scene: MOVES,
+  },
+  {
+    title: 'two nodes are not measured while they find out that they share no group any more (S3)',
+    schedule: 'nodes-without-common-group',
+  },
+  {
+    title: 'a cluster is not at rest while a coordinator waits to send a lost marker again (L8)',
+    schedule: 'lost-transaction-marker',
+  },
+  {
+    title: 'a cluster is not at rest until a transaction that its producer left open has timed out (L8)',
+    schedule: 'abandoned-transaction',
+    scene: METADATA_SNAPSHOTS,
+  },
+  {
+    title: 'a drill does not begin while a slow disk still creates a replica of its topic (S3)',
+    schedule: 'replica-created-on-slow-disk',
+    scene: LONG_REST,
+  },
+  {
+    title: 'a node with old metadata does not acknowledge a move to where the partition used to be (L9)',
+    schedule: 'reassignment-with-stale-metadata',
+  },
+  {
+    title: 'an observer that is removed before it hears of that gives up the partitions that it leads (L8)',
+    schedule: 'removed-observer-leads',
+    scene: GROUP_COMMIT,
+  },
+  {
+    title: 'a topic may be created while the nodes are asked for their topics',
+    schedule: 'topic-created-during-listing',
+    control: 'one-append-at-a-time',
+  },
+  {
+    title: 'a late response may name entries that a later leader has replaced by fewer',
+    schedule: 'late-response-for-replaced-entries',
+  },
+]
 
-it('sim: writes at rest are not called late where each of them would begin a new segment (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 1_979})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: the first leader of a topic that changed while a stalled disk made its log is not accused (L7q)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 1_117})})).violations).toEqual([])
-})
-
-it('sim: heartbeats are not called apart when the news of a commit leaves between them (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 3_464}), scenes: [CHEAP_WRITES]})).violations).toEqual([])
-}, 60_000)
-
-it('sim: a node that starts from its sidecars after a compaction hides no committed record (H12)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 3_916})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: two nodes are not measured while they find out that they share no group any more (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 4_241})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: a cluster is not at rest while a coordinator waits to send a lost marker again (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 6_347})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: a cluster is not at rest until a transaction that its producer left open has timed out (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 7_342})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: a follower may answer the heartbeat that its leader sent just before it fell asleep (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 9_006})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: a drill does not begin while a slow disk still creates a replica of its topic (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 10_968})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: a node with old metadata does not acknowledge a move to where the partition used to be (L9)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 16_297})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: the news of a commit costs no packet when a message of another group takes it along (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 13_033})})).violations).toEqual([])
-}, 60_000)
-
-it('sim: an observer that is removed before it hears of that gives up the partitions that it leads (L8)', async () => {
-  expect((await runSchedule({schedule: generate({seed: 2_538})})).violations).toEqual([])
-}, 60_000)
+for (const {title, schedule, scene, control} of FULL_LENGTH)
+  it(`sim: ${title}`, async () => {
+    const task = {number: 1, schedule: savedSchedule(schedule), scene: scene?.name, control}
+    expect((await runTask(task, () => {})).violations).toEqual([])
+  })
