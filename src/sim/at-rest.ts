@@ -10,8 +10,8 @@ import {SCENES, type Scene, sceneNamed, visit} from '../visitor/visit.ts'
 import type {Nodes} from '../visitor/visited.ts'
 import type {Clients} from './clients.ts'
 import type {SimCluster} from './cluster.ts'
-import {type Drill, sceneOf} from './drills/drill.ts'
-import {wrongWhenIdle} from './drills/idle.ts'
+import {type Drill, type OverBudget, sceneOf} from './drills/drill.ts'
+import {idleWaste} from './drills/idle.ts'
 import {DRILLS} from './drills/index.ts'
 import {wasMovedAway} from './settled.ts'
 import {chance} from './streams.ts'
@@ -51,6 +51,7 @@ export interface AtRestHost {
   /** What keeps the cluster from rest. */
   unsettled(): string | undefined
   count(what: string): void
+  overBudget: OverBudget
   /** Called before the visitor comes. */
   endFaults(): void
 }
@@ -88,7 +89,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   const clocksAgree = new Set(machines.map(machine => machine.wallOffsetMs)).size === 1
   const keepsAcls = machines[0].config.settings.acls === 'kept'
   for (const [n, play] of (scenes ?? [drawPlay(host, random)]).entries()) {
-    const scene = 'play' in play ? sceneOf(play, cluster) : play
+    const scene = 'play' in play ? sceneOf(play, cluster, host.overBudget) : play
     if (!(await until(SETTLED_WITHIN, isSettled))) return isOver() ? undefined : unsettled()
     host.endFaults()
     let ended: {wrong: string | undefined} | undefined
@@ -124,8 +125,8 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   }
   if (!(await until(ASLEEP_WITHIN, isStill)))
     return isOver() ? undefined : 'groups that sleep go on writing to their logs'
-  const wasteful = host.isAsShipped ? await wrongWhenIdle(cluster, isOver) : undefined
-  if (wasteful) return `when idle, ${wasteful}`
+  const wasteful = host.isAsShipped ? await idleWaste(cluster, isOver) : undefined
+  if (wasteful) host.overBudget(`when idle, ${wasteful}`)
   let told: Array<string | undefined> | undefined
   world.schedule(0, user, 'watched', '', 0, () => {
     void Promise.all(watchers.map(({life, watcher}) => (life?.alive ? watcher.wrong() : undefined))).then(all => {

@@ -1,6 +1,6 @@
 /**
- * Every check of a simulated run, in the order of the table in docs/checks-on-trial.md: those of `chronik verify`, and
- * those that only a simulator can make.
+ * Every correctness check of a simulated run, in the order of the table in docs/checks-on-trial.md: those of
+ * `chronik verify`, and those that only a simulator can make.
  */
 export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [
   {id: 'D1', holds: 'the frames of the log are sound; torn is only what a crash may leave'},
@@ -28,8 +28,7 @@ export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [
   {id: 'L7q', holds: 'a leader has the votes of a majority of the members that it believes in'},
   {
     id: 'L8',
-    holds:
-      'after everything is healed every group is served and equal; a new user gets right answers; no work is wasted',
+    holds: 'after everything is healed every group is served and equal; a new user gets right answers',
   },
   {id: 'L9', holds: 'the metadata is equal on all nodes; acknowledged orders to add and move partitions are in force'},
   {id: 'H1', holds: 'no acknowledged write is lost'},
@@ -50,3 +49,9 @@ export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [
   {id: 'S1', holds: 'nothing is promised, or built upon, before it is synced'},
   {id: 'S2', holds: 'each step of a replica follows the protocol'},
 ]
+
+/**
+ * Writes, failovers and an idle cluster stay within their budgets of time and work. Planted bugs and controls are not
+ * held to these budgets, so the self-test has no column for this check; test/sim/drills.test.ts makes it fail.
+ */
+export const EFFICIENCY_CHECK = 'S3'

@@ -8,6 +8,7 @@ import {type SeenTransactions, tornTransactions} from '../judge/transactions.ts'
 import {scenarioNamed} from './aimed-scenarios.ts'
 import {type Play, wrongAtRest} from './at-rest.ts'
 import {BadCopies} from './bad-copies.ts'
+import {EFFICIENCY_CHECK} from './checks.ts'
 import {Clients} from './clients.ts'
 import {SimCluster} from './cluster.ts'
 import {Faults} from './faults.ts'
@@ -319,6 +320,7 @@ class Run {
       isOver: () => this.#verdicts.isOver,
       unsettled: () => this.#unsettled(),
       count: (what: string) => this.#known.count(what),
+      overBudget: (text: string) => this.#verdicts.violate(EFFICIENCY_CHECK, `at rest: ${text}`),
       endFaults: () => this.#faults.end(),
     }
     const wrong = await wrongAtRest(host, this.#scenes)

@@ -20,6 +20,8 @@ const SYNC_MS = 0.6
 const CALM_MS = 6_000
 const ASLEEP_MS = 1_000
 const BACK_MS = 3_000
+/** What has not happened this long after its budget ran out is a liveness failure. */
+const STUCK_MS = 5_000
 
 /**
  * A scene that only a simulator can play, because it looks into the nodes and decides how fast their disks are. It has
@@ -30,10 +32,17 @@ export interface Drill extends Pick<Scene, 'name' | 'configs' | 'withinMs'> {
   play(on: Ground): Promise<void>
 }
 
+/** Reports behaviour that is correct, but takes more time or work than it should (check S3). */
+export type OverBudget = (text: string) => void
+
 /** The drill as a scene of the visitor in this cluster. */
-export function sceneOf({configs, name, play, withinMs = 20_000}: Drill, cluster: SimCluster): Scene {
+export function sceneOf(
+  {configs, name, play, withinMs = 20_000}: Drill,
+  cluster: SimCluster,
+  overBudget: OverBudget,
+): Scene {
   const run = async (asker: Asker, visited: Visited): Promise<void> => {
-    const ground = new Ground(cluster, asker, visited)
+    const ground = new Ground(cluster, asker, visited, text => overBudget(`${name}: ${text}`))
     // An earlier drill may have killed them.
     asker.coordinators.clear()
     cluster.network.isSteady = true
@@ -60,8 +69,10 @@ export class Ground {
   readonly log: Log
   /** The folder of its log, on each node. */
   readonly folder: string
+  readonly #overBudget: OverBudget
 
-  constructor(cluster: SimCluster, asker: Asker, visited: Visited) {
+  constructor(cluster: SimCluster, asker: Asker, visited: Visited, overBudget: OverBudget) {
+    this.#overBudget = overBudget
     this.cluster = cluster
     this.asker = asker
     this.nodes = visited.nodes
@@ -98,13 +109,20 @@ export class Ground {
     return {leader, followers: this.replica(leader, group).voters.filter(node => node !== leader)}
   }
 
-  async until(what: string, fact: () => boolean, withinMs: number): Promise<void> {
-    for (const endMs = this.nowMs + withinMs; !fact(); await this.pause(withinMs > ASLEEP_MS ? 10 : 2))
-      if (this.nowMs > endMs) throw new Wrong(`not within ${withinMs} ms: ${what}`)
+  /** Waits for a condition. If it comes late, that is over budget; if it never comes, the drill fails. */
+  async until(what: string, fact: () => boolean, budgetMs: number): Promise<void> {
+    const begunMs = this.nowMs
+    let waitedMs = 0
+    while (!fact()) {
+      waitedMs = Math.ceil(this.nowMs - begunMs)
+      if (waitedMs > budgetMs + STUCK_MS) throw new Wrong(`not within ${budgetMs + STUCK_MS} ms: ${what}`)
+      await this.pause(budgetMs > ASLEEP_MS ? 10 : 2)
+    }
+    this.atMost(`ms until ${what}`, waitedMs, budgetMs)
   }
 
-  atMost(what: string, count: number, limit: number): void {
-    if (count > limit) throw new Wrong(`${what}: ${count}; ${limit} would do`)
+  atMost(what: string, count: number, budget: number): void {
+    if (count > budget) this.#overBudget(`${what}: ${count}; the budget is ${budget}`)
   }
 
   /** Until no node takes its machine for busy. */

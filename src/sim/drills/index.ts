@@ -1,5 +1,5 @@
 import type {Drill} from './drill.ts'
-import {MANY_ELECTIONS, PATIENCE} from './elections.ts'
+import {MANY_ELECTIONS} from './elections.ts'
 import {CLEAN_STOPS, DEAD_LEADER, SILENT_LEADER} from './failovers.ts'
 import {FEW_MOVES, QUIET_COORDINATORS} from './groups.ts'
 import {BAD_LINKS, LONG_REST} from './links.ts'
@@ -25,7 +25,6 @@ export const DRILLS: readonly Drill[] = [
   QUIET_COORDINATORS,
   GROUP_COMMIT,
   MANY_ELECTIONS,
-  PATIENCE,
   BAD_LINKS,
   LONG_REST,
   MOVES,

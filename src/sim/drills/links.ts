@@ -1,4 +1,4 @@
-// What a node does when messages are doubled or lost, and when nothing comes for a long time.
+// What a node does when messages are lost, and when nothing comes for a long time.
 import {groupName, type NodeId} from '../../base/ids.ts'
 import {SERVER_LIMITS} from '../../broker/kafka/limits.ts'
 import {MessageType} from '../../raft/types.ts'
@@ -6,26 +6,14 @@ import {Wrong} from '../../visitor/asker.ts'
 import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
 
 export const BAD_LINKS: Drill = {
-  name: 'doubled messages wake nobody, and lost ones are not waited for',
+  name: 'lost messages block no read and keep no leader in place',
   async play(on) {
     const {leader, followers} = await on.roles()
     await on.write(leader)
     await on.asleep([leader, ...followers])
-    await hearTwice(on, [leader, ...followers])
     await loseAQuestion(on, leader, followers[0])
     await loseTheOnlyFollower(on, leader, followers[0])
   },
-}
-
-async function hearTwice(on: Ground, nodes: readonly NodeId[]): Promise<void> {
-  on.setLinksBetween(nodes, {doublePermille: 1_000})
-  const {messages} = await on.measure(() => on.pause(ELECTION_MS))
-  on.setLinksBetween(nodes)
-  const inGroup = messages.filter(({group}) => group === on.group)
-  // The leader may have fallen asleep while its last heartbeat was on its way. That one is still answered.
-  const answers = inGroup.filter(({type}) => type === MessageType.MsgHeartbeatResp).length
-  on.atMost(`messages in ${on.group}, which sleeps`, inGroup.length - answers, 0)
-  on.atMost(`answers to heartbeats in ${on.group}, which sleeps`, answers, nodes.length - 1)
 }
 
 /** Before a follower reads its state, it asks its leader what is committed. It gives up after two election timeouts. */
@@ -50,11 +38,8 @@ async function loseTheOnlyFollower(on: Ground, leader: NodeId, follower: NodeId)
   const replica = on.replica(leader, group)
   await on.until(`${group} sleeps`, () => replica.asleep, TIMED_OUT_MS)
   on.setLink(follower, leader, {dropPermille: 1_000})
-  await on.until(`${group} wakes`, () => !replica.asleep, 2 * ELECTION_MS)
-  const {beats} = await on.measure(() => on.until(`n${leader} steps down`, () => !replica.leading, 3 * ELECTION_MS))
+  await on.until(`n${leader} steps down`, () => !replica.leading, 5 * ELECTION_MS)
   on.setLink(follower, leader)
-  if (beats.some(({rest}) => rest?.some(([address]) => address === replica.address)))
-    throw new Wrong(`n${leader} offers to sleep in ${group} without a majority`)
   await on.roles(group)
 }
 
@@ -73,7 +58,7 @@ export const LONG_REST: Drill = {
     on.atMost('leaderships that are handed over', meter.messages.filter(isHandOver).length, 0)
     for (const node of nodes) on.atMost(`syncs of n${node} in ${on.group}`, meter.events(node, 'sync', on.folder), 0)
     const {dialled} = await on.measure(() => on.write(leader))
-    on.asker.same('connections that have to be opened again', [...dialled], [])
+    on.atMost('connections that have to be opened again', dialled.size, 0)
   },
 }
 

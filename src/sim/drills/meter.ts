@@ -1,6 +1,5 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {eachFrame, FrameKind} from '../../broker/peers/frame.ts'
-import {type Beat, readBeat} from '../../broker/peers/heartbeat.ts'
 import {decodeMessage} from '../../raft/codec.ts'
 import type {Message, MessageType} from '../../raft/types.ts'
 import type {SimCluster} from '../cluster.ts'
@@ -9,20 +8,17 @@ import {Life} from '../machine.ts'
 import {eachRaftMessage} from '../peer-frames.ts'
 import type {Step} from '../world.ts'
 
-/** A Raft message. `write`: the number of the write to the socket, which it may share with others. */
-export type Sent = Message & {group: GroupName; write: number}
+export type Sent = Message & {group: GroupName}
 
 /** Notes what the nodes of a cluster do with their disks and links, until it is stopped. */
 export class Meter {
   readonly messages: Sent[] = []
-  readonly beats: Array<Beat & {from: NodeId; to: NodeId; write: number}> = []
-  /** How often a socket was given nothing to send. */
-  emptyWrites = 0
+  /** Heartbeats between nodes, which stand in for those of sleeping groups. */
+  readonly beats: Array<{from: NodeId; to: NodeId}> = []
   /** The links over which a connection was asked for: `n1>n2`. */
   readonly dialled = new Set<string>()
   readonly stop: () => void
   readonly #steps: Array<{node: NodeId; kind: string; about: string}> = []
-  #writes = 0
 
   constructor({all, network, world}: SimCluster) {
     const {after} = world
@@ -42,20 +38,17 @@ export class Meter {
     }
   }
 
-  #happened({about, figure, kind, owner}: Step): void {
-    if (kind === 'data' && figure === 0) this.emptyWrites++
+  #happened({about, kind, owner}: Step): void {
     if (kind === 'connect') this.dialled.add(about)
     if (owner instanceof Life) this.#steps.push({node: owner.machine.id, kind, about})
   }
 
   #sent(from: NodeId, to: NodeId, bytes: Uint8Array): void {
-    const write = ++this.#writes
     eachFrame(bytes, (kind, body) => {
-      const beat = kind === FrameKind.Heartbeat ? readBeat(body) : undefined
-      if (beat) this.beats.push({...beat, from, to, write})
+      if (kind === FrameKind.Heartbeat) this.beats.push({from, to})
       if (kind === FrameKind.Raft)
         eachRaftMessage(body, (message, group) => {
-          this.messages.push({...decodeMessage(message), group: nameOf(group()), write})
+          this.messages.push({...decodeMessage(message), group: nameOf(group())})
         })
     })
   }

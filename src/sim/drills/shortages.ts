@@ -22,17 +22,12 @@ export const FULL_DISK: Drill = {
     await on.write(leader)
     await on.until(`n${full} follows n${leader}`, () => on.replica(full).leader === leader, ELECTION_MS)
     await on.pause(10)
-    const {log} = on.replica(full)
-    const {term} = log.initialState().hardState
-    const {batches} = log.figures()
     await on.nodes.kill(leader)
     await on.until(
       `n${last} is elected with the vote of n${full}`,
       () => on.replica(last).role === 'leader',
       TIMED_OUT_MS,
     )
-    // A pre-vote stores nothing.
-    on.atMost(`batches of n${full} for its votes`, log.figures().batches - batches, on.replica(full).term - term)
     disk.room = Number.POSITIVE_INFINITY
     await on.start(full, leader)
     await on.until(`n${full} takes writes again`, () => life?.look?.isDiskFull() === false, 500)

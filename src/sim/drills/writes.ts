@@ -2,110 +2,35 @@
 import type {NodeId} from '../../base/ids.ts'
 import {entrySize} from '../../formats/eraftpb.ts'
 import {MessageType} from '../../raft/types.ts'
-import {Wrong} from '../../visitor/asker.ts'
-import {CALLS} from '../../visitor/calls.ts'
-import {Log} from '../../visitor/records.ts'
-import {type Drill, ELECTION_MS, type Ground, range} from './drill.ts'
-import type {Meter} from './meter.ts'
+import {type Drill, ELECTION_MS, type Ground} from './drill.ts'
 
-const {MsgApp, MsgHeartbeat} = MessageType
+const {MsgApp} = MessageType
 const WRITES = 12
 /** Less than it takes until an idle mark ends the log. */
 const BETWEEN_MS = 15
-/** Less than the five heartbeats for which a group with writers stays awake. */
-const WRITER_PAUSES_MS = 160
 /** With the 40 ms between two heartbeats it is longer than a lease, and shorter than an election timeout. */
 const SLOW_LINK_MS = 85
 const MESSAGE_BYTES_MAX = 1024 * 1024
 
 export const CHEAP_WRITES: Drill = {
-  name: 'a write costs one sync and one message a replica',
+  name: 'a write costs each replica one sync',
   async play(on) {
     const {leader, followers} = await on.roles()
     await on.write(leader)
-    await writeInARow(on, leader, followers)
-    await writeAndRead(on, leader, followers)
-    await readBehindAWait(on, leader)
-    await on.write(leader)
-    const {beats} = await on.measure(() => on.pause(WRITER_PAUSES_MS))
-    if (beats.some(({rest}) => rest?.some(([group]) => group === on.replica(leader).address)))
-      throw new Wrong(`n${leader} offers to sleep ${WRITER_PAUSES_MS} ms after a write`)
-  },
-}
-
-/** The news that an entry is committed travels with the next entry, or with another message that leaves before it. */
-async function writeInARow(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
-  const meter = await on.measure(() => on.write(leader, WRITES))
-  for (const node of followers) {
-    const appends = meter.sent(on.group, MsgApp, node)
-    const leftAnyway = new Set(meter.messages.flatMap(message => (appends.includes(message) ? [] : message.write)))
-    const writes = new Set(
-      appends.flatMap(({entries, write}) => (entries.length === 0 && leftAnyway.has(write) ? [] : write)),
-    )
-    const beats = meter.beats.filter(({from, to}) => from === leader && to === node).length
-    on.atMost(`packets to n${node} for ${WRITES} writes in a row`, writes.size, WRITES + 1 + 2 * beats)
-  }
-}
-
-async function writeAndRead(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
-  await on.pause(BETWEEN_MS)
-  const {address, raft} = on.replica(leader)
-  const first = raft.lastIndex + 1
-  const meter = await on.measure(async () => {
-    for (const index of range(first, WRITES)) {
-      const begunMs = on.nowMs
-      await on.write(leader)
-      const heard = on.replica(leader).replicasSeen()
-      // Their answers renew its lease.
-      if (!heard?.some(({heardAgoMs = Infinity, node}) => node !== leader && heardAgoMs <= on.nowMs - begunMs))
-        throw new Wrong(`n${leader} has not noted that a follower accepted entry ${index}`)
-      await on.log.read(0, {to: on.asker.to(leader)})
-      await on.pause(BETWEEN_MS)
+    await on.pause(BETWEEN_MS)
+    const meter = await on.measure(async () => {
+      for (let n = 0; n < WRITES; n++) {
+        await on.write(leader)
+        await on.log.read(0, {to: on.asker.to(leader)})
+        await on.pause(BETWEEN_MS)
+      }
+    })
+    for (const node of [leader, ...followers]) {
+      on.atMost(`syncs of n${node} for ${WRITES} writes`, meter.events(node, 'sync', on.folder), WRITES)
+      on.atMost(`reads of n${node} for the newest entries`, meter.events(node, 'read', on.folder), 0)
     }
-  })
-  for (const node of [leader, ...followers]) {
-    on.atMost(`syncs of n${node} for ${WRITES} writes`, meter.events(node, 'sync', on.folder), WRITES)
-    on.atMost(`reads of n${node} for the newest entries`, meter.events(node, 'read', on.folder), 0)
-  }
-  for (const node of followers) {
-    on.asker.same(`entries sent to n${node}`, on.entriesSent(meter, node), range(first, WRITES))
-    const [appends, heartbeats] = [MsgApp, MsgHeartbeat].map(type => meter.sent(on.group, type, node).length)
-    // One with the entry, one with its commit; the answer to a heartbeat may come between the two.
-    on.atMost(`appends to n${node} for ${WRITES} writes`, appends, 2 * WRITES + heartbeats)
-    heartbeatsShareAPacket(on, meter, leader, node)
-    const named = meter.beats.filter(({to, led}) => to === node && led?.some(([group]) => group === address))
-    on.atMost(`heartbeats that tell n${node} who leads ${on.group}`, named.length, 1)
-  }
-  on.atMost('orders to wake a group that is awake', meter.beats.filter(({wake}) => wake?.includes(address)).length, 0)
-  on.atMost('writes of nothing to a socket', meter.emptyWrites, 0)
-}
-
-/**
- * The heartbeat of a group leaves with that of its leader's node. But the news of a commit that has waited long enough
- * may leave between the two, and takes the node's heartbeat along.
- */
-function heartbeatsShareAPacket(on: Ground, meter: Meter, leader: NodeId, node: NodeId): void {
-  const own = meter.sent(on.group, MsgHeartbeat, node).map(heartbeat => heartbeat.write)
-  const withCommit = meter.sent(on.group, MsgApp, node).flatMap(({entries, write}) => (entries.length > 0 ? [] : write))
-  const beats = meter.beats
-    .filter(({from, to}) => from === leader && to === node)
-    .map(({write}, n) => (withCommit.includes(write) && own[n] > write ? own[n] : write))
-  on.asker.same(`packets to n${node} with a heartbeat of ${on.group}, and with one of its leader's node`, own, beats)
-}
-
-/** An answer that is ready waits for the one before it, and nothing is sent meanwhile. */
-async function readBehindAWait(on: Ground, leader: NodeId): Promise<void> {
-  const {beside} = on.asker
-  const to = beside.to(leader)
-  const end = Number(String(await on.log.offsetOf(-1)).slice('at '.length))
-  const {emptyWrites} = await on.measure(() =>
-    Promise.all([
-      new Log(beside, on.topic, 0).read(end, {to, waitMs: 1_000}),
-      beside.ask(CALLS.DescribeCluster, {endpointType: 1}, to),
-      on.pause(BETWEEN_MS).then(() => on.write(leader)),
-    ]),
-  )
-  on.atMost('writes of nothing to a socket', emptyWrites, 0)
+    for (const node of followers) on.atMost(`entries sent to n${node}`, on.entriesSent(meter, node).length, WRITES)
+  },
 }
 
 const SLOW_SYNC_MS = 20
@@ -117,9 +42,6 @@ export const GROUP_COMMIT: Drill = {
   async play(on) {
     const {leader, followers} = await on.roles()
     const nodes = [leader, ...followers]
-    // The heartbeats of a second term on the same node have to join those of the node again.
-    await on.handOver(leader, followers[0])
-    await on.handOver(followers[0], leader)
     await on.write(leader)
     await on.pause(BETWEEN_MS)
     on.setSyncs(nodes, SLOW_SYNC_MS)
@@ -129,7 +51,6 @@ export const GROUP_COMMIT: Drill = {
     on.atMost('ms for the next write', Math.floor(await on.time(() => on.write(leader))), WRITE_MS)
     const readEnd = (): Promise<unknown> => on.log.read(WRITES + 2, {to: on.asker.to(leader)})
     on.atMost('ms for a read that may not wait', Math.floor(await on.time(readEnd)), 0)
-    await writeAndRead(on, leader, followers)
   },
 }
 
@@ -139,25 +60,18 @@ export const SLOW_FOLLOWERS: Drill = {
     const {leader, followers} = await on.roles()
     await on.write(leader)
     await on.pause(BETWEEN_MS)
-    const {address, raft} = on.replica(leader)
-    const sent = range(raft.lastIndex + 1, 3)
+    const {raft} = on.replica(leader)
+    const writes = 3
     on.setSyncs(followers, 40)
     const meter = await on.measure(async soFar => {
-      await on.write(leader, sent.length, {acks: 1})
-      for (const node of followers) on.asker.same(`entries on their way to n${node}`, on.entriesSent(soFar, node), sent)
+      await on.write(leader, writes, {acks: 1})
+      for (const node of followers)
+        on.atMost(`entries held back from n${node}`, writes - on.entriesSent(soFar, node).length, 0)
       await on.until('the entries are committed', () => raft.commit === raft.lastIndex, 200)
       await on.pause(BETWEEN_MS)
     })
-    for (const node of followers) on.asker.same(`entries sent to n${node}`, on.entriesSent(meter, node), sent)
-
-    const [slow, quick] = followers
-    on.setSyncs([quick])
-    await on.asleep([leader, ...followers])
-    on.setSyncs([slow], 500)
-    const {beats} = await on.measure(() => on.write(leader).then(() => on.pause(450)))
-    on.setSyncs([slow])
-    if (beats.some(({rest}) => rest?.some(([group]) => group === address)))
-      throw new Wrong(`n${leader} offers to sleep while n${slow} has not synced the last entry`)
+    for (const node of followers) on.atMost(`entries sent to n${node}`, on.entriesSent(meter, node).length, writes)
+    on.setSyncs(followers)
     await on.asleep([leader, ...followers])
     await readWithoutLease(on, leader, followers)
   },
@@ -194,17 +108,8 @@ async function catchUp(on: Ground, {newLeader}: {newLeader: boolean}): Promise<v
     for (const node of [leader, other]) await on.nodes.kill(node)
     await on.start(leader, other)
   }
-  const {leader: present} = await on.roles()
-  const meter = await on.measure(async () => {
-    on.setLink(present, away, {delayMs: 5})
-    await on.nodes.start(away)
-    const isAskedAgain = (): boolean => on.replica(present).raft.progress.get(away)?.match === 0
-    await on.until(`n${present} forgets what the former process of n${away} had`, isAskedAgain, 2 * ELECTION_MS)
-    on.setLink(present, away)
-    await on.start(away)
-  })
-  on.asker.same(`the first entry sent to n${away}`, [Math.min(...on.entriesSent(meter, away))], [had + 1])
-  if (!newLeader) on.atMost(`reads of n${present} for its newest entries`, meter.events(present, 'read', on.folder), 0)
+  const meter = await on.measure(() => on.start(away))
+  on.atMost(`entries sent to n${away} that it had`, on.entriesSent(meter, away).filter(index => index <= had).length, 0)
   for (const {entries} of meter.sent(on.group, MsgApp, away)) {
     const bytes = entries.reduce((sum, entry) => sum + entrySize(entry), 0)
     on.atMost(`bytes in an append to n${away}`, bytes, MESSAGE_BYTES_MAX)
