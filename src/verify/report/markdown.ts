@@ -94,6 +94,7 @@ export function markdownSummary(summary: SummaryReport): string {
     out.push(
       `| ${WORD[outcomeOf(r)]} | [${text(r.dir)}](${encodeURI(r.dir)}/report.md) ${text(r.suite)} | \`${code(r.seed)}\` | ${text(resultLine(r))} | ${seconds(r.tookMs)} |`,
     )
+  for (const run of summary.missing ?? []) out.push(`| ${WORD.unknown} | ${text(run)} | | no report | |`)
   out.push('')
   for (const {columns, rows} of summary.engines ?? []) {
     out.push(`| | ${columns.map(text).join(' | ')} |`, `|---|${columns.map(() => '---|').join('')}`)

@@ -77,6 +77,8 @@ export interface SummaryReport {
     tookMs: number
     engine?: string
   }>
+  /** Planned runs without a report. With any, the result is not a pass. */
+  missing?: string[]
   /** Where several engines were asked for: one for each suite. */
   engines?: SideBySide[]
 }
