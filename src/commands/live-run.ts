@@ -15,7 +15,7 @@ import {
 import type {RunRequest} from '../verify/run.ts'
 import {withInvocation} from './spelling.ts'
 import {tildePath} from './status-table.ts'
-import {painted, terminalColumns} from './terminal.ts'
+import {painted, terminalColumns, WIDTH} from './terminal.ts'
 
 /** Where a command prints, and how. */
 export interface Screen {
@@ -94,7 +94,10 @@ export class LiveRun {
 
   /** What is going on, on a line of its own that goes again. */
   #running(text: string): void {
-    if (isLively(this.#screen)) process.stderr.write(`\r\u001b[K..    ${text}`)
+    if (!isLively(this.#screen)) return
+    // A line that wraps cannot be erased.
+    const line = `..    ${text}`.slice(0, (process.stderr.columns || WIDTH) - 1)
+    process.stderr.write(`\r\u001b[K${line}`)
   }
 }
 

@@ -20,6 +20,10 @@ import type {Report, SummaryReport} from './report/report.ts'
 
 const KEPT_PASSED = 20
 
+export const SHARD_FILE = 'shard.json'
+/** A folder of ours has one of these, even if its run was killed. */
+const MARKERS = ['report.json', 'plan.json', SHARD_FILE]
+
 /** Everything that a run may leave in its folder. */
 const OURS = new Set([
   'report.json',
@@ -31,6 +35,7 @@ const OURS = new Set([
   'evidence.jsonl.gz',
   'plan.json',
   'app.json',
+  SHARD_FILE,
   'suite-host.log',
   'nodes',
   'runs',
@@ -69,7 +74,7 @@ export function makeRunDir(suite: string, o: {out?: string; atWallMs: number; ro
 function emptyOut(dir: string): string {
   const names = existsSync(dir) ? readdirSync(dir) : []
   const foreign = names.filter(name => !OURS.has(name))
-  if (foreign.length > 0 || (names.length > 0 && !names.includes('report.json') && !names.includes('plan.json')))
+  if (foreign.length > 0 || (names.length > 0 && !MARKERS.some(name => names.includes(name))))
     throw new UsageError(
       `${dir} is not empty and holds no report of chronik (${foreign[0] ?? names[0]}). --out takes a new folder`,
     )
@@ -124,8 +129,10 @@ export function removeRun(dir: string, root = runsRoot()): void {
 /** The newest 20 passed runs stay, and all that did not pass; what sums several up goes with the last of them. */
 export function prune(root = runsRoot()): void {
   const runs = listRuns(root)
+  // With parallel jobs, the run that finished last may have started first.
+  const latest = latestName(root)
   for (const run of runs.filter(r => r.report?.result === 'pass').slice(KEPT_PASSED))
-    rmSync(run.dir, {recursive: true, force: true})
+    if (run.id !== latest) rmSync(run.dir, {recursive: true, force: true})
   for (const {dir, report} of runs) {
     const summed = report ? undefined : readSummary(dir)
     if (summed?.runs.every(r => !existsSync(resolve(dir, r.dir)))) rmSync(dir, {recursive: true, force: true})

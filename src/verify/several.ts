@@ -1,10 +1,3 @@
-import {availableParallelism} from 'node:os'
-
-/** How many scratch clusters there may be at once: each keeps about two cores busy. */
-export function widthOf(cores = availableParallelism()): number {
-  return Math.max(1, Math.floor(cores / 2))
-}
-
 /**
  * Runs `tasks` in their order, `width` of them at a time; gives what came of those that were begun, in their order.
  * Once `stop` says so no more is begun, and those that run come to their end.

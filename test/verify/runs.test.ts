@@ -62,6 +62,14 @@ describe('run folders', () => {
     expect(left.some(r => r.id.startsWith('2026-01-31T12-45'))).toBe(true)
   })
 
+  it('a long run that finishes after 20 newer ones is not deleted at once', () => {
+    for (let i = 1; i <= 20; i++) run(i, 'pass')
+    const long = run(0, 'pass')
+    pointLatest(long, root)
+    prune(root)
+    expect(findRun('latest', root).dir).toBe(long)
+  })
+
   it('what sums several runs up stays as long as one of them does', () => {
     const dir = makeRunDir('side-by-side', {root, atWallMs: AT + 3_600_000})
     const runs = [run(0, 'pass'), run(1, 'pass')].map(at => ({...sample('pass'), dir: `../${basename(at)}`}))

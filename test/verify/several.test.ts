@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {several, widthOf} from '../../src/verify/several.ts'
+import {several} from '../../src/verify/several.ts'
 
 /** Tasks that end when they are told to. */
 function tasks(names: string[], width: number, stop = () => false) {
@@ -20,10 +20,6 @@ function tasks(names: string[], width: number, stop = () => false) {
 }
 
 describe('several suites in one call', () => {
-  it('half as many at once as there are cores, and at least one', () => {
-    expect([1, 2, 3, 4, 9, 16].map(widthOf)).toEqual([1, 1, 1, 2, 4, 8])
-  })
-
   it('no more than so many at a time, begun in their order, told in their order whichever ends first', async () => {
     const {begun, done, turn} = tasks(['wal', 'raft', 'chaos'], 2)
     expect(begun).toEqual(['wal', 'raft'])

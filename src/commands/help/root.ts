@@ -15,7 +15,7 @@ write    chronik lab new my-test      a test of your own: verify ./my-test.ts
 
 More: cluster (status ls down purge add remove replace attach) repair quorum
       events mark wal (ls verify diff) restart resume fault nemesis damage
-      report (show compare bundle) sim engine doctor autocomplete
+      report (show compare merge bundle) sim engine doctor autocomplete
 
 NODES are 1 2 3, or --leader --follower --followers --random --minority
 --majority --all. A cluster is -c NAME (default). --json works everywhere.

@@ -1,21 +1,20 @@
-import {join, relative, resolve} from 'node:path'
+import {join} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {packageVersion} from '../../base/package-root.ts'
 import {ENGINE_NAMES} from '../../engines/index.ts'
-import {worst} from '../../judge/verdict.ts'
 import {notUp, readCluster} from '../../supervisor/registry.ts'
+import {writeManifest} from '../../verify/batch/manifest.ts'
+import {assignShards, defaultJobs, longestFirst, parseShard} from '../../verify/batch/schedule.ts'
+import {engineTables, summaryOf, totalsLine} from '../../verify/batch/summary.ts'
 import {failedRuns} from '../../verify/failed-runs.ts'
 import {plantNamed} from '../../verify/plants.ts'
 import {PROMISES} from '../../verify/promise.ts'
 import {writeSummary} from '../../verify/report/json.ts'
-import {type Report, type SideBySide, type SummaryReport, worstExit} from '../../verify/report/report.ts'
-import {sideBySide} from '../../verify/report/side-by-side.ts'
 import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../verify/run.ts'
 import {makeRunDir} from '../../verify/runs.ts'
 import {selfTest, selfTestFailed} from '../../verify/self-test.ts'
-import {several, widthOf} from '../../verify/several.ts'
+import {several} from '../../verify/several.ts'
 import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, whyNotFor} from '../../verify/suites.ts'
 import {BaseCommand, whole} from '../base.ts'
 import {chosenEngines, engineFlags} from '../engine-choice.ts'
@@ -29,12 +28,13 @@ export default class Verify extends BaseCommand {
   static override summary =
     'Kill brokers, restart them, and check that nothing was lost, with evidence. On a temporary cluster unless -c NAME is given.'
   static override usage =
-    'SUITE|FILE... [-n N] [-e ENGINE] [--seed S] [--plant NAME] [--power-loss] [--repeat N] [--rate R/s] [--fail-fast] [--rerun-failed] [--keep failed|always] [--out DIR] | --self-test'
+    'SUITE|FILE... [-n N] [-e ENGINE] [--seed S] [--plant NAME] [--power-loss] [--repeat N] [-j N] [--shard I/N] [--rate R/s] [--fail-fast] [--rerun-failed] [--keep failed|always] [--out DIR] | --self-test'
   static override examples = [
     'chronik verify recovery',
     'chronik verify recovery --plant guess-payload-kind',
     'chronik verify recovery --from BEFORE AFTER --log 1=node1.log',
     'chronik verify ./my-lab.ts',
+    'chronik verify all --shard 1/4 --out shard-1',
   ]
   static override strict = false
   static override flags = {
@@ -58,6 +58,8 @@ export default class Verify extends BaseCommand {
     })(),
     seed: Flags.string({helpValue: 'S', summary: 'random seed: 1 to 16 of 0-9 a-f'}),
     repeat: whole({min: 1, max: 1_000, summary: 'number of runs'}),
+    jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (from the CPUs and memory)'}),
+    shard: Flags.string({helpValue: 'I/N', summary: 'run only part I of N; report merge combines the --out folders'}),
     rate: Flags.string({helpValue: 'R/s', summary: 'writes a second (600/s)'}),
     'self-test': Flags.boolean({
       summary: 'test the checks themselves: they have to catch every planted bug, and accuse no sound broker',
@@ -99,18 +101,28 @@ export default class Verify extends BaseCommand {
       throw new UsageError(`--seed ${oneLine(seed)}: 1 to 16 of 0-9 a-f`)
     const rate = flags.rate === undefined ? undefined : perSecond(flags.rate)
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
+    const shard = flags.shard === undefined ? undefined : parseShard(flags.shard)
+    if (this.placeTyped && (flags.jobs ?? 1) > 1)
+      throw new UsageError('--jobs needs temporary clusters: a named cluster takes one run at a time.')
     const repeat = flags.repeat ?? 1
     const engines = await chosenEngines(flags)
-    const many = jobs.length * repeat * engines.length > 1
+    const many = shard !== undefined || jobs.length * repeat * engines.length > 1
     const cluster = await this.#named({plant, nodes: flags.nodes, engine: flags.engine})
     if (flags.promise === 'kafka' && (!cluster || readCluster(cluster).spec?.engine !== 'attached'))
       throw new UsageError(
         '--promise kafka is for an attached cluster (-c NAME) whose brokers chronik does not recognise',
       )
+    const all = Array.from({length: repeat}, () => this.#applicable(jobs, engines)).flat()
+    const shards = assignShards(all, shard?.count ?? 1)
+    const plan = all.map((task, at) => ({id: `${at + 1}-${task.lab.name}`, lab: task.lab, shard: shards[at], task}))
+    const tasks = plan.filter(run => run.shard === (shard?.index ?? 1))
     const top = many && flags.out !== undefined ? makeRunDir('all', {out: flags.out, atWallMs: Date.now()}) : undefined
-    const tasks = Array.from({length: repeat}, () => this.#applicable(jobs, engines)).flat()
-    // Different suites run side by side when cores allow; the same one again and again is measured alone.
-    const width = cluster || jobs.length === 1 ? 1 : widthOf()
+    if (top && shard) writeManifest(top, shard, plan, flags)
+    // A single suite, repeated or on several engines, runs alone by default, so that its timings can be compared.
+    const kind = engines.every(({engine = 'embedded'}) => engine === 'embedded') ? 'embedded' : 'other'
+    const width = Math.min(tasks.length, flags.jobs ?? (cluster || jobs.length === 1 ? 1 : defaultJobs(kind)))
+    if (shard) this.note(`Shard ${shard.index}/${shard.count}: ${tasks.length} of ${plan.length} runs.`)
+    if (width > 1) this.note(`${tasks.length} runs, ${width} at a time. Each is printed when it ends.`)
     const running = new Set<RunningSuite>()
     let failed = false
     let interrupts = 0
@@ -124,7 +136,8 @@ export default class Verify extends BaseCommand {
       else this.leave(EXIT.interrupted, 'Interrupted three times; what is left: chronik doctor')
     })
     const stop = (): boolean => interrupts > 0 || (failed && flags['fail-fast'])
-    const reports = await several(tasks, width, stop, async ({engine, engineOptions, lab, ...as}, number) => {
+    const ordered = width > 1 ? longestFirst(tasks) : tasks
+    const finished = await several(ordered, width, stop, async ({id, task: {engine, engineOptions, lab, ...as}}) => {
       const request: RunRequest = {
         lab,
         seed: seed ?? drawSeed(),
@@ -138,11 +151,7 @@ export default class Verify extends BaseCommand {
         ...as,
         failFast: flags['fail-fast'],
         keepAlways: flags.keep === 'always',
-        ...(top
-          ? {out: join(top, 'runs', `${number + 1}-${lab.name}`)}
-          : flags.out === undefined
-            ? {}
-            : {out: flags.out}),
+        ...(top ? {out: join(top, 'runs', id)} : flags.out === undefined ? {} : {out: flags.out}),
         ...(this.typed.has('timeout') ? {withinMs: this.timeoutMs} : {}),
         who: this.asker,
       }
@@ -153,16 +162,21 @@ export default class Verify extends BaseCommand {
       const report = await run.done.finally(() => running.delete(run))
       failed ||= report.result === 'fail'
       live.end(report)
-      return {dir: run.dir, report}
+      return {id, dir: run.dir, report}
     })
-    const beside = engines.length > 1 ? engineTables(reports.map(r => r.report)) : []
+    const byId = new Map(finished.map(run => [run.id, run]))
+    const reports = tasks.flatMap(({id}) => byId.get(id) ?? [])
+    const notStarted = tasks.map(({id}) => id).filter(id => !byId.has(id))
+    const beside = engines.length > 1 ? engineTables(reports) : []
     // Runs of several engines each have a folder of their own: their table gets one beside them.
     const summed = top ?? (beside.length > 0 ? makeRunDir('side-by-side', {atWallMs: Date.now()}) : undefined)
-    if (summed) writeSummary(summed, {...summaryOf(summed, reports), ...(beside.length > 0 ? {engines: beside} : {})})
+    const summary = summaryOf(summed ?? '.', reports, notStarted)
+    if (beside.length > 0) summary.engines = beside
+    if (summed) writeSummary(summed, summary)
     if (!this.asJson) for (const table of beside) this.out(`\n${columns([['', ...table.columns], ...table.rows])}`)
     if (summed && beside.length > 0 && !this.asJson) this.out(`report ${tildePath(summed)}/report.html`)
-    if (many && !this.asJson) this.#sum(reports.map(r => r.report))
-    return worstExit(reports.map(r => r.report.exitCode))
+    if (many && !this.asJson) this.out(totalsLine(summary))
+    return summary.exitCode
   }
 
   /** A flag that says on which cluster the labs are to run. */
@@ -193,9 +207,19 @@ export default class Verify extends BaseCommand {
   /** Directories and logs of a run that happened somewhere else. */
   async #elsewhere(before: string, flags: Interfaces.InferredFlags<typeof Verify.flags>): Promise<ExitCode> {
     const [suite, after, ...more] = this.words
-    const other = ['nodes', 'engine', 'phase', 'plant', 'power-loss', 'promise', 'seed', 'repeat', 'rate'].find(
-      name => (flags as Record<string, unknown>)[name] !== undefined,
-    )
+    const other = [
+      'nodes',
+      'engine',
+      'phase',
+      'plant',
+      'power-loss',
+      'promise',
+      'seed',
+      'repeat',
+      'rate',
+      'jobs',
+      'shard',
+    ].find(name => (flags as Record<string, unknown>)[name] !== undefined)
     if (suite !== 'recovery' || after === undefined || more.length > 0)
       throw new UsageError(
         '--from takes the suite recovery and two folders, each with node1, node2, …',
@@ -273,11 +297,6 @@ export default class Verify extends BaseCommand {
     if (interrupts > 0) return EXIT.interrupted
     return selfTestFailed(result) ? EXIT.failed : EXIT.ok
   }
-
-  #sum(reports: readonly Report[]): void {
-    const of = (result: Report['result']): number => reports.filter(r => r.result === result).length
-    this.out(`${reports.length} runs: ${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`)
-  }
 }
 
 type Engines = Awaited<ReturnType<typeof chosenEngines>>
@@ -320,6 +339,8 @@ async function rerun(words: readonly string[], flags: Record<string, unknown>): 
   const other = ['phase', 'seed', 'plant', 'power-loss', 'nodes'].find(name => flags[name] !== undefined)
   if (words.length > 0 || other !== undefined)
     throw new UsageError('--rerun-failed takes suites, seeds, nodes and plants from the runs that failed')
+  if (flags.shard !== undefined)
+    throw new UsageError('--rerun-failed cannot be sharded: each machine has its own failed runs.')
   const failed = failedRuns()
   if (failed.length === 0)
     throw new ChronikError(
@@ -345,29 +366,4 @@ function perSecond(text: string): number {
   const rate = match ? Number(match[1]) : 0
   if (rate < 1 || rate > 100_000) throw new UsageError(`--rate ${oneLine(text)}: writes a second, such as 50/s`)
   return rate
-}
-
-function summaryOf(top: string, reports: ReadonlyArray<{dir: string; report: Report}>): SummaryReport {
-  return {
-    schema: 1,
-    chronik: packageVersion(),
-    result: worst(reports.map(r => r.report.result)),
-    exitCode: worstExit(reports.map(r => r.report.exitCode)),
-    runs: reports.map(({dir, report}) => ({
-      dir: relative(resolve(top), dir),
-      suite: report.suite,
-      seed: report.seed,
-      result: report.result,
-      exitCode: report.exitCode,
-      counts: report.counts,
-      tookMs: report.tookMs,
-      ...(report.cluster ? {engine: report.cluster.engine} : {}),
-    })),
-  }
-}
-
-/** One table for each suite that ran on several engines. */
-function engineTables(reports: readonly Report[]): SideBySide[] {
-  const suites = [...new Set(reports.map(r => r.suite))]
-  return suites.map(suite => sideBySide(reports.filter(r => r.suite === suite)))
 }

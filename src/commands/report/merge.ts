@@ -1,0 +1,38 @@
+import {basename, join} from 'node:path'
+import {Flags, type Interfaces} from '@oclif/core'
+import {type ExitCode, UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {mergeShards} from '../../verify/batch/merge.ts'
+import {totalsLine} from '../../verify/batch/summary.ts'
+import {countsLine} from '../../verify/report/text.ts'
+import {BaseCommand} from '../base.ts'
+import {tildePath} from '../status-table.ts'
+import {columns} from '../terminal.ts'
+
+export default class ReportMerge extends BaseCommand {
+  static override summary = 'Merge the --out folders of verify --shard into one report and exit code.'
+  static override usage = 'SHARD... --out DIR'
+  static override examples = ['chronik report merge shard-1 shard-2 --out merged']
+  static override strict = false
+  static override flags = {
+    out: Flags.string({helpValue: 'DIR', summary: 'folder for the summary and a copy of every run'}),
+  }
+
+  protected async execute({out}: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
+    this.goOnUnread()
+    if (this.words.length === 0 || !out)
+      throw new UsageError('Name the folder of each shard, and --out DIR.', ReportMerge.examples[0])
+    const summary = mergeShards(this.words, out)
+    if (this.asJson) this.json(summary)
+    else {
+      const rows = [
+        ...summary.runs.map(run => [run.result, basename(run.dir), countsLine(run.counts)].map(oneLine)),
+        ...(summary.missing ?? []).map(run => ['missing', run, 'no valid report']),
+      ]
+      this.out(columns([['RESULT', 'RUN', 'CHECKS'], ...rows]))
+      this.out(`report ${tildePath(join(out, 'report.html'))}`)
+      this.out(totalsLine(summary))
+    }
+    return summary.exitCode
+  }
+}

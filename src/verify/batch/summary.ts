@@ -1,0 +1,46 @@
+import {relative} from 'node:path'
+import {EXIT} from '../../base/errors.ts'
+import {packageVersion} from '../../base/package-root.ts'
+import {worst} from '../../judge/verdict.ts'
+import {type Report, type SideBySide, type SummaryReport, worstExit} from '../report/report.ts'
+import {sideBySide} from '../report/side-by-side.ts'
+
+export interface FinishedRun {
+  dir: string
+  report: Report
+}
+
+/** The summary for the folder `top`. `missing` names planned runs without a report; each counts as unknown. */
+export function summaryOf(top: string, runs: readonly FinishedRun[], missing: string[]): SummaryReport {
+  return {
+    schema: 1,
+    chronik: packageVersion(),
+    result: worst([...runs.map(r => r.report.result), ...missing.map(() => 'unknown' as const)]),
+    exitCode: worstExit([...runs.map(r => r.report.exitCode), ...missing.map(() => EXIT.unknown)]),
+    runs: runs.map(({dir, report}) => ({
+      dir: relative(top, dir),
+      suite: report.suite,
+      seed: report.seed,
+      result: report.result,
+      exitCode: report.exitCode,
+      counts: report.counts,
+      tookMs: report.tookMs,
+      engine: report.cluster?.engine,
+    })),
+    missing: missing.length > 0 ? missing : undefined,
+  }
+}
+
+/** One table for each suite, with a column for each of its runs. */
+export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
+  const reports = runs.map(run => run.report)
+  const suites = [...new Set(reports.map(r => r.suite))]
+  return suites.map(suite => sideBySide(reports.filter(r => r.suite === suite)))
+}
+
+/** `36 runs: 35 passed, 1 failed, 0 unknown` */
+export function totalsLine({runs, missing}: SummaryReport): string {
+  const of = (result: Report['result']): number => runs.filter(r => r.result === result).length
+  const totals = `${runs.length} ${runs.length === 1 ? 'run' : 'runs'}: ${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`
+  return missing ? `${totals}; ${missing.length} more without a report` : totals
+}
