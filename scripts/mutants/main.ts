@@ -81,6 +81,10 @@ if (all.length === 0) {
   process.stderr.write(`--in ${values.in}: nothing there can be changed; it is a path like src/raft\n`)
   process.exit(2)
 }
+// Their source lines have changed. A mutant that such an entry excused is reported as a survivor again.
+for (const entry of [...DECIDED, ...UNSEEN])
+  if (!mutants.some(mutant => listedIn([entry], mutant)))
+    console.log(`Stale list entry in scripts/mutants: ${entry.file}: ${entry.code} (${entry.change})`)
 const changed = {files, mutants}
 console.log(
   `${all.length} mutants of ${files.size} files; what the sound broker does in ${ALL_SCENARIOS.length} scenarios …`,

@@ -1,32 +1,27 @@
-import {cpSync, existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
+import {cpSync, existsSync, mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
-import {SeededRandom} from '../../src/base/random.ts'
 import {cacheDir} from '../../src/engines/kafka/find.ts'
 import {kafka} from '../../src/engines/kafka/index.ts'
-import {Home, projectRoot} from '../helpers/chronik.ts'
+import {Home} from '../helpers/chronik.ts'
 import {ownCluster, tryCommands} from '../ordinary/own-cluster.ts'
-import {everyPair, inWords, settingsFor, type Use} from '../ordinary/uses.ts'
+import {everyPair, inWords, settingsFor} from '../ordinary/uses.ts'
 
-// `npm test` tries a few quick uses, others after each change of the sources; `npm run test:long -- --part ordinary`
-// tries them all.
-const whole = process.env.CHRONIK_ORDINARY !== undefined
-const seed = Number(process.env.CHRONIK_ORDINARY_SEED ?? new SeededRandom(sources()).below(1_000))
+// Runs in `npm run test:long -- --part ordinary`.
+const seed = Number(process.env.CHRONIK_ORDINARY_SEED ?? 1)
 const hasKafka = (await kafka.availability({kafkaHome: process.env.KAFKA_HOME})).available
 const only = process.env.CHRONIK_ORDINARY_ONLY
-const uses = (whole ? everyPair(seed) : drawn(everyPair(seed).filter(isQuick), 3)).filter(
-  u => only === undefined || inWords(u).includes(only),
-)
+const uses = everyPair(seed).filter(u => only === undefined || inWords(u).includes(only))
 
-describe(`ordinary uses, seed ${seed}`, {timeout: whole ? 1_200_000 : 600_000}, () => {
+describe(`ordinary uses, seed ${seed}`, {timeout: 1_200_000}, () => {
   let home: Home
   beforeAll(() => {
     home = new Home()
   })
   // The whole matrix takes an hour, and a failure may not come again: its evidence is kept.
   afterEach(({task}) => {
-    if (whole && task.result?.state === 'fail' && existsSync(home.runs)) {
+    if (task.result?.state === 'fail' && existsSync(home.runs)) {
       const kept = mkdtempSync(join(tmpdir(), 'chronik-failed-use-'))
       cpSync(home.runs, kept, {recursive: true, verbatimSymlinks: true})
       process.stderr.write(`The runs of "${task.name}" are kept in ${kept}\n`)
@@ -45,7 +40,8 @@ describe(`ordinary uses, seed ${seed}`, {timeout: whole ? 1_200_000 : 600_000}, 
   }
 
   for (const use of uses)
-    it.skipIf(use.engine === 'kafka' && !hasKafka)(inWords(use), async () => {
+    it(inWords(use), async ({skip}) => {
+      skip(use.engine === 'kafka' && !hasKafka, 'needs Apache Kafka: chronik engine install kafka')
       const powerLoss = use.power === 'can be cut' ? ['--power-loss'] : []
       if (use.cluster === 'scratch') {
         const args = ['verify', use.what, '-n', String(use.nodes), '--engine', use.engine, ...powerLoss]
@@ -72,18 +68,3 @@ describe(`ordinary uses, seed ${seed}`, {timeout: whole ? 1_200_000 : 600_000}, 
       }
     })
 })
-
-function isQuick(u: Use): boolean {
-  return u.engine === 'embedded' && u.cluster !== 'two million records' && !['crash-points', 'storage'].includes(u.what)
-}
-
-function drawn(from: readonly Use[], count: number): Use[] {
-  const random = new SeededRandom(seed)
-  const left = [...from]
-  return Array.from({length: count}, () => left.splice(random.below(left.length), 1)[0])
-}
-
-/** What the build was made from: the same sources draw the same uses. */
-function sources(): string {
-  return readFileSync(join(projectRoot, 'dist', '.built'), 'utf8')
-}

@@ -9,8 +9,16 @@ import {Nodes, until} from '../helpers/nodes.ts'
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const METADATA = '__raft_metadata/0'
 
+type RaftState = Record<'term' | 'vote' | 'commit' | 'lastIndex', number | undefined>
+
+interface Replica {
+  group: string
+  disk: RaftState
+  recovered: RaftState
+}
+
 /** Writes, kills all, reads the disks with the second reader, restarts, asks what recovery found. */
-async function restartedAll(plant: string | undefined) {
+async function restartedAll(plant?: string, {onlyMetadata = false} = {}): Promise<Replica[]> {
   const nodes = await Nodes.create({program: join(root, 'dist', plant ? 'node-planted.mjs' : 'node.mjs')})
   try {
     const extra = plant ? [plant] : []
@@ -31,27 +39,22 @@ async function restartedAll(plant: string | undefined) {
     await admin.disconnect()
     await Promise.all([1, 2, 3].map(n => nodes.end(n, 'SIGKILL')))
     const disks = [1, 2, 3].map(n => readNode(nodeFiles, nodes.config(n).dataDir))
-    const differ: string[] = []
-    await Promise.all([1, 2, 3].map(n => nodes.start(n, extra).catch(() => differ.push(`n${n} does not start`))))
-    for (const n of nodes.children.keys()) {
-      const wanted = disks[n - 1].length
-      const live = await until(
-        async () => {
-          const state = await nodes.state(n)
-          return state.groups.length + state.refused.length >= wanted ? state : undefined
-        },
-        {what: `${wanted} groups on n${n}`, withinMs: 5_000},
-      ).catch(() => undefined)
-      for (const group of disks[n - 1].filter(
-        g => g.group === METADATA || live?.groups.some(l => l.group === g.group),
-      )) {
-        const found = live?.groups.find(g => g.group === group.group)?.recovery
-        const disk = [group.hardState?.term, group.hardState?.vote, group.hardState?.commit, group.lastIndex]
-        const told = [found?.term, found?.vote, found?.commit, found?.lastIndex]
-        if (String(disk) !== String(told)) differ.push(`n${n} ${group.group}: disk ${disk}, node ${told}`)
+    await Promise.all([1, 2, 3].map(n => nodes.start(n, extra)))
+    const replicas: Replica[] = []
+    // A node that has lost metadata may never open its partitions.
+    for (const n of [1, 2, 3])
+      for (const {group, hardState, lastIndex} of disks[n - 1].filter(g => !onlyMetadata || g.group === METADATA)) {
+        const found = await until(async () => (await nodes.state(n)).groups.find(g => g.group === group)?.recovery, {
+          what: `n${n} recovers ${group}`,
+          withinMs: 20_000,
+        })
+        replicas.push({
+          group,
+          disk: {term: hardState?.term, vote: hardState?.vote, commit: hardState?.commit, lastIndex},
+          recovered: {term: found.term, vote: found.vote, commit: found.commit, lastIndex: found.lastIndex},
+        })
       }
-    }
-    return differ
+    return replicas
   } finally {
     await nodes.remove()
   }
@@ -59,14 +62,20 @@ async function restartedAll(plant: string | undefined) {
 
 describe('planted bugs, each node started by its program path', {timeout: 60_000}, () => {
   it('the sound build recovers on every node what the second reader finds', async () => {
-    expect(await restartedAll(undefined)).toEqual([])
+    const replicas = await restartedAll()
+    expect(replicas.filter(({group}) => group === METADATA)).toHaveLength(3)
+    for (const {group, disk, recovered} of replicas) expect(recovered, group).toEqual(disk)
   })
 
-  it.each([
-    'ignore-hardstate',
-    'guess-payload-kind',
-    'drop-newest-entries',
-  ])('%s is seen: disk and node differ', async plant => {
-    expect(await restartedAll(plant)).not.toEqual([])
+  it.each(['ignore-hardstate', 'guess-payload-kind'])('%s: nodes start, but lose their commit index', async plant => {
+    const replicas = await restartedAll(plant, {onlyMetadata: true})
+    expect(replicas.map(({recovered}) => recovered.commit)).toEqual([0, 0, 0])
+    expect(Math.max(...replicas.map(({disk}) => disk.commit ?? 0))).toBeGreaterThan(0)
+  })
+
+  it('drop-newest-entries: a majority recovers only 16 entries of a longer log', async () => {
+    const long = (await restartedAll('drop-newest-entries')).filter(({disk}) => (disk.lastIndex ?? 0) >= 30)
+    expect(long.length).toBeGreaterThanOrEqual(2)
+    for (const {recovered} of long) expect(recovered.lastIndex).toBe(16)
   })
 })

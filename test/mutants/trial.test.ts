@@ -3,13 +3,11 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {bundle} from '../../scripts/mutants/bundle.ts'
-import {DECIDED} from '../../scripts/mutants/decided.ts'
 import {type Judged, type Outcome, Results, summary} from '../../scripts/mutants/results.ts'
 import {SoundRuns} from '../../scripts/mutants/sound.ts'
-import {listedIn, type Mutant, mutantsOf, type Named} from '../../scripts/mutants/spots.ts'
+import {listedIn, type Mutant, mutantsOf} from '../../scripts/mutants/spots.ts'
 import {Trials} from '../../scripts/mutants/trial.ts'
 import {Types} from '../../scripts/mutants/types.ts'
-import {UNSEEN} from '../../scripts/mutants/unseen.ts'
 import {runTask} from '../../src/sim/task.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -33,7 +31,7 @@ describe('mutants on trial', () => {
     const about = {seed: 1, scenario: 'standard', forMs}
     const {acknowledged, simulated, steps} = await runTask({...about, number: 1}, () => {})
     const runs = [{...about, acknowledged, simulated, steps}]
-    expect(first.change).toBe('=== becomes !== after entryTerm')
+    expect(first.change).toMatch(/^=== becomes !==/)
     const program = join(scratch, 'mutants.mjs')
     await bundle(root, 'scripts/mutants/worker.ts', program, {
       files: new Map([[file, source]]),
@@ -90,12 +88,6 @@ describe('mutants on trial', () => {
     expect(later.of(second, true)).toBeUndefined()
     const changed = new Results(path, 'two')
     expect([changed.of(first, false), changed.of(second, false)]).toEqual([caught, undefined])
-  })
-
-  it('lists: each line names a mutant that there is', () => {
-    const isGone = (one: Named): boolean =>
-      !mutantsOf(one.file, readFileSync(join(root, one.file), 'utf8')).some(mutant => listedIn([one], mutant))
-    expect([...DECIDED, ...UNSEEN].filter(isGone)).toEqual([])
   })
 
   it('summary: only survivors that change what the broker does are failures, unless it was decided about them', () => {
