@@ -1,10 +1,14 @@
 import {createHash} from 'node:crypto'
-import {copyFileSync, readdirSync, readFileSync} from 'node:fs'
+import {copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync} from 'node:fs'
 import {join} from 'node:path'
+import {execa} from 'execa'
 import {type Admin, Kafka, logLevel} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {Home} from '../helpers/chronik.ts'
+import {Home, projectRoot} from '../helpers/chronik.ts'
 import {moveToFreePorts, released, unpack} from '../helpers/released.ts'
+
+/** How many checks passed in the bundled run of each version. */
+const CHECKS_PASSED: Record<string, number> = {'0e96de8': 86, '87b1907f': 91}
 
 describe.each(readdirSync(released))('what users of %s have', version => {
   const given = join(released, version)
@@ -27,7 +31,7 @@ describe.each(readdirSync(released))('what users of %s have', version => {
   it('the bundle of a run is judged as it was', async () => {
     const replayed = await home.run(['report', 'replay', 'run.tgz'])
     // What is counted from another moment may differ, no verdict does.
-    expect(replayed.stdout).toMatch(/^86 passed, 0 failed, 0 unknown$/m)
+    expect(replayed.stdout.split('\n')).toContain(`${CHECKS_PASSED[version]} passed, 0 failed, 0 unknown`)
     expect(replayed.code).toBe(0)
   })
 
@@ -36,6 +40,16 @@ describe.each(readdirSync(released))('what users of %s have', version => {
     expect(proved.stdout).toMatch(/\d+ passed, 0 failed, 0 unknown/)
     expect(proved.code).toBe(0)
   })
+
+  if (existsSync(inGiven('user-test.mjs')))
+    it('a program that uses startCluster passes', async () => {
+      const cwd = join(home.dir, 'project')
+      mkdirSync(join(cwd, 'node_modules'), {recursive: true})
+      symlinkSync(projectRoot, join(cwd, 'node_modules', 'chronik'))
+      copyFileSync(inGiven('user-test.mjs'), join(cwd, 'test.mjs'))
+      const done = await execa(process.execPath, ['test.mjs'], {cwd, env: home.env, extendEnv: false, reject: false})
+      expect(done.exitCode, done.stderr).toBe(0)
+    })
 })
 
 /** Every record of every topic and every committed offset, in the shape of `expected.json`. */

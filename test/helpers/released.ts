@@ -1,5 +1,5 @@
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
-import {join} from 'node:path'
+import {dirname, join} from 'node:path'
 import {gunzipSync} from 'node:zlib'
 import {extract} from 'tar-stream'
 import {freePorts} from '../../src/supervisor/files/ports.ts'
@@ -13,7 +13,7 @@ export async function unpack(archive: string, into: string): Promise<void> {
   files.end(gunzipSync(readFileSync(archive)))
   for await (const entry of files) {
     const path = join(into, entry.header.name)
-    if (entry.header.type === 'directory') mkdirSync(path, {recursive: true})
+    mkdirSync(entry.header.type === 'directory' ? path : dirname(path), {recursive: true})
     const chunks: Buffer[] = []
     for await (const chunk of entry) chunks.push(chunk as Buffer)
     if (entry.header.type === 'file') writeFileSync(path, Buffer.concat(chunks))
