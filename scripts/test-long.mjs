@@ -1,61 +1,54 @@
-// `npm run test:long [-- --part NAME] [--from S] [--to S] [--for DUR] [--workers N]`: every check that takes long.
-//   seeds     the simulator, 20 s of simulated time a seed; a failing one is told with the command that repeats it
-//   plants    the checks on trial: every planted bug, every harmless change
-//   images    crash images of a log, and crashes of their recovery
-//   fuzz      damaged input for every decoder
-//   kafka     real Apache Kafka, where Java and Kafka are there
-//   ordinary  every suite and the main commands on clusters as people have them; CHRONIK_ORDINARY_SEED draws others
-//   install   chronik as npm installs it from a tarball and from a git URL (what is committed)
-//   busy      clusters and verdicts on a quarter of a CPU and the like; --starts 50 --consumers 30 --verifies 20
-//   mutants   changes the broker by machine, and runs the simulator on it; only when it is asked for by name.
-//             Its options: scripts/mutants/main.ts
+// `npm run test:long [-- --list] [--part NAME [--shard I/N]]`: the long tier. Options of single parts:
+//   seeds     --from S --to S --for DUR --workers N
+//   plants    --workers N
+//   busy      --starts N --consumers N --verifies N
+//   mutants   see scripts/mutants/main.ts
 // The last line is the sum: `N passed, N failed`.
 import {spawn, spawnSync} from 'node:child_process'
 import {once} from 'node:events'
-import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {parseArgs} from 'node:util'
 import {COUNTS, onBusyMachines} from './bench/bench-busy.mjs'
 import {install, root, setUp} from './setup.mjs'
+import {PARTS} from './testing/long-parts.mjs'
+import {sweepSeeds} from './testing/seeds.mjs'
+import {runVitest} from './testing/vitest.mjs'
 
 const SEEDS = 20_000
-/** Test files whose number of cases is set from outside. */
-const PARTS = {
-  images: {
-    files: ['test/wal/crash-images.test.ts'],
-    env: {CHRONIK_CRASH_IMAGES: '500000', CHRONIK_RECOVERY_CRASHES: '50000'},
-  },
-  fuzz: {files: ['test/fuzz', 'test/broker/kafka/fuzz.test.ts'], env: {CHRONIK_FUZZ: '2000000'}},
-  kafka: {files: ['test/e2e/kafka.test.ts'], env: {CHRONIK_KAFKA: '1'}},
-  ordinary: {files: ['test/e2e/ordinary.test.ts'], env: {CHRONIK_ORDINARY: '1'}},
-  install: {files: ['test/e2e/package.test.ts'], env: {CHRONIK_INSTALL: '1'}},
-}
-const TOLD_EVERY_MS = 10_000
 /** What only the mutants take. */
 const OF_MUTANTS = ['mutants', 'seed', 'seeds', 'in', 'real', 'suites']
 
-const {values} = parseArgs({
-  options: {
-    part: {type: 'string'},
-    from: {type: 'string', default: '1'},
-    to: {type: 'string', default: String(SEEDS)},
-    for: {type: 'string'},
-    workers: {type: 'string'},
-    again: {type: 'boolean'},
-    ...Object.fromEntries([...Object.keys(COUNTS), ...OF_MUTANTS].map(name => [name, {type: 'string'}])),
-  },
-})
-const [from, to] = [Number(values.from), Number(values.to)]
-if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 0 || to < from) {
-  process.stderr.write(`--from ${values.from} --to ${values.to}: whole numbers, the first not above the second\n`)
-  process.exit(2)
+const OPTIONS = {
+  list: {type: 'boolean'},
+  part: {type: 'string'},
+  shard: {type: 'string', default: '1/1'},
+  from: {type: 'string', default: '1'},
+  to: {type: 'string', default: String(SEEDS)},
+  for: {type: 'string'},
+  workers: {type: 'string'},
+  again: {type: 'boolean'},
+  ...Object.fromEntries([...Object.keys(COUNTS), ...OF_MUTANTS].map(name => [name, {type: 'string'}])),
 }
-if (values.part !== undefined && !['seeds', 'plants', 'busy', 'mutants', ...Object.keys(PARTS)].includes(values.part)) {
-  process.stderr.write(`--part ${values.part}: seeds, plants, busy, mutants, ${Object.keys(PARTS).join(' or ')}\n`)
-  process.exit(2)
+
+const values = parseOptions()
+if (values.list) {
+  for (const [name, {about, shards}] of Object.entries(PARTS))
+    console.log(`${`${name}${shards ? ` --shard I/${shards}` : ''}`.padEnd(23)}${about}`)
+  process.exit(0)
 }
+if (values.part !== undefined && !Object.hasOwn(PARTS, values.part))
+  refuse(`Unknown --part ${values.part}: use one of ${Object.keys(PARTS).join(', ')}.`)
+const [, shard, shards] = /^(\d+)\/(\d+)$/.exec(values.shard)?.map(Number) ?? []
+if (!(shard >= 1 && shard <= shards)) refuse(`Invalid --shard ${values.shard}: use I/N with I from 1 to N.`)
+if (shards > 1 && !PARTS[values.part]?.shards) refuse('--shard needs a --part that can be split; --list shows them.')
+const [first, last] = [Number(values.from), Number(values.to)]
+if (!Number.isSafeInteger(first) || !Number.isSafeInteger(last) || first < 0 || last < first)
+  refuse(`--from ${values.from} --to ${values.to}: whole numbers, the first not above the second`)
+if (last - first + 1 < shards) refuse('There are more shards than seeds.')
+const seedAfterShard = n => first + Math.floor(((last - first + 1) * n) / shards)
+const [from, to] = [seedAfterShard(shard - 1), seedAfterShard(shard) - 1]
 if (values.part === 'mutants') process.exit((values.real ? setUp() : install()) || mutants())
 const broken = setUp()
 if (broken) {
@@ -63,59 +56,56 @@ if (broken) {
   process.exit(broken)
 }
 
-const scratch = mkdtempSync(join(tmpdir(), 'chronik-long-'))
-process.on('exit', () => rmSync(scratch, {recursive: true, force: true}))
-const about = values.for === undefined ? [] : ['--for', values.for]
-const begun = performance.now()
-let told = begun
 let passed = 0
-let steps = 0
-let simulated = 0
 const failures = []
-let next = from
-while (wanted('seeds') && next <= to) {
-  const before = next
-  const code = await seeds()
-  // The command ends at a seed that fails; whatever else ends it, or a seed that got nowhere, is no pass.
-  if (next === before || (code !== 0 && code !== 1)) {
-    failures.push(`seed ${next}: chronik sim ended with ${code}`)
-    console.log(failures.at(-1))
-    next++
-  }
+const RUNNERS = {seeds, plants, busy, variants, 'self-test': selfTest}
+for (const part of values.part ? [values.part] : Object.keys(PARTS).filter(name => name !== 'mutants')) {
+  console.log(`== ${part}: ${PARTS[part].about}`)
+  const {files = [], repeats = []} = PARTS[part]
+  await (RUNNERS[part]?.() ?? tests(part, [...files, ...repeats]))
 }
-if (wanted('seeds')) progress()
-if (wanted('plants')) await plants()
-for (const part of Object.keys(PARTS)) if (wanted(part)) await testsOf(part)
-if (wanted('busy')) await busy()
 for (const failure of failures) console.log(failure)
 console.log(`${passed} passed, ${failures.length} failed`)
 process.exitCode = failures.length > 0 || passed === 0 ? 1 : 0
 
-function wanted(part) {
-  return values.part === undefined || values.part === part
+function parseOptions() {
+  try {
+    return parseArgs({options: OPTIONS}).values
+  } catch (error) {
+    return refuse(error.message)
+  }
 }
 
-/** One part by the test runner; a failing test counts as one failure, shown with what it says. */
-async function testsOf(part) {
-  const {files, env} = PARTS[part]
-  const told = Object.entries(env).map(e => e.join('='))
-  console.log(`${part}: ${told.join(' ')}`)
-  const out = join(scratch, `${part}.json`)
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${out}`]
-  const child = spawn(
-    join(root, 'node_modules/.bin/vitest'),
-    ['run', '--testTimeout=3600000', ...reporters, ...files],
-    {
-      cwd: root,
-      env: {...process.env, ...env, NODE_ENV: 'test'},
-      stdio: ['ignore', 'inherit', 'inherit'],
-    },
-  )
+/** @param {string} message */
+function refuse(message) {
+  process.stderr.write(`${message}\n`)
+  process.exit(2)
+}
+
+/**
+ * @param {string} part
+ * @param {string[]} args
+ */
+async function tests(part, args) {
+  const env = {...PARTS[part].env, CHRONIK_TEST_SHARD: values.shard}
+  const totals = await runVitest(['--testTimeout=3600000', ...args], env)
+  passed += totals.passed
+  for (let n = 0; n < totals.failed; n++) failures.push(`FAIL a test of ${part}, shown above`)
+}
+
+/** Loads only the files that mention the tag; Vitest would import all of them to find it. */
+function variants() {
+  const files = readdirSync(join(root, 'test'), {recursive: true})
+    .map(name => join(root, 'test', name))
+    .filter(file => /\.test\.tsx?$/.test(file) && readFileSync(file, 'utf8').includes("'long'"))
+  return tests('variants', ['--tagsFilter=long', ...files])
+}
+
+async function selfTest() {
+  const child = spawn(process.execPath, [join(root, 'bin/run.js'), 'verify', '--self-test'], {stdio: 'inherit'})
   const [code] = await once(child, 'close')
-  const result = existsSync(out) ? JSON.parse(readFileSync(out, 'utf8')) : {numPassedTests: 0, numFailedTests: 0}
-  passed += result.numPassedTests
-  const failed = result.numFailedTests || (code === 0 ? 0 : 1)
-  for (let n = 0; n < failed; n++) failures.push(`FAIL a test of ${part}, shown above`)
+  if (code === 0) passed++
+  else failures.push(`FAIL chronik verify --self-test ended with ${code}`)
 }
 
 /**
@@ -156,35 +146,8 @@ async function busy() {
   failures.push(...done.failures.map(text => `FAIL ${text}`))
 }
 
-/** Runs from `next` on to the end, or to the first seed that fails. */
-function seeds() {
-  const args = ['sim', '--json', '--quiet', '--seeds', `${next}..${to}`, ...about]
-  if (values.workers !== undefined) args.push('--workers', values.workers)
-  return new Promise(resolve => {
-    const child = spawn(process.execPath, [join(root, 'bin/run.js'), ...args], {stdio: ['ignore', 'pipe', 'inherit']})
-    createInterface({input: child.stdout}).on('line', line => {
-      const done = JSON.parse(line)
-      next = done.seed + 1
-      steps += done.steps
-      simulated += done.simulated
-      if (done.violations.length === 0) passed++
-      for (const {check, text} of done.violations.slice(0, 1)) {
-        failures.push(
-          `FAIL seed ${done.seed} (${done.scenario}) ${check}: ${text}\n  Again: ${['chronik sim --seed', done.seed, ...about].join(' ')}`,
-        )
-        console.log(failures.at(-1))
-      }
-      if (performance.now() - told > TOLD_EVERY_MS) progress()
-    })
-    child.on('close', resolve)
-  })
-}
-
-function progress() {
-  told = performance.now()
-  const s = (told - begun) / 1_000
-  const all = passed + failures.length
-  console.log(
-    `seed ${next - 1} of ${from}..${to}: ${passed} passed, ${failures.length} failed; ${(all / s).toFixed(1)} seeds/s, ${Math.round(steps / s)} events/s, ${(simulated / 1e6 / s).toFixed(1)} × real time; go on with --from ${next}`,
-  )
+async function seeds() {
+  const done = await sweepSeeds({from, to, duration: values.for, workers: values.workers})
+  passed += done.passed
+  failures.push(...done.failures)
 }

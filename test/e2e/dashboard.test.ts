@@ -73,36 +73,37 @@ describe('dashboard', {timeout: 120_000}, () => {
     expect((await home.run(['dash'])).code).toBe(2)
   })
 
-  it.skipIf(!hasPseudoTerminal)(
-    'in a pseudo-terminal (needs script or Python 3): load runs, L kills the leader, another leads, every acknowledged write is read back, q restores the terminal',
-    async () => {
-      const before = await status()
-      const terminal = dashboard()
-      await shows(terminal, `n${before.leader} leads, term ${before.leaderTerm}`)
-      terminal.type('b')
-      await shows(terminal, /acked [1-9]/)
-      terminal.type('L')
-      await shows(terminal, 'KILLED by you')
-      await shows(terminal, /n\d leads term \d+ after \d+ ms/)
-      const after = await status()
-      expect(after.leaderTerm).toBeGreaterThan(before.leaderTerm)
-      expect(after.leader).not.toBe(before.leader)
-      await shows(terminal, `n${after.leader} leads, term ${after.leaderTerm}`)
-      const killed = await journalHas(/kill SIGKILL/)
-      expect(killed.text).toMatch(new RegExp(`by dashboard \\(pid ${terminal.pid}\\)$`))
-      expect((await journalHas(/writes blocked/)).data?.stoodMs).toBeGreaterThan(0)
-      await journalHas(/^all [\d,]+ writes acknowledged before the kill read back/)
-      terminal.type('q')
-      await left(terminal)
-      // Its load ended with it, and accounted for all that it wrote.
-      expect(terminal.output).toMatch(/[\d,]+ acknowledged, [\d,]+ read back, 0 missing/)
-      await journalHas(/^ended: .* 0 missing/)
-      expect((await status()).health).toBe('DEGRADED')
-      await home.ok('start')
-    },
-  )
+  it('in a pseudo-terminal: load runs, L kills the leader, another leads, every acknowledged write is read back, q restores the terminal', async ({
+    skip,
+  }) => {
+    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
+    const before = await status()
+    const terminal = dashboard()
+    await shows(terminal, `n${before.leader} leads, term ${before.leaderTerm}`)
+    terminal.type('b')
+    await shows(terminal, /acked [1-9]/)
+    terminal.type('L')
+    await shows(terminal, 'KILLED by you')
+    await shows(terminal, /n\d leads term \d+ after \d+ ms/)
+    const after = await status()
+    expect(after.leaderTerm).toBeGreaterThan(before.leaderTerm)
+    expect(after.leader).not.toBe(before.leader)
+    await shows(terminal, `n${after.leader} leads, term ${after.leaderTerm}`)
+    const killed = await journalHas(/kill SIGKILL/)
+    expect(killed.text).toMatch(new RegExp(`by dashboard \\(pid ${terminal.pid}\\)$`))
+    expect((await journalHas(/writes blocked/)).data?.stoodMs).toBeGreaterThan(0)
+    await journalHas(/^all [\d,]+ writes acknowledged before the kill read back/)
+    terminal.type('q')
+    await left(terminal)
+    // Its load ended with it, and accounted for all that it wrote.
+    expect(terminal.output).toMatch(/[\d,]+ acknowledged, [\d,]+ read back, 0 missing/)
+    await journalHas(/^ended: .* 0 missing/)
+    expect((await status()).health).toBe('DEGRADED')
+    await home.ok('start')
+  })
 
-  it.skipIf(!hasPseudoTerminal)('Ctrl-C, SIGTERM and SIGHUP leave it as q does', async () => {
+  it('Ctrl-C, SIGTERM and SIGHUP leave it as q does', async ({skip}) => {
+    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     for (const how of ['ctrl-c', 'SIGTERM', 'SIGHUP'] as const) {
       const terminal = dashboard()
       await shows(terminal, 'HEALTHY')
@@ -113,14 +114,16 @@ describe('dashboard', {timeout: 120_000}, () => {
     expect((await status()).health).toBe('HEALTHY')
   })
 
-  it.skipIf(!hasPseudoTerminal)('a terminal that is too small is told so, and q leaves', async () => {
+  it('a terminal that is too small is told so, and q leaves', async ({skip}) => {
+    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     const terminal = dashboard(48, 9)
     await shows(terminal, '60x12 at least; this is 48x9.')
     terminal.type('q')
     await left(terminal)
   })
 
-  it.skipIf(!hasPseudoTerminal)('as npm start shows it: leaving asks, d stops the cluster', async () => {
+  it('as npm start shows it: leaving asks, d stops the cluster', async ({skip}) => {
+    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     await home.ok('cluster', 'up', '-c', 'asked', '--new-ports')
     const terminal = dashboard(80, 24, '-c', 'asked', '--from-start')
     await shows(terminal, /acked [1-9]/)

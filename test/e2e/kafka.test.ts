@@ -34,7 +34,7 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
       .split('\n')
       .filter(line => line.includes('kafka.Kafka') && line.includes(home.dir) && !line.includes('chronik-guard'))
 
-  it('verify recovery passes: every check, on every node', async () => {
+  it('verify recovery passes: every check, on every node', {tags: 'kafka-smoke'}, async () => {
     const out = join(home.dir, 'recovery')
     const run = await chronik('verify', 'recovery', '--engine', 'kafka', '--out', out)
     const others = verdictsOf(report(out)).filter(v => v.result !== 'pass')

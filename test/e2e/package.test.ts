@@ -22,7 +22,7 @@ let tarball = ''
 let sizes = new Map<string, number>()
 let names: string[] = []
 
-/** `npm test` does what npm would do; `npm run test:long -- --part install` lets npm do it. */
+/** `npm run test:e2e` does what npm would do; `npm run test:long -- --part install` lets npm do it. */
 const ways: Record<string, (into: string) => void> = process.env.CHRONIK_INSTALL
   ? {
       'from a tarball': into => npm(['install', tarball], into),

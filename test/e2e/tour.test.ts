@@ -40,31 +40,27 @@ describe('tour', {timeout: 120_000}, () => {
     expect(done.stderr).toBe('The tour needs a terminal: its tasks are done on the dashboard.\n')
   })
 
-  it.skipIf(!hasPseudoTerminal)(
-    'in a pseudo-terminal (needs script or Python 3): kill the leader, read the votes, cut the power; Ctrl-C leaves nothing',
-    async () => {
-      const before = clusters()
-      const terminal = tour('--from', '3')
-      const shows = (text: string | RegExp): Promise<unknown> =>
-        until(async () => terminal.output.match(text) ?? undefined, {what: `it shows ${text}`, withinMs: 60_000})
-      await shows('type  L')
-      terminal.type('L')
-      await shows(/raised the term from \d+/)
-      terminal.type('\r')
-      await shows('type  :hardstate')
-      terminal.type(':hardstate\r')
-      await shows(/n\d and n\d voted for n\d in term \d+/)
-      // Five tasks on: the dead node has to be started first, which the guide does.
-      terminal.type('nnnnn')
-      await shows('type  :kill --all --power-loss')
-      terminal.type(':kill --all --power-loss\r')
-      await shows('All nodes are off.')
-      terminal.type('\u0003')
-      await terminal.ended
-      expect(terminal.output).toMatch(
-        /3 of 11 tasks done; the cluster of the tour is gone\. To go on: .*tour --from 10/,
-      )
-      expect(clusters().filter(name => !before.includes(name))).toEqual([])
-    },
-  )
+  it('in a pseudo-terminal: kill the leader, read the votes, cut the power; Ctrl-C leaves nothing', async ({skip}) => {
+    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
+    const before = clusters()
+    const terminal = tour('--from', '3')
+    const shows = (text: string | RegExp): Promise<unknown> =>
+      until(async () => terminal.output.match(text) ?? undefined, {what: `it shows ${text}`, withinMs: 60_000})
+    await shows('type  L')
+    terminal.type('L')
+    await shows(/raised the term from \d+/)
+    terminal.type('\r')
+    await shows('type  :hardstate')
+    terminal.type(':hardstate\r')
+    await shows(/n\d and n\d voted for n\d in term \d+/)
+    // Five tasks on: the dead node has to be started first, which the guide does.
+    terminal.type('nnnnn')
+    await shows('type  :kill --all --power-loss')
+    terminal.type(':kill --all --power-loss\r')
+    await shows('All nodes are off.')
+    terminal.type('\u0003')
+    await terminal.ended
+    expect(terminal.output).toMatch(/3 of 11 tasks done; the cluster of the tour is gone\. To go on: .*tour --from 10/)
+    expect(clusters().filter(name => !before.includes(name))).toEqual([])
+  })
 })

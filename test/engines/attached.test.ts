@@ -100,7 +100,9 @@ function alive(pid: number): boolean {
   }
 }
 
-describe.runIf(process.platform === 'linux')('a program that is started behind {lossy}', () => {
+const unlessLinux = process.platform === 'linux' ? '' : ' (skipped: needs Linux)'
+
+describe.skipIf(unlessLinux)(`a program that is started behind {lossy}${unlessLinux}`, () => {
   it('loses with its power what it has not synced', async () => {
     const dataDir = mkdtempSync(join(dir, "it's data "))
     const exec = {start: 'echo record | {lossy} dd of=log'}

@@ -3,7 +3,7 @@ import type {SeededRandom} from '../../src/base/random.ts'
 import {HEADER_BYTES, WAL_MAGIC, walRecordCrc} from '../../src/formats/wal-record.ts'
 
 /** Executions of all fuzzers of one run of the tests together; a long run asks for more. Each takes its share. */
-export const FUZZ_RUNS = Number(process.env.CHRONIK_FUZZ ?? 100_000)
+export const FUZZ_RUNS = Number(process.env.CHRONIK_FUZZ ?? 5_000)
 
 /** Bytes at which decoders tend to err. */
 const INTERESTING = [0, 1, 2, 4, 5, 0x7f, 0x80, 0xfe, 0xff, 0x7e, 0xca]

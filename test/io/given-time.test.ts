@@ -178,7 +178,8 @@ describe('given time', () => {
     expect(await new GivenTime().until(slow, {withinMs: 10, everyMs: 1})).toBe('late')
   })
 
-  it.runIf(process.platform === 'linux')('Linux tells how long a process waited for a CPU', async () => {
+  it('Linux tells how long a process waited for a CPU', async ({skip}) => {
+    skip(process.platform !== 'linux', 'needs Linux')
     const child = spawn(process.execPath, ['-e', 'process.stdin.resume()'], {stdio: ['pipe', 'ignore', 'ignore']})
     try {
       expect(cpuTimeOf(child.pid ?? 0)).toEqual({

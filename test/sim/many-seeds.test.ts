@@ -1,16 +1,16 @@
 import {createHash} from 'node:crypto'
+import {availableParallelism} from 'node:os'
 import {afterAll, describe, expect, it} from 'vitest'
 import {programPath} from '../../src/base/package-root.ts'
 import {Pool} from '../../src/sim/pool.ts'
 import {runTask} from '../../src/sim/task.ts'
 
 /** Seeds of 20 s of simulated time in every run of the tests; `npm run test:long` takes very many more. */
-const SEEDS = Number(process.env.CHRONIK_SIM_SEEDS ?? 500)
-const WORKERS = 2
+const SEEDS = Number(process.env.CHRONIK_SIM_SEEDS ?? 10)
 /** Seeds that are run twice, once here and once in a worker. */
-const TWICE = 20
+const TWICE = Math.min(20, Math.ceil(SEEDS / 5))
 
-const pool = new Pool(programPath('sim-worker'), WORKERS)
+const pool = new Pool(programPath('sim-worker'), availableParallelism())
 afterAll(() => pool.close())
 
 /** A digest of the lines of a trace. */

@@ -40,17 +40,15 @@ function reassigned(seed: number, lists: readonly string[]): Schedule {
   }
 }
 
-const CASES = Object.entries(ORDERS).flatMap(([what, lists]) => [1, 2, 3].map(seed => [what, seed, lists] as const))
-
-it.each(CASES)(
-  'sim: a partition that %s, among faults, loses nothing (seed %i)',
-  async (_, seed, lists) => {
-    const {acknowledged, violations} = await runSchedule({schedule: reassigned(seed, lists)})
-    expect(violations).toEqual([])
-    expect(acknowledged).toBeGreaterThan(20)
-  },
-  120_000,
-)
+for (const [what, lists] of Object.entries(ORDERS))
+  for (const seed of [1, 2, 3]) {
+    const tags = seed === 2 ? [] : ['long']
+    it(`sim: a partition that ${what}, among faults, loses nothing (seed ${seed})`, {tags}, async () => {
+      const {acknowledged, violations} = await runSchedule({schedule: reassigned(seed, lists)})
+      expect(violations).toEqual([])
+      expect(acknowledged).toBeGreaterThan(20)
+    })
+  }
 
 it('sim: writes go on without an election while a partition is taken from its leader', async () => {
   const at = {client: 'c1', topic: 'orders', partition: 0}

@@ -38,8 +38,8 @@ import {viewOf} from './group-images.ts'
 import {entries} from './log-lab.ts'
 
 /** As many images in every run; a long run asks for more. */
-const IMAGES = Number(process.env.CHRONIK_CRASH_IMAGES ?? 10_000)
-const RECOVERY_CRASHES = Number(process.env.CHRONIK_RECOVERY_CRASHES ?? 1_000)
+const IMAGES = Number(process.env.CHRONIK_CRASH_IMAGES ?? 500)
+const RECOVERY_CRASHES = Number(process.env.CHRONIK_RECOVERY_CRASHES ?? 50)
 
 const GROUP = 'orders/0'
 const DIR = 'wal/orders/0'

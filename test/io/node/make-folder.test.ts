@@ -47,7 +47,8 @@ describe('making a folder', () => {
     )
   })
 
-  it.runIf(process.platform === 'linux')('hardening 38: ends where a folder says that nothing can be in it', () => {
+  it('hardening 38: ends where a folder says that nothing can be in it', ({skip}) => {
+    skip(process.platform !== 'linux', 'needs Linux')
     expect(thrown(() => makeFolder('/proc/nobody/state'))).toEqual(environment('/proc/nobody cannot be made in /proc.'))
   })
 })

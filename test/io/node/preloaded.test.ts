@@ -280,7 +280,8 @@ describe.skipIf(why !== '')(`power cut of a program that is not chronik's own${w
     expect(strict.tree).toEqual({b: 'a', d: 'folder'})
   })
 
-  it.skipIf(!onPath('cc'))('the compiler of the machine makes the library, too', async () => {
+  it('the compiler of the machine makes the library, too', async ({skip}) => {
+    skip(!onPath('cc'), 'needs a C compiler')
     const library = join(base, 'own.so')
     await compileLibrary(library)
     const m = new Machine()

@@ -1,0 +1,46 @@
+/**
+ * @typedef {object} Part
+ * @property {string} about
+ * @property {number} [shards] Into how many shards it must be split to stay under 20 minutes on two cores.
+ * @property {string[]} [files] Test files that run in this part only.
+ * @property {string[]} [repeats] Test files of a shorter tier, which `env` makes more thorough.
+ * @property {Record<string, string>} [env]
+ */
+
+/** @type {Record<string, Part>} The parts of `npm run test:long`, in their order. */
+export const PARTS = {
+  sweep: {
+    about: '500 simulator seeds, determinism, every planted bug',
+    files: ['test/sim/seeds.test.ts'],
+    repeats: ['test/sim/many-seeds.test.ts'],
+    env: {CHRONIK_SIM_SEEDS: '500'},
+  },
+  variants: {about: 'tests tagged "long": more sizes, seeds and suites'},
+  releases: {about: 'clusters, runs and labs of old releases', files: ['test/e2e/compat.test.ts']},
+  images: {
+    about: '500,000 crash images of a log',
+    repeats: ['test/wal/crash-images.test.ts'],
+    env: {CHRONIK_CRASH_IMAGES: '500000', CHRONIK_RECOVERY_CRASHES: '50000'},
+  },
+  fuzz: {
+    about: '2,000,000 corrupt inputs for the decoders',
+    repeats: ['test/fuzz/', 'test/broker/kafka/fuzz.test.ts'],
+    env: {CHRONIK_FUZZ: '2000000'},
+  },
+  install: {
+    about: 'npm install from a tarball and from git',
+    repeats: ['test/e2e/package.test.ts'],
+    env: {CHRONIK_INSTALL: '1'},
+  },
+  plants: {about: 'chronik sim --self-test'},
+  'self-test': {about: 'chronik verify --self-test'},
+  kafka: {about: 'real Apache Kafka', shards: 2, files: ['test/e2e/kafka.test.ts'], env: {CHRONIK_KAFKA: '1'}},
+  ordinary: {about: 'every suite on clusters of many kinds', shards: 8, files: ['test/e2e/ordinary.test.ts']},
+  busy: {about: 'starts and verdicts on a starved machine'},
+  'mutant-tools': {
+    about: 'the mutation tester, and three known mutants',
+    files: ['test/mutants/trial.test.ts', 'test/e2e/written-bugs.test.ts'],
+  },
+  seeds: {about: '20,000 simulator seeds', shards: 25},
+  mutants: {about: 'mutation testing; runs only when named'},
+}
