@@ -5,6 +5,7 @@ import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {writeManifest} from '../../src/verify/batch/manifest.ts'
 import {mergeShards} from '../../src/verify/batch/merge.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../src/verify/batch/schedule.ts'
+import {totalsLine} from '../../src/verify/batch/summary.ts'
 import {makeRunDir, readReport} from '../../src/verify/runs.ts'
 import {SUITES} from '../../src/verify/suites.ts'
 import {sample} from './sample-report.ts'
@@ -68,6 +69,14 @@ describe('merging shards', () => {
     expect(summary).toMatchObject({result: 'pass', exitCode: 0, missing: undefined})
     expect(summary.runs.map(run => run.dir)).toEqual(['runs/1-wal', 'runs/2-raft', 'runs/3-chaos'])
     expect(readReport(join(out, 'runs/2-raft'))).toEqual(sample('pass'))
+  })
+
+  it('shows a permitted loss, and does not count that run as passed', () => {
+    const loss = {permitted: true, summary: 'LOST 5 of 9'}
+    const summary = mergeShards([shard(1), shard(2, {...sample('pass'), loss})], out)
+    expect(summary).toMatchObject({exitCode: 0, loss})
+    expect(totalsLine(summary)).toBe('3 runs: 1 LOST data (permitted), 2 passed, 0 failed, 0 unknown')
+    expect(readFileSync(join(out, 'report.md'), 'utf8')).toContain(loss.summary)
   })
 
   it('fails when one run failed, even if others are missing', () => {

@@ -2,9 +2,10 @@ import {basename, join} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {outcomeOf} from '../../judge/verdict.ts'
 import {mergeShards} from '../../verify/batch/merge.ts'
 import {totalsLine} from '../../verify/batch/summary.ts'
-import {countsLine} from '../../verify/report/text.ts'
+import {resultLine} from '../../verify/report/text.ts'
 import {BaseCommand} from '../base.ts'
 import {tildePath} from '../status-table.ts'
 import {columns} from '../terminal.ts'
@@ -26,7 +27,7 @@ export default class ReportMerge extends BaseCommand {
     if (this.asJson) this.json(summary)
     else {
       const rows = [
-        ...summary.runs.map(run => [run.result, basename(run.dir), countsLine(run.counts)].map(oneLine)),
+        ...summary.runs.map(run => [outcomeOf(run), basename(run.dir), resultLine(run)].map(oneLine)),
         ...(summary.missing ?? []).map(run => ['missing', run, 'no valid report']),
       ]
       this.out(columns([['RESULT', 'RUN', 'CHECKS'], ...rows]))

@@ -1,7 +1,7 @@
 import {relative} from 'node:path'
 import {EXIT} from '../../base/errors.ts'
 import {packageVersion} from '../../base/package-root.ts'
-import {worst} from '../../judge/verdict.ts'
+import {type Outcome, outcomeOf, worst, worstLoss} from '../../judge/verdict.ts'
 import {type Report, type SideBySide, type SummaryReport, worstExit} from '../report/report.ts'
 import {sideBySide} from '../report/side-by-side.ts'
 
@@ -17,12 +17,14 @@ export function summaryOf(top: string, runs: readonly FinishedRun[], missing: st
     chronik: packageVersion(),
     result: worst([...runs.map(r => r.report.result), ...missing.map(() => 'unknown' as const)]),
     exitCode: worstExit([...runs.map(r => r.report.exitCode), ...missing.map(() => EXIT.unknown)]),
+    loss: worstLoss(runs.map(r => r.report)),
     runs: runs.map(({dir, report}) => ({
       dir: relative(top, dir),
       suite: report.suite,
       seed: report.seed,
       result: report.result,
       exitCode: report.exitCode,
+      loss: report.loss,
       counts: report.counts,
       tookMs: report.tookMs,
       engine: report.cluster?.engine,
@@ -40,7 +42,8 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 
 /** `36 runs: 35 passed, 1 failed, 0 unknown` */
 export function totalsLine({runs, missing}: SummaryReport): string {
-  const of = (result: Report['result']): number => runs.filter(r => r.result === result).length
-  const totals = `${runs.length} ${runs.length === 1 ? 'run' : 'runs'}: ${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`
+  const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
+  const lost = of('lost') > 0 ? `${of('lost')} LOST data (permitted), ` : ''
+  const totals = `${runs.length} ${runs.length === 1 ? 'run' : 'runs'}: ${lost}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`
   return missing ? `${totals}; ${missing.length} more without a report` : totals
 }
