@@ -14,7 +14,7 @@ export default defineConfig({
     maxWorkers: Math.ceil(cpusAllowed()),
     slowTestThreshold: 5_000,
     projects: [
-      {name: 'pure', include: PURE, exclude: LONG, isolate: false},
+      {name: 'pure', include: PURE, exclude: LONG, isolate: false, restoreMocks: true},
       {name: 'isolated', include: ['test/**/*.test.{ts,tsx}'], exclude: [...PURE, ...E2E, ...LONG]},
       {name: 'e2e', include: E2E, exclude: LONG},
       {name: 'long', include: LONG, setupFiles: ['test/helpers/shard.ts']},

@@ -36,7 +36,7 @@ describe('programs on trial', {timeout: 400_000}, () => {
     ['swallows-errors', 'refuse', 'every input has its output'],
     ['hangs', 'crash', 'the program goes on'],
     ['reorders', 'leaders', 'outputs in order for each key'],
-  ])('%s is caught when the step is %s: %s', async (name, steps, title) => {
+  ])('%s is caught when the step is %s: %s', {tags: 'long'}, async (name, steps, title) => {
     const flags = ['--duplicates', 'allowed', '--steps', steps, '--within', '15s', '--json']
     const done = await trial(['node', `examples/${name}.js`], ...flags)
     expect(resultsOf(done)).toMatchObject({[title]: 'fail'})
