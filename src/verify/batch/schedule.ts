@@ -18,11 +18,17 @@ interface Run {
 /** Rough durations. Only their proportions matter, and only for balance: a wrong one never drops a run. */
 const SECONDS: ReadonlyMap<string, number> = new Map([
   ['crash-points', 120],
-  ['chaos', 35],
+  ['cut-points', 50],
+  ['chaos', 40],
+  ['answers', 30],
+  ['storage', 22],
+  ['metadata', 15],
+  ['replication', 15],
+  ['snapshots', 12],
 ])
-const OTHER_SECONDS = 10
+const OTHER_SECONDS = 7
 
-/** What one run needs. Other engines keep their CPUs busy; the embedded broker often waits for an injected fault. */
+/** What one run needs. Suites are mostly CPU-bound, so more jobs than CPUs gain nothing. */
 const PER_JOB = {
   embedded: {cpus: 1, bytes: 2 ** 30},
   other: {cpus: 2, bytes: 2 * 2 ** 30},
