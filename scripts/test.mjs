@@ -1,7 +1,5 @@
 // `npm test`, `npm run test:e2e` and `npm run test:kafka`: set up, then run one stage (docs/contributing.md).
 // The last line is the sum: `N passed, N failed`.
-import {execFile} from 'node:child_process'
-import {join} from 'node:path'
 import {root, setUp} from './setup.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
@@ -42,13 +40,11 @@ function staticChecks() {
  * @param {string} tool
  * @param {string[]} args
  */
-function check(title, tool, args) {
-  const begun = Date.now()
-  return new Promise(resolve => {
-    execFile(join(root, 'node_modules/.bin', tool), args, {cwd: root, maxBuffer: Infinity}, (error, stdout) => {
-      console.log(`${error ? 'FAIL ' : 'ok   '} ${title} (${((Date.now() - begun) / 1000).toFixed(1)} s)`)
-      if (error) console.log(`${stdout}${error.message}`.trimEnd())
-      resolve({title, passed: error ? 0 : 1, failed: error ? 1 : 0})
-    })
-  })
+async function check(title, tool, args) {
+  // Only now are the packages installed.
+  const {execa} = await import('execa')
+  const done = await execa(tool, args, {cwd: root, preferLocal: true, all: true, reject: false, stdin: 'ignore'})
+  console.log(`${done.failed ? 'FAIL ' : 'ok   '} ${title} (${(done.durationMs / 1000).toFixed(1)} s)`)
+  if (done.failed) console.log(done.all || done.message)
+  return {title, passed: done.failed ? 0 : 1, failed: done.failed ? 1 : 0}
 }

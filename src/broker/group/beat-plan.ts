@@ -3,7 +3,7 @@ import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import type {Beat} from '../peers/heartbeat.ts'
 
 /** After so many heartbeats, the whole list of led groups is sent again, and who is near is found anew. */
-export const REPEAT_BEATS = 25
+const REPEAT_BEATS = 25
 /** How many nodes that are not near get each heartbeat, in turn. */
 const FAR_A_BEAT = 2
 
