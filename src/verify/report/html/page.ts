@@ -54,7 +54,9 @@ export function htmlSummary(s: SummaryReport): string {
         `<tr><td>${badge(r)}</td><td><a href="${text(encodeURI(r.dir))}/report.html">${text(r.dir)}</a></td><td>${text(r.suite)}</td><td><code>${text(r.seed)}</code></td><td>${text(resultLine(r))}</td><td>${seconds(r.tookMs)}</td></tr>`,
     )
     .concat(
-      (s.missing ?? []).map(run => `<tr><td>${badge('unknown')}</td><td colspan="5">${text(run)}: no report</td></tr>`),
+      (s.missing ?? []).map(
+        run => `<tr><td>${badge({result: 'unknown'})}</td><td colspan="5">${text(run)}: no report</td></tr>`,
+      ),
     )
     .join('')
   const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${s.runs.length} runs</h1></header>
