@@ -11,7 +11,6 @@ import {runSchedule} from '../../src/sim/run.ts'
 import type {Fault, Schedule} from '../../src/sim/schedule.ts'
 import {Watcher} from '../../src/sim/watcher.ts'
 import {SCENES, sceneNamed} from '../../src/visitor/visit.ts'
-import {savedSchedule} from '../helpers/saved-schedule.ts'
 
 const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
 
@@ -31,41 +30,6 @@ describe('a cluster at rest', () => {
     const ahead = withFaults(1_000, who => ({do: 'clock-jump', who, byMs: 86_400_000}))
     const settings = {...ahead.settings, 'log.retention.check.interval.ms': 10}
     expect((await runSchedule({schedule: {...ahead, settings}, scenes: SCENES})).violations).toEqual([])
-  }, 120_000)
-
-  it('sim: the visitor does not come while a disk still stalls', async () => {
-    // n9 has applied all that the others have, while its last sync has not returned.
-    expect(
-      (
-        await runSchedule({
-          schedule: savedSchedule('disk-still-stalled'),
-          scenes: [sceneNamed('configurations are changed')],
-        })
-      ).violations,
-    ).toEqual([])
-  }, 120_000)
-
-  it('sim: the visitor does not come before a node that was cut off has heard its leader again', async () => {
-    expect(
-      (await runSchedule({schedule: savedSchedule('leader-not-heard-yet'), scenes: [sceneNamed('topics come and go')]}))
-        .violations,
-    ).toEqual([])
-  }, 120_000)
-
-  it('sim: the visitor does not come while a node counts its disk as full, and gives away what it leads', async () => {
-    expect(
-      (
-        await runSchedule({
-          schedule: savedSchedule('disk-still-full'),
-          scenes: [sceneNamed('a group changes its protocol')],
-        })
-      ).violations,
-    ).toEqual([])
-  }, 120_000)
-
-  it('sim: the visitor leaves no transaction open for a coordinator whose clock is ahead', async () => {
-    const scenes = [sceneNamed('all nodes die, and remember')]
-    expect((await runSchedule({schedule: savedSchedule('coordinator-clock-ahead'), scenes})).violations).toEqual([])
   }, 120_000)
 
   it('sim: a broker that appends a repeated batch again is seen (L8)', async () => {

@@ -1,16 +1,17 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
-import {describe, expect, it} from 'vitest'
+import {afterAll, describe, expect, it} from 'vitest'
+import {programPath} from '../../src/base/package-root.ts'
 import type {Play} from '../../src/sim/at-rest.ts'
 import {CLEAN_STOPS} from '../../src/sim/drills/failovers.ts'
 import {LONG_REST} from '../../src/sim/drills/links.ts'
 import {MOVES} from '../../src/sim/drills/moves.ts'
 import {METADATA_SNAPSHOTS} from '../../src/sim/drills/segments.ts'
 import {GROUP_COMMIT} from '../../src/sim/drills/writes.ts'
+import {Pool} from '../../src/sim/pool.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Schedule} from '../../src/sim/schedule.ts'
-import {runTask} from '../../src/sim/task.ts'
 import {sceneNamed} from '../../src/visitor/visit.ts'
 import {savedSchedule} from '../helpers/saved-schedule.ts'
 
@@ -82,10 +83,34 @@ const FULL_LENGTH: ReadonlyArray<{title: string; schedule: string; scene?: Play;
     title: 'a late response may name entries that a later leader has replaced by fewer',
     schedule: 'late-response-for-replaced-entries',
   },
+  {
+    title: 'the visitor does not come while a disk still stalls',
+    schedule: 'disk-still-stalled',
+    scene: sceneNamed('configurations are changed'),
+  },
+  {
+    title: 'the visitor does not come before a node that was cut off has heard its leader again',
+    schedule: 'leader-not-heard-yet',
+    scene: sceneNamed('topics come and go'),
+  },
+  {
+    title: 'the visitor does not come while a node counts its disk as full, and gives away what it leads',
+    schedule: 'disk-still-full',
+    scene: sceneNamed('a group changes its protocol'),
+  },
+  {
+    title: 'the visitor leaves no transaction open for a coordinator whose clock is ahead',
+    schedule: 'coordinator-clock-ahead',
+    scene: sceneNamed('all nodes die, and remember'),
+  },
 ]
+
+// The built simulator is faster than its source under Vitest. After a change to the source, run `npm run build`.
+const pool = new Pool(programPath('sim-worker'), 1)
+afterAll(() => pool.close())
 
 for (const {title, schedule, scene, control} of FULL_LENGTH)
   it(`sim: ${title}`, async () => {
-    const task = {number: 1, schedule: savedSchedule(schedule), scene: scene?.name, control}
-    expect((await runTask(task, () => {})).violations).toEqual([])
+    const task = {schedule: savedSchedule(schedule), scene: scene?.name, control}
+    expect((await pool.run(task)).violations).toEqual([])
   })
