@@ -699,9 +699,11 @@ function inWords(state: ClusterState, withIsr: boolean): string {
   const words = state.snapshot.nodes.map(n => {
     const live = state.readings.find(r => r.node === n.id)?.live
     const group = live?.groups.find(g => g.group === state.snapshot.group)
-    const behind = live && withIsr ? outOfSync(live).map(p => `${p.topic}/${p.partition}`) : []
-    const isr = behind.length > 0 ? `, outside the ISR of ${some(behind)}` : ''
-    return `n${n.id} ${group ? `${group.role} at term ${group.term}, commit ${group.commit}` : n.state}${isr}`
+    return group ? `n${n.id} ${group.role} at term ${group.term}, commit ${group.commit}` : `n${n.id} ${n.state}`
   })
-  return words.join('; ')
+  const behind = state.readings.flatMap(({live, node}) => {
+    const partitions = live && withIsr ? outOfSync(live).map(p => `${p.topic}/${p.partition}`) : []
+    return partitions.length > 0 ? `n${node} outside the ISR of ${some(partitions)}` : []
+  })
+  return [...behind, ...words].join('; ')
 }

@@ -62,6 +62,14 @@ describe('run folders', () => {
     expect(left.some(r => r.id.startsWith('2026-01-31T12-45'))).toBe(true)
   })
 
+  it('a run with a permitted loss is kept', () => {
+    const dir = run(0, 'pass')
+    writeReports(dir, {...sample('pass'), loss: {permitted: true, summary: 'LOST 1 of 1'}})
+    for (let i = 1; i <= 20; i++) run(i, 'pass')
+    prune(root)
+    expect(existsSync(dir)).toBe(true)
+  })
+
   it('a long run that finishes after 20 newer ones is not deleted at once', () => {
     for (let i = 1; i <= 20; i++) run(i, 'pass')
     const long = run(0, 'pass')
