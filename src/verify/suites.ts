@@ -127,6 +127,7 @@ function needsPowerLoss(trial: string): boolean {
 export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
   if (word !== TRIALS || !isBuiltIn(word)) return [{lab: findLab(word)}]
   return readdirSync(trialsFolder())
+    .filter(file => extname(file) !== '.map')
     .sort()
     .map(file => `${TRIALS}/${basename(file, extname(file))}`)
     .map(trial => ({lab: findLab(trial), ...(needsPowerLoss(trial) ? {powerLoss: true} : {})}))
