@@ -117,7 +117,7 @@ describe.skipIf(unlessLinux)(`a program that is started behind {lossy}${unlessLi
 
 describe('what the brokers of a cluster say of it', () => {
   const asked = async (brokers: MetadataResponseInit['brokers'], apis = [3, 18, 55], clusterId = 'x') => {
-    const broker = await fakeBroker({Metadata: () => ({brokers, clusterId})}, apis)
+    const broker = await fakeBroker({Metadata: () => ({brokers, clusterId}), DescribeQuorum: () => ({})}, apis)
     try {
       return await discover([broker.at], 5_000)
     } finally {
