@@ -1,24 +1,16 @@
 import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {DataLoss, Outcome, Result} from '../../judge/verdict.ts'
+import type {DataLoss, Result} from '../../judge/verdict.ts'
 import {outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
 import {type Rejudged, rejudge} from '../../verify/rejudge.ts'
 import {exitCodeOf} from '../../verify/report/report.ts'
-import {atRun} from '../../verify/report/text.ts'
+import {atRun, WORD} from '../../verify/report/text.ts'
 import {findRun, type RunEntry} from '../../verify/runs.ts'
 import {readEvidence, type StoredEvidence} from '../../verify/stored-evidence.ts'
 import {BaseCommand} from '../base.ts'
 import {withInvocation} from '../spelling.ts'
 import {tildePath} from '../status-table.ts'
 import {painted} from '../terminal.ts'
-
-const WORD: Record<Outcome, string> = {
-  lost: 'LOST',
-  pass: 'PASS',
-  fail: 'FAIL',
-  unknown: '????',
-  'not applicable': 'n/a',
-}
 
 export interface JudgedAgain {
   id: string

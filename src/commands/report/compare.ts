@@ -1,9 +1,8 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {outcomeOf} from '../../judge/verdict.ts'
 import {compare} from '../../verify/compare.ts'
 import type {Report} from '../../verify/report/report.ts'
-import {countsLine, seconds, TIME_WORDS} from '../../verify/report/text.ts'
+import {countsLine, runOutcome, seconds, TIME_WORDS} from '../../verify/report/text.ts'
 import {findRun, type RunEntry} from '../../verify/runs.ts'
 import {BaseCommand} from '../base.ts'
 import {tildePath} from '../status-table.ts'
@@ -28,7 +27,7 @@ export default class ReportCompare extends BaseCommand {
       columns([
         ['', 'A', 'B'],
         ['run', oneLine(a.id), oneLine(b.id)],
-        ['result', resultOf(a.report), resultOf(b.report)],
+        ['result', runOutcome(a.report), runOutcome(b.report)],
         ['checks', countsLine(a.report.counts), countsLine(b.report.counts)],
         ['took', seconds(a.report.tookMs), seconds(b.report.tookMs)],
       ]),
@@ -69,10 +68,6 @@ function head({id, report}: RunEntry & {report: Report}) {
     counts: report.counts,
     tookMs: report.tookMs,
   }
-}
-
-function resultOf(report: Report): string {
-  return report.interrupted ? 'interrupted' : outcomeOf(report)
 }
 
 function ms(value: number | undefined): string {

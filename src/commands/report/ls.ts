@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
-import {countsLine, seconds} from '../../verify/report/text.ts'
+import {countsLine, runOutcome, seconds} from '../../verify/report/text.ts'
 import {listRuns, readSummary} from '../../verify/runs.ts'
 import {BaseCommand} from '../base.ts'
 import {columns} from '../terminal.ts'
@@ -35,7 +35,7 @@ export default class ReportLs extends BaseCommand {
           ? [
               id,
               report.suite,
-              report.interrupted ? 'interrupted' : outcomeOf(report),
+              runOutcome(report),
               countsLine(report.counts),
               seconds(report.tookMs),
               report.seed,

@@ -200,6 +200,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     return of
   }
   const short = sends.filter(o => holdersOf(o).size < partitionOf(o).wanted)
+  const copyOf = new Map(copies.map(c => [c.node, c]))
   const lacking: Operation[] = []
   const gonePermitted: Operation[] = []
   const reasons = new Set<string>()
@@ -211,21 +212,12 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     const sinceAck = {fromMs: o.endedAtMs ?? 0, toMs: cutMs}
     const destroyed = permissions.withoutCopy(group, sinceAck)
     const others = replicas.filter(n => !holders.has(n))
-    const blind = new Map(
-      others.map(n => [
-        n,
-        whyNoProof(
-          copies.find(c => c.node === n),
-          o,
-          about,
-        ),
-      ]),
-    )
-    const excused = others.filter(n => destroyed.includes(n) || blind.get(n) !== undefined)
-    const whyBlind = [...blind.values()].find(why => why !== undefined)
+    const noProof = others.map(n => whyNoProof(copyOf.get(n), o, about))
+    const excused = others.filter((n, i) => destroyed.includes(n) || noProof[i] !== undefined)
+    const whyUnproven = noProof.find(why => why !== undefined)
     const whyGone = permissions.whyCopiesAreGone(group, sinceAck)
     if (whyGone === undefined && holders.size + excused.length < wanted) lacking.push(o)
-    else if (whyBlind !== undefined) unproven ??= whyBlind
+    else if (whyUnproven !== undefined) unproven ??= whyUnproven
     else if (holders.size > 0) continue
     else if (whyGone === undefined) lacking.push(o)
     else {

@@ -2,6 +2,7 @@ import {relative} from 'node:path'
 import {EXIT} from '../../base/errors.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {type Outcome, outcomeOf, worst, worstLoss} from '../../judge/verdict.ts'
+import {count} from '../../judge/words.ts'
 import {type Report, type SideBySide, type SummaryReport, worstExit} from '../report/report.ts'
 import {sideBySide} from '../report/side-by-side.ts'
 
@@ -44,6 +45,6 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 export function totalsLine({runs, missing}: SummaryReport): string {
   const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
   const lost = of('lost') > 0 ? `${of('lost')} LOST data (permitted), ` : ''
-  const totals = `${runs.length} ${runs.length === 1 ? 'run' : 'runs'}: ${lost}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`
+  const totals = `${count(runs.length, 'run')}: ${lost}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`
   return missing ? `${totals}; ${missing.length} more without a report` : totals
 }

@@ -4,15 +4,15 @@ import {outcomeOf} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
-import {atRun, machineWords, notPassed, resultLine, seconds, TIME_WORDS, whereWords} from './text.ts'
+import {atRun, machineWords, notPassed, resultLine, runOutcome, seconds, TIME_WORDS, WORD, whereWords} from './text.ts'
 
-const WORD = {pass: 'PASS', fail: '**FAIL**', lost: '**LOST**', unknown: '????', 'not applicable': 'n/a'} as const
+const IN_TABLE = {...WORD, fail: '**FAIL**', lost: '**LOST**'} as const
 
 /** `report.md`: for people, and for the summary of a CI job. */
 export function markdownReport(report: Report): string {
   const out: string[] = []
   const {cluster} = report
-  out.push(`# ${text(report.suite)}: ${report.interrupted ? 'interrupted' : outcomeOf(report)}`, '')
+  out.push(`# ${text(report.suite)}: ${runOutcome(report)}`, '')
   out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
   const {records} = report
   if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
@@ -31,7 +31,7 @@ export function markdownReport(report: Report): string {
   const bad = notPassed(verdictsOf(report))
   for (const v of bad) {
     const nodes = v.nodes.length > 0 ? ` (${v.nodes.map(n => `n${n}`).join(' ')})` : ''
-    out.push(`## ${WORD[outcomeOf(v)].replaceAll('*', '')} ${v.number} ${text(v.title)}${nodes}`, '')
+    out.push(`## ${WORD[outcomeOf(v)]} ${v.number} ${text(v.title)}${nodes}`, '')
     out.push(`- expected: ${text(v.expected)}`, `- seen: ${text(v.seen)}`)
     if (v.because) out.push(`- because: ${text(v.because)}`)
     if (v.lines.length > 0) {
@@ -45,7 +45,7 @@ export function markdownReport(report: Report): string {
   out.push('| | step | checks | took | |', '|---|---|---|---|---|')
   for (const s of report.steps)
     out.push(
-      `| ${WORD[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text(s.loss?.summary ?? s.note)} |`,
+      `| ${IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text(s.loss?.summary ?? s.note)} |`,
     )
   out.push('')
 
@@ -77,7 +77,7 @@ export function markdownReport(report: Report): string {
   // What a lab compares itself has no check of chronik's behind it.
   const idOf = ({check}: {check: string}): string => (check === 'E' || check === 'H' ? '' : `${text(check)}: `)
   for (const v of verdictsOf(report))
-    out.push(`| ${WORD[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
+    out.push(`| ${IN_TABLE[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
   out.push('', '</details>', '', `Again: \`${code(report.again)}\``, '')
   return out.join('\n')
 }
@@ -92,9 +92,9 @@ export function markdownSummary(summary: SummaryReport): string {
   ]
   for (const r of summary.runs)
     out.push(
-      `| ${WORD[outcomeOf(r)]} | [${text(r.dir)}](${encodeURI(r.dir)}/report.md) ${text(r.suite)} | \`${code(r.seed)}\` | ${text(resultLine(r))} | ${seconds(r.tookMs)} |`,
+      `| ${IN_TABLE[outcomeOf(r)]} | [${text(r.dir)}](${encodeURI(r.dir)}/report.md) ${text(r.suite)} | \`${code(r.seed)}\` | ${text(resultLine(r))} | ${seconds(r.tookMs)} |`,
     )
-  for (const run of summary.missing ?? []) out.push(`| ${WORD.unknown} | ${text(run)} | | no report | |`)
+  for (const run of summary.missing ?? []) out.push(`| ${IN_TABLE.unknown} | ${text(run)} | | no report | |`)
   out.push('')
   for (const {columns, rows} of summary.engines ?? []) {
     out.push(`| | ${columns.map(text).join(' | ')} |`, `|---|${columns.map(() => '---|').join('')}`)

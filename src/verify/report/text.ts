@@ -1,7 +1,14 @@
 import {oneLine} from '../../base/one-line.ts'
-import {outcomeOf} from '../../judge/verdict.ts'
+import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import type {ClusterReport, NumberedVerdict} from '../host-protocol.ts'
 import type {Report} from './report.ts'
+
+export const WORD = {pass: 'PASS', fail: 'FAIL', lost: 'LOST', unknown: '????', 'not applicable': 'n/a'} as const
+
+/** How a run ended, as people are shown it. */
+export function runOutcome(report: Report): Outcome | 'interrupted' {
+  return report.interrupted ? 'interrupted' : outcomeOf(report)
+}
 
 /** `RUN/` in a command stands for the run folder: filled in by whoever prints it. */
 export function atRun(text: string, runPath: string): string {

@@ -7,11 +7,21 @@ import {hardStateWords} from '../../../judge/words.ts'
 import type {NumberedVerdict, StepReport} from '../../host-protocol.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
-import {countsLine, machineWords, resultLine, sameState, seconds, TIME_WORDS, whereWords} from '../text.ts'
+import {
+  countsLine,
+  machineWords,
+  resultLine,
+  runOutcome,
+  sameState,
+  seconds,
+  TIME_WORDS,
+  WORD,
+  whereWords,
+} from '../text.ts'
 import {cspHash, island, text} from './escape.ts'
 import {PageFacts} from './facts.ts'
 import {timelineOf} from './timeline.ts'
-import {badge, CLASS, inSeconds, verdictArticle, WORD} from './verdict.ts'
+import {badge, CLASS, inSeconds, verdictArticle} from './verdict.ts'
 
 const part = (name: string): string => readFileSync(join(packageRoot(), 'dist', 'report', name), 'utf8')
 
@@ -19,7 +29,7 @@ const part = (name: string): string => readFileSync(join(packageRoot(), 'dist', 
 export function htmlReport(report: Report, dir: string): string {
   const facts = new PageFacts(report, dir)
   const timeline = timelineOf(report, dir, facts.stored)
-  const result = report.interrupted ? 'interrupted' : outcomeOf(report)
+  const result = runOutcome(report)
   const body = `
 <header>
 <p class="eyebrow">chronik verify · ${text(report.run)}</p>

@@ -1,13 +1,12 @@
 import type {Operation} from '../../../judge/evidence.ts'
 import {type Cite, outcomeOf} from '../../../judge/verdict.ts'
 import type {NumberedVerdict, StepReport} from '../../host-protocol.ts'
-import {seeCommandOf} from '../text.ts'
+import {seeCommandOf, WORD} from '../text.ts'
 import {bytesAt, type ShownBytes} from './bytes.ts'
 import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import type {LogLine} from './timeline.ts'
 
-export const WORD = {pass: 'PASS', fail: 'FAIL', lost: 'LOST', unknown: '????', 'not applicable': 'n/a'} as const
 export const CLASS = {pass: 'pass', fail: 'fail', lost: 'unknown', unknown: 'unknown', 'not applicable': 'na'} as const
 
 const PLACES_MAX = 4
