@@ -92,7 +92,7 @@ if (wanted('second-client') && existsSync('src/verify/load/second-client.ts'))
   })
 
 if (only.length === 0 || only.includes('cli')) {
-  const commands = filesUnder('src/commands').filter(f => isCommand(f))
+  const commands = filesUnder('src/commands')
   await build({
     ...common,
     // oclif and ink go by names. A call for each function that is made is nothing for the long-running programs.
@@ -102,17 +102,19 @@ if (only.length === 0 || only.includes('cli')) {
     chunkNames: 'chunks/[name]-[hash]',
     entryPoints: {
       ...(programs.includes('cli') ? {cli: 'src/programs/cli.ts'} : {}),
-      ...(existsSync('src/verify/lab-entry.ts') ? {lab: 'src/verify/lab-entry.ts'} : {}),
+      ...(existsSync('src/verify/lab/entry.ts') ? {lab: 'src/verify/lab/entry.ts'} : {}),
       ...(existsSync('src/library/index.ts') ? {index: 'src/library/index.ts'} : {}),
       ...Object.fromEntries(commands.map(f => [f.slice('src/'.length).replace(/\.tsx?$/, ''), f])),
-      ...Object.fromEntries(hooks().map(f => [f.slice('src/commands/'.length).replace(/\.tsx?$/, ''), f])),
+      ...Object.fromEntries(
+        filesUnder('src/cli/hooks').map(f => [f.slice('src/cli/'.length).replace(/\.tsx?$/, ''), f]),
+      ),
     },
   })
   const labs = filesUnder('labs')
   if (labs.length > 0)
     await build({...common, entryPoints: labs, outdir: 'dist/labs', external: [...external, 'chronik/lab']})
   await buildReportPage()
-  if (existsSync('src/verify/lab-entry.ts')) writeTypes()
+  if (existsSync('src/verify/lab/entry.ts')) writeTypes()
   if (programs.includes('cli')) await writeManifest()
 }
 if (only.length === 0) {
@@ -169,14 +171,6 @@ async function buildReportPage() {
   await build({...page, entryPoints: {page: `${from}/page.css`}, target: 'es2022'})
 }
 
-function isCommand(file) {
-  return /export default class \w+ extends/.test(readFileSync(file, 'utf8'))
-}
-
-function hooks() {
-  return existsSync('src/commands/hooks') ? filesUnder('src/commands/hooks') : []
-}
-
 function filesUnder(dir) {
   if (!existsSync(dir)) return []
   return readdirSync(dir, {withFileTypes: true, recursive: true})
@@ -209,7 +203,7 @@ function writeTypes() {
     '--target es2023 --allowImportingTsExtensions --verbatimModuleSyntax --strict --skipLibCheck --types node --jsx react-jsx --ignoreConfig'
   execFileSync(
     process.execPath,
-    [tsc, ...`${flags} ${more}`.split(' '), 'src/verify/lab-entry.ts', 'src/library/index.ts'],
+    [tsc, ...`${flags} ${more}`.split(' '), 'src/verify/lab/entry.ts', 'src/library/index.ts'],
     {
       stdio: ['ignore', 'inherit', 'inherit'],
     },
@@ -218,7 +212,7 @@ function writeTypes() {
     const text = readFileSync(file, 'utf8')
     writeFileSync(file, text.replace(/(from |import\()(['"])(\.[^'"]*)\.tsx?\2/g, '$1$2$3.js$2'))
   }
-  writeFileSync('dist/lab.d.ts', "export * from './types/verify/lab-entry.js'\n")
+  writeFileSync('dist/lab.d.ts', "export * from './types/verify/lab/entry.js'\n")
   writeFileSync('dist/index.d.ts', "export * from './types/library/index.js'\n")
 }
 

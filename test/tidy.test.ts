@@ -5,6 +5,8 @@ import {describe, expect, it} from 'vitest'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 
+const COMMAND_LINE = 'formats io contracts client inspect judge engines supervisor app verify tui sim'.split(' ')
+
 /** The law of imports: what each room may import. `base` is open to all. docs/architecture.md says what each is for. */
 const ROOMS: Record<string, readonly string[]> = {
   base: [],
@@ -26,20 +28,8 @@ const ROOMS: Record<string, readonly string[]> = {
   verify: ['app', 'visitor', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],
   library: ['supervisor', 'client', 'contracts', 'io'],
   tui: ['supervisor', 'verify', 'judge', 'contracts'],
-  commands: [
-    'formats',
-    'io',
-    'contracts',
-    'client',
-    'inspect',
-    'judge',
-    'engines',
-    'supervisor',
-    'app',
-    'verify',
-    'tui',
-    'sim',
-  ],
+  cli: COMMAND_LINE,
+  commands: ['cli', ...COMMAND_LINE],
   programs: ['*'],
 }
 

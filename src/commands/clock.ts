@@ -2,9 +2,9 @@ import type {Interfaces} from '@oclif/core'
 import {Flags} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
 import {parseDuration} from '../base/units.ts'
-import {duration} from './base.ts'
-import {FaultCommand} from './fault.ts'
-import {nodeFlags, requiredSelector} from './nodes.ts'
+import {duration} from '../cli/base.ts'
+import {FaultCommand} from '../cli/fault.ts'
+import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 
 export default class Clock extends FaultCommand {
   static override summary = 'Set the wall clock of nodes ahead or back. Monotonic clocks stay as they are.'

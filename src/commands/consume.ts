@@ -5,13 +5,13 @@ import {fromUtf8} from '../base/bytes.ts'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
+import {whole} from '../cli/base.ts'
+import {KafkaCommand, refused, topicProblem} from '../cli/kafka.ts'
 import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
 import {TopicReader, type Unreadable} from '../client/topic-reader.ts'
 import {openOldMessage} from '../inspect/kafka/old-messages.ts'
 import type {Access} from '../io/node/client-ports.ts'
 import {accessTo} from '../supervisor/access.ts'
-import {whole} from './base.ts'
-import {KafkaCommand, refused, topicProblem} from './kafka.ts'
 
 /** A leader answers within this time; else it is asked anew who leads. */
 const ANSWER_MS = 3_000

@@ -2,9 +2,9 @@ import type {Interfaces} from '@oclif/core'
 import {Flags} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {nodeNames} from '../base/node-names.ts'
+import {BaseCommand} from '../cli/base.ts'
+import {openSession} from '../cli/open-session.ts'
 import {takeDown} from '../supervisor/take-down.ts'
-import {BaseCommand} from './base.ts'
-import {openSession} from './open-session.ts'
 
 /** What load and verify, ended by leaving, may take to say their last word. */
 const ENDING_MS = 20_000

@@ -1,8 +1,8 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../base/errors.ts'
+import {BaseCommand} from '../cli/base.ts'
+import {JournalFile, sinceWallMs} from '../cli/journal-file.ts'
 import {eventLine, isFigure} from '../contracts/journal.ts'
-import {BaseCommand} from './base.ts'
-import {JournalFile, sinceWallMs} from './journal-file.ts'
 
 export default class Events extends BaseCommand {
   static override summary = 'Show everything that was done to a cluster and seen of it.'

@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
-import {FaultCommand} from './fault.ts'
-import {nodeFlags, selectorOf} from './nodes.ts'
+import {FaultCommand} from '../cli/fault.ts'
+import {nodeFlags, selectorOf} from '../cli/nodes.ts'
 
 export default class Heal extends FaultCommand {
   static override summary = 'Undo every fault, or those on NODES.'

@@ -1,12 +1,12 @@
 import {constants} from 'node:os'
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
+import {duration, whole} from '../cli/base.ts'
+import {FaultCommand} from '../cli/fault.ts'
+import {nearest} from '../cli/help/nearest.ts'
+import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 import {CRASH_POINTS} from '../io/crash-points.ts'
 import {whenHolds} from '../supervisor/verbs/when.ts'
-import {duration, whole} from './base.ts'
-import {FaultCommand} from './fault.ts'
-import {nearest} from './help/nearest.ts'
-import {nodeFlags, requiredSelector} from './nodes.ts'
 
 export default class Kill extends FaultCommand {
   static override summary = 'Kill nodes (SIGKILL), and say how long the election took.'

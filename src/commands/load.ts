@@ -2,14 +2,14 @@ import {randomBytes} from 'node:crypto'
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
+import {duration, whole} from '../cli/base.ts'
+import {flagValue} from '../cli/errors.ts'
+import {KafkaCommand} from '../cli/kafka.ts'
 import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import {contractOf} from '../engines/index.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {CountedLoad, isBroken, type LoadFigures, type LoadTotals, type Moment} from '../verify/load/counted-load.ts'
-import {duration, whole} from './base.ts'
-import {flagValue} from './errors.ts'
-import {KafkaCommand} from './kafka.ts'
 
 const ACKS = {0: 0, 1: 1, all: -1} as const
 const PARTITIONS = 3

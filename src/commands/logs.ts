@@ -4,12 +4,12 @@ import type {NodeId} from '../base/ids.ts'
 import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
 import {clockTime} from '../base/units.ts'
+import {BaseCommand} from '../cli/base.ts'
+import {JournalFile, markText, sinceWallMs} from '../cli/journal-file.ts'
+import {groupOf, nodeFlags, selectorOf} from '../cli/nodes.ts'
+import {Tail} from '../cli/tail.ts'
 import {snapshotForGroup} from '../contracts/snapshot-for-group.ts'
 import {logFileOf} from '../supervisor/attached/attached.ts'
-import {BaseCommand} from './base.ts'
-import {JournalFile, markText, sinceWallMs} from './journal-file.ts'
-import {groupOf, nodeFlags, selectorOf} from './nodes.ts'
-import {Tail} from './tail.ts'
 
 interface Line {
   node: NodeId

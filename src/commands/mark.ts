@@ -1,5 +1,5 @@
 import {type ExitCode, UsageError} from '../base/errors.ts'
-import {FaultCommand} from './fault.ts'
+import {FaultCommand} from '../cli/fault.ts'
 
 export default class Mark extends FaultCommand {
   static override summary = "Put a named line into the journal and into every node's log view."

@@ -1,11 +1,11 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../base/errors.ts'
+import {BaseCommand, duration} from '../cli/base.ts'
+import {nearest} from '../cli/help/nearest.ts'
 import {NEMESIS_FAULTS, type NemesisFault} from '../supervisor/nemesis.ts'
-import {nemesis} from '../verify/lab-nemesis.ts'
+import {nemesis} from '../verify/lab/nemesis.ts'
 import {after} from '../verify/load/after.ts'
-import {drawSeed} from '../verify/run.ts'
-import {BaseCommand, duration} from './base.ts'
-import {nearest} from './help/nearest.ts'
+import {drawSeed} from '../verify/run/run.ts'
 
 const EVERY_MS = 3_000
 const FOR_MS = 30_000

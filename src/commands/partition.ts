@@ -1,9 +1,9 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
-import {duration} from './base.ts'
-import {FaultCommand} from './fault.ts'
-import {groupFlags, nodeFlags, nodeOf, requiredSelector} from './nodes.ts'
+import {duration} from '../cli/base.ts'
+import {FaultCommand} from '../cli/fault.ts'
+import {groupFlags, nodeFlags, nodeOf, requiredSelector} from '../cli/nodes.ts'
 
 export default class Partition extends FaultCommand {
   static override summary = 'Cut nodes off from the other nodes.'

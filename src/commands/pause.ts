@@ -1,8 +1,8 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
-import {duration} from './base.ts'
-import {FaultCommand} from './fault.ts'
-import {nodeFlags, requiredSelector} from './nodes.ts'
+import {duration} from '../cli/base.ts'
+import {FaultCommand} from '../cli/fault.ts'
+import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 
 export default class Pause extends FaultCommand {
   static override summary = 'Freeze nodes (SIGSTOP).'

@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
-import {FaultCommand} from './fault.ts'
-import {nodeFlags, requiredSelector} from './nodes.ts'
+import {FaultCommand} from '../cli/fault.ts'
+import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 
 export default class Restart extends FaultCommand {
   static override summary = 'Stop nodes, then start them.'

@@ -1,7 +1,7 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
-import {FaultCommand} from './fault.ts'
-import {nodeFlags, selectorOf} from './nodes.ts'
+import {FaultCommand} from '../cli/fault.ts'
+import {nodeFlags, selectorOf} from '../cli/nodes.ts'
 
 export default class Start extends FaultCommand {
   static override summary = 'Start nodes that are down, and say what they recovered from their disks.'

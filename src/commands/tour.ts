@@ -1,11 +1,11 @@
 import type {Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {shellWord} from '../base/shell-word.ts'
+import {BaseCommand, whole} from '../cli/base.ts'
+import {openSession} from '../cli/open-session.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 import {scratch} from '../supervisor/up.ts'
 import {TASKS} from '../tui/tour/tasks.ts'
-import {BaseCommand, whole} from './base.ts'
-import {openSession} from './open-session.ts'
 
 const REPORT_WITHIN_MS = 20_000
 

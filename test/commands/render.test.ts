@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {sanitise, shortened} from '../../src/commands/render/sanitise.ts'
-import {walLine, walRow} from '../../src/commands/render/wal-row.ts'
+import {sanitise, shortened} from '../../src/cli/render/sanitise.ts'
+import {walLine, walRow} from '../../src/cli/render/wal-row.ts'
 import {hexView} from '../../src/inspect/hex.ts'
 import type {Seen} from '../../src/inspect/walk.ts'
 

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {reachedText} from '../../src/commands/render/sim-reached.ts'
+import {reachedText} from '../../src/cli/render/sim-reached.ts'
 import {stateOf} from '../../src/sim/states.ts'
 
 describe('what a simulation reached', () => {

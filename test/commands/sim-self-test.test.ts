@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {selfTestFailed, selfTestText} from '../../src/commands/render/sim-self-test.ts'
+import {selfTestFailed, selfTestText} from '../../src/cli/render/sim-self-test.ts'
 import type {SelfTest} from '../../src/sim/self-test.ts'
 
 const CHECKS = [

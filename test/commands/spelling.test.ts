@@ -1,7 +1,7 @@
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {packageRoot} from '../../src/base/package-root.ts'
-import {calledBy, withInvocation} from '../../src/commands/spelling.ts'
+import {calledBy, withInvocation} from '../../src/cli/spelling.ts'
 
 it('commands are spelled as they work in this terminal; what another chronik has spelled stays', () => {
   expect(withInvocation('Try: chronik start 1 -c k', 'npx chronik')).toBe('Try: npx chronik start 1 -c k')

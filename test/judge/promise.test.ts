@@ -3,7 +3,7 @@ import {attachedContract} from '../../src/engines/attached/contract.ts'
 import {coordinatorPartition} from '../../src/judge/promise/coordinator-partition.ts'
 import {recordCounts, recordCountsLine} from '../../src/judge/record-counts.ts'
 import {outcomeOf} from '../../src/judge/verdict.ts'
-import {lackedForSync, promiseOf, rulesUnder} from '../../src/verify/promise.ts'
+import {lackedForSync, promiseOf, rulesUnder} from '../../src/verify/run/promise.ts'
 import {about, disk} from './evidence.ts'
 import {Incident, KAFKA} from './incident.ts'
 

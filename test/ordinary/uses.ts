@@ -1,5 +1,5 @@
 import {SeededRandom} from '../../src/base/random.ts'
-import {SUITES, TRIALS} from '../../src/verify/suites.ts'
+import {SUITES, TRIALS} from '../../src/verify/run/suites.ts'
 
 /** One ordinary use of chronik: what is run, and on which cluster. */
 export interface Use {

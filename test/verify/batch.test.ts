@@ -6,8 +6,8 @@ import {writeManifest} from '../../src/verify/batch/manifest.ts'
 import {mergeShards} from '../../src/verify/batch/merge.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../src/verify/batch/schedule.ts'
 import {totalsLine} from '../../src/verify/batch/summary.ts'
-import {makeRunDir, readReport} from '../../src/verify/runs.ts'
-import {SUITES} from '../../src/verify/suites.ts'
+import {makeRunDir, readReport} from '../../src/verify/run/runs.ts'
+import {SUITES} from '../../src/verify/run/suites.ts'
 import {sample} from './sample-report.ts'
 
 const GB = 2 ** 30

@@ -16,7 +16,7 @@ import {pipeline} from 'node:stream/promises'
 import {createGunzip, createGzip, gunzipSync, gzipSync} from 'node:zlib'
 import tar from 'tar-stream'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {pack, scrubbed, unpack} from '../../src/verify/bundle.ts'
+import {pack, scrubbed, unpack} from '../../src/verify/run/bundle.ts'
 
 let dir: string
 beforeEach(() => {

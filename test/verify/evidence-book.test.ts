@@ -3,7 +3,7 @@ import type {Action, ActionResult} from '../../src/contracts/action.ts'
 import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
-import {EvidenceBook} from '../../src/verify/evidence-book.ts'
+import {EvidenceBook} from '../../src/verify/evidence/evidence-book.ts'
 import {about, Book} from '../judge/evidence.ts'
 
 /** Three nodes, of which these are dead. */

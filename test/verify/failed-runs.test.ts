@@ -2,8 +2,8 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {failedRuns} from '../../src/verify/failed-runs.ts'
 import type {Report} from '../../src/verify/report/report.ts'
+import {failedRuns} from '../../src/verify/run/failed-runs.ts'
 import {sample} from './sample-report.ts'
 
 let root: string

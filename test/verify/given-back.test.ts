@@ -1,7 +1,7 @@
 import {describe, expect, it, vi} from 'vitest'
 import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
 import type {ClusterPlace} from '../../src/supervisor/registry.ts'
-import {givenBack} from '../../src/verify/given-back.ts'
+import {givenBack} from '../../src/verify/lab/given-back.ts'
 
 const held: Array<string | undefined> = []
 vi.mock('../../src/supervisor/registry.ts', () => ({

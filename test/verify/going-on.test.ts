@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import type {App, Cluster, ClusterState, Load, Topics, Visitor} from '../../src/verify/api.ts'
-import {EvidenceBook} from '../../src/verify/evidence-book.ts'
-import {hasLeader} from '../../src/verify/going-on.ts'
-import {NotSeen} from '../../src/verify/lab-cluster.ts'
-import {TrialRun} from '../../src/verify/trial.ts'
-import {WaitLimits} from '../../src/verify/wait-limits.ts'
+import {EvidenceBook} from '../../src/verify/evidence/evidence-book.ts'
+import type {App, Cluster, ClusterState, Load, Topics, Visitor} from '../../src/verify/lab/api.ts'
+import {NotSeen} from '../../src/verify/lab/cluster.ts'
+import {hasLeader} from '../../src/verify/lab/going-on.ts'
+import {TrialRun} from '../../src/verify/lab/trial.ts'
+import {WaitLimits} from '../../src/verify/lab/wait-limits.ts'
 import {about} from '../judge/evidence.ts'
 
 /** A lab on a cluster that is not there. `did`: what the lab and its host ordered and waited for. */

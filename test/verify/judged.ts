@@ -1,5 +1,5 @@
 import {join} from 'node:path'
-import {judgeElsewhere} from '../../src/verify/elsewhere.ts'
+import {judgeElsewhere} from '../../src/verify/evidence/elsewhere.ts'
 import {type Report, verdictsOf} from '../../src/verify/report/report.ts'
 
 /** The report on directories and logs (by node) of a run made elsewhere; its run folder is `run` in `dir`. */

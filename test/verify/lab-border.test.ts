@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
 import type {ClusterSnapshot, NodeStateWord} from '../../src/contracts/supervisor-protocol.ts'
-import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../../src/verify/api.ts'
-import {EvidenceBook} from '../../src/verify/evidence-book.ts'
-import type {NumberedVerdict} from '../../src/verify/host-protocol.ts'
-import {LabBorder} from '../../src/verify/lab-border.ts'
+import {EvidenceBook} from '../../src/verify/evidence/evidence-book.ts'
+import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../../src/verify/lab/api.ts'
+import {LabBorder} from '../../src/verify/lab/border.ts'
+import {TrialRun} from '../../src/verify/lab/trial.ts'
 import {LoadNotBegun} from '../../src/verify/load/load.ts'
-import {TrialRun} from '../../src/verify/trial.ts'
+import type {NumberedVerdict} from '../../src/verify/run/host-protocol.ts'
 import {about} from '../judge/evidence.ts'
 
 /** A node whose orders are done at once. */

@@ -7,9 +7,9 @@ import type {ClusterSnapshot, NodeReading} from '../../src/contracts/supervisor-
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import type {SupervisorClient} from '../../src/supervisor/client.ts'
-import type {Fact, NodeHandle} from '../../src/verify/api.ts'
-import {EvidenceBook} from '../../src/verify/evidence-book.ts'
-import {LabCluster} from '../../src/verify/lab-cluster.ts'
+import {EvidenceBook} from '../../src/verify/evidence/evidence-book.ts'
+import type {Fact, NodeHandle} from '../../src/verify/lab/api.ts'
+import {LabCluster} from '../../src/verify/lab/cluster.ts'
 import {about, disk, group, METADATA, onDisk, reading, report} from '../judge/evidence.ts'
 
 const TOPIC = ['orders/0', 'orders/1']

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import type {Action, ActionResult} from '../../src/contracts/action.ts'
-import {nemesis} from '../../src/verify/lab-nemesis.ts'
+import {nemesis} from '../../src/verify/lab/nemesis.ts'
 
 const SPEC = {faults: ['kill', 'partition', 'disk'] as const, everyMs: 1_000, forMs: 6_000}
 

@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import metadata from '../../labs/metadata.ts'
 import network from '../../labs/network.ts'
 import raft from '../../labs/raft.ts'
-import type {ClusterState, Fact, Lab, Trial} from '../../src/verify/api.ts'
+import type {ClusterState, Fact, Lab, Trial} from '../../src/verify/lab/api.ts'
 import {change, METADATA} from '../judge/evidence.ts'
 
 /**

@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
 import {CHECK_IDS} from '../../src/judge/check-ids.ts'
-import {lackingOf} from '../../src/verify/lacking.ts'
+import {lackingOf} from '../../src/verify/evidence/lacking.ts'
 
 it('elections are not checked without DescribeQuorum, or with separate controllers', () => {
   const lacked = (runs?: 'kafka', separateControllers?: true) =>

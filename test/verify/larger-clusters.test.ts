@@ -2,8 +2,8 @@ import {describe, expect, it} from 'vitest'
 import type {GroupState} from '../../src/contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../../src/contracts/supervisor-protocol.ts'
 import type {SupervisorClient} from '../../src/supervisor/client.ts'
-import {EvidenceBook} from '../../src/verify/evidence-book.ts'
-import {LabCluster} from '../../src/verify/lab-cluster.ts'
+import {EvidenceBook} from '../../src/verify/evidence/evidence-book.ts'
+import {LabCluster} from '../../src/verify/lab/cluster.ts'
 import {disk, group, METADATA, onDisk, reading} from '../judge/evidence.ts'
 
 const NODES = [1, 2, 3, 4, 5]

@@ -1,8 +1,8 @@
 import {performance} from 'node:perf_hooks'
 import {afterEach, expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/judge/transactions.ts'
+import {WaitLimits} from '../../src/verify/lab/wait-limits.ts'
 import {TransactionalLoad, type TransactionsWorld} from '../../src/verify/load/transactions.ts'
-import {WaitLimits} from '../../src/verify/wait-limits.ts'
 
 afterEach(() => {
   vi.useRealTimers()

@@ -2,8 +2,8 @@ import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {MadeTopics} from '../../src/verify/lab/made-topics.ts'
 import type {KafkaClients} from '../../src/verify/load/kafkajs.ts'
-import {MadeTopics} from '../../src/verify/made-topics.ts'
 
 const SEEDS = ['7f3a91', '1x2y3z']
 

@@ -12,7 +12,7 @@ import {
   readReport,
   readSummary,
   trim,
-} from '../../src/verify/runs.ts'
+} from '../../src/verify/run/runs.ts'
 import {sample} from './sample-report.ts'
 
 let root: string

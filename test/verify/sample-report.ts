@@ -1,6 +1,6 @@
 import type {Verdict} from '../../src/judge/verdict.ts'
-import type {NumberedVerdict} from '../../src/verify/host-protocol.ts'
 import {countsOf, type Report} from '../../src/verify/report/report.ts'
+import type {NumberedVerdict} from '../../src/verify/run/host-protocol.ts'
 
 function verdict(
   number: string,

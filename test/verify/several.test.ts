@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {several} from '../../src/verify/several.ts'
+import {several} from '../../src/verify/run/several.ts'
 
 /** Tasks that end when they are told to. */
 function tasks(names: string[], width: number, stop = () => false) {

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import type {GroupState} from '../../src/contracts/node-state.ts'
-import {type DiskLogs, SharedLogs} from '../../src/verify/shared-log.ts'
+import {type DiskLogs, SharedLogs} from '../../src/verify/evidence/shared-log.ts'
 import {group} from '../judge/evidence.ts'
 
 const LOG = 'orders/0'

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import storage from '../../labs/storage.ts'
-import type {ClusterState, Fact, Trial} from '../../src/verify/api.ts'
+import type {ClusterState, Fact, Trial} from '../../src/verify/lab/api.ts'
 
 interface Story {
   /** When a client deletes the topic of the damaged log. */

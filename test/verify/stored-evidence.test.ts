@@ -7,9 +7,7 @@ import type {JournalEvent} from '../../src/contracts/journal.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import type {Verdict} from '../../src/judge/verdict.ts'
-import type {NumberedVerdict} from '../../src/verify/host-protocol.ts'
-import {rejudge} from '../../src/verify/rejudge.ts'
-import type {Report} from '../../src/verify/report/report.ts'
+import {rejudge} from '../../src/verify/evidence/rejudge.ts'
 import {
   asJudged,
   countsOfKinds,
@@ -17,7 +15,9 @@ import {
   EvidenceWriter,
   type Judged,
   readEvidence,
-} from '../../src/verify/stored-evidence.ts'
+} from '../../src/verify/evidence/stored-evidence.ts'
+import type {Report} from '../../src/verify/report/report.ts'
+import type {NumberedVerdict} from '../../src/verify/run/host-protocol.ts'
 import {about, Book, disk, evidence, reading, start} from '../judge/evidence.ts'
 import {sample} from './sample-report.ts'
 

@@ -1,6 +1,6 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
-import {findRuns, SUITES, whyNotFor} from '../../src/verify/suites.ts'
+import {findRuns, SUITES, whyNotFor} from '../../src/verify/run/suites.ts'
 
 const lab = (name: string, foreign?: true) => ({name, path: '', typed: name, ...(foreign ? {foreign} : {})})
 

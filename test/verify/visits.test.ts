@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import {judgeVisits, unplannedElection} from '../../src/verify/visits.ts'
+import {judgeVisits, unplannedElection} from '../../src/verify/lab/visits.ts'
 import {Sessions} from '../../src/visitor/sessions.ts'
 import {change, fault} from '../judge/evidence.ts'
 

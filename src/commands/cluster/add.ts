@@ -1,5 +1,5 @@
 import {type ExitCode, UsageError} from '../../base/errors.ts'
-import {FaultCommand} from '../fault.ts'
+import {FaultCommand} from '../../cli/fault.ts'
 
 export default class ClusterAdd extends FaultCommand {
   static override summary = 'Add a node to a running cluster: it copies the log first, then it votes.'

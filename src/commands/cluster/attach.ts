@@ -4,13 +4,13 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {statusTable} from '../../cli/status-table.ts'
 import type {AttachedOptions} from '../../contracts/attached.ts'
 import {isHost, parseExec} from '../../engines/attached/command.ts'
 import {discover, unresolvable} from '../../engines/attached/discover.ts'
 import {readCluster} from '../../supervisor/registry.ts'
 import {up} from '../../supervisor/up.ts'
-import {BaseCommand} from '../base.ts'
-import {statusTable} from '../status-table.ts'
 
 export default class ClusterAttach extends BaseCommand {
   static override summary =

@@ -1,10 +1,10 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {nodeNames} from '../../base/node-names.ts'
+import {BaseCommand} from '../../cli/base.ts'
 import {SupervisorClient} from '../../supervisor/client.ts'
 import {settle} from '../../supervisor/files/take-over.ts'
 import {notUp} from '../../supervisor/registry.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
-import {BaseCommand} from '../base.ts'
 
 export default class ClusterDown extends BaseCommand {
   static override summary = 'Stop the nodes and the supervisor. Data and ports are kept.'

@@ -1,8 +1,8 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {tildePath} from '../../cli/status-table.ts'
+import {columns} from '../../cli/terminal.ts'
 import {listClusters} from '../../supervisor/registry.ts'
-import {BaseCommand} from '../base.ts'
-import {tildePath} from '../status-table.ts'
-import {columns} from '../terminal.ts'
 
 export default class ClusterLs extends BaseCommand {
   static override summary = 'List your clusters, running or not.'

@@ -1,6 +1,6 @@
 import type {ExitCode} from '../../base/errors.ts'
-import {FaultCommand} from '../fault.ts'
-import {oneNode} from '../nodes.ts'
+import {FaultCommand} from '../../cli/fault.ts'
+import {oneNode} from '../../cli/nodes.ts'
 
 export default class ClusterRemove extends FaultCommand {
   static override summary = 'Remove a node for good. Other nodes take over its replicas first; its data is put aside.'

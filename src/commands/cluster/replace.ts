@@ -1,6 +1,6 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
-import {FaultCommand} from '../fault.ts'
-import {oneNode} from '../nodes.ts'
+import {FaultCommand} from '../../cli/fault.ts'
+import {oneNode} from '../../cli/nodes.ts'
 
 export default class ClusterReplace extends FaultCommand {
   static override summary =

@@ -1,13 +1,13 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode} from '../../base/errors.ts'
 import {METADATA_GROUP} from '../../base/ids.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {groupFlags, groupOf} from '../../cli/nodes.ts'
+import {withInvocation} from '../../cli/spelling.ts'
+import {statusJson, statusTable} from '../../cli/status-table.ts'
 import {snapshotForGroup} from '../../contracts/snapshot-for-group.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
-import {BaseCommand} from '../base.ts'
-import {groupFlags, groupOf} from '../nodes.ts'
-import {withInvocation} from '../spelling.ts'
-import {statusJson, statusTable} from '../status-table.ts'
 
 export default class ClusterStatus extends BaseCommand {
   static override summary = 'Show state, role, term, vote, commit and lag of each node.'

@@ -1,4 +1,4 @@
-import {DamageCommand} from '../damage.ts'
+import {DamageCommand} from '../../cli/damage.ts'
 
 export default class DiskDropFile extends DamageCommand {
   static override summary = 'Take a file away from a stopped node: its newest segment, or --path.'

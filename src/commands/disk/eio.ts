@@ -1,6 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
-import {SickDiskCommand} from '../sick-disk.ts'
+import {SickDiskCommand} from '../../cli/sick-disk.ts'
 
 export default class DiskEio extends SickDiskCommand {
   static override summary = 'Make disk calls of a running node fail with EIO, always or once.'

@@ -1,4 +1,4 @@
-import {DamageCommand} from '../damage.ts'
+import {DamageCommand} from '../../cli/damage.ts'
 
 export default class DiskFlip extends DamageCommand {
   static override summary = 'Flip one bit in a file of a stopped node: in the middle of the log, or at --byte.'

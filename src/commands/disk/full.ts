@@ -1,6 +1,6 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
-import {SickDiskCommand} from '../sick-disk.ts'
+import {SickDiskCommand} from '../../cli/sick-disk.ts'
 
 export default class DiskFull extends SickDiskCommand {
   static override summary = 'Make the disk of a running node full: writes fail with ENOSPC.'

@@ -1,7 +1,7 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
-import {duration} from '../base.ts'
-import {SickDiskCommand} from '../sick-disk.ts'
+import {duration} from '../../cli/base.ts'
+import {SickDiskCommand} from '../../cli/sick-disk.ts'
 
 const SLOW_MS = 200
 

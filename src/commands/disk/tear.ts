@@ -1,4 +1,4 @@
-import {DamageCommand} from '../damage.ts'
+import {DamageCommand} from '../../cli/damage.ts'
 
 export default class DiskTear extends DamageCommand {
   static override summary = 'Cut off the end of a file of a stopped node: in its last batch, or at --byte.'

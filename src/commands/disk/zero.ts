@@ -1,4 +1,4 @@
-import {DamageCommand} from '../damage.ts'
+import {DamageCommand} from '../../cli/damage.ts'
 
 export default class DiskZero extends DamageCommand {
   static override summary =

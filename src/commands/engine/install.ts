@@ -1,10 +1,10 @@
 import {Args, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {engineFlags} from '../../cli/engine-choice.ts'
+import {tildePath} from '../../cli/status-table.ts'
 import {installKafka, makeArchive} from '../../engines/kafka/install.ts'
 import {freePorts} from '../../supervisor/files/ports.ts'
-import {BaseCommand} from '../base.ts'
-import {engineFlags} from '../engine-choice.ts'
-import {tildePath} from '../status-table.ts'
 
 export default class EngineInstall extends BaseCommand {
   static override summary =

@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {columns} from '../../cli/terminal.ts'
 import {ENGINES} from '../../engines/index.ts'
-import {BaseCommand} from '../base.ts'
-import {columns} from '../terminal.ts'
 
 export default class EngineLs extends BaseCommand {
   static override summary = 'List the brokers that a node can run, and how to get those that are missing.'

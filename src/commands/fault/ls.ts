@@ -1,9 +1,9 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {formatAge} from '../../base/units.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {columns} from '../../cli/terminal.ts'
 import type {FaultView} from '../../contracts/faults.ts'
-import {BaseCommand} from '../base.ts'
-import {columns} from '../terminal.ts'
 
 export default class FaultLs extends BaseCommand {
   static override summary = 'List the faults in force: on which node, until when, and what showed that they work.'

@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {columns} from '../../cli/terminal.ts'
 import {CRASH_POINTS} from '../../io/crash-points.ts'
-import {BaseCommand} from '../base.ts'
-import {columns} from '../terminal.ts'
 
 export default class FaultPoints extends BaseCommand {
   static override summary = 'List the points at which a node can be made to die (kill --at).'

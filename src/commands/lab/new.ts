@@ -4,7 +4,7 @@ import {join, relative, resolve} from 'node:path'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {packageRoot} from '../../base/package-root.ts'
-import {BaseCommand} from '../base.ts'
+import {BaseCommand} from '../../cli/base.ts'
 
 export default class LabNew extends BaseCommand {
   static override summary = 'Write a first test of your own into this folder, with a tsconfig.json if there is none.'

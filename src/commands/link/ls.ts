@@ -1,9 +1,9 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {columns} from '../../cli/terminal.ts'
 import type {LinkView} from '../../contracts/faults.ts'
-import {BaseCommand} from '../base.ts'
-import {columns} from '../terminal.ts'
 
 export default class LinkLs extends BaseCommand {
   static override summary = 'List the links between nodes and from clients, measured now.'

@@ -1,9 +1,9 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
+import {duration} from '../../cli/base.ts'
+import {FaultCommand} from '../../cli/fault.ts'
+import {nodeFlags, nodeOf, requiredSelector, selectorOf} from '../../cli/nodes.ts'
 import type {LinkShape} from '../../contracts/action.ts'
-import {duration} from '../base.ts'
-import {FaultCommand} from '../fault.ts'
-import {nodeFlags, nodeOf, requiredSelector, selectorOf} from '../nodes.ts'
 
 const UNITS: Record<string, number> = {B: 1, KB: 1e3, MB: 1e6, GB: 1e9}
 

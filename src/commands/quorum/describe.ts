@@ -1,9 +1,9 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import {KafkaCommand, type Reached} from '../../cli/kafka.ts'
 import {Unanswered} from '../../client/connection.ts'
 import {describeQuorum, type Quorum, type QuorumReplica} from '../../client/quorum.ts'
 import {nodeClock} from '../../io/node/clock.ts'
-import {KafkaCommand, type Reached} from '../kafka.ts'
 
 const ASK_MS = 2_000
 const AGAIN_MS = 50

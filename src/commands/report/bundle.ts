@@ -2,10 +2,10 @@ import {existsSync, statSync} from 'node:fs'
 import {resolve} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
-import {pack} from '../../verify/bundle.ts'
-import {BaseCommand} from '../base.ts'
-import {reportedRun} from '../reported-run.ts'
-import {tildePath} from '../status-table.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {reportedRun} from '../../cli/reported-run.ts'
+import {tildePath} from '../../cli/status-table.ts'
+import {pack} from '../../verify/run/bundle.ts'
 
 export default class ReportBundle extends BaseCommand {
   static override summary =

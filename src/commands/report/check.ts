@@ -1,16 +1,16 @@
 import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {withInvocation} from '../../cli/spelling.ts'
+import {tildePath} from '../../cli/status-table.ts'
+import {painted} from '../../cli/terminal.ts'
 import type {DataLoss, Result} from '../../judge/verdict.ts'
 import {outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
-import {type Rejudged, rejudge} from '../../verify/rejudge.ts'
+import {type Rejudged, rejudge} from '../../verify/evidence/rejudge.ts'
+import {readEvidence, type StoredEvidence} from '../../verify/evidence/stored-evidence.ts'
 import {exitCodeOf} from '../../verify/report/report.ts'
 import {atRun, WORD} from '../../verify/report/text.ts'
-import {findRun, type RunEntry} from '../../verify/runs.ts'
-import {readEvidence, type StoredEvidence} from '../../verify/stored-evidence.ts'
-import {BaseCommand} from '../base.ts'
-import {withInvocation} from '../spelling.ts'
-import {tildePath} from '../status-table.ts'
-import {painted} from '../terminal.ts'
+import {findRun, type RunEntry} from '../../verify/run/runs.ts'
 
 export interface JudgedAgain {
   id: string

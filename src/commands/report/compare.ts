@@ -1,12 +1,12 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {compare} from '../../verify/compare.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {tildePath} from '../../cli/status-table.ts'
+import {columns} from '../../cli/terminal.ts'
+import {compare} from '../../verify/report/compare.ts'
 import type {Report} from '../../verify/report/report.ts'
 import {countsLine, runOutcome, seconds, TIME_WORDS} from '../../verify/report/text.ts'
-import {findRun, type RunEntry} from '../../verify/runs.ts'
-import {BaseCommand} from '../base.ts'
-import {tildePath} from '../status-table.ts'
-import {columns} from '../terminal.ts'
+import {findRun, type RunEntry} from '../../verify/run/runs.ts'
 
 export default class ReportCompare extends BaseCommand {
   static override summary = 'Compare two runs: checks that ended differently, times, load.'

@@ -1,10 +1,10 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {columns} from '../../cli/terminal.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
 import {countsLine, runOutcome, seconds} from '../../verify/report/text.ts'
-import {listRuns, readSummary} from '../../verify/runs.ts'
-import {BaseCommand} from '../base.ts'
-import {columns} from '../terminal.ts'
+import {listRuns, readSummary} from '../../verify/run/runs.ts'
 
 export default class ReportLs extends BaseCommand {
   static override summary = 'List the runs of verify, the newest first.'

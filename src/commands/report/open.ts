@@ -2,10 +2,10 @@ import {once} from 'node:events'
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {reportedRun} from '../../cli/reported-run.ts'
+import {tildePath} from '../../cli/status-table.ts'
 import {writeReports} from '../../verify/report/json.ts'
-import {BaseCommand} from '../base.ts'
-import {reportedRun} from '../reported-run.ts'
-import {tildePath} from '../status-table.ts'
 
 export default class ReportOpen extends BaseCommand {
   static override summary = 'Open the report of a run in the browser. Without a desktop, print its path.'

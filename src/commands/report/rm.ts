@@ -1,7 +1,7 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
-import {findRun, removeRun} from '../../verify/runs.ts'
-import {BaseCommand} from '../base.ts'
-import {tildePath} from '../status-table.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {tildePath} from '../../cli/status-table.ts'
+import {findRun, removeRun} from '../../verify/run/runs.ts'
 
 export default class ReportRm extends BaseCommand {
   static override summary = 'Delete stored runs. Asks first, unless --yes is given.'

@@ -1,10 +1,10 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {reportedRun} from '../../cli/reported-run.ts'
+import {withInvocation} from '../../cli/spelling.ts'
+import {tildePath} from '../../cli/status-table.ts'
+import {painted, terminalColumns} from '../../cli/terminal.ts'
 import {reportLines} from '../../verify/report/tty.ts'
-import {BaseCommand} from '../base.ts'
-import {reportedRun} from '../reported-run.ts'
-import {withInvocation} from '../spelling.ts'
-import {tildePath} from '../status-table.ts'
-import {painted, terminalColumns} from '../terminal.ts'
 
 export default class ReportShow extends BaseCommand {
   static override summary = 'Print the report of a run. RUN is latest, an id or its beginning, or a folder.'

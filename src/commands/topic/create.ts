@@ -1,8 +1,8 @@
 import {Args, Flags, type Interfaces} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import {PARTITIONS_MAX} from '../../base/ids.ts'
-import {whole} from '../base.ts'
-import {KafkaCommand, topicProblem} from '../kafka.ts'
+import {whole} from '../../cli/base.ts'
+import {KafkaCommand, topicProblem} from '../../cli/kafka.ts'
 
 export default class TopicCreate extends KafkaCommand {
   static override summary = 'Create a topic. Returns when its partitions have leaders.'

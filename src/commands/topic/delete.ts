@@ -1,9 +1,9 @@
 import {Args, type Interfaces} from '@oclif/core'
 import {messageOf, UsageError} from '../../base/errors.ts'
+import {KafkaCommand, refused, topicProblem, unreachable} from '../../cli/kafka.ts'
 import {removeTopic} from '../../client/admin.ts'
 import {nameOf} from '../../client/producer.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import {KafkaCommand, refused, topicProblem, unreachable} from '../kafka.ts'
 
 export default class TopicDelete extends KafkaCommand {
   static override summary = 'Delete a topic. Every node puts its files aside.'

@@ -1,10 +1,10 @@
 import {Args, type Interfaces} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {KafkaCommand, topicProblem} from '../../cli/kafka.ts'
+import {columns} from '../../cli/terminal.ts'
 import {highWatermarks} from '../../client/consumer.ts'
 import {nodeOfBroker} from '../../contracts/attached.ts'
-import {KafkaCommand, topicProblem} from '../kafka.ts'
-import {columns} from '../terminal.ts'
 
 /** A leader answers within this time. */
 const ANSWER_MS = 3_000

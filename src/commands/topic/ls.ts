@@ -1,5 +1,5 @@
-import {KafkaCommand} from '../kafka.ts'
-import {columns} from '../terminal.ts'
+import {KafkaCommand} from '../../cli/kafka.ts'
+import {columns} from '../../cli/terminal.ts'
 
 export default class TopicLs extends KafkaCommand {
   static override summary = 'List the topics of the cluster.'

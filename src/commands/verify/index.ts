@@ -2,27 +2,27 @@ import {join} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {BaseCommand, whole} from '../../cli/base.ts'
+import {chosenEngines, engineFlags} from '../../cli/engine-choice.ts'
+import {clearLine, LiveRun} from '../../cli/live-run.ts'
+import {interruptedText, selfTestText} from '../../cli/render/self-test.ts'
+import {withInvocation} from '../../cli/spelling.ts'
+import {tildePath} from '../../cli/status-table.ts'
+import {columns} from '../../cli/terminal.ts'
 import {ENGINE_NAMES} from '../../engines/index.ts'
 import {notUp, readCluster} from '../../supervisor/registry.ts'
 import {writeManifest} from '../../verify/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../verify/batch/schedule.ts'
 import {engineTables, summaryOf, totalsLine} from '../../verify/batch/summary.ts'
-import {failedRuns} from '../../verify/failed-runs.ts'
-import {plantNamed} from '../../verify/plants.ts'
-import {PROMISES} from '../../verify/promise.ts'
 import {writeSummary} from '../../verify/report/json.ts'
-import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../verify/run.ts'
-import {makeRunDir} from '../../verify/runs.ts'
-import {selfTest, selfTestFailed} from '../../verify/self-test.ts'
-import {several} from '../../verify/several.ts'
-import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, whyNotFor} from '../../verify/suites.ts'
-import {BaseCommand, whole} from '../base.ts'
-import {chosenEngines, engineFlags} from '../engine-choice.ts'
-import {clearLine, LiveRun} from '../live-run.ts'
-import {interruptedText, selfTestText} from '../render/self-test.ts'
-import {withInvocation} from '../spelling.ts'
-import {tildePath} from '../status-table.ts'
-import {columns} from '../terminal.ts'
+import {failedRuns} from '../../verify/run/failed-runs.ts'
+import {plantNamed} from '../../verify/run/plants.ts'
+import {PROMISES} from '../../verify/run/promise.ts'
+import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../verify/run/run.ts'
+import {makeRunDir} from '../../verify/run/runs.ts'
+import {selfTest, selfTestFailed} from '../../verify/run/self-test.ts'
+import {several} from '../../verify/run/several.ts'
+import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, whyNotFor} from '../../verify/run/suites.ts'
 
 export default class Verify extends BaseCommand {
   static override summary =
@@ -230,7 +230,7 @@ export default class Verify extends BaseCommand {
         `--from judges what lies in directories: ${other ? `--${other}` : 'that'} means nothing there`,
       )
     // Only here does this process read disks and judge; a lab has a process of its own.
-    const {judgeElsewhere, parseLog} = await import('../../verify/elsewhere.ts')
+    const {judgeElsewhere, parseLog} = await import('../../verify/evidence/elsewhere.ts')
     const logs = new Map((flags.log ?? []).map(parseLog))
     const live = new LiveRun(
       this.screen,

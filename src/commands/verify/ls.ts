@@ -1,10 +1,10 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
-import {listPlants} from '../../verify/plants.ts'
-import {isBuiltIn, SUITES, whyNotFor} from '../../verify/suites.ts'
-import {BaseCommand} from '../base.ts'
-import {engineFlags} from '../engine-choice.ts'
-import {columns} from '../terminal.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {engineFlags} from '../../cli/engine-choice.ts'
+import {columns} from '../../cli/terminal.ts'
+import {listPlants} from '../../verify/run/plants.ts'
+import {isBuiltIn, SUITES, whyNotFor} from '../../verify/run/suites.ts'
 
 export default class VerifyLs extends BaseCommand {
   static override summary = 'List the suites, or with --plants the planted bugs.'

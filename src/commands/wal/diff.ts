@@ -3,13 +3,13 @@ import type {Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import type {GroupName} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {groupFlags, groupOf} from '../../cli/nodes.ts'
+import {sanitise} from '../../cli/render/sanitise.ts'
+import {labelOf} from '../../cli/wal/label.ts'
+import {type WalSource, walSources} from '../../cli/wal/sources.ts'
 import {ComparedLog, diffLogs, type EntryPlace, type LogDiff} from '../../inspect/diff.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
-import {BaseCommand} from '../base.ts'
-import {groupFlags, groupOf} from '../nodes.ts'
-import {sanitise} from '../render/sanitise.ts'
-import {labelOf} from './label.ts'
-import {type WalSource, walSources} from './sources.ts'
 
 interface Side {
   source: WalSource

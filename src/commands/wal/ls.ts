@@ -3,14 +3,20 @@ import type {Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
 import {formatCount} from '../../base/units.ts'
-import {BaseCommand} from '../base.ts'
-import {groupFlags, groupOf} from '../nodes.ts'
-import {sanitise} from '../render/sanitise.ts'
-import {columns} from '../terminal.ts'
-import {type CheckedSidecar, checkJson, checkSources, sidecarCheckJson, snapshotCheckJson} from './checks.ts'
-import {checkKafka, type KafkaSource, kafkaCheckJson, kafkaWords} from './kafka.ts'
-import {labelOf} from './label.ts'
-import {walSources} from './sources.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {groupFlags, groupOf} from '../../cli/nodes.ts'
+import {sanitise} from '../../cli/render/sanitise.ts'
+import {columns} from '../../cli/terminal.ts'
+import {
+  type CheckedSidecar,
+  checkJson,
+  checkSources,
+  sidecarCheckJson,
+  snapshotCheckJson,
+} from '../../cli/wal/checks.ts'
+import {checkKafka, type KafkaSource, kafkaCheckJson, kafkaWords} from '../../cli/wal/kafka.ts'
+import {labelOf} from '../../cli/wal/label.ts'
+import {walSources} from '../../cli/wal/sources.ts'
 
 const NO_COUNTS = ['-', '-', '-']
 

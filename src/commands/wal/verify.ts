@@ -3,9 +3,9 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
 import {formatCount} from '../../base/units.ts'
-import {BaseCommand} from '../base.ts'
-import {groupFlags, groupOf} from '../nodes.ts'
-import {sanitise} from '../render/sanitise.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {groupFlags, groupOf} from '../../cli/nodes.ts'
+import {sanitise} from '../../cli/render/sanitise.ts'
 import {
   type Checked,
   type CheckedSidecar,
@@ -16,10 +16,10 @@ import {
   faultLines,
   sidecarCheckJson,
   snapshotCheckJson,
-} from './checks.ts'
-import {checkKafka, type KafkaSource, kafkaCheckJson, kafkaWords} from './kafka.ts'
-import {labelOf} from './label.ts'
-import {walSources} from './sources.ts'
+} from '../../cli/wal/checks.ts'
+import {checkKafka, type KafkaSource, kafkaCheckJson, kafkaWords} from '../../cli/wal/kafka.ts'
+import {labelOf} from '../../cli/wal/label.ts'
+import {walSources} from '../../cli/wal/sources.ts'
 
 type Word = CheckWord | CheckedSnapshot['word'] | CheckedSidecar['word']
 

@@ -1,10 +1,10 @@
 import type {Config} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
-import {reported} from '../../commands/errors.ts'
-import {HELP_PAGES} from '../../commands/help/pages.ts'
-import {commandHelp, topicHelp} from '../../commands/help/render.ts'
-import {ROOT_HELP, rootFooter} from '../../commands/help/root.ts'
-import {withInvocation} from '../../commands/spelling.ts'
+import {reported} from '../../cli/errors.ts'
+import {HELP_PAGES} from '../../cli/help/pages.ts'
+import {commandHelp, topicHelp} from '../../cli/help/render.ts'
+import {ROOT_HELP, rootFooter} from '../../cli/help/root.ts'
+import {withInvocation} from '../../cli/spelling.ts'
 import {type ClusterEntry, listClusters} from '../../supervisor/registry.ts'
 
 const HELP_FLAGS = new Set(['-h', '--help'])
@@ -15,7 +15,7 @@ export async function runCommandLine(): Promise<void> {
   try {
     await main(process.argv.slice(2))
   } catch (error) {
-    const {ExitError} = await import('../../commands/config.ts')
+    const {ExitError} = await import('../../cli/config.ts')
     const code = error instanceof ExitError ? error.oclif.exit : undefined
     process.exitCode = code ?? reported(error, process.argv.slice(2))
   }
@@ -44,7 +44,7 @@ async function main(argv: string[]): Promise<void> {
   if (first === undefined || (argv.length === 1 && (first === 'help' || HELP_FLAGS.has(first)))) return rootHelp()
   if (first === 'help' && HELP_PAGES[argv[1]] && argv.length === 2) return print(HELP_PAGES[argv[1]]())
   // Only now: the first page of help needs nothing of oclif.
-  const {configFor} = await import('../../commands/config.ts')
+  const {configFor} = await import('../../cli/config.ts')
   const config = await configFor(first)
   const wantsHelp = first === 'help' || words.some(word => HELP_FLAGS.has(word))
   const typed = first === 'help' ? argv.slice(1) : argv

@@ -1,7 +1,7 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageVersion} from '../../base/package-root.ts'
-import {SHARD_FILE} from '../runs.ts'
+import {SHARD_FILE} from '../run/runs.ts'
 import type {Shard} from './schedule.ts'
 
 /** Lists the runs of all shards, so that a merge can tell which are missing. */

@@ -5,7 +5,7 @@ import * as z from 'zod'
 import {EXIT, UsageError} from '../../base/errors.ts'
 import {writeSummary} from '../report/json.ts'
 import {countsOf, exitCodeOf, type Report, type SummaryReport, verdictsOf} from '../report/report.ts'
-import {makeRunDir, readReport, SHARD_FILE} from '../runs.ts'
+import {makeRunDir, readReport, SHARD_FILE} from '../run/runs.ts'
 import type {ShardManifest} from './manifest.ts'
 import {engineTables, type FinishedRun, summaryOf} from './summary.ts'
 

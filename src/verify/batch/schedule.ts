@@ -3,7 +3,7 @@ import {totalmem} from 'node:os'
 import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {cpusAllowed} from '../../io/node/cpus-allowed.ts'
-import type {LabModule} from '../suites.ts'
+import type {LabModule} from '../run/suites.ts'
 
 /** Shard `index` of `count`, counted from 1. */
 export interface Shard {

@@ -1,6 +1,6 @@
 // The crowd in a lab that is about something else: it is at work before the first fault, and judged after the last.
 import {HISTORY_CHECKS} from '../../judge/check-ids.ts'
-import type {LoadSpec, Trial} from '../api.ts'
+import type {LoadSpec, Trial} from '../lab/api.ts'
 import type {Deed} from './deeds.ts'
 
 /** For a lab that needs no writes of its own. */

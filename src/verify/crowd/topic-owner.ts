@@ -1,6 +1,6 @@
 import type {NodeId} from '../../base/ids.ts'
-import type {Deed} from '../api.ts'
-import type {LabTopics} from '../lab-topics.ts'
+import type {Deed} from '../lab/api.ts'
+import type {LabTopics} from '../lab/topics.ts'
 import type {User, UserWorld} from './world.ts'
 
 /** More topics would make every start of a node slower. */

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {KafkaCluster} from '../../client/metadata.ts'
-import type {Deed} from '../api.ts'
+import type {Deed} from '../lab/api.ts'
 import type {HistoryFile} from '../load/history-file.ts'
 
 /** How long one answer may take, ms. */

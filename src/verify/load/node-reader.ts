@@ -3,7 +3,7 @@ import {KafkaConnection} from '../../client/connection.ts'
 import {fetchOver} from '../../client/consumer.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import type {Address} from '../../io/ports.ts'
-import type {NodeReader} from '../api.ts'
+import type {NodeReader} from '../lab/api.ts'
 import type {HistoryFile} from './history-file.ts'
 
 /** Reads one partition from one node, whether it leads or not: kafkajs would look for the leader by itself. */

@@ -1,6 +1,6 @@
 import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../../judge/evidence.ts'
-import {linesIn, piecesOf} from '../text-files.ts'
+import {linesIn, piecesOf} from '../evidence/text-files.ts'
 
 /** Lines of `history.jsonl` that cannot be what the load wrote: named, never guessed at. */
 export class HistoryDamaged extends Error {}

@@ -1,5 +1,5 @@
 import {recordCountsLine} from '../../judge/record-counts.ts'
-import type {NumberedVerdict} from '../host-protocol.ts'
+import type {NumberedVerdict} from '../run/host-protocol.ts'
 import type {Report} from './report.ts'
 
 /** `report.xml`: a step is a test suite, a check a test case. What could not be seen is an error, never a pass. */

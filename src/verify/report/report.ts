@@ -1,8 +1,8 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import type {RecordCounts} from '../../judge/record-counts.ts'
 import {type DataLoss, type Result, worstOfRun} from '../../judge/verdict.ts'
-import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from '../host-protocol.ts'
-import type {PromiseName} from '../promise.ts'
+import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
+import type {PromiseName} from '../run/promise.ts'
 
 /**
  * `report.json`: all that a run has to say. docs/report.md describes it; every other report is made from it and the run

@@ -1,6 +1,6 @@
 import {outcomeOf, worst} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
-import type {NumberedVerdict} from '../host-protocol.ts'
+import type {NumberedVerdict} from '../run/host-protocol.ts'
 import type {Report, SideBySide} from './report.ts'
 import {seconds, TIME_WORDS} from './text.ts'
 

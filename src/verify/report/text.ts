@@ -1,6 +1,6 @@
 import {oneLine} from '../../base/one-line.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
-import type {ClusterReport, NumberedVerdict} from '../host-protocol.ts'
+import type {ClusterReport, NumberedVerdict} from '../run/host-protocol.ts'
 import type {Report} from './report.ts'
 
 export const WORD = {pass: 'PASS', fail: 'FAIL', lost: 'LOST', unknown: '????', 'not applicable': 'n/a'} as const

@@ -4,7 +4,7 @@ import {packageRoot} from '../../../base/package-root.ts'
 import {recordCountsLine} from '../../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../../judge/verdict.ts'
 import {hardStateWords} from '../../../judge/words.ts'
-import type {NumberedVerdict, StepReport} from '../../host-protocol.ts'
+import type {NumberedVerdict, StepReport} from '../../run/host-protocol.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
 import {

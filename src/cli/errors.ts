@@ -1,0 +1,133 @@
+import {writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {
+  ChronikError,
+  type ErrorShape,
+  EXIT,
+  type ExitCode,
+  environmentError,
+  messageOf,
+  UsageError,
+} from '../base/errors.ts'
+import {withSourceLines} from '../base/source-lines.ts'
+import {makeFolder} from '../io/node/make-folder.ts'
+import {runsRoot} from '../supervisor/registry.ts'
+import {nearest} from './help/nearest.ts'
+import {withInvocation} from './spelling.ts'
+
+/** Anything that was thrown, as an error of ours. What cannot be explained is a bug of chronik. */
+export function explained(thrown: unknown, flags: readonly string[] = [], command?: string): ChronikError {
+  const ours = asOurs(thrown)
+  if (ours) return ours
+  const usage = usageOf(thrown, flags, command)
+  if (usage) return usage
+  return environmentError(thrown) ?? new ChronikError('CHRONIK_BUG', EXIT.bug, messageOf(thrown), {cause: thrown})
+}
+
+/** By its shape, not its class: an error may come from another copy of the module (a bundle of its own). */
+function asOurs(thrown: unknown): ChronikError | undefined {
+  const like = thrown as (Partial<FlagValueError> & Partial<ChronikError>) | undefined
+  if (!(thrown instanceof Error) || typeof like?.exitCode !== 'number' || !/^CHRONIK_/.test(String(like.code)))
+    return undefined
+  // The parser has put words of its own around the message of an error that came out of a flag.
+  return like.flag === undefined ? (thrown as ChronikError) : new UsageError(`--${like.flag}: ${like.why}`, like.next)
+}
+
+/** The value of a flag is refused. */
+class FlagValueError extends UsageError {
+  readonly flag: string
+  readonly why: string
+
+  constructor(flag: string, why: string, next?: string) {
+    super(`--${flag}: ${why}`, next)
+    this.flag = flag
+    this.why = why
+  }
+}
+
+/** Reads the value of a flag; what `read` throws is said with the flag's name. */
+export function flagValue<T>(flag: string, read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    throw new FlagValueError(flag, messageOf(error), error instanceof ChronikError ? error.next : undefined)
+  }
+}
+
+/** What the parser throws, by the names of its classes, which its package does not export. */
+interface ParserError extends Error {
+  flags?: string[]
+  args?: Array<string | {name: string}>
+}
+
+/** Its other errors about what was typed: their own text says it. */
+const TEXT_SAYS_IT = new Set([
+  'CLIError',
+  'FlagInvalidOptionError',
+  'ArgInvalidOptionError',
+  'FailedFlagValidationError',
+  'ViolatedFlagConstraintError',
+])
+
+function usageOf(thrown: unknown, flags: readonly string[], command: string | undefined): UsageError | undefined {
+  if (!(thrown instanceof Error)) return undefined
+  const error: ParserError = thrown
+  const help = command ? `chronik ${command} -h` : 'chronik help'
+  const kind = error.constructor.name
+  if (kind === 'NonExistentFlagsError') return unknownFlag(error.flags?.[0] ?? '', flags, help)
+  const names = (error.args ?? []).map(arg => (typeof arg === 'string' ? arg : arg.name.toUpperCase()))
+  if (kind === 'UnexpectedArgsError') return new UsageError(`"${names.join(', ')}" is one word too many.`, help)
+  if (kind === 'RequiredArgsError') return new UsageError(`${names.join(' ')} is missing.`, help)
+  if (!TEXT_SAYS_IT.has(kind)) return undefined
+  const text = error.message.replace(/\nSee more help with --help$/, '').trim()
+  return new UsageError(text.replace(/\s*\n\s*/g, ' '), help)
+}
+
+function unknownFlag(typed: string, flags: readonly string[], help: string): UsageError {
+  const known = flags.map(f => `--${f}`)
+  const like = typed.startsWith('--') ? nearest(typed.replace(/=.*$/, ''), known) : undefined
+  return like ? new UsageError(`No flag ${typed}. Did you mean: ${like}`) : new UsageError(`No flag ${typed}.`, help)
+}
+
+/** What goes to stderr: one or two lines for people, one JSON object for programs. */
+function printable(error: ChronikError, json: boolean): string {
+  let shape: ErrorShape = error.toShape()
+  if (error.exitCode === EXIT.bug) {
+    const trace = keepTrace(error)
+    shape = {
+      ...shape,
+      message: `chronik itself failed (${error.code}): ${error.message.replace(/\.$/, '')}. Trace: ${trace}`,
+    }
+  }
+  const message = withInvocation(shape.message)
+  const next = shape.next === undefined ? undefined : withInvocation(shape.next)
+  if (json) return `${JSON.stringify({error: {...shape, message, next}})}\n`
+  const tail = next === undefined || message.includes(next) ? '' : ` Try: ${next}`
+  return `${tail && !/[.!?)]$/.test(message) ? `${message}.` : message}${tail}\n`
+}
+
+/** Keeps the stack of a failure of our own where it can be sent from. */
+function keepTrace(error: ChronikError): string {
+  const dir = runsRoot()
+  const path = join(dir, 'crash.txt')
+  const stacks: string[] = []
+  for (let e: unknown = error; e instanceof Error && stacks.length < 8; e = e.cause) stacks.push(e.stack ?? e.message)
+  const text = `${new Date().toISOString()}\n${process.argv.slice(2).join(' ')}\nNode.js ${process.version} ${process.platform} ${process.arch}\n\n${withSourceLines(stacks.join('\n\n'))}\n`
+  if (process.env.DEBUG) process.stderr.write(text)
+  try {
+    makeFolder(dir)
+    writeFileSync(path, text, {mode: 0o600})
+    return path
+  } catch {
+    return 'none could be written (set DEBUG=1 to see it)'
+  }
+}
+
+/** One error, printed; gives the exit code. */
+export function reported(thrown: unknown, argv: readonly string[]): ExitCode {
+  const error = explained(thrown)
+  const end = argv.indexOf('--')
+  const json = (end < 0 ? argv : argv.slice(0, end)).includes('--json')
+  process.stderr.write(printable(error, json))
+  return error.exitCode
+}

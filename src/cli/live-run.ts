@@ -1,0 +1,110 @@
+import {join} from 'node:path'
+import {oneLine} from '../base/one-line.ts'
+import {runsRoot} from '../supervisor/registry.ts'
+import type {Report} from '../verify/report/report.ts'
+import {
+  afterSteps,
+  headLine,
+  interruptedLine,
+  type Look,
+  lastLine,
+  reportWords,
+  stepLines,
+} from '../verify/report/tty.ts'
+import type {HostLine} from '../verify/run/host-protocol.ts'
+import type {RunRequest} from '../verify/run/run.ts'
+import {withInvocation} from './spelling.ts'
+import {tildePath} from './status-table.ts'
+import {painted, terminalColumns, WIDTH} from './terminal.ts'
+
+/** Where a command prints, and how. */
+export interface Screen {
+  asJson: boolean
+  quiet: boolean
+  colour: boolean
+  out(text: string): void
+  json(value: unknown): void
+}
+
+/** What of a run is asked for, as far as it is shown. */
+type Shown = Pick<RunRequest, 'out' | 'seed' | 'plant' | 'powerLoss'> & {suite: string}
+
+/**
+ * What is printed while a suite runs: its lines as they come (`beside` others: all of them when it ends), and after it
+ * the table and the sum.
+ */
+export class LiveRun {
+  readonly #screen: Screen
+  readonly #request: Shown
+  readonly #several: boolean
+  readonly #beside: boolean
+  readonly #kept: string[] = []
+  /** The run folder. */
+  dir = ''
+
+  constructor(screen: Screen, request: Shown, o: {several: boolean; beside: boolean}) {
+    this.#screen = screen
+    this.#request = request
+    this.#several = o.several
+    this.#beside = o.beside
+  }
+
+  tell(line: HostLine): void {
+    const name = this.#beside ? `${this.#request.suite}  ` : ''
+    if (line.say === 'cluster') this.#during([headLine({...this.#request, cluster: line.cluster})])
+    else if (line.say === 'stepDone') this.#during(stepLines(line.step, this.#look))
+    else if (line.say === 'step') this.#running(`${name}${line.number}  ${oneLine(line.title)}`)
+    else if (line.say === 'progress') this.#running(`${name}${oneLine(line.text)}`)
+  }
+
+  end(report: Report): void {
+    clearLine(this.#screen)
+    if (this.#screen.asJson) {
+      this.#screen.json(report)
+      return
+    }
+    const look = this.#look
+    this.#print(this.#kept)
+    this.#print(afterSteps(report, look))
+    if (report.error && !report.interrupted) process.stderr.write(`${withInvocation(oneLine(report.error.message))}\n`)
+    if (report.result !== 'pass' && !report.interrupted) this.#print([reportWords(look)])
+    if (report.interrupted) process.stderr.write(`${interruptedLine(report, look)}\n`)
+    else this.#print([lastLine(report, look)])
+  }
+
+  get #look(): Look {
+    const ownFolder = this.#several || this.#request.out !== undefined
+    return {
+      paint: (text, tone) => painted(text, tone, this.#screen.colour),
+      runPath: tildePath(ownFolder ? this.dir : join(runsRoot(), 'latest')),
+      columns: terminalColumns(),
+    }
+  }
+
+  #print(lines: readonly string[]): void {
+    clearLine(this.#screen)
+    if (this.#screen.asJson) return
+    for (const line of lines) this.#screen.out(withInvocation(line))
+  }
+
+  #during(lines: readonly string[]): void {
+    if (this.#beside) this.#kept.push(...lines)
+    else this.#print(lines)
+  }
+
+  /** What is going on, on a line of its own that goes again. */
+  #running(text: string): void {
+    if (!isLively(this.#screen)) return
+    // A line that wraps cannot be erased.
+    const line = `..    ${text}`.slice(0, (process.stderr.columns || WIDTH) - 1)
+    process.stderr.write(`\r\u001b[K${line}`)
+  }
+}
+
+export function clearLine(screen: Screen): void {
+  if (isLively(screen)) process.stderr.write('\r\u001b[K')
+}
+
+function isLively({quiet, asJson}: Screen): boolean {
+  return process.stderr.isTTY === true && !quiet && !asJson && process.env.TERM !== 'dumb'
+}

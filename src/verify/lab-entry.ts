@@ -1,3 +1,0 @@
-// What a lab gets when it imports `chronik/lab`: the API, and helpers that are written against it.
-export * from './api.ts'
-export {judgeClients, startWithCrowd} from './crowd/in-labs.ts'

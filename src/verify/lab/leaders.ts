@@ -1,0 +1,32 @@
+import type {GroupName, NodeId} from '../../base/ids.ts'
+import type {ClusterSnapshot, NodeReading} from '../../contracts/supervisor-protocol.ts'
+
+/** Have so many nodes crashed that the others can elect nobody? */
+export function majorityCrashed({nodes, quorum}: ClusterSnapshot): boolean {
+  return nodes.filter(n => n.state !== 'CRASHED').length < quorum
+}
+
+/** Who serves as leader of a group, by its own answer; the one of the highest term. */
+export function leaderOf(readings: readonly NodeReading[], name: GroupName): NodeId | undefined {
+  let found: {node: NodeId; term: number} | undefined
+  for (const r of readings) {
+    const group = r.live?.groups.find(g => g.group === name)
+    if (group?.role === 'leader' && group.serving && group.term > (found?.term ?? -1))
+      found = {node: r.node, term: group.term}
+  }
+  return found?.node
+}
+
+/** Where partitions are not Raft groups: the broker that names itself as the leader. */
+export function leaderOfPartition(readings: readonly NodeReading[], name: GroupName): NodeId | undefined {
+  return readings.find(r => r.live?.partitions.some(p => `${p.topic}/${p.partition}` === name && p.leader === r.node))
+    ?.node
+}
+
+/** Where brokers do not answer DescribeQuorum: the broker that leads most partitions. */
+export function leaderOfMost(readings: readonly NodeReading[]): NodeId | undefined {
+  const all = readings[0]?.live?.partitions ?? []
+  const nodes = readings.map(r => r.node)
+  const led = (node: NodeId): number => all.filter(p => p.leader === node).length
+  return nodes.sort((a, b) => led(b) - led(a))[0]
+}

@@ -1,0 +1,255 @@
+import * as z from 'zod'
+import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
+import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
+import {SCENES} from '../../visitor/visit.ts'
+import {DEEDS} from '../crowd/deeds.ts'
+import type {
+  About,
+  App,
+  Cluster,
+  Load,
+  NodeFiles,
+  NodeHandle,
+  NodeReader,
+  Topics,
+  TransactionCall,
+  Trial,
+  Undoable,
+  Visitor,
+} from './api.ts'
+
+/** What a method of `chronik/lab` takes: its arguments by name, in their order. */
+export type Arguments = Readonly<Record<string, z.ZodType>>
+
+/** Timers take no more: they fire at once instead. */
+const MS_MAX = 2_147_483_647
+
+const text = z.string('has to be a text')
+const number = z.number('has to be a number')
+const count = z.int('has to be a whole number').min(0, 'has to be 0 or more').max(Number.MAX_SAFE_INTEGER)
+const some = z.int('has to be a whole number').min(1, 'has to be 1 or more')
+const ms = z.number('has to be a number of milliseconds').min(0, 'has to be 0 or more').max(MS_MAX, 'is too long')
+const flag = z.boolean('has to be true or false')
+const nodeId = z.int('has to be the number of a node').min(1, 'has to be the number of a node')
+const call = z.custom(v => typeof v === 'function', 'has to be a function')
+const handle = z.custom(
+  v => typeof v === 'object' && v !== null && 'logHash' in v,
+  'has to be a node, as cluster.node(1) gives it',
+)
+const within = z.strictObject({withinMs: ms}, 'has to be {withinMs: MS}')
+const who = z.union(
+  [
+    z.strictObject({nodes: z.array(nodeId), group: text.optional()}),
+    z.strictObject({
+      role: z.enum(['leader', 'follower', 'followers', 'random', 'minority', 'majority', 'all']),
+      group: text.optional(),
+    }),
+  ],
+  'has to say who: {nodes: [1, 2]} or {role: "leader"}',
+)
+const cut = z.strictObject({oneWay: z.enum(['in', 'out']).optional(), clients: flag.optional()})
+const CALLS = ['begin', 'send', 'sendOffsets', 'commit', 'abort'] as const satisfies readonly TransactionCall[]
+const share = z.number('has to be a number').min(0, 'has to be 0 to 100').max(100, 'has to be 0 to 100')
+
+/** What a lab says of itself in front. */
+export const ABOUT = z.strictObject({
+  name: text,
+  proves: text,
+  phase: count.optional(),
+  damages: flag.optional(),
+  goesOn: flag.optional(),
+  steps: count.optional(),
+  withinMs: ms.optional(),
+  cluster: z
+    .strictObject({
+      nodes: z.int('has to be 1 to 9').min(1, 'has to be 1 to 9').max(9, 'has to be 1 to 9').optional(),
+      nodesMin: some.optional(),
+      settings: z.partialRecord(z.enum(Object.keys(DEFAULT_SETTINGS)), z.unknown()).optional(),
+      disk: z.literal('lossy', 'has to be "lossy"').optional(),
+    })
+    .optional(),
+}) satisfies z.ZodType<About>
+
+/** Methods; facts that a node has are functions too, and no lab calls them. */
+type MethodOf<T> = Exclude<
+  {[K in keyof T]: T[K] extends (...given: never[]) => unknown ? K : never}[keyof T],
+  'caughtUp' | 'opened'
+>
+type Rules<T> = Record<MethodOf<T>, Arguments>
+
+const cluster: Rules<Cluster> = {
+  node: {id: nodeId},
+  leader: {group: text.optional(), except: z.array(handle, 'has to be a list of nodes').optional()},
+  follower: {group: text.optional()},
+  replicas: {group: text.optional()},
+  act: {action: z.looseObject({do: text}, 'has to be an order such as {do: "kill", who: {role: "leader"}}')},
+  kill: {who, how: z.strictObject({losesAll: flag.optional()}).optional()},
+  start: {who: who.optional()},
+  restart: {who},
+  partition: {
+    who: z.union([who, z.array(z.array(nodeId))], 'has to say who, or groups: [[1, 2], [3]]'),
+    how: cut.optional(),
+  },
+  link: {
+    from: nodeId,
+    to: nodeId,
+    shape: z.strictObject({
+      latencyMs: ms.optional(),
+      jitterMs: ms.optional(),
+      lossPercent: share.optional(),
+      bytesPerSecond: some.optional(),
+    }),
+  },
+  links: {},
+  slowDisks: {who, byMs: ms},
+  nemesis: {
+    spec: z.strictObject({
+      faults: z.array(z.enum(NEMESIS_FAULTS, `has to be one of ${NEMESIS_FAULTS.join(' ')}`)).min(1, 'names no fault'),
+      everyMs: ms.min(1, 'has to be 1 or more'),
+      forMs: ms,
+    }),
+  },
+  heal: {},
+  disks: {},
+  snapshot: {},
+  ask: {id: nodeId},
+  topics: {},
+  until: {fact: call, o: within},
+  seen: {fact: call, o: within},
+}
+
+const node: Rules<NodeHandle> = {
+  kill: {},
+  dieAt: {point: text, o: within},
+  stop: {},
+  pause: {},
+  resume: {},
+  isolate: {how: cut.optional()},
+  start: {},
+  state: {},
+  disk: {},
+  logHash: {},
+}
+
+const files: Rules<NodeFiles> = {
+  save: {groups: z.array(text, 'has to be a list of groups').optional()},
+  all: {},
+  records: {},
+  cut: {file: text, at: count},
+  tear: {group: text, bytes: some},
+  wipe: {},
+  drop: {file: text},
+  flip: {file: text, at: count},
+}
+
+const load: Rules<Load> = {
+  group: {partition: count.optional()},
+  table: {},
+  start: {
+    spec: z
+      .strictObject({
+        rate: z.number('has to be a number').positive('has to be more than 0').optional(),
+        acks: z.enum(['all', '1', '0', 'mixed'], 'has to be "all", "1", "0" or "mixed"').optional(),
+        topic: text.optional(),
+        partitions: some.optional(),
+        producers: some.optional(),
+        groups: count.optional(),
+        idempotent: flag.optional(),
+        transactions: count.optional(),
+        transactionOpenMs: count.optional(),
+        keys: count.optional(),
+        replicas: some.optional(),
+        crowd: flag.optional(),
+      })
+      .optional(),
+  },
+  acknowledged: {n: count, o: within.extend({what: text.optional()})},
+  readerOf: {node: handle, partition: count.optional()},
+  tried: {n: count, o: within},
+  before: {
+    call: z.enum(CALLS, `has to be one of ${CALLS.join(' ')}`),
+    run: call,
+    o: within,
+  },
+  after: {deed: z.enum(DEEDS, `has to be one of ${DEEDS.join(' ')}`), run: call, o: within},
+  fence: {o: within},
+  leaveOpen: {},
+  committed: {n: count, o: within},
+  stoodMs: {sinceMs: number},
+  coordinator: {},
+  stopSteady: {},
+  stop: {o: within.optional()},
+}
+
+const topics: Rules<Topics> = {
+  create: {
+    name: text,
+    through: handle,
+    o: z
+      .strictObject({partitions: some.optional(), configs: z.record(text, text).optional(), on: handle.optional()})
+      .optional(),
+  },
+  enlarge: {name: text, through: handle, partitions: some},
+  remove: {name: text, through: handle},
+  wasAskedToRemove: {name: text},
+  shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},
+  write: {name: text, o: within.extend({records: some, tracked: flag.optional()})},
+  readBack: {name: text, o: within},
+  toldBy: {node: handle, name: text},
+}
+
+const app: Rules<App> = {
+  start: {},
+  judge: {run: call},
+  done: {inputs: some, o: within},
+  kill: {instance: some},
+  pause: {instance: some},
+  add: {instance: some},
+  cut: {o: z.strictObject({forMs: ms}, 'has to be {forMs: MS}')},
+  refuseWrites: {o: z.strictObject({forMs: ms}, 'has to be {forMs: MS}')},
+  slow: {o: z.strictObject({byMs: ms}, 'has to be {byMs: MS}')},
+}
+
+const trial: Omit<Rules<Trial>, 'check'> = {
+  step: {
+    title: z.union([text, z.strictObject({title: text, needsLeader: flag.optional()})], 'has to be a text'),
+    run: call,
+  },
+  note: {text},
+  time: {name: text, ms: number.optional()},
+  now: {},
+}
+
+/** Every method that a lab can call. */
+export const RULES = {
+  cluster,
+  node,
+  files,
+  load,
+  topics,
+  app,
+  trial,
+  visitor: {
+    visit: {
+      scene: z.enum(
+        SCENES.map(({name}) => name),
+        'has to be one of visitor.scenes',
+      ),
+    },
+  } satisfies Rules<Visitor>,
+  reader: {read: {o: within}} satisfies Rules<NodeReader>,
+  fault: {undo: {}} satisfies Pick<Rules<Undoable>, 'undo'>,
+  saved: {restore: {}},
+  check: {
+    equal: {title: text, a: z.unknown(), b: z.unknown()},
+    that: {title: text, holds: z.unknown(), o: z.unknown()},
+    notApplicable: {title: text, because: text},
+    history: {
+      title: text,
+      h: z.custom(
+        v => Array.isArray((v as {operations?: unknown} | null)?.operations),
+        'has to be what load.stop() gives',
+      ),
+    },
+  },
+} as const satisfies Record<string, Record<string, Arguments>>

@@ -1,0 +1,128 @@
+import type {NodeId} from '../../base/ids.ts'
+import {SeededRandom} from '../../base/random.ts'
+import {KafkaCluster} from '../../client/metadata.ts'
+import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
+import {type Access, clientPorts} from '../../io/node/client-ports.ts'
+import {nodeClock} from '../../io/node/clock.ts'
+import {given} from '../../io/node/given-time.ts'
+import type {Address, Clock} from '../../io/ports.ts'
+import type {Evidence} from '../../judge/evidence.ts'
+import {type Judgement, notApplicable} from '../../judge/verdict.ts'
+import {Asker} from '../../visitor/asker.ts'
+import {Sessions} from '../../visitor/sessions.ts'
+import {SCENES, type Scene, sceneNamed, visit} from '../../visitor/visit.ts'
+import type {Nodes} from '../../visitor/visited.ts'
+import type {Cluster, Visitor} from './api.ts'
+import {tidyUp} from './going-on.ts'
+import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from './visits.ts'
+
+/** Of the visitor's partitions: with fewer, none could lose its leader. */
+const REPLICAS = 3
+/** The right answers are those of brokers with the defaults of these settings. */
+const ASSUMED = ['retention.ms', 'retention.bytes', 'message.max.bytes', 'min.insync.replicas'] as const
+
+const REPORTED_MS = 300
+
+/** Limits count the time that the machine gives. */
+const clock: Clock = {
+  ...nodeClock,
+  monotonicMs: () => given.now(),
+  after: (ms, run) => ({cancel: given.after(ms, run)}),
+}
+
+export interface VisitorWorld {
+  cluster: Cluster
+  access: Access
+  addressOf(node: NodeId): Address
+  seed: number
+  evidence: Evidence
+  judged(title: string, judgement: Judgement): void
+  note(text: string): void
+}
+
+/** Sends the visitor, whom the simulator has too, to a cluster of real processes. */
+export class LabVisitor implements Visitor {
+  readonly scenes = SCENES.map(({name}) => name)
+  readonly #world: VisitorWorld
+  /** Each visit has a topic of its own. */
+  #visits = 0
+
+  constructor(world: VisitorWorld) {
+    this.#world = world
+  }
+
+  get whyNot(): string | undefined {
+    const {cluster} = this.#world
+    const {engine, settings} = cluster.snapshot()
+    if (engine !== 'embedded') return 'the visitor knows the limits of the embedded broker alone'
+    if (!cluster.isScratch) return 'the visitor leaves groups and transactions behind: it needs a cluster of its own'
+    if (cluster.nodes.length < REPLICAS) return `the visitor needs ${REPLICAS} nodes`
+    const other = ASSUMED.find(name => settings[name] !== DEFAULT_SETTINGS[name])
+    return other && `the visitor knows the right answers for ${other}=${DEFAULT_SETTINGS[other]}`
+  }
+
+  async visit(name: string): Promise<void> {
+    const {judged, note} = this.#world
+    const title = 'every answer is right'
+    const {whyNot} = this
+    if (whyNot !== undefined) return judged(title, notApplicable(whyNot))
+    const visits: Visit[] = []
+    do {
+      await this.#comeToRest()
+      visits.push(await this.#visitOnce(sceneNamed(name), 2 ** visits.length))
+    } while (visits.length < VISITS_MAX && visits.at(-1)?.explained !== undefined)
+    const judgement = judgeVisits(visits)
+    judged(title, judgement)
+    if (judgement.result === 'pass') note(judgement.seen)
+  }
+
+  async #comeToRest(): Promise<void> {
+    const {cluster} = this.#world
+    if (cluster.snapshot().nodes.some(({state}) => state !== 'up')) await tidyUp(cluster)
+    const within = {withinMs: 2 * cluster.patienceMs}
+    await Promise.all(cluster.nodes.map(node => cluster.until(node.caughtUp, within)))
+  }
+
+  /** `timeoutFactor`: how many times as long as in the simulator its sessions are. */
+  async #visitOnce(scene: Scene, timeoutFactor: number): Promise<Visit> {
+    const {access, addressOf, cluster, evidence, seed} = this.#world
+    const nodes = cluster.nodes.map(({id}) => id)
+    const ports = {...clientPorts(access), clock}
+    const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
+    const leeway = {graceMs: (timeoutFactor * cluster.patienceMs) / 2, timeoutFactor}
+    const sessions = new Sessions()
+    const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway, sessions})
+    const topic = `visited-${++this.#visits}`
+    const beganMs = given.now()
+    try {
+      const wrong = await visit(asker, scene, {
+        topic,
+        nodes: nodesOf(cluster),
+        keepsAcls: cluster.snapshot().settings.acls === 'kept',
+        clocksAgree: true,
+        // A visit that is repeated draws the same.
+        random: new SeededRandom(`${seed} ${scene.name}`),
+      })
+      if (wrong === undefined) return {right: asker.right, wrong, explained: undefined}
+      const {expired} = sessions
+      // A response can arrive before the node's report of the election that caused it.
+      const election = (): string | undefined => unplannedElection(evidence, topic, beganMs)
+      return {right: asker.right, wrong, explained: expired ?? (await cluster.seen(election, {withinMs: REPORTED_MS}))}
+    } finally {
+      for (const client of clients) client.close()
+    }
+  }
+}
+
+function nodesOf(cluster: Cluster): Nodes {
+  return {
+    kill: id => cluster.node(id).kill(),
+    stop: id => cluster.node(id).stop(),
+    start: id => cluster.node(id).start(),
+    restartAll: async () => {
+      await cluster.kill({role: 'all'})
+      await cluster.disks()
+      await cluster.start({role: 'all'})
+    },
+  }
+}

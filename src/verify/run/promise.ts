@@ -1,0 +1,38 @@
+// The promise that a run holds its cluster to: the engine's own, or the one named by `--promise`.
+import type {EngineRules} from '../../contracts/engine.ts'
+import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {contract as kafka} from '../../engines/kafka/contract.ts'
+import type {DurabilityPromise, TopicOrder} from '../../judge/evidence.ts'
+import {readSpec} from '../../supervisor/files/spec.ts'
+
+export const PROMISES = ['synced', 'kafka'] as const
+export type PromiseName = (typeof PROMISES)[number]
+
+/** `--promise kafka` grants a broker that chronik does not recognise the exceptions of Apache Kafka. */
+export function rulesUnder(name: PromiseName | undefined, rules: EngineRules): EngineRules {
+  return name === 'kafka' ? {...kafka.rules, leaderWithinMs: rules.leaderWithinMs} : rules
+}
+
+/** The setting that this cluster lacks to fsync before it acknowledges; undefined: it does fsync first. */
+export function lackedForSync({syncsOnlyWith}: EngineRules, {dir}: Pick<ClusterSnapshot, 'dir'>): string | undefined {
+  if (!syncsOnlyWith) return undefined
+  const {name, brokerName = name, value} = syncsOnlyWith
+  const properties = readSpec(dir)?.engineOptions?.properties ?? {}
+  return [name, brokerName].some(key => properties[key] === value) ? undefined : `${name}=${value}`
+}
+
+export function promiseOf(o: {
+  name: PromiseName | undefined
+  rules: EngineRules
+  /** From `lackedForSync`. */
+  lacked: string | undefined
+  inSyncMin: number
+  topicOrders: readonly TopicOrder[]
+}): DurabilityPromise {
+  if (o.name === 'synced') return {coversAcks1: true}
+  const {acksFromIsr, syncsOnlyWith: sync} = o.rules
+  const promise: DurabilityPromise = acksFromIsr ? {inSyncMin: o.inSyncMin} : {}
+  if (!sync || o.lacked === undefined) return promise
+  const synced = o.topicOrders.filter(t => t.result === 'ok' && t.configs?.[sync.name] === sync.value)
+  return {...promise, unsynced: {setting: o.lacked, exceptTopics: synced.map(t => t.name)}}
+}

@@ -1,0 +1,492 @@
+import {mkdirSync, writeFileSync, writeSync} from 'node:fs'
+import {copyFile} from 'node:fs/promises'
+import {createRequire} from 'node:module'
+import {basename, extname, join} from 'node:path'
+import {performance} from 'node:perf_hooks'
+import {pathToFileURL} from 'node:url'
+import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import {packageRoot} from '../../base/package-root.ts'
+import {SeededRandom} from '../../base/random.ts'
+import {shellWord} from '../../base/shell-word.ts'
+import {busyWords} from '../../base/units.ts'
+import type {NodeSettings} from '../../contracts/node-config.ts'
+import {embedded} from '../../engines/embedded.ts'
+import {contractOf} from '../../engines/index.ts'
+import {allCodecs} from '../../formats/kafka/codecs.ts'
+import {clientPorts} from '../../io/node/client-ports.ts'
+import {given} from '../../io/node/given-time.ts'
+import type {About} from '../../judge/evidence.ts'
+import {lostRecords} from '../../judge/promise/assess.ts'
+import {recordCounts} from '../../judge/record-counts.ts'
+import {notApplicable, worst} from '../../judge/verdict.ts'
+import {accessTo} from '../../supervisor/access.ts'
+import type {SupervisorClient} from '../../supervisor/client.ts'
+import {connect} from '../../supervisor/registry.ts'
+import {startLimitMs} from '../../supervisor/start-limit.ts'
+import {takeDown} from '../../supervisor/take-down.ts'
+import {scratch} from '../../supervisor/up.ts'
+import {whyNoCrowd} from '../crowd/crowd.ts'
+import {EvidenceBook} from '../evidence/evidence-book.ts'
+import {lackingOf} from '../evidence/lacking.ts'
+import type {Lab} from '../lab/api.ts'
+import {LabApp} from '../lab/app.ts'
+import {LabBorder, misfit} from '../lab/border.ts'
+import {LabCluster} from '../lab/cluster.ts'
+import {MadeTopics} from '../lab/made-topics.ts'
+import {MalformedAnswers} from '../lab/malformed-answers.ts'
+import {messageInPlace, showPlaces} from '../lab/place.ts'
+import {ABOUT} from '../lab/rules.ts'
+import {Story} from '../lab/story.ts'
+import {LabTopics} from '../lab/topics.ts'
+import {LabStopped, TrialRun} from '../lab/trial.ts'
+import {LabVisitor} from '../lab/visitor.ts'
+import {HistoryFile} from '../load/history-file.ts'
+import {KafkaClients} from '../load/kafkajs.ts'
+import {SteadyLoad} from '../load/load.ts'
+import type {HostLine, HostRequest, NumberedVerdict} from './host-protocol.ts'
+import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
+
+/** Every time and every limit of a run is of this clock: what a busy machine withholds accuses nobody. */
+const now = (): number => given.now()
+const WITHHELD_TOLD_EVERY_MS = 1_000
+
+/** Runs one lab to its end and says everything on file descriptor 3. Never rejects. */
+export async function runSuite(request: HostRequest, signal: AbortSignal): Promise<void> {
+  given.watch()
+  const times: Record<string, number> = {}
+  let end: Omit<Extract<HostLine, {say: 'end'}>, 'say'> = {times, table: [], interrupted: false, stopped: 0}
+  const telling = setInterval(() => say({say: 'withheld', ms: Math.round(given.withheldMs)}), WITHHELD_TOLD_EVERY_MS)
+  try {
+    const lab = await loadLab(request.module)
+    say({say: 'lab', ...lab.about})
+    if (request.cluster && lab.about.damages)
+      throw new UsageError(`${lab.about.name} damages files: it runs on a cluster of its own, without -c`)
+    const nodes = await nodesOf(request, lab)
+    const {nodesMin = 1} = lab.about.cluster ?? {}
+    if (nodes < nodesMin) sayTooFew(lab.about.name, nodes, nodesMin)
+    else end = await onCluster(request, lab, signal, times)
+  } catch (thrown) {
+    end = {...end, error: errorOf(thrown)}
+  }
+  clearInterval(telling)
+  say({say: 'end', ...end, interrupted: end.interrupted || signal.aborted})
+}
+
+async function onCluster(
+  request: HostRequest,
+  lab: Lab,
+  signal: AbortSignal,
+  times: Record<string, number>,
+): Promise<Omit<Extract<HostLine, {say: 'end'}>, 'say'>> {
+  const beganMs = now()
+  const powerLoss = request.powerLoss === true || lab.about.cluster?.disk === 'lossy'
+  const [up, codecs] = await Promise.all([cluster({...request, powerLoss}, lab, signal), allCodecs()])
+  times.upMs = Math.round(now() - beganMs)
+  const {client, snapshot} = up
+  const contract = contractOf({engine: snapshot.engine, runs: snapshot.attached?.runs})
+  const seed = new SeededRandom(request.seed).u32()
+  const rules = rulesUnder(request.promise, contract.rules)
+  const lacked = lackedForSync(rules, snapshot)
+  const book = new EvidenceBook(now)
+  const history = new HistoryFile(join(request.runDir, 'history.jsonl'), now)
+  const labCluster = new LabCluster({
+    client,
+    snapshot,
+    book,
+    runDir: request.runDir,
+    seed,
+    signal,
+    isScratch: !request.cluster,
+    powerLoss,
+    syncsOnlyWith: powerLoss ? lacked : undefined,
+    codecs,
+  })
+  const malformed = new MalformedAnswers()
+  const access = accessTo(snapshot, {malformed: malformed.add})
+  const addressOf = (node: number) =>
+    labCluster.snapshot().nodes.find(n => n.id === node)?.kafka ?? {host: '127.0.0.1', port: 0}
+  // A node that sleeps takes a connection and never answers: kafkajs would ask it for ever.
+  const bootstrap = (): string[] => {
+    const {bootstrap: served, nodes} = labCluster.snapshot()
+    const asleep = nodes.flatMap(n => (n.state === 'paused' ? [`${n.kafka.host}:${n.kafka.port}`] : []))
+    return served.filter(address => !asleep.includes(address))
+  }
+  /** Of a cluster of somebody's own, once it is held. */
+  let made: MadeTopics | undefined
+  const creates = (topic: string): void => made?.creates(topic)
+  const isTopicMissing = (topic: string): Promise<boolean> => labCluster.isTopicMissing(topic)
+  const topics: LabTopics = new LabTopics({
+    access,
+    nodes: () => labCluster.snapshot().nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])),
+    addressOf,
+    replicas: () => load.replicas,
+    now,
+    creates,
+    keep: order => book.topicOrder(order),
+    reading: {history, clients: new KafkaClients(bootstrap, access), now, signal, isTopicMissing},
+  })
+  const whyNot = whyNoCrowd(labCluster)
+  const load = new SteadyLoad({
+    history,
+    tag: `${request.seed}-${Math.floor(Date.now() / 1_000).toString(36)}`,
+    rate: request.rate,
+    seed,
+    patienceMs: labCluster.patienceMs,
+    now,
+    bootstrap,
+    access,
+    addressOf,
+    replicas: () => labCluster.snapshot().bootstrap.length,
+    creates,
+    // An engine that is loaded with acks=1 alone speaks too little of the protocol for another client.
+    secondClient: contract.rules.loadAcks === 'all',
+    signal,
+    crowd: whyNot
+      ? {whyNot}
+      : {topics, addresses: () => labCluster.snapshot().nodes.map(n => n.kafka), askTopics: () => labCluster.topics()},
+    window: w => book.window(w),
+    waits: labCluster.waits,
+    wasDisturbed: () => book.wasDisturbed,
+    isTopicMissing,
+    search: () => labCluster.search(),
+  })
+  book.evidence.history = history.operations
+  const app = new LabApp({
+    sinceRunBegan: atMs => story.wallAt(atMs) - request.startedWallMs,
+    spec: request.app,
+    seed: request.seed,
+    runDir: request.runDir,
+    snapshot: () => labCluster.snapshot(),
+    faults: () => book.evidence.faults,
+    judged: (title, judgement) => trial.found(title, judgement),
+    note: text => trial.note(text),
+    time: (name, ms) => trial.time(name, ms),
+  })
+  const visitor = new LabVisitor({
+    cluster: labCluster,
+    access,
+    addressOf,
+    seed,
+    evidence: book.evidence,
+    judged: (title, judgement) => trial.found(title, judgement),
+    note: text => trial.note(text),
+  })
+  // The members that there are now: a lab may add and remove some.
+  const about = (): About => ({
+    nodes: labCluster.snapshot().nodes.map(n => n.id),
+    quorum: labCluster.snapshot().quorum,
+    replicas: load.replicas,
+    leaderWithinMs: labCluster.patienceMs,
+    losesUnsynced: powerLoss,
+    promise: promiseOf({
+      name: request.promise,
+      rules,
+      lacked,
+      inSyncMin: snapshot.settings['min.insync.replicas'],
+      topicOrders: book.evidence.topicOrders,
+    }),
+    lacking: lackingOf(snapshot, labCluster.hasUnknownFiles),
+    engine: contract === embedded.contract ? undefined : {metadataGroup: contract.metadataGroup, rules},
+  })
+  const trial: TrialRun = new TrialRun({
+    cluster: labCluster,
+    app,
+    load,
+    topics,
+    visitor,
+    seed,
+    signal,
+    book,
+    about,
+    again: '',
+    title: lab.about.name,
+    failFast: request.failFast,
+    // On a cluster of somebody's own, what failed stays as it is, to be looked at.
+    goesOn: lab.about.goesOn === true && !request.cluster,
+    limits: lab.about.goesOn ? labCluster.waits : undefined,
+    only: request.only,
+    busy: () => busyWords(performance.now(), given.withheldMs),
+    say: line => {
+      // What a step was judged on is there when it is told.
+      if (line.say === 'stepDone') story.write()
+      say(line)
+    },
+    stepOver: step => {
+      if (!request.keepAlways) labCluster.stepOver(step)
+    },
+  })
+  let error: unknown
+  given.waitsFor(snapshot.supervisorPid)
+  const story = new Story(request.runDir, {evidence: book.evidence, judged: trial.judged})
+  const writePlan = (): void =>
+    writeFileSync(join(request.runDir, 'plan.json'), `${JSON.stringify(plan(request, labCluster), null, 2)}\n`, {
+      mode: 0o600,
+    })
+  const judgeDisks = async (): Promise<void> => {
+    if (!request.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
+  }
+  try {
+    writePlan()
+    await labCluster.watch()
+    const {
+      cluster: scratchy,
+      name,
+      nodes,
+      engine,
+    } = {
+      cluster: request.cluster === undefined,
+      name: snapshot.cluster,
+      nodes: snapshot.nodes.length,
+      engine: snapshot.engine,
+    }
+    const {command, instances = 0} = request.app ?? {}
+    const program = command && {program: {command: command.map(shellWord).join(' '), instances}}
+    say({say: 'cluster', cluster: {scratch: scratchy, name, nodes, engine, ...program}})
+    if (request.cluster) {
+      await client.hold(`verify ${lab.about.name}`)
+      const seeds = [request.seed, seed.toString(36)]
+      made = await MadeTopics.begin(request.cluster.dir, new KafkaClients(bootstrap, access), seeds)
+    }
+    if (access.foreign) await malformed.tryApiVersions(clientPorts(access), snapshot.nodes[0].kafka)
+    if (signal.aborted) throw new LabStopped('interrupted')
+    const border = new LabBorder()
+    await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
+    trial.forgot(border.forgotten())
+    if (lab.about.goesOn) await judgeDisks()
+  } catch (thrown) {
+    if (!signal.aborted) trial.failed(thrown)
+    error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
+    await judgeDisks()
+  }
+  trial.close()
+  const records = history.operations.length > 0 ? recordCounts(history.operations) : undefined
+  const loss = lostRecords(book.evidence, about())
+  await load.abandon().catch(() => undefined)
+  await app.end().catch(() => undefined)
+  const result = worst(trial.verdicts.map(v => v.result))
+  const left = request.cluster
+    ? // What failed stays to be looked at, until the next verification of this cluster.
+      await giveBack(client, result === 'fail' ? undefined : made)
+    : {
+        stopped: await leave(request, client, labCluster, {
+          keep: result !== 'pass' || loss !== undefined || request.keepAlways || signal.aborted,
+        }),
+      }
+  history.close()
+  story.end()
+  writePlan()
+  Object.assign(times, trial.times)
+  return {
+    times,
+    withheldMs: Math.round(given.withheldMs),
+    load: load.report(),
+    records,
+    loss,
+    findings: malformed.findings,
+    table: book.beforeAfter(
+      snapshot.nodes.map(n => n.id),
+      snapshot.group,
+    ),
+    interrupted: signal.aborted,
+    ...left,
+    ...(error === undefined || signal.aborted ? {} : {error: errorOf(error)}),
+  }
+}
+
+function nodesOfScratch({nodes}: HostRequest, lab: Lab): number {
+  return nodes ?? lab.about.cluster?.nodes ?? 3
+}
+
+async function nodesOf(request: HostRequest, lab: Lab): Promise<number> {
+  if (!request.cluster) return nodesOfScratch(request, lab)
+  const client = await connect(request.cluster, request.who)
+  try {
+    const {cluster, nodes} = await client.snapshot()
+    const observers = nodes.filter(n => n.observer).length
+    if (observers === 0) return nodes.length
+    throw new UsageError(
+      `Suites need a cluster in which every node votes; ${cluster} has ${observers} that only observe.`,
+    )
+  } finally {
+    client.close()
+  }
+}
+
+/** The only step of a lab for which the cluster is too small. */
+function sayTooFew(title: string, nodes: number, nodesMin: number): void {
+  const because = `needs ${nodesMin} nodes; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
+  const verdict: NumberedVerdict = {
+    check: 'E',
+    title: 'nodes enough',
+    number: '1.1',
+    again: '',
+    ...notApplicable(because),
+  }
+  say({say: 'step', number: 1, title})
+  say({say: 'verdict', step: 1, verdict})
+  const step = {number: 1, title, result: verdict.result, tookMs: 0, note: '', checks: [verdict]}
+  say({say: 'stepDone', step})
+}
+
+/** The lab's own failure is already a verdict; only what is no verdict ends the run with an error. */
+function isVerdict(thrown: unknown): boolean {
+  const codes = ['CHRONIK_NOT_SEEN', 'CHRONIK_LAB', 'CHRONIK_LOAD_NOT_BEGUN', 'CHRONIK_UNUSABLE']
+  return thrown instanceof ChronikError && codes.includes(thrown.code)
+}
+
+async function cluster(request: HostRequest, lab: Lab, signal: AbortSignal) {
+  if (request.cluster) {
+    const client = await connect(request.cluster, request.who)
+    return {client, snapshot: await client.snapshot()}
+  }
+  const nodes = nodesOfScratch(request, lab)
+  return scratch(
+    {
+      nodes,
+      withinMs: startLimitMs({engine: request.engine, nodes, typedMs: request.withinMs}),
+      ...(request.engine ? {engine: request.engine, engineOptions: request.engineOptions ?? {}} : {}),
+      ...(request.plant ? {plant: request.plant} : {}),
+      ...(request.powerLoss ? {disk: 'lossy' as const} : {}),
+      settings: {...lab.about.cluster?.settings, ...(request.settings as Partial<NodeSettings>)},
+      seed: request.seed,
+      wait: true,
+      onProgress: text => say({say: 'progress', text}),
+      signal,
+    },
+    request.who,
+  )
+}
+
+/** For a scratch cluster to be gone with its folder; it goes on ending by itself after that. */
+const LEAVE_MS = 60_000
+
+const RUNNING: ReadonlySet<string> = new Set(['starting', 'up', 'paused', 'refused'])
+
+/**
+ * A cluster of somebody's own: whole. One that cannot be healed from here is not released: its supervisor heals it
+ * then, as when this process dies.
+ */
+async function giveBack(client: SupervisorClient, made?: MadeTopics): Promise<{stopped: number; notGivenBack?: true}> {
+  try {
+    await client.act({do: 'heal', start: true})
+    // What stays now the next verification takes away.
+    await made?.remove().catch(() => undefined)
+    await client.release()
+    return {stopped: 0}
+  } catch {
+    return {stopped: 0, notGivenBack: true}
+  } finally {
+    client.close()
+  }
+}
+
+/** Ends a scratch cluster, with its logs and data kept when they are wanted. */
+async function leave(
+  request: HostRequest,
+  client: SupervisorClient,
+  cluster: LabCluster,
+  o: {keep: boolean},
+): Promise<number> {
+  try {
+    const running = cluster.snapshot().nodes.filter(n => RUNNING.has(n.state)).length
+    await keepLogs(request.runDir, cluster)
+    if (o.keep) {
+      // Ended without warning: what lies there then is what a crash would have left.
+      await client.act({do: 'kill', who: {role: 'all'}}).catch(() => undefined)
+      await keepLogs(request.runDir, cluster)
+      try {
+        cluster.keepDisks()
+      } catch {
+        // A disk without room for them takes no verdict along.
+      }
+    }
+    await takeDown(client, 'kill', LEAVE_MS).catch(() => undefined)
+    return running
+  } catch {
+    client.close()
+    return 0
+  }
+}
+
+/** What the nodes printed: the reports show it. Of a passed run it goes again when they are written. */
+async function keepLogs(runDir: string, cluster: LabCluster): Promise<void> {
+  mkdirSync(join(runDir, 'nodes'), {recursive: true, mode: 0o700})
+  for (const node of cluster.snapshot().nodes)
+    await copyFile(node.logFile, join(runDir, 'nodes', `n${node.id}.log`)).catch(() => undefined)
+}
+
+function plan(request: HostRequest, cluster: LabCluster) {
+  const {settings, nodes, quorum, engine, cluster: name} = cluster.snapshot()
+  return {
+    suite: basename(request.module, extname(request.module)),
+    seed: request.seed,
+    cluster: name,
+    scratch: request.cluster === undefined,
+    engine,
+    quorum,
+    settings,
+    nodes: nodes.map(n => ({id: n.id, kafka: n.kafka, raft: n.raft})),
+  }
+}
+
+/** A built-in lab, or one of a user: code that runs because it was named. TypeScript is taken as it is. */
+async function loadLab(module: string): Promise<Lab> {
+  let loaded: {default?: unknown}
+  showPlaces()
+  if (/\.mjs$/.test(module) && findsPackage(module)) loaded = await import(pathToFileURL(module).href)
+  else {
+    // By name, so that the bundler leaves it where it is installed.
+    const name = 'jiti'
+    const {createJiti} = (await import(name)) as typeof import('jiti')
+    const jiti = createJiti(pathToFileURL(module).href, {
+      alias: {'chronik/lab': join(packageRoot(), 'dist', 'lab.mjs')},
+      fsCache: false,
+      moduleCache: true,
+    })
+    loaded = (await jiti.import(module)) as {default?: unknown}
+  }
+  const lab = loaded.default as Partial<Lab> | undefined
+  if (lab?.chronikLab !== 1 || typeof lab.run !== 'function')
+    throw new ChronikError('CHRONIK_NO_LAB', EXIT.usage, `${module} has no default export made by lab() of chronik/lab`)
+  const why = misfit({lab: ABOUT}, [lab.about])
+  if (why !== undefined) throw new ChronikError('CHRONIK_NO_LAB', EXIT.usage, `${module}: what lab() was told: ${why}`)
+  return lab as Lab
+}
+
+/** Can Node.js itself resolve `chronik/lab` from that file? */
+function findsPackage(module: string): boolean {
+  try {
+    createRequire(module).resolve('chronik/lab')
+    return true
+  } catch {
+    return false
+  }
+}
+
+function aborted(signal: AbortSignal): Promise<never> {
+  return new Promise((_, reject) => {
+    const stop = (): void => reject(new LabStopped('interrupted'))
+    if (signal.aborted) stop()
+    else signal.addEventListener('abort', stop, {once: true})
+  })
+}
+
+function errorOf(thrown: unknown): {code: string; message: string; exitCode: number; next?: string} {
+  if (thrown instanceof ChronikError) return thrown.toShape()
+  return {code: 'CHRONIK_LAB_FAILED', message: messageInPlace(thrown), exitCode: EXIT.unknown}
+}
+
+/** Synchronous: what was said is out, whatever happens next. */
+function say(line: HostLine): void {
+  const bytes = Buffer.from(`${JSON.stringify(line)}\n`)
+  for (let at = 0; at < bytes.length; ) {
+    try {
+      at += writeSync(3, bytes, at)
+    } catch (error) {
+      const {code} = error as NodeJS.ErrnoException
+      if (code === 'EAGAIN') continue
+      if (code === 'EPIPE' || code === 'EBADF') return
+      throw error
+    }
+  }
+}

@@ -1,0 +1,188 @@
+import {existsSync, readdirSync} from 'node:fs'
+import {basename, extname, join, resolve} from 'node:path'
+import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import {packageRoot} from '../../base/package-root.ts'
+import {contractOf} from '../../engines/index.ts'
+import {SOUGHT} from './sought.ts'
+
+export interface Suite {
+  name: string
+  phase?: number
+  proves: string
+  /** What it runs on, where a cluster of three nodes is not enough. */
+  needs?: string
+  /** It is about the logs, the members or the recovery of the embedded broker, and says nothing of another one. */
+  embeddedOnly?: true
+  /** It rests on what acks=all promises. */
+  needsAcksAll?: true
+}
+
+/** The suite that is a folder of labs, each with a run of its own. One alone is `trials/votes`. */
+export const TRIALS = 'trials'
+
+/** The suites by name; there are no synonyms. Which of them are built in is seen by `dist/labs`. */
+export const SUITES: readonly Suite[] = [
+  {
+    name: 'wal',
+    phase: 1,
+    proves: 'every acknowledged record is on disk, framed and checksummed; torn ends are cut, damage is refused',
+    needs: 'a cluster of its own: it damages files',
+    embeddedOnly: true,
+  },
+  {name: 'raft', phase: 2, proves: 'one leader a term, logs match, HardState never regresses', embeddedOnly: true},
+  {name: 'replication', phase: 3, proves: 'acks mean what they say, a minority cannot commit', embeddedOnly: true},
+  {name: 'recovery', phase: 4, proves: 'nodes die and come back, and nothing acknowledged is lost'},
+  {
+    name: 'transactions',
+    proves: 'a transaction is read as a whole or not at all, whoever dies between its calls',
+    needsAcksAll: true,
+  },
+  {
+    name: 'answers',
+    proves: 'a new user gets the right answer to each request, also to wrong ones, and after a coordinator died',
+    needs: 'a cluster of its own: it leaves groups and transactions behind',
+    embeddedOnly: true,
+  },
+  {
+    name: 'snapshots',
+    phase: 5,
+    proves: 'compaction and restarts from a snapshot lose nothing',
+    embeddedOnly: true,
+  },
+  {
+    name: 'compaction',
+    proves: 'the newest value of each key stays, though leaders die while logs are cleaned',
+    embeddedOnly: true,
+  },
+  {
+    name: 'metadata',
+    phase: 6,
+    proves: 'topics are the same on every node, also after restarts; nodes are added, removed and replaced under load',
+    embeddedOnly: true,
+  },
+  {
+    name: 'storage',
+    proves: 'power loss, bit flips and lost files are never a silent loss; damage is refused by name and repaired',
+    needs: 'a cluster of its own, with disks that lose what was not synced: it damages files',
+    embeddedOnly: true,
+  },
+  {
+    name: 'power-loss',
+    proves: 'what was acknowledged survives deaths and power losses, as far as the engine promises that',
+    needs: 'disks that lose what was not synced',
+    needsAcksAll: true,
+  },
+  {name: 'network', proves: 'partitions lose no acknowledged write', needs: 'links that can be cut'},
+  {
+    name: 'chaos',
+    proves: 'random faults under load leave a history without anomalies, and are over soon after they are healed',
+    needs: 'links that can be cut',
+  },
+  {
+    name: 'crash-points',
+    proves: 'a node that dies at any named point of the broker comes back with what lay on its disk',
+    needs: 'a cluster of its own: it damages files',
+    embeddedOnly: true,
+  },
+  {
+    name: 'cut-points',
+    proves: 'a log that is cut anywhere is recovered or refused',
+    needs: 'a cluster of its own, of one node: it damages files',
+    embeddedOnly: true,
+  },
+  {
+    name: TRIALS,
+    proves: 'a fault at the worst moment loses nothing: short labs, each of which waits for one such moment',
+    needs: 'the clusters that its labs ask for: no -c, -n, -e or --power-loss',
+    embeddedOnly: true,
+  },
+]
+
+function builtInPath(name: string): string {
+  return join(packageRoot(), 'dist', 'labs', `${name}.mjs`)
+}
+
+/** Why a suite says nothing about such a broker; undefined: it does, as every lab of somebody's own may. */
+export function whyNotFor(lab: Pick<LabModule, 'name' | 'foreign'>, engine: string): string | undefined {
+  const suite = lab.foreign || engine === 'embedded' ? undefined : SUITES.find(s => s.name === lab.name)
+  if (suite?.embeddedOnly) return 'about what the embedded broker alone stores and does'
+  const lacksAcks = suite?.needsAcksAll && contractOf({engine}).rules.loadAcks !== 'all'
+  return lacksAcks ? 'about acks=all, and this engine is loaded with acks=1' : undefined
+}
+
+export function isBuiltIn(name: string): boolean {
+  return existsSync(name === TRIALS ? trialsFolder() : builtInPath(name))
+}
+
+function trialsFolder(): string {
+  return join(packageRoot(), 'dist', 'labs', TRIALS)
+}
+
+/** Some trials wait for a write that is not synced yet, which a kill would leave on the disk. */
+function needsPowerLoss(trial: string): boolean {
+  return SOUGHT.some(({lab, powerLoss}) => lab === trial && powerLoss)
+}
+
+/** The runs that a word means. */
+export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
+  if (word !== TRIALS || !isBuiltIn(word)) return [{lab: findLab(word)}]
+  return readdirSync(trialsFolder())
+    .filter(file => extname(file) !== '.map')
+    .sort()
+    .map(file => `${TRIALS}/${basename(file, extname(file))}`)
+    .map(trial => ({lab: findLab(trial), ...(needsPowerLoss(trial) ? {powerLoss: true} : {})}))
+}
+
+/** The lab behind `chronik verify app`, which needs a program and is no suite for that. */
+export function appLab(): LabModule {
+  return {name: 'app', path: builtInPath('app'), typed: 'app'}
+}
+
+export interface LabModule {
+  /** Suite name, or the file's own name without its end. */
+  name: string
+  path: string
+  /** As it was typed, for the command that repeats it. */
+  typed: string
+  /** Somebody's own: what goes wrong in it is no bug of chronik. */
+  foreign?: boolean
+}
+
+const FILE = /\.(ts|mts|js|mjs)$/
+const TRIAL = /^trials\/[a-z-]+$/
+
+/** What `verify WORD` means: a built-in suite, or a file that is named as one (never looked for). */
+export function findLab(word: string, cwd = process.cwd()): LabModule {
+  if (FILE.test(word)) {
+    const path = resolve(cwd, word)
+    if (!existsSync(path)) throw new UsageError(`No file ${word}.`, 'chronik verify ls')
+    const stem = path.slice(path.lastIndexOf('/') + 1, -extname(path).length)
+    return {name: labName(stem), path, typed: word, foreign: true}
+  }
+  if (TRIAL.test(word) && isBuiltIn(word)) return {name: labName(word), path: builtInPath(word), typed: word}
+  const suite = SUITES.find(s => s.name === word)
+  if (suite && !isBuiltIn(word))
+    throw new ChronikError(
+      'CHRONIK_NOT_BUILT',
+      EXIT.environment,
+      'This checkout is not built: its suites are not there',
+      {
+        next: 'npm run build',
+      },
+    )
+  if (suite) return {name: word, path: builtInPath(word), typed: word}
+  throw new UsageError(
+    `No suite "${word}". There is: ${SUITES.map(s => s.name).join(', ')}, or a file such as ./my-lab.ts`,
+    'chronik verify ls',
+  )
+}
+
+/** Names of labs appear in folders and reports: only what is harmless there. */
+function labName(stem: string): string {
+  const name = stem
+    .toLowerCase()
+    .replace(/[^a-z0-9-]+/g, '-')
+    .replace(/^-+|-+$/g, '')
+    .slice(0, 63)
+  return name === '' ? 'lab' : name
+}
