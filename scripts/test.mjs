@@ -28,8 +28,7 @@ function staticChecks() {
   console.log('Checking lint, types and unused code …')
   return Promise.all([
     check('lint', 'biome', ['check', '.']),
-    check('types', 'tsc', ['--noEmit']),
-    check('types of the report page', 'tsc', ['--noEmit', '-p', 'src/verify/report/html/browser']),
+    check('types', 'npm', ['run', '--silent', 'types']),
     check('unused code', 'knip', ['--no-progress']),
   ])
 }
