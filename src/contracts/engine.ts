@@ -1,5 +1,6 @@
 import type {GroupName} from '../base/ids.ts'
 import type {AttachedOptions, Runs} from './attached.ts'
+import type {Capability} from './capabilities.ts'
 
 export type EngineName = Runs | 'attached'
 
@@ -25,6 +26,10 @@ export interface EngineContract {
   rules: EngineRules
   /** The faults that this engine does not support, each with the reason. */
   cannot: Partial<Record<EngineFault, string>>
+  /** The capabilities that this engine does not offer, each with a short reason: `no disk reader`. */
+  lacks?: Partial<Record<Capability, string>>
+  /** Glob patterns, relative to a node's data directory, of the files that may be damaged. */
+  damage?: readonly string[]
 }
 
 export interface EngineRules {

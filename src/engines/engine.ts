@@ -2,6 +2,7 @@ import type {Readable} from 'node:stream'
 import type {ExecVerb} from '../contracts/attached.ts'
 import type {EngineContract, EngineName, EngineOptions} from '../contracts/engine.ts'
 import type {InsideAnswers, InsideOrder} from '../contracts/inside.ts'
+import type {LogClientFactory} from '../contracts/log-client.ts'
 import type {Doors, NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
@@ -16,6 +17,8 @@ export interface Engine {
   readonly name: EngineName
   readonly contract: EngineContract
   readonly ports: EnginePorts
+  /** Absent: clients speak Kafka's protocol. */
+  readonly client?: LogClientFactory
   /** What is installed and what is missing. Uses no network, and starts nothing that lasts. */
   availability(options: EngineOptions): Promise<Availability>
   /**

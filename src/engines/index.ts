@@ -1,5 +1,7 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {EngineContract, EngineName} from '../contracts/engine.ts'
+import type {LogClientFactory} from '../contracts/log-client.ts'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {attachedContract} from './attached/contract.ts'
 import {chronikServer} from './chronik-server/index.ts'
 import {embedded} from './embedded.ts'
@@ -22,4 +24,9 @@ export function engineNamed(name: string): Engine {
 /** The contract for the nodes of a cluster. For an attached cluster it depends on what its nodes run. */
 export function contractOf(cluster: {engine: string; runs?: EngineName}): EngineContract {
   return cluster.engine === 'attached' ? attachedContract(cluster.runs) : engineNamed(cluster.engine).contract
+}
+
+/** The engine's own client for a cluster; undefined if its clients speak Kafka's protocol. */
+export async function logClientOf(cluster: ClusterSnapshot): Promise<LogClientFactory | undefined> {
+  return cluster.attached ? undefined : engineNamed(cluster.engine).client
 }

@@ -1,0 +1,36 @@
+/**
+ * All that the basic workload needs from a broker. The default implementation speaks Kafka's protocol; an engine with
+ * another protocol supplies its own.
+ *
+ * Every call gets a signal that aborts at its deadline. A call that throws has an unknown outcome. chronik retries
+ * `create` and `read`, and never repeats an `append`.
+ */
+export interface LogClient {
+  /** Creates a topic. Succeeds if it already exists. */
+  create(topic: string, options: {partitions: number; replicas: number; signal: AbortSignal}): Promise<void>
+  /** Appends one record, and resolves when the broker has acknowledged it. Do not retry: that could write it twice. */
+  append(log: LogAddress, value: string, options: {signal: AbortSignal}): Promise<AppendResult>
+  /** Reads committed records in order, from the first whose offset is at least `from`. */
+  read(log: LogAddress, from: number, options: {signal: AbortSignal}): Promise<ReadResult>
+  close(): void | Promise<void>
+}
+
+export interface LogAddress {
+  topic: string
+  /** From 0. */
+  partition: number
+}
+
+/** `offset` counts from 0. `rejected`: the broker's reason for refusing a record that it has certainly not stored. */
+export type AppendResult = {offset: number} | {rejected: string}
+
+/**
+ * `end` is the offset after the last committed record. `records` may stop before `end`, but is empty only if the broker
+ * has no record between `from` and `end`. `missing`: the broker reports that the topic does not exist.
+ */
+export type ReadResult = {records: Array<{offset: number; value: string}>; end: number} | {missing: true}
+
+/** Opens a client for these client addresses. chronik opens several, and replaces one after it has thrown. */
+export type LogClientFactory = (
+  brokers: ReadonlyArray<{id: number; host: string; port: number}>,
+) => LogClient | Promise<LogClient>
