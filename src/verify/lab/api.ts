@@ -1,6 +1,6 @@
 /**
- * `chronik/lab`: all that a verification script can touch. A lab is a module whose default export is made by `lab`;
- * `chronik verify ./my-lab.ts` runs it on a scratch cluster.
+ * `chronik/lab`: the API for verification scripts. A lab is a module that default-exports the result of `lab()`.
+ * `chronik verify ./my-lab.ts` runs it on a temporary cluster.
  */
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import type {Action, ActionResult, LinkShape, Selector} from '../../contracts/action.ts'
@@ -38,281 +38,276 @@ export type {
   Verdict,
 }
 
-/**
- * A check by its name or its id. Labs may put it together themselves, so any string is one; what no check is called is
- * said when it is asked for.
- */
+/** The name or id of a check. Any string is accepted, so ids can be computed; an unknown one fails at run time. */
 export type CheckId = CheckName | ShortId | (string & Record<never, never>)
 
-/** What is written out in a lab has to be the name or the id of a check: the compiler knows them. */
+/** Restricts string literals to known check names and ids. */
 type Known<T extends string> = string extends T ? string : CheckName | ShortId
 
 export {APP_STEPS} from '../../app/steps.ts'
 export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check-ids.ts'
 export {DEEDS} from '../crowd/deeds.ts'
 
-export interface About {
+export interface LabOptions {
   name: string
-  /** Number of the suite's phase, where it has one. */
+  /** The suite's phase number, if any. */
   phase?: number
-  /** One sentence: what it proves. */
+  /** One sentence that describes what the lab verifies. */
   proves: string
-  /** Damages files of nodes: only on a cluster of its own, never on one that is named with `-c`. */
+  /** The lab corrupts node files, so it cannot run on an existing cluster (`-c`). */
   damages?: boolean
   /**
-   * Each step needs no more than a cluster that runs. So on a cluster of the lab's own, a wait that runs out or a node
-   * that does not start ends one step, not the lab. Faults are healed and dead nodes started before the next one.
-   * Once a check has failed and the cluster has then stalled, waits are shortened and steps that need a leader are left
-   * out.
+   * Continue with the next step after a timeout or a failed node start. Use it when the steps are independent. Faults
+   * are healed and stopped nodes are started first. Applies only to temporary clusters. If the cluster stalls after a
+   * failed check, timeouts are shortened and steps that need a leader are skipped.
    */
+  continueOnFailure?: boolean
+  /** @deprecated Use `continueOnFailure`. */
   goesOn?: boolean
-  /** How many steps it has, where it is known beforehand: for whoever shows how far it is. */
+  /** The number of steps, if known in advance. Used to show progress. */
   steps?: number
-  /** Ended after so many ms, when `--timeout` says nothing else; absent: 3 minutes. At most an hour. */
+  /** Time limit for the whole lab. Default: 3 minutes; maximum: 1 hour. `--timeout` overrides it. */
   withinMs?: number
-  /** The cluster that it wants; the command line's flags win. */
+  /** The cluster to create. Command-line flags take precedence. */
   cluster?: {
     nodes?: number
-    /** With fewer it has nothing to say: it says so at once, and touches no node. */
+    /** The minimum cluster size. On a smaller cluster the lab does not run. */
     nodesMin?: number
     settings?: Partial<NodeSettings>
-    /** Disks of which power can be cut; every kill cuts it then, as with `--power-loss`. */
+    /** Makes every kill a simulated power loss, like `--power-loss`. */
     disk?: 'lossy'
   }
 }
 
 export interface Lab {
   readonly chronikLab: 1
-  readonly about: About
-  run(trial: Trial): Promise<void>
+  readonly about: LabOptions
+  run(context: LabContext): Promise<void>
 }
 
-/** Declares a lab. `run` gets a cluster that is up; what it checks makes the verdict. */
-export function lab(nameOrAbout: string | About, run: (trial: Trial) => Promise<void>): Lab {
-  const about =
-    typeof nameOrAbout === 'string'
-      ? {name: nameOrAbout, proves: nameOrAbout}
-      : {...nameOrAbout, proves: nameOrAbout.proves ?? nameOrAbout.name}
-  return {chronikLab: 1, about, run}
+/** Defines a lab. `run` receives a running cluster, and its checks determine the result. */
+export function lab(nameOrOptions: string | LabOptions, run: (context: LabContext) => Promise<void>): Lab {
+  const options: LabOptions =
+    typeof nameOrOptions === 'string' ? {name: nameOrOptions, proves: nameOrOptions} : nameOrOptions
+  const {name, proves, goesOn, continueOnFailure = goesOn} = options
+  return {chronikLab: 1, about: {...options, proves: proves ?? name, continueOnFailure}, run}
 }
 
-/** The cluster at one moment: an answer of every node that gives one, beside the supervisor's picture. */
+/** The cluster at one point in time: the supervisor's snapshot and the state of each node that responded. */
 export interface ClusterState {
-  /** Milliseconds of the lab's monotonic clock: comparable to `Ordered.atMs`, changes and operations. */
+  /** Time on the lab's monotonic clock, which also timestamps actions, changes and operations. */
   atMs: number
   snapshot: ClusterSnapshot
   readings: readonly NodeReading[]
-  /** What a node answered of a group (`__raft_metadata/0`); undefined: it answers nothing, or has no such group. */
+  /**
+   * A node's state for a group (default: `__raft_metadata/0`). Undefined if the node did not respond or has no replica
+   * of the group.
+   */
   of(node: NodeId, group?: GroupName): GroupState | undefined
-  /** Everything that nodes told by themselves since the lab began, in order of arrival. */
+  /** All state changes that nodes have reported since the lab started, in arrival order. */
   changes: readonly PushedChange[]
 }
 
-/** Something to wait for: anything but undefined and false when it holds. */
-export type Fact<T> = (state: ClusterState) => T | undefined | false
+/** A condition to wait for. It is met when it returns anything other than `undefined` or `false`. */
+export type Condition<T> = (state: ClusterState) => T | undefined | false
 
-/** What an order did, with the times of the lab's clock. */
-export interface Ordered extends ActionResult {
-  /** When it was given. */
+/** The result of an action, with timestamps from the lab's clock. */
+export interface CompletedAction extends ActionResult {
+  /** When the action was requested. */
   atMs: number
-  /** When its effect was proven. */
+  /** When its effect was confirmed. */
   doneAtMs: number
 }
 
-export interface Undoable extends Ordered {
-  undo(): Promise<Ordered>
+export interface Undoable extends CompletedAction {
+  undo(): Promise<CompletedAction>
 }
 
 export interface NodeHandle {
   readonly id: NodeId
-  /** SIGKILL. */
-  kill(): Promise<Ordered>
+  /** Sends SIGKILL. */
+  kill(): Promise<CompletedAction>
   /**
-   * It dies by itself, as by SIGKILL, when it reaches that named point (`cluster.crashPoints`). A node that is dead is
-   * started for it: so its recovery is reached. Undefined: it did not get there in time; it is up, and will not die
-   * there.
+   * Crashes the node when it reaches a crash point (see `cluster.crashPoints`). A stopped node is started first, so
+   * points in recovery can be reached. Returns undefined on timeout; the node then keeps running and the crash point is
+   * disarmed.
    */
-  dieAt(point: string, o: {withinMs: number}): Promise<Ordered | undefined>
-  /** SIGTERM, grace, SIGKILL. */
-  stop(): Promise<Ordered>
+  dieAt(point: string, o: {withinMs: number}): Promise<CompletedAction | undefined>
+  /** Sends SIGTERM, then SIGKILL after a grace period. */
+  stop(): Promise<CompletedAction>
   pause(): Promise<Undoable>
-  resume(): Promise<Ordered>
-  /** Cuts it off from all other nodes; see `Cluster.partition`. */
-  isolate(how?: CutHow): Promise<Undoable>
-  start(): Promise<Ordered>
-  /** A fresh answer of the node. */
+  resume(): Promise<CompletedAction>
+  /** Isolates the node from all other nodes. See `Cluster.partition`. */
+  isolate(how?: PartitionOptions): Promise<Undoable>
+  start(): Promise<CompletedAction>
+  /** Queries the node's current state. */
   state(): Promise<NodeReading>
-  /** A copy of its data directory, read by the independent reader. The node must be dead. */
+  /** Copies the data directory and parses it with the independent WAL reader. The node must be down. */
   disk(): Promise<DiskReading>
-  /** Its files, to be looked at and damaged. The node must be dead. */
+  /** Inspects and corrupts the node's files. The node must be down. */
   readonly files: NodeFiles
   /**
-   * SHA-256 over the committed part of every log of the cluster, as this node's disk holds it; a log of which it has no
-   * replica counts as most of the others hold it. So it is the same for all nodes when their logs are. Comparable
-   * between nodes until the next order.
+   * SHA-256 of the committed part of every log on this node's disk. For a log that the node does not replicate, the
+   * most common copy is used, so all nodes return the same hash when their logs match. Hashes are comparable until the
+   * next action.
    */
   logHash(): Promise<string>
   /**
-   * Holds when the node has synced, of every log that it has a replica of, all entries that were committed when the
-   * waiting began. On Apache Kafka and attached brokers, it must also be in the ISR of all its partitions.
+   * Met when each of the node's replicas has fsynced every entry that was committed when the wait began. On Apache
+   * Kafka and attached brokers, the node must also be in the ISR of all its partitions.
    */
-  readonly caughtUp: Fact<ClusterState>
+  readonly caughtUp: Condition<ClusterState>
   /**
-   * Holds when the node has opened or refused every group that its newest copy (`disk()`) holds: what recovery found is
-   * then told of all of them.
+   * Met when the node has opened or rejected every group in its latest `disk()` copy, so that recovery results are
+   * available for all of them.
    */
-  readonly opened: Fact<NodeLive>
+  readonly opened: Condition<NodeLive>
 }
 
-/** A named place in the broker at which a node can be made to die: `metadata-wal.sync.before`. */
+/** A named location in the broker where a crash can be injected, such as `metadata-wal.sync.before`. */
 export interface CrashPoint {
   name: string
   means: string
 }
 
-export interface CutHow {
-  /** Only what comes to them, or only what they send. Absent: both. */
+export interface PartitionOptions {
+  /** Block only inbound or only outbound traffic. Default: both. */
   oneWay?: 'in' | 'out'
-  /** Clients do not reach them either. */
+  /** Also block client traffic. */
   clients?: boolean
 }
 
-/** One sound record in a file of a log. */
+/** A valid record in a log file. */
 export interface FileRecord {
   group: GroupName
-  /** Below the node's data directory. */
+  /** Path relative to the node's data directory. */
   file: string
-  /** Number of the file among those of its group, from 0. */
+  /** Zero-based position of the file among the group's segments. */
   segment: number
   at: number
   bytes: number
   kind: 'BatchMark' | 'Entry' | 'HardState' | 'ConfState' | 'SnapshotMarker' | 'other'
-  /** Of an Entry. */
+  /** The Raft index, for an Entry. */
   index?: Index
 }
 
-/** The data directory of a node that is dead. What is done to it counts as a fault. */
+/** The data directory of a node that is down. Every modification is recorded as a fault. */
 export interface NodeFiles {
-  /** Keeps a copy of the whole directory, or of the logs of these groups; `restore` puts that back as it was. */
+  /** Backs up the whole directory, or only the logs of `groups`. `restore` reverts to the backup. */
   save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}>
-  /** Every file below it that its recovery reads or lists. */
+  /** Lists every file that recovery reads or lists. */
   all(): Array<{file: string; bytes: number}>
-  /** Every sound record of its logs, by group, in the order of the files. */
+  /** Lists every valid log record, by group and in file order. */
   records(): FileRecord[]
-  /** Ends the file before byte `at`: what was synced and acknowledged may go with it. */
+  /** Truncates the file to `at` bytes. This can remove fsynced, acknowledged data. */
   cut(file: string, at: number): Promise<void>
   /**
-   * Adds `bytes` bytes of a batch to the last file of a log, as a write leaves them that a crash cut off before it was
-   * synced. False: the log ends otherwise already.
+   * Simulates a torn write by appending `bytes` bytes of a batch to the group's last segment. Returns false if the log
+   * does not end cleanly.
    */
   tear(group: GroupName, bytes: number): Promise<boolean>
-  /** Takes every file away: the node comes back with an empty disk, as one that the others do not know. */
+  /** Deletes all files. The node restarts with an empty disk and an identity that its peers do not know. */
   wipe(): Promise<void>
-  /** Takes the file away. */
+  /** Deletes the file. */
   drop(file: string): Promise<void>
-  /** Turns one bit of byte `at` over. */
+  /** Flips one bit of the byte at position `at`. */
   flip(file: string, at: number): Promise<void>
 }
 
-/** Faults that are drawn with the lab's seed: the same seed, the same faults at the same moments. */
+/** A random fault schedule. The same seed gives the same faults at the same times. */
 export interface NemesisSpec {
   faults: readonly NemesisFault[]
-  /** From one to the next; each is over before the next begins. */
+  /** Interval between faults. Each fault ends before the next begins. */
   everyMs: number
-  /** In all. */
+  /** Total duration. */
   forMs: number
 }
 
-export interface NemesisDone {
-  /** In the order in which they were done. `landed`: it was seen in force. */
+export interface NemesisResult {
+  /** The faults in injection order. `landed` is true if the fault was observed to take effect. */
   faults: Array<{fault: string; command: string; landed: boolean; lines: string[]}>
-  /** The end of it: every fault undone, every node started. */
-  healed: Ordered
+  /** The final action, which heals all faults and starts all nodes. */
+  healed: CompletedAction
 }
 
 export interface Cluster {
   readonly nodes: readonly NodeHandle[]
-  /** Made for this run, and gone with it. One that was named with `-c` has to be left as it was found. */
+  /** True if the cluster was created for this run. A lab must leave an existing cluster (`-c`) as it found it. */
   readonly isScratch: boolean
-  /** How long what takes an election may take with this engine, ms: 5 s with the embedded broker. */
+  /** How long to allow for an operation that needs an election. Depends on the engine: 5 s for the embedded broker. */
+  readonly failoverTimeoutMs: number
+  /** @deprecated Use `failoverTimeoutMs`. */
   readonly patienceMs: number
   /**
-   * A node that is cut off goes on naming the leaders that it knew last, as Kafka's brokers do: clients that ask it may
-   * write nothing until it is healed.
+   * True if an isolated node keeps advertising the last leaders it knew, as Kafka brokers do. Clients that use its
+   * metadata may be unable to write until the partition heals.
    */
+  readonly servesStaleMetadata: boolean
+  /** @deprecated Use `servesStaleMetadata`. */
   readonly cutOffNodesMislead: boolean
-  /** A leader that hears of no majority steps down by itself. Raft does not demand that. */
+  /** True if a leader steps down when it loses contact with a majority (CheckQuorum). Raft does not require this. */
   readonly checksQuorum: boolean
   /**
    * Elections of the metadata leader can be observed. False for attached brokers without DescribeQuorum, or with
    * separate controllers: do not wait for one there.
    */
   readonly showsElections: boolean
-  /** The faults that this engine cannot be given, each with the reason. A nemesis leaves them out. */
+  /** Faults that the engine does not support, with reasons. `nemesis` skips them. */
   readonly cannot: EngineContract['cannot']
-  /**
-   * The acks that this engine is loaded with when nothing else is meant: chronik-server 2.5.0 answers no acks=all in a
-   * cluster.
-   */
+  /** The default `acks` for this engine. A chronik-server 2.5.0 cluster does not respond to acks=all. */
   readonly acks: '1' | 'all'
-  /**
-   * Every kill is a power loss (`--power-loss`, or a lab whose disks are lossy): what a node has not synced may be gone
-   * after it.
-   */
+  /** True if every kill simulates a power loss (`--power-loss` or `disk: 'lossy'`), which can discard unsynced data. */
   readonly losesPower: boolean
   /**
-   * Where power is lost: the setting without which this cluster acknowledges what it has not synced
-   * (`flush.messages=1`). Undefined: it syncs first.
+   * With power loss: the setting that the cluster needs to fsync before it acknowledges, such as `flush.messages=1`.
+   * Undefined if it already does.
    */
   readonly syncsOnlyWith?: string | undefined
-  /**
-   * Every point at which a node can be made to die, in the order of `chronik fault points`; none where the engine is a
-   * program of its own.
-   */
+  /** All crash points, as listed by `chronik fault points`. Empty for external engines. */
   readonly crashPoints: readonly CrashPoint[]
   node(id: NodeId): NodeHandle
-  /** The leader of a group (`__raft_metadata/0`), once there is one that serves, and is not one of those excepted. */
+  /** Waits for a serving leader of a group (default: `__raft_metadata/0`) that is not in `except`. */
   leader(group?: GroupName, except?: readonly NodeHandle[]): Promise<NodeHandle>
-  /** One of its followers, drawn by the seed. If clients are given the address of one node alone, it is another. */
+  /** Picks a follower using the seed. If clients have only one bootstrap node, that node is not picked. */
   follower(group?: GroupName): Promise<NodeHandle>
   /**
-   * The nodes that hold a replica of a group (`__raft_metadata/0`, which all hold): of a topic's, three unless it was
-   * created with others.
+   * The nodes that replicate a group. The default group, `__raft_metadata/0`, is on every node. A topic partition has
+   * three replicas by default.
    */
   replicas(group?: GroupName): Promise<NodeHandle[]>
-  act(action: Action): Promise<Ordered>
-  /** `losesAll`: a power loss takes all that was not synced, not a drawn part of it. */
-  kill(who: Selector, how?: {losesAll?: boolean}): Promise<Ordered>
-  start(who?: Selector): Promise<Ordered>
-  restart(who: Selector): Promise<Ordered>
+  act(action: Action): Promise<CompletedAction>
+  /** Sends SIGKILL. With `losesAll`, a power loss discards all unsynced data instead of a random part. */
+  kill(who: Selector, how?: {losesAll?: boolean}): Promise<CompletedAction>
+  start(who?: Selector): Promise<CompletedAction>
+  restart(who: Selector): Promise<CompletedAction>
   /**
-   * Cuts nodes off from the others, or groups from each other (`[[1, 2], [3]]`: clients reach only the first). Done
-   * when it was seen that nothing passes.
+   * Isolates nodes, or splits the cluster into sides such as `[[1, 2], [3]]`, where clients reach only the first side.
+   * Resolves once traffic is confirmed to be blocked.
    */
-  partition(who: Selector | readonly NodeId[][], how?: CutHow): Promise<Undoable>
-  /** Makes the link from one node to another slow, lossy or narrow: that direction alone. */
+  partition(who: Selector | readonly NodeId[][], how?: PartitionOptions): Promise<Undoable>
+  /** Adds latency, loss or a bandwidth limit to one direction of a link. */
   link(from: NodeId, to: NodeId, shape: LinkShape): Promise<Undoable>
-  /** Every link, and clients to each node, measured now. */
+  /** Measures every node-to-node and client-to-node link. */
   links(): Promise<LinkView[]>
-  /** From now on every sync on the disks of these nodes takes so much longer, until they die or it is undone. */
+  /** Delays every fsync on these nodes by `byMs`, until they exit or the fault is undone. */
   slowDisks(who: Selector, byMs: number): Promise<Undoable>
-  /** Draws faults, one after another, and heals all of them in the end, kills and stops too. */
-  nemesis(spec: NemesisSpec): Promise<NemesisDone>
-  /** Undoes every fault but kills and stops. */
-  heal(): Promise<Ordered>
-  /** Copies of the data directories of all nodes, which must be dead. */
+  /** Injects random faults one at a time, then heals them and starts all stopped nodes. */
+  nemesis(spec: NemesisSpec): Promise<NemesisResult>
+  /** Heals all faults. Does not start killed or stopped nodes. */
+  heal(): Promise<CompletedAction>
+  /** Copies the data directories of all nodes, which must be down. */
   disks(): Promise<DiskReading[]>
   snapshot(): ClusterSnapshot
   ask(id: NodeId): Promise<NodeReading>
   /**
-   * What every node says of topics, kept as evidence for L9. Nodes are given as long as an election may take to hear of
-   * what was ordered before.
+   * Records each node's topic list as evidence for L9. Waits up to `failoverTimeoutMs` for earlier changes to
+   * propagate.
    */
   topics(): Promise<void>
-  /** Waits for a fact. Not seen in time: the step fails with what was last seen. */
-  until<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T>
-  /** As `until`, but undefined when not seen in time: for checks that judge that themselves. */
-  seen<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T | undefined>
+  /** Waits for a condition. On timeout, the step fails and reports the last observed state. */
+  until<T>(condition: Condition<T>, o: {withinMs: number}): Promise<T>
+  /** Like `until`, but returns undefined on timeout, so that a check can decide the result. */
+  seen<T>(condition: Condition<T>, o: {withinMs: number}): Promise<T | undefined>
 }
 
 export interface LoadSpec {
@@ -451,51 +446,55 @@ export interface Load {
 }
 
 export interface Check {
-  /** Judges by these checks (docs/report.md lists them), on what this step has collected. */
+  /** Runs built-in checks on the evidence collected in this step. docs/report.md lists them. */
   <T extends string>(...checks: Array<T & Known<T>>): Promise<Verdict[]>
-  /** The lab's own comparison of what it got with what it expected. */
+  /** Asserts that the actual value `a` equals the expected value `b`. */
   equal(title: string, a: unknown, b: unknown): Verdict
-  /** The lab's own statement: true, false, or undefined when it could not be seen. */
+  /** Asserts a condition. Pass undefined if it could not be observed; the result is then unknown. */
   that(title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}): Verdict
-  /**
-   * What cannot be brought about on this cluster, and why: neither passed nor unknown. A run in which nothing applies
-   * has proven nothing.
-   */
+  /** Records that a check does not apply to this cluster, and why. A run with no applicable check does not pass. */
   notApplicable(title: string, because: string): Verdict
-  /** Every check of a client history in one verdict. */
+  /** Runs all client history checks and combines them into one verdict. */
   history(title: string, h: Omit<History, 'crowdChecks' | 'lost' | 'summary'>): Verdict
 }
 
-/** Orders about topics, each through one node that is named; every one is kept as evidence for L9a. */
+/** Topic administration. Each request goes to the given node and is recorded as evidence for L9a. */
 export interface Topics {
   /**
-   * True when it was acknowledged. A topic of `partitions` (1), on as many nodes as the cluster's default says, with
-   * configurations of Kafka: `{'flush.messages': '1'}`. The node `on` has a replica of each partition.
+   * Creates a topic with `partitions` partitions (default: 1) and the cluster's default replication factor. `configs`
+   * takes Kafka topic settings, such as `{'flush.messages': '1'}`. `on` places a replica of each partition on that
+   * node. Returns true if the request was acknowledged.
    */
   create(
     name: string,
     through: NodeHandle,
     o?: {partitions?: number; configs?: Record<string, string>; on?: NodeHandle},
   ): Promise<boolean>
-  /** Adds partitions until the topic has so many. True when that was acknowledged. */
+  /** Increases the partition count to `partitions`. Returns true if the request was acknowledged. */
+  addPartitions(name: string, through: NodeHandle, partitions: number): Promise<boolean>
+  /** @deprecated Use `addPartitions`. */
   enlarge(name: string, through: NodeHandle, partitions: number): Promise<boolean>
   remove(name: string, through: NodeHandle): Promise<boolean>
-  /** True when the lab or its crowd has asked a node to delete a topic of this name, whatever the answer was. */
+  /** True if the lab or its background workload has requested deletion of this topic, whatever the response. */
   wasAskedToRemove(name: string): boolean
   /**
-   * Writes `records` (100) records of 1 KiB to its partition 0 and has all of them deleted (DeleteRecords). True when
+   * Writes `records` 1 KiB records (default: 100) to partition 0, then removes them with DeleteRecords. Returns true if
    * that was acknowledged.
    */
+  writeAndTrim(name: string, o?: {records?: number}): Promise<boolean>
+  /** @deprecated Use `writeAndTrim`. */
   shorten(name: string, o?: {records?: number}): Promise<boolean>
   /**
-   * Writes `records` records to its partition 0 with acks=all. Gives how many were there before, as the offset of the
-   * first one says; undefined: not all were acknowledged in time. `tracked`: the records are unique and are kept in the
-   * client history, for `readBack`. Do not mix tracked and other writes in one topic.
+   * Writes `records` records to partition 0 with acks=all. Returns the offset of the first, or undefined if not all
+   * were acknowledged in time. With `tracked`, the records are unique and are added to the client history for
+   * `readBack`. Do not mix tracked and untracked writes in one topic.
    */
   write(name: string, o: {records: number; withinMs: number; tracked?: boolean}): Promise<number | undefined>
   /** Reads back what `write` has tracked in this topic. Pass the result to `check.history`. */
   readBack(name: string, o: {withinMs: number}): Promise<History>
-  /** Is it among the topics that this node tells a client of? Undefined: it did not answer. */
+  /** Whether this node's Metadata response lists the topic. Undefined if the node did not respond. */
+  listedBy(node: NodeHandle, name: string): Promise<boolean | undefined>
+  /** @deprecated Use `listedBy`. */
   toldBy(node: NodeHandle, name: string): Promise<boolean | undefined>
 }
 
@@ -544,27 +543,46 @@ export interface App {
   slow(o: {byMs: number}): Promise<{undo(): Promise<void>}>
 }
 
-export interface Trial {
+/** The argument passed to a lab. */
+export interface LabContext {
   cluster: Cluster
-  /** For labs that `chronik verify app` runs. */
+  /** Available in labs run by `chronik verify app`. */
   app: App
   topics: Topics
   visitor: Visitor
   load: Load
   check: Check
   /**
-   * A numbered step. Checks belong to the step in which they are made. In a lab that `goesOn`, it is left out when a
-   * failure has left the cluster without a leader, unless it says `needsLeader: false`.
+   * Runs a numbered step, which groups the checks made inside it. With `continueOnFailure`, the step is skipped if an
+   * earlier failure left the cluster without a leader, unless `needsLeader` is false.
    */
   step(title: string | {title: string; needsLeader?: boolean}, run: () => Promise<unknown>): Promise<void>
-  /** Drawn from the command line's `--seed`. */
+  /** Derived from `--seed`. */
   seed: number
   /** Aborted when the run is interrupted. */
   signal: AbortSignal
-  /** A few words that stand behind the step's line. */
+  /** Adds a short note to the step's output line. */
   note(text: string): void
-  /** A figure for the report, in milliseconds. */
+  /** Records a duration in the report. */
   time(name: string, ms: number | undefined): void
-  /** The lab's monotonic clock, ms. */
+  /** Reads the lab's monotonic clock, in milliseconds. */
   now(): number
 }
+
+/** @deprecated Use `LabContext`. */
+export type Trial = LabContext
+
+/** @deprecated Use `LabOptions`. */
+export type About = LabOptions
+
+/** @deprecated Use `CompletedAction`. */
+export type Ordered = CompletedAction
+
+/** @deprecated Use `Condition`. */
+export type Fact<T> = Condition<T>
+
+/** @deprecated Use `PartitionOptions`. */
+export type CutHow = PartitionOptions
+
+/** @deprecated Use `NemesisResult`. */
+export type NemesisDone = NemesisResult

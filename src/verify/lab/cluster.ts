@@ -74,6 +74,8 @@ export class LabCluster implements Cluster {
   readonly isScratch: boolean
   readonly #copies: Copies
   #before = new LogsBefore([], false)
+  readonly failoverTimeoutMs: number
+  readonly servesStaleMetadata: boolean
   readonly patienceMs: number
   readonly cutOffNodesMislead: boolean
   readonly checksQuorum: boolean
@@ -124,6 +126,8 @@ export class LabCluster implements Cluster {
     const {cannot, rules} = contractOf({engine, runs: attached?.runs})
     this.crashPoints = cannot['crash-points'] === undefined ? CRASH_POINTS : []
     this.cannot = cannot
+    this.failoverTimeoutMs = rules.leaderWithinMs
+    this.servesStaleMetadata = rules.cutOffNodesMislead
     this.patienceMs = rules.leaderWithinMs
     this.cutOffNodesMislead = rules.cutOffNodesMislead
     this.checksQuorum = !rules.leadsWithoutQuorum

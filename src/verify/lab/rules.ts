@@ -58,6 +58,7 @@ export const ABOUT = z.strictObject({
   phase: count.optional(),
   damages: flag.optional(),
   goesOn: flag.optional(),
+  continueOnFailure: flag.optional(),
   steps: count.optional(),
   withinMs: ms.optional(),
   cluster: z
@@ -114,8 +115,8 @@ const cluster: Rules<Cluster> = {
   snapshot: {},
   ask: {id: nodeId},
   topics: {},
-  until: {fact: call, o: within},
-  seen: {fact: call, o: within},
+  until: {condition: call, o: within},
+  seen: {condition: call, o: within},
 }
 
 const node: Rules<NodeHandle> = {
@@ -189,12 +190,15 @@ const topics: Rules<Topics> = {
       .strictObject({partitions: some.optional(), configs: z.record(text, text).optional(), on: handle.optional()})
       .optional(),
   },
+  addPartitions: {name: text, through: handle, partitions: some},
   enlarge: {name: text, through: handle, partitions: some},
   remove: {name: text, through: handle},
   wasAskedToRemove: {name: text},
+  writeAndTrim: {name: text, o: z.strictObject({records: some.optional()}).optional()},
   shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},
   write: {name: text, o: within.extend({records: some, tracked: flag.optional()})},
   readBack: {name: text, o: within},
+  listedBy: {node: handle, name: text},
   toldBy: {node: handle, name: text},
 }
 

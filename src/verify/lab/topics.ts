@@ -36,6 +36,10 @@ export class LabTopics implements Topics {
   /** By topic: the offset of the first tracked record. */
   readonly #trackedFrom = new Map<string, number>()
   readonly #askedToRemove = new Set<string>()
+  // Deprecated names in `chronik/lab`.
+  readonly enlarge = this.addPartitions
+  readonly shorten = this.writeAndTrim
+  readonly toldBy = this.listedBy
 
   constructor(o: {
     access: Access
@@ -89,7 +93,7 @@ export class LabTopics implements Topics {
     return inTurn.length > this.#replicas() ? inTurn.slice(0, this.#replicas()).sort((a, b) => a - b) : undefined
   }
 
-  enlarge(name: string, through: Through, partitions: number): Promise<boolean> {
+  addPartitions(name: string, through: Through, partitions: number): Promise<boolean> {
     return this.#order('enlarge', name, partitions, through, cluster =>
       addPartitions(cluster, {topic: name, count: partitions}, ANSWER_WITHIN_MS),
     )
@@ -104,7 +108,7 @@ export class LabTopics implements Topics {
     return this.#askedToRemove.has(name)
   }
 
-  async shorten(name: string, o: {records?: number} = {}): Promise<boolean> {
+  async writeAndTrim(name: string, o: {records?: number} = {}): Promise<boolean> {
     const cluster = this.#cluster(this.nodes().map(this.#addressOf))
     try {
       const producer = producerOf(cluster, ANSWER_WITHIN_MS)
@@ -174,7 +178,7 @@ export class LabTopics implements Topics {
     }
   }
 
-  async toldBy(node: NodeHandle, name: string): Promise<boolean | undefined> {
+  async listedBy(node: NodeHandle, name: string): Promise<boolean | undefined> {
     const cluster = this.#cluster([this.#addressOf(node.id)])
     try {
       return (await cluster.refresh([name], ANSWER_WITHIN_MS)).length > 0

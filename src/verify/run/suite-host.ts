@@ -202,8 +202,8 @@ async function onCluster(
     title: lab.about.name,
     failFast: request.failFast,
     // On a cluster of somebody's own, what failed stays as it is, to be looked at.
-    goesOn: lab.about.goesOn === true && !request.cluster,
-    limits: lab.about.goesOn ? labCluster.waits : undefined,
+    goesOn: lab.about.continueOnFailure === true && !request.cluster,
+    limits: lab.about.continueOnFailure ? labCluster.waits : undefined,
     only: request.only,
     busy: () => busyWords(performance.now(), given.withheldMs),
     say: line => {
@@ -252,7 +252,7 @@ async function onCluster(
     const border = new LabBorder()
     await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
     trial.forgot(border.forgotten())
-    if (lab.about.goesOn) await judgeDisks()
+    if (lab.about.continueOnFailure) await judgeDisks()
   } catch (thrown) {
     if (!signal.aborted) trial.failed(thrown)
     error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
