@@ -80,10 +80,10 @@ await Promise.all(
   }),
 )
 
-if (wanted('second-client') && existsSync('src/verify/load/second-client.ts'))
+if (wanted('second-client') && existsSync('src/workload/clients/second-client.ts'))
   await buildWithLauncher('second-client', {
     ...common,
-    entryPoints: ['src/verify/load/second-client.ts'],
+    entryPoints: ['src/workload/clients/second-client.ts'],
     alias: {
       // Only its schema registry reads Avro.
       avsc: join(root, 'scripts/empty-module.mjs'),

@@ -5,7 +5,7 @@ import {describe, expect, it} from 'vitest'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 
-const COMMAND_LINE = 'formats io contracts client inspect judge engines supervisor app verify tui sim'.split(' ')
+const COMMAND_LINE = 'formats io contracts client inspect judge engines supervisor app workload verify tui sim'.split(' ')
 
 /** The law of imports: what each room may import. `base` is open to all. docs/architecture.md says what each is for. */
 const ROOMS: Record<string, readonly string[]> = {
@@ -20,12 +20,12 @@ const ROOMS: Record<string, readonly string[]> = {
   plants: ['broker', 'wal', 'raft', 'formats', 'io'],
   inspect: ['formats', 'io'],
   judge: ['inspect', 'contracts'],
-  visitor: ['client', 'formats', 'io'],
-  sim: ['broker', 'plants', 'visitor', 'client', 'inspect', 'judge', 'io', 'contracts', 'raft', 'wal', 'formats'],
+  workload: ['client', 'judge', 'engines', 'contracts', 'formats', 'io'],
+  sim: ['broker', 'plants', 'workload', 'client', 'inspect', 'judge', 'io', 'contracts', 'raft', 'wal', 'formats'],
   app: ['judge', 'client', 'io', 'formats'],
   engines: ['client', 'contracts', 'io'],
   supervisor: ['engines', 'inspect', 'contracts', 'io'],
-  verify: ['app', 'visitor', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],
+  verify: ['app', 'workload', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],
   library: ['supervisor', 'client', 'contracts', 'io'],
   tui: ['supervisor', 'verify', 'judge', 'contracts'],
   cli: COMMAND_LINE,
@@ -36,13 +36,16 @@ const ROOMS: Record<string, readonly string[]> = {
 /** Of some rooms only a part may be used from outside. */
 const DOORS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
+  {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},
   {from: 'tui', into: 'supervisor', only: /^src\/supervisor\/client\.ts$/},
   {from: 'wal', into: 'raft', only: /^src\/raft\/types\.ts$/},
   {from: 'wal', into: 'contracts', only: /^src\/contracts\/node-state\.ts$/},
 ]
 
 /** Rooms that run unchanged in production and under virtual time: the world reaches them through `io` alone. */
-const PURE = ['formats', 'raft', 'wal', 'client', 'visitor', 'broker', 'judge', 'plants']
+const PURE = ['formats', 'raft', 'wal', 'client', 'broker', 'judge', 'plants']
+/** The part of `workload` that the simulator runs. */
+const PURE_WORKLOAD = /^src\/workload\/(conformance\/|recorder\.ts|recording-client\.ts)/
 const NODE_MODULES_OF_PURE_ROOMS = new Set<string>(['node:buffer', 'node:zlib'])
 const FORBIDDEN: ReadonlyArray<[string, RegExp]> = [
   ['a timer', /\b(setTimeout|setInterval|setImmediate|queueMicrotask)\s*\(/],
@@ -116,7 +119,7 @@ describe('tidy', () => {
 
   it('rooms that run under virtual time reach for nothing but their ports', () => {
     const broken: string[] = []
-    for (const file of files.filter(f => PURE.includes(roomOf(f)))) {
+    for (const file of files.filter(f => PURE.includes(roomOf(f)) || PURE_WORKLOAD.test(f))) {
       const code = withoutCommentsAndStrings(readFileSync(join(root, file), 'utf8'))
       for (const [what, pattern] of FORBIDDEN) {
         const hit = pattern.exec(code)

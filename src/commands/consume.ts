@@ -113,8 +113,8 @@ export default class Consume extends KafkaCommand {
     access: Access,
   ): Promise<Source> {
     // kafkajs comes with it: loaded only here.
-    const {GroupMember} = await import('../verify/load/group-member.ts')
-    const {asOurs, kafkaClient} = await import('../verify/load/kafka-tools.ts')
+    const {GroupMember} = await import('../workload/clients/group-member.ts')
+    const {asOurs, kafkaClient} = await import('../workload/clients/kafka-tools.ts')
     const bootstrap = await this.inTouch(cluster)
     const member = new GroupMember(() => kafkaClient(bootstrap, access), cluster, {
       topic,

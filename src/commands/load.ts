@@ -9,7 +9,7 @@ import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import {contractOf} from '../engines/index.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
-import {CountedLoad, isBroken, type LoadFigures, type LoadTotals, type Moment} from '../verify/load/counted-load.ts'
+import {CountedLoad, isBroken, type LoadFigures, type LoadTotals, type Moment} from '../workload/continuous/counted-load.ts'
 
 const ACKS = {0: 0, 1: 1, all: -1} as const
 const PARTITIONS = 3

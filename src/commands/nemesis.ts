@@ -4,7 +4,7 @@ import {BaseCommand, duration} from '../cli/base.ts'
 import {nearest} from '../cli/help/nearest.ts'
 import {NEMESIS_FAULTS, type NemesisFault} from '../supervisor/nemesis.ts'
 import {nemesis} from '../verify/lab/nemesis.ts'
-import {after} from '../verify/load/after.ts'
+import {after} from '../workload/after.ts'
 import {drawSeed} from '../verify/run/run.ts'
 
 const EVERY_MS = 3_000

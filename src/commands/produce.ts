@@ -129,7 +129,7 @@ async function partitionsFor(
   }
   if (key === undefined) return n => numbers[n % numbers.length]
   // kafkajs comes with it: loaded only here.
-  const {partitionOfKey} = await import('../verify/load/kafka-tools.ts')
+  const {partitionOfKey} = await import('../workload/clients/kafka-tools.ts')
   const one = partitionOfKey(key, numbers)
   return () => one
 }

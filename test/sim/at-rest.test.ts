@@ -10,7 +10,7 @@ import {generate} from '../../src/sim/generate.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Fault, Schedule} from '../../src/sim/schedule.ts'
 import {Watcher} from '../../src/sim/watcher.ts'
-import {SCENES, sceneNamed} from '../../src/visitor/visit.ts'
+import {SCENES, sceneNamed} from '../../src/workload/conformance/visit.ts'
 
 const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
 

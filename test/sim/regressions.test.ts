@@ -12,7 +12,7 @@ import {GROUP_COMMIT} from '../../src/sim/drills/writes.ts'
 import {Pool} from '../../src/sim/pool.ts'
 import {runSchedule} from '../../src/sim/run.ts'
 import type {Schedule} from '../../src/sim/schedule.ts'
-import {sceneNamed} from '../../src/visitor/visit.ts'
+import {sceneNamed} from '../../src/workload/conformance/visit.ts'
 import {savedSchedule} from '../helpers/saved-schedule.ts'
 
 const folder = join(dirname(dirname(fileURLToPath(import.meta.url))), 'regressions')

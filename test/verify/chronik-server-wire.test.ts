@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {afterEach, describe, expect, it} from 'vitest'
 import {clientPorts} from '../../src/io/node/client-ports.ts'
 import {MalformedAnswers} from '../../src/verify/lab/malformed-answers.ts'
-import {KafkaClients} from '../../src/verify/load/kafkajs.ts'
+import {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {fakeBroker} from '../helpers/fake-broker.ts'
 

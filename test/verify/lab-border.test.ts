@@ -4,7 +4,7 @@ import {EvidenceBook} from '../../src/verify/evidence/evidence-book.ts'
 import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../../src/verify/lab/api.ts'
 import {LabBorder} from '../../src/verify/lab/border.ts'
 import {TrialRun} from '../../src/verify/lab/trial.ts'
-import {LoadNotBegun} from '../../src/verify/load/load.ts'
+import {LoadNotBegun} from '../../src/verify/lab/load.ts'
 import type {NumberedVerdict} from '../../src/verify/run/host-protocol.ts'
 import {about} from '../judge/evidence.ts'
 

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import {judgeVisits, unplannedElection} from '../../src/verify/lab/visits.ts'
-import {Sessions} from '../../src/visitor/sessions.ts'
+import {judgeVisits, unplannedElection} from '../../src/judge/conformance.ts'
+import {Sessions} from '../../src/workload/conformance/sessions.ts'
 import {change, fault} from '../judge/evidence.ts'
 
 const visit = (wrong?: string, explained?: string) => ({right: 7, wrong, explained})

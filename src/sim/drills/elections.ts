@@ -1,5 +1,5 @@
 import {groupName, type NodeId} from '../../base/ids.ts'
-import {untilAllLead} from '../../visitor/restart.ts'
+import {untilAllLead} from '../../workload/conformance/restart.ts'
 import {type Drill, range, TIMED_OUT_MS} from './drill.ts'
 
 const PARTITIONS = 128

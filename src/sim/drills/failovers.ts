@@ -2,8 +2,8 @@
 import {groupName, type NodeId} from '../../base/ids.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {MessageType} from '../../raft/types.ts'
-import {Wrong} from '../../visitor/asker.ts'
-import {CALLS} from '../../visitor/calls.ts'
+import {Wrong} from '../../workload/conformance/asker.ts'
+import {CALLS} from '../../workload/conformance/calls.ts'
 import {type Drill, ELECTION_MS, type Ground, produce, TIMED_OUT_MS} from './drill.ts'
 
 const {MsgPreVote, MsgVote} = MessageType

@@ -2,12 +2,12 @@
 import {groupName, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
 import {findCoordinator} from '../../client/coordinator.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import {Wrong} from '../../visitor/asker.ts'
-import {CALLS} from '../../visitor/calls.ts'
-import {type KnownGroup, NewConsumer} from '../../visitor/consumer.ts'
-import {coordinatorOf} from '../../visitor/coordinator.ts'
-import {Log} from '../../visitor/records.ts'
-import {PARTITION, TransactionalProducer} from '../../visitor/transactional-producer.ts'
+import {Wrong} from '../../workload/conformance/asker.ts'
+import {CALLS} from '../../workload/conformance/calls.ts'
+import {type KnownGroup, NewConsumer} from '../../workload/conformance/consumer.ts'
+import {coordinatorOf} from '../../workload/conformance/coordinator.ts'
+import {Log} from '../../workload/conformance/records.ts'
+import {PARTITION, TransactionalProducer} from '../../workload/conformance/transactional-producer.ts'
 import type {Drill, Ground} from './drill.ts'
 
 /** Java's hash of this name leaves 1 when it is divided by the three partitions of the offsets. */

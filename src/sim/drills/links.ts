@@ -2,7 +2,7 @@
 import {groupName, type NodeId} from '../../base/ids.ts'
 import {SERVER_LIMITS} from '../../broker/kafka/limits.ts'
 import {MessageType} from '../../raft/types.ts'
-import {Wrong} from '../../visitor/asker.ts'
+import {Wrong} from '../../workload/conformance/asker.ts'
 import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
 
 export const BAD_LINKS: Drill = {

@@ -1,8 +1,8 @@
 // Partitions that are moved to other nodes.
 import {groupName, type NodeId} from '../../base/ids.ts'
 import {MessageType} from '../../raft/types.ts'
-import {Wrong} from '../../visitor/asker.ts'
-import {CALLS} from '../../visitor/calls.ts'
+import {Wrong} from '../../workload/conformance/asker.ts'
+import {CALLS} from '../../workload/conformance/calls.ts'
 import {type Drill, type Ground, range, TIMED_OUT_MS} from './drill.ts'
 
 export const MOVES: Drill = {

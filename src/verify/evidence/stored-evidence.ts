@@ -9,7 +9,7 @@ import {
   emptyEvidence,
   type Operation,
 } from '../../judge/evidence.ts'
-import {readHistoryFile} from '../load/read-history.ts'
+import {readHistoryFile} from './read-history.ts'
 import type {ClockPoint} from './clock-track.ts'
 import {EqualParts} from './equal-parts.ts'
 import {gzipMember, unpackedMembers} from './gzip-members.ts'

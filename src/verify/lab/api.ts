@@ -13,7 +13,7 @@ import type {CheckName, CheckId as ShortId} from '../../judge/check-ids.ts'
 import type {DiskReading, Operation, PushedChange} from '../../judge/evidence.ts'
 import type {Verdict} from '../../judge/verdict.ts'
 import type {NemesisFault} from '../../supervisor/nemesis.ts'
-import type {Deed} from '../crowd/deeds.ts'
+import type {Deed} from '../../workload/background/operation-types.ts'
 
 export type {
   Action,
@@ -46,7 +46,7 @@ type Known<T extends string> = string extends T ? string : CheckName | ShortId
 
 export {APP_STEPS} from '../../app/steps.ts'
 export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check-ids.ts'
-export {DEEDS} from '../crowd/deeds.ts'
+export {DEEDS} from '../../workload/background/operation-types.ts'
 
 export interface LabOptions {
   name: string

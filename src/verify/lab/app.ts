@@ -10,7 +10,7 @@ import {longestPauseMs} from '../../judge/app/longest-pause.ts'
 import {WRITER_CHECKS} from '../../judge/app/writer-checks.ts'
 import type {FaultRecord} from '../../judge/evidence.ts'
 import type {Judgement} from '../../judge/verdict.ts'
-import {partitionOfKey} from '../load/kafka-tools.ts'
+import {partitionOfKey} from '../../workload/clients/kafka-tools.ts'
 import type {HostRequest} from '../run/host-protocol.ts'
 import type {App, NemesisSpec} from './api.ts'
 

@@ -32,7 +32,7 @@ import {lacks, whyUnreadable} from '../evidence/lacking.ts'
 import {LogsBefore} from '../evidence/logs-before.ts'
 import {DeadNodeFiles} from '../evidence/node-files.ts'
 import {type DiskLogs, SharedLogs} from '../evidence/shared-log.ts'
-import {after} from '../load/after.ts'
+import {after} from '../../workload/after.ts'
 import type {
   Cluster,
   ClusterState,

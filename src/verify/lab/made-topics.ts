@@ -2,7 +2,7 @@ import {appendFileSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Admin} from 'kafkajs'
 import {given} from '../../io/node/given-time.ts'
-import type {KafkaClients} from '../load/kafkajs.ts'
+import type {KafkaClients} from '../../workload/clients/kafkajs.ts'
 
 /** In the folder of a cluster: the topics of verifications that the next one may take away, a name a line. */
 const FILE = 'verify-topics'

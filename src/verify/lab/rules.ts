@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
 import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
-import {SCENES} from '../../visitor/visit.ts'
-import {DEEDS} from '../crowd/deeds.ts'
+import {SCENES} from '../../workload/conformance/visit.ts'
+import {DEEDS} from '../../workload/background/operation-types.ts'
 import type {
   About,
   App,

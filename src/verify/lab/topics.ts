@@ -7,7 +7,7 @@ import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import type {Address, Clock} from '../../io/ports.ts'
 import type {TopicOrder} from '../../judge/evidence.ts'
-import {type DrainWorld, drain} from '../load/drain.ts'
+import {type DrainWorld, drain} from '../../workload/drain.ts'
 import type {History, NodeHandle, Topics} from './api.ts'
 import {labHistory} from './history-verdict.ts'
 

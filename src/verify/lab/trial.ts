@@ -18,7 +18,7 @@ import {
 import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
-import {LoadNotBegun} from '../load/load.ts'
+import {LoadNotBegun} from './load.ts'
 import type {HostLine, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
 import type {App, Check, Cluster, Load, Topics, Trial, Visitor} from './api.ts'
 import {NotSeen} from './cluster.ts'

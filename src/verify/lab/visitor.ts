@@ -8,13 +8,13 @@ import {given} from '../../io/node/given-time.ts'
 import type {Address, Clock} from '../../io/ports.ts'
 import type {Evidence} from '../../judge/evidence.ts'
 import {type Judgement, notApplicable} from '../../judge/verdict.ts'
-import {Asker} from '../../visitor/asker.ts'
-import {Sessions} from '../../visitor/sessions.ts'
-import {SCENES, type Scene, sceneNamed, visit} from '../../visitor/visit.ts'
-import type {Nodes} from '../../visitor/visited.ts'
+import {Asker} from '../../workload/conformance/asker.ts'
+import {Sessions} from '../../workload/conformance/sessions.ts'
+import {SCENES, type Scene, sceneNamed, visit} from '../../workload/conformance/visit.ts'
+import type {Nodes} from '../../workload/conformance/visited.ts'
 import type {Cluster, Visitor} from './api.ts'
 import {tidyUp} from './going-on.ts'
-import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from './visits.ts'
+import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from '../../judge/conformance.ts'
 
 /** Of the visitor's partitions: with fewer, none could lose its leader. */
 const REPLICAS = 3

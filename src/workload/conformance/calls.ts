@@ -1,0 +1,282 @@
+import {
+  CREATE_PARTITIONS,
+  CREATE_TOPICS,
+  DELETE_RECORDS,
+  DELETE_TOPICS,
+  DESCRIBE_CONFIGS,
+  REASSIGN,
+} from '../../client/admin.ts'
+import type {Call} from '../../client/connection.ts'
+import {FETCH, LIST_OFFSETS} from '../../client/consumer.ts'
+import {HEARTBEAT, SYNC_GROUP} from '../../client/group-member.ts'
+import {LEAVE_GROUP, OFFSET_COMMIT, OFFSET_FETCH} from '../../client/group-offsets.ts'
+import {METADATA} from '../../client/metadata.ts'
+import {INIT_PRODUCER_ID, PRODUCE} from '../../client/producer.ts'
+import {ADD_OFFSETS, ADD_PARTITIONS, COMMIT_OFFSETS, END_TRANSACTION} from '../../client/transactions.ts'
+import * as alterClientQuotasRequest from '../../formats/kafka/generated/alter-client-quotas-request.ts'
+import * as alterClientQuotasResponse from '../../formats/kafka/generated/alter-client-quotas-response.ts'
+import * as alterConfigsRequest from '../../formats/kafka/generated/alter-configs-request.ts'
+import * as alterConfigsResponse from '../../formats/kafka/generated/alter-configs-response.ts'
+import * as alterUserScramCredentialsRequest from '../../formats/kafka/generated/alter-user-scram-credentials-request.ts'
+import * as alterUserScramCredentialsResponse from '../../formats/kafka/generated/alter-user-scram-credentials-response.ts'
+import * as consumerGroupDescribeRequest from '../../formats/kafka/generated/consumer-group-describe-request.ts'
+import * as consumerGroupDescribeResponse from '../../formats/kafka/generated/consumer-group-describe-response.ts'
+import * as consumerGroupHeartbeatRequest from '../../formats/kafka/generated/consumer-group-heartbeat-request.ts'
+import * as consumerGroupHeartbeatResponse from '../../formats/kafka/generated/consumer-group-heartbeat-response.ts'
+import * as createAclsRequest from '../../formats/kafka/generated/create-acls-request.ts'
+import * as createAclsResponse from '../../formats/kafka/generated/create-acls-response.ts'
+import * as deleteAclsRequest from '../../formats/kafka/generated/delete-acls-request.ts'
+import * as deleteAclsResponse from '../../formats/kafka/generated/delete-acls-response.ts'
+import * as deleteGroupsRequest from '../../formats/kafka/generated/delete-groups-request.ts'
+import * as deleteGroupsResponse from '../../formats/kafka/generated/delete-groups-response.ts'
+import * as describeAclsRequest from '../../formats/kafka/generated/describe-acls-request.ts'
+import * as describeAclsResponse from '../../formats/kafka/generated/describe-acls-response.ts'
+import * as describeClientQuotasRequest from '../../formats/kafka/generated/describe-client-quotas-request.ts'
+import * as describeClientQuotasResponse from '../../formats/kafka/generated/describe-client-quotas-response.ts'
+import * as describeClusterRequest from '../../formats/kafka/generated/describe-cluster-request.ts'
+import * as describeClusterResponse from '../../formats/kafka/generated/describe-cluster-response.ts'
+import * as describeGroupsRequest from '../../formats/kafka/generated/describe-groups-request.ts'
+import * as describeGroupsResponse from '../../formats/kafka/generated/describe-groups-response.ts'
+import * as describeLogDirsRequest from '../../formats/kafka/generated/describe-log-dirs-request.ts'
+import * as describeLogDirsResponse from '../../formats/kafka/generated/describe-log-dirs-response.ts'
+import * as describeProducersRequest from '../../formats/kafka/generated/describe-producers-request.ts'
+import * as describeProducersResponse from '../../formats/kafka/generated/describe-producers-response.ts'
+import * as describeTopicPartitionsRequest from '../../formats/kafka/generated/describe-topic-partitions-request.ts'
+import * as describeTopicPartitionsResponse from '../../formats/kafka/generated/describe-topic-partitions-response.ts'
+import * as describeTransactionsRequest from '../../formats/kafka/generated/describe-transactions-request.ts'
+import * as describeTransactionsResponse from '../../formats/kafka/generated/describe-transactions-response.ts'
+import * as describeUserScramCredentialsRequest from '../../formats/kafka/generated/describe-user-scram-credentials-request.ts'
+import * as describeUserScramCredentialsResponse from '../../formats/kafka/generated/describe-user-scram-credentials-response.ts'
+import * as electLeadersRequest from '../../formats/kafka/generated/elect-leaders-request.ts'
+import * as electLeadersResponse from '../../formats/kafka/generated/elect-leaders-response.ts'
+import * as incrementalAlterConfigsRequest from '../../formats/kafka/generated/incremental-alter-configs-request.ts'
+import * as incrementalAlterConfigsResponse from '../../formats/kafka/generated/incremental-alter-configs-response.ts'
+import * as joinGroupRequest from '../../formats/kafka/generated/join-group-request.ts'
+import * as joinGroupResponse from '../../formats/kafka/generated/join-group-response.ts'
+import * as listConfigResourcesRequest from '../../formats/kafka/generated/list-config-resources-request.ts'
+import * as listConfigResourcesResponse from '../../formats/kafka/generated/list-config-resources-response.ts'
+import * as listGroupsRequest from '../../formats/kafka/generated/list-groups-request.ts'
+import * as listGroupsResponse from '../../formats/kafka/generated/list-groups-response.ts'
+import * as listPartitionReassignmentsRequest from '../../formats/kafka/generated/list-partition-reassignments-request.ts'
+import * as listPartitionReassignmentsResponse from '../../formats/kafka/generated/list-partition-reassignments-response.ts'
+import * as listTransactionsRequest from '../../formats/kafka/generated/list-transactions-request.ts'
+import * as listTransactionsResponse from '../../formats/kafka/generated/list-transactions-response.ts'
+import * as offsetDeleteRequest from '../../formats/kafka/generated/offset-delete-request.ts'
+import * as offsetDeleteResponse from '../../formats/kafka/generated/offset-delete-response.ts'
+import * as offsetForLeaderEpochRequest from '../../formats/kafka/generated/offset-for-leader-epoch-request.ts'
+import * as offsetForLeaderEpochResponse from '../../formats/kafka/generated/offset-for-leader-epoch-response.ts'
+
+/** A request that the visitor sends. */
+export interface Named<Q, P> extends Call<Q, P> {
+  name: string
+}
+
+function named<Q, P>(name: string, call: Call<Q, P>): Named<Q, P> {
+  return {name, ...call}
+}
+
+/** Calls that chronik's own client makes, too, are taken from there: the visitor asks in the same version. */
+export const CALLS = {
+  CreateTopics: named('CreateTopics', CREATE_TOPICS),
+  DeleteTopics: named('DeleteTopics', DELETE_TOPICS),
+  CreatePartitions: named('CreatePartitions', CREATE_PARTITIONS),
+  DescribeConfigs: named('DescribeConfigs', DESCRIBE_CONFIGS),
+  AlterConfigs: named('AlterConfigs', {
+    key: 33,
+    version: 2,
+    flexible: alterConfigsRequest.alterConfigsRequestFlexible,
+    write: alterConfigsRequest.writeAlterConfigsRequest,
+    read: alterConfigsResponse.readAlterConfigsResponse,
+  }),
+  IncrementalAlterConfigs: named('IncrementalAlterConfigs', {
+    key: 44,
+    version: 1,
+    flexible: incrementalAlterConfigsRequest.incrementalAlterConfigsRequestFlexible,
+    write: incrementalAlterConfigsRequest.writeIncrementalAlterConfigsRequest,
+    read: incrementalAlterConfigsResponse.readIncrementalAlterConfigsResponse,
+  }),
+  ListConfigResources: named('ListConfigResources', {
+    key: 74,
+    version: 1,
+    flexible: listConfigResourcesRequest.listConfigResourcesRequestFlexible,
+    write: listConfigResourcesRequest.writeListConfigResourcesRequest,
+    read: listConfigResourcesResponse.readListConfigResourcesResponse,
+  }),
+  AlterPartitionReassignments: named('AlterPartitionReassignments', REASSIGN),
+  ListPartitionReassignments: named('ListPartitionReassignments', {
+    key: 46,
+    version: 0,
+    flexible: listPartitionReassignmentsRequest.listPartitionReassignmentsRequestFlexible,
+    write: listPartitionReassignmentsRequest.writeListPartitionReassignmentsRequest,
+    read: listPartitionReassignmentsResponse.readListPartitionReassignmentsResponse,
+  }),
+  ElectLeaders: named('ElectLeaders', {
+    key: 43,
+    version: 2,
+    flexible: electLeadersRequest.electLeadersRequestFlexible,
+    write: electLeadersRequest.writeElectLeadersRequest,
+    read: electLeadersResponse.readElectLeadersResponse,
+  }),
+  Metadata: named('Metadata', METADATA),
+  DescribeCluster: named('DescribeCluster', {
+    key: 60,
+    version: 1,
+    flexible: describeClusterRequest.describeClusterRequestFlexible,
+    write: describeClusterRequest.writeDescribeClusterRequest,
+    read: describeClusterResponse.readDescribeClusterResponse,
+  }),
+  DescribeLogDirs: named('DescribeLogDirs', {
+    key: 35,
+    version: 4,
+    flexible: describeLogDirsRequest.describeLogDirsRequestFlexible,
+    write: describeLogDirsRequest.writeDescribeLogDirsRequest,
+    read: describeLogDirsResponse.readDescribeLogDirsResponse,
+  }),
+  Produce: named('Produce', PRODUCE),
+  Fetch: named('Fetch', FETCH),
+  ListOffsets: named('ListOffsets', LIST_OFFSETS),
+  OffsetForLeaderEpoch: named('OffsetForLeaderEpoch', {
+    key: 23,
+    version: 4,
+    flexible: offsetForLeaderEpochRequest.offsetForLeaderEpochRequestFlexible,
+    write: offsetForLeaderEpochRequest.writeOffsetForLeaderEpochRequest,
+    read: offsetForLeaderEpochResponse.readOffsetForLeaderEpochResponse,
+  }),
+  DeleteRecords: named('DeleteRecords', DELETE_RECORDS),
+  JoinGroup: named('JoinGroup', {
+    key: 11,
+    version: 5,
+    flexible: joinGroupRequest.joinGroupRequestFlexible,
+    write: joinGroupRequest.writeJoinGroupRequest,
+    read: joinGroupResponse.readJoinGroupResponse,
+  }),
+  SyncGroup: named('SyncGroup', SYNC_GROUP),
+  Heartbeat: named('Heartbeat', HEARTBEAT),
+  LeaveGroup: named('LeaveGroup', LEAVE_GROUP),
+  OffsetCommit: named('OffsetCommit', OFFSET_COMMIT),
+  OffsetFetch: named('OffsetFetch', OFFSET_FETCH),
+  OffsetDelete: named('OffsetDelete', {
+    key: 47,
+    version: 0,
+    flexible: offsetDeleteRequest.offsetDeleteRequestFlexible,
+    write: offsetDeleteRequest.writeOffsetDeleteRequest,
+    read: offsetDeleteResponse.readOffsetDeleteResponse,
+  }),
+  ListGroups: named('ListGroups', {
+    key: 16,
+    version: 5,
+    flexible: listGroupsRequest.listGroupsRequestFlexible,
+    write: listGroupsRequest.writeListGroupsRequest,
+    read: listGroupsResponse.readListGroupsResponse,
+  }),
+  DescribeGroups: named('DescribeGroups', {
+    key: 15,
+    version: 6,
+    flexible: describeGroupsRequest.describeGroupsRequestFlexible,
+    write: describeGroupsRequest.writeDescribeGroupsRequest,
+    read: describeGroupsResponse.readDescribeGroupsResponse,
+  }),
+  DeleteGroups: named('DeleteGroups', {
+    key: 42,
+    version: 2,
+    flexible: deleteGroupsRequest.deleteGroupsRequestFlexible,
+    write: deleteGroupsRequest.writeDeleteGroupsRequest,
+    read: deleteGroupsResponse.readDeleteGroupsResponse,
+  }),
+  ConsumerGroupHeartbeat: named('ConsumerGroupHeartbeat', {
+    key: 68,
+    version: 1,
+    flexible: consumerGroupHeartbeatRequest.consumerGroupHeartbeatRequestFlexible,
+    write: consumerGroupHeartbeatRequest.writeConsumerGroupHeartbeatRequest,
+    read: consumerGroupHeartbeatResponse.readConsumerGroupHeartbeatResponse,
+  }),
+  ConsumerGroupDescribe: named('ConsumerGroupDescribe', {
+    key: 69,
+    version: 1,
+    flexible: consumerGroupDescribeRequest.consumerGroupDescribeRequestFlexible,
+    write: consumerGroupDescribeRequest.writeConsumerGroupDescribeRequest,
+    read: consumerGroupDescribeResponse.readConsumerGroupDescribeResponse,
+  }),
+  InitProducerId: named('InitProducerId', INIT_PRODUCER_ID),
+  AddPartitionsToTxn: named('AddPartitionsToTxn', ADD_PARTITIONS),
+  EndTxn: named('EndTxn', END_TRANSACTION),
+  DescribeProducers: named('DescribeProducers', {
+    key: 61,
+    version: 0,
+    flexible: describeProducersRequest.describeProducersRequestFlexible,
+    write: describeProducersRequest.writeDescribeProducersRequest,
+    read: describeProducersResponse.readDescribeProducersResponse,
+  }),
+  DescribeTransactions: named('DescribeTransactions', {
+    key: 65,
+    version: 0,
+    flexible: describeTransactionsRequest.describeTransactionsRequestFlexible,
+    write: describeTransactionsRequest.writeDescribeTransactionsRequest,
+    read: describeTransactionsResponse.readDescribeTransactionsResponse,
+  }),
+  ListTransactions: named('ListTransactions', {
+    key: 66,
+    version: 1,
+    flexible: listTransactionsRequest.listTransactionsRequestFlexible,
+    write: listTransactionsRequest.writeListTransactionsRequest,
+    read: listTransactionsResponse.readListTransactionsResponse,
+  }),
+  AlterClientQuotas: named('AlterClientQuotas', {
+    key: 49,
+    version: 1,
+    flexible: alterClientQuotasRequest.alterClientQuotasRequestFlexible,
+    write: alterClientQuotasRequest.writeAlterClientQuotasRequest,
+    read: alterClientQuotasResponse.readAlterClientQuotasResponse,
+  }),
+  DescribeClientQuotas: named('DescribeClientQuotas', {
+    key: 48,
+    version: 1,
+    flexible: describeClientQuotasRequest.describeClientQuotasRequestFlexible,
+    write: describeClientQuotasRequest.writeDescribeClientQuotasRequest,
+    read: describeClientQuotasResponse.readDescribeClientQuotasResponse,
+  }),
+  AlterUserScramCredentials: named('AlterUserScramCredentials', {
+    key: 51,
+    version: 0,
+    flexible: alterUserScramCredentialsRequest.alterUserScramCredentialsRequestFlexible,
+    write: alterUserScramCredentialsRequest.writeAlterUserScramCredentialsRequest,
+    read: alterUserScramCredentialsResponse.readAlterUserScramCredentialsResponse,
+  }),
+  DescribeUserScramCredentials: named('DescribeUserScramCredentials', {
+    key: 50,
+    version: 0,
+    flexible: describeUserScramCredentialsRequest.describeUserScramCredentialsRequestFlexible,
+    write: describeUserScramCredentialsRequest.writeDescribeUserScramCredentialsRequest,
+    read: describeUserScramCredentialsResponse.readDescribeUserScramCredentialsResponse,
+  }),
+  CreateAcls: named('CreateAcls', {
+    key: 30,
+    version: 3,
+    flexible: createAclsRequest.createAclsRequestFlexible,
+    write: createAclsRequest.writeCreateAclsRequest,
+    read: createAclsResponse.readCreateAclsResponse,
+  }),
+  DescribeAcls: named('DescribeAcls', {
+    key: 29,
+    version: 3,
+    flexible: describeAclsRequest.describeAclsRequestFlexible,
+    write: describeAclsRequest.writeDescribeAclsRequest,
+    read: describeAclsResponse.readDescribeAclsResponse,
+  }),
+  DeleteAcls: named('DeleteAcls', {
+    key: 31,
+    version: 3,
+    flexible: deleteAclsRequest.deleteAclsRequestFlexible,
+    write: deleteAclsRequest.writeDeleteAclsRequest,
+    read: deleteAclsResponse.readDeleteAclsResponse,
+  }),
+  DescribeTopicPartitions: named('DescribeTopicPartitions', {
+    key: 75,
+    version: 0,
+    flexible: describeTopicPartitionsRequest.describeTopicPartitionsRequestFlexible,
+    write: describeTopicPartitionsRequest.writeDescribeTopicPartitionsRequest,
+    read: describeTopicPartitionsResponse.readDescribeTopicPartitionsResponse,
+  }),
+  AddOffsetsToTxn: named('AddOffsetsToTxn', ADD_OFFSETS),
+  TxnOffsetCommit: named('TxnOffsetCommit', COMMIT_OFFSETS),
+}

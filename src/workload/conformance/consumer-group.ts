@@ -1,0 +1,175 @@
+import type {NodeId} from '../../base/ids.ts'
+import type {KafkaConnection} from '../../client/connection.ts'
+import type {Coordinator} from '../../client/coordinator.ts'
+import {GROUP} from '../../formats/kafka/config-resources.ts'
+import {type Asker, Wrong} from './asker.ts'
+import {CALLS} from './calls.ts'
+import {
+  askCoordinator,
+  type Consumer,
+  type KnownGroup,
+  NewConsumer,
+  partitionsIn,
+  partitionsOf,
+  SESSION_MS,
+} from './consumer.ts'
+import {coordinatorOf, nextCoordinatorOf} from './coordinator.ts'
+import type {Nodes} from './visited.ts'
+
+const POLL_EVERY_MS = 20
+/** A rebalance is a few rounds of heartbeats, and each of them may be a write. */
+const BALANCED_MS = 2_000
+
+/**
+ * A consumer group of the visitor's own, of whose members it knows what each one reads. Two things have to hold
+ * whatever they do: no partition is ever read by two of them, and soon each has its fair share.
+ */
+export class VisitedGroup implements KnownGroup {
+  readonly asker: Asker
+  readonly groupId: string
+  readonly topics = new Map<string, {id: string; partitions: number}>()
+  /** Null: Kafka's first one, which is `uniform`. */
+  readonly assignor: string | null
+  members: Consumer[] = []
+  #coordinator: Coordinator
+
+  private constructor(asker: Asker, groupId: string, assignor: string | null, coordinator: Coordinator) {
+    this.asker = asker
+    this.groupId = groupId
+    this.assignor = assignor
+    this.#coordinator = coordinator
+  }
+
+  static async of(asker: Asker, topics: readonly string[], assignor: string | null): Promise<VisitedGroup> {
+    const groupId = `readers-of-${topics[0]}`
+    const configs = [{name: 'consumer.session.timeout.ms', configOperation: 0, value: `${asker.timeout(SESSION_MS)}`}]
+    const resources = [{resourceType: GROUP, resourceName: groupId, configs}]
+    const {responses} = await asker.ask(CALLS.IncrementalAlterConfigs, {resources})
+    asker.same('the session timeout of a group is set', responses[0]?.errorCode, 0)
+    const group = new VisitedGroup(asker, groupId, assignor, await coordinatorOf(asker, 'group', groupId))
+    const found = await asker.ask(CALLS.Metadata, {topics: topics.map(name => ({name}))})
+    for (const [n, {partitions, topicId}] of found.topics.entries())
+      group.topics.set(topics[n], {id: topicId, partitions: partitions.length})
+    return group
+  }
+
+  get coordinator(): KafkaConnection {
+    return this.#coordinator.connection
+  }
+
+  /** Its first call follows at once. */
+  async join<C extends Consumer>(member: C): Promise<C> {
+    this.members.push(member)
+    await this.#poll(member)
+    return member
+  }
+
+  /** It reads no more, whether the coordinator knows that or not. */
+  forget(member: Consumer): void {
+    this.members = this.members.filter(other => other !== member)
+  }
+
+  /** Each member takes its next step. False: nothing has changed for any. */
+  async round(): Promise<boolean> {
+    let hasChanged = false
+    for (const member of this.members) hasChanged = (await this.#poll(member)) || hasChanged
+    return hasChanged
+  }
+
+  async #poll(member: Consumer): Promise<boolean> {
+    const hasChanged = await member.poll()
+    this.readsAlone(member)
+    return hasChanged
+  }
+
+  /** Wrong if another member reads one of its partitions. */
+  readsAlone(member: Consumer): void {
+    for (const other of this.members) {
+      const shared = other === member ? undefined : [...member.reads].find(partition => other.reads.has(partition))
+      if (shared) throw new Wrong(`${shared} is read by both ${member.id} and ${other.id}`)
+    }
+  }
+
+  /** Members go on until each has its share, and the coordinator says the same. `moreMs`: a timeout has to pass. */
+  async balance(after: string, moreMs = 0): Promise<void> {
+    const isOver = this.asker.deadline(BALANCED_MS + moreMs)
+    for (;;) {
+      const wrong = (await this.round()) ? 'the members do not come to rest' : await this.#whyUnbalanced()
+      if (wrong === undefined) return
+      if (isOver()) throw new Wrong(`after ${after}: ${wrong}`)
+      await this.asker.kafka.pause(moreMs > 0 ? 5 * POLL_EVERY_MS : POLL_EVERY_MS)
+    }
+  }
+
+  async #whyUnbalanced(): Promise<string | undefined> {
+    const read = this.members.flatMap(member => [...member.reads]).sort()
+    const wanted = partitionsOf(this, [...new Set(this.members.flatMap(member => member.topics))]).sort()
+    if (read.join() !== wanted.join()) return `the members read ${read.join(' ')}, and want ${wanted.join(' ')}`
+    const [said, right] = [await this.#described(), ['Stable', ...this.#known()]].map(all => all.join('; '))
+    if (said !== right) return `the coordinator knows ${said}; right is ${right}`
+    return this.members.flatMap(one => this.members.flatMap(other => this.#unfair(one, other) ?? []))[0]
+  }
+
+  /** `range` shares out each topic by itself, `uniform` all that two members both want. */
+  #unfair(one: Consumer, other: Consumer): string | undefined {
+    const unwanted = [...one.reads].find(partition => !partitionsOf(this, one.topics).includes(partition))
+    if (unwanted) return `${one.id} reads ${unwanted}, which it does not want`
+    const common = one.topics.filter(topic => other.topics.includes(topic))
+    const areAlike = common.length === one.topics.length && common.length === other.topics.length
+    for (const topics of this.assignor === 'range' ? common.map(topic => [topic]) : areAlike ? [common] : []) {
+      const [more, fewer] = [one, other].map(m => partitionsOf(this, topics).filter(p => m.reads.has(p)).length)
+      if (more > fewer + 1) return `of ${topics.join(' ')}, ${one.id} reads ${more} partitions and ${other.id} ${fewer}`
+    }
+    return undefined
+  }
+
+  get #isClassic(): boolean {
+    return !this.members.some(member => member instanceof NewConsumer)
+  }
+
+  #known(): string[] {
+    const epochOf = (member: Consumer): number | undefined => (this.#isClassic ? undefined : member.epoch)
+    return this.members.map(m => memberInWords(m.id, m.instanceId, epochOf(m), m.reads)).sort()
+  }
+
+  /** The state of the group, then its members. */
+  async #described(): Promise<string[]> {
+    if (this.#isClassic) {
+      const [{groupState, members}] = (await askCoordinator(this, CALLS.DescribeGroups, {groups: [this.groupId]}))
+        .groups
+      const each = members.map(m =>
+        memberInWords(m.memberId, m.groupInstanceId, undefined, partitionsIn(m.memberAssignment)),
+      )
+      return [groupState, ...each.sort()]
+    }
+    const {groupState, members} = await this.describe()
+    const each = members.map(({assignment, instanceId, memberEpoch, memberId}) => {
+      const reads = assignment.topicPartitions.flatMap(t => t.partitions.map(p => `${t.topicName}/${p}`))
+      return memberInWords(memberId, instanceId, memberEpoch, reads)
+    })
+    return [groupState, ...each.sort()]
+  }
+
+  /** What the coordinator says of a group with the new protocol. */
+  async describe() {
+    return (await askCoordinator(this, CALLS.ConsumerGroupDescribe, {groupIds: [this.groupId]})).groups[0]
+  }
+
+  /**
+   * Kills the coordinator's node, and finds the next one. Returns who was killed; nobody where the group would then
+   * have no coordinator.
+   */
+  async killCoordinator(nodes: Nodes): Promise<NodeId | undefined> {
+    const {replicas} = await this.asker.partition('__consumer_offsets', 0)
+    if (replicas.length < 3) return undefined
+    const {node} = this.#coordinator
+    await nodes.kill(node)
+    this.#coordinator = await nextCoordinatorOf(this.asker, 'group', this.groupId)
+    return node
+  }
+}
+
+function memberInWords(id: string, instanceId: string | null, epoch: number | undefined, reads: Iterable<string>) {
+  const of = [instanceId === null ? [] : `instance ${instanceId}`, epoch === undefined ? [] : `epoch ${epoch}`].flat()
+  return `${[id, ...of].join(', ')}: ${[...reads].sort().join(' ')}`
+}

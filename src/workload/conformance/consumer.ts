@@ -1,0 +1,275 @@
+import type {KafkaConnection} from '../../client/connection.ts'
+import {KafkaError} from '../../formats/kafka/errors.ts'
+import {WireReader, WireWriter} from '../../formats/kafka/wire.ts'
+import {type Asker, Wrong} from './asker.ts'
+import {CALLS, type Named} from './calls.ts'
+
+/** Long enough for a metadata leader to be elected while members wait for their answers. */
+export const SESSION_MS = 2_000
+/** How long a member may take to give up partitions, or to join again. */
+export const REBALANCE_MS = 1_000
+/** A change of a group is committed, and a coordinator may have to wait for a metadata leader first. */
+const ANSWERED_MS = 1_000
+
+/** What a member knows of its group. */
+export interface KnownGroup {
+  readonly asker: Asker
+  readonly groupId: string
+  readonly coordinator: KafkaConnection
+  /** The topics that members may read: the id and the number of partitions of each, by its name. */
+  readonly topics: ReadonlyMap<string, {id: string; partitions: number}>
+}
+
+/** A member of a consumer group, as its client library keeps it. Partitions are named `topic/0`. */
+export type Consumer = NewConsumer | ClassicConsumer
+
+/** What the members of both protocols have. */
+interface Member {
+  readonly id: string
+  readonly instanceId: string | null
+  /** Its generation, in the classic protocol. */
+  readonly epoch: number
+  readonly topics: readonly string[]
+  readonly reads: ReadonlySet<string>
+  /** Does what its protocol asks for next. False: nothing has changed for it. */
+  poll(): Promise<boolean>
+  subscribe(topics: readonly string[]): void
+  leave(): Promise<void>
+}
+
+export function askCoordinator<Q, P>(at: KnownGroup, call: Named<Q, P>, request: Q): Promise<P> {
+  return at.asker.ask(call, request, at.coordinator, ANSWERED_MS)
+}
+
+export function partitionsOf({topics}: KnownGroup, names: readonly string[]): string[] {
+  return names.flatMap(name => Array.from({length: topics.get(name)?.partitions ?? 0}, (_, p) => `${name}/${p}`))
+}
+
+function byTopic(reads: Iterable<string>): Array<{topic: string; partitions: number[]}> {
+  const all = [...reads].map(partition => partition.split('/'))
+  return [...new Set(all.map(([topic]) => topic))].map(topic => ({
+    topic,
+    partitions: all.flatMap(([of, partition]) => (of === topic ? Number(partition) : [])),
+  }))
+}
+
+const inWords = (reads: Iterable<string>): string => [...reads].sort().join()
+
+export interface NewConsumerOptions {
+  id: string
+  instanceId: string | null
+  topics: readonly string[]
+  assignor: string | null
+  /** It names its topics by a regular expression. */
+  byPattern: boolean
+}
+
+/** A member with the protocol of KIP-848: it says only what has changed, unless it has missed an answer. */
+export class NewConsumer implements Member {
+  readonly #at: KnownGroup
+  readonly options: NewConsumerOptions
+  readonly id: string
+  readonly instanceId: string | null
+  topics: readonly string[]
+  epoch = 0
+  reads: ReadonlySet<string> = new Set()
+  #says: 'all' | 'what it reads' | 'nothing' = 'all'
+  #losesAnswer = false
+  /** An answer that it missed had a later epoch, and took partitions from it. */
+  #isOutdated = false
+
+  constructor(at: KnownGroup, options: NewConsumerOptions) {
+    this.#at = at
+    this.options = options
+    this.id = options.id
+    this.instanceId = options.instanceId
+    this.topics = options.topics
+  }
+
+  subscribe(topics: readonly string[]): void {
+    this.topics = topics
+    this.#says = 'all'
+  }
+
+  loseNextAnswer(): void {
+    this.#losesAnswer = true
+  }
+
+  async poll(): Promise<boolean> {
+    const said = this.#says
+    const {assignment, errorCode, memberEpoch} = await this.beat()
+    const reads = assignment ? this.#named(assignment.topicPartitions) : this.reads
+    this.#says = 'all'
+    if (this.#isOutdated) {
+      this.#at.asker.same(`a heartbeat of the outdated ${this.id}`, errorCode, KafkaError.FENCED_MEMBER_EPOCH)
+      this.#isOutdated = false
+      this.epoch = 0
+      this.reads = new Set()
+      return true
+    }
+    this.#at.asker.same(`a heartbeat of ${this.id} with epoch ${this.epoch}`, errorCode, 0)
+    if (memberEpoch < Math.max(1, this.epoch))
+      throw new Wrong(`${this.id} had epoch ${this.epoch}, then ${memberEpoch}`)
+    if (said === 'all' && !assignment) throw new Wrong(`${this.id} says all, and is not told its partitions`)
+    if (this.#losesAnswer) {
+      this.#losesAnswer = false
+      this.#isOutdated = memberEpoch > this.epoch && [...this.reads].some(partition => !reads.has(partition))
+      return true
+    }
+    const isOther = inWords(reads) !== inWords(this.reads)
+    if (assignment && !isOther && said === 'nothing') throw new Wrong(`${this.id} is told the partitions that it has`)
+    const hasChanged = isOther || said !== 'nothing' || memberEpoch !== this.epoch
+    this.#says = isOther ? 'what it reads' : 'nothing'
+    this.epoch = memberEpoch
+    this.reads = reads
+    return hasChanged
+  }
+
+  /** Sends its next heartbeat, or one that differs from it, and does not act on the answer. */
+  beat(differs: object = {}) {
+    const {asker, groupId, topics} = this.#at
+    const {assignor, byPattern} = this.options
+    const who = {groupId, memberId: this.id, memberEpoch: this.epoch, instanceId: this.instanceId}
+    const topicPartitions = byTopic(this.reads).map(t => ({topicId: topics.get(t.topic)?.id, partitions: t.partitions}))
+    const wants = byPattern ? {subscribedTopicRegex: this.topics.join('|')} : {subscribedTopicNames: [...this.topics]}
+    const says = {
+      all: {...wants, topicPartitions, rebalanceTimeoutMs: asker.timeout(REBALANCE_MS), serverAssignor: assignor},
+      'what it reads': {topicPartitions},
+      nothing: {},
+    }
+    return askCoordinator(this.#at, CALLS.ConsumerGroupHeartbeat, {...who, ...says[this.#says], ...differs})
+  }
+
+  /** `forAWhile`: its partitions are kept for the next process with its instance id. */
+  async leave(forAWhile = false): Promise<void> {
+    const memberEpoch = forAWhile ? -2 : -1
+    this.reads = new Set()
+    const answer = await this.beat({memberEpoch})
+    this.#at.asker.same(`${this.id} leaves`, [answer.errorCode, answer.memberEpoch], [0, memberEpoch])
+  }
+
+  #named(assigned: ReadonlyArray<{topicId: string; partitions: number[]}>): Set<string> {
+    const nameOf = (topicId: string): string => [...this.#at.topics].find(([, t]) => t.id === topicId)?.[0] ?? topicId
+    return new Set(assigned.flatMap(t => t.partitions.map(partition => `${nameOf(t.topicId)}/${partition}`)))
+  }
+}
+
+export interface ClassicConsumerOptions {
+  instanceId: string | null
+  topics: readonly string[]
+  /** It gives up all its partitions before it joins again. */
+  isEager: boolean
+}
+
+/** A member with the classic protocol. Where it is made the leader it is alone, and assigns everything to itself. */
+export class ClassicConsumer implements Member {
+  readonly #at: KnownGroup
+  readonly options: ClassicConsumerOptions
+  readonly instanceId: string | null
+  id = ''
+  topics: readonly string[]
+  epoch = 0
+  reads: ReadonlySet<string> = new Set()
+  #mustJoin = true
+
+  constructor(at: KnownGroup, options: ClassicConsumerOptions) {
+    this.#at = at
+    this.options = options
+    this.instanceId = options.instanceId
+    this.topics = options.topics
+  }
+
+  subscribe(topics: readonly string[]): void {
+    this.topics = topics
+    this.#mustJoin = true
+  }
+
+  async poll(): Promise<boolean> {
+    if (!this.#mustJoin) {
+      const errorCode = await this.beat()
+      if (errorCode === 0) return false
+      this.#at.asker.same(`a heartbeat of ${this.id}`, errorCode, KafkaError.REBALANCE_IN_PROGRESS)
+    }
+    if (this.options.isEager) this.reads = new Set()
+    const assigned = await this.#sync(await this.#join())
+    // Others get what it has given up when it has said so.
+    this.#mustJoin = [...this.reads].some(partition => !assigned.has(partition))
+    this.reads = assigned
+    return true
+  }
+
+  /** Returns the error. */
+  async beat(differs: object = {}): Promise<number> {
+    return (await askCoordinator(this.#at, CALLS.Heartbeat, {...this.#who, ...differs})).errorCode
+  }
+
+  async leave(): Promise<void> {
+    const {asker, groupId} = this.#at
+    this.reads = new Set()
+    const members = [{memberId: this.id, groupInstanceId: this.instanceId}]
+    const answer = await askCoordinator(this.#at, CALLS.LeaveGroup, {groupId, members})
+    asker.same(`${this.id} leaves`, answer.members[0]?.errorCode, 0)
+  }
+
+  get #who() {
+    return {groupId: this.#at.groupId, memberId: this.id, groupInstanceId: this.instanceId, generationId: this.epoch}
+  }
+
+  /** True: it is the leader. */
+  async #join(): Promise<boolean> {
+    const {asker} = this.#at
+    const times = {sessionTimeoutMs: asker.timeout(SESSION_MS), rebalanceTimeoutMs: asker.timeout(REBALANCE_MS)}
+    const protocols = [{name: 'range', metadata: subscriptionOf(this.topics, this.reads)}]
+    const request = {...this.#who, ...times, protocolType: 'consumer', protocols}
+    const {errorCode, generationId, leader, memberId} = await askCoordinator(this.#at, CALLS.JoinGroup, request)
+    const right = this.id === '' && this.instanceId === null ? KafkaError.MEMBER_ID_REQUIRED : 0
+    asker.same(`a classic member joins as "${this.id}"`, errorCode, right)
+    this.id = memberId
+    if (errorCode) return this.#join()
+    if (generationId < this.epoch) throw new Wrong(`${this.id} had generation ${this.epoch}, then ${generationId}`)
+    this.epoch = generationId
+    return leader === memberId
+  }
+
+  async #sync(isLeader: boolean): Promise<Set<string>> {
+    const all = {memberId: this.id, assignment: assignmentOf(partitionsOf(this.#at, this.topics))}
+    const request = {...this.#who, assignments: isLeader ? [all] : []}
+    const {assignment, errorCode} = await askCoordinator(this.#at, CALLS.SyncGroup, request)
+    this.#at.asker.same(`${this.id} asks for its partitions`, errorCode, 0)
+    return partitionsIn(assignment)
+  }
+}
+
+// Kafka's ConsumerProtocolSubscription of version 1, and ConsumerProtocolAssignment of version 0.
+
+function subscriptionOf(topics: readonly string[], reads: Iterable<string>): Uint8Array {
+  const w = new WireWriter(64)
+  w.int16(1)
+  w.array(topics, false, topic => w.string(topic, false))
+  w.bytes(null, false)
+  writePartitions(w, reads)
+  return w.written()
+}
+
+function assignmentOf(reads: Iterable<string>): Uint8Array {
+  const w = new WireWriter(64)
+  w.int16(0)
+  writePartitions(w, reads)
+  w.bytes(null, false)
+  return w.written()
+}
+
+function writePartitions(w: WireWriter, reads: Iterable<string>): void {
+  w.array(byTopic(reads), false, ({partitions, topic}) => {
+    w.string(topic, false)
+    w.array(partitions, false, partition => w.int32(partition))
+  })
+}
+
+export function partitionsIn(assignment: Uint8Array): Set<string> {
+  if (assignment.length === 0) return new Set()
+  const r = new WireReader(assignment)
+  r.int16()
+  const ofTopic = (topic: string): string[] => r.array(false, () => `${topic}/${r.int32()}`)
+  return new Set(r.array(false, () => ofTopic(r.string(false))).flat())
+}

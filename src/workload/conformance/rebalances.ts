@@ -1,0 +1,281 @@
+import type {NodeId} from '../../base/ids.ts'
+import {oneOf} from '../../base/random.ts'
+import {KafkaError} from '../../formats/kafka/errors.ts'
+import {type Asker, Wrong} from './asker.ts'
+import {CALLS} from './calls.ts'
+import {askCoordinator, ClassicConsumer, type Consumer, NewConsumer, REBALANCE_MS, SESSION_MS} from './consumer.ts'
+import {VisitedGroup} from './consumer-group.ts'
+import {addPartitions, createTopic} from './topics.ts'
+import type {Visited} from './visited.ts'
+
+const MOVES = 14
+const MEMBERS_MAX = 5
+
+/**
+ * Members of both protocols come to one group and go, in an order that the seed draws, and its coordinator dies once.
+ * One member with the new protocol stays all the time, so the coordinator assigns.
+ */
+export async function comeAndGo(asker: Asker, visited: Visited, assignor: 'uniform' | 'range'): Promise<void> {
+  const {nodes, random, topic} = visited
+  const topics = [topic, `${topic}-too`]
+  await createTopic(asker, topics[1])
+  // Members that name no assignor get `uniform`.
+  const group = await VisitedGroup.of(asker, topics, assignor === 'range' ? assignor : oneOf(random, [null, assignor]))
+  const moves = new Moves(group, visited)
+  const first = await group.join(moves.newConsumer())
+  const killedAt = MOVES / 2 + random.below(MOVES / 2)
+  let killed: NodeId | undefined
+  for (let n = 0; n < MOVES; n++) {
+    const others = group.members.filter(member => member !== first)
+    const isJoin = others.length === 0 || (group.members.length < MEMBERS_MAX && random.below(3) === 0)
+    const did = await (isJoin ? moves.join() : moves.happenTo(oneOf(random, others), killed === undefined))
+    // The next thing may happen in the middle of a rebalance.
+    if (random.below(2) === 0) await group.round()
+    if (n === killedAt) killed = await group.killCoordinator(nodes)
+    if (random.below(3) > 0) await group.balance(did)
+  }
+  await moves.restartStatic()
+  await group.balance('all that has happened')
+  await commit(group, first)
+  for (const member of group.members) await member.leave()
+  const {groupState, members} = await group.describe()
+  asker.same('the group that all have left', [groupState, members], ['Empty', []])
+  await remove(group)
+  if (killed !== undefined) await nodes.start(killed)
+}
+
+/** What may happen to a group. Each settles to what it was, in words. */
+class Moves {
+  readonly #group: VisitedGroup
+  readonly #random: Visited['random']
+  #made = 0
+
+  constructor(group: VisitedGroup, {random}: Visited) {
+    this.#group = group
+    this.#random = random
+  }
+
+  newConsumer(): NewConsumer {
+    const {assignor} = this.#group
+    const wants = {...this.#drawn(), assignor, byPattern: this.#random.below(3) === 0}
+    return new NewConsumer(this.#group, {...wants, id: `consumer-${this.#made}`})
+  }
+
+  #drawn(): {instanceId: string | null; topics: readonly string[]} {
+    return {instanceId: oneOf(this.#random, [null, `instance-${++this.#made}`]), topics: this.#topics()}
+  }
+
+  #topics(): readonly string[] {
+    const all = [...this.#group.topics.keys()]
+    return oneOf(this.#random, [all, all, all.slice(0, 1), all.slice(1)])
+  }
+
+  async join(): Promise<string> {
+    const isNew = this.#random.below(3) > 0
+    const member = isNew
+      ? this.newConsumer()
+      : new ClassicConsumer(this.#group, {...this.#drawn(), isEager: this.#random.below(2) === 0})
+    await this.#group.join(member)
+    return `${member.id} joined`
+  }
+
+  /** Whatever was drawn: a static member of each protocol joins, and is restarted. */
+  async restartStatic(): Promise<void> {
+    const group = this.#group
+    const topics = [...group.topics.keys()]
+    const options = {id: 'static', instanceId: 'static-new', topics, assignor: group.assignor, byPattern: false}
+    await this.#restart(await group.join(new NewConsumer(group, options)))
+    await this.#restart(
+      await group.join(new ClassicConsumer(group, {instanceId: 'static-classic', topics, isEager: false})),
+    )
+  }
+
+  /** One of the things that may happen to a member. `allRun`: no node is down. */
+  happenTo(member: Consumer, allRun: boolean): Promise<string> {
+    const moves = [() => this.#leave(member), () => this.#subscribe(member), () => this.#vanish(member)]
+    if (member instanceof NewConsumer) moves.push(() => this.#loseAnswer(member))
+    if (member.instanceId !== null) moves.push(() => this.#restart(member))
+    if (allRun) moves.push(() => this.#addPartition())
+    return oneOf(this.#random, moves)()
+  }
+
+  async #leave(member: Consumer): Promise<string> {
+    this.#group.forget(member)
+    await member.leave()
+    return `${member.id} left`
+  }
+
+  async #subscribe(member: Consumer): Promise<string> {
+    member.subscribe(this.#topics())
+    return `${member.id} subscribed to ${member.topics.join(' ')}`
+  }
+
+  async #loseAnswer(member: NewConsumer): Promise<string> {
+    member.loseNextAnswer()
+    return `${member.id} lost an answer`
+  }
+
+  /** It stays a member for its session, and no longer. */
+  async #vanish(member: Consumer): Promise<string> {
+    const group = this.#group
+    const {clock} = group.asker.kafka
+    await group.balance(`all before ${member.id} vanishes`)
+    const sessionMs = group.asker.timeout(SESSION_MS)
+    // Sessions run by the clock on the wall, also where the limits of the visitor go slower.
+    const goneMs = clock.wallMs()
+    group.forget(member)
+    await group.balance(`${member.id} vanished`, sessionMs)
+    const tookMs = Math.round(clock.wallMs() - goneMs)
+    if (tookMs < sessionMs / 2) throw new Wrong(`${member.id} is removed after ${tookMs} ms of its session`)
+    return `${member.id} vanished`
+  }
+
+  /** The next process of a static member gets its partitions, and the one before is fenced. */
+  async #restart(member: Consumer): Promise<string> {
+    const group = this.#group
+    const {asker} = group
+    await group.balance(`all before ${member.id} is restarted`)
+    const {epoch, instanceId, reads} = member
+    group.forget(member)
+    const next = member instanceof NewConsumer ? await this.#succeed(member) : await this.#succeedClassic(member)
+    asker.same(`the partitions of ${instanceId} after its restart`, [...next.reads].sort(), [...reads].sort())
+    asker.same(`the epoch of ${instanceId} after its restart`, `${next.epoch}`, `${epoch}`)
+    return `${instanceId} was restarted`
+  }
+
+  async #succeed(former: NewConsumer): Promise<Consumer> {
+    const group = this.#group
+    const {instanceId, options, topics} = former
+    const next = new NewConsumer(group, {...options, topics, id: `consumer-${++this.#made}`})
+    group.asker.same(`a second ${instanceId}`, (await next.beat()).errorCode, KafkaError.UNRELEASED_INSTANCE_ID)
+    await former.leave(true)
+    await group.join(next)
+    group.asker.same(`the former ${instanceId}`, (await former.beat()).errorCode, KafkaError.FENCED_INSTANCE_ID)
+    return next
+  }
+
+  async #succeedClassic(former: ClassicConsumer): Promise<Consumer> {
+    const group = this.#group
+    const next = await group.join(new ClassicConsumer(group, {...former.options, topics: former.topics}))
+    group.asker.same(`the former ${former.instanceId}`, await former.beat(), KafkaError.FENCED_INSTANCE_ID)
+    return next
+  }
+
+  async #addPartition(): Promise<string> {
+    const {asker, topics} = this.#group
+    const [name, topic] = oneOf(this.#random, [...topics])
+    asker.same(`one more partition of ${name}`, await addPartitions(asker, {name, count: ++topic.partitions}), 0)
+    return `${name} got another partition`
+  }
+}
+
+/**
+ * A classic group is upgraded by a member with the new protocol, which then does all that it must not; when that one is
+ * removed, the group is a classic one again. The coordinator dies in one of the two protocols.
+ */
+export async function changeProtocol(asker: Asker, {nodes, random, topic}: Visited): Promise<void> {
+  const group = await VisitedGroup.of(asker, [topic], null)
+  const wants = {instanceId: oneOf(random, [null, 'classic']), topics: [topic]}
+  const classic = await group.join(new ClassicConsumer(group, {...wants, isEager: random.below(2) === 0}))
+  await group.balance('a classic member joined')
+  const options = {id: 'newcomer', instanceId: null, topics: [topic], assignor: null, byPattern: false}
+  await joinWrongly(new NewConsumer(group, options), asker)
+  const newcomer = await group.join(new NewConsumer(group, options))
+  await group.balance('a member with the new protocol joined')
+  await commit(group, newcomer)
+  await commit(group, classic)
+  await beatWrongly(asker, newcomer, classic)
+  let killed = random.below(2) === 0 ? await outliveCoordinator(group, nodes) : undefined
+  await hang(group, await group.join(new ClassicConsumer(group, {...wants, instanceId: null, isEager: false})), classic)
+  await hang(group, newcomer, classic)
+  asker.same('the group is a classic one again', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)
+  killed ??= await outliveCoordinator(group, nodes)
+  await commit(group, classic)
+  await classic.leave()
+  await remove(group)
+  if (killed !== undefined) await nodes.start(killed)
+}
+
+/** The next coordinator goes on with the same members, epochs and partitions. */
+async function outliveCoordinator(group: VisitedGroup, nodes: Visited['nodes']): Promise<NodeId | undefined> {
+  const killed = await group.killCoordinator(nodes)
+  group.asker.same('a rebalance under the next coordinator', await group.round(), false)
+  await group.balance('the coordinator died')
+  return killed
+}
+
+async function joinWrongly(stranger: NewConsumer, asker: Asker): Promise<void> {
+  const {INVALID_REQUEST} = KafkaError
+  const wrong: Array<[differs: object, right: number]> = [
+    [{groupId: ''}, INVALID_REQUEST],
+    [{memberId: ''}, INVALID_REQUEST],
+    [{instanceId: ''}, INVALID_REQUEST],
+    [{rackId: ''}, INVALID_REQUEST],
+    [{memberEpoch: -2}, INVALID_REQUEST],
+    [{memberEpoch: -3}, INVALID_REQUEST],
+    [{rebalanceTimeoutMs: -1}, INVALID_REQUEST],
+    [{topicPartitions: null}, INVALID_REQUEST],
+    [{subscribedTopicNames: null}, INVALID_REQUEST],
+    [{serverAssignor: 'dice'}, KafkaError.UNSUPPORTED_ASSIGNOR],
+    [{subscribedTopicRegex: '('}, KafkaError.INVALID_REGULAR_EXPRESSION],
+    [{memberEpoch: 1}, KafkaError.UNKNOWN_MEMBER_ID],
+    [{memberEpoch: -1}, KafkaError.UNKNOWN_MEMBER_ID],
+  ]
+  for (const [differs, right] of wrong)
+    asker.same(`a first heartbeat with ${JSON.stringify(differs)}`, (await stranger.beat(differs)).errorCode, right)
+}
+
+async function beatWrongly(asker: Asker, newcomer: NewConsumer, classic: ClassicConsumer): Promise<void> {
+  const {FENCED_MEMBER_EPOCH, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID} = KafkaError
+  const ofNew = async (differs: object): Promise<number> => (await newcomer.beat(differs)).errorCode
+  asker.same('an epoch that is yet to come', await ofNew({memberEpoch: newcomer.epoch + 1}), FENCED_MEMBER_EPOCH)
+  asker.same('the id of a classic member', await ofNew({memberId: classic.id}), UNKNOWN_MEMBER_ID)
+  const asNew = {memberId: newcomer.id, groupInstanceId: null}
+  asker.same('a classic heartbeat of the other protocol', await classic.beat(asNew), UNKNOWN_MEMBER_ID)
+  asker.same('a generation to come', await classic.beat({generationId: classic.epoch + 1}), ILLEGAL_GENERATION)
+}
+
+/**
+ * Its program hangs while `other` comes for its share, and only its heartbeats go on. It is removed after its rebalance
+ * timeout, and keeps its partitions until then.
+ */
+async function hang(group: VisitedGroup, member: Consumer, other: Consumer): Promise<void> {
+  const {asker} = group
+  other.subscribe([])
+  await group.balance(`${other.id} gave up its topics`)
+  other.subscribe(member.topics)
+  group.forget(member)
+  const isOver = asker.deadline(2 * asker.timeout(REBALANCE_MS))
+  for (let n = 0; !isOver(); n++) {
+    await group.round()
+    if (n === 0) asker.same('a group in a rebalance', (await group.describe()).groupState, 'Reconciling')
+    const errorCode = member instanceof NewConsumer ? (await member.beat()).errorCode : await member.beat()
+    if (errorCode === KafkaError.UNKNOWN_MEMBER_ID) return group.balance(`${member.id} was removed`)
+    group.readsAlone(member)
+    await asker.kafka.pause(100)
+  }
+  throw new Wrong(`${member.id} hangs for twice its rebalance timeout, and is still a member`)
+}
+
+/** Only a member's present epoch will do. */
+async function commit(group: VisitedGroup, member: Consumer): Promise<void> {
+  const {asker, groupId} = group
+  const [name] = member.topics
+  const committed = async (epoch: number, committedOffset: number): Promise<number> => {
+    const who = {groupId, memberId: member.id, groupInstanceId: member.instanceId, generationIdOrMemberEpoch: epoch}
+    const topics = [{name, partitions: [{partitionIndex: 0, committedOffset}]}]
+    return (await askCoordinator(group, CALLS.OffsetCommit, {...who, topics})).topics[0].partitions[0].errorCode
+  }
+  const stale = member instanceof NewConsumer ? KafkaError.STALE_MEMBER_EPOCH : KafkaError.ILLEGAL_GENERATION
+  asker.same(`a commit of ${member.id}`, await committed(member.epoch, member.epoch), 0)
+  asker.same(`a commit of ${member.id} with the epoch before`, await committed(member.epoch - 1, 99), stale)
+  const {topics} = await askCoordinator(group, CALLS.OffsetFetch, {groupId, topics: [{name, partitionIndexes: [0]}]})
+  asker.same(`what ${member.id} has committed`, `at ${topics[0].partitions[0].committedOffset}`, `at ${member.epoch}`)
+}
+
+async function remove(group: VisitedGroup): Promise<void> {
+  const {asker, groupId} = group
+  const {results} = await askCoordinator(group, CALLS.DeleteGroups, {groupsNames: [groupId]})
+  asker.same('the deletion of the group', results[0]?.errorCode, 0)
+  asker.same('the deleted group', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)
+}

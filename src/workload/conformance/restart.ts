@@ -1,0 +1,154 @@
+import type {NodeId} from '../../base/ids.ts'
+import {Unanswered} from '../../client/connection.ts'
+import {GROUP, TOPIC} from '../../formats/kafka/config-resources.ts'
+import {type Asker, Wrong} from './asker.ts'
+import {CALLS} from './calls.ts'
+import {coordinatorOf} from './coordinator.ts'
+import {committedOffset, GroupCalls} from './groups.ts'
+import {batchOf, Log} from './records.ts'
+import {addPartitions} from './topics.ts'
+import {PARTITION, TransactionalProducer} from './transactional-producer.ts'
+import {User} from './users.ts'
+import type {Visited} from './visited.ts'
+
+/** Every log of the cluster is opened, and gets a leader. */
+const BACK_MS = 10_000
+const AGAIN_MS = 50
+/** It outlasts the restart. */
+const SESSION_MS = 600_000
+
+/** Something that the brokers have acknowledged. */
+interface Stored {
+  /** What they say of it. */
+  ask: Record<string, () => Promise<unknown>>
+  /** Work that was begun before the restart goes on after it. */
+  goOn?(): Promise<void>
+}
+
+/** One of each thing that brokers store is acknowledged. Then all of them die, and have to say the same as before. */
+export async function outliveAll(asker: Asker, visited: Visited): Promise<void> {
+  const stored: Stored[] = []
+  for (const store of [storeTopic, storeRecords, storeGroup, storeTransaction, storeUser])
+    stored.push(await store(asker, visited))
+  const said: Array<[what: string, ask: () => Promise<unknown>, before: unknown]> = []
+  for (const [what, ask] of stored.flatMap(one => Object.entries(one.ask))) said.push([what, ask, await ask()])
+  await visited.nodes.restartAll()
+  asker.coordinators.clear()
+  await untilAllLead(asker)
+  for (const [what, ask, before] of said) asker.same(`${what} after the restart`, await ask(), before)
+  for (const {goOn} of stored) await goOn?.()
+}
+
+/** Until every broker answers, and says that each partition has a leader and all its replicas are in sync. */
+export async function untilAllLead(asker: Asker): Promise<void> {
+  const isOver = asker.deadline(BACK_MS)
+  for (const node of asker.nodes)
+    for (let lacks = await whatLacks(asker, node); lacks !== undefined; lacks = await whatLacks(asker, node)) {
+      if (isOver()) throw new Wrong(`${asker.limit(BACK_MS)} ms after the restart of all, n${node} ${lacks}`)
+      await asker.kafka.pause(AGAIN_MS)
+    }
+}
+
+async function whatLacks(asker: Asker, node: NodeId): Promise<string | undefined> {
+  try {
+    const topics = await asker.kafka.refresh(undefined, asker.limit(BACK_MS), asker.to(node))
+    if (topics.length === 0) return 'knows no topic'
+    const unserved = topics.find(t => t.partitions.some(p => p.leader < 0 || p.isr.length < p.replicas.length))
+    return unserved && `says that ${unserved.name} lacks a leader or a replica`
+  } catch (error) {
+    if (error instanceof Unanswered) return `does not answer: ${error.message}`
+    throw error
+  }
+}
+
+async function storeTopic(asker: Asker, {topic}: Visited): Promise<Stored> {
+  asker.same('a fourth partition', await addPartitions(asker, {name: topic, count: 4}), 0)
+  const resources = [
+    {resourceType: TOPIC, resourceName: topic, configs: [{name: 'max.message.bytes', value: '5000'}]},
+    {resourceType: GROUP, resourceName: topic, configs: [{name: 'consumer.session.timeout.ms', value: '50000'}]},
+  ]
+  const {responses} = await asker.ask(CALLS.IncrementalAlterConfigs, {resources})
+  asker.same('configurations of a topic and of a group', [responses[0]?.errorCode, responses[1]?.errorCode], [0, 0])
+  const partitions = async (): Promise<unknown> => {
+    const [{partitions, topicId}] = (await asker.ask(CALLS.Metadata, {topics: [{name: topic}]})).topics
+    return [topicId, ...partitions.map(p => p.replicaNodes)]
+  }
+  const configurations = async (): Promise<unknown> => {
+    const asked = resources.map(({configs, ...which}) => ({...which, configurationKeys: [configs[0].name]}))
+    const {results} = await asker.ask(CALLS.DescribeConfigs, {resources: asked})
+    return results.map(({configs}) => configs[0]?.value)
+  }
+  await asker.soon('these configurations', configurations, ['5000', '50000'])
+  return {ask: {'the topic': partitions, configurations}}
+}
+
+async function storeRecords(asker: Asker, {topic}: Visited): Promise<Stored> {
+  const log = new Log(asker, topic, 0)
+  const now = asker.kafka.clock.wallMs()
+  const newProducer = () => asker.ask(CALLS.InitProducerId, {transactionalId: null, transactionTimeoutMs: 1_000})
+  const {producerEpoch, producerId} = await newProducer()
+  const write = (n: number) => log.write(batchOf([now + n], {producerId, producerEpoch, baseSequence: n}))
+  for (const n of [0, 1, 2]) asker.same('a record', await write(n), `at ${n}`)
+  asker.same('the deletion of a record', await log.deleteBefore(1), 'at 1')
+  return {
+    ask: {
+      'the start of the log': () => log.offsetOf(-2),
+      'its records': () => log.read(1),
+      'a record by its time': () => log.offsetOf(now + 2),
+    },
+    goOn: async () => {
+      asker.same('a batch from before the restart, once more', await write(2), 'at 2')
+      asker.same('the next batch of its producer', await write(3), 'at 3')
+      asker.same('a new producer has an id of its own', (await newProducer()).producerId !== producerId, true)
+    },
+  }
+}
+
+async function storeGroup(asker: Asker, {topic}: Visited): Promise<Stored> {
+  const groupId = `members-of-${topic}`
+  const calls = async () => new GroupCalls(asker, groupId, (await coordinatorOf(asker, 'group', groupId)).connection)
+  const before = await calls()
+  const member = await before.join('', {sessionTimeoutMs: SESSION_MS, groupInstanceId: 'fixed'})
+  const [synced] = await before.sync(member, [member.memberId])
+  asker.same('a member with an offset', [member.errorCode, synced, await before.commit(member, topic, 2)], [0, 0, 0])
+  return {
+    ask: {
+      'the group': async () => (await calls()).described(),
+      'the assignment of its member': async () => (await calls()).sync(member, []),
+      'its offset': () => committedOffset(asker, groupId, topic),
+    },
+    goOn: async () => asker.same('the member leaves', await (await calls()).leave(member.memberId), [0]),
+  }
+}
+
+async function storeTransaction(asker: Asker, {clocksAgree, topic}: Visited): Promise<Stored> {
+  // A coordinator whose clock is ahead rightly takes the transaction for one whose time is over.
+  if (!clocksAgree) return {ask: {}}
+  const groupId = `movers-of-${topic}`
+  const log = new Log(asker, topic, PARTITION)
+  const producer = await new TransactionalProducer(asker, topic).begin()
+  const aborted = [await producer.addPartition(), await producer.write(0), await producer.end(false)]
+  asker.same('a transaction that is aborted', aborted, [0, 'at 0', 0])
+  asker.same('one that stays open', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])
+  asker.same('its offset', [await producer.addGroup(groupId), await producer.commitOffset(groupId, 9)], [0, 0])
+  const committed = () => log.read(0, {committed: true})
+  const offset = () => committedOffset(asker, groupId, topic, true)
+  return {
+    ask: {'the open transaction': () => producer.state(), 'committed records': committed, 'its offset': offset},
+    goOn: async () => {
+      asker.same('the commit of a transaction from before the restart', await producer.end(true), 0)
+      asker.same('what it has committed', [await committed(), await offset()], ['aborted from 0,0,1,2,3', 'at 9'])
+    },
+  }
+}
+
+async function storeUser(asker: Asker, {keepsAcls, topic}: Visited): Promise<Stored> {
+  const user = new User(asker, topic)
+  asker.same(
+    'a quota and a password',
+    [await user.setQuota('producer_byte_rate', 9), await user.setPassword({})],
+    [0, 0],
+  )
+  if (keepsAcls) asker.same('an ACL', await user.allow(), 0)
+  return {ask: {quotas: () => user.quotas(), passwords: () => user.passwords(), ACLs: () => user.acls()}}
+}

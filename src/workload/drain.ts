@@ -1,0 +1,80 @@
+import type {Offset} from '../base/ids.ts'
+import type {Operation} from '../judge/evidence.ts'
+import {after} from './after.ts'
+import {classifyFailure} from './clients/classify.ts'
+import type {HistoryFile} from './history-file.ts'
+import type {KafkaClients, PartitionReader} from './clients/kafkajs.ts'
+
+const AGAIN_MS = 30
+const WAIT_MS = 50
+
+export interface DrainWorld {
+  history: HistoryFile
+  clients: KafkaClients
+  now(): number
+  signal: AbortSignal
+  /** The cluster is up, no broker knows the topic, and the lab has not asked to delete it. */
+  isTopicMissing(topic: string): Promise<boolean>
+}
+
+/**
+ * The final read of a partition: from `from`, or from where its log begins, to its high watermark. `committed`: as a
+ * reader of committed records, which gets there when every transaction has ended. `table`: not every offset has a
+ * record there, and keys are kept.
+ */
+export async function drain(
+  world: DrainWorld,
+  {topic, partition, from: first}: {topic: string; partition: number; from: Offset},
+  {withinMs, committed, table}: {withinMs: number; committed?: true; table?: true},
+): Promise<void> {
+  const {history, clients, now, signal} = world
+  const untilMs = now() + withinMs
+  const own = history.operations.filter(o => o.topic === topic && o.partition === partition)
+  const expectedEnd = own.reduce((end, o) => Math.max(end, endShownBy(o)), 0)
+  const what = {process: `final-${partition}`, do: 'read', topic, partition, final: true, table} as const
+  let reassigned = own.some(o => o.final) || undefined
+  let reader: PartitionReader | undefined
+  let from: number | undefined
+  let error: string | undefined
+  while (now() < untilMs && !signal.aborted) {
+    let operation: Operation | undefined
+    try {
+      reader ??= await clients.reader(what.process)
+      from ??= Math.max(first, await reader.logStart(topic, partition))
+      // The log may have lost even what it held before the run.
+      if (error === 'OFFSET_OUT_OF_RANGE' && from === first)
+        from = Math.min(first, await reader.logEnd(topic, partition))
+      operation = history.invoke({...what, from, reassigned})
+      const {records, highWatermark, next, lastStable} = await reader.fetch(topic, partition, from, WAIT_MS, committed)
+      // A new leader's high watermark may lag. It refuses ListOffsets until it has caught up (KIP-207).
+      const endsEarly = next >= highWatermark && highWatermark < expectedEnd
+      const end = endsEarly ? await reader.logEnd(topic, partition) : highWatermark
+      history.read(
+        operation,
+        table ? records : records.map(({offset, value}) => ({offset, value})),
+        highWatermark,
+        committed ? {next, lastStable} : table && {next},
+      )
+      from = next
+      reassigned = undefined
+      error = undefined
+      if (next >= Math.max(end, highWatermark)) return
+    } catch (thrown) {
+      error = classifyFailure(thrown).error
+      if (operation) history.ended(operation, 'info', error)
+      // The node that it asked first may be cut off and know nothing, so a new reader picks another at random.
+      if (reader) await clients.drop(reader)
+      reader = undefined
+      await after(AGAIN_MS)
+    }
+  }
+  if (error !== 'UNKNOWN_TOPIC_OR_PARTITION' || signal.aborted || !(await world.isTopicMissing(topic))) return
+  const missing = history.invoke({...what, from: 0, reassigned: true, topicMissing: true})
+  history.read(missing, [], 0, committed && {next: 0, lastStable: 0})
+}
+
+/** The log must reach this offset if nothing is lost. */
+function endShownBy(o: Operation): Offset {
+  if (o.result !== 'ok') return 0
+  return ((o.do === 'send' ? o.offset : o.records?.at(-1)?.offset) ?? -1) + 1
+}

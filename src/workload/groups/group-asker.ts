@@ -1,0 +1,89 @@
+import type {Admin} from 'kafkajs'
+import {after} from '../after.ts'
+import {classifyFailure} from '../clients/classify.ts'
+import type {HistoryFile} from '../history-file.ts'
+import type {KafkaClients} from '../clients/kafkajs.ts'
+import {rest} from '../rest.ts'
+
+const ASK_EVERY_MS = 200
+/** After a question that was not answered: the first answer of a new coordinator tells the most. */
+const AGAIN_MS = 60
+const ANSWER_WITHIN_MS = 2_000
+
+interface AskerWorld {
+  history: HistoryFile
+  clients: KafkaClients
+  now(): number
+  topic: string
+  partitions: readonly number[]
+}
+
+/** Asks all the time which offsets a consumer group has committed. */
+export class GroupAsker {
+  readonly #group: string
+  readonly #world: AskerWorld
+  #admin: Admin | undefined
+  readonly #stop = new AbortController()
+  #asking: Promise<void> | undefined
+
+  constructor(group: string, world: AskerWorld) {
+    this.#group = group
+    this.#world = world
+  }
+
+  start(): void {
+    this.#asking = this.#ask()
+  }
+
+  async #ask(): Promise<void> {
+    const {signal} = this.#stop
+    while (!signal.aborted) await rest((await this.#question()) ? ASK_EVERY_MS : AGAIN_MS, signal)
+  }
+
+  /** Asks now, for the outcome of this transaction. The first request may go to a coordinator that is gone. */
+  async askAfter(transaction: string): Promise<void> {
+    if (!(await this.#question(transaction))) await this.#question(transaction)
+  }
+
+  /** Asks for the offset of each partition. False: there was no answer. */
+  async #question(transaction?: string): Promise<boolean> {
+    const {history, clients, topic, partitions} = this.#world
+    const group = this.#group
+    const asked = partitions.map(partition =>
+      history.invoke({process: `asker-of-${group}`, do: 'committed', topic, partition, group, transaction}),
+    )
+    try {
+      this.#admin ??= await inTime(clients.admin(`asker-of-${group}`))
+      const [answer] = await inTime(this.#admin.fetchOffsets({groupId: group, topics: [topic]}))
+      for (const o of asked) {
+        const offset = Number(answer.partitions.find(p => p.partition === o.partition)?.offset ?? -1)
+        history.acknowledged(o, offset < 0 ? undefined : offset)
+      }
+      return true
+    } catch (thrown) {
+      for (const o of asked) if (o.result === 'open') history.ended(o, 'info', classifyFailure(thrown).error)
+      // It asks the coordinator that it knows; another client asks anew who that is.
+      if (this.#admin) void clients.drop(this.#admin)
+      this.#admin = undefined
+      return false
+    }
+  }
+
+  /** Asks once more, until it is answered. */
+  async stop(untilMs: number): Promise<void> {
+    const {now} = this.#world
+    this.#stop.abort()
+    await Promise.race([this.#asking, after(untilMs - now())])
+    while (now() < untilMs && !(await this.#question())) await after(AGAIN_MS)
+  }
+}
+
+/** kafkajs may ask on and on for a coordinator that is not there. */
+function inTime<T>(answer: Promise<T>): Promise<T> {
+  return Promise.race([
+    answer,
+    after(ANSWER_WITHIN_MS).then((): never => {
+      throw Object.assign(new Error(`no answer within ${ANSWER_WITHIN_MS} ms`), {name: 'NoAnswer'})
+    }),
+  ])
+}

@@ -1,0 +1,50 @@
+import {mkdtempSync, rmSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {describe, expect, it} from 'vitest'
+import {recordCounts} from '../../src/judge/record-counts.ts'
+import {drain} from '../../src/workload/drain.ts'
+import {HistoryFile} from '../../src/workload/history-file.ts'
+import {readHistoryFile} from '../../src/verify/evidence/read-history.ts'
+
+const refuse = (type: string) => () => Promise.reject({type})
+const EMPTY = {records: [], highWatermark: 0, next: 0}
+
+/** What the stored history says of one acknowledged record, after a final read through this reader. */
+async function readBack(reader: object, isMissing = false) {
+  const dir = mkdtempSync(join(tmpdir(), 'chronik-drain-'))
+  let ms = 0
+  const now = () => ++ms
+  const history = new HistoryFile(join(dir, 'history.jsonl'), now)
+  try {
+    history.acknowledged(history.invoke({process: 'p', do: 'send', topic: 't', partition: 0, value: 'a'}), 0)
+    const clients = {reader: async () => ({logStart: async () => 0, ...reader}), drop: async () => {}} as never
+    const world = {history, clients, now, signal: new AbortController().signal, isTopicMissing: async () => isMissing}
+    await drain(world, {topic: 't', partition: 0, from: 0}, {withinMs: 8})
+    const {lost, unread} = recordCounts(readHistoryFile(join(dir, 'history.jsonl')))
+    return lost ? 'lost' : unread ? 'unread' : 'there'
+  } finally {
+    history.close()
+    rmSync(dir, {recursive: true})
+  }
+}
+
+describe('the final read', () => {
+  it('finds a record lost when the leader confirms that its log ends before it', async () => {
+    expect(await readBack({fetch: async () => EMPTY, logEnd: async () => 0})).toBe('lost')
+  })
+
+  it('waits for a new leader whose high watermark lags', async () => {
+    const logEnd = refuse('LEADER_NOT_AVAILABLE')
+    const responses = [EMPTY, {records: [{offset: 0, value: 'a'}], highWatermark: 1, next: 1}]
+    expect(await readBack({fetch: async () => responses.shift(), logEnd})).toBe('there')
+    expect(await readBack({fetch: async () => EMPTY, logEnd})).toBe('unread')
+  })
+
+  it('finds a topic gone only when the brokers say so, and all of them', async () => {
+    const logStart = refuse('UNKNOWN_TOPIC_OR_PARTITION')
+    expect(await readBack({logStart}, true)).toBe('lost')
+    expect(await readBack({logStart}, false)).toBe('unread')
+    expect(await readBack({logStart: refuse('ECONNREFUSED')}, true)).toBe('unread')
+  })
+})

@@ -1,0 +1,45 @@
+import {performance} from 'node:perf_hooks'
+import {afterEach, expect, it, vi} from 'vitest'
+import {LEFT_OPEN_MS} from '../../src/judge/transactions.ts'
+import {WaitLimits} from '../../src/verify/lab/wait-limits.ts'
+import {TransactionalLoad, type TransactionsWorld} from '../../src/workload/transactions/transactions.ts'
+
+afterEach(() => {
+  vi.useRealTimers()
+  vi.restoreAllMocks()
+})
+
+it('the final reads wait for the timeout of a transaction that was left open while the machine was busy', async () => {
+  vi.useFakeTimers({now: 40_000})
+  vi.spyOn(performance, 'now').mockImplementation(() => Date.now())
+  let abortedAtMs = Number.POSITIVE_INFINITY
+  const readAtMs: number[] = []
+  const clients = {
+    transactional: async (_id: string, timeoutMs: number) => {
+      abortedAtMs = Date.now() + timeoutMs
+      return {transaction: async () => ({send: vi.fn()})}
+    },
+    reader: async () => ({
+      logStart: async () => 0,
+      fetch: async () => {
+        readAtMs.push(Date.now())
+        return {records: [], highWatermark: 0, next: 0, lastStable: 0}
+      },
+    }),
+    drop: vi.fn(),
+  }
+  const load = new TransactionalLoad({
+    clients,
+    waits: new WaitLimits(1_000),
+    history: {operations: [], invoke: vi.fn(), ended: vi.fn(), read: vi.fn()},
+    // The machine gave a quarter of the first 40 s, and gives all the time after them.
+    now: () => Date.now() - 30_000,
+    signal: new AbortController().signal,
+    patienceMs: 1_000,
+    output: {topic: 'moved', partitions: 1},
+  } as unknown as TransactionsWorld)
+  expect(await load.leaveOpen()).toBe(true)
+  expect(abortedAtMs).toBe(40_000 + 4 * LEFT_OPEN_MS)
+  await Promise.all([load.drain(), vi.runAllTimersAsync()])
+  expect(readAtMs).toEqual([abortedAtMs])
+})
