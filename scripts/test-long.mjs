@@ -120,7 +120,9 @@ async function plants() {
     const {plant, control, vacuous = []} = JSON.parse(line)
     if (plant && !plant.caught) failures.push(`FAIL ${plant.id} ${plant.name} escaped ${plant.seeds} seeds`)
     else if (control?.accused)
-      failures.push(`FAIL ${control.name} is accused at seed ${control.accused.seed}: ${control.accused.check}`)
+      failures.push(
+        `FAIL ${control.name} caused a false positive at seed ${control.accused.seed}: ${control.accused.check}`,
+      )
     else if (plant || control) passed++
     for (const id of vacuous) failures.push(`FAIL ${id} is vacuous: no planted bug made it fail`)
   })

@@ -66,7 +66,7 @@ export class ByteLines {
     const utf16 = a === 0xff && b === 0xfe ? 'utf-16le' : a === 0xfe && b === 0xff ? 'utf-16be' : undefined
     if (!utf16) return this.#cut(start)
     if (utf16 === 'utf-16le' && start.length >= MARK_BYTES && c === 0 && d === 0)
-      throw new UsageError('The input is UTF-32. Make it UTF-8 first, with iconv for example.')
+      throw new UsageError('The input is UTF-32. Convert it to UTF-8 first, for example with iconv.')
     this.#decoder = new TextDecoder(utf16, {fatal: true, ignoreBOM: true})
     return this.#cut(this.#decoded(start.subarray(2)))
   }
@@ -76,9 +76,7 @@ export class ByteLines {
     try {
       return Buffer.from(this.#decoder.decode(chunk, {stream: !last}), 'utf8')
     } catch {
-      throw new UsageError(
-        `After line ${this.#count} the input is not UTF-16, although it begins with its byte order mark.`,
-      )
+      throw new UsageError(`The input has a UTF-16 byte order mark, but is not valid UTF-16 after line ${this.#count}.`)
     }
   }
 

@@ -14,13 +14,13 @@ export const EXIT = {
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
 
 export const EXIT_MEANINGS: ReadonlyArray<{code: ExitCode; meaning: string}> = [
-  {code: EXIT.ok, meaning: 'done, or every check that ran passed'},
-  {code: EXIT.failed, meaning: 'a check failed, and nothing else ever'},
-  {code: EXIT.usage, meaning: 'wrong usage'},
-  {code: EXIT.unknown, meaning: 'unknown: what had to be seen was not seen, or no check ran'},
-  {code: EXIT.environment, meaning: 'the environment: port, engine, Java, Node.js, disk'},
-  {code: EXIT.labState, meaning: 'the lab: no such cluster, not running, busy, up with other settings'},
-  {code: EXIT.bug, meaning: 'chronik itself is broken'},
+  {code: EXIT.ok, meaning: 'success; every check that ran passed'},
+  {code: EXIT.failed, meaning: 'a check failed (never used for other errors)'},
+  {code: EXIT.usage, meaning: 'invalid usage'},
+  {code: EXIT.unknown, meaning: 'unknown result: evidence is missing, or no check ran'},
+  {code: EXIT.environment, meaning: 'environment error: port, engine, Java, Node.js or disk'},
+  {code: EXIT.labState, meaning: 'cluster not found, not running, busy, or running with other settings'},
+  {code: EXIT.bug, meaning: 'internal error in chronik'},
   {code: EXIT.diskFailed, meaning: "a node's disk failed (nodes only)"},
   {code: EXIT.interrupted, meaning: 'interrupted'},
 ]

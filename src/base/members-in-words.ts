@@ -10,5 +10,5 @@ interface Members {
 export function membersInWords({voters, votersOutgoing = [], learners = []}: Members): string {
   const text = (nodes: readonly NodeId[]): string => [...nodes].sort((a, b) => a - b).join(' ')
   const joint = votersOutgoing.length > 0 ? ` and ${text(votersOutgoing)}` : ''
-  return `${text(voters)}${joint}${learners.length > 0 ? `, learning ${text(learners)}` : ''}`
+  return `${text(voters)}${joint}${learners.length > 0 ? `, learners ${text(learners)}` : ''}`
 }

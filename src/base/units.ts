@@ -9,7 +9,7 @@ const DURATION_MS_MAX = DURATION_HOURS_MAX * 3_600_000
 /** `250ms`, `5s`, `2m`, `1h` → milliseconds. A number without a unit is refused. */
 export function parseDuration(text: string): number {
   const match = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|h)$/.exec(text)
-  if (!match) throw new UsageError(`"${text}" is not a duration; write 250ms, 5s, 2m or 1h`)
+  if (!match) throw new UsageError(`"${text}" is not a duration; use a value such as 250ms, 5s, 2m or 1h`)
   const ms = Number(match[1]) * DURATION_UNITS[match[2]]
   if (ms > DURATION_MS_MAX) throw new UsageError(`"${text}" is too long: at most ${DURATION_HOURS_MAX}h`)
   return ms
@@ -27,7 +27,7 @@ export function formatDuration(ms: number): string {
 export function busyWords(tookMs: number, withheldMs: number): string | undefined {
   const percent = Math.max(0, Math.round((1 - withheldMs / tookMs) * 100))
   const share = percent < 1 ? 'less than 1 %' : `${percent} %`
-  return percent < 80 ? `this machine is busy: it gave ${share} of ${formatDuration(tookMs)}` : undefined
+  return percent < 80 ? `this machine is busy: CPU was available for ${share} of ${formatDuration(tookMs)}` : undefined
 }
 
 /** 2m4s · 48s · 3h12m: the age of something, for a column. */

@@ -42,14 +42,14 @@ const COMMON = {
   cluster: Flags.string({
     char: 'c',
     helpValue: 'NAME',
-    summary: 'name of the cluster (CHRONIK_CLUSTER, otherwise default)',
+    summary: 'cluster name (default: $CHRONIK_CLUSTER, or "default")',
   }),
-  dir: Flags.string({helpValue: 'DIR', summary: 'folder of the cluster, instead of its name'}),
-  json: Flags.boolean({summary: 'output for programs: docs/commands-json.md'}),
+  dir: Flags.string({helpValue: 'DIR', summary: 'cluster directory, instead of a name'}),
+  json: Flags.boolean({summary: 'print JSON'}),
   quiet: Flags.boolean({char: 'q', summary: 'print results only'}),
   yes: Flags.boolean({char: 'y', summary: 'do not ask for confirmation'}),
-  timeout: duration({summary: 'give up after this long (30s)'}),
-  'no-color': Flags.boolean({summary: 'no colour'}),
+  timeout: duration({summary: 'time limit (default: 30s)'}),
+  'no-color': Flags.boolean({summary: 'disable colour'}),
 }
 
 export type Given = Record<string, unknown>
@@ -78,8 +78,7 @@ export abstract class BaseCommand extends Command {
 
   override async run(): Promise<void> {
     const type = this.ctor as typeof BaseCommand
-    for (const word of this.argv)
-      if (word.includes('\0')) throw new UsageError('A word of this command contains a NUL byte.')
+    for (const word of this.argv) if (word.includes('\0')) throw new UsageError('An argument contains a NUL byte.')
     const {flags, args, argv, raw} = await this.parse({
       // One by one: the parser copies own properties only, and some of these are inherited.
       args: type.args,
@@ -118,7 +117,7 @@ export abstract class BaseCommand extends Command {
   protected existing(): ClusterEntry & {spec: ClusterSpec} {
     const entry = readCluster(this.place())
     if (entry.spec) return {...entry, spec: entry.spec}
-    throw new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `No cluster ${entry.name}.`, {
+    throw new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `Cluster ${entry.name} does not exist.`, {
       next: 'chronik cluster ls',
     })
   }
@@ -207,7 +206,10 @@ export abstract class BaseCommand extends Command {
   }
 
   /** Yes or no. Without a terminal and without --yes: exit 2 with `refusal`. */
-  protected async ask(question: string, refusal = `${question} Without a terminal it needs --yes`): Promise<boolean> {
+  protected async ask(
+    question: string,
+    refusal = `${question} Pass --yes to confirm without a terminal.`,
+  ): Promise<boolean> {
     if (this.#yes) return true
     if (!this.mayAsk) throw new UsageError(refusal)
     const lines = createInterface({input: process.stdin, output: process.stderr})
@@ -240,7 +242,7 @@ export abstract class BaseCommand extends Command {
       this.leave(
         EXIT.ok,
         process.stderr.isTTY && !this.quiet
-          ? `\n${cluster} goes on. To stop it: ${this.hint('chronik cluster down')}`
+          ? `\nCluster ${cluster} is still running. To stop it: ${this.hint('chronik cluster down')}`
           : undefined,
       )
     })
@@ -261,7 +263,7 @@ export abstract class BaseCommand extends Command {
     const account = given.account()
     const late = new Promise<never>((_, reject) => {
       const end = (): void => {
-        const words = [`${what}: no answer for ${formatDuration(ms)}`, account() ?? []].flat()
+        const words = [`${what}: no response within ${formatDuration(ms)}`, account() ?? []].flat()
         reject(new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, words.join('; ')))
       }
       forget = given.after(ms, end)

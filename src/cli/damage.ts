@@ -12,9 +12,9 @@ export abstract class DamageCommand extends FaultCommand {
     ...nodeFlags,
     path: Flags.string({
       helpValue: 'FILE',
-      summary: "a segment's name, or a path in the node's data (default: the newest segment of the group)",
+      summary: "segment name, or path in the node's data directory (default: the group's newest segment)",
     }),
-    byte: whole({helpValue: 'N', summary: 'position in the file'}),
+    byte: whole({helpValue: 'N', summary: 'byte position in the file'}),
   }
 
   protected abstract readonly how: DamageWord

@@ -76,8 +76,8 @@ function usageOf(thrown: unknown, flags: readonly string[], command: string | un
   const kind = error.constructor.name
   if (kind === 'NonExistentFlagsError') return unknownFlag(error.flags?.[0] ?? '', flags, help)
   const names = (error.args ?? []).map(arg => (typeof arg === 'string' ? arg : arg.name.toUpperCase()))
-  if (kind === 'UnexpectedArgsError') return new UsageError(`"${names.join(', ')}" is one word too many.`, help)
-  if (kind === 'RequiredArgsError') return new UsageError(`${names.join(' ')} is missing.`, help)
+  if (kind === 'UnexpectedArgsError') return new UsageError(`Unexpected argument "${names.join(', ')}".`, help)
+  if (kind === 'RequiredArgsError') return new UsageError(`Missing argument ${names.join(' ')}.`, help)
   if (!TEXT_SAYS_IT.has(kind)) return undefined
   const text = error.message.replace(/\nSee more help with --help$/, '').trim()
   return new UsageError(text.replace(/\s*\n\s*/g, ' '), help)
@@ -86,7 +86,9 @@ function usageOf(thrown: unknown, flags: readonly string[], command: string | un
 function unknownFlag(typed: string, flags: readonly string[], help: string): UsageError {
   const known = flags.map(f => `--${f}`)
   const like = typed.startsWith('--') ? nearest(typed.replace(/=.*$/, ''), known) : undefined
-  return like ? new UsageError(`No flag ${typed}. Did you mean: ${like}`) : new UsageError(`No flag ${typed}.`, help)
+  return like
+    ? new UsageError(`Unknown flag ${typed}. Did you mean: ${like}`)
+    : new UsageError(`Unknown flag ${typed}.`, help)
 }
 
 /** What goes to stderr: one or two lines for people, one JSON object for programs. */
@@ -96,7 +98,7 @@ function printable(error: ChronikError, json: boolean): string {
     const trace = keepTrace(error)
     shape = {
       ...shape,
-      message: `chronik itself failed (${error.code}): ${error.message.replace(/\.$/, '')}. Trace: ${trace}`,
+      message: `Internal error in chronik (${error.code}): ${error.message.replace(/\.$/, '')}. Trace: ${trace}`,
     }
   }
   const message = withInvocation(shape.message)
@@ -119,7 +121,7 @@ function keepTrace(error: ChronikError): string {
     writeFileSync(path, text, {mode: 0o600})
     return path
   } catch {
-    return 'none could be written (set DEBUG=1 to see it)'
+    return 'could not be saved (set DEBUG=1 to print it)'
   }
 }
 

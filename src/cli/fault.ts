@@ -22,7 +22,7 @@ export abstract class FaultCommand extends BaseCommand {
     const command = actionToCommand(action)
     const sofar: string[] = []
     this.onInterrupt(() => {
-      const happened = sofar.length > 0 ? `already happened: ${sofar.join('; ')}` : 'nothing has been confirmed yet'
+      const happened = sofar.length > 0 ? `completed so far: ${sofar.join('; ')}` : 'nothing has been confirmed yet'
       this.leave(EXIT.interrupted, `\nInterrupted; ${happened}. See: chronik status`)
     })
     const client = await this.supervisor()

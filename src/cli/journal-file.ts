@@ -40,7 +40,7 @@ export function sinceWallMs(text: string, dir: string, now: number): number {
     if ((event.kind === 'mark' && markText(event) === text) || String(event.number) === text) found = event.wallMs
   if (found === undefined)
     throw new UsageError(
-      `No mark "${oneLine(text)}" in this cluster's journal, and no duration (250ms, 5s, 2m).`,
+      `"${oneLine(text)}" is neither a mark in this cluster's journal nor a duration (250ms, 5s, 2m).`,
       'chronik events',
     )
   return found

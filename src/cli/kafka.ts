@@ -85,7 +85,7 @@ export abstract class KafkaCommand extends BaseCommand {
     throw new ChronikError(
       'CHRONIK_NO_TOPIC',
       EXIT.labState,
-      like ? `No topic ${name}. Did you mean: ${like}` : `No topic ${name}.`,
+      like ? `Topic ${name} does not exist. Did you mean: ${like}` : `Topic ${name} does not exist.`,
       {next: 'chronik topic ls'},
     )
   }
@@ -124,7 +124,7 @@ export function unreachable(why: string): ChronikError {
 /** What a broker refuses, in its own words. */
 export function refused(error: string, message: string | null | undefined): ChronikError {
   const text = message ? `${error} (${message})` : error
-  return new ChronikError('CHRONIK_KAFKA', EXIT.labState, `The broker refuses: ${text}`)
+  return new ChronikError('CHRONIK_KAFKA', EXIT.labState, `The broker rejected the request: ${text}`)
 }
 
 /** Why records were not written, and what became of all. */
@@ -136,6 +136,6 @@ export function notWritten({error, message}: Failed, account: string): ChronikEr
 /** Why a word is no topic name, for people; said before anything is sent. */
 export function topicProblem(name: string): string | undefined {
   if (isTopicName(name)) return undefined
-  if (name.length > 249) return `A topic name has at most 249 characters; this has ${name.length}.`
-  return `"${name.replace(/[^\x20-\x7e]/g, '?')}" is no topic name: letters, digits, ".", "_" and "-".`
+  if (name.length > 249) return `Topic names are limited to 249 characters; got ${name.length}.`
+  return `Invalid topic name "${name.replace(/[^\x20-\x7e]/g, '?')}": use letters, digits, ".", "_" and "-".`
 }

@@ -13,19 +13,19 @@ export const groupFlags = {
   topic: Flags.string({
     char: 't',
     helpValue: 'T',
-    summary: 'topic whose leader and followers are meant, instead of __raft_metadata',
+    summary: "use this topic's Raft group instead of __raft_metadata",
   }),
-  partition: whole({helpValue: 'P', max: 2_147_483_647, summary: 'partition of that topic (0)'}),
+  partition: whole({helpValue: 'P', max: 2_147_483_647, summary: 'partition of --topic (default: 0)'}),
 }
 
 /** The flags of NODES, for every verb that takes nodes. */
 export const nodeFlags = {
   leader: Flags.boolean({summary: 'the leader'}),
-  follower: Flags.boolean({summary: 'one follower, at random'}),
-  followers: Flags.boolean({summary: 'every follower'}),
-  random: Flags.boolean({summary: 'one node, at random'}),
-  minority: Flags.boolean({summary: 'as many nodes as a quorum can do without, at random'}),
-  majority: Flags.boolean({summary: 'one more than that: no quorum is left'}),
+  follower: Flags.boolean({summary: 'a random follower'}),
+  followers: Flags.boolean({summary: 'all followers'}),
+  random: Flags.boolean({summary: 'a random node'}),
+  minority: Flags.boolean({summary: 'as many random nodes as can fail without losing quorum'}),
+  majority: Flags.boolean({summary: 'enough random nodes to lose quorum'}),
   all: Flags.boolean({summary: 'every node'}),
   ...groupFlags,
 }
@@ -48,7 +48,7 @@ export function nodeOf(word: string, command: string): NodeId {
   if (match) return Number(match[1])
   const role = nearest(word.replace(/^-+/, ''), ROLES)
   throw new UsageError(
-    role ? `No node "${word}". Did you mean: chronik ${command} --${role}` : `No node "${word}".`,
+    role ? `Invalid node "${word}". Did you mean: ${command} --${role}` : `Invalid node "${word}".`,
     role ? undefined : 'chronik help selectors',
   )
 }
@@ -68,8 +68,8 @@ export function selectorOf(words: readonly string[], flags: NodeChoice, command:
   if (roles.length > 1 || (roles.length > 0 && nodes.length > 0))
     throw new UsageError(
       nodes.length > 0
-        ? `Nodes by number, or ${roles.map(r => `--${r}`).join(' ')}: not both.`
-        : `${roles.map(r => `--${r}`).join(' and ')}: one of them.`,
+        ? `Specify either node ids or ${roles.map(r => `--${r}`).join(' ')}, not both.`
+        : `${roles.map(r => `--${r}`).join(' and ')} cannot be combined.`,
       'chronik help selectors',
     )
   const inGroup = group === METADATA_GROUP ? {} : {group}
@@ -88,7 +88,7 @@ export function requiredSelector(words: readonly string[], flags: NodeChoice, co
 /** The group that -t and --partition name. */
 export function groupOf(flags: {topic?: string; partition?: number}): string {
   if (flags.topic === undefined) {
-    if (flags.partition !== undefined) throw new UsageError('--partition needs -t, --topic')
+    if (flags.partition !== undefined) throw new UsageError('--partition requires -t, --topic')
     return METADATA_GROUP
   }
   return groupName(topicName(flags.topic), flags.partition ?? 0)
@@ -98,7 +98,7 @@ export function groupOf(flags: {topic?: string; partition?: number}): string {
 function topicName(name: string): string {
   if (!/^[A-Za-z0-9._-]{1,249}$/.test(name) || name === '.' || name === '..')
     throw new UsageError(
-      `"${name.length > 60 ? `${name.slice(0, 60)}…` : name}" is no name for a topic: 1 to 249 of A-Z a-z 0-9 . _ - and not "." or ".."`.replace(
+      `Invalid topic name "${name.length > 60 ? `${name.slice(0, 60)}…` : name}": use 1 to 249 of A-Z a-z 0-9 . _ - (but not "." or "..").`.replace(
         /[\u0000-\u001f\u007f]/g,
         '\ufffd',
       ),

@@ -11,8 +11,8 @@ export function refusals(s: ClusterSnapshot, nodes?: readonly number[]): string[
     serving === 0
       ? ''
       : serving === 1
-        ? ' The other one serves.'
-        : ` The other ${serving === 2 ? 'two' : serving} serve.`
+        ? ' The other node is serving.'
+        : ` The other ${serving === 2 ? 'two' : serving} nodes are serving.`
   return s.nodes
     .filter(n => n.state === 'refused' && (nodes?.includes(n.id) ?? true))
     .flatMap(n => {

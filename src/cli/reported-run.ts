@@ -8,14 +8,14 @@ import {tildePath} from './status-table.ts'
  * a word too many.
  */
 export function reportedRun(words: readonly string[], help: string): RunEntry & {report: Report} {
-  if (words.length > 1) throw new UsageError(`"${words[1]}" is one word too many.`, help)
+  if (words.length > 1) throw new UsageError(`Unexpected argument "${words[1]}".`, help)
   const run = findRun(words[0])
   const {report} = run
   if (!report)
     throw new ChronikError(
       'CHRONIK_NO_REPORT',
       EXIT.labState,
-      `${tildePath(run.dir)} has no report.json: the run was cut off, or goes on.`,
+      `${tildePath(run.dir)} has no report.json: the run was aborted or is still in progress.`,
     )
   return {...run, report}
 }

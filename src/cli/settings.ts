@@ -23,7 +23,7 @@ export function settingsOf(pairs: readonly string[]): Partial<NodeSettings> {
   const settings = new Map<string, unknown>()
   for (const pair of pairs) {
     const cut = pair.indexOf('=')
-    if (cut <= 0) throw new UsageError(`--set ${pair}: write NAME=VALUE`)
+    if (cut <= 0) throw new UsageError(`--set ${pair}: expected NAME=VALUE`)
     const name = pair.slice(0, cut)
     if (settings.has(name)) throw new UsageError(`--set ${name} is given twice`)
     settings.set(name, typed(name, pair.slice(cut + 1)))
@@ -36,18 +36,18 @@ function typed(name: string, value: string): unknown {
     const like = nearest(name, Object.keys(DEFAULT_SETTINGS))
     throw new UsageError(
       like
-        ? `No setting "${name}". Did you mean: --set ${like}=${value}`
-        : `No setting "${name}". There are: ${Object.keys(DEFAULT_SETTINGS).join(' ')}`,
+        ? `Unknown setting "${name}". Did you mean: --set ${like}=${value}`
+        : `Unknown setting "${name}". Available: ${Object.keys(DEFAULT_SETTINGS).join(' ')}`,
     )
   }
   const usual = DEFAULT_SETTINGS[name as keyof NodeSettings]
   const words = WORDS[name]
   if (words) {
-    if (!words.includes(value)) throw new UsageError(`--set ${name}=${value}: ${listed(words)}`)
+    if (!words.includes(value)) throw new UsageError(`--set ${name}=${value}: expected ${listed(words)}`)
     return value
   }
   if (typeof usual === 'boolean') {
-    if (value !== 'true' && value !== 'false') throw new UsageError(`--set ${name}=${value}: true or false`)
+    if (value !== 'true' && value !== 'false') throw new UsageError(`--set ${name}=${value}: expected true or false`)
     return value === 'true'
   }
   // A setting that is off by default may be set to 0 again.

@@ -6,7 +6,7 @@ import {type NodeChoice, nodeFlags, requiredSelector} from './nodes.ts'
 
 /** What `disk full`, `disk eio` and `disk slow` have in common: the disk of nodes that run. */
 export abstract class SickDiskCommand extends FaultCommand {
-  static override flags = {...nodeFlags, for: duration({summary: 'heal after this long'})}
+  static override flags = {...nodeFlags, for: duration({summary: 'heal the fault after this duration'})}
 
   protected sicken(flags: NodeChoice & {for?: number}, verb: string, trouble: DiskOrder): Promise<ExitCode> {
     const who = requiredSelector(this.words, flags, `disk ${verb}`)

@@ -93,7 +93,7 @@ function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
     leader,
   ]
   if (s.plant) parts.push(`PLANTED ${s.plant}`)
-  if (s.heldBy) parts.push(`held by ${s.heldBy}`)
+  if (s.heldBy) parts.push(`locked by ${s.heldBy}`)
   return parts.join('   ')
 }
 

@@ -9,10 +9,10 @@ const BYTES_MAX = 64 << 20
 export function readUserText(path: string): string {
   const named = oneLine(path)
   const stat = statSync(path, {throwIfNoEntry: false})
-  if (!stat) throw new UsageError(`There is no file ${named}.`)
+  if (!stat) throw new UsageError(`File ${named} does not exist.`)
   // A pipe (`<(…)`, /dev/stdin) is read to its end.
   if (stat.isDirectory()) throw new UsageError(`${named} is a folder, not a file.`)
-  if (stat.size > BYTES_MAX) throw new UsageError(`${named} has more than ${BYTES_MAX >> 20} MB.`)
+  if (stat.size > BYTES_MAX) throw new UsageError(`${named} is larger than ${BYTES_MAX >> 20} MB.`)
   try {
     return savedText(readFileSync(path))
   } catch (error) {

@@ -7,19 +7,19 @@ import {FaultCommand} from '../cli/fault.ts'
 import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 
 export default class Clock extends FaultCommand {
-  static override summary = 'Set the wall clock of nodes ahead or back. Monotonic clocks stay as they are.'
+  static override summary = 'Shift the wall clock of nodes. Monotonic clocks are not affected.'
   static override usage = 'NODES --by DUR [--for DUR]'
   static override examples = ['chronik clock 2 --by 1h', 'chronik clock --leader --by=-10m --for 30s']
   static override flags = {
     ...nodeFlags,
-    by: Flags.string({helpValue: 'DUR', summary: 'how far: 1h sets it ahead, --by=-1h back'}),
-    for: duration({summary: 'heal after this long'}),
+    by: Flags.string({helpValue: 'DUR', summary: 'clock offset: 1h moves it forward, --by=-1h moves it back'}),
+    for: duration({summary: 'heal the fault after this duration'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Clock.flags>): Promise<ExitCode> {
     const who = requiredSelector(this.words, flags, 'clock')
     if (flags.by === undefined)
-      throw new UsageError('By how much? --by 1h, or --by=-1h', 'chronik clock --leader --by 1h')
+      throw new UsageError('Specify an offset: --by 1h or --by=-1h', 'chronik clock --leader --by 1h')
     const back = flags.by.startsWith('-')
     const byMs = Math.round(parseDuration(flags.by.replace(/^[-+]/, ''))) * (back ? -1 : 1)
     return this.perform({do: 'clock', who, byMs, forMs: flags.for})

@@ -10,18 +10,21 @@ import {takeDown} from '../supervisor/take-down.ts'
 const ENDING_MS = 20_000
 
 export default class Dashboard extends BaseCommand {
-  static override summary = 'Watch the nodes live, kill them, and see what happens.'
+  static override summary = 'Monitor the cluster and inject faults interactively.'
   static override usage = ''
   static override examples = ['chronik dashboard', 'chronik dash -c five']
   static override aliases = ['dash']
   static override flags = {
-    'from-start': Flags.boolean({hidden: true, summary: 'start with load, and ask on leaving (as npm start does)'}),
+    'from-start': Flags.boolean({
+      hidden: true,
+      summary: 'start a workload, and ask before exiting (used by npm start)',
+    }),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Dashboard.flags>): Promise<ExitCode> {
     if (!process.stdin.isTTY || !process.stdout.isTTY)
       throw new UsageError('The dashboard needs a terminal. Try: chronik status --watch, or chronik events --follow')
-    if (this.asJson) throw new UsageError('The dashboard is a picture.', 'chronik status --json')
+    if (this.asJson) throw new UsageError('The dashboard does not support --json.', 'chronik status --json')
     this.asker.name = 'dashboard'
     const place = this.place()
     // Both said and done before the screen is taken: without a cluster there is nothing to see.
@@ -50,6 +53,6 @@ export default class Dashboard extends BaseCommand {
   }
 
   #goesOn(name: string): string {
-    return `${name} goes on. To stop it: ${this.hint('chronik cluster down')}`
+    return `Cluster ${name} is still running. To stop it: ${this.hint('chronik cluster down')}`
   }
 }

@@ -30,10 +30,9 @@ interface Finding {
 }
 
 export default class Doctor extends BaseCommand {
-  static override summary =
-    'Check Node.js, ports, disk, engines and what killed runs left behind, and say how to mend it.'
+  static override summary = 'Check Node.js, ports, disk space and engines, and suggest fixes.'
   static override description =
-    'What a killed supervisor left (processes, faults, scratch folders) is listed. On a terminal doctor asks whether to end and remove it; with --yes it does.'
+    'Also lists processes, faults and temporary directories left by a killed supervisor. In a terminal, doctor offers to clean them up; --yes does so without asking.'
   static override usage = '[--yes]'
   static override examples = ['chronik doctor', 'chronik doctor --yes']
 
@@ -57,7 +56,7 @@ export default class Doctor extends BaseCommand {
     const left = findings.filter(f => f.heal)
     if (left.length === 0 || !this.mayAsk) return
     const what = left.map(f => (f.what === 'left-over' ? f.seen.split(':', 1)[0] : f.what)).join(', ')
-    if (!(await this.ask(`End and remove what is left of ${what}? Data of clusters is kept.`))) return
+    if (!(await this.ask(`Clean up after ${what}? Cluster data is kept.`))) return
     for (const finding of left) {
       const healed = await finding.heal?.()
       if (this.asJson) this.json({what: finding.what, healed})
@@ -104,7 +103,7 @@ async function ports(): Promise<Finding> {
     }
   if (taken.size === 0) return {what: 'ports', state: 'ok', seen: '9092-9094 and 9192-9194 are free'}
   const seen = [...taken].map(([who, list]) => `${list.join(' ')}${who}`).join(', ')
-  return {what: 'ports', state: 'note', seen: `in use: ${seen}; a new cluster takes others`}
+  return {what: 'ports', state: 'note', seen: `in use: ${seen}; a new cluster will use other ports`}
 }
 
 /** ` (cluster five)`, ` (pid 4121 java)`, or nothing when that cannot be seen. */
@@ -145,7 +144,7 @@ function clusters(): Finding[] {
     const faults = leftFaults(c.dir)
     const over =
       faults.length > 0
-        ? `; ended with it: ${faults.map(f => `${f.name} ${f.kind} ${oneLine(f.what)}`).join(', ')}`
+        ? `; faults that ended with it: ${faults.map(f => `${f.name} ${f.kind} ${oneLine(f.what)}`).join(', ')}`
         : ''
     return {
       what,
@@ -153,7 +152,7 @@ function clusters(): Finding[] {
       seen:
         left.length > 0
           ? `its supervisor died, ${left.map(p => `n${p.node} (pid ${p.pid})`).join(' ')} left running${over}`
-          : `its supervisor died; nothing runs, data is kept${over}`,
+          : `its supervisor died; no nodes are running, data is kept${over}`,
       next: `chronik cluster down${c.here ?? ''}`,
       // A cluster whose supervisor died and left nothing running is no burden: its next `up` goes on from there.
       ...(left.length > 0 || faults.length > 0 ? {heal: () => ended(c.dir)} : {}),
@@ -165,7 +164,7 @@ function clusters(): Finding[] {
 function leftOvers(): Finding[] {
   return scratchLeftOvers(Date.now()).map(dir => {
     const {spec} = readCluster({name: 'scratch', dir})
-    const finding: Finding = {what: 'left-over', state: 'note', seen: `${dir}: of a scratch cluster that is gone`}
+    const finding: Finding = {what: 'left-over', state: 'note', seen: `${dir}: left by a temporary cluster`}
     return spec
       ? {...finding, next: `chronik cluster purge --dir ${shellWord(dir)}`, heal: () => removed(dir, spec.clusterId)}
       : {...finding, next: `rm -r ${shellWord(dir)}`}
@@ -174,12 +173,14 @@ function leftOvers(): Finding[] {
 
 async function ended(dir: string): Promise<string> {
   const killed = await settle(dir)
-  return [...killed.map(p => `n${p.node} (pid ${p.pid}) ended by SIGKILL`), 'down; data and ports are kept'].join(', ')
+  return [...killed.map(p => `n${p.node} (pid ${p.pid}) killed with SIGKILL`), 'down; data and ports are kept'].join(
+    ', ',
+  )
 }
 
 async function removed(dir: string, clusterId: string): Promise<string> {
   const kept = await removeAsOwner(dir, clusterId)
   return kept.length === 0
     ? `${dir} removed`
-    : `${dir} kept, with what is not the cluster's: ${oneLine(kept.slice(0, 5).join(' '))}`
+    : `${dir} kept, because it contains unrelated files: ${oneLine(kept.slice(0, 5).join(' '))}`
 }

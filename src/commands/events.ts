@@ -5,12 +5,15 @@ import {JournalFile, sinceWallMs} from '../cli/journal-file.ts'
 import {eventLine, isFigure} from '../contracts/journal.ts'
 
 export default class Events extends BaseCommand {
-  static override summary = 'Show everything that was done to a cluster and seen of it.'
+  static override summary = "Show the cluster's journal of actions and observed events."
   static override usage = '[-f] [--since MARK|DUR]'
   static override examples = ['chronik events', 'chronik events -f --since 5m']
   static override flags = {
-    follow: Flags.boolean({char: 'f', summary: 'go on with new lines, until Ctrl-C'}),
-    since: Flags.string({helpValue: 'MARK|DUR', summary: 'start at a mark (its text or number), or at a time ago: 5m'}),
+    follow: Flags.boolean({char: 'f', summary: 'keep printing new lines, until Ctrl-C'}),
+    since: Flags.string({
+      helpValue: 'MARK|DUR',
+      summary: 'start at a mark (text or number), or a duration ago, such as 5m',
+    }),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Events.flags>): Promise<ExitCode> {

@@ -55,13 +55,14 @@ const LOOK_EVERY_MS = 50
 const LABEL_MAX = 40
 
 export default class HardState extends BaseCommand {
-  static override summary = 'Compare term, vote and commit on the disk with those in memory. Exit 1 when they differ.'
+  static override summary =
+    'Compare the term, vote and commit index on disk with those in memory. Exits 1 if they differ.'
   static override usage = '[NODE|PATH]... [-t T --partition P] [--history]'
   static override examples = ['chronik hardstate', 'chronik hardstate 2 --history', 'chronik hardstate ./node1/wal']
   static override strict = false
   static override flags = {
     ...groupFlags,
-    history: Flags.boolean({summary: 'every HardState record, in the order of the file'}),
+    history: Flags.boolean({summary: 'show every HardState record, in file order'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof HardState.flags>): Promise<ExitCode> {
@@ -87,7 +88,7 @@ export default class HardState extends BaseCommand {
   /** Apache Kafka's nodes keep term and vote in quorum-state; the high watermark is on no disk. */
   private async quorumStates(all: readonly KafkaFile[]): Promise<ExitCode> {
     const files = all.filter(f => f.kind === 'quorum-state')
-    if (files.length === 0) throw new UsageError('There is no quorum-state.')
+    if (files.length === 0) throw new UsageError('No quorum-state file found.')
     const {dir} = this.place()
     const nodes = [...nodeDirs(dir)]
     const nodeOf = (path: string): NodeId | undefined => nodes.find(([, at]) => path.startsWith(`${at}/`))?.[0]
@@ -256,7 +257,7 @@ function table(rows: readonly Row[]): string {
           : word === 'damaged' && first
             ? `DAMAGED ${sanitise(basename(first.file))}@${first.at}: ${sanitise(first.why)}`
             : word === 'unknown'
-              ? 'the file was only just begun: its folder tells more'
+              ? 'the segment was just created: inspect its directory instead'
               : word === '-'
                 ? ''
                 : word,

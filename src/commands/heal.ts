@@ -4,7 +4,7 @@ import {FaultCommand} from '../cli/fault.ts'
 import {nodeFlags, selectorOf} from '../cli/nodes.ts'
 
 export default class Heal extends FaultCommand {
-  static override summary = 'Undo every fault, or those on NODES.'
+  static override summary = 'Heal all faults, or those on NODES.'
   static override usage = '[NODES | FAULT...] [--start]'
   static override examples = ['chronik heal', 'chronik heal f12', 'chronik heal --start']
   static override flags = {...nodeFlags, start: Flags.boolean({summary: 'also start killed and stopped nodes'})}
@@ -17,7 +17,8 @@ export default class Heal extends FaultCommand {
       flags,
       'heal',
     )
-    if (who && faults.length > 0) throw new UsageError('Nodes, or faults by name: not both.', 'chronik fault ls')
+    if (who && faults.length > 0)
+      throw new UsageError('Specify either nodes or fault names, not both.', 'chronik fault ls')
     return this.perform({do: 'heal', who, faults: faults.length > 0 ? faults : undefined, start: flags.start})
   }
 }

@@ -9,7 +9,7 @@ import {CRASH_POINTS} from '../io/crash-points.ts'
 import {whenHolds} from '../supervisor/verbs/when.ts'
 
 export default class Kill extends FaultCommand {
-  static override summary = 'Kill nodes (SIGKILL), and say how long the election took.'
+  static override summary = 'Kill nodes (SIGKILL) and report the election time.'
   static override usage =
     'NODES [-s SIGNAL] [--power-loss [--seed S | --lose-all] [--strict-names]] [--at POINT] [--when EXPR] [--for DUR] [--repeat N]'
   static override examples = [
@@ -24,40 +24,51 @@ export default class Kill extends FaultCommand {
     ...nodeFlags,
     signal: Flags.string({char: 's', helpValue: 'SIGNAL', summary: 'send this signal instead of SIGKILL'}),
     'power-loss': Flags.boolean({
-      summary: 'cut the power: lose a part of what was not synced (cluster up --disk lossy)',
+      summary: 'simulate a power loss, which discards some unsynced data (requires cluster up --disk lossy)',
       exclusive: ['signal'],
     }),
-    seed: Flags.string({helpValue: 'S', summary: 'random seed for what is lost', dependsOn: ['power-loss']}),
+    seed: Flags.string({
+      helpValue: 'S',
+      summary: 'random seed that selects the data to discard',
+      dependsOn: ['power-loss'],
+    }),
     'lose-all': Flags.boolean({
-      summary: 'lose all that was not synced',
+      summary: 'discard all unsynced data',
       dependsOn: ['power-loss'],
       exclusive: ['seed'],
     }),
     'strict-names': Flags.boolean({
-      summary: 'keep names of files only when their folder was synced (always so with the embedded broker)',
+      summary: 'keep directory entries only if the directory was fsynced (always on for the embedded broker)',
       dependsOn: ['power-loss'],
     }),
-    for: duration({summary: 'start them again after this long'}),
+    for: duration({summary: 'restart the nodes after this duration'}),
     at: Flags.string({
       helpValue: 'POINT',
-      summary: 'let the node die when it reaches this point (fault points lists them)',
+      summary: 'crash the node at this crash point (see fault points)',
     }),
-    when: Flags.string({helpValue: 'EXPR', summary: 'kill when this holds: hardstate.term>=3, entry.index=120'}),
-    repeat: whole({min: 1, max: 1_000, summary: 'do it N times, choosing again each time (needs --for)'}),
+    when: Flags.string({
+      helpValue: 'EXPR',
+      summary: 'kill when a condition is met, such as hardstate.term>=3 or entry.index=120',
+    }),
+    repeat: whole({
+      min: 1,
+      max: 1_000,
+      summary: 'repeat N times, selecting the nodes again each time (requires --for)',
+    }),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Kill.flags>): Promise<ExitCode> {
     const who = requiredSelector(this.words, flags, 'kill')
     if (flags.repeat !== undefined && flags.repeat > 1 && flags.for === undefined)
       throw new UsageError(
-        '--repeat needs --for: each time the nodes have to come back first',
+        '--repeat requires --for, so that the nodes restart between kills',
         'chronik kill --leader --for 3s --repeat 5',
       )
     if (flags.seed !== undefined && !/^[0-9a-f]{1,16}$/.test(flags.seed))
-      throw new UsageError(`--seed ${flags.seed}: 1 to 16 of 0-9 a-f`)
+      throw new UsageError(`--seed ${flags.seed}: expected 1 to 16 hex digits (0-9 a-f)`)
     const {at, when} = flags
     if (at !== undefined && (flags.signal !== undefined || flags['power-loss']))
-      throw new UsageError('--at is a death by SIGKILL: without --signal and --power-loss')
+      throw new UsageError('--at always uses SIGKILL and cannot be combined with --signal or --power-loss')
     if (at !== undefined) knownPoint(at)
     if (when !== undefined) whenHolds(when)
     // The supervisor gives up first, and says what became of it.
@@ -88,7 +99,7 @@ function knownPoint(name: string): void {
   const names = CRASH_POINTS.map(p => p.name)
   if (names.includes(name)) return
   const like = nearest(name, names)
-  throw new UsageError(`No point "${name}".${like ? ` Did you mean: ${like}` : ''}`, 'chronik fault points')
+  throw new UsageError(`Unknown crash point "${name}".${like ? ` Did you mean: ${like}` : ''}`, 'chronik fault points')
 }
 
 /** `SIGTERM`, `term` and `15` are the same signal. */
@@ -101,5 +112,5 @@ function signalName(text: string): string {
   const found = byNumber ?? names.find(name => name === upper || name === `SIG${upper}`)
   if (found) return found
   const like = nearest(upper.startsWith('SIG') ? upper : `SIG${upper}`, names)
-  throw new UsageError(`No signal "${text}".${like ? ` Did you mean: ${like}` : ''}`)
+  throw new UsageError(`Unknown signal "${text}".${like ? ` Did you mean: ${like}` : ''}`)
 }

@@ -19,15 +19,18 @@ interface Line {
 }
 
 export default class Logs extends BaseCommand {
-  static override summary = 'Show what the nodes printed, merged by time, with your marks.'
+  static override summary = 'Show node logs and marks, merged by time.'
   static override usage = '[NODES] [-f] [--since MARK|DUR] [--grep RE]'
   static override examples = ['chronik logs 2 -f', "chronik logs --since 30s --grep 'HardState|candidate'"]
   static override strict = false
   static override flags = {
     ...nodeFlags,
-    follow: Flags.boolean({char: 'f', summary: 'go on with new lines, until Ctrl-C'}),
-    since: Flags.string({helpValue: 'MARK|DUR', summary: 'start at a mark (its text or number), or at a time ago: 5m'}),
-    grep: Flags.string({helpValue: 'RE', summary: 'only lines that match'}),
+    follow: Flags.boolean({char: 'f', summary: 'keep printing new lines, until Ctrl-C'}),
+    since: Flags.string({
+      helpValue: 'MARK|DUR',
+      summary: 'start at a mark (text or number), or a duration ago, such as 5m',
+    }),
+    grep: Flags.string({helpValue: 'RE', summary: 'show only lines that match this regular expression'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Logs.flags>): Promise<ExitCode> {
@@ -37,7 +40,7 @@ export default class Logs extends BaseCommand {
     const all = place.spec.nodes.map(n => n.id)
     const nodes = !who ? all : 'nodes' in who ? who.nodes : await this.byRole(who.role, all, groupOf(flags))
     const strange = nodes.find(id => !all.includes(id))
-    if (strange !== undefined) throw new UsageError(`No node n${strange}: ${place.name} has ${nodeNames(all)}.`)
+    if (strange !== undefined) throw new UsageError(`Unknown node n${strange}: ${place.name} has ${nodeNames(all)}.`)
     const since = flags.since === undefined ? 0 : sinceWallMs(flags.since, place.dir, Date.now())
     const sources = nodes.map(id => ({
       id,

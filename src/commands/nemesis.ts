@@ -13,21 +13,25 @@ const EVERY_MS_MIN = 100
 const USUAL = 'kill,pause,partition,link'
 
 export default class Nemesis extends BaseCommand {
-  static override summary = 'Inject random faults, one after another, and heal them in the end.'
+  static override summary = 'Inject random faults one at a time, then heal the cluster.'
   static override usage = '[--faults LIST] [--every DUR] [--for DUR] [--seed S]'
   static override examples = ['chronik nemesis --faults kill,partition --for 1m', 'chronik nemesis --seed 7f3a91']
   static override flags = {
-    faults: Flags.string({helpValue: 'LIST', default: USUAL, summary: `kinds of faults: ${NEMESIS_FAULTS.join(' ')}`}),
-    every: duration({default: EVERY_MS, summary: 'time between two faults (3s)'}),
-    for: duration({default: FOR_MS, summary: 'stop after this time (30s)'}),
+    faults: Flags.string({
+      helpValue: 'LIST',
+      default: USUAL,
+      summary: `comma-separated fault types: ${NEMESIS_FAULTS.join(' ')}`,
+    }),
+    every: duration({default: EVERY_MS, summary: 'interval between faults (default: 3s)'}),
+    for: duration({default: FOR_MS, summary: 'total duration (default: 30s)'}),
     seed: Flags.string({helpValue: 'S', summary: 'random seed: the same seed gives the same faults'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Nemesis.flags>): Promise<ExitCode> {
     const faults = listed(flags.faults)
-    if (flags.every < EVERY_MS_MIN) throw new UsageError(`--every ${flags.every}ms: at least ${EVERY_MS_MIN}ms`)
+    if (flags.every < EVERY_MS_MIN) throw new UsageError(`--every ${flags.every}ms: must be at least ${EVERY_MS_MIN}ms`)
     const seed = flags.seed ?? drawSeed()
-    if (!/^[0-9a-f]{1,16}$/.test(seed)) throw new UsageError(`--seed ${seed}: 1 to 16 of 0-9 a-f`)
+    if (!/^[0-9a-f]{1,16}$/.test(seed)) throw new UsageError(`--seed ${seed}: expected 1 to 16 hex digits (0-9 a-f)`)
     const client = await this.supervisor()
     const stop = new AbortController()
     this.onInterrupt((_signal, times) => {
@@ -55,7 +59,7 @@ export default class Nemesis extends BaseCommand {
     } finally {
       client.close()
     }
-    const said = `${done} faults, seed ${seed}; again: ${this.hint(again)}`
+    const said = `${done} faults, seed ${seed}; rerun: ${this.hint(again)}`
     if (this.asJson) this.json({faults: done, seed, again, interrupted: stop.signal.aborted})
     else this.out(said)
     return stop.signal.aborted ? EXIT.interrupted : EXIT.ok
@@ -73,11 +77,13 @@ export default class Nemesis extends BaseCommand {
 function listed(text: string): NemesisFault[] {
   const known: readonly string[] = NEMESIS_FAULTS
   const words = [...new Set(text.split(',').filter(Boolean))]
-  if (words.length === 0) throw new UsageError(`--faults: some of ${known.join(',')}`)
+  if (words.length === 0) throw new UsageError(`--faults: expected one or more of ${known.join(',')}`)
   const wrong = words.find(word => !known.includes(word))
   if (wrong !== undefined) {
     const like = nearest(wrong, known)
-    throw new UsageError(`--faults ${wrong}: there are ${known.join(' ')}.${like ? ` Did you mean: ${like}` : ''}`)
+    throw new UsageError(
+      `--faults: unknown fault "${wrong}". Available: ${known.join(' ')}.${like ? ` Did you mean: ${like}` : ''}`,
+    )
   }
   return words as NemesisFault[]
 }

@@ -6,7 +6,7 @@ import {FaultCommand} from '../cli/fault.ts'
 import {groupFlags, nodeFlags, nodeOf, requiredSelector} from '../cli/nodes.ts'
 
 export default class Partition extends FaultCommand {
-  static override summary = 'Cut nodes off from the other nodes.'
+  static override summary = 'Isolate nodes with a network partition.'
   static override usage = 'NODES | --groups 1,2/3 [--one-way in|out] [--clients] [--for DUR]'
   static override examples = [
     'chronik partition --leader',
@@ -21,16 +21,16 @@ export default class Partition extends FaultCommand {
     }),
     'one-way': Flags.string({
       options: ['in', 'out'],
-      summary: 'cut only what NODES receive (in), or only what they send (out)',
+      summary: 'block only inbound (in) or outbound (out) traffic of NODES',
     }),
-    clients: Flags.boolean({summary: 'cut clients off as well (with groups, clients reach only the first)'}),
-    for: duration({summary: 'heal after this long'}),
+    clients: Flags.boolean({summary: 'also block clients (with --groups, clients reach only the first group)'}),
+    for: duration({summary: 'heal the fault after this duration'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Partition.flags>): Promise<ExitCode> {
     const {groups, clients, 'one-way': oneWay, for: forMs} = flags
     if (groups !== undefined && (this.words.length > 0 || Object.keys(nodeFlags).some(isRoleIn(flags))))
-      throw new UsageError('Nodes, or --groups: not both.', 'chronik partition --groups 1,2/3')
+      throw new UsageError('Specify either nodes or --groups, not both.', 'chronik partition --groups 1,2/3')
     const whom =
       groups === undefined ? {who: requiredSelector(this.words, flags, 'partition')} : {groups: parsed(groups)}
     return this.perform({
@@ -52,6 +52,6 @@ const isRoleIn =
 function parsed(text: string): NodeId[][] {
   const groups = text.split('/').map(group => group.split(',').filter(Boolean))
   if (groups.some(group => group.length === 0))
-    throw new UsageError(`--groups ${text}: write nodes with commas, groups with a slash: 1,2/3`)
+    throw new UsageError(`--groups ${text}: separate nodes with commas and groups with a slash, as in 1,2/3`)
   return groups.map(group => group.map(word => nodeOf(word, 'partition')))
 }

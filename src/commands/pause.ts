@@ -5,10 +5,10 @@ import {FaultCommand} from '../cli/fault.ts'
 import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 
 export default class Pause extends FaultCommand {
-  static override summary = 'Freeze nodes (SIGSTOP).'
+  static override summary = 'Pause nodes (SIGSTOP).'
   static override usage = 'NODES [--for DUR]'
   static override examples = ['chronik pause 3', 'chronik pause --leader --for 5s']
-  static override flags = {...nodeFlags, for: duration({summary: 'resume them after this long'})}
+  static override flags = {...nodeFlags, for: duration({summary: 'resume the nodes after this duration'})}
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Pause.flags>): Promise<ExitCode> {
     const who = requiredSelector(this.words, flags, 'pause')

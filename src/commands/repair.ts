@@ -4,7 +4,7 @@ import {oneNode} from '../cli/nodes.ts'
 
 export default class Repair extends FaultCommand {
   static override summary =
-    'Replace damaged logs of a node by copies from the other nodes. The damaged files are kept aside.'
+    "Rebuild a node's corrupt logs from the other replicas. The corrupt files are kept as a backup."
   static override usage = 'NODE'
   static override examples = ['chronik repair 2']
 

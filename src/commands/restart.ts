@@ -9,7 +9,7 @@ export default class Restart extends FaultCommand {
   static override examples = ['chronik restart 1', 'chronik restart --all --rolling']
   static override flags = {
     ...nodeFlags,
-    rolling: Flags.boolean({summary: 'one node at a time, each after the one before has caught up'}),
+    rolling: Flags.boolean({summary: 'restart one node at a time, waiting for each to catch up'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Restart.flags>): Promise<ExitCode> {

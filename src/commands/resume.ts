@@ -4,7 +4,7 @@ import {FaultCommand} from '../cli/fault.ts'
 import {nodeFlags, selectorOf} from '../cli/nodes.ts'
 
 export default class Resume extends FaultCommand {
-  static override summary = 'Let paused nodes go on (SIGCONT).'
+  static override summary = 'Resume paused nodes (SIGCONT).'
   static override usage = '[NODES]'
   static override examples = ['chronik resume', 'chronik resume 2']
   static override flags = nodeFlags

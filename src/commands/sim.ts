@@ -38,48 +38,54 @@ export default class Sim extends BaseCommand {
     'chronik sim --plant ignore-hardstate --shrink',
   ]
   static override flags = {
-    seeds: Flags.string({helpValue: 'A..B', summary: `seeds to run (1..${SEEDS})`}),
+    seeds: Flags.string({helpValue: 'A..B', summary: `range of seeds to run (default: 1..${SEEDS})`}),
     seed: whole({min: 0, max: SEED_MAX, helpValue: 'S', summary: 'run only this seed'}),
-    schedule: Flags.string({helpValue: 'FILE', summary: 'file with faults and operations, as --shrink writes it'}),
+    schedule: Flags.string({helpValue: 'FILE', summary: 'replay a file of faults and operations written by --shrink'}),
     trace: Flags.boolean({summary: 'print every event'}),
-    nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes (3; every fourth seed takes 3 to 9)'}),
-    for: duration({summary: 'simulated time of a seed (20s)'}),
-    faults: Flags.string({helpValue: 'LIST', summary: 'only these kinds of faults, with commas between'}),
-    scenario: Flags.string({helpValue: 'NAME', summary: 'run every seed in this scenario'}),
+    nodes: whole({
+      char: 'n',
+      min: 1,
+      max: 9,
+      summary: 'number of nodes (default: 3, and 3 to 9 for every fourth seed)',
+    }),
+    for: duration({summary: 'simulated time per seed (default: 20s)'}),
+    faults: Flags.string({helpValue: 'LIST', summary: 'inject only these fault types (comma-separated)'}),
+    scenario: Flags.string({helpValue: 'NAME', summary: 'use this scenario for every seed'}),
     plant: Flags.string({
       helpValue: 'NAME',
-      summary: 'run brokers with this planted bug, which has to be found (verify ls --plants)',
+      summary: 'enable a planted bug that the checks should catch (see verify ls --plants)',
     }),
     shrink: Flags.boolean({summary: 'write the smallest failing schedule to regressions/'}),
     'self-test': Flags.boolean({
-      summary: `test the invariants themselves, with planted bugs and harmless changes (seeds of ${SELF_TEST_MS / 1_000}s)`,
+      summary: `test the invariants against planted bugs and harmless changes (${SELF_TEST_MS / 1_000}s per seed)`,
     }),
-    workers: whole({min: 1, max: 64, summary: 'number of threads (one for each core)'}),
+    workers: whole({min: 1, max: 64, summary: 'number of threads (default: one per core)'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Sim.flags>): Promise<ExitCode> {
     const chosen = [flags.seeds, flags.seed, flags.schedule].filter(x => x !== undefined)
-    if (chosen.length > 1) throw new UsageError('--seeds, --seed and --schedule exclude each other')
+    if (chosen.length > 1) throw new UsageError('--seeds, --seed and --schedule cannot be combined')
     if (flags.trace && flags.seed === undefined && flags.schedule === undefined)
-      throw new UsageError('--trace is for one run', 'chronik sim --seed 1 --trace')
+      throw new UsageError('--trace requires a single run', 'chronik sim --seed 1 --trace')
     if (flags['self-test'])
       for (const other of NOT_IN_SELF_TEST)
         if (flags[other])
-          throw new UsageError(`--self-test and --${other} exclude each other`, 'chronik sim --self-test')
+          throw new UsageError(`--self-test and --${other} cannot be combined`, 'chronik sim --self-test')
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const {ALL_SCENARIOS, faultKinds} = await import('../sim/aimed-scenarios.ts')
     const faults = flags.faults?.split(',')
     const kinds = faultKinds()
     for (const kind of faults ?? [])
-      if (!kinds.includes(kind)) throw new UsageError(`No fault "${oneLine(kind)}". There are: ${kinds.join(', ')}`)
+      if (!kinds.includes(kind))
+        throw new UsageError(`Unknown fault "${oneLine(kind)}". Available: ${kinds.join(', ')}`)
     const scenario = ALL_SCENARIOS.find(s => s.name === flags.scenario)
     if (flags.scenario !== undefined && !scenario)
       throw new UsageError(
-        `No scenario "${oneLine(flags.scenario)}". There are: ${ALL_SCENARIOS.map(s => s.name).join(', ')}`,
+        `Unknown scenario "${oneLine(flags.scenario)}". Available: ${ALL_SCENARIOS.map(s => s.name).join(', ')}`,
       )
     const {nodesMin = 1} = scenario ?? {}
     if (flags.nodes !== undefined && flags.nodes < nodesMin)
-      throw new UsageError(`--scenario ${flags.scenario} is for ${nodesMin} nodes and more, not for ${flags.nodes}`)
+      throw new UsageError(`--scenario ${flags.scenario} requires at least ${nodesMin} nodes, got ${flags.nodes}`)
     const about: Omit<Task, 'number'> = {
       ...(flags.for === undefined ? {} : {forMs: flags.for}),
       ...(flags.nodes === undefined ? {} : {nodes: flags.nodes}),
@@ -174,7 +180,7 @@ export default class Sim extends BaseCommand {
       this.out(
         `${painted('FAIL', 'bad', this.colour)}  seed ${seed} (${scenario})  ${check} at event ${event}, ${(at / 1e6).toFixed(6)} s\n  ${oneLine(text)}`,
       )
-    this.out(`  Again: ${this.hint(again(this.argv, seed))}`)
+    this.out(`  Rerun: ${this.hint(again(this.argv, seed))}`)
   }
 
   /** `kinds`: the faults that could have come. */
@@ -206,7 +212,7 @@ export default class Sim extends BaseCommand {
     if (this.asJson) this.json({shrunk: path, entries: smallest.list.length, runs})
     else
       this.out(
-        `Shrunk to ${smallest.list.length} of ${done.schedule.list.length} entries in ${runs} runs: ${path}\n  Again: ${this.hint(`chronik sim --schedule ${path}${task.plant === undefined ? '' : ` --plant ${task.plant}`}`)}`,
+        `Shrunk to ${smallest.list.length} of ${done.schedule.list.length} entries in ${runs} runs: ${path}\n  Rerun: ${this.hint(`chronik sim --schedule ${path}${task.plant === undefined ? '' : ` --plant ${task.plant}`}`)}`,
       )
   }
 }
@@ -236,7 +242,8 @@ function again(typed: readonly string[], seed: number): string {
 function range(text: string): [number, number] {
   const match = /^(\d{1,10})\.\.(\d{1,10})$/.exec(text)
   const [first, last] = match ? [Number(match[1]), Number(match[2])] : [1, 0]
-  if (first > last || last > SEED_MAX) throw new UsageError(`--seeds ${oneLine(text)}: A..B, from 0 to ${SEED_MAX}`)
+  if (first > last || last > SEED_MAX)
+    throw new UsageError(`--seeds ${oneLine(text)}: expected a range A..B within 0 to ${SEED_MAX}`)
   return [first, last]
 }
 

@@ -4,7 +4,7 @@ import {FaultCommand} from '../cli/fault.ts'
 import {nodeFlags, selectorOf} from '../cli/nodes.ts'
 
 export default class Start extends FaultCommand {
-  static override summary = 'Start nodes that are down, and say what they recovered from their disks.'
+  static override summary = 'Start stopped nodes and report the state that they recovered from disk.'
   static override usage = '[NODES]'
   static override examples = ['chronik start', 'chronik start 2']
   static override flags = nodeFlags

@@ -5,10 +5,10 @@ import {FaultCommand} from '../cli/fault.ts'
 import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 
 export default class Stop extends FaultCommand {
-  static override summary = 'Stop nodes (SIGTERM). Those that do not end in time are killed, and named.'
+  static override summary = 'Stop nodes (SIGTERM). Nodes that do not exit in time are killed and reported.'
   static override usage = 'NODES [--for DUR]'
   static override examples = ['chronik stop 2', 'chronik stop --leader --for 5s']
-  static override flags = {...nodeFlags, for: duration({summary: 'start them again after this long'})}
+  static override flags = {...nodeFlags, for: duration({summary: 'restart the nodes after this duration'})}
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Stop.flags>): Promise<ExitCode> {
     const who = requiredSelector(this.words, flags, 'stop')

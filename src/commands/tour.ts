@@ -10,19 +10,22 @@ import {TASKS} from '../tui/tour/tasks.ts'
 const REPORT_WITHIN_MS = 20_000
 
 export default class Tour extends BaseCommand {
-  static override summary =
-    'Learn Raft by breaking a cluster: short tasks on the dashboard, each of them checked and explained.'
+  static override summary = 'Learn Raft by breaking a cluster, in a guided tour of the dashboard.'
   static override usage = '[--from N]'
   static override examples = ['chronik tour', 'chronik tour --from 6']
   static override flags = {
-    from: whole({min: 1, max: TASKS.length, default: 1, summary: `the first task, 1 to ${TASKS.length} (1)`}),
+    from: whole({
+      min: 1,
+      max: TASKS.length,
+      default: 1,
+      summary: `task to start from, 1 to ${TASKS.length} (default: 1)`,
+    }),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Tour.flags>): Promise<ExitCode> {
-    if (!process.stdin.isTTY || !process.stdout.isTTY)
-      throw new UsageError('The tour needs a terminal: its tasks are done on the dashboard.')
-    if (this.asJson) throw new UsageError('The tour is a picture: it has no --json')
-    if (this.placeTyped) throw new UsageError('The tour has a cluster of its own: it takes neither -c nor --dir')
+    if (!process.stdin.isTTY || !process.stdout.isTTY) throw new UsageError('The tour needs an interactive terminal.')
+    if (this.asJson) throw new UsageError('The tour does not support --json.')
+    if (this.placeTyped) throw new UsageError('The tour creates its own cluster and does not accept -c or --dir.')
     this.asker.name = 'tour'
     this.note('Starting a cluster for the tour …')
     const {client, dir} = await scratch({name: 'tour', nodes: 3, disk: 'lossy', wait: true}, this.asker)
@@ -42,9 +45,9 @@ export default class Tour extends BaseCommand {
 
   #lastWords({at, done}: {at: number; done: readonly number[]}): string {
     const count = new Set(done).size
-    const begin = `${count} of ${TASKS.length} tasks done; the cluster of the tour is gone.`
+    const begin = `${count} of ${TASKS.length} tasks done; the tour's cluster was removed.`
     if (count === TASKS.length || at === TASKS.length - 1)
-      return `${begin} For one that stays: ${this.hint('chronik cluster up')}`
-    return `${begin} To go on: ${this.hint(`chronik tour --from ${at + 1 + Number(done.includes(at))}`)}`
+      return `${begin} To create your own: ${this.hint('chronik cluster up')}`
+    return `${begin} To continue: ${this.hint(`chronik tour --from ${at + 1 + Number(done.includes(at))}`)}`
   }
 }

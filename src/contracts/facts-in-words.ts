@@ -23,7 +23,7 @@ export function inWords(f: Fact): string[] {
     case 'round':
       return [`${f.number} of ${f.of}`]
     case 'already':
-      return [`n${f.node} is ${f.state} already`]
+      return [`n${f.node} is already ${f.state}`]
     case 'was leader': {
       const named = f.leadsToo.slice(0, GROUPS_NAMED).join(' ')
       const unnamed = f.leadsToo.length - GROUPS_NAMED
@@ -32,24 +32,24 @@ export function inWords(f: Fact): string[] {
     }
     case 'gone':
       return [
-        `${f.pid === undefined ? `n${f.node} at` : `${f.signal} to`} ${processOf(f)}: gone after ${ms(f.afterMs)}`,
+        `${f.pid === undefined ? `n${f.node} at` : `${f.signal} to`} ${processOf(f)}: exited after ${ms(f.afterMs)}`,
       ]
     case 'new leader':
       return [`n${f.node} leads term ${f.term} after ${ms(f.afterMs)}${quorumOf(f)}`]
     case 'no new leader':
       return [`no new leader of ${f.group} for ${f.forMs / 1_000} s${quorumOf(f)}`]
     case 'no quorum':
-      return [`${f.running} of ${f.nodes} nodes run: no quorum, which needs ${f.quorum}`]
+      return [`${f.running} of ${f.nodes} nodes running: no quorum (needs ${f.quorum})`]
     case 'condition holds':
-      return [`${f.when} holds of ${nodeNames(f.nodes)}`]
+      return [`${f.when} is true on ${nodeNames(f.nodes)}`]
     case 'died at point':
       return [
         `n${f.node} ${f.wasStarted ? 'was started and ' : ''}died at ${f.point} after ${formatDuration(f.afterMs)}`,
       ]
     case 'power lost':
-      return powerLost(f.node, f, f.drawnBy === 'all' ? 'all of it' : `seed ${f.drawnBy.seed}`)
+      return powerLost(f.node, f, f.drawnBy === 'all' ? 'all unsynced data' : `seed ${f.drawnBy.seed}`)
     case 'stopped':
-      return [`n${f.node} stopped after ${ms(f.afterMs)}${f.forced ? ' (SIGKILL, after its grace)' : ''}`]
+      return [`n${f.node} stopped after ${ms(f.afterMs)}${f.forced ? ' (SIGKILL after the grace period)' : ''}`]
     case 'started':
       return started(f.node, f)
     case 'paused':
@@ -60,9 +60,9 @@ export function inWords(f: Fact): string[] {
     case 'fault':
       return [begunFault(f)]
     case 'proof':
-      return [`in force: ${f.seen}`]
+      return [`confirmed: ${f.seen}`]
     case 'no proof':
-      return [`NOT seen in force: ${f.seen}`]
+      return [`NOT confirmed: ${f.seen}`]
     case 'healed':
       return [`${f.name} healed: ${f.how}`]
     case 'released':
@@ -80,8 +80,8 @@ export function inWords(f: Fact): string[] {
     case 'damage undone': {
       const {how, file, at, kept} = f.damage
       const place = `n${f.node} ${oneLine(basename(file))}@${at}`
-      if (f.changed === undefined) return [`${place} is whole again (${how} undone)`]
-      return [`${place} stays as it is: ${f.changed}; the old bytes are in ${kept}`]
+      if (f.changed === undefined) return [`${place} restored (${how} undone)`]
+      return [`${place} not restored: ${f.changed}; the original bytes are in ${kept}`]
     }
     default:
       return ofRepair(f)
@@ -93,17 +93,17 @@ function ofRepair(f: RepairFact | MembersFact): string[] {
     case 'nothing to repair':
       return [
         f.running
-          ? `n${f.node} refuses nothing: there is nothing to repair`
+          ? `n${f.node} reports no corrupt logs: nothing to repair`
           : `n${f.node} has no damaged group: started`,
       ]
     case 'listing renewed':
       return [
-        `n${f.node} groups.log@${f.at} ${f.why}: written anew, ${f.groups} groups, ${f.lost} of them lost`,
+        `n${f.node} groups.log@${f.at} ${f.why}: rewritten with ${f.groups} groups, ${f.lost} of them lost`,
         `  kept as ${f.kept}`,
       ]
     case 'deleted groups unlisted':
       return [
-        `n${f.node} groups.log listed ${f.groups.map(oneLine).join(', ')}, whose topic was deleted: written anew`,
+        `n${f.node} groups.log listed ${f.groups.map(oneLine).join(', ')}, whose topic was deleted: rewritten`,
         `  kept as ${f.kept}`,
       ]
     case 'started after repair':
@@ -113,9 +113,9 @@ function ofRepair(f: RepairFact | MembersFact): string[] {
       return [`n${f.node} ${oneLine(f.group)}: ${oneLine(why)}`, `  moved to ${oneLine(f.to)}`]
     }
     case 'rebuilt':
-      return [`n${f.node} ${oneLine(f.group)}: rebuilt up to index ${f.synced} at term ${f.term}, it votes again`]
+      return [`n${f.node} ${oneLine(f.group)}: rebuilt up to index ${f.synced} at term ${f.term}, voting again`]
     case 'still rebuilding':
-      return [`n${f.node} ${oneLine(f.group)}: not caught up after ${f.afterMs} ms: it does not vote yet`]
+      return [`n${f.node} ${oneLine(f.group)}: not caught up after ${f.afterMs} ms, not voting yet`]
     default:
       return ofMembers(f)
   }
@@ -127,17 +127,17 @@ function ofMembers(f: MembersFact): string[] {
     case 'member started':
       return [`${n} started: kafka ${f.kafka}, raft ${f.raft}, pid ${f.pid}`]
     case 'leader leaves':
-      return [`${n} leads ${f.group}: another will`]
+      return [`${n} leads ${f.group}: a new leader will be elected`]
     case 'hands over':
-      return [`${n} hands over what it leads: ${someOf(f.groups)}`]
+      return [`${n} transfers leadership of ${someOf(f.groups)}`]
     case 'not handed over':
       return [`${n}: ${f.why}`]
     case 'replicas moved':
-      return [`${n}: its replicas of ${someOf(f.groups)} are with others`]
+      return [`${n}: its replicas of ${someOf(f.groups)} moved to other nodes`]
     case 'in no group':
-      return [`${n} is in no group any more (${someOf(f.groups)})`]
+      return [`${n} has left all groups (${someOf(f.groups)})`]
     case 'data put aside':
-      return [`${n}: ${f.replaced ? 'what was on its disk is' : 'its data are'} in ${oneLine(f.to)}`]
+      return [`${n}: ${f.replaced ? 'its previous data is' : 'its data is'} in ${oneLine(f.to)}`]
     case 'empty disk':
       return [`${n} up with an empty disk, directory ${f.directoryId.slice(0, 8)}`]
     case 'observer of':
@@ -218,13 +218,13 @@ export function someOf(groups: readonly string[]): string {
 
 export function lossInWords(loss: Loss): string {
   if (loss.lost === 'term') {
-    if (!loss.vote) return `n${loss.node} has FORGOTTEN what it had stored of term ${loss.term}`
-    return `n${loss.node} has FORGOTTEN its vote for n${loss.vote} in term ${loss.term}: it can vote a second time there`
+    if (!loss.vote) return `n${loss.node} has LOST its persisted state for term ${loss.term}`
+    return `n${loss.node} has LOST its vote for n${loss.vote} in term ${loss.term}: it could vote twice in that term`
   }
   const entries = `committed metadata entries ${loss.from} to ${loss.to}`
   return loss.lost === 'entries'
-    ? `n${loss.node} came back without the ${entries}`
-    : `LOST: the ${entries} are gone, for n${loss.node} was elected without them`
+    ? `n${loss.node} restarted without the ${entries}`
+    : `LOST: the ${entries} are missing because n${loss.node} was elected without them`
 }
 
 function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[] {
@@ -238,17 +238,17 @@ function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[]
   const disk = !onDisk
     ? ''
     : same
-      ? ` = what lay on its disk (${place})`
+      ? `, matches its disk (${place})`
       : ` DIFFERS from its disk: ${hardState(onDisk)} (${place})`
   return [...lines, `  recovered ${hardState(recovered)}${disk}`]
 
   function howItIs(): string {
     if (is.now === 'gone') return `${up}, then ${is.state} (${is.why ?? ''})`
-    if (is.now === 'another disk') return `${up} with another disk: the others refuse it`
-    if (is.now === 'refused') return `n${node} refuses ${is.why ?? 'a group'}`
+    if (is.now === 'another disk') return `${up} with a different disk: its peers reject it`
+    if (is.now === 'refused') return `n${node} refuses to open ${is.why ?? 'a group'}`
     const progress = is.caughtUp
       ? `caught up (0 behind) after ${is.afterMs} ms`
-      : `not caught up yet${is.noQuorum ? ': too few nodes run for a quorum' : ''}`
+      : `not caught up yet${is.noQuorum ? ': too few nodes are running for a quorum' : ''}`
     return `${up}, ${is.role ?? 'unknown'} at term ${is.term ?? '?'}, ${progress}`
   }
 }
@@ -265,25 +265,27 @@ function hardState(s: HardStateSeen): string {
 function damaged(node: NodeId, d: Damaged): string[] {
   const name = oneLine(basename(d.file))
   const what = {
-    tear: `${name}@${d.at} torn off: ${d.bytes} bytes gone`,
+    tear: `${name}@${d.at} truncated: ${d.bytes} bytes removed`,
     flip: `${name}@${d.at} one bit flipped`,
     zero: `${name}@${d.at} zeroed: ${d.bytes} bytes`,
-    'drop-file': `${name}@0 taken away: ${d.bytes} bytes`,
+    'drop-file': `${name}@0 removed: ${d.bytes} bytes`,
   }[d.how]
   const hit = d.hit
     ? `${d.how === 'drop-file' ? ', last ' : ', in '}${d.hit.kind} at ${name}@${d.hit.at}: ${d.hit.words}`
     : ''
-  return [`n${node} ${what}${hit}`, `  old bytes kept in ${oneLine(d.kept)}`]
+  return [`n${node} ${what}${hit}`, `  original bytes saved in ${oneLine(d.kept)}`]
 }
 
 /** `n2 lost power (seed 7f3a91): 512 of 1,040 unsynced bytes, 0 of 1 unsynced names`, and a line for each file. */
 function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost}: PowerLost, how: string): string[] {
   if (unsyncedBytes === 0 && unsyncedNames === 0)
-    return [`n${node} lost power: all that it had written was synced, nothing is lost`]
+    return [`n${node} lost power: all writes were fsynced, nothing was lost`]
   const changedNames = lost.filter(l => l.what === 'name' || l.what === 'removal' || l.what === 'replacement').length
   const bytes = lost.reduce((sum, l) => sum + (l.what === 'bytes' ? l.bytes : 0), 0)
   const ofNames =
-    unsyncedNames > 0 ? `, ${formatCount(changedNames)} of ${formatCount(unsyncedNames)} unsynced names` : ''
+    unsyncedNames > 0
+      ? `, ${formatCount(changedNames)} of ${formatCount(unsyncedNames)} unsynced directory entries`
+      : ''
   return [
     `n${node} lost power (${how}): ${formatCount(bytes)} of ${formatCount(unsyncedBytes)} unsynced bytes${ofNames}`,
     ...lost.map(l => `  ${oneLine(l.path)}${lostWords(l)}`),
@@ -295,12 +297,12 @@ function lostWords({what, at, bytes}: PowerLost['lost'][number]): string {
     case 'bytes':
       return `@${at}  ${formatCount(bytes)} bytes lost`
     case 'truncation':
-      return `@${at}  its truncation came undone`
+      return `@${at}  truncation reverted`
     case 'name':
-      return `  no longer there, with ${formatCount(bytes)} bytes`
+      return `  file lost (${formatCount(bytes)} bytes)`
     case 'removal':
-      return '  there again: its removal came undone'
+      return '  deletion reverted'
     case 'replacement':
-      return '  the older file again'
+      return '  reverted to the previous file'
   }
 }

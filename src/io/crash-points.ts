@@ -15,7 +15,7 @@ const FILES: ReadonlyArray<[name: string, words: string, path: RegExp]> = [
   ['sidecar', 'the sidecar of a sealed segment', /(^|\/)wal_\d+_\d+\.idx$/],
   ['groups-log', 'groups.log, the list of groups', /^groups\.log$/],
   ['topic-file', "topic.json, a topic's id", /(^|\/)topic\.json$/],
-  ['kept-aside', 'a copy of what is about to be cut', /\/cut\/[^/]+$/],
+  ['kept-aside', 'the backup of a tail to be truncated', /\/cut\/[^/]+$/],
   ['directory', 'a directory', /^.*$/],
 ]
 
@@ -25,9 +25,9 @@ type When = 'before' | 'inside' | 'after'
 const CALLS: Record<Call, string> = {
   create: 'is created',
   append: 'is written to',
-  sync: 'is synced',
+  sync: 'is fsynced',
   truncate: 'is truncated',
-  rename: 'is given its name',
+  rename: 'is renamed into place',
   remove: 'is removed',
 }
 
@@ -44,15 +44,15 @@ const MADE: Record<string, readonly Call[]> = {
 }
 
 const NETWORK: readonly CrashPoint[] = [
-  {name: 'peer.dial', means: 'a connection to a peer is about to be opened'},
-  {name: 'peer.accept', means: 'a connection of a peer has come in'},
-  {name: 'peer.send.before', means: 'messages for a peer are ready, none has left'},
-  {name: 'peer.send.after', means: 'messages for a peer have been handed to the system'},
-  {name: 'peer.receive', means: 'bytes of a peer have come in and are not looked at yet'},
-  {name: 'client.accept', means: 'a client has connected'},
-  {name: 'client.receive', means: 'bytes of a client have come in and are not looked at yet'},
-  {name: 'client.answer.before', means: 'an answer for a client is ready and has not left: it will never know'},
-  {name: 'client.answer.after', means: 'an answer for a client has been handed to the system'},
+  {name: 'peer.dial', means: 'before connecting to a peer'},
+  {name: 'peer.accept', means: 'after accepting a peer connection'},
+  {name: 'peer.send.before', means: 'before sending messages to a peer'},
+  {name: 'peer.send.after', means: "after writing messages to a peer's socket"},
+  {name: 'peer.receive', means: 'after receiving data from a peer, before processing it'},
+  {name: 'client.accept', means: 'after accepting a client connection'},
+  {name: 'client.receive', means: 'after receiving data from a client, before processing it'},
+  {name: 'client.answer.before', means: 'before sending a response to a client'},
+  {name: 'client.answer.after', means: "after writing a response to a client's socket"},
 ]
 
 /** All crash points, in the order in which `fault points` lists them. */
@@ -70,8 +70,8 @@ function whensOf(call: Call): readonly When[] {
 }
 
 function meaning(words: string, call: Call, when: When): string {
-  if (when === 'inside') return `in the middle of a write to ${words}: its first half is there`
-  return when === 'before' ? `before ${words} ${CALLS[call]}` : `after ${words} ${past(call)}, before anybody knows`
+  if (when === 'inside') return `halfway through a write to ${words}`
+  return when === 'before' ? `before ${words} ${CALLS[call]}` : `after ${words} ${past(call)}, before the call returns`
 }
 
 function past(call: Call): string {

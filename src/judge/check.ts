@@ -25,19 +25,18 @@ export function runCheck(c: Check, evidence: Evidence, about: About, again: stri
 
 function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
   const never = about.lacking?.[c.id]
-  if (never !== undefined)
-    return unknown({expected: c.title, seen: 'nothing of that', because: `${WOULD_NEED} ${never}`})
+  if (never !== undefined) return unknown({expected: c.title, seen: 'no evidence', because: `${WOULD_NEED} ${never}`})
   const missing = c.needs.filter(need => evidence[need].length === 0)
   if (missing.length > 0)
     return unknown({
       expected: `evidence: ${c.needs.join(', ')}`,
-      seen: `none of: ${missing.join(', ')}`,
-      because: `nothing was collected of ${missing.join(' and ')}${wouldNeed(about, ...missing)}`,
+      seen: `missing: ${missing.join(', ')}`,
+      because: `no evidence was collected for ${missing.join(' and ')}${wouldNeed(about, ...missing)}`,
     })
   try {
     return c.judge(byTopic(evidence), about)
   } catch (error) {
-    return unknown({expected: c.title, seen: 'the check itself failed', because: messageOf(error)})
+    return unknown({expected: c.title, seen: 'the check threw an error', because: messageOf(error)})
   }
 }
 

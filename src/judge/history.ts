@@ -158,7 +158,7 @@ function inconsistentOffsets(p: PartitionColumns, c: Columns, anomalies: Anomali
     anomalies.add('inconsistent-offsets', () => ({
       key: p.key,
       offset: p.offsetOf(slot),
-      text: `${p.key} offset ${p.offsetOf(slot)} was shown as ${[p.valueAt[slot], ...more.keys()]
+      text: `${p.key} offset ${p.offsetOf(slot)} was observed as ${[p.valueAt[slot], ...more.keys()]
         .slice(0, 3)
         .map(id => c.values[id])
         .join(' and as ')}`,
@@ -222,7 +222,7 @@ class Places {
         anomalies.add('duplicate', () => ({
           key,
           value,
-          text: `${value} stands at ${this.#where(id, send).join(' and ')}`,
+          text: `${value} appears at ${this.#where(id, send).join(' and ')}`,
           inFinalLog: finalCopies[id] > 1,
           operations: [
             ...(send ? [send.number] : []),
@@ -235,7 +235,7 @@ class Places {
           key,
           value,
           offset,
-          text: `${value} was refused (${send.error ?? 'error'}) and is read at ${key} offset ${offset}`,
+          text: `${value} was rejected (${send.error ?? 'error'}) but was read at ${key} offset ${offset}`,
           operations: [send.number, history[by].number],
         }))
       if (!send && !nobodySent)

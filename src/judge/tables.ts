@@ -48,7 +48,7 @@ export function lostValues({read, written}: SeenTables): string[] {
     const neverWritten = !found && puts.every(put => put.result !== 'ok')
     if (neverWritten || newest.some(put => put.value === found?.value)) return []
     const wanted = newest.map(put => put.value ?? 'nothing').join(' or ')
-    return [`${name} was read as ${found?.value ?? 'nothing'}; its newest value is ${wanted}`]
+    return [`${name} was read as ${found?.value ?? 'nothing'}; its latest value is ${wanted}`]
   })
 }
 

@@ -57,7 +57,7 @@ function whyNotCarriedOut(order: TopicOrder, has: number | undefined): string | 
   const {do: what, name, partitions, through} = order
   if (what === 'delete') return has === undefined ? undefined : `still has ${name}, deleted through n${through}`
   const [done, to] = what === 'create' ? ['created', 'with'] : ['enlarged', 'to']
-  if (has === undefined) return `does not know ${name}, ${done} through n${through}`
+  if (has === undefined) return `does not list ${name}, ${done} through n${through}`
   return has === partitions ? undefined : `has ${name} with ${has} partitions, ${done} ${to} ${partitions}`
 }
 
@@ -75,7 +75,7 @@ export function disagreements(orders: readonly TopicOrder[], answers: readonly M
     const first = answers.find(m => m.topics[name])?.topics[name]
     return answers.flatMap(({node, topics}) => {
       const topic = topics[name]
-      if (!topic) return {node, text: `n${node} does not know ${name}`}
+      if (!topic) return {node, text: `n${node} does not list ${name}`}
       if (topic.id === first?.id && topic.partitions === first.partitions) return []
       return {node, text: `n${node} has ${name} as ${topic.id} with ${topic.partitions} partitions`}
     })

@@ -48,7 +48,7 @@ export const CONTROLS: readonly Control[] = [
         },
       }),
   }),
-  otherFile('synced-before-write', 'a file is synced before it is written to as well', file => ({
+  otherFile('synced-before-write', 'a file is also synced before each write', file => ({
     append: async chunks => {
       await file.sync()
       await file.append(chunks)
@@ -61,17 +61,17 @@ export const CONTROLS: readonly Control[] = [
     },
   })),
   // Reads and writes of other sizes.
-  otherFile('written-in-pieces', 'a write hands its bytes over in pieces of 100', file => ({
+  otherFile('written-in-pieces', 'writes are split into 100-byte chunks', file => ({
     append: chunks => file.append(chunks.flatMap(chunk => pieces(chunk, 100))),
   })),
-  otherFile('read-in-halves', 'a read is made of two', file => ({
+  otherFile('read-in-halves', 'each read is split in two', file => ({
     read: async (at, into) => {
       const half = into.length >> 1
       const first = await file.read(at, into.subarray(0, half))
       return first < half ? first : first + (await file.read(at + half, into.subarray(half)))
     },
   })),
-  otherWal('files-listed-backwards', 'a directory lists its files in the opposite order', {
+  otherWal('files-listed-backwards', 'directory listings are reversed', {
     disk: disk => {
       const own = changedDisk(disk, {})
       return {...own, list: async dir => (await disk.list(dir)).reverse()}
@@ -82,40 +82,40 @@ export const CONTROLS: readonly Control[] = [
   }),
   // Other batch sizes, and another order where the order does not matter.
   otherCore('small-messages', 'an append holds at most 300 bytes', core => ({...core, maxSizePerMessage: 300})),
-  otherCore('one-append-at-a-time', 'one append is on its way to a follower', core => ({
+  otherCore('one-append-at-a-time', 'at most one append is in flight per follower', core => ({
     ...core,
     maxInflightMessages: 1,
   })),
-  otherCore('every-proposal-alone', 'each proposal is sent by itself', core => ({...core, coalesceProposals: false})),
+  otherCore('every-proposal-alone', 'proposals are not batched', core => ({...core, coalesceProposals: false})),
   otherCore('applied-in-small-steps', 'at most 200 bytes of entries are applied at once', core => ({
     ...core,
     maxCommittedSizePerReady: 200,
   })),
-  otherCore('no-pre-vote', 'candidates do not ask first whether they could win', core => ({...core, preVote: false})),
-  otherGroup('pre-votes-at-once', 'answers to pre-votes do not wait for a sync: they promise nothing', {
+  otherCore('no-pre-vote', 'PreVote is disabled', core => ({...core, preVote: false})),
+  otherGroup('pre-votes-at-once', 'pre-vote responses do not wait for fsync', {
     beforeSync: (m, node) => m.type === MessageType.MsgPreVoteResp && m.to !== node,
   }),
-  otherGroup('refusals-at-once', 'refused appends are answered before the sync: a refusal promises nothing', {
+  otherGroup('refusals-at-once', 'append rejections do not wait for fsync', {
     beforeSync: (m, node) => m.type === MessageType.MsgAppResp && m.reject && m.to !== node,
   }),
   // Other timing.
-  otherCore('longer-elections', 'followers wait a third longer for their leader', core => ({
+  otherCore('longer-elections', 'the election timeout is a third longer', core => ({
     ...core,
     electionTicks: 20,
   })),
-  otherCore('more-heartbeats', 'leaders beat twice as often', core => ({...core, heartbeatTicks: 2})),
-  otherCore('other-draws', 'timeouts are drawn from the other end', core => ({
+  otherCore('more-heartbeats', 'leaders send heartbeats twice as often', core => ({...core, heartbeatTicks: 2})),
+  otherCore('other-draws', 'random timeouts are mirrored within their range', core => ({
     ...core,
     random: {u32: () => core.random.u32(), below: n => n - 1 - core.random.below(n)},
   })),
-  otherGroup('other-epoch', 'the clock of leases began an hour earlier', {
+  otherGroup('other-epoch', 'the lease clock is offset by one hour', {
     contact: {nowMs: clock => clock.monotonicMs() + 3_600_000, required: () => true},
   }),
   // The same rule, written differently.
-  otherRaft('majority-rounded-up', 'a majority is half of one more, rounded up', {
+  otherRaft('majority-rounded-up', 'the majority is computed as ceil((n + 1) / 2)', {
     quorum: voters => Math.ceil((voters + 1) / 2),
   }),
-  otherRaft('one-vote-answered-once', 'a vote that was given is not given again to the same candidate', {
+  otherRaft('one-vote-answered-once', 'a vote is not granted again to the same candidate', {
     mayVote: state => state.vote === 0 && state.leader === 0,
   }),
   // Other settings.
@@ -124,17 +124,17 @@ export const CONTROLS: readonly Control[] = [
     change: 'segments of 2 KiB',
     settings: {'segment.bytes': 2_048},
   },
-  otherGroup('entries-from-the-disk', 'hardly any entry is kept in memory: nearly all are read from the disk', {
+  otherGroup('entries-from-the-disk', 'the entry cache is tiny, so most entries are read from disk', {
     tailBytesMax: () => 500,
   }),
   {
     name: 'one-segment',
-    change: 'segments of 250 MB: none is ever full',
+    change: 'segments of 250 MB, which never fill up',
     settings: {'segment.bytes': 250_000_000},
   },
   {
     name: 'one-replica-in-sync',
-    change: 'min.insync.replicas is 1; a majority still has to have a write',
+    change: 'min.insync.replicas is 1; a commit still needs a majority',
     settings: {'min.insync.replicas': 1},
   },
   {

@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const k01: Plant = {
   id: 'K01',
   name: 'high-watermark-by-own-log',
-  change: 'a leader shows everything in its own log, even when it was deposed before it could commit that',
+  change: 'a leader serves its whole log, including entries that it never committed',
   caughtBy: 'H7',
   scenarios: ['isolated-writers', 'figure-8'],
   parts: {

@@ -6,7 +6,7 @@ import type {Plant} from './plant.ts'
 export const k02: Plant = {
   id: 'K02',
   name: 'truncates-to-commit',
-  change: 'a follower that hears of a new leader cuts its log after its own commit index',
+  change: 'a follower truncates its log to its commit index when the leader changes',
   caughtBy: 'L6',
   caughtInSim: ['L6', 'H3', 'D7'],
   scenarios: ['failovers'],

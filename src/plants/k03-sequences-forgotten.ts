@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k03: Plant = {
   id: 'K03',
   name: 'sequences-forgotten',
-  change: 'the producer table is not built again from the log after a crash',
+  change: 'producer state is not rebuilt from the log after a crash',
   caughtBy: 'H4',
   scenarios: ['retries'],
   parts: {

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k05: Plant = {
   id: 'K05',
   name: 'acks-all-below-min-insync',
-  change: 'acks=all is answered when the leader alone has the batch',
+  change: 'acks=all is acknowledged when only the leader has the batch',
   caughtBy: 'H1',
   scenarios: ['isolated-writers', 'figure-8'],
   parts: {

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k08: Plant = {
   id: 'K08',
   name: 'offsets-before-commit',
-  change: 'offsets of a group are answered before they are committed',
+  change: 'group offset commits are acknowledged before Raft commits them',
   caughtBy: 'H11',
   scenarios: ['coordinators'],
   parts: {

@@ -3,7 +3,7 @@ import type {Plant} from './plant.ts'
 export const k12: Plant = {
   id: 'K12',
   name: 'retry-appended-again',
-  change: 'a batch that comes again because its answer was late is appended again',
+  change: 'a batch that is retried after a late response is appended twice',
   caughtBy: 'H4',
   scenarios: ['retries', 'network'],
   parts: {

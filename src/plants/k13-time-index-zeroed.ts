@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k13: Plant = {
   id: 'K13',
   name: 'time-index-zeroed',
-  change: 'after a crash the time index holds 0 for what the log held: retention takes it for very old',
+  change: 'a crash zeroes the time index, so retention treats existing records as expired',
   caughtBy: 'D7',
   scenarios: ['retention'],
   parts: {

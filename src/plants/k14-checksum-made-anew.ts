@@ -12,7 +12,7 @@ const COVERED_FROM = 21
 export const k14: Plant = {
   id: 'K14',
   name: 'checksum-made-anew',
-  change: 'the CRC-32C of a batch is computed anew by the broker instead of checked',
+  change: "the broker recomputes a batch's CRC-32C instead of validating it",
   caughtBy: 'H3',
   caughtInSim: ['H3', 'D1'],
   scenarios: ['damaged-on-the-way'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k31: Plant = {
   id: 'K31',
   name: 'newest-batch-not-shown',
-  change: 'the high watermark stays at the newest batch until another one follows',
+  change: 'the high watermark excludes the newest batch until another one follows',
   caughtBy: 'H2',
   scenarios: ['restarts', 'elections'],
   parts: {

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k33: Plant = {
   id: 'K33',
   name: 'first-of-epoch-passed-over',
-  change: 'a reader that stands where the epoch of a new leader begins is given what follows its first batch',
+  change: "a fetch at the start of a leader epoch skips the epoch's first batch",
   caughtBy: 'H6',
   scenarios: ['elections', 'leader-churn'],
   parts: {

@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const k34: Plant = {
   id: 'K34',
   name: 'waiting-writes-refused',
-  change: 'writes that wait when their leader stops leading are told that they surely were not appended',
+  change: 'pending writes fail with a definite error when their leader steps down',
   caughtBy: 'H8',
   scenarios: ['elections', 'leader-churn'],
   parts: {partition: {deposed: () => KafkaError.INVALID_RECORD}},

@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const k35: Plant = {
   id: 'K35',
   name: 'retry-refused',
-  change: 'a batch that comes again because its answer was late is refused as out of order',
+  change: 'a batch that is retried after a late response is rejected as out of order',
   caughtBy: 'H4',
   scenarios: ['retries', 'network'],
   parts: {

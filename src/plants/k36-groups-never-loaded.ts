@@ -8,7 +8,7 @@ import type {Plant} from './plant.ts'
 export const k36: Plant = {
   id: 'K36',
   name: 'groups-never-loaded',
-  change: 'a coordinator whose lease has run out when it loads its groups never loads them',
+  change: 'a coordinator never loads its groups if its lease has expired at load time',
   caughtBy: 'L8',
   scenarios: ['starved'],
   parts: {

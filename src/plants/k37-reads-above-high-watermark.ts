@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k37: Plant = {
   id: 'K37',
   name: 'reads-above-high-watermark',
-  change: 'an answer holds records above the high watermark that it tells',
+  change: 'a fetch response includes records above its high watermark',
   caughtBy: 'H10',
   scenarios: ['restarts', 'elections'],
   parts: {

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k38: Plant = {
   id: 'K38',
   name: 'oldest-value-stays',
-  change: 'a compaction leaves the oldest record of each key, not the newest',
+  change: 'compaction keeps the oldest record of each key instead of the newest',
   caughtBy: 'H12',
   scenarios: ['keys'],
   parts: {partition: {newer: known => known}},

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k39: Plant = {
   id: 'K39',
   name: 'open-transactions-shown',
-  change: 'readers of committed records are given those of open transactions',
+  change: 'read_committed consumers receive records of open transactions',
   caughtBy: 'H9',
   caughtInSim: ['H13'],
   scenarios: ['transactions'],

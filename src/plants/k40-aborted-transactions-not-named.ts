@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k40: Plant = {
   id: 'K40',
   name: 'aborted-transactions-not-named',
-  change: 'readers of committed records are not told which transactions were aborted',
+  change: 'fetch responses omit the list of aborted transactions',
   caughtBy: 'H13',
   scenarios: ['transactions'],
   parts: {partition: {aborted: () => []}},

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k41: Plant = {
   id: 'K41',
   name: 'open-transactions-forgotten',
-  change: 'a new coordinator does not abort the transactions that it finds open when their time is over',
+  change: 'a new coordinator does not abort inherited transactions when they time out',
   caughtBy: 'H14',
   caughtInSim: ['L8'],
   scenarios: ['transactions'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k42: Plant = {
   id: 'K42',
   name: 'late-markers-abort',
-  change: 'partitions that do not get the marker of a commit at first are told that it was aborted',
+  change: 'a retried commit marker is written as an abort marker',
   caughtBy: 'H13',
   scenarios: ['transactions'],
   parts: {coordinator: {outcome: (committed, again) => committed && !again}},

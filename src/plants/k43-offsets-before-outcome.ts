@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const k43: Plant = {
   id: 'K43',
   name: 'offsets-before-outcome',
-  change: 'offsets that a group commits in a transaction are in force at once',
+  change: 'transactional offset commits take effect before the transaction ends',
   caughtBy: 'H11',
   scenarios: ['transactions'],
   parts: {coordinator: {offsetsWait: false}},

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const m01: Plant = {
   id: 'M01',
   name: 'second-change-before-commit',
-  change: 'a leader begins a change of the members while another one in its log is not applied',
+  change: 'a leader starts a membership change before the previous one is applied',
   caughtBy: 'L7',
   scenarios: ['members'],
   parts: {raft: {changeMayFollow: () => true}},

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const m02: Plant = {
   id: 'M02',
   name: 'members-of-before-snapshot',
-  change: 'an installed snapshot does not change who the members are',
+  change: 'installing a snapshot does not update the membership',
   caughtBy: 'L7',
   scenarios: ['members'],
   parts: {raft: {configurationAfter: (_inSnapshot, own) => own}},

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const m04: Plant = {
   id: 'M04',
   name: 'wiped-node-votes',
-  change: 'peers let a node in whatever directory it comes with: one with an empty disk votes again',
+  change: 'peers ignore the directory id, so a node with a wiped disk votes again',
   caughtBy: 'H1',
   caughtInSim: ['L5', 'H1'],
   scenarios: ['lost-disk'],

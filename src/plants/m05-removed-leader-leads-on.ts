@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const m05: Plant = {
   id: 'M05',
   name: 'removed-leader-leads-on',
-  change: 'a leader that was taken out of the members goes on leading',
+  change: 'a leader that was removed from the group does not step down',
   caughtBy: 'L7',
   caughtInSim: ['L7', 'L8'],
   scenarios: ['members'],

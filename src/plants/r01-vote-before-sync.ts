@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const r01: Plant = {
   id: 'R01',
   name: 'vote-before-sync',
-  change: 'a vote is answered before the HardState that holds it is synced',
+  change: 'a vote is granted before its HardState is fsynced',
   caughtBy: 'D5',
   caughtInSim: ['D5', 'L1'],
   scenarios: ['voters', 'elections'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const r04: Plant = {
   id: 'R04',
   name: 'ignore-hardstate',
-  change: 'a restart begins with term 0, whatever the log says',
+  change: 'a node restarts at term 0, ignoring its HardState',
   caughtBy: 'D8',
   caughtInSim: ['L2', 'D8'],
   scenarios: ['restarts', 'storage'],

@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const r06: Plant = {
   id: 'R06',
   name: 'ack-before-sync',
-  change: 'a follower acknowledges entries before they are synced',
+  change: 'a follower acknowledges entries before fsync',
   caughtBy: 'D7',
   caughtInSim: ['D7', 'H1'],
   scenarios: ['storage', 'random'],

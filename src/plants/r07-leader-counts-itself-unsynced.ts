@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const r07: Plant = {
   id: 'R07',
   name: 'leader-counts-itself-unsynced',
-  change: 'a leader counts itself before its own disk has the entry',
+  change: 'a leader counts itself towards the quorum before fsync',
   caughtBy: 'D7',
   caughtInSim: ['D7', 'H1'],
   scenarios: ['storage', 'random'],

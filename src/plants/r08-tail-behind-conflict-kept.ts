@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const r08: Plant = {
   id: 'R08',
   name: 'tail-behind-conflict-kept',
-  change: 'a follower overwrites entries that conflict, and keeps those after them',
+  change: 'a follower overwrites conflicting entries but keeps the entries after them',
   caughtBy: 'L6',
   scenarios: ['isolated-writers', 'figure-8'],
   parts: {

@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const r10: Plant = {
   id: 'R10',
   name: 'truncates-on-every-append',
-  change: 'a follower cuts its log after every append, not only where one contradicts it',
+  change: 'a follower truncates its log after every append, even without a conflict',
   caughtBy: 'D7',
   caughtInSim: ['L3', 'D7'],
   scenarios: ['late-appends'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const r12: Plant = {
   id: 'R12',
   name: 'half-is-a-majority',
-  change: 'of an even number of voters half counts as a majority',
+  change: 'half of an even number of voters counts as a majority',
   caughtBy: 'L1',
   caughtInSim: ['L1', 'L7q'],
   scenarios: ['halves'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const r13: Plant = {
   id: 'R13',
   name: 'leads-on-after-restart',
-  change: 'a node that voted for itself leads its term again after a restart',
+  change: 'a node that voted for itself resumes as leader of that term after a restart',
   caughtBy: 'L1',
   caughtInSim: ['L1', 'H3'],
   scenarios: ['leaders-back'],

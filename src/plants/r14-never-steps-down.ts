@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const r14: Plant = {
   id: 'R14',
   name: 'never-steps-down',
-  change: 'a leader that hears of no quorum goes on leading, and answers as if it had heard',
+  change: 'a leader that loses contact with the quorum keeps serving',
   caughtBy: 'L8',
   caughtInSim: ['L8', 'H10'],
   scenarios: ['isolated-leaders'],

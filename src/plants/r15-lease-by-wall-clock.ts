@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const r15: Plant = {
   id: 'R15',
   name: 'lease-by-wall-clock',
-  change: 'the lease of a leader is measured with the wall clock, which jumps',
+  change: 'the leader lease uses the wall clock, which can jump',
   caughtBy: 'H10',
   scenarios: ['slow-answers'],
   parts: {

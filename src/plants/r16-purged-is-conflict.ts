@@ -6,7 +6,7 @@ import type {Plant} from './plant.ts'
 export const r16: Plant = {
   id: 'R16',
   name: 'purged-is-conflict',
-  change: 'an append that follows an entry which is compacted here counts as a conflict: the log is cut',
+  change: 'an append that follows a compacted entry is treated as a conflict and truncates the log',
   caughtBy: 'D7',
   caughtInSim: ['L3', 'D7'],
   scenarios: ['late-after-compaction'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const r18: Plant = {
   id: 'R18',
   name: 'self-vote-not-stored',
-  change: 'the vote of a candidate for itself is not stored',
+  change: 'a candidate does not persist its vote for itself',
   caughtBy: 'D5',
   caughtInSim: ['D5'],
   scenarios: ['elections', 'storage'],

@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const r31: Plant = {
   id: 'R31',
   name: 'commit-before-match',
-  change: 'a follower accepts the commit index of an append before it checks that the entry before it is the same',
+  change: "a follower accepts an append's commit index before checking that the previous entry matches",
   caughtBy: 'L3',
   caughtInSim: ['L3'],
   scenarios: ['isolated-writers', 'figure-8'],

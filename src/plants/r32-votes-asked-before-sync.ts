@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const r32: Plant = {
   id: 'R32',
   name: 'votes-asked-before-sync',
-  change: 'a candidate asks for votes before its term is synced',
+  change: 'a candidate requests votes before its term is fsynced',
   caughtBy: 'L1',
   caughtInSim: ['L1', 'S1'],
   scenarios: ['elections'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const r33: Plant = {
   id: 'R33',
   name: 'longest-log-wins',
-  change: 'a vote goes to the longer log, whatever the term of its last entry (Raft 5.4.1)',
+  change: 'votes go to the longer log, regardless of its last term (Raft 5.4.1)',
   caughtBy: 'L5',
   scenarios: ['elections', 'figure-8'],
   parts: {raft: {logUpToDate: (candidate, ours) => candidate.index >= ours.index}},

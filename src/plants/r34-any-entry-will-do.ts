@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const r34: Plant = {
   id: 'R34',
   name: 'any-entry-will-do',
-  change: 'a follower takes what it has at an index for what its leader sent, whatever its term (Raft 5.3)',
+  change: 'a follower matches entries by index and ignores their term (Raft 5.3)',
   caughtBy: 'L6',
   caughtInSim: ['S1'],
   scenarios: ['isolated-writers', 'figure-8'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const s01: Plant = {
   id: 'S01',
   name: 'snapshots-sorted-as-text',
-  change: 'of several snapshots the last one in the order of their names as text is kept',
+  change: 'the latest snapshot is chosen by sorting file names as text',
   caughtBy: 'D6',
   scenarios: ['snapshots'],
   parts: {wal: {keptSnapshot: names => [...names].sort()[names.length - 1]}},

@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const s02: Plant = {
   id: 'S02',
   name: 'snapshot-written-in-place',
-  change: 'a snapshot is written under its own name, and its directory is not synced',
+  change: 'a snapshot is written in place, and its directory is not fsynced',
   caughtBy: 'D6',
   scenarios: ['snapshots'],
   parts: {

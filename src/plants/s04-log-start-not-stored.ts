@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const s04: Plant = {
   id: 'S04',
   name: 'log-start-not-stored',
-  change: 'the head of a segment does not say where the log begins',
+  change: 'segment headers omit the log start',
   caughtBy: 'L8',
   caughtInSim: ['D3', 'D8', 'L8'],
   scenarios: ['snapshots'],

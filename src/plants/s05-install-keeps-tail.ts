@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const s05: Plant = {
   id: 'S05',
   name: 'install-keeps-tail',
-  change: 'an installed snapshot leaves the entries after it in the log',
+  change: 'installing a snapshot keeps the log entries after it',
   caughtBy: 'L6',
   caughtInSim: ['D1', 'D3', 'L6'],
   scenarios: ['snapshots'],

@@ -6,7 +6,7 @@ import type {Plant} from './plant.ts'
 export const s07: Plant = {
   id: 'S07',
   name: 'snapshot-omits-producers',
-  change: 'a snapshot does not hold which producer ids are given out, nor what producers wrote',
+  change: 'snapshots omit allocated producer ids and producer state',
   caughtBy: 'L4',
   scenarios: ['snapshots'],
   parts: {group: {snapshotOf: withoutProducers}},

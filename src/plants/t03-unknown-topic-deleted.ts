@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const t03: Plant = {
   id: 'T03',
   name: 'unknown-topic-deleted',
-  change: 'topic directories that the metadata does not know when a node starts are deleted',
+  change: 'at startup, topic directories that are not in the metadata are deleted',
   caughtBy: 'D7',
   caughtInSim: ['D7', 'P2'],
   scenarios: ['newborn'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const t31: Plant = {
   id: 'T31',
   name: 'added-partitions-forgotten',
-  change: 'partitions that are added while another one of the topic moves are acknowledged, and not created',
+  change: 'partitions added during a reassignment are acknowledged but not created',
   caughtBy: 'L9',
   scenarios: ['placements'],
   parts: {

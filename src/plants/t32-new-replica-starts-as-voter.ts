@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const t32: Plant = {
   id: 'T32',
   name: 'new-replica-starts-as-voter',
-  change: 'the log of a replica that a reassignment adds begins with the new replicas as its voters',
+  change: 'a replica added by a reassignment starts with the target replicas as its voters',
   caughtBy: 'L7',
   scenarios: ['placements'],
   parts: {

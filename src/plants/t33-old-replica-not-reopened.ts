@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const t33: Plant = {
   id: 'T33',
   name: 'old-replica-not-reopened',
-  change: 'the metadata forgets the replicas that a reassignment takes away: a node that restarts does not open them',
+  change: 'the metadata omits replicas that a reassignment is removing, so a restarted node does not open them',
   caughtBy: 'L8',
   scenarios: ['placements'],
   parts: {

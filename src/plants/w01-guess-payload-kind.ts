@@ -11,8 +11,7 @@ import type {Plant} from './plant.ts'
 export const w01: Plant = {
   id: 'W01',
   name: 'guess-payload-kind',
-  change:
-    'recovery decodes payloads by trial instead of by their kind: a HardState with a commit index reads as an Entry',
+  change: 'recovery guesses payload types, so a HardState with a commit index decodes as an Entry',
   caughtBy: 'D8',
   caughtInSim: ['D2', 'D8', 'D8e'],
   scenarios: ['restarts', 'storage'],

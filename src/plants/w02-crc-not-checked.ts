@@ -6,7 +6,7 @@ import {scanUnchecked} from './scan-unchecked.ts'
 export const w02: Plant = {
   id: 'W02',
   name: 'crc-not-checked',
-  change: 'the CRC of a record is not checked when it is read',
+  change: 'record CRCs are not validated on read',
   caughtBy: 'D1',
   caughtInSim: ['D1', 'P2'],
   scenarios: ['damaged-logs'],

@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const w03: Plant = {
   id: 'W03',
   name: 'damage-ends-a-segment',
-  change: 'a bad record counts as the end of its segment, wherever it stands, and reading goes on with the next one',
+  change: 'a corrupt record is treated as the end of its segment, and recovery continues with the next segment',
   caughtBy: 'P2',
   caughtInSim: ['P2', 'D3'],
   scenarios: ['damaged-logs'],

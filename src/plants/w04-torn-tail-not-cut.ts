@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const w04: Plant = {
   id: 'W04',
   name: 'torn-tail-not-cut',
-  change: 'a torn end is not cut before the log continues after it',
+  change: 'a torn tail is not truncated before new records are appended',
   caughtBy: 'D1',
   caughtInSim: ['D1', 'D7'],
   scenarios: ['storage'],

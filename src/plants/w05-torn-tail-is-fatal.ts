@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const w05: Plant = {
   id: 'W05',
   name: 'torn-tail-is-fatal',
-  change: 'a log whose last batch is torn is refused',
+  change: 'a log whose last batch is torn is rejected',
   caughtBy: 'L8',
   scenarios: ['storage'],
   parts: {

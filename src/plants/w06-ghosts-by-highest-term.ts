@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const w06: Plant = {
   id: 'W06',
   name: 'ghosts-by-highest-term',
-  change: 'recovery keeps the entry with the highest term of each index, and the ghosts after it',
+  change: 'recovery keeps the highest-term entry at each index, including stale entries that were truncated',
   caughtBy: 'D8',
   caughtInSim: ['D8', 'D8e', 'L5'],
   scenarios: ['overwritten'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const w07: Plant = {
   id: 'W07',
   name: 'hardstate-before-entries',
-  change: 'a HardState is synced before the entries that came with it',
+  change: 'a HardState is fsynced before the entries of the same write',
   caughtBy: 'D4',
   scenarios: ['catch-up'],
   parts: {

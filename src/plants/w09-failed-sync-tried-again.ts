@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const w09: Plant = {
   id: 'W09',
   name: 'failed-sync-tried-again',
-  change: 'a failed sync is tried again, and believed',
+  change: 'a failed fsync is retried, and the retry is trusted',
   caughtBy: 'D7',
   caughtInSim: ['P1', 'D7'],
   scenarios: ['disk-errors'],

@@ -6,7 +6,7 @@ import type {Plant} from './plant.ts'
 export const w10: Plant = {
   id: 'W10',
   name: 'disk-full-ignored',
-  change: 'a write for which the disk had no room counts as done',
+  change: 'a write that fails with ENOSPC is treated as successful',
   caughtBy: 'D1',
   caughtInSim: ['P4', 'D1'],
   scenarios: ['full-disks'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const w12: Plant = {
   id: 'W12',
   name: 'segments-sorted-as-text',
-  change: 'segment files are read in the order of their names as text',
+  change: 'segment file names are sorted as text instead of numerically',
   caughtBy: 'D3',
   caughtInSim: ['D3', 'D8', 'D8e'],
   scenarios: ['many-segments'],

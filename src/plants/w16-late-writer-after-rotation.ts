@@ -5,7 +5,7 @@ import type {Plant} from './plant.ts'
 export const w16: Plant = {
   id: 'W16',
   name: 'late-writer-after-rotation',
-  change: 'the first batch after a rotation lands in a file that is unlinked',
+  change: 'the first batch after a rotation is written to an unlinked file',
   caughtBy: 'D7',
   caughtInSim: ['D7', 'H1'],
   scenarios: ['rotation', 'many-segments'],

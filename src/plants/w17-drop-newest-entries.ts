@@ -6,7 +6,7 @@ const KEPT = 16
 export const w17: Plant = {
   id: 'W17',
   name: 'drop-newest-entries',
-  change: `recovery keeps the first ${KEPT} entries of a group and drops the newer`,
+  change: `recovery keeps the first ${KEPT} entries of a group and drops the rest`,
   caughtBy: 'D8',
   caughtInSim: ['D8', 'D8e', 'L3'],
   scenarios: ['restarts', 'storage'],

@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const w20: Plant = {
   id: 'W20',
   name: 'sync-of-old-segment',
-  change: 'after a rotation the segment before is synced, not the one that is written to',
+  change: 'after a rotation, the previous segment is fsynced instead of the active one',
   caughtBy: 'D7',
   scenarios: ['rotation', 'many-segments'],
   parts: {

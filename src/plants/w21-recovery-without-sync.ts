@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const w21: Plant = {
   id: 'W21',
   name: 'recovery-without-sync',
-  change: 'recovery goes on from what it read without syncing it first',
+  change: 'recovery uses the data it read without fsyncing it first',
   caughtBy: 'D7',
   caughtInSim: ['D7', 'L5'],
   scenarios: ['kill-then-power'],

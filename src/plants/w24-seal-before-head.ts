@@ -4,7 +4,7 @@ import type {Plant} from './plant.ts'
 export const w24: Plant = {
   id: 'W24',
   name: 'seal-before-head',
-  change: 'the predecessor is sealed before the head of the next segment is synced',
+  change: "a segment is sealed before the next segment's header is fsynced",
   caughtBy: 'D3',
   caughtInSim: ['D3', 'D7'],
   scenarios: ['rotation'],

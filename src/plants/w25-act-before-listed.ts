@@ -3,7 +3,7 @@ import type {Plant} from './plant.ts'
 export const w25: Plant = {
   id: 'W25',
   name: 'act-before-listed',
-  change: 'a group that is born votes before groups.log lists it',
+  change: 'a new group votes before it is listed in groups.log',
   caughtBy: 'D5',
   // There is no second vote: a log that is not listed and holds more than a head is refused. The checks notice what was
   // promised too early.

@@ -20,7 +20,7 @@ function lastFirst(data: Uint8Array): Uint8Array {
 export const w31: Plant = {
   id: 'W31',
   name: 'fields-out-of-order',
-  change: 'the fields of a HardState are written last to first: it can be read, but eraftpb writes it differently',
+  change: 'HardState fields are encoded in reverse order, which decodes but differs from eraftpb',
   caughtBy: 'D2',
   scenarios: ['restarts'],
   parts: {wal: {records: {...defaultBrokerParts.wal.records, write}}},

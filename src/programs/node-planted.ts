@@ -15,7 +15,7 @@ if (first === '--list' || first === '--list-all') {
 } else {
   const parts = (plantOf(name) ?? CONTROLS.find(c => c.name === name))?.parts
   if (!parts) {
-    process.stderr.write(`No planted bug "${name}".\n`)
+    process.stderr.write(`Unknown planted bug "${name}".\n`)
     process.exit(2)
   }
   void startNodeProgram(planted({parts}))

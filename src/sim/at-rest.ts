@@ -74,7 +74,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   }
   const isSettled = (): boolean => unsettled() === undefined
   if (!(await until(TRANSACTIONS_END_WITHIN, () => unfinishedTransaction(cluster) === undefined)))
-    return isOver() ? undefined : `the transaction of ${unfinishedTransaction(cluster)} does not end`
+    return isOver() ? undefined : `the transaction of ${unfinishedTransaction(cluster)} never completes`
   const asker = clients.asker(
     machines.map(m => m.id),
     Math.min(3, machines.length),
@@ -100,7 +100,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
     })
     await world.run(world.now + 1_000 * (scene.withinMs ?? SCENE_MS), () => isOver() || ended !== undefined)
     if (isOver()) return undefined
-    if (!ended) return `${scene.name} does not end`
+    if (!ended) return `${scene.name} never completes`
     if (ended.wrong !== undefined) return `${scene.name}: ${ended.wrong}`
     count(`at rest: ${scene.name}`)
   }
@@ -112,7 +112,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
         if (waits !== undefined) return `${life?.name} leads ${group.name}, and waits for n${waits}`
         // Observers are told of their leader by its heartbeats.
         if (group.name === METADATA_GROUP && life?.look?.image.observers.length) return []
-        return group.asleep ? [] : `${life?.name} ${group.name} is awake`
+        return group.asleep ? [] : `${life?.name} ${group.name} is not quiescent`
       }),
     )
   if (!(await until(ASLEEP_WITHIN, () => notAtRest().length === 0)))
@@ -124,7 +124,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
     return world.now - last.since >= STILL_FOR
   }
   if (!(await until(ASLEEP_WITHIN, isStill)))
-    return isOver() ? undefined : 'groups that sleep go on writing to their logs'
+    return isOver() ? undefined : 'quiescent groups keep writing to their logs'
   const wasteful = host.isAsShipped ? await idleWaste(cluster, isOver) : undefined
   if (wasteful) host.overBudget(`when idle, ${wasteful}`)
   let told: Array<string | undefined> | undefined
@@ -136,7 +136,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   await world.run(world.now + SETTLED_WITHIN, () => isOver() || told !== undefined)
   for (const {watcher} of watchers) watcher.close()
   if (isOver()) return undefined
-  return told ? told.find(wrong => wrong !== undefined) : 'a node does not tell its state'
+  return told ? told.find(wrong => wrong !== undefined) : 'a node does not report its state'
 }
 
 function drawPlay({cluster: {machines, streams}, isAsShipped}: AtRestHost, random: Random): Play {
@@ -197,9 +197,9 @@ export function waitsFor({
 
 /** What may be left of a healed fault, although every group is served and all replicas have applied the same. */
 function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string | undefined {
-  if (world.now < network.heldUpUntil) return 'bytes that a fault has held up are still under way'
+  if (world.now < network.heldUpUntil) return 'data delayed by a fault is still in flight'
   const full = machines.find(({life}) => life?.look?.isDiskFull())
-  if (full) return `${full.life?.name} still counts its disk as full`
+  if (full) return `${full.life?.name} still treats its disk as full`
   for (const {life} of machines) {
     const alive = life?.look?.alive()
     const unheard = machines.find(({id}) => !alive?.has(id))

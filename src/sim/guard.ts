@@ -46,7 +46,8 @@ export class Guard {
   }
 
   #refuse(what: string): void {
-    if (this.inStep) throw new Error(`${what} was used in a simulated step: only ports may tell time and chance`)
+    if (this.inStep)
+      throw new Error(`${what} was used in a simulated step: time and randomness must come from the I/O ports`)
   }
 
   #date(was: DateConstructor): DateConstructor {

@@ -81,6 +81,6 @@ export function* surplusReplicas(
   for (const {name, replicas, born = replicas, sizes} of topics)
     for (const [partition, {length}] of replicas.entries()) {
       const ordered = sizes?.find(([p]) => p === partition)?.[1] ?? born[partition].length
-      if (length > ordered) yield `${name}/${partition} has ${length} replicas; ${ordered} were ordered`
+      if (length > ordered) yield `${name}/${partition} has ${length} replicas; ${ordered} were requested`
     }
 }

@@ -152,7 +152,11 @@ export class Pool {
       else if (this.#clock.now() - atMs > this.#spinsMs) {
         const waiting = this.#gone(worker)
         void worker.terminate()
-        this.#fails(waiting, worker, `has not ended for ${formatDuration(this.#spinsMs)}: a node spins`)
+        this.#fails(
+          waiting,
+          worker,
+          `has not finished after ${formatDuration(this.#spinsMs)}: a node is in an endless loop`,
+        )
         this.#next()
       }
     }

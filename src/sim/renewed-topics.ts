@@ -61,10 +61,10 @@ export class RenewedTopics {
         if (o.result === 'ok' && lastKnownMs(topic) < o.invokedAtMs)
           fail(
             'H10',
-            `${o.process} is answered for ${topic} (${o.do} ${o.number}), which no node knew any more when it asked`,
+            `${o.process} gets a response for ${topic} (${o.do} ${o.number}), which was already deleted on every node`,
           )
         if (this.#there && !there && !isDeleted(topic))
-          fail('L9', `${topic} was written to; nobody knows it, and nobody deleted it`)
+          fail('L9', `${topic} was written to and never deleted, but no node lists it`)
         ;(there ? kept : gone).push(this.#sound({...o, topic}, topic, fail))
       }
     }

@@ -114,10 +114,10 @@ class Run {
           this.#recoveries.recovered(life, false)
           if (!life.node && how !== 'exit') this.#known.count('ended while it recovered')
           if (!this.#faults.ended(machine, life, how, why))
-            this.#verdicts.violate('P5', `${life.name} ended by itself: ${why}`)
+            this.#verdicts.violate('P5', `${life.name} exited unexpectedly: ${why}`)
         },
         outlived: (life, path) =>
-          this.#verdicts.violate('P1', `${life.name} goes on a second after its sync of ${path} failed`),
+          this.#verdicts.violate('P1', `${life.name} is still running one second after its fsync of ${path} failed`),
         calls: (life, doing) => this.#invariants.calls(life, doing),
         happened: what => this.#known.count(what),
         logged: (life, level, line) => {
@@ -178,7 +178,7 @@ class Run {
       const {owner} = step
       this.#invariants.after(owner && 'machine' in owner ? (owner as Life) : undefined)
       if (options.eventsMax !== undefined && world.steps > options.eventsMax && !this.#verdicts.isOver) {
-        this.#verdicts.violate('L8', `${world.steps} events, and no rest`)
+        this.#verdicts.violate('L8', `the cluster is not idle after ${world.steps} events`)
         this.#verdicts.isOver = true
         this.#restless = true
       }
@@ -250,7 +250,7 @@ class Run {
     if (why !== undefined) {
       this.#verdicts.violate(
         why.includes(OTHER_TOPICS) ? 'L9' : 'L8',
-        `not every group is served and equal ${HEALED_WITHIN / 1e6} s after everything was healed: ${why}`,
+        `not every group is available and converged ${HEALED_WITHIN / 1e6} s after all faults were healed: ${why}`,
       )
       // The disks can be judged even so.
       this.#judgeEnd([...AFTER_CRASH, 'D7'])
@@ -293,7 +293,7 @@ class Run {
     }
     if (this.#verdicts.isOver) return
     if (!isRead) {
-      this.#verdicts.violate('L8', 'not everything could be read back after everything was healed')
+      this.#verdicts.violate('L8', 'the final read did not complete after all faults were healed')
       this.#judgeEnd([...AFTER_CRASH, 'D7'])
       return
     }

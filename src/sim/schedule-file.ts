@@ -174,7 +174,7 @@ function scheduleOf(machines: number): z.ZodType<Schedule> {
 /** Checks a schedule from a file. Returns it, or its first problem. */
 export function checkedSchedule(value: unknown): Schedule | ScheduleProblem {
   const {format, nodes, spares} = (value ?? {}) as Record<string, unknown>
-  if (format !== FORMAT) return {text: `it is not a schedule of chronik sim: its format is not "${FORMAT}"`}
+  if (format !== FORMAT) return {text: `not a simulator schedule: its format is not "${FORMAT}"`}
   const whole = (n: unknown): number => (Number.isInteger(n) ? (n as number) : 0)
   const parsed = scheduleOf(Math.max(1, whole(nodes) + whole(spares))).safeParse(value)
   return parsed.success ? parsed.data : problemOf(parsed.error.issues, value)
@@ -196,9 +196,9 @@ function problemOf(issues: readonly z.core.$ZodIssue[], schedule: unknown): Sche
   if (given === undefined) return {text: `${place} is missing`}
   if (issue.code === 'invalid_union' && issue.discriminator === 'do') {
     const typed = String(given)
-    return {text: `${place}: there is no fault and no operation "${typed}"`, typed, known: KINDS}
+    return {text: `${place}: unknown fault or operation "${typed}"`, typed, known: KINDS}
   }
-  return {text: `${place} ${/^is /.test(issue.message) ? '' : 'is wrong: '}${issue.message}`}
+  return {text: `${place} ${/^is /.test(issue.message) ? '' : 'is invalid: '}${issue.message}`}
 }
 
 function at(schedule: unknown, path: readonly PropertyKey[]): unknown {

@@ -64,7 +64,7 @@ export async function selfTest(pool: Pool, options: SelfTestOptions, tell: (text
     }),
     ...(options.plant === undefined ? CONTROLS : []).map((control, at) => async () => {
       controls[at] = await acquit(pool, control, options)
-      tell(`${control.name}: ${controls[at].accused ? `ACCUSED by ${controls[at].accused?.check}` : 'green'}`)
+      tell(`${control.name}: ${controls[at].accused ? `FALSE POSITIVE in ${controls[at].accused?.check}` : 'green'}`)
     }),
   ]
   // Each search takes one seed after the other, so that its result does not depend on the number of workers.

@@ -62,20 +62,20 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
         )
           return `${machine.name} has not opened ${t.name}/${p}: ${JSON.stringify(look.refused)}`
   }
-  if (!members.idle) return 'members are being changed'
+  if (!members.idle) return 'a membership change is in progress'
   if (applied.size === 0) return 'there is no group'
   // What is still under way could be acknowledged after everything was read.
-  if (clients.ordering > 0) return 'an order about a topic is under way'
+  if (clients.ordering > 0) return 'a topic request is in flight'
   if (clients.belonging > 0) return 'a client still belongs to a consumer group'
   const underWay = clients.history.find(o => o.result === 'open')
-  if (underWay) return `operation ${underWay.number} is still under way`
+  if (underWay) return `operation ${underWay.number} is still in flight`
   const put = clients.tables.written.find(p => p.result === 'open')
-  if (put) return `a write of key ${put.key} to ${put.at} is still under way`
+  if (put) return `a write of key ${put.key} to ${put.at} is still in flight`
   const names = new Set([...applied.keys()].map(nameOf))
   for (const {topic, partitions} of wanted)
     for (let p = 0; p < partitions; p++) if (!names.has(`${topic}/${p}`)) return `${topic}/${p} does not exist`
   for (const [group, at] of applied) {
-    if (!serving.has(group)) return `nobody serves ${group}`
+    if (!serving.has(group)) return `no node serves ${group}`
     if (at.size > 1) return `${group} is applied up to ${[...at].join(' and ')}`
   }
   return undefined

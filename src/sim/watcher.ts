@@ -79,16 +79,16 @@ export class Watcher {
 
   /** Asks for the state of all groups, and settles to the first of which it was told something else. */
   async wrong(): Promise<string | undefined> {
-    if (this.#isClosed) return 'a node that runs has closed the connection of its watcher'
-    if (this.#repeated) return `a watcher is told the same of ${this.#repeated} again and again`
+    if (this.#isClosed) return "a running node closed its monitor's connection"
+    if (this.#repeated) return `a monitor repeatedly receives the same state for ${this.#repeated}`
     const {groups, node} = await this.#ask('state')
     for (const group of groups) {
       const told = this.#groups.get(group.group)
-      if (!told) return `n${node} told nothing of ${group.group}`
+      if (!told) return `n${node} reported nothing for ${group.group}`
       // The members of a group that is new since then are only in the whole state.
       for (const name of TOLD)
         if (told[name] !== undefined && `${told[name]}` !== `${group[name]}`)
-          return `n${node} told that ${name} of ${group.group} is ${told[name]}; it is ${group[name]}`
+          return `n${node} reported that ${name} of ${group.group} is ${told[name]}; it is ${group[name]}`
     }
     return undefined
   }

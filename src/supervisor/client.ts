@@ -138,13 +138,18 @@ async function call(path: string, socket: SocketClient, request: Request, o?: Ca
   } catch (error) {
     if (!(error instanceof Unanswered)) throw error
     if (error.reason === 'late') throw silent(path, error.message)
-    const message = 'The supervisor ended the connection before it answered.'
+    const message = 'The supervisor closed the connection without responding.'
     throw new ChronikError('CHRONIK_SUPERVISOR_GONE', EXIT.labState, message, {next: 'chronik status'})
   }
 }
 
 function silent(path: string, why: string): ChronikError {
-  return new ChronikError('CHRONIK_SUPERVISOR_SILENT', EXIT.bug, `The supervisor at ${path} does not answer: ${why}.`, {
-    next: 'chronik doctor',
-  })
+  return new ChronikError(
+    'CHRONIK_SUPERVISOR_SILENT',
+    EXIT.bug,
+    `The supervisor at ${path} is not responding: ${why}.`,
+    {
+      next: 'chronik doctor',
+    },
+  )
 }

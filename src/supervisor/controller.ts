@@ -93,7 +93,7 @@ export class Controller implements Cluster {
     this.metadataGroup = contract.metadataGroup
     this.losses = new Losses(this.metadataGroup, journal)
     this.brokersStandAlone = contract.rules.brokersStandAlone ?? false
-    this.#noLinks = `n/a here: ${cannot.links ?? 'its links are direct (--set links=direct)'}.`
+    this.#noLinks = `Not supported: ${cannot.links ?? 'its links are direct (--set links=direct)'}.`
     this.whyNoPoints = cannot['crash-points']
     this.whyMembersFixed = cannot.members
     this.#links = links
@@ -107,7 +107,7 @@ export class Controller implements Cluster {
         ready: async () => links?.up(config.node),
         exited: (how, asked) => this.#exited(handle, how, asked),
         flooded: bytes =>
-          this.journal.add('node', `n${config.node} printed ${bytes} bytes: its log was emptied`, {
+          this.journal.add('node', `n${config.node} printed ${bytes} bytes: its log was truncated`, {
             node: config.node,
             data: {bytes},
           }),
@@ -115,8 +115,8 @@ export class Controller implements Cluster {
           this.journal.add('node', `n${config.node} exec ${verb}: ${how}`, {node: config.node, data}),
         noticed: what => this.journal.add('node', what, {node: config.node}),
         vanished: how => {
-          this.journal.add('node', `n${config.node} does not answer any more: ${how}`, {node: config.node})
-          this.faults.over(['pause'], config.node, 'it does not answer any more')
+          this.journal.add('node', `n${config.node} stopped responding: ${how}`, {node: config.node})
+          this.faults.over(['pause'], config.node, 'it stopped responding')
         },
       })
       return handle
@@ -138,7 +138,7 @@ export class Controller implements Cluster {
 
   node(id: NodeId): NodeHandle {
     const found = this.nodes.find(n => n.config.node === id)
-    if (!found) throw new ChronikError('CHRONIK_NO_NODE', EXIT.usage, `No node n${id}.`)
+    if (!found) throw new ChronikError('CHRONIK_NO_NODE', EXIT.usage, `Unknown node n${id}.`)
     return found
   }
 
@@ -173,14 +173,14 @@ export class Controller implements Cluster {
     const {node} = handle.config
     this.losses.died(handle)
     this.#links?.down(node)
-    this.faults.over(['pause', 'clock', 'disk'], node, 'its process is gone')
+    this.faults.over(['pause', 'clock', 'disk'], node, 'its process exited')
     if (asked === undefined)
-      this.journal.add('node', `n${node} CRASHED: ${how}, asked by nobody`, {
+      this.journal.add('node', `n${node} CRASHED unexpectedly: ${how}`, {
         node,
         data: {how, incarnation: handle.incarnation},
       })
     else
-      this.journal.add('proven', `n${node} is gone (${how})`, {
+      this.journal.add('proven', `n${node} exited (${how})`, {
         node,
         data: {how, incarnation: handle.incarnation, asked},
       })
@@ -246,12 +246,12 @@ export class Controller implements Cluster {
   ): Promise<Outcome> {
     const why = this.nodes[0]?.refuses(action)
     if (why !== undefined)
-      return Promise.reject(new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `n/a here: ${why}.`))
+      return Promise.reject(new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `Not supported: ${why}.`))
     const order = {by, tell, signal}
     const verb = verbOf(action)
     const run = (): Promise<Outcome> => {
       if (!signal.aborted) return verb.run(action, this, order)
-      const message = `${action.do}: whoever asked was gone before its turn came; nothing was done.`
+      const message = `${action.do}: cancelled, because the client disconnected while the request was queued.`
       throw new ChronikError('CHRONIK_GIVEN_UP', EXIT.interrupted, message)
     }
     const busy: Fact[] = []
@@ -285,7 +285,7 @@ export class Controller implements Cluster {
   #expired(fault: Fault, wasTried = false): void {
     const heal: Action = {do: 'heal', faults: [fault.name]}
     const order = {
-      by: {name: 'its time', pid: process.pid},
+      by: {name: 'timer', pid: process.pid},
       tell: () => undefined,
       signal: new AbortController().signal,
     }
@@ -350,8 +350,8 @@ export class Controller implements Cluster {
 
   async boot(n: NodeHandle, how?: {dieAt: string; by: string}): Promise<ReadyLine> {
     const {node} = n.config
-    if (this.isOver) throw new ChronikError('CHRONIK_NOT_UP', EXIT.labState, `${this.spec.name} is taken down.`)
-    if (n.running) throw new ChronikError('CHRONIK_RUNNING', EXIT.labState, `n${node} is ${n.state} by now.`)
+    if (this.isOver) throw new ChronikError('CHRONIK_NOT_UP', EXIT.labState, `${this.spec.name} is shutting down.`)
+    if (n.running) throw new ChronikError('CHRONIK_RUNNING', EXIT.labState, `n${node} is now ${n.state}.`)
     if (this.whyMembersFixed === undefined) nameEmptyDisk(this, n)
     const line = await n.start(how).catch((error: unknown) => {
       // Nobody waits for one that has no process.
@@ -367,7 +367,7 @@ export class Controller implements Cluster {
   async end(mode: 'stop' | 'kill', by: string): Promise<{stopped: NodeId[]; notes: string[]}> {
     this.isOver = true
     const how = await Promise.all(this.nodes.map(async n => ({node: n.config.node, ...(await n.end(mode, by))})))
-    this.faults.end('the cluster was taken down')
+    this.faults.end('the cluster was stopped')
     this.#links?.close()
     return {
       stopped: how.filter(h => h.stopped).map(h => h.node),

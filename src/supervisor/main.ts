@@ -112,7 +112,7 @@ class Supervising {
     try {
       await accounted(
         () => this.#start(),
-        words => this.#say({note: `${this.#spec?.name} took longer: ${words}.`}),
+        words => this.#say({note: `${this.#spec?.name} was slow to start: ${words}.`}),
       )
     } catch (error) {
       if (this.#ending) return
@@ -140,15 +140,13 @@ class Supervising {
     const cluster = {dir, options: spec.engineOptions ?? {}, ...(plant ? {plant} : {})}
     const journal = new Journal(dir)
     for (const p of ended)
-      journal.add('healed', `n${p.node} pid ${p.pid} was left by the last supervisor: ended by SIGKILL`, {node: p.node})
+      journal.add('healed', `n${p.node} pid ${p.pid} was left by the previous supervisor: killed with SIGKILL`, {
+        node: p.node,
+      })
     for (const fault of leftFaults(dir))
-      journal.add(
-        'healed',
-        `${fault.name} ${fault.kind} ${fault.what} was left by the last supervisor: it ended with it`,
-        {
-          data: {fault: fault.name},
-        },
-      )
+      journal.add('healed', `${fault.name} ${fault.kind} ${fault.what} ended when the previous supervisor exited`, {
+        data: {fault: fault.name},
+      })
     forgetLeftFaults(dir)
     journal.add(
       'cluster',
@@ -200,10 +198,10 @@ class Supervising {
     }
     try {
       await controller.act({do: 'add'}, {name: 'cluster up', pid: process.pid}, tell)
-      this.#say({note: `n${half.id} had been added by half: it is a voter now.`})
+      this.#say({note: `Finished adding n${half.id}: it is now a voter.`})
     } catch (error) {
       this.#say({
-        note: `n${half.id} is added by half, and no voter yet: ${messageOf(error)} chronik cluster add goes on.`,
+        note: `n${half.id} is only partly added and is not a voter yet: ${messageOf(error)} Run "cluster add" to resume.`,
       })
     }
   }
@@ -215,7 +213,7 @@ class Supervising {
     const owner = {pid, startTime: startTimeOf(pid) ?? ''}
     const timer = setInterval(() => {
       if (this.#owner) clearInterval(timer)
-      else if (!isAlive(owner)) void this.#end('its owner is gone')
+      else if (!isAlive(owner)) void this.#end('its parent process exited')
     }, OWNER_LOOK_MS)
   }
 
@@ -227,7 +225,7 @@ class Supervising {
     else if (!(await takePorts(spec, patienceMs))) {
       const moved = await withNewPorts(spec)
       writeSpec(this.#dir, moved)
-      this.#say({note: `The ports of ${spec.name} are taken: it has new ones.`})
+      this.#say({note: `The ports of ${spec.name} are in use, so new ports were assigned.`})
       return moved
     }
     return spec
@@ -248,14 +246,14 @@ class Supervising {
         if (this.#ready) return this.#leave(0)
         // Somebody took it down while it was being started.
         this.#ending = true
-        const message = `${controller.spec.name} was taken down by ${who.name} (pid ${who.pid}) while it was being started.`
+        const message = `${controller.spec.name} was stopped by ${who.name} (pid ${who.pid}) during startup.`
         this.#leave(EXIT.labState, {failed: {code: 'CHRONIK_TAKEN_DOWN', message, exitCode: EXIT.labState}})
       },
       said: who => {
         if (who.pid === ownerPid) this.#owner ??= who
       },
       left: who => {
-        if (who === this.#owner) void this.#end('its owner is gone')
+        if (who === this.#owner) void this.#end('its parent process exited')
       },
     })
     await removeStaleSocket(socket)
@@ -310,7 +308,7 @@ async function removeStaleSocket(path: string): Promise<void> {
     throw new ChronikError(
       'CHRONIK_SOCKET',
       EXIT.environment,
-      `${path} ${there.isSocket() ? 'is in use by another process' : 'is no socket'}.`,
+      `${path} ${there.isSocket() ? 'is in use by another process' : 'is not a socket'}.`,
     )
   rmSync(path)
 }

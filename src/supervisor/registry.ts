@@ -71,7 +71,9 @@ export function locate(o: {cluster?: string; dir?: string}, env: Env = process.e
   }
   const name = o.cluster ?? env.CHRONIK_CLUSTER ?? 'default'
   if (!/^[a-z0-9][a-z0-9-]{0,62}$/.test(name))
-    throw new UsageError(`"${name}" is no name of a cluster: 1 to 63 of a-z 0-9 -, not - first`)
+    throw new UsageError(
+      `Invalid cluster name "${name}": use 1 to 63 lowercase letters, digits or hyphens; do not start with a hyphen.`,
+    )
   return {name, dir: join(clustersRoot(env), name), here: name === 'default' ? '' : ` -c ${name}`}
 }
 
@@ -136,17 +138,15 @@ export function notUp(entry: ClusterEntry): ChronikError {
   if (entry.state === 'starting')
     return is(`${name} is being started by pid ${entry.supervisor?.pid}.`, `chronik cluster up${here}`)
   if (entry.state === 'LOST') {
-    if (entry.spec?.engine === 'attached') return is(`${name}: its supervisor died; its nodes are not chronik's.`)
+    if (entry.spec?.engine === 'attached') return is(`${name}: its supervisor died; its nodes are managed externally.`)
     const at = lostSince(dir, entry.spec)
     return is(
       `${name}: its supervisor died${at === undefined ? '' : ` at ${clock(at)}`}; nodes went down with it, data is kept.`,
     )
   }
-  if (entry.state === 'none') return is(`No cluster ${name} is up.`)
+  if (entry.state === 'none') return is(`Cluster ${name} is not running.`)
   const since = stoppedSince(dir)
-  return is(
-    `No cluster ${name} is up (one is stopped${since === undefined ? '' : `, since ${clock(since).slice(0, 5)}`}).`,
-  )
+  return is(`Cluster ${name} is not running (stopped${since === undefined ? '' : ` at ${clock(since).slice(0, 5)}`}).`)
 }
 
 /** 12:41:07 */

@@ -110,16 +110,16 @@ export function requestOf(line: string): SupervisorRequest | {wrong: string; id?
   try {
     value = JSON.parse(line)
   } catch {
-    return {wrong: 'no JSON'}
+    return {wrong: 'invalid JSON'}
   }
   const fields = anyObject.safeParse(value).data
-  if (!fields) return {wrong: 'no object'}
+  if (!fields) return {wrong: 'not an object'}
   const at = {id: id.safeParse(fields.id).data}
-  if (at.id === undefined) return {wrong: 'no id'}
+  if (at.id === undefined) return {wrong: 'missing id'}
   const {call} = fields
   if (typeof call !== 'string' || !Object.hasOwn(CALLS, call))
-    return {...at, wrong: 'The supervisor does not know this call.'}
+    return {...at, wrong: 'The supervisor does not support this request.'}
   if (!CALLS[call as SupervisorRequest['call']].safeParse(value).success)
-    return {...at, wrong: `The supervisor does not understand this ${call}.`}
+    return {...at, wrong: `The supervisor received an invalid ${call} request.`}
   return value as SupervisorRequest
 }

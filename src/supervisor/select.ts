@@ -23,7 +23,8 @@ export interface Picture {
 export function select(who: Selector, picture: Picture, random: Random): NodeId[] {
   if ('nodes' in who) {
     const unknown = who.nodes.find(n => !picture.nodes.includes(n))
-    if (unknown !== undefined) throw new UsageError(`No node n${unknown}: there are ${nodeNames(picture.nodes)}.`)
+    if (unknown !== undefined)
+      throw new UsageError(`Unknown node n${unknown}: the cluster has ${nodeNames(picture.nodes)}.`)
     return [...new Set(who.nodes)]
   }
   const {nodes, voters, leader, running} = picture

@@ -94,7 +94,7 @@ export class Server {
       if (open.size >= OPEN_MAX) {
         const error = {
           code: 'CHRONIK_PROTOCOL',
-          message: `${OPEN_MAX} requests are open already.`,
+          message: `Too many pending requests (limit: ${OPEN_MAX}).`,
           exitCode: EXIT.labState,
         }
         send({id: request.id, error})
@@ -127,16 +127,16 @@ export class Server {
     const c = this.#controller
     if (c.isOver) return
     const owner = {}
-    c.heldBy = {why: `its supervisor, which undoes what ${why} left`, owner}
+    c.heldBy = {why: `its supervisor, which is cleaning up after ${why}`, owner}
     try {
       const {facts} = await c.act(
         {do: 'heal', start: true},
         {name: 'the supervisor', pid: process.pid},
         () => undefined,
       )
-      c.journal.add('healed', `${why} ended without giving the cluster back: ${facts.flatMap(inWords).join('; ')}`)
+      c.journal.add('healed', `${why} exited without releasing the cluster: ${facts.flatMap(inWords).join('; ')}`)
     } catch (error) {
-      c.journal.add('healed', `what ${why} left could not be undone: ${messageOf(error)} Try: chronik heal --start`)
+      c.journal.add('healed', `cleanup after ${why} failed: ${messageOf(error)} Run "heal --start" to retry.`)
     }
     if (c.heldBy?.owner === owner) c.heldBy = undefined
   }
@@ -147,7 +147,7 @@ export class Server {
     const withinMs =
       this.#requestMs + (request.call === 'act' ? lastsMs(request.action, this.#controller.nodes.length) : 0)
     const late = new Promise<never>((_, reject) => {
-      const message = `${request.call}: not done after ${formatDuration(withinMs)}`
+      const message = `${request.call}: timed out after ${formatDuration(withinMs)}`
       forget = given.after(withinMs, () =>
         reject(new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message, {next: 'chronik events'})),
       )
@@ -201,7 +201,7 @@ export class Server {
           throw new ChronikError(
             'CHRONIK_HELD',
             EXIT.labState,
-            `${c.spec.name} is held by ${c.heldBy.why}: its faults are its own.`,
+            `${c.spec.name} is locked by ${c.heldBy.why}: other commands cannot inject or heal faults.`,
           )
         return c.act(request.action, who, progress => send({id: request.id, progress}), gone)
       }
@@ -211,14 +211,14 @@ export class Server {
         return {number: c.journal.add(request.kind, request.text, {data: request.data}).number}
       case 'hold':
         if (c.heldBy && c.heldBy.owner !== socket)
-          throw new ChronikError('CHRONIK_HELD', EXIT.labState, `${c.spec.name} is held by ${c.heldBy.why}.`)
+          throw new ChronikError('CHRONIK_HELD', EXIT.labState, `${c.spec.name} is locked by ${c.heldBy.why}.`)
         c.heldBy = {why: request.why, owner: socket}
         return {}
       case 'release':
         if (c.heldBy?.owner === socket) c.heldBy = undefined
         return {}
       default:
-        throw new ChronikError('CHRONIK_PROTOCOL', EXIT.labState, 'The supervisor does not know this call.')
+        throw new ChronikError('CHRONIK_PROTOCOL', EXIT.labState, 'The supervisor does not support this request.')
     }
   }
 }

@@ -28,7 +28,7 @@ export async function withStartLimit<T>(
   const late = new AbortController()
   const giveUp = async (): Promise<void> => {
     const heard = (await startingNodes(place.dir, who)).map(node => `\n  ${lastHeard(node)}`)
-    const message = `${place.name} was not up within ${formatDuration(withinMs)}: nothing was left running.`
+    const message = `${place.name} did not start within ${formatDuration(withinMs)}: nothing was left running.`
     late.abort(new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, `${message}${heard.join('')}`))
   }
   const forget = given.after(withinMs, () => void giveUp())

@@ -17,7 +17,7 @@ export async function takeDown(
         new ChronikError(
           'CHRONIK_TIMEOUT',
           EXIT.unknown,
-          `${cluster} has not stopped for ${formatDuration(timeoutMs)} (supervisor pid ${pid})`,
+          `${cluster} did not stop within ${formatDuration(timeoutMs)} (supervisor pid ${pid})`,
           {
             next: 'chronik doctor',
           },

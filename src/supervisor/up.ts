@@ -180,7 +180,7 @@ function checkAsked(r: UpRequest, spec: ClusterSpec): void {
     )
   if (r.security !== undefined && r.security !== spec.security?.level)
     throw other(
-      `${name} was created with ${spec.security ? `--security ${spec.security.level}` : 'open ports'}; you asked for ${r.security}.`,
+      `${name} was created with ${spec.security ? `--security ${spec.security.level}` : 'no security'}; you asked for ${r.security}.`,
       `chronik cluster up -c ${r.security} --security ${r.security}`,
     )
   if (r.security !== undefined && Boolean(r.noTls) !== (spec.security?.tls === false))
@@ -289,7 +289,7 @@ function ended(
     return new ChronikError(
       'CHRONIK_SUPERVISOR_DIED',
       EXIT.bug,
-      `The supervisor ended (${how}) before it was ready: ${join(dir, 'supervisor.log')}`,
+      `The supervisor exited (${how}) before it was ready: ${join(dir, 'supervisor.log')}`,
     )
   return new ChronikError(
     'CHRONIK_SUPERVISOR_KILLED',

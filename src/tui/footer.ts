@@ -24,9 +24,9 @@ function words(model: Model): [Part, Part] {
     width => [span(cutMiddle(text, width), tone)]
   if (typing) {
     const [mark, hint] = {
-      command: [':', 'any chronik command · Enter runs it · Esc back'],
-      filter: ['/', 'Enter filters, empty shows all · Esc back'],
-      mark: ['mark', 'a named line in the journal · Enter sets it · Esc back'],
+      command: [':', 'any chronik command · Enter run · Esc back'],
+      filter: ['/', 'Enter apply filter (empty shows all) · Esc back'],
+      mark: ['mark', 'add a marker to the journal · Enter add · Esc back'],
     }[typing.what]
     return [fixed(` ${mark} ${typing.text}_`), fixed(`   ${hint}`, 'dim')]
   }
@@ -35,12 +35,12 @@ function words(model: Model): [Part, Part] {
   if (question === 'down')
     return [
       fixed(` $ chronik cluster down${model.here}`, 'warn'),
-      fixed('   Stops nodes and supervisor; data is kept. Enter do it · Esc back'),
+      fixed('   Stops nodes and supervisor; data is kept. Enter confirm · Esc back'),
     ]
   if (question === 'verify')
     return [
       fixed(` $ ${verifyLine(model)}`, 'warn'),
-      fixed(`   Kills every node of ${model.name} and starts it again. Enter go on · Esc back`),
+      fixed(`   Kills and restarts every node of ${model.name}. Enter confirm · Esc back`),
     ]
   const result = command.result === '' && command.state === 'running' ? '…' : command.result
   const tone = command.state === 'failed' ? 'bad' : undefined
@@ -52,15 +52,15 @@ function words(model: Model): [Part, Part] {
 
 const USUAL = [
   ' 1-9 ↑↓ select   K kill  L kill leader  x stop  s start  p pause  H heal all',
-  ' v verify  b load on/off  g group  : command  ? keys  q leave (cluster goes on)',
+  ' v verify  b load on/off  g group  : command  ? keys  q quit (cluster stays up)',
 ]
 const FULL = [
-  ' 1-9 ↑↓ select   K kill   L kill leader   x stop   s start   r restart   p pause  P cut off  H heal all   D down',
-  ' v verify   e/w/l pane   z zoom   b load on/off   g group   / filter   m mark   : command   ? keys   q leave',
+  ' 1-9 ↑↓ select   K kill   L kill leader   x stop   s start   r restart   p pause  P isolate  H heal all   D down',
+  ' v verify   e/w/l pane   z zoom   b load on/off   g group   / filter   m mark   : command   ? keys   q quit',
 ]
-const GONE = ' u bring it up   e/w/l pane   : command   ? keys   q leave'
-const TOUR = ' n next task  N the one before  a again   : any command  ? all keys  q end'
-const COMPACT = ' K kill  L leader  x stop  s start  p pause  ? keys  q leave'
+const GONE = ' u start cluster   e/w/l pane   : command   ? keys   q quit'
+const TOUR = ' n next task  N previous  a retry   : any command  ? all keys  q quit'
+const COMPACT = ' K kill  L leader  x stop  s start  p pause  ? keys  q quit'
 
 export function keyRows(model: Model, width: number, format: Format): Line[] {
   if (model.tour) return [fitted([span(TOUR, 'dim')], width)]
@@ -75,25 +75,25 @@ export function helpOf(model: Model): ReadonlyArray<[string, string]> {
 }
 
 const HELP_TOUR: ReadonlyArray<[string, string]> = [
-  ['Enter  n  N  a', 'the next task; skip one; the one before; this one again'],
-  ['q  Ctrl-C', 'end the tour, and its cluster'],
+  ['Enter  n  N  a', 'next task; skip task; previous task; retry task'],
+  ['q  Ctrl-C', 'quit the tour and remove its cluster'],
 ]
 /** The last rows of HELP are about clusters that stay. */
 const GOING = 2
 const HELP: ReadonlyArray<[string, string]> = [
-  ['1-9 j k up down', 'select a node (or a check of verify)'],
-  ['K', 'kill it: SIGKILL'],
-  ['L', 'kill the leader of the group shown'],
-  ['x  s  r', 'stop (SIGTERM), start, restart it'],
-  ['p  P', 'pause it or resume it; cut it off or heal that, Enter does'],
-  ['H', 'heal: undo every fault but what was killed or stopped'],
-  ['g', 'next group: whose role, term, commit the table shows'],
-  ['b', 'load on or off: 50 writes/s, acks=all, read back'],
-  ['v', 'verify recovery on this cluster (asks); Enter opens evidence'],
+  ['1-9 j k up down', 'select a node, or a check in the verify pane'],
+  ['K', 'kill the selected node (SIGKILL)'],
+  ['L', 'kill the leader of the current group'],
+  ['x  s  r', 'stop (SIGTERM), start or restart the node'],
+  ['p  P', 'pause or resume; isolate or reconnect (Enter confirms)'],
+  ['H', 'heal all faults (does not start stopped nodes)'],
+  ['g', 'show the next Raft group in the table'],
+  ['b', 'toggle the workload: 50 writes/s, acks=all, read back'],
+  ['v', 'run verify recovery on this cluster; Enter opens evidence'],
   ['e  w  l  z', 'events, WAL of all nodes, log of the selected node; zoom'],
-  ['PgUp PgDn f /', 'scroll; follow or hold; filter the pane, Esc ends it'],
-  ['m', 'mark: a named line in the journal'],
-  [':', 'any chronik command; shows the last one in full'],
-  ['D  u', 'cluster down (asks; data is kept), and up again'],
-  ['q  Ctrl-C', 'leave; the cluster goes on'],
+  ['PgUp PgDn f /', 'scroll; toggle following; filter the pane (Esc clears)'],
+  ['m', 'add a marker to the journal'],
+  [':', "run a chronik command; show the last command's output"],
+  ['D  u', 'stop the cluster (data is kept); start it again'],
+  ['q  Ctrl-C', 'quit; the cluster keeps running'],
 ]

@@ -46,7 +46,7 @@ export function frame(model: Model, size: Size): Line[] {
 }
 
 function tooSmall(least: Size, size: Size): Line[] {
-  const words = `${least.columns}x${least.rows} at least; this is ${size.columns}x${size.rows}. \`chronik status --watch\` works anywhere.`
+  const words = `Needs at least ${least.columns}x${least.rows}; this terminal is ${size.columns}x${size.rows}. Use \`chronik status --watch\` instead.`
   return wrapped(words, Math.max(1, size.columns)).map(text => [span(text)])
 }
 
@@ -83,7 +83,7 @@ function groupRow(model: Model, shown: ClusterSnapshot, width: number, format: F
   const quorum = `quorum ${shown.quorum} of ${shown.voters ?? shown.nodes.length}`
   const refused = unwritableWords(model)
   if (model.gone) {
-    const text = ` group ${shown.group}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u brings it up, '}q leaves`
+    const text = ` group ${shown.group}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u starts it, '}q quits`
     return fitted([span(text, 'dim')], width)
   }
   if (format === 'full') {
@@ -128,12 +128,12 @@ function overlay(model: Model, width: number, height: number, beside: boolean): 
     while (taken.length < rows - 1) taken.push([])
     return [[span(rule(width, title, right))], ...taken]
   }
-  if (model.help) return body('Keys', 'any key goes back', helpRows(model, width, height - 1))
+  if (model.help) return body('Keys', 'press any key to return', helpRows(model, width, height - 1))
   if (model.typing?.what === 'command' && model.command.line !== '') {
     const {line, result, full = [result]} = model.command
     const text = [...wrapped(`$ ${line}`, width - 4), ...full.flatMap(row => wrapped(row, width - 4))]
     return body(
-      'The last command, in full',
+      'Output of the last command',
       '',
       text.map(row => [span(`   ${row}`)]),
     )

@@ -77,7 +77,7 @@ function notesOf(model: Model, s: ClusterSnapshot): Span[] {
   if (verify?.state === 'running') {
     const at = verify.steps.length
     notes.push(span(verify.of === undefined ? `verify: step ${at}` : `verify: ${at} of ${verify.of}`, 'warn'))
-  } else if (s.heldBy && !model.gone) notes.push(span(`held by ${s.heldBy}`, 'warn'))
+  } else if (s.heldBy && !model.gone) notes.push(span(`locked by ${s.heldBy}`, 'warn'))
   return notes
 }
 

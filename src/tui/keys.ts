@@ -47,10 +47,10 @@ function typed(model: Model, key: Key): Pressed {
 
 function run(model: Model, text: string): Pressed {
   const words = wordsOf(text)
-  if (words === undefined) return said(model, ': a quote is not closed')
+  if (words === undefined) return said(model, ': unclosed quote')
   if (words[0] === 'chronik') words.shift()
   if (words.length === 0) return only(model)
-  if (words[0] === 'dashboard' || words[0] === 'dash') return said(model, ': this is the dashboard')
+  if (words[0] === 'dashboard' || words[0] === 'dash') return said(model, ': the dashboard is already open')
   const started = begun(model, `chronik ${text.trim().replace(/^chronik\s+/, '')}`)
   const panes = {...model.panes, output: emptied(model.panes.output)}
   return only({...started.model, panes, focus: 'output'}, {order: 'run', id: started.id, words})
@@ -205,8 +205,8 @@ function command(model: Model, key: Key, page: number): Pressed {
 /** Needs a supervisor to ask. */
 function alive(model: Model, key: Key, then: (shown: ClusterSnapshot) => Pressed): Pressed {
   const shown = focused(model)
-  if (model.gone) return said(model, `${key}: ${model.name} is ${model.gone.word}; u brings it up`)
-  return shown ? then(shown) : said(model, `${key}: nothing is known of ${model.name} yet`)
+  if (model.gone) return said(model, `${key}: ${model.name} is ${model.gone.word}; u starts it`)
+  return shown ? then(shown) : said(model, `${key}: no status for ${model.name} yet`)
 }
 
 function inGroup(model: Model): {group?: string} {
@@ -288,19 +288,19 @@ function up(model: Model): Pressed {
 function verify(model: Model): Pressed {
   if (model.verify?.state === 'running') return only({...model, focus: 'verify'})
   return alive(model, 'v', shown =>
-    shown.heldBy ? said(model, `v: ${model.name} is held by ${shown.heldBy}`) : only({...model, question: 'verify'}),
+    shown.heldBy ? said(model, `v: ${model.name} is locked by ${shown.heldBy}`) : only({...model, question: 'verify'}),
   )
 }
 
 function load(model: Model): Pressed {
   if (model.ownLoad !== undefined) {
-    const told = said(model, 'load is ending: what it wrote is read back once more')
+    const told = said(model, 'load is stopping: final read in progress')
     return {...told, orders: [{order: 'load', on: false}]}
   }
   return alive(model, 'b', () => {
     const other = model.loads[0]
-    if (other) return said(model, `b: load runs already (pid ${other.pid}), and it is not of this dashboard`)
-    const told = said(model, 'load starts: 50 writes/s, acks=all, read back continuously')
+    if (other) return said(model, `b: another process (pid ${other.pid}) is already running a load`)
+    const told = said(model, 'starting load: 50 writes/s, acks=all, read back continuously')
     return {model: {...told.model, ownLoad: 'starting'}, orders: [{order: 'load', on: true}]}
   })
 }

@@ -25,7 +25,7 @@ export function paneRows(pane: Pane, width: number, height: number, empty: strin
   if (rows.length === 0 && height > 0)
     lines.push(
       fitted(
-        [span(pane.filter === '' ? ` ${empty}` : ` nothing with "${pane.filter}"; Esc ends the filter`, 'dim')],
+        [span(pane.filter === '' ? ` ${empty}` : ` no matches for "${pane.filter}"; Esc clears the filter`, 'dim')],
         width,
       ),
     )
@@ -43,10 +43,10 @@ function hanging(text: string, width: number): string[] {
 
 /** The right end of a title: does it follow, and what came meanwhile. */
 export function followWords(pane: Pane): string {
-  if (pane.held === undefined) return 'following, f holds'
+  if (pane.held === undefined) return 'following, f pauses'
   const held = pane.held
   const fresh = shownRows(pane).filter(row => row.number > held).length
-  return fresh > 0 ? `+${fresh} new, f follows` : 'held, f follows'
+  return fresh > 0 ? `+${fresh} new, f follows` : 'paused, f follows'
 }
 
 export function paneTitle(model: Model, name: 'events' | 'wal' | 'log' | 'output'): string {
@@ -56,8 +56,8 @@ export function paneTitle(model: Model, name: 'events' | 'wal' | 'log' | 'output
 }
 
 export const EMPTY_WORDS = {
-  events: 'nothing has happened yet',
-  wal: 'no record yet',
-  log: 'nothing printed yet',
+  events: 'no events yet',
+  wal: 'no records yet',
+  log: 'no log lines yet',
   output: 'no output yet',
 } as const

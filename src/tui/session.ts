@@ -124,7 +124,7 @@ export class Session {
     if (load) {
       load.end()
       ending.push({
-        what: 'load ends: what it wrote is read back once more',
+        what: 'stopping load: final read in progress',
         done: load.done.then(d => d.last),
         kill: () => undefined,
       })
@@ -137,7 +137,7 @@ export class Session {
     if (!verify) return []
     verify.interrupt()
     const done = verify.done.then(d => d.end)
-    return [{what: 'verify is interrupted: healing, writing the report', done, kill: () => undefined}]
+    return [{what: 'interrupting verify: healing faults and writing the report', done, kill: () => undefined}]
   }
 
   #guarded(run: () => void): void {
@@ -245,7 +245,7 @@ export class Session {
 
   async #act(id: number, run: (client: SupervisorClient) => Promise<{text: string; full?: string[]}>): Promise<void> {
     try {
-      if (!this.#client) throw new Error('no supervisor to ask')
+      if (!this.#client) throw new Error('the supervisor is not running')
       this.#happened({what: 'result', id, ...(await run(this.#client)), ok: true})
     } catch (error) {
       this.#happened({what: 'result', id, text: errorWords(error), ok: false})
@@ -369,7 +369,7 @@ export class Session {
       const {endedBy} = this.#model
       const gone = endedBy
         ? {word: 'DOWN' as const, by: endedBy.replace(/^down /, '')}
-        : {word: 'LOST' as const, by: standing === 'none' ? 'its folder is gone' : 'its supervisor died'}
+        : {word: 'LOST' as const, by: standing === 'none' ? 'its directory was deleted' : 'its supervisor died'}
       this.#happened({what: 'gone', gone: {...gone, atMs: Date.now()}})
     })
   }

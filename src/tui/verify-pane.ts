@@ -49,7 +49,8 @@ function list(view: VerifyView, height: number): Line[] {
   const next = view.steps.length + 1
   if (view.state === 'running' && view.of !== undefined && next <= view.of)
     lines.push([span(`   ..       ${next === view.of ? next : `${next} to ${view.of}`}`, 'dim')])
-  if (view.steps.length === 0 && view.state === 'running') lines.push([span('   ..       the load starts', 'dim')])
+  if (view.steps.length === 0 && view.state === 'running')
+    lines.push([span('   ..       starting the workload', 'dim')])
   for (const [i, check] of checks.entries()) {
     const chosen = i === view.chosen
     if (chosen) chosenAt = lines.length
@@ -99,7 +100,7 @@ function citeText(cite: NumberedVerdict['cites'][number]): string {
     case 'operation':
       return `operation ${cite.operation} of history.jsonl${note}`
     case 'reading':
-      return `n${cite.node} (${cite.source}${cite.pushed ? ', told by itself' : ''})${note}`
+      return `n${cite.node} (${cite.source}${cite.pushed ? ', pushed by the node' : ''})${note}`
   }
 }
 

@@ -29,7 +29,7 @@ describe('chronik sim --self-test', () => {
         'CONTROL       SEEDS         WHAT IT CHANGES',
         'synced-twice     50  green  every file is synced twice',
         '',
-        'PASS  2 of 2 planted bugs caught at a check named for them, median 12 seeds; 1 of 1 controls green; 0 vacuous checks; 65 seeds',
+        'PASS  2 of 2 planted bugs caught by an expected check, median 12 seeds; 1 of 1 controls passed; 0 vacuous checks; 65 seeds',
       ].join('\n'),
     )
     expect(selfTestFailed(green)).toBe(false)
@@ -45,7 +45,7 @@ describe('chronik sim --self-test', () => {
     const vacuous: SelfTest = {...green, vacuous: ['L1']}
     for (const [result, words] of [
       [escaped, /R01 +vote-before-sync +ESCAPED +- +- +1/],
-      [accused, /ACCUSED by L8[\s\S]*synced-twice is accused at seed 7: L8 nobody serves/],
+      [accused, /FALSE POSITIVE in L8[\s\S]*synced-twice caused a false positive at seed 7: L8 nobody serves/],
       [vacuous, /VACUOUS {2}L1: no planted bug made it fail/],
     ] as const) {
       expect(selfTestFailed(result)).toBe(true)

@@ -95,7 +95,8 @@ function flagLost(command: string, flag: string, was: Flag, is: Flag | undefined
   if (was.multiple && !is.multiple) broken.push(`${name} is taken once`)
   if (was.allowNo && !is.allowNo) broken.push(`${command} --no-${flag} is gone`)
   // A command may need to know whether a time was typed: then its summary alone names the default.
-  const named = is.default === undefined && is.summary?.endsWith(`(${Number(was.default) / 1_000}s)`)
+  const named =
+    is.default === undefined && new RegExp(`\\((default: )?${Number(was.default) / 1_000}s\\)$`).test(is.summary ?? '')
   if (JSON.stringify(was.default) !== JSON.stringify(is.default) && !named)
     broken.push(`${name} is ${is.default} unless given, was ${was.default}`)
   for (const other of is.exclusive ?? [])

@@ -70,7 +70,7 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     expect(await home.run(['disk', 'flip', '1', '-c', 'seen'])).toMatchObject({code: 5})
     expect(await home.run(['partition', '1', '-c', 'seen'])).toMatchObject({code: 5})
 
-    expect((await home.ok('cluster', 'down', '-c', 'seen')).stdout).toMatch(/its nodes go on/)
+    expect((await home.ok('cluster', 'down', '-c', 'seen')).stdout).toMatch(/its nodes keep running/)
     expect(await status('other')).toMatchObject({health: 'HEALTHY'})
     await home.ok('cluster', 'up', '-c', 'seen')
     await home.ok('cluster', 'purge', '-c', 'seen', '--yes')
@@ -111,12 +111,12 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     const failed = await home.run(['kill', '1', '-c', 'fails'])
     expect(failed.code).toBe(4)
     expect(failed.stderr).toMatch(
-      /n1: the command for kill failed: exit 255 after \d+ ms: no such host 127\.0\.0\.1\. It was: echo no such/,
+      /n1: the kill command failed: exit 255 after \d+ ms: no such host 127\.0\.0\.1\. Command: echo no such/,
     )
     expect(await status('fails')).toMatchObject({health: 'HEALTHY'})
     const again = await home.run(['cluster', 'attach', ...address, '-c', 'fails'])
     expect(again.code).toBe(5)
-    expect(again.stderr).toMatch(/There is a cluster fails already \(attached, up\)/)
+    expect(again.stderr).toMatch(/Cluster fails already exists \(attached, up\)/)
   })
 
   it('files of a dead node are fetched, shown, and gone when it is started', async () => {

@@ -53,7 +53,7 @@ describe('a stand-in for chronik-server', () => {
       return until(async () => heard(from) >= wanted || undefined, {what: `n2 hears n${from}`, withinMs: 60_000})
     }
     await hearsAgain(1)
-    expect((await home.ok('partition', '1', '-c', 'cut')).stdout).toContain('nothing passes')
+    expect((await home.ok('partition', '1', '-c', 'cut')).stdout).toContain('all blocked')
     await hearsAgain(3)
     const before = heard(1)
     await hearsAgain(3)

@@ -111,7 +111,10 @@ describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
 
   it('consume makes no topic, and ends when nothing has come for --timeout', async () => {
     const missing = await home.run(['consume', 'order', '--max', '1'])
-    expect([missing.code, missing.stderr]).toEqual([5, expect.stringMatching(/^No topic order\. Did you mean: orders/)])
+    expect([missing.code, missing.stderr]).toEqual([
+      5,
+      expect.stringMatching(/^Topic order does not exist\. Did you mean: orders/),
+    ])
     expect((await home.ok('topic', 'ls', '--json')).stdout).not.toContain('"order"')
     const short = await home.run(['consume', 'orders', '--max', '1', '--timeout', '1s'])
     expect([short.code, short.stderr]).toEqual([
@@ -123,7 +126,7 @@ describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
 
   it('--timeout: who does not answer, or is not up, is waited for no longer', async () => {
     const late = await home.run(['cluster', 'up', '-c', 'late', '--new-ports', '--timeout', '50ms'])
-    expect([late.code, late.stderr]).toEqual([3, 'late was not up within 50 ms: nothing was left running.\n'])
+    expect([late.code, late.stderr]).toEqual([3, 'late did not start within 50 ms: nothing was left running.\n'])
     expect((await home.ok('cluster', 'ls', '--json')).stdout).not.toMatch(/"late","state":"(up|starting)"/)
     const {pid} = JSON.parse(readFileSync(join(home.clusters, 'default', 'supervisor.json'), 'utf8'))
     process.kill(pid, 'SIGSTOP')
@@ -133,7 +136,7 @@ describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
         expect([command, silent.code, silent.stderr]).toEqual([
           command,
           3,
-          expect.stringMatching(/^the supervisor: no answer for 500 ms/),
+          expect.stringMatching(/^the supervisor: no response within 500 ms/),
         ])
       }
     } finally {

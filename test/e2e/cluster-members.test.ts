@@ -37,7 +37,7 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     const refused = await home.run(['cluster', 'remove', '2'])
     expect(refused.code).toBe(5)
     expect(refused.stderr).toMatch(
-      /^n2 has replicas of orders\/0 orders\/1, and every other node has one already\. Try: .*chronik cluster add\n$/,
+      /^n2 has replicas of orders\/0 orders\/1, which cannot move because every other node already has one\. Try: .*chronik cluster add\n$/,
     )
     expect((await status()).nodes.map(n => n.id)).toEqual([1, 2, 3])
   })
@@ -48,10 +48,10 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     await produce('two')
     const {leader} = await status()
     const {stdout} = await home.ok('cluster', 'remove', String(leader))
-    expect(stdout).toMatch(new RegExp(`^n${leader} hands over what it leads: .*__raft_metadata/0`, 'm'))
+    expect(stdout).toMatch(new RegExp(`^n${leader} transfers leadership of .*__raft_metadata/0`, 'm'))
     const log = readFileSync(join(folder(), `node${leader}.log`), 'utf8')
     expect(log).toMatch(/handed over (\d) of \1 leaderships[\s\S]*__raft_metadata\/0 members: /)
-    expect(stdout).toContain(`n${leader}: its replicas of orders/0 orders/1 are with others\n`)
+    expect(stdout).toContain(`n${leader}: its replicas of orders/0 orders/1 moved to other nodes\n`)
     expect(stdout).toMatch(/voters of __raft_metadata\/0 are (n\d ?){3}, quorum 2 of 3\n$/)
     await produce('three')
     expect(await consumed()).toEqual([...produced].sort())
@@ -74,7 +74,7 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     rmSync(join(folder(), 'node4'), {recursive: true})
     const started = await home.run(['start', '4'])
     expect(started.code).toBe(4)
-    expect(started.stdout).toMatch(/^n4 up after \d+ ms with another disk: the others refuse it\n/)
+    expect(started.stdout).toMatch(/^n4 up after \d+ ms with a different disk: its peers reject it\n/)
     expect(started.stderr).toMatch(
       /^n4 came back with another disk \(directory [0-9a-f]{8}\): the others refuse it\. The other two serve\. Try: .*chronik cluster replace 4\n$/,
     )
@@ -98,7 +98,7 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     giveFolder(folder(), spec.clusterId, node)
     writeSpec(folder(), {...spec, voters: spec.nodes.map(n => n.id), nodes: [...spec.nodes, node], lastNodeId: id})
     const {stderr} = await home.ok('cluster', 'up')
-    expect(stderr).toContain(`n${id} had been added by half: it is a voter now.\n`)
+    expect(stderr).toCoFinished adding ntain(`n${id}: it is now a voter.\n`)
     const {nodes} = JSON.parse((await home.ok('cluster', 'status', '--json')).stdout)
     expect(nodes.map((n: {id: number; state: string}) => [n.id, n.state])).toContainEqual([id, 'up'])
     expect(readSpec(folder())?.nodes.at(-1)).not.toHaveProperty('joining')

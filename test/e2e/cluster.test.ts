@@ -52,7 +52,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
     const before = await status()
     const killed = await home.ok('kill', '--leader')
     expect(killed.stdout).toMatch(/^n\d was leader of __raft_metadata\/0 at term \d+/)
-    expect(killed.stdout).toMatch(/SIGKILL to pid \d+: gone after \d+ ms/)
+    expect(killed.stdout).toMatch(/SIGKILL to pid \d+: exited after \d+ ms/)
     const between = await status()
     expect(between.leader).not.toBe(before.leader)
     expect(between.leaderTerm).toBeGreaterThan(before.leaderTerm)
@@ -92,7 +92,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
   it('partition --leader: seen in force, another leads, links measure as cut; it ends by itself and the old leader follows', async () => {
     const before = await status()
     const done = await home.ok('partition', '--leader', '--for', '3s')
-    expect(done.stdout).toMatch(/^f\d+ partition n\d \| n\d n\d, for 3000 ms\nin force: 4 links probed, nothing passes/)
+    expect(done.stdout).toMatch(/^f\d+ partition n\d \| n\d n\d, for 3000 ms\nconfirmed: 4 links probed, all blocked/)
     const links = (await home.ok('link', 'ls', '--json')).stdout
       .trim()
       .split('\n')
@@ -115,10 +115,10 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
 
   it('from within: a moved clock and a slow disk are measured in the node; it dies at a named point, and comes back', async () => {
     expect((await home.ok('clock', '2', '--by', '1h')).stdout).toMatch(/in force: n2 reads .* 1 h 0 min ahead of/)
-    expect((await home.ok('disk', 'slow', '2', '--by', '50ms')).stdout).toMatch(/in force: a sync took \d+ ms/)
+    expect((await home.ok('disk', 'slow', '2', '--by', '50ms')).stdout).toMatch(/in force: an fsync took \d+ ms/)
     const healed = (await home.ok('heal')).stdout
-    expect(healed).toMatch(/n2 reads .* as this machine does/)
-    expect(healed).toContain("n2's disk is as it was")
+    expect(healed).toMatch(/n2 reads .* the same as this machine/)
+    expect(healed).toContain("n2's disk is back to normal")
     const dying = home.run(['kill', '2', '--at', 'metadata-wal.sync.before'])
     const armed = async () =>
       (await home.ok('events')).stdout.includes('n2 kill at metadata-wal.sync.before') ? true : undefined
@@ -155,7 +155,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
 
   it('a majority killed: no quorum, said so', async () => {
     const killed = await home.ok('kill', '--majority')
-    expect(killed.stdout).toContain('no quorum, which needs 2')
+    expect(killed.stdout).toContain('no quorum (needs 2)')
     expect((await status()).health).toBe('NO QUORUM')
     await home.ok('start')
   })
@@ -217,7 +217,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
 
   it('purge asks, and without a terminal needs --yes', async () => {
     const asked = await home.run(['cluster', 'purge'])
-    expect([asked.code, asked.stderr]).toEqual([2, expect.stringContaining('needs --yes')])
+    expect([asked.code, asked.stderr]).toEqual([2, expect.stringContaining('Pass --yes')])
     await home.ok('cluster', 'purge', '--yes')
     expect((await home.ok('cluster', 'ls', '--json')).stdout).toBe('')
   })

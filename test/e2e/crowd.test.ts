@@ -65,6 +65,6 @@ it('judgeClients fails a lab in which a node cannot start again', {timeout: 300_
   const file = join(home.dir, 'no-start.ts')
   writeFileSync(file, LAB_WITH_A_BROKEN_NODE)
   const {code, stdout} = await home.run(['verify', file])
-  expect(stdout).toMatch(/^FAIL .*nobody died by itself/m)
+  expect(stdout).toMatch(/^FAIL .*no node exits unexpectedly/m)
   expect(code).toBe(1)
 })

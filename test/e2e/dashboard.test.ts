@@ -49,7 +49,9 @@ async function left(terminal: PseudoTerminal): Promise<void> {
   expect(output).toContain(ENTERED)
   expect(output.lastIndexOf(RESTORED)).toBeGreaterThan(output.lastIndexOf(ENTERED))
   expect(output.slice(output.lastIndexOf(RESTORED))).not.toContain('\u001b[?25l')
-  expect(output.slice(output.lastIndexOf(RESTORED))).toMatch(/default goes on\. To stop it: .*chronik cluster down/)
+  expect(output.slice(output.lastIndexOf(RESTORED))).toMatch(
+    /default is still running\. To stop it: .*chronik cluster down/,
+  )
 }
 
 beforeAll(async () => {
@@ -117,7 +119,7 @@ describe('dashboard', {timeout: 120_000}, () => {
   it('a terminal that is too small is told so, and q leaves', async ({skip}) => {
     skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     const terminal = dashboard(48, 9)
-    await shows(terminal, '60x12 at least; this is 48x9.')
+    await shows(terminal, 'Needs at least 60x12; this terminal is 48x9.')
     terminal.type('q')
     await left(terminal)
   })

@@ -60,7 +60,7 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
       if (up.code !== 0) {
         expect(up.code, up.stderr).toBe(5)
         expect(up.stderr).toMatch(
-          /supervisor (\(pid \d+\) got SIGKILL while it was starting|ended the connection|died)/,
+          /supervisor (\(pid \d+\) got SIGKILL while it was starting|closed the connection|died)/,
         )
       }
       await noneLeft(dir)
@@ -109,20 +109,20 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
     const doctor = await home.ok('doctor')
     expect(doctor.stdout).toMatch(
       new RegExp(
-        `^cluster default +note +its supervisor died, n2 \\(pid ${paused}\\) left running; ended with it: f\\d+ pause n2 SIGSTOP pid ${paused}\\n +Try: (npx )?chronik cluster down$`,
+        `^cluster default +note +its supervisor died, n2 \\(pid ${paused}\\) left running; faults that ended with it: f\\d+ pause n2 SIGSTOP pid ${paused}\\n +Try: (npx )?chronik cluster down$`,
         'm',
       ),
     )
     await home.ok('cluster', 'up')
     expect(processesOf(dir).map(p => p.pid)).not.toContain(paused)
     expect((await home.ok('events')).stdout).toContain(
-      `n2 pid ${paused} was left by the last supervisor: ended by SIGKILL`,
+      `n2 pid ${paused} was left by the previous supervisor: killed with SIGKILL`,
     )
     // `down` ends it as well.
     await home.ok('pause', '1')
     process.kill(JSON.parse(readFileSync(join(dir, 'supervisor.json'), 'utf8')).pid, 'SIGKILL')
     await until(async () => (processesOf(dir).length === 1 ? true : undefined), {what: 'one left', withinMs: 15_000})
-    expect((await home.ok('cluster', 'down')).stdout).toMatch(/n1 \(pid \d+\) was still there: ended by SIGKILL/)
+    expect((await home.ok('cluster', 'down')).stdout).toMatch(/n1 (pid \d+) was still running: sent SIGKILL/)
     expect(processesOf(dir)).toEqual([])
   })
 
@@ -140,10 +140,12 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
     process.kill(JSON.parse(readFileSync(join(dir, 'supervisor.json'), 'utf8')).pid, 'SIGKILL')
     await until(async () => (processesOf(dir).length === 1 ? true : undefined), {what: 'one left', withinMs: 15_000})
     const looked = await home.run(['doctor'], {env: {TMPDIR: tmp}})
-    expect(looked.stdout).toContain(`${scratch}: of a scratch cluster that is gone`)
+    expect(looked.stdout).toContain(`${scratch}: left by a temporary cluster`)
     expect([processesOf(dir).length, existsSync(scratch)]).toEqual([1, true])
     const healed = await home.run(['doctor', '--yes'], {env: {TMPDIR: tmp}})
-    expect(healed.stdout).toMatch(/^cluster default: n3 \(pid \d+\) ended by SIGKILL, down; data and ports are kept$/m)
+    expect(healed.stdout).toMatch(
+      /^cluster default: n3 \(pid \d+\) killed with SIGKILL, down; data and ports are kept$/m,
+    )
     expect(healed.stdout).toContain(`left-over: ${scratch} removed`)
     expect([processesOf(dir), existsSync(scratch)]).toEqual([[], false])
     expect((await home.run(['doctor'], {env: {TMPDIR: tmp}})).stdout).toMatch(/^cluster default +ok +stopped$/m)
@@ -193,21 +195,21 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
     [
       'while the cluster starts',
       () => true,
-      /^Interrupted\. (What was being started is stopped|Scratch cluster stopped, 3 processes gone), nothing left\. /,
+      /^Interrupted\. (Startup was cancelled; nothing was left running|Temporary cluster removed, 3 processes stopped)\. /,
       undefined,
     ],
     [
       'in step 1',
       (printed: string) => printed !== '',
-      /^Interrupted( in step 1)?\. Scratch cluster stopped, \d processes gone, nothing left\. /,
+      /^Interrupted( in step 1)?\. Temporary cluster removed, \d processes stopped\. /,
       undefined,
     ],
-    ['in step 2', (printed: string) => /PASS {2}1/.test(printed), /^Interrupted in step 2\. Scratch cluster/, 2],
-    ['in step 3', (printed: string) => /PASS {2}2/.test(printed), /^Interrupted in step 3\. Scratch cluster/, 3],
+    ['in step 2', (printed: string) => /PASS {2}1/.test(printed), /^Interrupted in step 2\. Temporary cluster/, 2],
+    ['in step 3', (printed: string) => /PASS {2}2/.test(printed), /^Interrupted in step 3\. Temporary cluster/, 3],
     [
       'while it reads back',
       (printed: string) => /PASS {2}3/.test(printed),
-      /^Interrupted in step 4\. Scratch cluster/,
+      /^Interrupted in step 4\. Temporary cluster/,
       4,
     ],
   ])('hardening 47: %s: exit 130, its words, the report marked, nothing left', async (_, when, words, step) => {
@@ -238,7 +240,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
     )
     expect(done.code).toBe(130)
     expect(done.stderr).toMatch(
-      /^Interrupted in step 3\. (The suite host was killed; its scratch cluster stops by itself|Scratch cluster stopped)/,
+      /^Interrupted in step 3\. (The test process was killed; its temporary cluster stops automatically|Temporary cluster removed)/,
     )
     expect(report()).toMatchObject({interrupted: true, exitCode: 130})
   })
@@ -265,7 +267,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
       },
     )
     expect(done.code, done.stderr).toBe(3)
-    expect(done.stderr).toMatch(/The suite host got SIGKILL before it gave a verdict/)
+    expect(done.stderr).toMatch(/The test process received SIGKILL before it reported a verdict/)
     const run = join(home.runs, 'latest')
     const {evidence, judged} = readEvidence(run) ?? {}
     expect(evidence?.events.map(e => e.text).join()).toMatch(/n\d kill SIGKILL/)

@@ -75,7 +75,7 @@ describe('lab new', () => {
     const again = await home.run(['lab', 'new', 'lost-follower'], {cwd})
     expect(again.code).toBe(2)
     const second = await home.run(['lab', 'new', 'other'], {cwd})
-    expect(second.stdout).toMatch(/tsconfig\.json was there already/)
+    expect(second.stdout).toMatch(/tsconfig\.json already exists/)
     const done = await home.run(['verify', './lost-follower.ts'], {cwd})
     expect(`${done.stdout}${done.stderr}`).toMatch(
       /^PASS {2}1 {2}lost follower +2 checks .* n\d leads, n\d is paused$/m,
@@ -148,7 +148,7 @@ describe('a check of a lab that fails', () => {
     )
     const run = `chronik verify ./x.ts --out out | head -1; echo "code \${PIPESTATUS[0]}"`
     const text = execFileSync('bash', ['-c', run], {cwd, env: home.env, encoding: 'utf8'})
-    expect(text).toMatch(/^x on a scratch cluster.*\ncode 1\n$/)
+    expect(text).toMatch(/^x on a temporary cluster.*\ncode 1\n$/)
     const {steps} = JSON.parse(readFileSync(join(cwd, 'out', 'report.json'), 'utf8'))
     expect(steps).toHaveLength(2)
   })
@@ -171,13 +171,13 @@ describe('hardening 10: labs that misbehave', () => {
     [
       'writes rubbish where verdicts are told',
       `${head}export default lab('x', async () => { writeSync(3, 'rubbish\\n'); await new Promise(() => undefined) })\n`,
-      /something that is no verdict/,
+      /invalid data to the result channel/,
     ],
-    ['never yields', `${head}export default lab('x', async () => { for (;;); })\n`, /not over after \d+ s/],
+    ['never yields', `${head}export default lab('x', async () => { for (;;); })\n`, /timed out after \d+ s/],
     [
       'never loads',
       `${head}await new Promise(r => setTimeout(r, 1e9))\nexport default lab('x', async () => undefined)\n`,
-      /not over after \d+ s/,
+      /timed out after \d+ s/,
     ],
     [
       'floods its output',
@@ -197,7 +197,7 @@ describe('hardening 10: labs that misbehave', () => {
     [
       'hands over what is no text',
       `${head}export default lab('x', async ({note}) => {\n  note(5 as any)\n})\n`,
-      /note \(hands-over-what-is-no-text\.mts:4\): text has to be a text, and is 5/,
+      /note \(hands-over-what-is-no-text\.mts:4\): text must be a string, and is 5/,
     ],
   ])('one that %s: unknown, never passed, its cluster gone', async (what, code, message) => {
     const file = join(folder('bad'), `${what.replaceAll(' ', '-')}.mts`)

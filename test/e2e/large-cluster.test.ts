@@ -34,7 +34,7 @@ describe('a cluster of more than nine nodes', {timeout: 120_000}, () => {
     await home.ok('kill', '6', '7', '8', '9', '10', '11', '12')
     expect((await status()).health).toBe('DEGRADED')
     await home.ok('start')
-    expect((await home.ok('kill', '--majority')).stdout).toContain('2 of 5 nodes run: no quorum')
+    expect((await home.ok('kill', '--majority')).stdout).toContain('2 of 5 nodes running: no quorum')
     expect((await status()).health).toBe('NO QUORUM')
     await home.ok('start')
   })
@@ -58,6 +58,6 @@ describe('a cluster of more than nine nodes', {timeout: 120_000}, () => {
   it('is refused by suites, which count on every vote', async () => {
     const refused = await home.run(['verify', 'recovery', '-c', 'default', '--yes'])
     expect(refused.code).toBe(2)
-    expect(refused.stderr).toContain('Suites need a cluster in which every node votes')
+    expect(refused.stderr).toContain('Suites require every node to be a voter')
   })
 })

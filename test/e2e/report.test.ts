@@ -57,7 +57,7 @@ describe('report', () => {
   it('check: a stored run is judged again, to the same verdicts', async () => {
     const good = await home.run(['report', 'check', first])
     expect(good.stdout).toMatch(
-      /3 checks judged again, 1 taken as they were \(the lab compared it itself\); 0 differ\n4 passed, 0 failed, 0 unknown/,
+      /3 checks re-evaluated, 1 carried over \(the lab compared it itself\); 0 differ\n4 passed, 0 failed, 0 unknown/,
     )
     expect(good.code).toBe(0)
     const bad = await home.run(['report', 'check', second, '--json'])
@@ -71,7 +71,7 @@ describe('report', () => {
     const done = await home.ok('report', 'open', first)
     expect(done.stdout.trim()).toBe(`~/.local/state/chronik/runs/${first}/report.html`)
     const page = readFileSync(join(home.runs, first, 'report.html'), 'utf8')
-    expect(page.includes('Every one of 4 checks passed.')).toBe(true)
+    expect(page.includes('4 checks ran, and all passed.')).toBe(true)
     expect(readFileSync(join(home.runs, second, 'report.html'), 'utf8').includes('Why it failed')).toBe(true)
   })
 
@@ -93,7 +93,7 @@ describe('report', () => {
       expect(done.stderr).toBe('')
       expect(done.code).toBe(1)
       expect(done.stdout).toMatch(/0 differ/)
-      expect(done.stdout).toMatch(/^On this machine again: (npx )?chronik verify /m)
+      expect(done.stdout).toMatch(/^To rerun it on this machine: (npx )?chronik verify /m)
       expect((await other.ok('report', 'ls')).stdout).toContain(second)
       const file = join(other.runs, second, 'history.jsonl')
       const lines = readFileSync(file, 'utf8').split('\n')
@@ -114,7 +114,7 @@ describe('report', () => {
 
   it('rm: asks, takes no "latest", deletes only runs, and latest names one that is there', async () => {
     expect((await home.run(['report', 'rm', 'latest', '--yes'])).code).toBe(2)
-    expect((await home.run(['report', 'rm', first])).stderr).toMatch(/Without a terminal it needs --yes/)
+    expect((await home.run(['report', 'rm', first])).stderr).toMatch(/Pass --yes to confirm/)
     const foreign = join(home.dir, 'foreign')
     mkdirSync(foreign)
     writeFileSync(join(foreign, 'report.json'), readFileSync(join(home.runs, first, 'report.json')))

@@ -33,7 +33,9 @@ const summary = (dir: string): SummaryReport => JSON.parse(readFileSync(join(hom
 describe('verify --jobs and --shard', () => {
   it('two labs that wait for each other pass, and their output is not interleaved', async () => {
     const {stdout} = await home.ok('verify', lab('a', {waitsFor: 'b'}), lab('b', {waitsFor: 'a'}), '--jobs', '2')
-    expect(stdout).toMatch(/^([ab] on a scratch.*\nPASS.*\n\d+ passed.*\n){2}2 runs: 2 passed, 0 failed, 0 unknown\n$/)
+    expect(stdout).toMatch(
+      /^([ab] on a temporary.*\nPASS.*\n\d+ passed.*\n){2}2 runs: 2 passed, 0 failed, 0 unknown\n$/,
+    )
   })
 
   it('Ctrl-C interrupts every running lab, and starts no other', async () => {

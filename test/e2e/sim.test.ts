@@ -87,6 +87,6 @@ describe('chronik sim', () => {
     expect((await run([{atMs: 100, do: 'power-loss-all', downMs: 1}])).code).toBe(0)
     const typo = await run([{atMs: 100, do: 'pwoer-loss-all', downMs: 1}])
     expect(typo.code).toBe(2)
-    expect(typo.stderr).toMatch(/list\[0\]\.do: there is no fault .*"pwoer-loss-all"\. Did you mean: power-loss-all/)
+    expect(typo.stderr).toMatch(/list\[0\]\.do: unknown fault .*"pwoer-loss-all"\. Did you mean: power-loss-all/)
   }, 60_000)
 })

@@ -37,7 +37,7 @@ describe('tour', {timeout: 120_000}, () => {
   it('without a terminal: refused, exit 2', async () => {
     const done = await home.run(['tour'])
     expect(done).toMatchObject({code: 2, stdout: ''})
-    expect(done.stderr).toBe('The tour needs a terminal: its tasks are done on the dashboard.\n')
+    expect(done.stderr).toBe('The tour needs an interactive terminal.\n')
   })
 
   it('in a pseudo-terminal: kill the leader, read the votes, cut the power; Ctrl-C leaves nothing', async ({skip}) => {
@@ -60,7 +60,9 @@ describe('tour', {timeout: 120_000}, () => {
     await shows('All nodes are off.')
     terminal.type('\u0003')
     await terminal.ended
-    expect(terminal.output).toMatch(/3 of 11 tasks done; the cluster of the tour is gone\. To go on: .*tour --from 10/)
+    expect(terminal.output).toMatch(
+      /3 of 11 tasks done; the tour's cluster was removed\. To continue:\s+.*tour --from 10/,
+    )
     expect(clusters().filter(name => !before.includes(name))).toEqual([])
   })
 })

@@ -26,7 +26,7 @@ describe('verify recovery', () => {
     expect(done.code).toBe(0)
     expect(done.stderr).toBe('')
     const lines = done.stdout.trimEnd().split('\n')
-    expect(lines[0]).toBe(`recovery on a scratch cluster: 3 nodes, embedded, seed ${SEED} (default is not touched)`)
+    expect(lines[0]).toBe(`recovery on a temporary cluster: 3 nodes, embedded, seed ${SEED} (default is not touched)`)
     expect(lines[1]).toMatch(/^PASS {2}1 {2}follower killed, rejoins {6}\d+ checks +\d+\.\d s +rejoin \d+\.\d s$/)
     expect(lines[2]).toMatch(
       /^PASS {2}2 {2}leader killed, another leads {2}\d+ checks +\d+\.\d s +election \d+ ms, writes blocked \d+ ms$/,
@@ -87,7 +87,7 @@ describe('verify recovery', () => {
     'planted with %s, with the same seed, it fails at the check that names the cause',
     async (plant, cause) => {
       const done = await home.run(['verify', 'recovery', '--seed', SEED, '--plant', plant, '--fail-fast'])
-      expect(done.stdout).toMatch(/^FAIL {2}\d\.\d+ {2}HardState recovered as it lay on the disk/m)
+      expect(done.stdout).toMatch(/^FAIL {2}\d\.\d+ {2}the recovered HardState matches the disk/m)
       expect(done.code).toBe(1)
       const r = report()
       const first = failing(r)[0]
@@ -138,7 +138,7 @@ describe('verify recovery', () => {
     const done = await ended
     expect(done.code).toBe(130)
     expect(done.stderr).toMatch(
-      /^Interrupted in step \d\. Scratch cluster stopped, \d processes gone, nothing left\. Report \(interrupted\): /,
+      /^Interrupted in step \d\. Temporary cluster removed, \d processes stopped\. Report \(interrupted\): /,
     )
     expect(report()).toMatchObject({interrupted: true, exitCode: 130})
     expect(readFileSync(join(latest(), 'report.md'), 'utf8')).toMatch(/^# recovery: interrupted/)
@@ -208,7 +208,7 @@ export default lab('nosy', async ({check}) => {
     )
     const late = await home.run(['verify', endless, '--timeout', '3s'])
     expect(late.code).toBe(3)
-    expect(late.stderr).toMatch(/not over after \d+ s/)
+    expect(late.stderr).toMatch(/timed out after \d+ s/)
   })
 
   it('a lab that breaks, or that checks nothing, is unknown and never passed', async () => {
@@ -229,21 +229,21 @@ export default lab('nosy', async ({check}) => {
     expect(empty.stdout).toMatch(/0 passed, 0 failed, 0 unknown/)
     const none = await home.run(['verify', lab('none.ts', 'export const x = 1\n')])
     expect(none.code).toBe(2)
-    expect(none.stderr).toMatch(/no default export made by lab\(\)/)
+    expect(none.stderr).toMatch(/must default-export the result of lab\(\)/)
   })
 })
 
 describe('what verify refuses', () => {
   it.each([
-    [['verify'], /Which suite\? There is: wal, raft, replication, recovery/],
+    [['verify'], /Specify a suite \(wal, raft, replication, recovery/],
     [['verify', 'recover'], /No suite "recover"/],
     [['verify', './nowhere.ts'], /No file \.\/nowhere\.ts/],
-    [['verify', 'recovery', '--plant', 'nothing'], /No planted bug "nothing"\. There are: .*ignore-hardstate/],
+    [['verify', 'recovery', '--plant', 'nothing'], /Unknown planted bug "nothing"\. Available: .*ignore-hardstate/],
     [['verify', 'recovery', '--seed', 'XYZ'], /--seed XYZ/],
     [['verify', 'recovery', '--rate', 'fast'], /--rate fast/],
-    [['verify', 'recovery', '--phase', '2'], /recovery is not of phase 2/],
-    [['report', 'show', 'never'], /No run "never"/],
-    [['verify', '--self-test', '--repeat', '5'], /--self-test runs alone/],
+    [['verify', 'recovery', '--phase', '2'], /recovery is not in phase 2/],
+    [['report', 'show', 'never'], /Run "never" does not exist/],
+    [['verify', '--self-test', '--repeat', '5'], /--self-test selects its own/],
   ])('%j', async (args, message) => {
     const done = await home.run(args)
     expect(done.stderr).toMatch(message)
@@ -259,7 +259,7 @@ describe('what verify refuses', () => {
 
   it('verify trials refuses a cluster that is not theirs', async () => {
     const {code, stderr} = await home.run(['verify', 'trials', '-n', '5'])
-    expect(stderr).toContain('Each trial brings the cluster that it needs: --nodes is not for them.')
+    expect(stderr).toContain('--nodes does not apply to trials: each scenario creates its own cluster.')
     expect(code).toBe(2)
   })
 

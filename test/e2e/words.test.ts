@@ -119,22 +119,22 @@ describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
   afterAll(() => home.remove(), 60_000)
 
   it.each([
-    [['kil', '1'], 'No command "kil". Did you mean: chronik kill'],
-    [['klu'], 'No command "klu". Did you mean: chronik kill'],
-    [['cluster', 'upp'], 'No command "cluster upp". Did you mean: chronik cluster up'],
-    [['clster', 'upp'], 'No command "clster". Did you mean: chronik cluster up'],
-    [['up'], 'No command "up". Did you mean: chronik cluster up'],
-    [['xyzzyx'], 'No command "xyzzyx". Try: chronik help'],
-    [['wal', 'dum'], 'No command "wal dum". Did you mean: chronik wal dump'],
+    [['kil', '1'], 'Unknown command "kil". Did you mean: kill'],
+    [['klu'], 'Unknown command "klu". Did you mean: kill'],
+    [['cluster', 'upp'], 'Unknown command "cluster upp". Did you mean: cluster up'],
+    [['clster', 'upp'], 'Unknown command "clster". Did you mean: cluster up'],
+    [['up'], 'Unknown command "up". Did you mean: cluster up'],
+    [['xyzzyx'], 'Unknown command "xyzzyx". Try: chronik help'],
+    [['wal', 'dum'], 'Unknown command "wal dum". Did you mean: wal dump'],
     [['kill'], 'Which node? chronik kill --leader, or 1 2 3'],
-    [['kill', 'leader'], 'No node "leader". Did you mean: chronik kill --leader'],
-    [['pause', '--follwer'], 'No flag --follwer. Did you mean: --follower'],
+    [['kill', 'leader'], 'Invalid node "leader". Did you mean: kill --leader'],
+    [['pause', '--follwer'], 'Unknown flag --follwer. Did you mean: --follower'],
     [['kill', '--leader', '--all'], '--leader and --all: one of them. Try: chronik help selectors'],
-    [['kill', '2', '--leader'], 'Nodes by number, or --leader: not both. Try: chronik help selectors'],
-    [['kill', '2', '--partition', '1'], '--partition needs -t, --topic'],
-    [['kill', '--leader', '-s', 'SIGKIL'], 'No signal "SIGKIL". Did you mean: SIGKILL'],
-    [['kill', '--leader', '--repeat', '3'], '--repeat needs --for'],
-    [['kill', '--leader', '--for', '5'], '--for: "5" is not a duration; write 250ms, 5s, 2m or 1h'],
+    [['kill', '2', '--leader'], 'Specify either node ids or --leader, not both. Try: chronik help selectors'],
+    [['kill', '2', '--partition', '1'], '--partition requires -t, --topic'],
+    [['kill', '--leader', '-s', 'SIGKIL'], 'Unknown signal "SIGKIL". Did you mean: SIGKILL'],
+    [['kill', '--leader', '--repeat', '3'], '--repeat requires --for'],
+    [['kill', '--leader', '--for', '5'], '--for: "5" is not a duration; use a value such as 250ms, 5s, 2m or 1h'],
     [['kill', '--leader', '--for', '1e309s'], '--for: "1e309s" is not a duration'],
     [['pause', '1', '--for', '999999999999h'], '--for: "999999999999h" is too long: at most 596h'],
     [['cluster', 'up', '-n'], 'expects a value'],
@@ -146,14 +146,14 @@ describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
     [['cluster', 'up', '--base-port', '80'], '"80" is not a whole number from 1024 to 65000'],
     [['cluster', 'up', '--base-port', '70000'], '"70000" is not a whole number from 1024 to 65000'],
     [['cluster', 'up', '--base-port', '0'], '"0" is not a whole number from 1024 to 65000'],
-    [['cluster', 'up', '--plant', 'nothing'], 'No planted bug "nothing"'],
-    [['cluster', 'up', '--set', 'timming=calm'], 'No setting "timming". Did you mean: --set timing=calm'],
+    [['cluster', 'up', '--plant', 'nothing'], 'Unknown planted bug "nothing"'],
+    [['cluster', 'up', '--set', 'timming=calm'], 'Unknown setting "timming". Did you mean: --set timing=calm'],
     [['cluster', 'up', '--seed', 'XYZ'], '--seed XYZ: 1 to 16 of 0-9 a-f'],
     [['cluster', 'up', '-c', '../evil'], 'is no name of a cluster'],
     [['cluster', 'up', '-c', '-x'], ''],
     [['cluster', 'up', '-c', 'a\nb'], 'is no name of a cluster'],
     [['cluster', 'up', '-c', 'x'.repeat(64)], 'is no name of a cluster'],
-    [['cluster', 'down', 'now'], '"now" is one word too many.'],
+    [['cluster', 'down', 'now'], 'Unexpected argument "now".'],
   ])('%j', async (args, words) => {
     const done = await home.run(args)
     expect(done.stderr.replaceAll('npx chronik', 'chronik')).toContain(words)
@@ -256,7 +256,7 @@ describe('bad moments, and every line on stderr is ours', {timeout: 240_000}, ()
   it('a node that dies at its start: when, how, its last lines; a damaged WAL is refused with its place', async () => {
     await run('cluster', 'down')
     expect((await run('kill', '1')).stderr).toMatch(
-      /^No cluster default is up \(one is stopped, since \d\d:\d\d\)\. Try: chronik cluster up\n$/,
+      /^Cluster default is not running \(stopped, since \d\d:\d\d\)\. Try: chronik cluster up\n$/,
     )
     const wal = join(home.clusters, 'default', 'node2', 'wal', '__meta', '__raft_metadata', '0', 'wal_0_0.log')
     const sound = readFileSync(wal)
@@ -300,15 +300,15 @@ describe('bad moments, and every line on stderr is ours', {timeout: 240_000}, ()
     const asked = await run('cluster', 'purge')
     expect(asked.code).toBe(2)
     expect(asked.stderr).toMatch(
-      /^purge deletes [\d.]+ [KM]B in ~\/.*\/clusters\/default\. Without a terminal it needs --yes\n$/,
+      /^purge deletes [\d.]+ [KM]B in ~\/.*\/clusters\/default\. Pass --yes to confirm without a terminal\.\n$/,
     )
     const there = await home.run(['cluster', 'purge', '--yes'], {cwd: join(home.clusters, 'default')})
-    expect([there.code, there.stderr]).toEqual([2, expect.stringMatching(/: you are in it\.\n$/)])
+    expect([there.code, there.stderr]).toEqual([2, expect.stringMatching(/: it contains the current directory\.\n$/)])
     mkdirSync(join(home.clusters, 'default', 'node9'))
     writeFileSync(join(home.clusters, 'default', 'node9', 'mine'), 'x')
     const purged = await run('cluster', 'purge', '--yes')
     expect(purged.code).toBe(0)
-    expect(purged.stderr).toMatch(/^Kept in .*: node9\n$/)
+    expect(purged.stderr).toMatch(/^Kept files in .*: node9\n$/)
     expect(readdirSync(join(home.clusters, 'default'))).toEqual(['node9'])
     rmSync(join(home.clusters, 'default'), {recursive: true})
   })

@@ -136,6 +136,9 @@ describe('the metadata logs of two Kafka nodes', () => {
     const log = readFileSync(join(dir, 'data', LOG))
     stampAppendTime(log.subarray(0, readBatchHeader(log).bytes), 1)
     writeFileSync(join(dir, 'data', LOG), log)
-    expect(judged('static/n1', dir)).toMatchObject({result: 'fail', seen: expect.stringContaining('other bytes')})
+    expect(judged('static/n1', dir)).toMatchObject({
+      result: 'fail',
+      seen: expect.stringContaining('different contents'),
+    })
   })
 })

@@ -266,7 +266,7 @@ const TRIALS: Record<string, Trial> = {
         evidence: {
           disks: [1, 3].map(n => disk(n, {groups: [onDisk({snapshot: {index: 10, term: 1, stateHash: `${n}${n}`}})]})),
         },
-        seen: /n1 and n3 hold other states of .* at index 10/,
+        seen: /n1 and n3 have different states of .* at index 10/,
         nodes: [3],
       },
     },
@@ -298,7 +298,7 @@ const TRIALS: Record<string, Trial> = {
           changes: [change(1, {role: 'leader', term: 4, votes: [1, 2], atMs: 500})],
           disks: [voted(1, [1, 2], [4, 1]), disk(2)],
         },
-        seen: /n2 __raft_metadata\/0: voted for n1 in term 4, and its disk does not know/,
+        seen: /n2 __raft_metadata\/0: voted for n1 in term 4 but did not persist the vote/,
         nodes: [2],
       },
       'two votes in a term': {
@@ -311,13 +311,13 @@ const TRIALS: Record<string, Trial> = {
         evidence: {
           disks: [voted(1, [3, 0], [2, 3])],
         },
-        seen: /fell from 3 to 2/,
+        seen: /decreased from 3 to 2/,
       },
       'a vote that is forgotten': {
         evidence: {
           disks: [voted(1, [2, 1], [2, 0])],
         },
-        seen: /forgot its vote/,
+        seen: /lost its vote/,
       },
     },
   },
@@ -421,7 +421,7 @@ const TRIALS: Record<string, Trial> = {
           readings: [reading(1)],
           history: good,
         },
-        seen: /n1 told commit 31 at term 3; of n1 n2 n3 only n1 has entry 31/,
+        seen: /n1 reported commit 31 at term 3; of n1 n2 n3 only n1 has entry 31/,
         nodes: [1],
       },
       'told as committed, and in its place on two of three disks stands an entry of an older term': {
@@ -431,7 +431,7 @@ const TRIALS: Record<string, Trial> = {
           readings: [reading(1)],
           history: good,
         },
-        seen: /n1 told commit 31 at term 3; of n1 n2 n3 only n1 has entry 31 of term 3/,
+        seen: /n1 reported commit 31 at term 3; of n1 n2 n3 only n1 has entry 31 of term 3/,
         nodes: [1],
       },
       'the record is on two disks, in entries of two terms': {
@@ -518,7 +518,7 @@ const TRIALS: Record<string, Trial> = {
       'an older HardState': {
         evidence: restarted(report({term: 1, vote: 2, commit: 9})),
         seen: /node term 1 vote 2 commit 9/,
-        cause: /older HardState was taken: wal_0_0.log@600/,
+        cause: /older HardState was recovered: wal_0_0.log@600/,
       },
       'a vote that the life after the next one loses': {
         evidence: bounced(report({vote: 0})),
@@ -536,7 +536,7 @@ const TRIALS: Record<string, Trial> = {
         }),
         seen: /refused at wal_0_0.log@5/,
       },
-      'a group that is begun anew': {evidence: restarted(report({born: true})), seen: /begun anew/},
+      'a group that is begun anew': {evidence: restarted(report({born: true})), seen: /recreated empty/},
       'a group that is not opened at all': {
         evidence: restarted(undefined, {readings: all.map(n => reading(n, {groups: []}))}),
         seen: /not opened/,
@@ -595,7 +595,7 @@ const TRIALS: Record<string, Trial> = {
       'newest entries dropped (W17)': {
         evidence: restarted(report({commit: 16, lastIndex: 16, entries: 16})),
         seen: /disk last 31, entries 31, node last 16, entries 16/,
-        cause: /entries 17 to 31 lie sound on the disk/,
+        cause: /entries 17 to 31 are valid on disk/,
       },
       'sound bytes cut': {
         evidence: restarted(report({cuts: [{file: 'wal_0_0.log', at: 3_000, bytes: 559, why: 'torn'}]})),
@@ -640,12 +640,12 @@ const TRIALS: Record<string, Trial> = {
     rejects: {
       'a term that went back': {
         evidence: twice({hardState: {...place(0), term: 1, vote: 2, commit: 31}}),
-        seen: /n1 __raft_metadata\/0: term 3 vote 1 commit 31 went back to term 1 vote 2 commit 31/,
+        seen: /n1 __raft_metadata\/0: term 3 vote 1 commit 31 was rolled back to term 1 vote 2 commit 31/,
         nodes: [1],
       },
       'a vote that is forgotten': {
         evidence: twice({hardState: {...place(0), term: 3, vote: 0, commit: 31}}),
-        seen: /the vote for 1 in term 3 is forgotten/,
+        seen: /the vote for 1 in term 3 was lost/,
       },
       'a second vote in a term': {
         evidence: twice({votes: [{...place(100), term: 3, vote: 2, commit: 31}]}),
@@ -653,11 +653,11 @@ const TRIALS: Record<string, Trial> = {
       },
       'committed entries that are gone': {
         evidence: twice({lastIndex: 29}),
-        seen: /entries 30 to 31 were committed, and are gone/,
+        seen: /entries 30 to 31 were committed, but are missing/,
       },
       'a committed entry of another term': {
         evidence: twice({terms: [{from: 1, term: 1}]}),
-        seen: /committed entry 21 was of term 3, and is of term 1 now/,
+        seen: /committed entry 21 changed from term 3 to term 1/,
       },
       'a beginning that is gone without a snapshot': {
         evidence: twice({
@@ -667,7 +667,7 @@ const TRIALS: Record<string, Trial> = {
             {from: 21, term: 3},
           ],
         }),
-        seen: /entries 1 to 4 were committed, and are gone without a snapshot/,
+        seen: /entries 1 to 4 were committed, but are missing and not covered by a snapshot/,
       },
       'a log that is gone': {
         evidence: {disks: [disk(1), disk(1, {after: '', groups: []})]},
@@ -800,7 +800,7 @@ const TRIALS: Record<string, Trial> = {
     rejects: {
       'a commit that fell': {
         evidence: {changes: [change(2, {commit: 9}), change(2, {commit: 8})]},
-        seen: /commit fell to 8/,
+        seen: /commit decreased to 8/,
         nodes: [2],
       },
     },
@@ -941,7 +941,7 @@ const TRIALS: Record<string, Trial> = {
         cause: /n1 n2 were killed/,
       },
     },
-    cannotSee: {'there was no load': {windows: [window({acknowledged: 0})]}},
+    cannotSee: {'no workload ran': {windows: [window({acknowledged: 0})]}},
   },
   L9: {
     accepts: {
@@ -1051,7 +1051,7 @@ const TRIALS: Record<string, Trial> = {
     rejects: {
       'a hole in what was read': {
         evidence: {history: new Book().sent('a', 0).sent('b', 1).sent('c', 2).drained({0: 'a', 2: 'c'}, 3).operations},
-        seen: /b was acknowledged at t\/0 offset 1 and is not there, though offset 2 was read/,
+        seen: /b was acknowledged at t\/0 offset 1 and is missing, although offset 2 was read/,
       },
     },
     cannotSee: {
@@ -1089,11 +1089,11 @@ const TRIALS: Record<string, Trial> = {
     rejects: {
       'two readers, two values': {
         evidence: {history: new Book().sent('a', 0).read(0, {0: 'a'}).read(0, {0: 'b'}, {process: 'r2'}).operations},
-        seen: /offset 0 was shown as a and as b/,
+        seen: /offset 0 was observed as a and as b/,
       },
       'an acknowledgement and a reader differ': {
         evidence: {history: new Book().sent('a', 0).read(0, {0: 'b'}).operations},
-        seen: /shown as a and as b/,
+        seen: /observed as a and as b/,
       },
     },
   },
@@ -1111,7 +1111,7 @@ const TRIALS: Record<string, Trial> = {
             .sent('b', undefined, {result: 'info', idempotent: true, error: 'OUT_OF_ORDER_SEQUENCE_NUMBER'})
             .drained({0: 'a'}, 1).operations,
         },
-        seen: /sent b to t\/0 and was told that it is out of order/,
+        seen: /sent b to t\/0 and received an out-of-order sequence error/,
       },
       'in two partitions': {
         evidence: {
@@ -1161,7 +1161,7 @@ const TRIALS: Record<string, Trial> = {
             .read(0, {0: 'a', 2: 'c'})
             .drained({0: 'a', 1: 'b', 2: 'c'}, 3).operations,
         },
-        seen: /1 records between them were passed over/,
+        seen: /1 records between them were skipped/,
       },
     },
   },
@@ -1176,7 +1176,7 @@ const TRIALS: Record<string, Trial> = {
             .read(0, {0: 'a', 1: 'x'})
             .drained({0: 'a'}, 1).operations,
         },
-        seen: /x was read at t\/0 offset 1, which in the end holds nothing/,
+        seen: /x was read at t\/0 offset 1, where the final read has nothing/,
       },
     },
   },
@@ -1190,7 +1190,7 @@ const TRIALS: Record<string, Trial> = {
             .sent('x', undefined, {result: 'fail', error: 'NOT_ENOUGH_REPLICAS'})
             .drained({0: 'a', 1: 'x'}, 2).operations,
         },
-        seen: /x was refused \(NOT_ENOUGH_REPLICAS\) and is read/,
+        seen: /x was rejected \(NOT_ENOUGH_REPLICAS\) but was read/,
       },
       'never sent': {
         evidence: {history: new Book().sent('a', 0).drained({0: 'a', 1: 'ghost'}, 2).operations},
@@ -1220,13 +1220,13 @@ const TRIALS: Record<string, Trial> = {
             .read(0, {}, {process: 'r2', highWatermark: 0})
             .drained({0: 'a'}, 1).operations,
         },
-        seen: /r2 was told that t\/0 ends at 0, after r1 had been told 1/,
+        seen: /r2 saw t\/0 end at 0, after r1 had seen 1/,
       },
       'a record above the high watermark of the same answer': {
         evidence: {
           history: new Book().sent('a', 0).read(0, {0: 'a'}, {highWatermark: 0}).drained({0: 'a'}, 1).operations,
         },
-        seen: /r1 was given a at t\/0 offset 0 by an answer that says the log ends at 0/,
+        seen: /r1 received a at t\/0 offset 0 in a response with high watermark 0/,
       },
     },
     cannotSee: {'nothing read to its end': {history: new Book().sent('a', 0).operations}},
@@ -1244,15 +1244,15 @@ const TRIALS: Record<string, Trial> = {
             .sent('x/0', 0, {transaction: 'x', endedAtMs: 9, commitAskedAtMs: 8})
             .read(0, {0: 'x/0'}, READ_COMMITTED).operations,
         },
-        seen: /1 time: r1 was given x\/0 of t\/0, whose commit was asked for later/,
+        seen: /1 time: r1 received x\/0 from t\/0, whose commit was requested later/,
       },
-      'a record whose commit nobody asked for': {
+      'a record whose commit was never requested': {
         evidence: {
           history: new Book()
             .sent('x/0', undefined, {transaction: 'x', result: 'fail'})
             .read(0, {0: 'x/0'}, READ_COMMITTED).operations,
         },
-        seen: /whose commit nobody asked for/,
+        seen: /whose commit was never requested/,
       },
     },
     cannotSee: {
@@ -1274,7 +1274,7 @@ const TRIALS: Record<string, Trial> = {
         evidence: {
           history: keyed('old', 'new').read(0, {}, found(0, 'old')).operations,
         },
-        seen: /1 key: t\/0 k was read as old; its newest value is new/,
+        seen: /1 key: t\/0 k was read as old; its latest value is new/,
       },
     },
     cannotSee: {
@@ -1373,7 +1373,7 @@ const TRIALS: Record<string, Trial> = {
             .did('commit', {group: 'g', offset: 5})
             .did('committed', {group: 'g', offset: 1}).operations,
         },
-        seen: /g had committed 5 in t\/0, and was then told 1/,
+        seen: /g committed 5 for t\/0, but then fetched 1/,
       },
       'one that was answered, and is gone again': {
         evidence: {
@@ -1384,7 +1384,7 @@ const TRIALS: Record<string, Trial> = {
             .did('committed', {group: 'g', offset: 5})
             .did('committed', {group: 'g', offset: 1}).operations,
         },
-        seen: /g was told offset 5 in t\/0, and then 1, which nobody had committed since/,
+        seen: /g fetched offset 5 for t\/0, and then 1, which had not been committed since/,
       },
     },
     cannotSee: {'nobody who asked': {history: good}},
@@ -1471,7 +1471,7 @@ const TRIALS: Record<string, Trial> = {
             change(2, {role: 'leader', term: 4, commit: 30, lastIndex: 31}),
           ],
         },
-        seen: /n2 leads __raft_metadata\/0 at term 4 with entries up to 30; n1 had told commit 31 at term 3/,
+        seen: /n2 leads __raft_metadata\/0 at term 4 with entries up to 30; n1 had reported commit 31 at term 3/,
         nodes: [2],
       },
       'a candidate whose log is longer, and older': {
@@ -1510,7 +1510,7 @@ const TRIALS: Record<string, Trial> = {
         evidence: {
           disks: [disk(1, {groups: [onDisk({sums: sums()})]}), disk(2, {groups: [onDisk({sums: sums(12)})]})],
         },
-        seen: /index 12: n1 term 1, n2 term 1, other bytes/,
+        seen: /index 12: n1 term 1, n2 term 1, different contents/,
         nodes: [1, 2],
       },
       'a tail that was kept behind an entry that took the place of another': {
@@ -1722,7 +1722,7 @@ describe('what a failing verdict shows', () => {
     const verdict = runCheck(check, evidence(parts), about, '')
     expect(verdict.lines).toEqual([
       {label: 'disk', text: 'term 3 vote 1 commit 31   wal_0_0.log@3496 (63 bytes, crc ok)'},
-      {label: 'node', text: 'term 1 vote 1 commit 0   asked after the restart'},
+      {label: 'node', text: 'term 1 vote 1 commit 0   reported after the restart'},
       {label: 'cause', text: 'the record also reads as Entry type 3 term 1 index 31: recovered as a phantom entry'},
       {label: 'see', text: 'chronik wal dump RUN/nodes/n2/wal/__meta/__raft_metadata/0/wal_0_0.log --at 3496 --hex'},
     ])

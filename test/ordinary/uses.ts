@@ -34,7 +34,8 @@ export function impossible(use: Partial<Use>): string | undefined {
   if (what && ON_SCRATCH_ONLY.has(what) && cluster && cluster !== 'scratch') return 'the suite damages files'
   if (what === 'answers' && cluster && cluster !== 'scratch') return 'the suite leaves groups behind'
   if (what === 'power-loss' && power === 'stays on' && cluster && cluster !== 'scratch') return 'the suite cuts power'
-  if (cluster === 'scratch' && replication && replication !== 3) return 'a scratch cluster has no topics before the run'
+  if (cluster === 'scratch' && replication && replication !== 3)
+    return 'a temporary cluster has no topics before the run'
   if (nodes && replication && replication > nodes) return 'more replicas than nodes'
   if (cluster === 'kept from 0e96de8') {
     if (engine === 'kafka') return 'it was kept from the embedded broker'
@@ -79,7 +80,8 @@ export function settingsFor({engine, power, what}: Use): string[] {
 
 export function inWords(u: Use): string {
   const power = u.power === 'can be cut' ? ', power can be cut' : ''
-  const where = u.cluster === 'scratch' ? 'a scratch cluster' : `a cluster (${u.cluster}), replication ${u.replication}`
+  const where =
+    u.cluster === 'scratch' ? 'a temporary cluster' : `a cluster (${u.cluster}), replication ${u.replication}`
   return `${u.what} on ${where} of ${u.nodes} nodes, ${u.engine}${power}`
 }
 

@@ -20,6 +20,6 @@ describe('what is seen before any harm comes of it', () => {
   }, 120_000)
 
   it('sim: a lease that lasts into the time of the next leader', async () => {
-    expect(await found('lease-by-wall-clock', 10, /would answer readers of .* by its lease/)).toBe('H10')
+    expect(await found('lease-by-wall-clock', 10, /would serve reads of .* under its lease/)).toBe('H10')
   }, 120_000)
 })

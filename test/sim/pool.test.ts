@@ -32,7 +32,10 @@ it('a run of which one event never ends fails, and the next one gets another wor
   await pool.close()
   const [{check, text}] = spins.violations
   // A worker that is slow to start is ended before its first event.
-  expect([check, text]).toEqual(['P5', expect.stringMatching(/^event [18] has not ended for 500 ms: a node spins$/)])
+  expect([check, text]).toEqual([
+    'P5',
+    expect.stringMatching(/^event [18] has not finished after 500 ms: a node is in an endless loop$/),
+  ])
   expect([spins.seed, spins.schedule.format]).toEqual([1, 'chronik-schedule-1'])
   expect(next.violations).toEqual([])
 })

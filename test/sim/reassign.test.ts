@@ -109,6 +109,6 @@ describe('orders that are forgotten', () => {
 
 it('sim: a partition may have more replicas than at first only when they were ordered', () => {
   const topic = {name: 'orders', born: [[1]], replicas: [[1, 2]]}
-  expect([...surplusReplicas([topic])]).toEqual(['orders/0 has 2 replicas; 1 were ordered'])
+  expect([...surplusReplicas([topic])]).toEqual(['orders/0 has 2 replicas; 1 were requested'])
   expect([...surplusReplicas([{...topic, sizes: [[0, 2]]}])]).toEqual([])
 })

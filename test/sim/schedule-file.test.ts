@@ -19,11 +19,7 @@ describe('a schedule that is read from a file', () => {
   })
 
   it.each([
-    [
-      'a fault that does not exist',
-      {list: [{...kill, do: 'klil'}]},
-      'list[0].do: there is no fault and no operation "klil"',
-    ],
+    ['a fault that does not exist', {list: [{...kill, do: 'klil'}]}, 'list[0].do: unknown fault or operation "klil"'],
     ['a key that does not exist', {list: [kill, {...kill, downMS: 1}]}, 'list[1] (kill) has no key "downMS"'],
     ['a node that does not exist', {list: [{...kill, who: 7}]}, 'list[0] (kill).who is not a number from 1 to 3'],
     ['a key that is missing', {list: [{atMs: 1, do: 'stop', who: 1}]}, 'list[0] (stop).downMs is missing'],
@@ -34,7 +30,7 @@ describe('a schedule that is read from a file', () => {
     ],
     ['no end', {forMs: undefined}, 'forMs is missing'],
     ['a setting that does not exist', {settings: {'segment.byte': 1}}, 'settings has no key "segment.byte"'],
-    ['another file', {format: undefined}, 'it is not a schedule of chronik sim'],
+    ['another file', {format: undefined}, 'not a simulator schedule'],
   ])('with %s it is refused by entry and key', (_, wrong, text) => {
     expect(checkedSchedule({...schedule, ...wrong})).toMatchObject({text: expect.stringContaining(text)})
   })

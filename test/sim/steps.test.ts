@@ -48,10 +48,10 @@ describe('the steps of a replica (S2)', () => {
     const requests = new Requests()
     for (const type of [MsgApp, MsgHeartbeat, MsgPreVote]) requests.got(message(type), 1)
     expect(requests.sends(message(MsgAppResp, {to: 2}))).toBeUndefined()
-    expect(requests.sends(message(MsgAppResp, {to: 2}))).toBe('sends n2 a MsgAppResp that answers nothing')
-    expect(requests.sends(message(MsgVoteResp, {to: 2}))).toMatch(/answers nothing$/)
-    expect(requests.sends(message(MsgHeartbeatResp, {to: 3}))).toMatch(/answers nothing$/)
-    expect(requests.end()).toBe('owes n2 a MsgHeartbeatResp')
+    expect(requests.sends(message(MsgAppResp, {to: 2}))).toBe('sends n2 an unsolicited MsgAppResp')
+    expect(requests.sends(message(MsgVoteResp, {to: 2}))).toMatch(/an unsolicited/)
+    expect(requests.sends(message(MsgHeartbeatResp, {to: 3}))).toMatch(/an unsolicited/)
+    expect(requests.end()).toBe('has not sent n2 the required MsgHeartbeatResp')
     requests.got(message(MsgVote), 1)
     expect(requests.end()).toBeUndefined()
   })
@@ -67,9 +67,9 @@ describe('the steps of a replica (S2)', () => {
     const concluded = (index: number, before: Place, now: Place): string | undefined =>
       wrongConclusion(message(MsgAppResp, {index}), before, now, options)
     expect(concluded(6, place('replicate', 7, 9), place('replicate', 7, 9))).toBeUndefined()
-    expect(concluded(6, place('replicate', 7, 9), place('replicate', 6, 9))).toMatch(/for an outdated answer of n2/)
+    expect(concluded(6, place('replicate', 7, 9), place('replicate', 6, 9))).toMatch(/on a stale response from n2/)
     expect(concluded(6, place('probe', 0, 7), place('replicate', 6, 7))).toBeUndefined()
-    expect(concluded(6, place('probe', 0, 7), place('probe', 6, 7))).toMatch(/does not go on from there/)
+    expect(concluded(6, place('probe', 0, 7), place('probe', 6, 7))).toMatch(/does not continue from there/)
     expect(concluded(2, place('probe', 0, 3), place('replicate', 2, 3))).toMatch(/sends no snapshot$/)
   })
 
@@ -121,7 +121,7 @@ describe('the steps of a replica (S2)', () => {
     [
       'one that cuts its log after every append',
       r10.parts.raft,
-      ['a new group writes entry 2 again, which it has stored'],
+      ['a new group rewrites entry 2, which is already stored'],
     ],
   ])('an append comes twice to %s', (_who, changed, expected) => {
     const found: string[] = []
@@ -137,6 +137,6 @@ it('a group may not sleep with entries that are not committed, or with a learner
   const left = (commit: number, learners: number[]): string | undefined =>
     leftUndone({raft: {commit, lastIndex: 4}, configuration: {...NO_CONF_STATE, learners}} as unknown as Group)
   expect(left(4, [])).toBeUndefined()
-  expect(left(3, [])).toBe('with entries up to 4; committed are those up to 3')
-  expect(left(4, [5])).toBe('while its members are changed')
+  expect(left(3, [])).toBe('with entries up to 4 but commit index 3')
+  expect(left(4, [5])).toBe('during a membership change')
 })

@@ -25,9 +25,9 @@ describe('a compacted topic', () => {
 
   it('sim: an older value, none, and one that was refused are told', () => {
     const [one, two] = [put('1', 0), put('2', 5)]
-    expect(saw([one, two], '1', 0)).toEqual(['t/0 k was read as 1; its newest value is 2'])
-    expect(saw([one, two])).toEqual(['t/0 k was read as nothing; its newest value is 2'])
-    expect(saw([one, put('no', undefined, {result: 'fail'})], 'no', 1)[0]).toMatch(/read as no; its newest value is 1/)
+    expect(saw([one, two], '1', 0)).toEqual(['t/0 k was read as 1; its latest value is 2'])
+    expect(saw([one, two])).toEqual(['t/0 k was read as nothing; its latest value is 2'])
+    expect(saw([one, put('no', undefined, {result: 'fail'})], 'no', 1)[0]).toMatch(/read as no; its latest value is 1/)
     expect(saw([one, put('late', undefined, {result: 'info'}), two], 'late', 3)[0]).toMatch(/read as late; .* 2$/)
   })
 

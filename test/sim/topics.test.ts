@@ -101,7 +101,7 @@ describe('topics that are deleted and made again', () => {
 
   it('history: an answer for a topic that no node knew any more when it was asked for', () => {
     const late = {do: 'send', value: 'a', invokedAtMs: 60, endedAtMs: 70} as const
-    expect(said({a: [OLD]}, [late]).found).toEqual([expect.stringMatching(/^H10 c1 is answered for again-0@1{16}/)])
+    expect(said({a: [OLD]}, [late]).found).toEqual([expect.stringMatching(/^H10 c1 gets a response for again-0@1{16}/)])
     expect(said({a: [OLD]}, [{...late, invokedAtMs: 40}]).found).toEqual([])
   })
 })

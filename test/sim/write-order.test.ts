@@ -54,7 +54,7 @@ describe('the order of calls to the disk', () => {
 
   it('a torn end is cut when its copy is complete', () => {
     for (const [copied, wrong] of [
-      ['bat', `${DIR}/cut/wal_0_0.log@9 has 3 of the 5 bytes that go`],
+      ['bat', `${DIR}/cut/wal_0_0.log@9 has 3 of the 5 bytes to be truncated`],
       ['batch', undefined],
     ] as const) {
       const {disk, life} = withSegments(1)
@@ -115,7 +115,10 @@ describe('the order of calls to the disk', () => {
     disk.put(RESERVE_FILE, new Uint8Array(RESERVE_BYTES))
     expect(append(WalKind.Entry)).toBeUndefined()
     disk.file(RESERVE_FILE)?.truncate(0)
-    expect([WalKind.HardState, WalKind.Entry].map(append)).toEqual([undefined, 'its reserve is not whole again'])
+    expect([WalKind.HardState, WalKind.Entry].map(append)).toEqual([
+      undefined,
+      'its reserved space has not been restored',
+    ])
   })
 
   it('an order to rebuild is gone when its folder is synced', () => {

@@ -82,13 +82,13 @@ describe('orders', () => {
   })
 
   it('heal undoes what can be undone, and then says what could not', async () => {
-    vi.spyOn(controller.inside, 'heal').mockRejectedValue(new Error('n1 does not answer'))
+    vi.spyOn(controller.inside, 'heal').mockRejectedValue(new Error('n1 does not respond'))
     const healed = vi.spyOn(controller.network, 'heal').mockResolvedValue({fact: 'healed', name: 'f2', how: ''})
     const {faults} = controller
     faults.begin({kind: 'clock', what: 'n1', nodes: [1]}, me, () => ({inside: {call: 'clock', byMs: 5}}))
     const hold = {fault: 'f2', links: [], clientsIn: [], clientsOut: []}
     faults.begin({kind: 'partition', what: 'n1 | n2', nodes: [1]}, me, () => ({release: hold}))
-    await expect(controller.act({do: 'heal'}, me, () => undefined)).rejects.toThrow('n1 does not answer')
+    await expect(controller.act({do: 'heal'}, me, () => undefined)).rejects.toThrow('n1 does not respond')
     expect(healed).toHaveBeenCalledOnce()
   })
 

@@ -32,19 +32,19 @@ describe('what a node has lost while it was down', () => {
     ['with the file that held it', {term: 3}, {}],
   ])('its vote, %s', (_, recovered, onDisk) => {
     expect(restarted({...recovered, lastIndex: 45}, onDisk).said).toEqual([
-      'n2 has FORGOTTEN its vote for n1 in term 3: it can vote a second time there',
+      'n2 has LOST its vote for n1 in term 3: it could vote twice in that term',
     ])
   })
 
   it('committed entries that it fetches again are not lost to the cluster', () => {
     const {said, tells} = restarted({term: 3, lastIndex: 20})
-    expect(said).toEqual(['n2 came back without the committed metadata entries 21 to 40'])
+    expect(said).toEqual(['n2 restarted without the committed metadata entries 21 to 40'])
     expect([...tells({commit: 40}), ...tells({role: 'leader'})]).toEqual([])
   })
 
   it('they are, when it is elected first', () => {
     expect(restarted({term: 3, lastIndex: 20}).tells({role: 'leader'})).toEqual([
-      'LOST: the committed metadata entries 21 to 40 are gone, for n2 was elected without them',
+      'LOST: the committed metadata entries 21 to 40 are missing because n2 was elected without them',
     ])
   })
 })

@@ -116,7 +116,7 @@ describe("the supervisor's socket", () => {
     odd.socket.write('{"id":3,"call":"act","action":{"do":"kill","who":{"nodes":[-1]}}}\n{"id":4,"call":"snapshot"}\n')
     expect(await lineOf(odd, 0)).toEqual({
       id: 3,
-      error: {code: 'CHRONIK_PROTOCOL', message: 'The supervisor does not understand this act.', exitCode: 5},
+      error: {code: 'CHRONIK_PROTOCOL', message: 'The supervisor received an invalid act request.', exitCode: 5},
     })
     expect((await lineOf(odd, 1)).ok.cluster).toBe('default')
     odd.socket.write('GET / HTTP/1.1\r\n')
@@ -169,7 +169,10 @@ describe("the supervisor's socket", () => {
     controller.ask = () => new Promise(() => undefined)
     const client = await talk()
     for (let id = 1; id <= 1_001; id++) client.socket.write(`{"id":${id},"call":"ask"}\n`)
-    expect(await lineOf(client, 0)).toMatchObject({id: 1_001, error: {message: '1000 requests are open already.'}})
+    expect(await lineOf(client, 0)).toMatchObject({
+      id: 1_001,
+      error: {message: 'Too many pending requests (limit: 1000).'},
+    })
   })
 
   /** A state that has another version after each change. */
@@ -235,7 +238,7 @@ describe("the supervisor's socket", () => {
     })
     expect(act.mock.calls.map(([action]) => action)).toEqual([{do: 'heal', start: true}])
     expect(controller.journal.from(1).map(e => e.text)).toEqual([
-      'verify recovery ended without giving the cluster back: nothing to heal',
+      'verify recovery exited without releasing the cluster: nothing to heal',
     ])
   })
 

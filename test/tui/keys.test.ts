@@ -95,13 +95,13 @@ describe('keys', () => {
     expect(says(killedLeader(), 'u')).toBe('u: default is up')
     const leaderless = told(killedLeader(), {what: 'snapshot', snapshot: snapshot({leader: 0}), nowMs: NOW})
     expect(says(leaderless, 'L')).toBe('L: __raft_metadata/0 has no leader now')
-    expect(says(killedLeader(), 'b')).toBe('b: load runs already (pid 512), and it is not of this dashboard')
-    expect(says(empty(), 'K')).toBe('K: nothing is known of default yet')
+    expect(says(killedLeader(), 'b')).toBe('b: another process (pid 512) is already running a load')
+    expect(says(empty(), 'K')).toBe('K: no status for default yet')
   })
 
   it('when the cluster is gone only u, : and looking work', () => {
     for (const key of ['K', 'L', 'x', 's', 'r', 'p', 'P', 'H', 'g', 'm', 'v', 'b', 'D'])
-      expect(says(gone(), key)).toBe(`${key}: default is DOWN; u brings it up`)
+      expect(says(gone(), key)).toBe(`${key}: default is DOWN; u starts it`)
     const {model, orders} = press(gone(), 'u')
     expect(orders).toEqual([{order: 'up', id: model.command.id}])
     expect(model.command.line).toBe('chronik cluster up')
@@ -164,7 +164,7 @@ describe('keys', () => {
       {order: 'run', id: 2, words: ['status']},
     ])
     expect(press(killedLeader(), ':', 'K', 'escape')).toMatchObject({model: {typing: undefined}, orders: []})
-    expect(says(killedLeader(), ':', ...'dash', 'enter')).toBe(': this is the dashboard')
+    expect(says(killedLeader(), ':', ...'dash', 'enter')).toBe(': the dashboard is already open')
     expect(press(model, 'escape').orders).toEqual([{order: 'endRun'}])
     expect([wordsOf(`a 'b c' "d\\"e" f\\ g ''`), wordsOf('a "b')]).toEqual([['a', 'b c', 'd"e', 'f g', ''], undefined])
   })
@@ -188,7 +188,7 @@ describe('keys', () => {
   it('PgUp stops following, says what came meanwhile, f follows again', () => {
     const rows = (n: number) => Array.from({length: n}, (_, i) => ({text: ` row ${i}`}))
     const full = press(told(killedLeader(), {what: 'rows', pane: 'wal', rows: rows(60)}), 'w').model
-    expect(drawn(full, {columns: 80, rows: 24})).toContain('following, f holds')
+    expect(drawn(full, {columns: 80, rows: 24})).toContain('following, f pauses')
     const up = press(full, 'pageup').model
     expect(drawn(up, {columns: 80, rows: 24})).toContain('+8 new, f follows')
     const more = told(up, {what: 'rows', pane: 'wal', rows: rows(14)})
@@ -196,9 +196,9 @@ describe('keys', () => {
     expect(text).toContain('+22 new, f follows')
     expect(text).toContain(' row 51\n')
     expect(text).not.toContain(' row 52\n')
-    expect(drawn(press(more, 'f').model, {columns: 80, rows: 24})).toContain('following, f holds')
+    expect(drawn(press(more, 'f').model, {columns: 80, rows: 24})).toContain('following, f pauses')
     expect(drawn(press(more, 'pagedown', 'pagedown', 'pagedown').model, {columns: 80, rows: 24})).toContain(
-      'held, f follows',
+      'paused, f follows',
     )
   })
 

@@ -177,7 +177,7 @@ export function killedLeader(): Model {
     {...empty(), history: {1: elected.f, 2: elected.L, 3: elected.x} as Model['history']},
     {what: 'snapshot', snapshot: snapshot(), nowMs: NOW},
     event('12:40:58.101', 'fault', 'n3 kill SIGKILL pid 48213 (leader) by dashboard (pid 512)'),
-    event('12:40:58.104', 'proven', 'n3 is gone (SIGKILL)'),
+    event('12:40:58.104', 'proven', 'n3 exited (SIGKILL)'),
     event('12:40:58.240', 'raft', 'n2 candidate at term 4'),
     event('12:40:58.262', 'raft', 'n2 LEADER at term 4, votes n1 n2'),
     event('12:40:58.289', 'load', 'every partition written again: writes blocked 188 ms', {

@@ -83,17 +83,17 @@ describe('tour', () => {
     guest.types('3')
     expect(guest.reads).toContain('n3 is a follower')
     guest.types('2')
-    expect(guest.reads).toMatch(/^Done\. n2 leads, in term 4: .*Enter {2}goes on: Write to it$/)
+    expect(guest.reads).toMatch(/^Done\. n2 is the leader in term 4: .*Enter {2}goes on: Write to it$/)
   })
 
   it('the leader is killed when another leads a higher term; a dead follower is not what was asked for', () => {
     const guest = new Guest('Kill the leader', cluster(2, 4))
     guest.sees(cluster(2, 4, {3: DEAD}))
-    expect(guest.reads).toContain('n3 only followed: n2 still leads')
+    expect(guest.reads).toContain('You killed n3, but n2 is still the leader')
     guest.sees(cluster(0, 4, {2: DEAD}))
     expect(guest.reads).not.toContain('Done')
     guest.sees(cluster(1, 5, {2: DEAD}))
-    expect(guest.reads).toContain('n1 noticed, became a candidate, raised the term from 4 to 5')
+    expect(guest.reads).toContain('n1 became a candidate, raised the term from 4 to 5')
   })
 
   it('a group that had no leader when the task was asked is looked at from when it has one', () => {
@@ -102,7 +102,7 @@ describe('tour', () => {
     guest.sees(cluster(3, 1))
     expect(guest.reads).not.toContain('Done')
     guest.sees(cluster(1, 2, {3: DEAD}))
-    expect(guest.reads).toContain('Done. n3 fell silent')
+    expect(guest.reads).toContain('Done. n3 stopped responding')
   })
 
   it('votes are told as the disks have them', () => {
@@ -122,7 +122,7 @@ describe('tour', () => {
     expect(guest.reads).not.toContain('Done')
     guest.happens({what: 'result', id: guest.model.command.id, text: '', ok: true})
     expect(guest.reads).toContain('n1 and n3 voted for n1 in term 5')
-    expect(guest.reads).toContain('n2 was not there: its disk still says term 4')
+    expect(guest.reads).toContain('n2 missed the election: its disk still has term 4')
   })
 
   it('votes are also read in the pane of the WAL, the newest of each disk', () => {
@@ -134,11 +134,11 @@ describe('tour', () => {
     guest.happens({what: 'rows', pane: 'wal', rows: rows.map(text => ({text: ` ${text}`}))})
     expect(guest.reads).not.toContain('Done')
     guest.types('w')
-    expect(guest.reads).toContain('Done. n3 voted for n1 in term 5: so it stands on the disk. The paper')
+    expect(guest.reads).toContain('Done. n3 voted for n1 in term 5, as recorded on disk. The Raft paper')
   })
 
   it('a dead node is back when it has caught up, and not before', () => {
-    const guest = new Guest('Bring the dead node back', cluster(1, 5, {2: DEAD}))
+    const guest = new Guest('Restart the killed node', cluster(1, 5, {2: DEAD}))
     expect(guest.reads).toContain('type  2  s')
     guest.sees(cluster(1, 5, {2: {lag: 9}}))
     expect(guest.reads).not.toContain('Done')
@@ -147,11 +147,11 @@ describe('tour', () => {
   })
 
   it('a leader is cut off when the others have another; a dead one is told apart', () => {
-    const guest = new Guest('Cut off the leader', cluster(1, 5))
+    const guest = new Guest('Isolate the leader', cluster(1, 5))
     guest.sees(cluster(2, 6, {1: DEAD}))
-    expect(guest.reads).toContain('n1 is dead, not cut off')
+    expect(guest.reads).toContain('n1 is down, not isolated')
     guest.sees(cluster(2, 6, {1: {...CUT, role: 'leader', term: 5}}))
-    expect(guest.reads).toContain('The majority has elected n2 in term 6')
+    expect(guest.reads).toContain('The majority elected n2 in term 6')
   })
 
   it('the network is healed when all are in one term', () => {
@@ -159,7 +159,7 @@ describe('tour', () => {
     guest.sees(cluster(2, 6, {1: {term: 5}}))
     expect(guest.reads).not.toContain('Done')
     guest.sees(cluster(2, 6))
-    expect(guest.reads).toContain('Done. n1 did: a message with term 6')
+    expect(guest.reads).toContain('Done. n1 did: a node becomes a follower when it sees a higher term, here 6')
   })
 
   it('the majority is lost with the second node', () => {
@@ -174,19 +174,19 @@ describe('tour', () => {
     const all = cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD})
     const guest = new Guest('Cut the power', cluster(2, 6))
     guest.sees(all)
-    expect(guest.reads).toContain('died, but the power stayed')
+    expect(guest.reads).toContain('stopped without a power loss')
     guest.happens(powerLoss(1), powerLoss(2))
     expect(guest.reads).not.toContain('Done')
     guest.happens(powerLoss(3))
-    expect(guest.reads).toContain('Done. All nodes are off. 1,536 bytes were not synced yet')
+    expect(guest.reads).toContain('Done. All nodes are off. 1,536 bytes were not yet fsynced')
   })
 
   it('after a power cut the load has the last word, also when writes are missing', () => {
     for (const [missing, words] of [
-      [0, 'All 6,204 writes that had been acknowledged are there'],
+      [0, 'All 6,204 acknowledged writes survived'],
       [3, '3 of 6,204 acknowledged writes are missing'],
     ] as const) {
-      const guest = new Guest('Switch it on again', cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD}))
+      const guest = new Guest('Restore the power', cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD}))
       guest.happens(figure(6_204))
       guest.sees(cluster(3, 7))
       expect(guest.reads).not.toContain('Done')
@@ -196,8 +196,8 @@ describe('tour', () => {
   })
 
   it('a task that needs another cluster than there is gets one, by one order', () => {
-    const guest = new Guest('Bring the dead node back', cluster(1, 5))
-    expect(guest.reads).toContain('One moment')
+    const guest = new Guest('Restart the killed node', cluster(1, 5))
+    expect(guest.reads).toContain('Preparing the cluster')
     guest.sees(cluster(1, 5))
     guest.happens({what: 'result', id: guest.model.command.id, text: 'killed', ok: true})
     guest.sees(cluster(1, 5))

@@ -84,20 +84,20 @@ describe('bundle', () => {
 
   it('hardening 44: a run that is too large is refused, and its largest file named', async () => {
     await expect(pack(run(), ID, join(dir, 'x.tgz'), 10)).rejects.toThrow(
-      /a bundle takes 1 MB; its largest file is report.json/,
+      /bundles are limited to 1 MB; its largest file is report.json/,
     )
     expect(existsSync(join(dir, 'x.tgz'))).toBe(false)
   })
 
   it.each<[string, Entry[], RegExp]>([
-    ['a way out', [{name: `${ID}/../../evil`, content: 'x'}], /no place inside a run folder/],
-    ['an absolute name', [{name: '/etc/evil', content: 'x'}], /no place inside a run folder/],
-    ['a way out in the middle', [{name: `${ID}/nodes/../../../evil`, content: 'x'}], /no place inside a run folder/],
+    ['a way out', [{name: `${ID}/../../evil`, content: 'x'}], /outside the run folder/],
+    ['an absolute name', [{name: '/etc/evil', content: 'x'}], /outside the run folder/],
+    ['a way out in the middle', [{name: `${ID}/nodes/../../../evil`, content: 'x'}], /outside the run folder/],
     ['a symbolic link', [{name: `${ID}/nodes/l`, type: 'symlink', linkname: '/etc'}], /holds a symlink/],
     ['a hard link', [{name: `${ID}/nodes/l`, type: 'link', linkname: '/etc/passwd'}], /holds a link/],
     ['a device', [{name: `${ID}/nodes/d`, type: 'character-device'}], /holds a character-device/],
     ['a FIFO', [{name: `${ID}/nodes/f`, type: 'fifo'}], /holds a fifo/],
-    ['a file of no run', [{name: `${ID}/.bashrc`, content: 'x'}], /no file of a run/],
+    ['a file of no run', [{name: `${ID}/.bashrc`, content: 'x'}], /not part of a run/],
     ['two runs', [{name: `${ID}/plan.json`}, {name: 'other/plan.json'}], /more than one run/],
     [
       'a name twice',
@@ -105,9 +105,9 @@ describe('bundle', () => {
         {name: `${ID}/plan.json`, content: 'a'},
         {name: `${ID}/plan.json`, content: 'b'},
       ],
-      /no bundle of chronik: EEXIST/,
+      /not a chronik bundle: EEXIST/,
     ],
-    ['nothing', [], /holds no run/],
+    ['nothing', [], /contains no run/],
   ])('hardening 44: %s in a bundle is refused, and nothing of it stays', async (_, entries, message) => {
     const file = await hostile(
       [{name: `${ID}/report.json`, content: '{}'}, ...entries].slice(entries.length === 0 ? 1 : 0),
@@ -124,7 +124,7 @@ describe('bundle', () => {
 
   it('bytes that are no bundle are refused', async () => {
     writeFileSync(join(dir, 'bad.tgz'), 'none')
-    await expect(unpack(join(dir, 'bad.tgz'), join(dir, 'in'))).rejects.toThrow(/no bundle of chronik/)
+    await expect(unpack(join(dir, 'bad.tgz'), join(dir, 'in'))).rejects.toThrow(/not a chronik bundle/)
     expect(existsSync(join(dir, 'in'))).toBe(false)
   })
 

@@ -61,8 +61,8 @@ describe('malformed answers', () => {
 
   it('those of 2.5.0 are named, and its sound ones are not', async () => {
     expect(await findingsAt(await recorded())).toEqual([
-      'A malformed answer: ApiVersions v1 reads as 0 APIs, v0 as 60.',
-      'A malformed answer: ApiVersions v2 reads as 0 APIs, v0 as 60.',
+      'Malformed response: ApiVersions v1 reads as 0 APIs, v0 as 60.',
+      'Malformed response: ApiVersions v2 reads as 0 APIs, v0 as 60.',
       expect.stringContaining('ApiVersions v4'),
     ])
   })

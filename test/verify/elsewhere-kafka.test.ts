@@ -81,7 +81,7 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
       [2, 1, 2],
       [2, 0, 2],
     ])
-    expect(verdict(report, 'L8o').seen).toMatch(/^n2 says it leads term 3 \(n2\.log@\d+\)$/)
+    expect(verdict(report, 'L8o').seen).toMatch(/^n2 reports leading term 3 (n2\.log@\d+)$/)
   })
 
   it('a node that says another epoch, or another end of its log, than lies on its disk fails', () => {
@@ -104,12 +104,12 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
     expect(verdict(judged(), 'D9')).toMatchObject({
       result: 'fail',
       nodes: [2],
-      because: 'the vote for 1 in term 2 is forgotten',
+      because: 'the vote for 1 in term 2 was lost',
     })
     state('after', 2, {votedId: 3})
     expect(verdict(judged(), 'D9').because).toBe('voted for 1 and for 3 in term 2')
     state('after', 2, {votedId: 1, leaderEpoch: 1})
-    expect(verdict(judged(), 'D9').because).toBe('term 2 vote 1 went back to term 1 vote 1')
+    expect(verdict(judged(), 'D9').because).toBe('term 2 vote 1 was rolled back to term 1 vote 1')
   })
 
   it('metadata that a quorum held and that is gone afterwards fails; what one node alone held may go', () => {
@@ -118,7 +118,7 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
     const gone = verdict(judged(), 'D9')
     expect(gone).toMatchObject({result: 'fail', nodes: [1]})
     expect(gone.because).toMatch(
-      new RegExp(`^entries \\d+ to ${last} lay on a quorum in its newest term, and are gone$`),
+      new RegExp(`^entries \\d+ to ${last} were stored on a quorum in its latest term, but are missing$`),
     )
     for (const node of [2, 3]) truncateSync(join(dir, 'before', `node${node}`, LOG), 2_000)
     for (const node of [2, 3]) truncateSync(join(dir, 'after', `node${node}`, LOG), 2_000)

@@ -125,21 +125,21 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
     if (!stored) throw new Error('no evidence')
     const again = rejudge(report, stored)
     expect(again.map(r => [r.was.number, r.why, r.same])).toEqual(again.map(r => [r.was.number, undefined, true]))
-    expect(readFileSync(join(run, 'report.md'), 'utf8')).toContain('directories of a run made elsewhere')
+    expect(readFileSync(join(run, 'report.md'), 'utf8')).toContain('copied data directories')
   })
 
   it('a server that recovers what lies there passes, in colours too; a leader in its log is seen', () => {
     const report = judged({logs: [soundLog(1), soundLog(2, {leader: 5}), soundLog(3)]})
     expect(verdictsOf(report).filter(v => v.result !== 'pass')).toEqual([])
     expect([report.result, report.exitCode]).toEqual(['pass', 0])
-    expect(verdict(report, 'L8o').seen).toMatch(/^n2 says it leads term 5 \(n2\.log@\d+\)$/)
+    expect(verdict(report, 'L8o').seen).toMatch(/^n2 reports leading term 5 (n2\.log@\d+)$/)
   })
 
   it('a leader in a term below the disks of a quorum fails, and so do logs that go on for seconds without one', () => {
     const stale = judged({logs: [soundLog(1), soundLog(2, {leader: 3}), soundLog(3)]})
     expect(verdict(stale, 'L8o')).toMatchObject({
       result: 'fail',
-      because: 'the disks of a quorum had reached term 4 before',
+      because: 'a quorum had already persisted term 4',
     })
     const logs = [1, 2, 3].map(n => soundLog(n, {until: '2026-11-23T21:12:42.5Z'}))
     expect(verdict(judged({logs}), 'L8o')).toMatchObject({result: 'fail', seen: 'none in 30.2 s of every log'})
@@ -193,8 +193,10 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
     const gone = verdict(report, 'D9')
     expect(gone).toMatchObject({result: 'fail', nodes: [3]})
     expect(gone.lines.map(l => l.text)).toEqual([
-      expect.stringMatching(/^term 4 vote 3 commit 22 went back to term 1 vote 1 commit \d+ +wal_0_0\.log@3496 → /),
-      expect.stringMatching(/^entries \d+ to 22 were committed, and are gone +wal_0_0\.log@3496$/),
+      expect.stringMatching(
+        /^term 4 vote 3 commit 22 was rolled back to term 1 vote 1 commit \d+ +wal_0_0\.log@3496 → /,
+      ),
+      expect.stringMatching(/^entries \d+ to 22 were committed, but are missing +wal_0_0\.log@3496$/),
       expect.stringMatching(/--at 3496 --hex$/),
     ])
   })

@@ -109,19 +109,19 @@ describe('report.html', () => {
     const page = htmlReport(sample('fail'), dir)
     for (const words of [
       'Why it failed',
-      'HardState recovered as it lay on the disk',
+      'the recovered HardState matches the disk',
       'What was done',
       'Expected',
       'What happened',
       'the record also reads as Entry type 3 term 1 index 31',
       'chronik wal dump ./nodes/n2/wal --at 3496 --hex',
       'chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
-      'What could not be judged',
+      'Unknown results',
       'DIFFERS',
     ])
       expect(page, words).toContain(words)
     const passed = htmlReport(sample('pass'), dir)
-    expect(passed).toContain('Every one of')
+    expect(passed).toContain('and all passed')
     expect(passed).not.toContain('Why it failed')
   })
 
@@ -132,7 +132,7 @@ describe('report.html', () => {
     )
     expect(page).toContain('INTERRUPTED')
     expect(page).toContain('Interrupted in step 2')
-    expect(page).toContain('What was not reached is not known')
+    expect(page).toContain('The remaining checks did not run')
   })
 
   it('a summary links to the page of each run', () => {

@@ -77,7 +77,7 @@ const HERE = /\(lab-border\.test\.ts:\d+\)/
 
 describe('the border between a lab and chronik', () => {
   it.each<[string, (t: Untyped) => unknown, string]>([
-    ['note(5)', t => t.note(5), 'text has to be a text, and is 5'],
+    ['note(5)', t => t.note(5), 'text must be a string, and is 5'],
     ['note(undefined)', t => t.note(), 'text is missing'],
     ['a step without a title', t => t.step(undefined, async () => undefined), 'title is missing'],
     [
@@ -88,26 +88,26 @@ describe('the border between a lab and chronik', () => {
     [
       'a duration with a unit',
       t => t.cluster.until(() => 1, {withinMs: '5s'}),
-      'withinMs has to be a number of milliseconds, and is 5s',
+      'withinMs must be a number of milliseconds, and is 5s',
     ],
     ['a wait without its end', t => t.load.acknowledged(50), 'o is missing'],
     [
       'a wait without end',
       t => t.load.acknowledged(50, {withinMs: Number.POSITIVE_INFINITY}),
-      'withinMs has to be a number',
+      'withinMs must be a number',
     ],
-    ['an option that does not exist', t => t.load.start({ack: 'all'}), 'there is no option "ack"'],
-    ['a selector that selects nobody', t => t.cluster.kill({node: 1}), 'who has to say who'],
+    ['an option that does not exist', t => t.load.start({ack: 'all'}), 'unknown option "ack"'],
+    ['a selector that selects nobody', t => t.cluster.kill({node: 1}), 'who must be a selector'],
     [
       'a node that is still to come',
       t => t.topics.create('x', t.cluster.leader()),
       'through was given a promise: await it',
     ],
-    ['a fact that gives a promise', t => t.cluster.until(async () => false, {withinMs: 5}), 'it has to answer at once'],
+    ['a fact that gives a promise', t => t.cluster.until(async () => false, {withinMs: 5}), 'it must be synchronous'],
     ['a history that is still to come', t => t.check.history('x', t.load.stop()), 'h was given a promise: await it'],
-    ['a scene that does not exist', t => t.visitor.visit('dinner'), 'scene has to be one of visitor.scenes'],
-    ['a check without a title', t => t.check.equal(3, 3), 'title has to be a text'],
-    ['a check that has no name', t => t.check(undefined), 'there is no check undefined'],
+    ['a scene that does not exist', t => t.visitor.visit('dinner'), 'scene must be one of visitor.scenes'],
+    ['a check without a title', t => t.check.equal(3, 3), 'title must be a string'],
+    ['a check that has no name', t => t.check(undefined), 'unknown check undefined'],
   ])('%s: unknown, with the line of the lab', async (_, wrong, why) => {
     const verdicts = await judged(async t => wrong(t))
     expect(verdicts.map(v => v.result)).toEqual(['unknown'])
@@ -125,8 +125,8 @@ describe('the border between a lab and chronik', () => {
     ['a promise', t => t.check.that('x', t.cluster.leader()), 'await it'],
     ['a function', t => t.check.that('x', () => false), 'call it'],
     ['a list', t => t.check.that('nothing is missing', ['a record']), 'say what has to hold of it'],
-    ['undefined twice', t => t.check.equal('x', undefined, undefined), 'neither was seen'],
-    ['lists of undefined', t => t.check.equal('x', [undefined], [undefined]), 'neither was seen'],
+    ['undefined twice', t => t.check.equal('x', undefined, undefined), 'nothing was compared'],
+    ['lists of undefined', t => t.check.equal('x', [undefined], [undefined]), 'nothing was compared'],
   ])('a check that is given %s is unknown, never passed', async (_, check, why) => {
     const [verdict] = await judged(async t => check(t))
     expect(verdict).toMatchObject({result: 'unknown', because: expect.stringContaining(why)})

@@ -37,7 +37,7 @@ function nasty(): Report {
 describe('terminal', () => {
   it('a passed run: steps, before and after, the sum', () => {
     expect(reportLines(sample('pass'), look)).toEqual([
-      'recovery on a scratch cluster: 3 nodes, embedded, seed 7f3a91 (default is not touched)',
+      'recovery on a temporary cluster: 3 nodes, embedded, seed 7f3a91 (default is not touched)',
       'PASS  1  follower killed, rejoins      1 check     0.7 s   rejoin 0.3 s',
       'PASS  2  all killed, all restarted     1 check     1.4 s   leader after 0.6 s',
       '      BEFORE (disk)             AFTER (node)',
@@ -49,19 +49,19 @@ describe('terminal', () => {
 
   it('a failed run: the failing check with disk, node, cause and the command that shows it; then what could not be seen', () => {
     expect(reportLines(sample('fail'), look)).toEqual([
-      'recovery on a scratch cluster: 3 nodes, embedded, planted guess-payload-kind, seed 7f3a91 (default is not touched)',
+      'recovery on a temporary cluster: 3 nodes, embedded, planted guess-payload-kind, seed 7f3a91 (default is not touched)',
       'PASS  1  follower killed, rejoins      1 check     0.7 s   rejoin 0.3 s',
       'FAIL  2  all killed, all restarted     3 checks    1.4 s   2 failed, 1 unknown',
       BEFORE_AFTER,
       'n1    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
       'n2    term 3 vote 1 commit 31   term 1 vote 1 commit 0    DIFFERS',
-      'FAIL  2.1  HardState recovered as it lay on the disk   n2',
+      'FAIL  2.1  the recovered HardState matches the disk   n2',
       '      disk  term 3 vote 1 commit 31   wal_0_0.log@3496 (63 bytes, crc ok)',
-      '      node  term 1 vote 1 commit 0   asked after the restart',
+      '      node  term 1 vote 1 commit 0   reported after the restart',
       '      cause the record also reads as Entry type 3 term 1 index 31: recovered as a phantom entry',
       '      see   chronik wal dump ~/.local/state/chronik/runs/latest/nodes/n2/wal --at 3496 --hex',
       'FAIL  2.2  a leader is elected after the restart        none within 5 s',
-      '????  2.3  topics exist on every node, and are the same no answer of n2: every node has to be asked',
+      '????  2.3  all nodes have the same topics no answer of n2: this check needs a response from every node',
       'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
       '1 passed, 2 failed, 1 unknown    again: chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
     ])
@@ -75,9 +75,9 @@ describe('terminal', () => {
     report.steps.push({...failed, number: 3, checks: [...failed.checks.map(c => ({...c, seen: 'other'})), ...lost]})
     expect(reportLines(report, look).filter(line => /^\S+ +\d\.\d/.test(line))).toEqual([
       expect.stringMatching(/^FAIL {2}3.4 {2}H1: LOST 3 of 9/),
-      'FAIL  2.1  HardState recovered as it lay on the disk (2 times)   n2',
+      'FAIL  2.1  the recovered HardState matches the disk (2 times)   n2',
       'FAIL  2.2  a leader is elected after the restart (2 times) none within 5 s',
-      '????  2.3  and 1 more: every node has to be asked',
+      '????  2.3  and 1 more: this check needs a response from every node',
     ])
   })
 
@@ -116,14 +116,14 @@ describe('terminal', () => {
   it('an interrupted run says where, and what is left', () => {
     const report: Report = {...sample('pass'), interrupted: true, interruptedIn: 2, exitCode: 130}
     expect(interruptedLine(report, look)).toBe(
-      'Interrupted in step 2. Scratch cluster stopped, 3 processes gone, nothing left. Report (interrupted): ~/.local/state/chronik/runs/latest/report.html',
+      'Interrupted in step 2. Temporary cluster removed, 3 processes stopped. Report (interrupted): ~/.local/state/chronik/runs/latest/report.html',
     )
     expect(interruptedLine({...report, interruptedIn: undefined, stopped: undefined}, look)).toMatch(
-      /^Interrupted\. The suite host was killed/,
+      /^Interrupted\. The test process was killed/,
     )
     expect(
       interruptedLine({...report, cluster: {scratch: false, name: 'x', nodes: 3, engine: 'embedded'}}, look),
-    ).toMatch(/cluster goes on/)
+    ).toMatch(/cluster is still running/)
   })
 
   it('hardening 42: nothing that came from outside moves the cursor', () => {

@@ -47,7 +47,7 @@ describe('run folders', () => {
     expect(findRun('latest', root).dir).toBe(second)
     expect(findRun('2026-01-31T12-40', root).dir).toBe(first)
     expect(findRun(first, root).report?.result).toBe('pass')
-    expect(() => findRun('1999', root)).toThrow(/No run "1999"/)
+    expect(() => findRun('1999', root)).toThrow(/Run "1999" does not exist/)
   })
 
   it('the newest 20 passed and all others stay', () => {

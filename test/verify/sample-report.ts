@@ -34,7 +34,7 @@ export function sample(kind: 'pass' | 'fail'): Report {
       result: 'pass',
       tookMs: 700,
       note: 'rejoin 0.3 s',
-      checks: [verdict('1.1', 'P0', 'the fault happened: the process is gone')],
+      checks: [verdict('1.1', 'P0', 'the injected faults took effect')],
     },
     {
       number: 2,
@@ -43,7 +43,7 @@ export function sample(kind: 'pass' | 'fail'): Report {
       tookMs: 1_400,
       note: 'leader after 0.6 s',
       checks: [
-        verdict('2.1', 'D8', 'HardState recovered as it lay on the disk', {
+        verdict('2.1', 'D8', 'the recovered HardState matches the disk', {
           nodes: [2],
           ...(failed
             ? {
@@ -53,7 +53,7 @@ export function sample(kind: 'pass' | 'fail'): Report {
                 because: 'the record also reads as Entry type 3 term 1 index 31',
                 lines: [
                   {label: 'disk', text: 'term 3 vote 1 commit 31   wal_0_0.log@3496 (63 bytes, crc ok)'},
-                  {label: 'node', text: 'term 1 vote 1 commit 0   asked after the restart'},
+                  {label: 'node', text: 'term 1 vote 1 commit 0   reported after the restart'},
                   {
                     label: 'cause',
                     text: 'the record also reads as Entry type 3 term 1 index 31: recovered as a phantom entry',
@@ -67,10 +67,10 @@ export function sample(kind: 'pass' | 'fail'): Report {
         ...(failed
           ? [
               verdict('2.2', 'L8', 'a leader is elected after the restart', {result: 'fail', seen: 'none within 5 s'}),
-              verdict('2.3', 'L9', 'topics exist on every node, and are the same', {
+              verdict('2.3', 'L9', 'all nodes have the same topics', {
                 result: 'unknown',
                 seen: 'no answer of n2',
-                because: 'every node has to be asked',
+                because: 'this check needs a response from every node',
               }),
             ]
           : []),

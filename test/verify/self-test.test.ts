@@ -74,7 +74,7 @@ describe('verify --self-test', () => {
     [
       'a control that is accused',
       {controls: [{...sound.controls[0], result: 'fail', accused: {check: 'D1', seen: 'x\u001b[2J'}}]},
-      /synced-twice is accused in recovery: D1 x/,
+      /synced-twice caused a false positive in recovery: D1 x/,
     ],
     [
       'a control that could not be seen',
@@ -93,8 +93,6 @@ describe('verify --self-test', () => {
   })
 
   it('that is interrupted has not failed, though no bug made a check fail so far', () => {
-    expect(interruptedText({...sound, vacuous: ['D1']})).toMatch(
-      /^INTERRUPTED {2}until then 1 planted bugs were caught/,
-    )
+    expect(interruptedText({...sound, vacuous: ['D1']})).toMatch(/^INTERRUPTED {2}so far: 1 planted bugs caught/)
   })
 })

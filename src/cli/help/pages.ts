@@ -2,22 +2,22 @@ import {EXIT_MEANINGS} from '../../base/errors.ts'
 
 /** The pages of `chronik help NAME` that are no commands. */
 export const HELP_PAGES: Record<string, () => string> = {
-  selectors: () => `NODES: who a verb is meant for
+  selectors: () => `NODES: select the nodes that a command acts on
 
-  1 2 3         by number; n1 and node1 are the same node
+  1 2 3         by id; n1 and node1 also work
   --leader      the leader of __raft_metadata/0
-  --follower    one of its followers, drawn
-  --followers   all of them
-  --random      any one node, drawn
-  --minority    as many nodes as a quorum can do without, drawn
-  --majority    one more than that, drawn
+  --follower    a random follower
+  --followers   all followers
+  --random      a random node
+  --minority    as many random nodes as can fail without losing quorum
+  --majority    enough random nodes to lose quorum
   --all         every node
 
-  -t, --topic T --partition P   leader and followers of that partition instead
+  -t, --topic T --partition P   use that partition's leader and followers
 
-A verb that harms (kill stop restart pause disk) needs NODES. A verb that mends
-(start resume heal) takes all that need it when none is given. Leaders are
-asked for at the moment of the order, and the answer says why a node matched.
+kill, stop, restart, pause and disk require NODES. start, resume and heal
+default to all affected nodes. Roles are resolved when the command runs, and
+the output shows why each node was selected.
 `,
   'exit-codes': () => `Exit codes
 
@@ -25,38 +25,40 @@ ${EXIT_MEANINGS.map(({code, meaning}) => `  ${String(code).padStart(3)}  ${meani
 `,
   environment: () => `Environment
 
-  CHRONIK_CLUSTER   the cluster when -c is not given (default: default)
-  XDG_STATE_HOME    where clusters and runs are kept (~/.local/state)
-  XDG_RUNTIME_DIR   where sockets go when their path would be too long
-  NO_COLOR          no colour      FORCE_COLOR  colour without a terminal
-  DEBUG             stack traces of chronik's own failures
-  CHRONIK_NO_TUNING        no bytecode cache, no tuning of V8 or malloc
-  CHRONIK_KAFKA_JVM_OPTS   JVM options of a new Kafka cluster
+  CHRONIK_CLUSTER   cluster to use without -c (default: "default")
+  XDG_STATE_HOME    location of clusters and runs (default: ~/.local/state)
+  XDG_RUNTIME_DIR   location of sockets whose path would otherwise be too long
+  NO_COLOR          disable colour
+  FORCE_COLOR       use colour even without a terminal
+  DEBUG             print stack traces for internal errors
+  CHRONIK_NO_TUNING        disable the bytecode cache and V8 and malloc tuning
+  CHRONIK_KAFKA_JVM_OPTS   JVM options for a new Kafka cluster
 `,
   files: () => `Files
 
   STATE    $XDG_STATE_HOME/chronik/clusters/NAME, or --dir DIR: one cluster
-    cluster.json          its specification and ports
-    ca.pem                what clients trust (--security), client.properties
-    events.jsonl          everything done and seen, numbered
-    supervisor.log        what the supervisor printed
-    node1.log             what node 1 printed, over all its lives
-    aside/                bytes that chronik disk replaced or took away
-    verify-topics         what verify -c made here and will take away
-    fetched/n1/           files of a dead n1 that was attached (--exec fetch)
-    node1.unsynced/       what n1 has not synced (--disk lossy)
-    node1/node.json       whose data this is
-    node1/groups.log      every Raft group replica opened here
+    cluster.json          configuration and ports
+    ca.pem                CA certificate (--security)
+    client.properties     Kafka client settings (--security)
+    events.jsonl          journal of actions and observed events
+    supervisor.log        supervisor output
+    node1.log             output of node 1, across restarts
+    aside/                backups of data changed by disk faults
+    verify-topics         topics that verify -c created and will delete
+    fetched/n1/           files copied from attached node 1 (--exec fetch)
+    node1.unsynced/       unsynced writes of node 1 (--disk lossy)
+    node1/node.json       identity of the data directory
+    node1/groups.log      list of the node's Raft groups
     node1/wal/__meta/__raft_metadata/0/wal_0_0.log
     node1/wal/TOPIC/PARTITION/wal_PARTITION_SEGMENT.log
   RUNS     $XDG_STATE_HOME/chronik/runs/TIME-SUITE: one run
     report.json .xml .md  the verdicts, with their evidence
     history.jsonl         every client operation
-    events.jsonl          the journal of the cluster that was used
-    nodes/                WAL copies and logs, when something failed
+    events.jsonl          the cluster's journal
+    nodes/                WAL copies and logs, kept after a failure
     latest                a link to the newest run
 
-A place in a file is written FILE@BYTE; chronik wal dump FILE --at BYTE --hex
-shows it.
+File positions are written FILE@BYTE. To inspect one:
+  chronik wal dump FILE --at BYTE --hex
 `,
 }

@@ -35,13 +35,13 @@ export function commandHelp(command: Known): string {
   const examples = [command.examples ?? []].flat().map(e => (typeof e === 'string' ? e : e.command))
   if (examples.length > 0) lines.push('', ...examples.map(e => `  ${e}`))
   if (command.aliases?.length)
-    lines.push('', `Also: chronik ${command.aliases.join(', chronik ').replaceAll(':', ' ')}`)
+    lines.push('', `Alias: chronik ${command.aliases.join(', chronik ').replaceAll(':', ' ')}`)
   if (COMMON.slice(0, 3).every(flag => command.flags?.[flag])) lines.push('', EVERYWHERE)
   return `${lines.join('\n')}\n`
 }
 
-const EVERYWHERE = `Everywhere: -c, --cluster NAME   --dir DIR   --json   -q, --quiet   -y, --yes
-            --timeout DUR (30s)   --no-color   -h, --help`
+const EVERYWHERE = `Global flags: -c, --cluster NAME   --dir DIR   --json   -q, --quiet   -y, --yes
+              --timeout DUR (default: 30s)   --no-color   -h, --help`
 
 /** The commands under a noun (`cluster`, `wal`, …). */
 export function topicHelp(config: Config, topic: string): string | undefined {

@@ -1,30 +1,30 @@
 /** The first screen: 24 lines of 80 columns. */
-export const ROOT_HELP = `Kill the nodes of a local Kafka-compatible Raft cluster; prove nothing was lost.
+export const ROOT_HELP = `Inject faults into a local Kafka-compatible cluster and check for data loss.
 
-learn    chronik tour                 break a cluster, and see how Raft mends it
-start    chronik cluster up           3 nodes on this machine, in about a second
-         chronik topic create orders  and write to it: produce, consume, load
+learn    chronik tour                 a guided tour of Raft failure and recovery
+start    chronik cluster up           start 3 nodes on this machine
+         chronik topic create orders  then use it with produce, consume or load
 break    chronik kill --leader        or: stop pause partition link disk clock
-         chronik heal                 undo it; start brings killed nodes back
-look     chronik dashboard            live, with a key for each of these faults
-         chronik wal dump             what is on the disk; or: hardstate logs
-prove    chronik verify recovery      kill, restart; a verdict with evidence
-         chronik report open          its report, in the browser
-         chronik verify app           your own service, while brokers die
-write    chronik lab new my-test      a test of your own: verify ./my-test.ts
+         chronik heal                 undo faults; use start for killed nodes
+inspect  chronik dashboard            watch the cluster and inject faults live
+         chronik wal dump             show records on disk; or: hardstate logs
+test     chronik verify recovery      kill and restart nodes, then check data
+         chronik report open          open the report in a browser
+         chronik verify app           test your service while brokers fail
+extend   chronik lab new my-test      write a test; run it: verify ./my-test.ts
 
 More: cluster (status ls down purge add remove replace attach) repair quorum
-      events mark wal (ls verify diff) restart resume fault nemesis damage
+      events mark wal (ls verify diff) restart resume fault nemesis
       report (show compare merge bundle) sim engine doctor autocomplete
 
-NODES are 1 2 3, or --leader --follower --followers --random --minority
---majority --all. A cluster is -c NAME (default). --json works everywhere.
+Select NODES with 1 2 3, --leader --follower --followers --random --minority
+--majority or --all, and a cluster with -c NAME. Use --json for JSON output.
 chronik COMMAND -h · chronik help selectors | exit-codes | environment | files
 `
 
 /** The last line of the first screen: what there is, or where to begin. */
 export function rootFooter(clusters: ReadonlyArray<{name: string; state: string; engine: string}>): string {
-  if (clusters.length === 0) return '\nNothing runs yet. Start here:  chronik cluster up\n'
+  if (clusters.length === 0) return '\nNo clusters yet. Start here:  chronik cluster up\n'
   const width = Math.max(...clusters.map(c => c.name.length))
   return `\n${clusters.map(c => `  ${c.name.padEnd(width)}  ${c.state}  ${c.engine}`).join('\n')}\n`
 }

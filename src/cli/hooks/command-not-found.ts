@@ -12,7 +12,7 @@ const hook: Hook.CommandNotFound = async options => {
     .map(id => id.split(':'))
   const {typed, like} = nearestCommand(words, known)
   throw new UsageError(
-    like ? `No command "${oneLine(typed)}". Did you mean: chronik ${like}` : `No command "${oneLine(typed)}".`,
+    like ? `Unknown command "${oneLine(typed)}". Did you mean: ${like}` : `Unknown command "${oneLine(typed)}".`,
     like ? undefined : 'chronik help',
   )
 }

@@ -8,7 +8,7 @@ export function interruptedText({plants, controls}: SelfTest): string {
   const caught = plants.filter(p => p.caught).length
   const green = controls.filter(c => c.result === 'pass').length
   const accused = controls.filter(c => c.accused).length
-  return `INTERRUPTED  until then ${caught} planted bugs were caught, ${green} controls were green and ${accused} accused`
+  return `INTERRUPTED  so far: ${caught} planted bugs caught, ${green} controls passed, ${accused} false positives`
 }
 
 /** A suite and a step of it, or a scenario: what `chronik verify` is told, but for the step. */
@@ -34,19 +34,19 @@ export function selfTestText(result: SelfTest, colour: boolean): string {
     ]),
     columns([
       ['CONTROL', 'WHERE', '', 'WHAT IT CHANGES'],
-      ...controls.map(c => [c.name, where(c), c.accused ? `ACCUSED by ${c.accused.check}` : c.result, c.change]),
+      ...controls.map(c => [c.name, where(c), c.accused ? `FALSE POSITIVE in ${c.accused.check}` : c.result, c.change]),
     ]),
   ]
   for (const {name, accused, lab} of controls)
-    if (accused) parts.push(`${name} is accused in ${lab}: ${accused.check} ${oneLine(accused.seen)}`)
+    if (accused) parts.push(`${name} caused a false positive in ${lab}: ${accused.check} ${oneLine(accused.seen)}`)
   for (const check of vacuous) parts.push(`VACUOUS  ${check}: no planted bug made it fail`)
   if (notSought.length > 0)
-    parts.push(`Not sought on real processes: ${notSought.join(', ')} (chronik sim --self-test)`)
+    parts.push(`Not tested on real processes: ${notSought.join(', ')} (covered by sim --self-test)`)
   const failed = selfTestFailed(result)
   const caught = plants.filter(p => p.caught).length
   const green = controls.filter(c => c.result === 'pass').length
   parts.push(
-    `${painted(failed ? 'FAIL' : 'PASS', failed ? 'bad' : 'good', colour)}  ${caught} of ${plants.length} planted bugs caught at a check named for them; ${green} of ${controls.length} controls green; ${vacuous.length} vacuous checks`,
+    `${painted(failed ? 'FAIL' : 'PASS', failed ? 'bad' : 'good', colour)}  ${caught} of ${plants.length} planted bugs caught by an expected check; ${green} of ${controls.length} controls passed; ${vacuous.length} vacuous checks`,
   )
   return parts.join('\n\n')
 }

@@ -34,7 +34,8 @@ export function selfTestText(
       ),
     )
   for (const {name, accused} of controls)
-    if (accused) parts.push(`${name} is accused at seed ${accused.seed}: ${accused.check} ${oneLine(accused.text)}`)
+    if (accused)
+      parts.push(`${name} caused a false positive at seed ${accused.seed}: ${accused.check} ${oneLine(accused.text)}`)
   for (const id of vacuous)
     parts.push(`VACUOUS  ${id}: no planted bug made it fail (${checks.find(c => c.id === id)?.holds ?? ''})`)
   parts.push(sum(result, colour))
@@ -48,7 +49,7 @@ function cell({named, fired}: PlantRow, id: string): string {
 }
 
 function verdict({accused}: ControlRow): string {
-  return accused ? `ACCUSED by ${accused.check}` : 'green'
+  return accused ? `FALSE POSITIVE in ${accused.check}` : 'passed'
 }
 
 function sum(result: SelfTest, colour: boolean): string {
@@ -58,5 +59,5 @@ function sum(result: SelfTest, colour: boolean): string {
   const failed = selfTestFailed(result)
   const word = painted(failed ? 'FAIL' : 'PASS', failed ? 'bad' : 'good', colour)
   const seeds = [...plants, ...controls].reduce((n, row) => n + row.seeds, 0)
-  return `${word}  ${caught} of ${plants.length} planted bugs caught at a check named for them, median ${medianSeeds} seeds; ${green} of ${controls.length} controls green; ${vacuous.length} vacuous checks; ${formatCount(seeds)} seeds`
+  return `${word}  ${caught} of ${plants.length} planted bugs caught by an expected check, median ${medianSeeds} seeds; ${green} of ${controls.length} controls passed; ${vacuous.length} vacuous checks; ${formatCount(seeds)} seeds`
 }

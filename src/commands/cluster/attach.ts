@@ -13,8 +13,7 @@ import {readCluster} from '../../supervisor/registry.ts'
 import {up} from '../../supervisor/up.ts'
 
 export default class ClusterAttach extends BaseCommand {
-  static override summary =
-    'Register a cluster that was started elsewhere, to watch, load and verify it over the Kafka protocol.'
+  static override summary = 'Attach to an externally managed cluster, to monitor and test it over the Kafka protocol.'
   static override usage =
     "--bootstrap-server H:P,... [--node-dir N=PATH]... [--node-log N=PATH]... [--exec VERB='CMD']... -c NAME"
   static override examples = [
@@ -25,13 +24,13 @@ export default class ClusterAttach extends BaseCommand {
     'bootstrap-server': Flags.string({
       helpValue: 'H:P,...',
       required: true,
-      summary: 'addresses of one or more of its brokers',
+      summary: 'comma-separated broker addresses',
     }),
     'node-dir': Flags.string({
       helpValue: 'N=PATH',
       multiple: true,
       multipleNonGreedy: true,
-      summary: "broker N's data directory, where this machine can read it",
+      summary: "local path of broker N's data directory",
     }),
     'node-log': Flags.string({
       helpValue: 'N=PATH',
@@ -44,12 +43,12 @@ export default class ClusterAttach extends BaseCommand {
       multiple: true,
       multipleNonGreedy: true,
       summary:
-        'command that does VERB to a node (kill, stop, start, pause, resume, fetch), with {node} {host} {port}, for fetch {dir}; {lossy} before the program of start lets you cut its power',
+        'command that performs VERB (kill, stop, start, pause, resume, fetch) on a node. Placeholders: {node} {host} {port}, and {dir} for fetch. Put {lossy} before the start program to enable power loss',
     }),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterAttach.flags>): Promise<ExitCode> {
-    if (!this.placeTyped) throw new UsageError('Which name? chronik cluster attach … -c NAME')
+    if (!this.placeTyped) throw new UsageError('Specify a name for the cluster with -c NAME.')
     const bootstrap = flags['bootstrap-server'].split(',').map(parseAddress)
     const place = this.place()
     const there = readCluster(place)
@@ -57,7 +56,7 @@ export default class ClusterAttach extends BaseCommand {
       throw new ChronikError(
         'CHRONIK_OTHER_SETTINGS',
         EXIT.labState,
-        `There is a cluster ${place.name} already (${there.spec.engine}, ${there.state}).`,
+        `Cluster ${place.name} already exists (${there.spec.engine}, ${there.state}).`,
         {next: 'chronik cluster purge'},
       )
     const {nodes, runs, separateControllers, shift} = await discover(bootstrap, Math.min(this.timeoutMs, 10_000))
@@ -81,7 +80,7 @@ export default class ClusterAttach extends BaseCommand {
     }
     // Only a program that is started with the lab's library tells what it has not synced.
     const disk = attached.exec.start?.includes('{lossy}') ? 'lossy' : undefined
-    if (disk && dirs.size < nodes.length) throw new UsageError('{lossy} needs the --node-dir of every broker')
+    if (disk && dirs.size < nodes.length) throw new UsageError('{lossy} requires --node-dir for every broker')
     const {client, snapshot} = await up({place, engine: 'attached', disk, engineOptions: {attached}}, this.asker)
     client.close()
     if (this.asJson)
@@ -95,7 +94,7 @@ export default class ClusterAttach extends BaseCommand {
       })
     else {
       this.out(statusTable(snapshot, Date.now(), {wide: true, colour: this.colour}))
-      if (shift) this.out('there is a broker 0: n1 is broker 0, n2 broker 1, and so on')
+      if (shift) this.out('broker ids start at 0: n1 is broker 0, n2 is broker 1, and so on')
       for (const line of lacking(attached)) this.out(line)
     }
     this.next('chronik load', 'chronik dashboard')
@@ -115,8 +114,8 @@ function lacking({exec, nodes}: AttachedOptions): string[] {
       .map(n => `n${n.node}`)
       .join(' ')
   if (without('dataDir') !== '' && exec.fetch === undefined)
-    lines.push(`no files of ${without('dataDir')}: --node-dir N=PATH, or --exec fetch='CMD'`)
-  if (without('logFile') !== '') lines.push(`no log of ${without('logFile')}: --node-log N=PATH`)
+    lines.push(`no data directory for ${without('dataDir')}: use --node-dir N=PATH or --exec fetch='CMD'`)
+  if (without('logFile') !== '') lines.push(`no log file for ${without('logFile')}: use --node-log N=PATH`)
   return lines
 }
 
@@ -126,7 +125,7 @@ function parseAddress(text: string): {host: string; port: number} {
   const host = bare ?? bracketed ?? ''
   const port = Number(digits)
   if (!isHost(host) || !(port >= 1 && port <= 65_535))
-    throw new UsageError(`--bootstrap-server ${oneLine(text).slice(0, 80)}: write HOST:PORT, several with commas`)
+    throw new UsageError(`--bootstrap-server ${oneLine(text).slice(0, 80)}: expected HOST:PORT[,HOST:PORT...]`)
   return {host, port}
 }
 
@@ -140,15 +139,15 @@ function pathsOf(
   const above = shift ?? 0
   for (const pair of pairs ?? []) {
     const [, number, path] = /^n?(\d{1,4})=(.+)$/.exec(pair) ?? []
-    if (path === undefined) throw new UsageError(`${flag} ${oneLine(pair).slice(0, 80)}: write N=PATH`)
+    if (path === undefined) throw new UsageError(`${flag} ${oneLine(pair).slice(0, 80)}: expected N=PATH`)
     const broker = Number(number)
     const node = broker + above
     if (!nodes.some(n => n.node === node))
-      throw new UsageError(`${flag} ${broker}: its brokers are ${nodes.map(n => n.node - above).join(' ')}`)
+      throw new UsageError(`${flag} ${broker}: unknown broker; the ids are ${nodes.map(n => n.node - above).join(' ')}`)
     if (paths.has(node)) throw new UsageError(`${flag} ${broker} is given twice`)
     const stat = statSync(path, {throwIfNoEntry: false})
     if (!stat || !is(stat))
-      throw new UsageError(`${flag} ${broker}: ${oneLine(path)} is ${stat ? 'of another kind' : 'not there'}`)
+      throw new UsageError(`${flag} ${broker}: ${oneLine(path)} is ${stat ? 'the wrong type of file' : 'missing'}`)
     paths.set(node, resolve(path))
   }
   return paths

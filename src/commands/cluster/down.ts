@@ -17,14 +17,14 @@ export default class ClusterDown extends BaseCommand {
       // The time is in the logs, which nobody writes any more.
       const died = notUp(place).message
       const ended = await settle(place.dir)
-      const notes = [died, ...ended.map(p => `n${p.node} (pid ${p.pid}) was still there: ended by SIGKILL`)]
+      const notes = [died, ...ended.map(p => `n${p.node} (pid ${p.pid}) was still running: sent SIGKILL`)]
       if (this.asJson) this.json({cluster: place.name, stopped: ended.map(p => p.node), notes})
       else this.out(notes.join('\n'))
       return EXIT.ok
     }
     if (place.state !== 'up' && place.state !== 'starting') {
       if (this.asJson) this.json({cluster: place.name, stopped: [], notes: ['it was down already']})
-      else this.out(`${place.name} is down already; its data and ports are kept`)
+      else this.out(`${place.name} is already down; its data and ports are kept`)
       return EXIT.ok
     }
     const socket = place.supervisor?.socket ?? ''
@@ -35,7 +35,7 @@ export default class ClusterDown extends BaseCommand {
       const who = stopped.length > 0 ? `${nodeNames(stopped)} stopped; ` : ''
       const left =
         place.spec.engine === 'attached'
-          ? `${place.name} is not watched any more; its nodes go on, chronik did not start them`
+          ? `${place.name} is detached; its nodes keep running because chronik did not start them`
           : `${who}${place.name} is down; its data and ports are kept`
       this.out([...notes, left].join('\n'))
     }

@@ -5,7 +5,7 @@ import {columns} from '../../cli/terminal.ts'
 import {listClusters} from '../../supervisor/registry.ts'
 
 export default class ClusterLs extends BaseCommand {
-  static override summary = 'List your clusters, running or not.'
+  static override summary = 'List running and stopped clusters.'
   static override usage = ''
   static override examples = ['chronik cluster ls']
 
@@ -21,7 +21,7 @@ export default class ClusterLs extends BaseCommand {
           dir: c.dir,
         })
     else if (clusters.length === 0) {
-      this.note('There is no cluster yet.')
+      this.note('No clusters yet.')
       this.next('chronik cluster up')
     } else {
       const rows = clusters.map(c => [

@@ -10,7 +10,7 @@ import {removeAsOwner} from '../../supervisor/files/remove.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 
 export default class ClusterPurge extends BaseCommand {
-  static override summary = 'Stop the cluster and delete its data. Asks first, unless --yes is given.'
+  static override summary = 'Stop the cluster and delete its data. Asks for confirmation unless --yes is given.'
   static override usage = '[--yes]'
   static override examples = ['chronik cluster purge', 'chronik cluster purge -c five --yes']
 
@@ -18,12 +18,12 @@ export default class ClusterPurge extends BaseCommand {
     const place = this.existing()
     const bytes = sizeOf(place.dir)
     const foreign = place.spec.engine === 'attached'
-    const what = `${foreign ? 'what chronik knows of it (its nodes and their data stay), ' : ''}${formatBytes(bytes)} in ${tildePath(place.dir)}`
+    const what = `${foreign ? "chronik's record of the cluster (not its nodes or their data), " : ''}${formatBytes(bytes)} in ${tildePath(place.dir)}`
     const not = whyNotDeleted(place.dir)
-    if (not) throw new UsageError(`purge does not delete ${tildePath(place.dir)}: ${not}.`)
+    if (not) throw new UsageError(`Refusing to delete ${tildePath(place.dir)}: ${not}.`)
     const sure = await this.ask(
-      `purge deletes ${what}. Go on?`,
-      `purge deletes ${what}. Without a terminal it needs --yes`,
+      `purge deletes ${what}. Continue?`,
+      `purge deletes ${what}. Pass --yes to confirm without a terminal.`,
     )
     if (!sure) {
       this.note('Nothing was deleted.')
@@ -40,10 +40,10 @@ export default class ClusterPurge extends BaseCommand {
       )
     const kept = await removeAsOwner(place.dir, place.spec.clusterId)
     if (this.asJson) this.json({cluster: place.name, deletedBytes: bytes, dir: place.dir, kept})
-    else if (!this.quiet) this.out(`${place.name} is gone: deleted ${what}`)
+    else if (!this.quiet) this.out(`Purged ${place.name}: deleted ${what}`)
     if (kept.length > 0 && !this.asJson)
       process.stderr.write(
-        `Kept in ${tildePath(place.dir)}, because it is not the cluster's: ${kept.slice(0, 5).join(' ')}\n`,
+        `Kept files in ${tildePath(place.dir)} that do not belong to the cluster: ${kept.slice(0, 5).join(' ')}\n`,
       )
     return EXIT.ok
   }

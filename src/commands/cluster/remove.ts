@@ -3,7 +3,8 @@ import {FaultCommand} from '../../cli/fault.ts'
 import {oneNode} from '../../cli/nodes.ts'
 
 export default class ClusterRemove extends FaultCommand {
-  static override summary = 'Remove a node for good. Other nodes take over its replicas first; its data is put aside.'
+  static override summary =
+    'Remove a node permanently. Its replicas move to other nodes first, and its data is kept as a backup.'
   static override usage = 'NODE'
   static override examples = ['chronik cluster remove 4']
 

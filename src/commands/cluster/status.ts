@@ -10,14 +10,14 @@ import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
 
 export default class ClusterStatus extends BaseCommand {
-  static override summary = 'Show state, role, term, vote, commit and lag of each node.'
+  static override summary = "Show each node's state, role, term, vote, commit index and lag."
   static override usage = '[-t T --partition P] [--watch] [--wide]'
   static override examples = ['chronik status', 'chronik status -t orders --partition 1', 'chronik status --watch']
   static override aliases = ['status']
   static override flags = {
     ...groupFlags,
-    watch: Flags.boolean({summary: 'print again after every change, until Ctrl-C'}),
-    wide: Flags.boolean({summary: 'also show writes per sync, addresses and faults'}),
+    watch: Flags.boolean({summary: 'print the status after every change, until Ctrl-C'}),
+    wide: Flags.boolean({summary: 'also show batch size, fsync time, addresses and faults'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterStatus.flags>): Promise<ExitCode> {
@@ -37,7 +37,7 @@ export default class ClusterStatus extends BaseCommand {
     if (group === METADATA_GROUP) return snapshot
     const seen = snapshotForGroup(snapshot, await this.within(client.ask(), 'status'), group)
     if (seen.nodes.every(n => n.role === undefined))
-      throw new ChronikError('CHRONIK_NO_GROUP', EXIT.labState, `No node that is up has ${group}.`, {
+      throw new ChronikError('CHRONIK_NO_GROUP', EXIT.labState, `No running node has a replica of ${group}.`, {
         next: 'chronik topic ls',
       })
     return seen
@@ -71,7 +71,7 @@ export default class ClusterStatus extends BaseCommand {
         EXIT.ok,
         this.quiet
           ? undefined
-          : `\n${latest?.cluster ?? 'The cluster'} goes on. To stop it: ${this.hint('chronik cluster down')}`,
+          : `\nCluster ${this.place().name} is still running. To stop it: ${this.hint('chronik cluster down')}`,
       )
     })
     const changed = (s: ClusterSnapshot): void => {

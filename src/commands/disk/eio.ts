@@ -3,13 +3,17 @@ import type {ExitCode} from '../../base/errors.ts'
 import {SickDiskCommand} from '../../cli/sick-disk.ts'
 
 export default class DiskEio extends SickDiskCommand {
-  static override summary = 'Make disk calls of a running node fail with EIO, always or once.'
+  static override summary = "Make a running node's disk operations fail with EIO."
   static override usage = 'NODES [--on sync|write|read] [--once] [--for DUR]'
   static override examples = ['chronik disk eio 2 --once', 'chronik disk eio --leader --on write']
   static override flags = {
     ...SickDiskCommand.flags,
-    on: Flags.string({options: ['sync', 'write', 'read'], default: 'sync', summary: 'calls that fail (sync)'}),
-    once: Flags.boolean({summary: 'only the next call fails'}),
+    on: Flags.string({
+      options: ['sync', 'write', 'read'],
+      default: 'sync',
+      summary: 'operation to fail (default: sync)',
+    }),
+    once: Flags.boolean({summary: 'fail only the next operation'}),
   }
 
   protected execute(flags: Interfaces.InferredFlags<typeof DiskEio.flags>): Promise<ExitCode> {

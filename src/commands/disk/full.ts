@@ -3,7 +3,7 @@ import type {ExitCode} from '../../base/errors.ts'
 import {SickDiskCommand} from '../../cli/sick-disk.ts'
 
 export default class DiskFull extends SickDiskCommand {
-  static override summary = 'Make the disk of a running node full: writes fail with ENOSPC.'
+  static override summary = 'Simulate a full disk on a running node: writes fail with ENOSPC.'
   static override usage = 'NODES [--for DUR]'
   static override examples = ['chronik disk full 2 --for 10s', 'chronik disk full --leader']
   static override flags = {...SickDiskCommand.flags}

@@ -6,10 +6,10 @@ import {SickDiskCommand} from '../../cli/sick-disk.ts'
 const SLOW_MS = 200
 
 export default class DiskSlow extends SickDiskCommand {
-  static override summary = 'Slow down every sync of a running node.'
+  static override summary = 'Delay every fsync on a running node.'
   static override usage = 'NODES [--by DUR] [--for DUR]'
   static override examples = ['chronik disk slow 2 --by 500ms', 'chronik disk slow --leader --for 10s']
-  static override flags = {...SickDiskCommand.flags, by: duration({summary: 'added to every sync (200ms)'})}
+  static override flags = {...SickDiskCommand.flags, by: duration({summary: 'delay per fsync (default: 200ms)'})}
 
   protected execute(flags: Interfaces.InferredFlags<typeof DiskSlow.flags>): Promise<ExitCode> {
     return this.sicken(flags, 'slow', {syncDelayMs: Math.round(flags.by ?? SLOW_MS)})

@@ -6,7 +6,7 @@ import {columns} from '../../cli/terminal.ts'
 import type {FaultView} from '../../contracts/faults.ts'
 
 export default class FaultLs extends BaseCommand {
-  static override summary = 'List the faults in force: on which node, until when, and what showed that they work.'
+  static override summary = 'List active faults, when they end, and the evidence that they took effect.'
   static override usage = ''
   static override examples = ['chronik fault ls', 'chronik heal']
 
@@ -15,7 +15,7 @@ export default class FaultLs extends BaseCommand {
     try {
       const {faults = []} = await client.snapshot()
       if (this.asJson) for (const fault of faults) this.json(fault)
-      else if (faults.length === 0) this.out('no fault')
+      else if (faults.length === 0) this.out('No active faults.')
       else {
         this.out(
           columns([['NAME', 'KIND', 'WHAT', 'BY', 'SINCE', 'ENDS', 'STATE'], ...faults.map(f => row(f, Date.now()))]),

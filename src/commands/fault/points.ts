@@ -4,7 +4,7 @@ import {columns} from '../../cli/terminal.ts'
 import {CRASH_POINTS} from '../../io/crash-points.ts'
 
 export default class FaultPoints extends BaseCommand {
-  static override summary = 'List the points at which a node can be made to die (kill --at).'
+  static override summary = 'List the crash points for kill --at.'
   static override usage = ''
   static override examples = ['chronik fault points', 'chronik kill 2 --at metadata-wal.sync.before']
 

@@ -6,7 +6,7 @@ import {columns} from '../../cli/terminal.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 
 export default class LinkLs extends BaseCommand {
-  static override summary = 'List the links between nodes and from clients, measured now.'
+  static override summary = 'Probe and list the node-to-node and client-to-node links.'
   static override usage = ''
   static override examples = ['chronik link ls', 'chronik link ls --json']
 
@@ -42,7 +42,7 @@ function exceptions(links: readonly LinkView[]): string {
     }
     return [...alike].map(([seen, to]) => [from === 'clients' ? from : `n${from}`, seen, nodeNames(to)])
   })
-  const sum = `${links.length - odd.length} of ${links.length} links pass without a fault; --json has the time of each`
+  const sum = `${links.length - odd.length} of ${links.length} links are healthy; use --json for each link's latency`
   return rows.length === 0 ? sum : `${columns([['FROM', 'SEEN', 'TO'], ...rows])}\n${sum}`
 }
 

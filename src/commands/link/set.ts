@@ -9,7 +9,7 @@ const UNITS: Record<string, number> = {B: 1, KB: 1e3, MB: 1e6, GB: 1e9}
 
 export default class LinkSet extends FaultCommand {
   static override summary =
-    'Make links slow, lossy or narrow. A:B means from A to B only; a node alone, all its links in both directions.'
+    'Add latency, packet loss or a bandwidth limit. A:B selects the link from A to B; a node selects all its links in both directions.'
   static override usage = 'A:B | NODES [--latency DUR] [--jitter DUR] [--loss PCT] [--bandwidth RATE] [--for DUR]'
   static override examples = [
     'chronik link set 2 --latency 200ms',
@@ -18,17 +18,17 @@ export default class LinkSet extends FaultCommand {
   ]
   static override flags = {
     ...nodeFlags,
-    latency: duration({summary: 'delay of every byte'}),
-    jitter: duration({summary: 'random extra delay, up to this'}),
-    loss: Flags.string({helpValue: 'PCT', summary: 'percentage of TCP segments that are lost and sent again'}),
-    bandwidth: Flags.string({helpValue: 'RATE', summary: 'bandwidth: 100KB/s, 1MB/s'}),
-    for: duration({summary: 'heal after this long'}),
+    latency: duration({summary: 'fixed delay'}),
+    jitter: duration({summary: 'maximum random extra delay'}),
+    loss: Flags.string({helpValue: 'PCT', summary: 'percentage of TCP segments that are lost and retransmitted'}),
+    bandwidth: Flags.string({helpValue: 'RATE', summary: 'bandwidth limit, such as 100KB/s or 1MB/s'}),
+    for: duration({summary: 'heal the fault after this duration'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof LinkSet.flags>): Promise<ExitCode> {
     const ends = this.words.length === 1 ? /^([^:]+):([^:]+)$/.exec(this.words[0]) : undefined
     if (ends && selectorOf([], flags, 'link set'))
-      throw new UsageError('One link, or nodes: not both.', 'chronik help selectors')
+      throw new UsageError('Specify either one link or nodes, not both.', 'chronik help selectors')
     const which = ends
       ? {from: nodeOf(ends[1], 'link set'), to: nodeOf(ends[2], 'link set')}
       : {who: requiredSelector(this.words, flags, 'link set')}
@@ -41,7 +41,7 @@ export default class LinkSet extends FaultCommand {
     }
     if (Object.keys(shape).length === 0)
       throw new UsageError(
-        'What shall it do? --latency, --jitter, --loss, --bandwidth',
+        'Specify at least one of --latency, --jitter, --loss, --bandwidth',
         `chronik link set ${this.words.join(' ') || '--leader'} --latency 100ms`,
       )
     return this.perform({do: 'link', ...which, shape, forMs})
@@ -50,7 +50,7 @@ export default class LinkSet extends FaultCommand {
 
 function percent(text: string): number {
   const value = /^(\d{1,3}(?:\.\d{1,4})?)%?$/.exec(text)
-  if (!value || Number(value[1]) > 100) throw new UsageError(`--loss ${text}: a part of 100, such as 10 or 0.5`)
+  if (!value || Number(value[1]) > 100) throw new UsageError(`--loss ${text}: expected a percentage, such as 10 or 0.5`)
   return Number(value[1])
 }
 
@@ -58,6 +58,6 @@ function percent(text: string): number {
 function rate(text: string): number {
   const match = /^(\d{1,9}(?:\.\d{1,3})?)(B|KB|MB|GB)\/s$/.exec(text)
   const value = match ? Math.round(Number(match[1]) * UNITS[match[2]]) : 0
-  if (value < 1) throw new UsageError(`--bandwidth ${text}: write 100KB/s or 1MB/s`)
+  if (value < 1) throw new UsageError(`--bandwidth ${text}: expected a rate, such as 100KB/s or 1MB/s`)
   return value
 }

@@ -9,14 +9,17 @@ const ASK_MS = 2_000
 const AGAIN_MS = 50
 
 export default class QuorumDescribe extends KafkaCommand {
-  static override summary = "The metadata quorum in kafka-metadata-quorum's fields and order."
+  static override summary = 'Describe the metadata quorum in the format of kafka-metadata-quorum.'
   static override description =
-    "Asked of the nodes over the wire (DescribeQuorum) until the leader answers. An offset is a Raft index: an end and the high watermark stand behind the last one. Numbers are the brokers' own, also where nodes are numbered one above them."
+    "Sends DescribeQuorum to the nodes until the leader responds. Offsets are Raft indexes; the log end offset and high watermark are exclusive. Ids are broker ids, even where chronik's node numbers are one higher."
   static override usage = '[--status|--replication]'
   static override examples = ['chronik quorum describe', 'chronik quorum describe --replication']
   static override flags = {
-    status: Flags.boolean({summary: 'leader, epoch, high watermark and lag (default)', exclusive: ['replication']}),
-    replication: Flags.boolean({summary: 'one line a replica'}),
+    status: Flags.boolean({
+      summary: 'show leader, epoch, high watermark and lag (default)',
+      exclusive: ['replication'],
+    }),
+    replication: Flags.boolean({summary: 'show one line per replica'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof QuorumDescribe.flags>): Promise<void> {
@@ -47,9 +50,14 @@ export default class QuorumDescribe extends KafkaCommand {
     } finally {
       cluster.close()
     }
-    throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, 'No node says that it leads the metadata quorum.', {
-      next: 'chronik status',
-    })
+    throw new ChronikError(
+      'CHRONIK_NO_LEADER',
+      EXIT.labState,
+      'No node reports being the leader of the metadata quorum.',
+      {
+        next: 'chronik status',
+      },
+    )
   }
 }
 

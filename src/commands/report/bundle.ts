@@ -9,23 +9,23 @@ import {pack} from '../../verify/run/bundle.ts'
 
 export default class ReportBundle extends BaseCommand {
   static override summary =
-    'Pack a run into one file to send: reports, history and evidence, without your home folder or output of labs.'
+    "Archive a run's reports, history and evidence for sharing. Omits your home directory path and lab output."
   static override usage = '[RUN] [--out FILE]'
   static override examples = ['chronik report bundle', 'chronik report bundle 2026-01-31T12 --out run.tgz']
   static override strict = false
   static override flags = {
-    out: Flags.string({helpValue: 'FILE', summary: 'file to write (RUN.tgz)'}),
+    out: Flags.string({helpValue: 'FILE', summary: 'output file (default: RUN.tgz)'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ReportBundle.flags>): Promise<ExitCode> {
     const run = reportedRun(this.words, 'chronik report bundle -h')
     const id = run.id.replace(/[^\w.-]+/g, '-')
     const out = resolve(flags.out ?? `${id}.tgz`)
-    if (existsSync(out)) throw new UsageError(`${tildePath(out)} exists already; --out names another file.`)
+    if (existsSync(out)) throw new UsageError(`${tildePath(out)} already exists; choose another file with --out.`)
     const {files, bytes} = await pack(run.dir, id, out)
     const packed = statSync(out).size
     if (this.asJson) this.json({run: run.id, bundle: out, files, bytes, packedBytes: packed})
-    else this.out(`${tildePath(out)}   ${files} files, ${Math.ceil(packed / 1024)} KB packed`)
+    else this.out(`${tildePath(out)}   ${files} files, ${Math.ceil(packed / 1024)} KB compressed`)
     this.next(`chronik report replay ${tildePath(out)}`)
     return EXIT.ok
   }

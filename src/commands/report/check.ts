@@ -22,14 +22,14 @@ export interface JudgedAgain {
 }
 
 export default class ReportCheck extends BaseCommand {
-  static override summary = 'Check a stored run again, from its history and evidence.'
+  static override summary = 'Recheck a stored run from its history and evidence.'
   static override usage = '[RUN]'
   static override examples = ['chronik report check', 'chronik report check 2026-01-31T12']
   static override strict = false
 
   protected async execute(): Promise<ExitCode> {
     if (this.words.length > 1)
-      throw new UsageError(`"${this.words[1]}" is one word too many.`, 'chronik report check -h')
+      throw new UsageError(`Unexpected argument "${this.words[1]}".`, 'chronik report check -h')
     const judged = judgeAgain(findRun(this.words[0]))
     if (this.asJson) this.json(rejudgedJson(judged))
     else for (const line of rejudgedLines(judged, this.colour)) this.out(line)
@@ -44,7 +44,7 @@ export function judgeAgain(run: RunEntry): JudgedAgain {
     throw new ChronikError(
       'CHRONIK_NO_EVIDENCE',
       EXIT.unknown,
-      `${tildePath(run.dir)} holds no ${run.report ? 'evidence' : 'report'}: the run was cut off, and cannot be judged again.`,
+      `${tildePath(run.dir)} has no ${run.report ? 'evidence' : 'report'}: the run was aborted and cannot be rechecked.`,
     )
   const checks = rejudge(run.report, stored)
   return {
@@ -81,12 +81,12 @@ export function rejudgedLines({id, dir, checks, loss}: JudgedAgain, colour: bool
   const differ = checks.filter(r => !r.same).length
   const kept = checks.filter(r => !r.now)
   const of = (result: Result): number => results.filter(r => r === result).length
-  const taken = kept.length > 0 ? `, ${kept.length} taken as they were (${oneLine(reasons(kept))})` : ''
+  const taken = kept.length > 0 ? `, ${kept.length} carried over (${oneLine(reasons(kept))})` : ''
   return [
     ...checks
       .filter(r => !r.same || (r.now?.result ?? r.was.result) !== 'pass')
       .flatMap(r => linesOf(r, tildePath(dir), colour)),
-    `${id}: ${checks.length - kept.length} checks judged again${taken}; ${differ} differ${differ === 1 ? 's' : ''}`,
+    `${id}: ${checks.length - kept.length} checks re-evaluated${taken}; ${differ} differ${differ === 1 ? 's' : ''}`,
     `${loss ? `${oneLine(loss.summary)}; ` : ''}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,
   ]
 }

@@ -9,14 +9,14 @@ import {countsLine, runOutcome, seconds, TIME_WORDS} from '../../verify/report/t
 import {findRun, type RunEntry} from '../../verify/run/runs.ts'
 
 export default class ReportCompare extends BaseCommand {
-  static override summary = 'Compare two runs: checks that ended differently, times, load.'
+  static override summary = 'Compare the check results, timings and workload of two runs.'
   static override usage = 'RUN RUN'
   static override examples = ['chronik report compare 2026-01-31T12 latest']
   static override strict = false
 
   protected async execute(): Promise<ExitCode> {
     if (this.words.length !== 2)
-      throw new UsageError(`Two runs are compared; ${this.words.length} given.`, 'chronik report ls')
+      throw new UsageError(`Expected two runs, got ${this.words.length}.`, 'chronik report ls')
     const [a, b] = this.words.map(word => withReport(findRun(word)))
     const found = compare(a.report, b.report)
     if (this.asJson) {
@@ -32,8 +32,8 @@ export default class ReportCompare extends BaseCommand {
         ['took', seconds(a.report.tookMs), seconds(b.report.tookMs)],
       ]),
     )
-    for (const words of found.unlike) this.out(`unlike  ${oneLine(words)}`)
-    if (found.checks.length === 0) this.out('Every check ended the same.')
+    for (const words of found.unlike) this.out(`differs  ${oneLine(words)}`)
+    if (found.checks.length === 0) this.out('All checks have the same result.')
     else
       this.out(
         columns([
@@ -55,7 +55,7 @@ function withReport(run: RunEntry): RunEntry & {report: Report} {
   throw new ChronikError(
     'CHRONIK_NO_REPORT',
     EXIT.labState,
-    `${tildePath(run.dir)} has no report.json: the run was cut off, or goes on.`,
+    `${tildePath(run.dir)} has no report.json: the run was aborted or is still in progress.`,
   )
 }
 

@@ -7,7 +7,7 @@ import {countsLine, runOutcome, seconds} from '../../verify/report/text.ts'
 import {listRuns, readSummary} from '../../verify/run/runs.ts'
 
 export default class ReportLs extends BaseCommand {
-  static override summary = 'List the runs of verify, the newest first.'
+  static override summary = 'List stored runs, newest first.'
   static override usage = ''
   static override examples = ['chronik report ls']
 
@@ -27,7 +27,7 @@ export default class ReportLs extends BaseCommand {
           tookMs: report?.tookMs ?? null,
         })
     else if (runs.length === 0) {
-      this.note('There is no run yet.')
+      this.note('No runs yet.')
       this.next('chronik verify recovery')
     } else {
       const rows = runs.map(({dir, id, report}) =>

@@ -22,7 +22,7 @@ export default class ReportMerge extends BaseCommand {
   protected async execute({out}: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
     this.goOnUnread()
     if (this.words.length === 0 || !out)
-      throw new UsageError('Name the folder of each shard, and --out DIR.', ReportMerge.examples[0])
+      throw new UsageError("Specify each shard's folder and --out DIR.", ReportMerge.examples[0])
     const summary = mergeShards(this.words, out)
     if (this.asJson) this.json(summary)
     else {

@@ -8,7 +8,7 @@ import {tildePath} from '../../cli/status-table.ts'
 import {writeReports} from '../../verify/report/json.ts'
 
 export default class ReportOpen extends BaseCommand {
-  static override summary = 'Open the report of a run in the browser. Without a desktop, print its path.'
+  static override summary = "Open a run's report in the browser, or print its path if there is no desktop."
   static override usage = '[RUN]'
   static override examples = ['chronik report open']
   static override strict = false

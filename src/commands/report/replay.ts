@@ -10,16 +10,16 @@ import {RUN_ID, readReport, stampOf} from '../../verify/run/runs.ts'
 import {judgeAgain, rejudgedJson, rejudgedLines} from './check.ts'
 
 export default class ReportReplay extends BaseCommand {
-  static override summary = 'Import a bundle, and check its run again.'
+  static override summary = 'Import a bundle and recheck its run.'
   static override usage = 'BUNDLE'
   static override examples = ['chronik report replay ./2026-01-31T12-40-58Z-recovery.tgz']
   static override strict = false
 
   protected async execute(): Promise<ExitCode> {
     if (this.words.length !== 1)
-      throw new UsageError(`One bundle; ${this.words.length} given.`, 'chronik report replay -h')
+      throw new UsageError(`Expected one bundle, got ${this.words.length}.`, 'chronik report replay -h')
     const [file] = this.words
-    if (!existsSync(file) || !statSync(file).isFile()) throw new UsageError(`No file ${oneLine(file)}.`)
+    if (!existsSync(file) || !statSync(file).isFile()) throw new UsageError(`File ${oneLine(file)} does not exist.`)
     const root = runsRoot()
     mkdirSync(root, {recursive: true, mode: 0o700})
     const incoming = join(root, `.incoming-${process.pid}`)
@@ -28,7 +28,7 @@ export default class ReportReplay extends BaseCommand {
     const report = readReport(incoming)
     if (!report) {
       rmSync(incoming, {recursive: true, force: true})
-      throw new UsageError(`${oneLine(file)} holds no report.json, or one that this version cannot read.`)
+      throw new UsageError(`${oneLine(file)} has no report.json that this version can read.`)
     }
     const dir = freeName(root, RUN_ID.test(id) ? id : `${stampOf(report.startedAt)}-${id}`)
     renameSync(incoming, dir)
@@ -36,7 +36,7 @@ export default class ReportReplay extends BaseCommand {
     if (this.asJson) this.json(rejudgedJson(judged))
     else {
       for (const line of rejudgedLines(judged, this.colour)) this.out(line)
-      this.out(withInvocation(`On this machine again: ${oneLine(report.again)}`))
+      this.out(withInvocation(`To rerun it on this machine: ${oneLine(report.again)}`))
     }
     return judged.exitCode
   }

@@ -7,7 +7,7 @@ import {painted, terminalColumns} from '../../cli/terminal.ts'
 import {reportLines} from '../../verify/report/tty.ts'
 
 export default class ReportShow extends BaseCommand {
-  static override summary = 'Print the report of a run. RUN is latest, an id or its beginning, or a folder.'
+  static override summary = 'Print a run\'s report. RUN is "latest", a run id or id prefix, or a folder.'
   static override usage = '[RUN]'
   static override examples = ['chronik report show', 'chronik report show 2026-01-31T12']
   static override strict = false

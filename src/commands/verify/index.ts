@@ -26,7 +26,7 @@ import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, whyNotFor} from '../../ver
 
 export default class Verify extends BaseCommand {
   static override summary =
-    'Kill brokers, restart them, and check that nothing was lost, with evidence. On a temporary cluster unless -c NAME is given.'
+    'Run test suites that inject faults and check for data loss. Uses a temporary cluster unless -c NAME is given.'
   static override usage =
     'SUITE|FILE... [-n N] [-e ENGINE] [--seed S] [--plant NAME] [--power-loss] [--repeat N] [-j N] [--shard I/N] [--rate R/s] [--fail-fast] [--rerun-failed] [--keep failed|always] [--out DIR] | --self-test'
   static override examples = [
@@ -38,7 +38,7 @@ export default class Verify extends BaseCommand {
   ]
   static override strict = false
   static override flags = {
-    nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes of the temporary cluster (3)'}),
+    nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes in the temporary cluster (default: 3)'}),
     ...engineFlags,
     engine: Flags.string({
       char: 'e',
@@ -48,36 +48,36 @@ export default class Verify extends BaseCommand {
     phase: whole({min: 1, max: 99, summary: 'run the suites of this phase'}),
     plant: Flags.string({
       helpValue: 'NAME',
-      summary: 'run brokers with this planted bug, which has to be found (verify ls --plants)',
+      summary: 'enable a planted bug that the checks should catch (see verify ls --plants)',
     }),
-    'power-loss': Flags.boolean({summary: 'cut the power instead of killing: what was not synced may be lost'}),
+    'power-loss': Flags.boolean({summary: 'simulate a power loss on every kill, which can discard unsynced data'}),
     promise: Flags.option({
       options: PROMISES,
       summary:
-        "replace the engine's promise. synced: every acknowledged record is fsynced on a quorum. kafka: Apache Kafka's, for an attached broker",
+        "override the engine's durability guarantee. synced: every acknowledged record is fsynced on a quorum. kafka: Apache Kafka's guarantee, for an attached broker",
     })(),
-    seed: Flags.string({helpValue: 'S', summary: 'random seed: 1 to 16 of 0-9 a-f'}),
+    seed: Flags.string({helpValue: 'S', summary: 'random seed: 1 to 16 hex digits'}),
     repeat: whole({min: 1, max: 1_000, summary: 'number of runs'}),
-    jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (from the CPUs and memory)'}),
+    jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
     shard: Flags.string({helpValue: 'I/N', summary: 'run only part I of N; report merge combines the --out folders'}),
     rate: Flags.string({helpValue: 'R/s', summary: 'writes a second (600/s)'}),
     'self-test': Flags.boolean({
-      summary: 'test the checks themselves: they have to catch every planted bug, and accuse no sound broker',
+      summary: 'test that the checks catch every planted bug and report no false positives',
     }),
     'fail-fast': Flags.boolean({summary: 'stop at the first step with a failed check'}),
     'rerun-failed': Flags.boolean({
-      summary: 'run again what did not pass last time, with the same seed, nodes and planted bug',
+      summary: 'rerun the suites that did not pass last time, with the same seed, nodes and planted bug',
     }),
     keep: Flags.string({
       helpValue: 'WHEN',
       options: ['failed', 'always'],
       default: 'failed',
-      summary: 'when to keep data and logs of the nodes: failed or always',
+      summary: 'when to keep node data and logs: failed or always',
     }),
     from: Flags.string({
       helpValue: 'BEFORE',
       summary:
-        'check the data directories of a cluster elsewhere, copied before and after a restart: verify recovery --from BEFORE AFTER [--log N=PATH]...',
+        "check copies of an external cluster's data directories, taken before and after a restart: verify recovery --from BEFORE AFTER [--log N=PATH]...",
     }),
     log: Flags.string({
       helpValue: 'N=PATH',
@@ -92,13 +92,13 @@ export default class Verify extends BaseCommand {
     this.goOnUnread()
     if (flags['self-test']) return this.#selfTest(flags)
     if (flags.from !== undefined) return this.#elsewhere(flags.from, flags)
-    if (flags.log !== undefined) throw new UsageError('--log belongs to --from: chronik verify -h')
+    if (flags.log !== undefined) throw new UsageError('--log requires --from.')
     const jobs: Job[] = flags['rerun-failed']
       ? await rerun(this.words, flags)
       : chosen(this.words, flags.phase, this.#clusterFlag(flags))
     const seed = flags.seed
     if (seed !== undefined && !/^[0-9a-f]{1,16}$/.test(seed))
-      throw new UsageError(`--seed ${oneLine(seed)}: 1 to 16 of 0-9 a-f`)
+      throw new UsageError(`--seed ${oneLine(seed)}: expected 1 to 16 hex digits (0-9 a-f)`)
     const rate = flags.rate === undefined ? undefined : perSecond(flags.rate)
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const shard = flags.shard === undefined ? undefined : parseShard(flags.shard)
@@ -130,7 +130,7 @@ export default class Verify extends BaseCommand {
       interrupts = times
       if (times === 1) {
         clearLine(this.screen)
-        this.note('Interrupted: healing, stopping, writing the report …')
+        this.note('Interrupted: healing faults, stopping nodes and writing the report …')
         for (const run of running) run.interrupt()
       } else if (times === 2) for (const run of running) run.kill()
       else this.leave(EXIT.interrupted, 'Interrupted three times; what is left: chronik doctor')
@@ -222,13 +222,11 @@ export default class Verify extends BaseCommand {
     ].find(name => (flags as Record<string, unknown>)[name] !== undefined)
     if (suite !== 'recovery' || after === undefined || more.length > 0)
       throw new UsageError(
-        '--from takes the suite recovery and two folders, each with node1, node2, …',
+        '--from requires the recovery suite and two folders, each containing node1, node2, …',
         'chronik verify recovery --from BEFORE AFTER --log 1=node1.log',
       )
     if (other !== undefined || flags['rerun-failed'] || this.placeTyped)
-      throw new UsageError(
-        `--from judges what lies in directories: ${other ? `--${other}` : 'that'} means nothing there`,
-      )
+      throw new UsageError(`--from only reads directories, so ${other ? `--${other}` : 'that'} does not apply`)
     // Only here does this process read disks and judge; a lab has a process of its own.
     const {judgeElsewhere, parseLog} = await import('../../verify/evidence/elsewhere.ts')
     const logs = new Map((flags.log ?? []).map(parseLog))
@@ -252,12 +250,14 @@ export default class Verify extends BaseCommand {
   async #named(o: {plant?: string; nodes?: number; engine?: string}) {
     if (!this.placeTyped) return undefined
     if (o.plant || o.nodes !== undefined || o.engine !== undefined)
-      throw new UsageError('--plant, --nodes and --engine are for scratch clusters; a named one is taken as it is')
+      throw new UsageError('--plant, --nodes and --engine apply only to temporary clusters, not to a named one')
     const place = this.place()
     const entry = readCluster(place)
     if (entry.state !== 'up') throw notUp(entry)
-    const question = `This kills every node of ${place.name} and starts it again. Go on?`
-    if (!(await this.ask(question, `verify kills every node of ${place.name}. Without a terminal it needs --yes`)))
+    const question = `This kills and restarts every node of ${place.name}. Continue?`
+    if (
+      !(await this.ask(question, `verify kills every node of ${place.name}. Pass --yes to confirm without a terminal.`))
+    )
       throw new ChronikError('CHRONIK_NOT_CONFIRMED', EXIT.usage, 'Nothing was done.')
     return place
   }
@@ -271,7 +271,7 @@ export default class Verify extends BaseCommand {
     )
     if (this.words.length > 0 || other !== undefined)
       throw new UsageError(
-        '--self-test runs alone: it says itself which suites, steps and planted bugs',
+        '--self-test selects its own suites, steps and planted bugs; do not specify any',
         'chronik verify --self-test',
       )
     const running = new Set<RunningSuite>()
@@ -310,24 +310,24 @@ function chosen(words: readonly string[], phase: number | undefined, clusterFlag
   const built = SUITES.filter(s => isBuiltIn(s.name)).map(s => s.name)
   if (words.length === 0 && phase === undefined)
     throw new UsageError(
-      `Which suite? There is: ${built.join(', ')}, or a file such as ./my-lab.ts`,
+      `Specify a suite (${built.join(', ')}) or a file such as ./my-lab.ts`,
       'chronik verify recovery',
     )
   if (clusterFlag !== undefined && words.includes(TRIALS))
     throw new UsageError(
-      `Each trial brings the cluster that it needs: ${clusterFlag} is not for them.`,
+      `${clusterFlag} does not apply to trials: each scenario creates its own cluster.`,
       'chronik verify ls',
     )
   const all = built.filter(name => name !== TRIALS || clusterFlag === undefined)
   const named = words.flatMap(word => (word === 'all' ? all : [word]))
   const ofPhase = phase === undefined ? [] : SUITES.filter(s => s.phase === phase).map(s => s.name)
   if (phase !== undefined && ofPhase.length === 0)
-    throw new UsageError(`No suite of phase ${phase}.`, 'chronik verify ls')
+    throw new UsageError(`Phase ${phase} has no suites.`, 'chronik verify ls')
   if (words.length > 0 && phase !== undefined) {
     const other = named.find(name => !ofPhase.includes(name))
     if (other)
       throw new UsageError(
-        `${oneLine(other)} is not of phase ${phase}; that is ${ofPhase.join(', ')}`,
+        `${oneLine(other)} is not in phase ${phase}, which has: ${ofPhase.join(', ')}`,
         'chronik verify ls',
       )
   }
@@ -338,7 +338,9 @@ function chosen(words: readonly string[], phase: number | undefined, clusterFlag
 async function rerun(words: readonly string[], flags: Record<string, unknown>): Promise<Job[]> {
   const other = ['phase', 'seed', 'plant', 'power-loss', 'nodes'].find(name => flags[name] !== undefined)
   if (words.length > 0 || other !== undefined)
-    throw new UsageError('--rerun-failed takes suites, seeds, nodes and plants from the runs that failed')
+    throw new UsageError(
+      '--rerun-failed reuses the suites, seeds, nodes and planted bugs of the failed runs; do not specify any',
+    )
   if (flags.shard !== undefined)
     throw new UsageError('--rerun-failed cannot be sharded: each machine has its own failed runs.')
   const failed = failedRuns()
@@ -346,7 +348,7 @@ async function rerun(words: readonly string[], flags: Record<string, unknown>): 
     throw new ChronikError(
       'CHRONIK_NOTHING_FAILED',
       EXIT.unknown,
-      'Nothing to run again: no newest run did not pass.',
+      "Nothing to rerun: no suite's latest run failed or was unknown.",
       {
         next: 'chronik report ls',
       },

@@ -16,7 +16,7 @@ import {distinct, newestCopies, termAt} from './disk.ts'
 
 export const acknowledgedOnQuorum: Check = {
   id: 'D7',
-  title: 'every acknowledged record, and all that was told as committed, is on the disks of a quorum',
+  title: 'acknowledged records and committed entries are on a quorum of disks',
   needs: ['disks', 'history'],
   judge: (e, about) => committedShort(e, about) ?? onDisks(e, about, -1),
 }
@@ -55,16 +55,16 @@ function committedShort({changes, disks, readings, topicOrders}: EvidenceSet, ab
   }
   if (short.length === 0) return undefined
   const words = ({change, term, on, voters}: (typeof short)[number]): string =>
-    `${change.group}: n${change.node} told commit ${change.commit} at term ${change.term}; of ${nodeWords(voters)} ${on.length === 0 ? 'none has' : `only ${nodeWords(on)} ${on.length === 1 ? 'has' : 'have'}`} entry ${change.commit}${term === undefined ? '' : ` of term ${term}`}`
+    `${change.group}: n${change.node} reported commit ${change.commit} at term ${change.term}; of ${nodeWords(voters)} ${on.length === 0 ? 'none has' : `only ${nodeWords(on)} ${on.length === 1 ? 'has' : 'have'}`} entry ${change.commit}${term === undefined ? '' : ` of term ${term}`}`
   return fail({
-    expected: 'all that a node told as committed before the copies lies in the bytes of a quorum of its voters',
+    expected: 'every entry reported as committed before the disks were copied is stored on a quorum of voters',
     seen: some(short.map(words)),
-    because: 'what counts as committed can be lost',
+    because: 'committed entries can be lost',
     nodes: distinct(short.map(s => s.change.node)),
     lines: short.slice(0, 3).map(s => ({label: 'disk', text: words(s)})),
     cites: short
       .slice(0, 3)
-      .map(({change: c}) => changeCite(c, `n${c.node} told commit ${c.commit} of ${c.group} at term ${c.term}`)),
+      .map(({change: c}) => changeCite(c, `n${c.node} reported commit ${c.commit} of ${c.group} at term ${c.term}`)),
   })
 }
 
@@ -99,7 +99,7 @@ function membersSeen(readings: EvidenceSet['readings']): Map<GroupName, Map<stri
 /** For a leader that was never replaced. With acks=1, records may be lost when the leader dies for good. */
 export const acknowledgedByLeader: Check = {
   id: 'D7o',
-  title: 'what a leader alone acknowledged (acks=1) is on a disk',
+  title: 'records acknowledged with acks=1 are on at least one disk',
   needs: ['disks', 'history'],
   judge: (e, about) => onDisks(e, about, 1),
 }
@@ -144,7 +144,7 @@ function entriesWith(copies: readonly DiskReading[]): Map<string, Map<string, Se
 function whyNoProof(copy: DiskReading | undefined, o: Operation, about: About): string | undefined {
   const group = `${o.topic}/${o.partition}`
   const log = copy?.groups.find(g => g.group === group)
-  if (!copy || log?.rebuilding) return 'too few disks were copied, or hold a whole log'
+  if (!copy || log?.rebuilding) return 'too few disks were copied or contain a complete log'
   // A broker that the lab did not start may have more than one log directory.
   if (!log && about.lacking) return `the directory of n${copy.node} has no log of ${group}`
   const offset = o.offset ?? 0
@@ -160,7 +160,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
   const quorumOf = (replicas: number): number => (acks === 1 ? 1 : permissions.requiredCopies(replicas))
   const copies = newestCopies(disks)
   const usual = quorumOf(about.replicas)
-  const expected = `each record acknowledged (acks=${acks === -1 ? 'all' : 1}) before the copies lies in the bytes of ${usual} of ${about.replicas} nodes`
+  const expected = `each record acknowledged (acks=${acks === -1 ? 'all' : 1}) before the disks were copied is stored on ${usual} of ${about.replicas} nodes`
   const cutMs = Math.min(...copies.map(c => c.copiedAtMs))
   const gone = deletedBelow(history)
   const sends = history.filter(
@@ -175,12 +175,12 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
       !wasDeleted(`${o.topic}/${o.partition}`, topicOrders),
   )
   if (sends.length === 0 && acks === -1 && about.engine?.rules.loadAcks === '1')
-    return notApplicable('this engine is loaded with acks=1, which promises no quorum')
+    return notApplicable("this engine's workload uses acks=1, which does not guarantee a quorum")
   if (sends.length === 0)
     return unknown({
       expected,
-      seen: 'no write acknowledged before the copies',
-      because: 'there was no load before them',
+      seen: 'no write was acknowledged before the disks were copied',
+      because: 'no workload had run yet',
     })
   const found = entriesWith(copies)
   const holdersOf = (o: Operation): ReadonlySet<NodeId> =>
@@ -225,9 +225,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
       reasons.add(whyGone)
     }
   }
-  const limit = about.losesUnsynced
-    ? ''
-    : ' (in their bytes: the page cache survives a kill; whether they were synced only --power-loss shows)'
+  const limit = about.losesUnsynced ? '' : ' (the page cache survives a kill; use --power-loss to test fsync)'
   if (short.length === 0)
     return pass({expected, seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${limit}`})
   const seen = (few: readonly Operation[]): string =>
@@ -245,7 +243,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
   return fail({
     expected,
     seen: seen(lacking),
-    because: 'an acknowledgement was given for bytes that a quorum does not have',
+    because: 'a write was acknowledged without being stored on a quorum',
     lines: [
       {
         label: 'client',

@@ -54,15 +54,15 @@ function missingEvidence(
   const {acknowledged, lost, readBack, undrained} = reading
   if (acknowledged === 0) {
     const wasLoaded = history.some(o => o.do === 'send')
-    const because = wasLoaded ? 'nothing was promised that could be missing' : 'there was no load'
+    const because = wasLoaded ? 'no write had a durability guarantee' : 'no workload ran'
     return {seen: 'no write was acknowledged', because}
   }
   if (r.afterDrain && (undrained.length > 0 || readBack + lost === 0)) {
     const seen = undrained.length > 0 ? `not read to the end: ${some(undrained)}` : 'nothing was read back'
-    return {seen, because: 'what was not read cannot be judged'}
+    return {seen, because: 'unread records cannot be checked'}
   }
   const seen = r.unseen?.(reading)
-  return seen === undefined ? undefined : {seen, because: 'what was not seen cannot be judged'}
+  return seen === undefined ? undefined : {seen, because: 'the required operations were not observed'}
 }
 
 function broken(r: Rule, {count: times, examples: found}: Tally, {disks, history}: Evidence): Judgement {
@@ -141,93 +141,93 @@ function placesOf(found: readonly Anomaly[], disks: readonly DiskReading[]): Cit
 export const noLostWrite: Check = rule({
   id: 'H1',
   title: 'no acknowledged record is lost',
-  expected: 'every acknowledged record that nobody deleted is in the final read',
+  expected: 'the final read contains every acknowledged record that was not deleted',
   kinds: ['lost-write', 'unseen', 'deleted-too-much'],
   loses: 'records',
   afterDrain: true,
-  because: 'a client was told that this record is safe',
+  because: 'the broker acknowledged this record',
   sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back`,
 })
 
 export const allSeen: Check = rule({
   id: 'H2',
-  title: 'every acknowledged record is read back in the end',
-  expected: 'reading every partition from its start to its high watermark shows every acknowledged record',
+  title: 'the final read returns every acknowledged record',
+  expected: 'reading each partition from its log start offset to its high watermark returns every acknowledged record',
   kinds: ['lost-write', 'unseen'],
   loses: 'records',
   afterDrain: true,
-  because: 'the final read lacks a record that a client was told is safe',
-  sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more were never answered)`,
+  because: 'an acknowledged record is missing from the final read',
+  sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more indeterminate)`,
 })
 
 export const offsetsConsistent: Check = rule({
   id: 'H3',
-  title: 'one offset holds one record, whoever answers',
-  expected: 'no offset of a partition is ever shown with two values',
+  title: 'each offset has the same record on every node',
+  expected: 'no offset of a partition is observed with two different values',
   kinds: ['inconsistent-offsets'],
   afterDrain: false,
-  because: 'two nodes answered with different logs',
-  sound: h => `${h.acknowledged} acknowledged, none at an offset that holds another`,
+  because: 'two nodes served divergent logs',
+  sound: h => `${h.acknowledged} acknowledged, no conflicting offsets`,
 })
 
 export const noDuplicate: Check = rule({
   id: 'H4',
-  title: 'no record is there twice',
+  title: 'no record is duplicated',
   expected:
-    'each value stands at one offset (idempotent producers, and plain ones that never retry); what a producer says again is known',
+    'each value appears at one offset (for idempotent producers, and others that never retry); retries are deduplicated',
   kinds: ['duplicate', 'retry-refused'],
   afterDrain: true,
   unseen: h => (h.sentTwice.length > 0 ? `sent twice by the clients themselves: ${some(h.sentTwice)}` : undefined),
-  because: 'what a producer has sent before was not known again',
+  because: "the broker did not recognise a producer's retry",
   sound: h => `${h.readBack} read back, once each`,
 })
 
 export const inOrder: Check = rule({
   id: 'H5',
-  title: 'records keep the order in which they were sent and are read',
-  expected: 'later sends of a producer get higher offsets; a reader goes from one record to the next',
+  title: 'records are stored and read in the order they were sent',
+  expected: "a producer's later sends get higher offsets, and consumers read in offset order",
   kinds: ['nonmonotonic-send', 'nonmonotonic-poll', 'int-nonmonotonic-poll'],
   afterDrain: true,
-  because: 'the order of the log is not the order of the client',
+  because: "the log order differs from the client's order",
   sound: h => `${h.acknowledged} sends and their reads in order`,
 })
 
 export const noSkip: Check = rule({
   id: 'H6',
-  title: 'no reader passes over a record',
-  expected: 'between two records that a reader got one after the other, nothing exists',
+  title: 'no consumer skips a record',
+  expected: 'no record exists between two records that a consumer read consecutively',
   kinds: ['poll-skip', 'int-poll-skip'],
   afterDrain: true,
-  because: 'a reader jumped over records that exist',
-  sound: h => `${h.readBack} read back without a jump`,
+  because: 'a consumer skipped existing records',
+  sound: h => `${h.readBack} read back, none skipped`,
 })
 
 export const nothingVanished: Check = rule({
   id: 'H7',
-  title: 'what was read once stays',
-  expected: 'a record that any reader got is still at its offset in the end',
+  title: 'records that were read do not disappear',
+  expected: 'every record that a consumer read is at the same offset in the final read',
   kinds: ['vanished'],
   loses: 'records',
   afterDrain: true,
-  because: 'it was shown above the high watermark, or lost',
-  sound: () => 'everything read earlier is there in the end',
+  because: 'the record was served above the high watermark, or was lost',
+  sound: () => 'the final read contains every record read earlier',
 })
 
 export const noAbortedRead: Check = rule({
   id: 'H8',
-  title: 'nothing is read that was refused or never sent',
-  expected: 'every value read was sent, and its send did not fail for sure',
+  title: 'no rejected or unsent record is read',
+  expected: 'every value read comes from a send that did not definitely fail',
   kinds: ['aborted-read', 'phantom-read'],
   afterDrain: false,
-  because: 'the broker said no, and kept it',
-  sound: h => `${h.readBack} read back, all of them sent; ${h.failed} sends were refused`,
+  because: 'the broker stored a record that it had rejected',
+  sound: h => `${h.readBack} read back, all of them sent; ${h.failed} sends were rejected`,
 })
 
 export const realTimeOrder: Check = rule({
   id: 'H10',
-  title: 'what was complete is seen by what begins after it',
+  title: 'operations respect real-time order',
   expected:
-    'a record sent after another was acknowledged comes after it; no client is told a lower high watermark than one before, or given a record above it; the log ends above every acknowledged record',
+    'a record sent after another was acknowledged gets a higher offset; the high watermark never decreases; no record above it is served; the log end offset is above every acknowledged record',
   kinds: [
     'realtime-order',
     'stale-high-watermark',
@@ -237,23 +237,23 @@ export const realTimeOrder: Check = rule({
     'deleted-read',
   ],
   afterDrain: true,
-  because: 'a node answered from a past that was already over for the clients',
+  because: 'a node served stale state',
   sound: h =>
     h.lag.answers === 0
-      ? 'no answer lagged behind what was complete'
-      : `in order; ${count(h.lag.answers, 'answer')} to a reader missed up to ${count(h.lag.records, 'record')}, acknowledged for ${h.lag.ms.toFixed(1)} ms (allowed: a fetch needs no quorum)`,
+      ? 'no stale responses'
+      : `in order; ${count(h.lag.answers, 'response')} to a consumer missed up to ${count(h.lag.records, 'record')}, acknowledged ${h.lag.ms.toFixed(1)} ms earlier (allowed: a fetch needs no quorum)`,
 })
 
 export const groupOffsetsKept: Check = rule({
   id: 'H11',
-  title: 'an offset that a group committed is never older later',
+  title: 'committed group offsets are not rolled back',
   expected:
-    'each question for a group offset is answered with the last commit, or one under way; none lies beyond the log',
+    'each OffsetFetch returns the last committed offset or one in flight, and never an offset beyond the log end',
   kinds: ['group-offset-regress', 'stale-group-offset', 'offset-beyond-log'],
   loses: 'offsets',
   afterDrain: false,
-  unseen: h => (h.questions.groupOffsets === 0 ? 'nobody asked for the offset of a group' : undefined),
-  because: 'a group would read again what it had done, or miss what it had not',
+  unseen: h => (h.questions.groupOffsets === 0 ? 'no group offset was fetched' : undefined),
+  because: 'the group would reprocess or skip records',
   sound: h =>
-    `${h.questions.groupOffsets} answers, ${h.counts['stale-group-offset'] ? 'the last one' : 'each'} the last commit`,
+    `${h.questions.groupOffsets} responses, ${h.counts['stale-group-offset'] ? 'the last one' : 'each'} the last commit`,
 })

@@ -16,15 +16,15 @@ function name(file: string): string {
 
 export const damageRefused: Check = {
   id: 'P2',
-  title: 'a damaged log is refused, never cut silently',
+  title: 'a corrupt log is rejected, not silently truncated',
   needs: ['disks', 'starts', 'readings'],
   judge: ({disks, starts, readings}, about) => {
     const expected =
-      'each log whose copy is damaged is refused by the next life of its node, which names the same file and byte'
+      'after a restart, the node rejects each corrupt log and reports the file and position of the corruption'
     const damaged = disks.flatMap(disk =>
       disk.after === '' ? [] : disk.groups.filter(g => g.damage.length > 0).map((group): Damaged => ({disk, group})),
     )
-    if (damaged.length === 0) return unknown({expected, seen: 'no damaged log', because: 'nothing was damaged'})
+    if (damaged.length === 0) return unknown({expected, seen: 'no corrupt log', because: 'no file was corrupted'})
     const wrong: Array<{node: NodeId; of: Damaged; text: string}> = []
     const silent: string[] = []
     const recut: string[] = []
@@ -37,17 +37,17 @@ export const damageRefused: Check = {
       const [{file, at}] = group.damage
       const cut = life.flatMap(r => r.told?.cuts ?? []).find(c => c.place === placeWords(group.damage[0]))
       if (cut && about.engine?.rules.cutsAndFetchesAgain) {
-        recut.push(`n${disk.node} cut its log at ${cut.place} and fetched the rest again`)
+        recut.push(`n${disk.node} truncated its log at ${cut.place} and fetched the rest again`)
         continue
       }
-      const where = `n${disk.node} ${group.group}, damaged at ${placeWords(group.damage[0])}`
+      const where = `n${disk.node} ${group.group}, corrupt at ${placeWords(group.damage[0])}`
       if (refused && (name(refused.file) !== name(file) || refused.at !== at))
-        wrong.push({node: disk.node, of, text: `${where}: refused at ${name(refused.file)}@${refused.at}`})
+        wrong.push({node: disk.node, of, text: `${where}: rejected at ${name(refused.file)}@${refused.at}`})
       else if (!refused && opened)
         wrong.push({
           node: disk.node,
           of,
-          text: `${where}: opened with ${opened.recovery?.entries ?? 'its'} entries${opened.recovery?.born ? ', begun anew' : ''}`,
+          text: `${where}: opened with ${opened.recovery?.entries ?? 'its'} entries${opened.recovery?.born ? ', recreated empty' : ''}`,
         })
       else if (!refused) silent.push(where)
     }
@@ -55,7 +55,7 @@ export const damageRefused: Check = {
       return fail({
         expected,
         seen: some(wrong.map(w => w.text)),
-        because: 'entries that others rely on may be gone, and nobody is told',
+        because: 'entries that other nodes rely on may have been lost silently',
         nodes: distinct(wrong.map(w => w.node)),
         lines: wrong.slice(0, 5).map(w => ({label: 'node', text: w.text})),
         cites: wrong
@@ -65,15 +65,15 @@ export const damageRefused: Check = {
     if (silent.length > 0)
       return unknown({
         expected,
-        seen: some(silent.map(s => `${s}: nothing was told of it`)),
-        because: 'what became of it has to be told by the node itself',
+        seen: some(silent.map(s => `${s}: the node did not report on it`)),
+        because: 'the node must report how it handled the log',
       })
     return pass({
       expected,
       seen:
         recut.length > 0
-          ? `${some(recut)} (this engine's rule)`
-          : `${count(damaged.length, 'damaged log')}, each refused where it is damaged`,
+          ? `${some(recut)} (expected for this engine)`
+          : `${count(damaged.length, 'corrupt log')}, each rejected at the corrupt position`,
       nodes: distinct(damaged.map(d => d.disk.node)),
     })
   },

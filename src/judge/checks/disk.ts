@@ -28,7 +28,7 @@ function judgeGroups(
 ): Judgement {
   const groups = disks.flatMap(d => d.groups)
   if (groups.length === 0)
-    return unknown({expected, seen: 'copies without any group', because: 'the copies hold no log'})
+    return unknown({expected, seen: 'no groups in the disk copies', because: 'the disk copies contain no log'})
   const all = disks.flatMap(d => d.groups.flatMap(g => look(d, g)))
   const found = all.filter(f => !f.unsupported)
   if (found.length === 0 && all.length > 0) {
@@ -37,7 +37,12 @@ function judgeGroups(
   }
   const without = distinct(disks.flatMap(d => (d.groups.length === 0 ? [d.node] : [])))
   if (found.length === 0 && without.length > 0)
-    return unknown({expected, seen: `no log of ${nodeWords(without)}`, because: 'every node has one', nodes: without})
+    return unknown({
+      expected,
+      seen: `no log of ${nodeWords(without)}`,
+      because: 'every node should have a log',
+      nodes: without,
+    })
   if (found.length === 0) return pass({expected, seen: sound(groups)})
   return fail({
     expected,
@@ -89,7 +94,7 @@ export const framesSound: Check = {
   judge: ({disks}, {losesUnsynced}) =>
     judgeGroups(
       disks,
-      'no damage; torn bytes only where a crash may leave them',
+      'no corruption; torn writes only where a crash can leave them',
       groups => {
         const torn = groups.flatMap(g => [...g.torn, ...g.damage.filter(d => d.unflushed)])
         const tail =
@@ -108,12 +113,12 @@ export const framesSound: Check = {
 
 export const payloadsDecode: Check = {
   id: 'D2',
-  title: 'every payload is of the kind that its record says',
+  title: 'every payload matches its record type',
   needs: ['disks'],
   judge: ({disks}, about) =>
     judgeGroups(
       raftLogs(disks, about),
-      'each payload decodes under its kind and encodes to the same bytes; no entry of term 0',
+      'each payload decodes as its declared type and re-encodes to the same bytes; no entry has term 0',
       groups =>
         `${count(
           total(groups, g => g.records),
@@ -137,12 +142,12 @@ export const payloadsDecode: Check = {
 
 export const logWhole: Check = {
   id: 'D3',
-  title: 'the log has no hole, and its terms never fall',
+  title: 'the log has no gaps and its terms never decrease',
   needs: ['disks'],
   judge: ({disks}, about) =>
     judgeGroups(
       raftLogs(disks, about),
-      'every index from the first to the last, terms non-decreasing, every earlier segment sealed and none missing',
+      'contiguous indexes, non-decreasing terms, and all earlier segments present and sealed',
       groups =>
         `${count(
           total(groups, g => g.entries),
@@ -166,7 +171,7 @@ export const logWhole: Check = {
               node: disk.node,
               group: group.group,
               dir: disk.dir,
-              words: `the term falls from ${term} to ${run.term} at index ${run.from}`,
+              words: `the term decreases from ${term} to ${run.term} at index ${run.from}`,
             })
           term = run.term
         }
@@ -185,13 +190,13 @@ export const logWhole: Check = {
 
 export const hardStateFits: Check = {
   id: 'D4',
-  title: 'the last HardState fits the log',
+  title: 'the last HardState is consistent with the log',
   needs: ['disks'],
   judge: ({disks}, about) =>
     judgeGroups(
       raftLogs(disks, about),
-      "its term not below any entry's, its commit within the log and not below the snapshot",
-      groups => `${count(groups.length, 'HardState')} fit`,
+      'its term is at least that of every entry, and its commit index is between the snapshot index and the last index',
+      groups => `${count(groups.length, 'HardState')} consistent`,
       (disk, group) => {
         const {hardState} = group
         const at = {node: disk.node, group: group.group, dir: disk.dir}
@@ -204,7 +209,7 @@ export const hardStateFits: Check = {
         if (commit !== undefined && commit < group.snapshot.index) why.push(`snapshot index ${group.snapshot.index}`)
         return why.length === 0
           ? []
-          : [{...at, place: hardState, words: `${hardStateWords(hardState)} beside ${why.join(', ')}`}]
+          : [{...at, place: hardState, words: `${hardStateWords(hardState)} conflicts with ${why.join(', ')}`}]
       },
     ),
 }
@@ -212,20 +217,20 @@ export const hardStateFits: Check = {
 /** Compares both sides of a vote: what the disks have, and what new leaders reported of those who elected them. */
 export const oneVoteATerm: Check = {
   id: 'D5',
-  title: 'no node voted twice in a term, and every vote given is on its disk',
+  title: 'each node votes at most once per term and persists its vote',
   needs: ['disks'],
   judge: (e, about) => {
     const elections = e.changes.filter(c => c.votes)
     let given = 0
     return judgeGroups(
       raftLogs(e.disks, about),
-      'at most one vote for each node and term over all HardStates ever written and all votes that a new leader counted; terms never fall',
+      'at most one vote per node and term, across all HardStates and all votes counted by leaders; terms never decrease',
       groups => {
         const records = count(
           total(groups, g => g.votes.length),
           'vote record',
         )
-        const told = given > 0 ? `; ${count(given, 'vote')} that made a leader, each on its disk` : ''
+        const told = given > 0 ? `; ${count(given, 'vote')} counted by a leader, each persisted` : ''
         return `${records} in ${count(groups.length, 'log')}${told}`
       },
       (disk, group) => {
@@ -247,8 +252,8 @@ function votesKept({node, dir}: DiskReading, group: GroupReading): Found[] {
     if (v.vote !== 0 && before !== undefined && before !== v.vote)
       found.push({...at, words: `voted for ${before} and for ${v.vote} in term ${v.term}`})
     if (v.vote === 0 && before !== undefined && v.term === term)
-      found.push({...at, words: `forgot its vote for ${before} in term ${v.term}`})
-    if (v.term < term) found.push({...at, words: `the term fell from ${term} to ${v.term}`})
+      found.push({...at, words: `lost its vote for ${before} in term ${v.term}`})
+    if (v.term < term) found.push({...at, words: `the term decreased from ${term} to ${v.term}`})
     if (v.vote !== 0 && before === undefined) voted.set(v.term, v.vote)
     term = Math.max(term, v.term)
   }
@@ -279,7 +284,7 @@ function votesGiven(
         c.term > (group.votes[0]?.term ?? Number.POSITIVE_INFINITY),
     )
     .map(leader => {
-      const words = `voted for n${leader.node} in term ${leader.term}, and its disk does not know`
+      const words = `voted for n${leader.node} in term ${leader.term} but did not persist the vote`
       const kept = group.votes.some(v => v.term === leader.term && v.vote === leader.node)
       return {kept, found: {node, group: group.group, dir, words, cite: changeCite(leader)}}
     })

@@ -26,11 +26,11 @@ interface Lost {
 /** Compares two copies of the same disks, from before and after a restart. */
 export const nothingTakenBack: Check = {
   id: 'D9',
-  title: 'what lay on the disks before is still there after',
+  title: 'persisted state survives the restart',
   needs: ['disks'],
   judge: (e, about) => {
     const expected =
-      'no term, vote or commit went back, no committed entry is gone or another one, no second vote in a term'
+      'no term, vote or commit index is rolled back, no committed entry is lost or changed, and no node votes twice in a term'
     const disks = raftLogs(e.disks, about)
     const winner = about.engine?.rules.winnerForgetsItsVote ?? false
     const pairs = distinct(disks.map(d => d.node)).map(node => {
@@ -68,7 +68,7 @@ export const nothingTakenBack: Check = {
     if (alone.length > 0 || pairs.length === 0)
       return unknown({
         expected,
-        seen: alone.length > 0 ? `no later copy of ${nodeWords(alone)}` : 'no copy from before',
+        seen: alone.length > 0 ? `no later copy of ${nodeWords(alone)}` : 'no earlier copy',
         because: 'two copies of each disk are needed',
         nodes: alone,
       })
@@ -78,18 +78,18 @@ export const nothingTakenBack: Check = {
     if (aside.length > 0)
       return unknown({
         expected,
-        seen: `put aside as deleted: ${some(aside)}`,
-        because: 'whether somebody has deleted these topics is not known here',
+        seen: `marked as deleted: ${some(aside)}`,
+        because: 'the copies do not show whether a client deleted these topics',
       })
     if (unmatched.length > 0)
       return unknown({
         expected,
         seen: `missing from the later copy: ${some(unmatched)}`,
-        because: 'whether these partitions were deleted or reassigned is not known here',
+        because: 'the copies do not show whether these partitions were deleted or reassigned',
       })
     const groups = pairs.flatMap(p => p.before.groups)
     if (groups.length === 0)
-      return unknown({expected, seen: 'copies without any log', because: 'the copies hold no log'})
+      return unknown({expected, seen: 'no logs in the disk copies', because: 'the disk copies contain no log'})
     return pass({
       expected,
       seen: `${count(groups.length, 'log')} of ${nodeWords(distinct(pairs.map(p => p.before.node)))}, ${count(
@@ -129,7 +129,7 @@ function seeLines(lost: readonly Lost[]): VerdictLine[] {
 /** Up to which index entries have to be there afterwards, and why. */
 interface Kept {
   index: Index
-  because: 'were committed' | 'lay on a quorum in its newest term'
+  because: 'were committed' | 'were stored on a quorum in its latest term'
 }
 
 function keptFrom(
@@ -142,7 +142,7 @@ function keptFrom(
   const committed = committedBefore(e, disk, g)
   const told = g.hardState?.commit !== undefined
   const held = about.oneMoment && !told ? heldByQuorum(first, g.group, about.quorum) : 0
-  if (held > committed) return {index: held, because: 'lay on a quorum in its newest term'}
+  if (held > committed) return {index: held, because: 'were stored on a quorum in its latest term'}
   return {index: committed, because: 'were committed'}
 }
 
@@ -172,7 +172,7 @@ function takenBack(before: DiskReading, after: DiskReading, g: GroupReading, kep
   const now = after.groups.find(other => other.group === g.group)
   const of = (words: string, was?: Place, is?: Place): Lost => ({disk: before, group: g.group, words, was, is})
   if (!now && isPutAside(g, after)) return []
-  if (!now) return g.records > 0 ? [of(`its log of ${count(g.records, 'record')} is gone`)] : []
+  if (!now) return g.records > 0 ? [of(`its log of ${count(g.records, 'record')} is missing`)] : []
   return [
     ...hardStateWentBack(g, now, before.node, winner, of),
     ...votesTwice(g, now, of),
@@ -187,11 +187,11 @@ function hardStateWentBack(g: GroupReading, now: GroupReading, node: NodeId, win
   const was = g.hardState
   const is = now.hardState
   if (!was) return []
-  if (!is) return [of(`${hardStateWords(was)} is gone`, was)]
+  if (!is) return [of(`Deleted ${hardStateWords(was)}`, was)]
   if (is.term < was.term || (is.commit ?? 0) < (was.commit ?? 0))
-    return [of(`${hardStateWords(was)} went back to ${hardStateWords(is)}`, was, is)]
+    return [of(`${hardStateWords(was)} was rolled back to ${hardStateWords(is)}`, was, is)]
   if (is.term === was.term && was.vote !== 0 && is.vote === 0 && !(winner && was.vote === node))
-    return [of(`the vote for ${was.vote} in term ${was.term} is forgotten`, was, is)]
+    return [of(`the vote for ${was.vote} in term ${was.term} was lost`, was, is)]
   return []
 }
 
@@ -213,15 +213,17 @@ function entriesGone(g: GroupReading, now: GroupReading, {index: until, because}
   const from = Math.max(g.firstIndex, now.snapshot.index + 1)
   if (committed < from) return []
   if (now.lastIndex < committed)
-    return [of(`entries ${Math.max(from, now.lastIndex + 1)} to ${committed} ${because}, and are gone`, g.hardState)]
+    return [of(`entries ${Math.max(from, now.lastIndex + 1)} to ${committed} ${because}, but are missing`, g.hardState)]
   if (now.firstIndex > from)
-    return [of(`entries ${from} to ${now.firstIndex - 1} ${because}, and are gone without a snapshot`, says)]
+    return [
+      of(`entries ${from} to ${now.firstIndex - 1} ${because}, but are missing and not covered by a snapshot`, says),
+    ]
   for (let index = from; index <= committed; index = nextChange(g, now, index)) {
     const [was, is] = [termAt(g, index), termAt(now, index)]
     if (was !== is)
       return [
         of(
-          `${because === 'were committed' ? 'committed entry' : 'entry'} ${index} was of term ${was}, and is of term ${is} now`,
+          `${because === 'were committed' ? 'committed entry' : 'entry'} ${index} changed from term ${was} to term ${is}`,
           says,
         ),
       ]
@@ -248,8 +250,8 @@ export const leaderInLogs: Check = {
     const logs = readings.flatMap(r => (r.told ? [{node: r.node, told: r.told}] : []))
     const metadata = metadataGroupOf(about)
     const term = quorumTerm(disks, about.quorum, metadata)
-    const expected = `a log says, after the recovery, that its node leads ${metadata} in a term not below ${term}, which a quorum had reached on its disks`
-    if (logs.length === 0) return unknown({expected, seen: 'no log', because: 'only a log can tell of it here'})
+    const expected = `after recovery, a node logs that it leads ${metadata} in term ${term} (persisted by a quorum) or later`
+    if (logs.length === 0) return unknown({expected, seen: 'no log', because: "this check needs the nodes' log files"})
     const led = logs.flatMap(l => l.told.leaderships.map(line => ({node: l.node as NodeId, file: l.told.file, line})))
     const cites = led.map(
       ({node, file, line}): Cite => ({
@@ -265,7 +267,7 @@ export const leaderInLogs: Check = {
     if (sound)
       return pass({
         expected,
-        seen: `n${sound.node} says it leads term ${sound.line.term} (${placeWords({file: sound.file, ...sound.line})})`,
+        seen: `n${sound.node} reports leading term ${sound.line.term} (${placeWords({file: sound.file, ...sound.line})})`,
         nodes: [sound.node],
         cites,
       })
@@ -273,7 +275,7 @@ export const leaderInLogs: Check = {
       return fail({
         expected,
         seen: some(led.map(l => `n${l.node} leads term ${l.line.term}`)),
-        because: `the disks of a quorum had reached term ${term} before`,
+        because: `a quorum had already persisted term ${term}`,
         nodes: distinct(led.map(l => l.node)),
         lines: led.slice(0, 3).map(l => ({
           label: `n${l.node}`,
@@ -288,7 +290,7 @@ export const leaderInLogs: Check = {
       return fail({
         expected,
         seen: `none in ${(wentOnMs / 1_000).toFixed(1)} s of every log`,
-        because: 'the logs go on, and no node says that it leads',
+        because: 'the logs continue, but no node reports becoming leader',
         nodes: logs.map(l => l.node),
       })
     return unknown({
@@ -296,8 +298,8 @@ export const leaderInLogs: Check = {
       seen:
         Number.isNaN(wentOnMs) || wentOnMs < 1_000
           ? 'the logs end with the recovery'
-          : `the logs go on for ${(wentOnMs / 1_000).toFixed(1)} s, no leader`,
-      because: 'what came after is not in them',
+          : `the logs continue for ${(wentOnMs / 1_000).toFixed(1)} s without a leader`,
+      because: 'the logs end too early',
       cites: logs.map(
         ({node, told}): Cite => ({kind: 'place', node, file: told.file, at: told.bytes, bytes: 0, note: 'ends here'}),
       ),

@@ -23,9 +23,9 @@ export const oneLeaderATerm: Check = {
       else if (known.node !== change.node) twice.push([known, change])
     }
     if (leaders.size === 0)
-      return unknown({expected, seen: 'no node told that it leads', because: 'no election was seen'})
+      return unknown({expected, seen: 'no node reported being leader', because: 'no election was seen'})
     if (twice.length === 0)
-      return pass({expected, seen: `${count(leaders.size, 'leadership')} seen, each of another term`})
+      return pass({expected, seen: `${count(leaders.size, 'leadership')} observed, each in a different term`})
     return fail({
       expected,
       seen: some(distinct(twice.map(([a, b]) => `${changeWords(a)} and n${b.node}`))),
@@ -78,10 +78,10 @@ function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
 
 export const termNeverFalls: Check = {
   id: 'L2',
-  title: 'no term ever falls, across restarts too',
+  title: 'terms never decrease, even across restarts',
   needs: ['changes'],
   judge: e => {
-    const expected = 'the term of each node and group only grows'
+    const expected = "each replica's term is monotonic"
     const newest = new Map<string, TermSeen>()
     /**
      * The highest term that was on a disk. For nodes that do not report it, the highest term in which the node was not
@@ -116,8 +116,7 @@ export const termNeverFalls: Check = {
       const term = s.synced ?? (s.stands ? -1 : s.term)
       if (term >= (kept.get(key)?.term ?? 0)) kept.set(key, {...s, term})
     }
-    if (falls.length === 0)
-      return pass({expected, seen: `${count(newest.size, 'node and group', 'nodes and groups')} watched`})
+    if (falls.length === 0) return pass({expected, seen: `${count(newest.size, 'replica', 'replicas')} observed`})
     return fail({
       expected,
       seen: some(distinct(falls.map(f => f.text))),
@@ -133,10 +132,10 @@ export const termNeverFalls: Check = {
 
 export const commitNeverFalls: Check = {
   id: 'L3',
-  title: 'no commit index ever falls while a node lives',
+  title: 'the commit index never decreases while a node runs',
   needs: ['changes'],
   judge: ({changes, disks}) => {
-    const expected = 'commit only grows in a life, and begins a life no lower than what its disk held'
+    const expected = 'the commit index starts at or above its persisted value and is monotonic until the process exits'
     const newest = new Map<string, PushedChange>()
     const falls: PushedChange[] = []
     for (const change of changes) {
@@ -145,7 +144,7 @@ export const commitNeverFalls: Check = {
       if (before && change.commit < before.commit) falls.push(change)
       newest.set(key, change)
     }
-    const short = falls.map(c => `n${c.node} ${c.group}: commit fell to ${c.commit} at term ${c.term}`)
+    const short = falls.map(c => `n${c.node} ${c.group}: commit decreased to ${c.commit} at term ${c.term}`)
     if (short.length > 0)
       return fail({
         expected,
@@ -155,7 +154,7 @@ export const commitNeverFalls: Check = {
       })
     return pass({
       expected,
-      seen: `${count(newest.size, 'life of a group', 'lives of groups')} watched over ${count(changes.length, 'change')}${disks.length > 0 ? '; beginnings are those of the disks (D8)' : ''}`,
+      seen: `${count(newest.size, 'replica incarnation', 'replica incarnations')} observed over ${count(changes.length, 'change')}${disks.length > 0 ? '; initial values are compared with the disks (D8)' : ''}`,
     })
   },
 }
@@ -177,8 +176,8 @@ export const leaderElected: Check = {
       judgement ??
       unknown({
         expected: 'a leader in a higher term than before the fault',
-        seen: 'no kill and no cut that landed',
-        because: 'nothing was killed or cut off',
+        seen: 'no kill or partition took effect',
+        because: 'no node was killed or isolated',
       })
     )
   },
@@ -186,7 +185,7 @@ export const leaderElected: Check = {
 
 function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgement {
   const metadata = metadataGroupOf(about)
-  const expected = `a node that was not ${kill.cutOff ? 'cut off' : 'killed'} tells, by itself, that it leads ${metadata} in a higher term, within ${about.leaderWithinMs} ms`
+  const expected = `a node that was not ${kill.cutOff ? 'cut off' : 'killed'} reports leading ${metadata} in a higher term within ${about.leaderWithinMs} ms`
   const of = e.changes.filter(c => c.group === metadata)
   // Only terms that had a leader count: one in which a killed node was only a candidate may be won by another node.
   const led = of.filter(c => c.role === 'leader' && (c.atMs <= kill.atMs || kill.ended?.includes(c.incarnation)))
@@ -212,7 +211,7 @@ function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgemen
     return unknown({
       expected,
       seen: `${changeWords(leads)} already`,
-      because: `who was ${kill.cutOff ? 'cut off' : 'killed'} did not lead any more: nobody had to be elected`,
+      because: `the node that was ${kill.cutOff ? 'cut off' : 'killed'} was no longer the leader, so no election was needed`,
       nodes: [leads.node],
     })
   const stale = after.find(c => c.role === 'leader')
@@ -232,7 +231,8 @@ function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgemen
   return fail({
     expected,
     seen: `none within ${formatLimit(about.leaderWithinMs)}`,
-    because: last.length === 0 ? 'no node told anything after it' : `last told: ${some(last.map(changeWords))}`,
+    because:
+      last.length === 0 ? 'no node reported a change after the fault' : `last reported: ${some(last.map(changeWords))}`,
     cites: last.map(c => changeCite(c)),
   })
 }
@@ -259,33 +259,32 @@ export const writesGoOn: Check = {
     )
     const got = (w: (typeof short)[number]): string => (w.idle ? `none by ${w.idle.join(' ')}` : `${w.acknowledged}`)
     const seen = short.map(w => `${got(w)} ${w.what} in ${Math.round(w.toMs - w.fromMs)} ms`).join(', ')
-    if (!earlier)
-      return unknown({expected, seen, because: 'no write had been acknowledged before either: there was no load'})
+    if (!earlier) return unknown({expected, seen, because: 'no write was acknowledged earlier either: no workload ran'})
     if (short.every(w => w.shortened)) return unknown({expected, seen, because: STALLED})
     const none = withoutQuorum(deathsOf(e), about.nodes, about.quorum)
     const dead = none.find(({fromMs, toMs}) => fromMs <= first.fromMs && first.toMs <= toMs)?.dead
     if (dead) {
-      const because = `${nodeWords(dead)} were killed or stopped, and the others are no majority`
+      const because = `${nodeWords(dead)} were killed or stopped, and the remaining nodes are not a majority`
       return fail({expected, seen, because, lines: [{label: 'cause', text: because}]})
     }
-    return fail({expected, seen, because: 'writes that were acknowledged before are not any more, with a quorum alive'})
+    return fail({expected, seen, because: 'writes are no longer acknowledged although a quorum is running'})
   },
 }
 
 export const rejoinedAsFollower: Check = {
   id: 'L8r',
-  title: 'it rejoins as follower and catches up',
+  title: 'the restarted node rejoins and catches up',
   needs: ['starts', 'readings'],
   judge: ({starts, readings, changes}, about) => {
     const metadata = metadataGroupOf(about)
-    const expected = 'after its restart it follows the leader, and holds all that was committed when it came back'
+    const expected = 'the node follows the leader and has every entry that was committed when it restarted'
     const start = starts[starts.length - 1]
     const own = readings.filter(r => r.incarnation === start.incarnation && r.live)
     if (own.length === 0)
       return unknown({
         expected,
-        seen: `n${start.node} never answered`,
-        because: 'its new life was not seen',
+        seen: `n${start.node} never responded`,
+        because: 'the node was not observed after its restart',
         nodes: [start.node],
       })
     const led = changes.find(c => c.incarnation === start.incarnation && c.group === metadata && c.role === 'leader')
@@ -317,7 +316,7 @@ export const rejoinedAsFollower: Check = {
       return unknown({
         expected,
         seen: `n${start.node} ${state.role} at term ${state.term}, 0 behind when it was last seen`,
-        because: 'over the Kafka protocol the leader tells how far it is, and did not tell it in time',
+        because: 'over the Kafka protocol only the leader reports replica progress, and it did not do so in time',
         nodes: [start.node],
         cites: [readingCite(last)],
       })
@@ -330,7 +329,7 @@ export const rejoinedAsFollower: Check = {
       })
     return pass({
       expected,
-      seen: `n${start.node} ${elected ? `elected in term ${elected.term} by ${nodeWords(elected.votes ?? [])}` : `${state.role} at term ${state.term}`}, caught up ${Math.round(start.caughtUpAtMs - start.orderedAtMs)} ms after the order to start`,
+      seen: `n${start.node} ${elected ? `elected in term ${elected.term} by ${nodeWords(elected.votes ?? [])}` : `${state.role} at term ${state.term}`}, caught up ${Math.round(start.caughtUpAtMs - start.orderedAtMs)} ms after the start command`,
       nodes: [start.node],
       cites: [readingCite(last)],
     })

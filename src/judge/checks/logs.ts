@@ -82,13 +82,13 @@ function isWhole({damage, holes}: GroupReading): boolean {
 
 export const logsMatch: Check = {
   id: 'L6',
-  title: 'logs that meet in index and term are the same before it',
+  title: 'logs match up to any entry with the same index and term',
   needs: ['disks'],
   judge: (e, about) => {
     const {changes, disks} = e
     const permissions = new Permissions(e, about)
     const expected =
-      'where two nodes hold an entry of the same index and term, or both hold it for committed, all before it is the same, byte for byte'
+      'if two nodes have an entry with the same index and term, or both have committed it, all earlier entries are byte-identical'
     const logs = new Map<GroupName, OneLog[]>()
     for (const copy of newestCopies(disks)) {
       const {node, dir, groups} = copy
@@ -127,14 +127,14 @@ export const logsMatch: Check = {
     if (wrong.length === 0)
       return pass({
         expected,
-        seen: `${count(entries, 'entry', 'entries')} in ${count(pairs, 'pair')} of logs, each the same`,
+        seen: `${count(entries, 'entry', 'entries')} in ${count(pairs, 'pair')} of logs, all identical`,
       })
     const words = ({a, b, at}: (typeof wrong)[number]): string =>
-      `${a.reading.group} index ${at}: n${a.node} term ${termAt(a.reading, at)}, n${b.node} term ${termAt(b.reading, at)}${termAt(a.reading, at) === termAt(b.reading, at) ? ', other bytes' : ''}`
+      `${a.reading.group} index ${at}: n${a.node} term ${termAt(a.reading, at)}, n${b.node} term ${termAt(b.reading, at)}${termAt(a.reading, at) === termAt(b.reading, at) ? ', different contents' : ''}`
     return fail({
       expected,
       seen: some(wrong.map(words)),
-      because: 'two nodes hold different logs, and neither will ever know',
+      because: 'two logs have diverged in a way that Raft cannot detect',
       nodes: distinct(wrong.flatMap(w => [w.a.node, w.b.node])),
       lines: wrong.slice(0, 5).map(w => ({label: 'disk', text: words(w)})),
       cites: wrong
@@ -160,11 +160,11 @@ interface Lacking {
  */
 export const leaderComplete: Check = {
   id: 'L5',
-  title: 'a new leader holds all that was committed',
+  title: 'a new leader has all committed entries',
   needs: ['changes'],
   judge: ({changes}) => {
     const expected =
-      'the log of each new leader reaches at least as far, and ends in at least as high a term, as what was committed in earlier terms'
+      "each new leader's last index and last term are at least those of the entries committed in earlier terms"
     // For each term of each group: the highest committed index that was reported, and a leader that served.
     const commits = new Map<string, Map<Term, PushedChange>>()
     const served = new Map<string, Map<Term, PushedChange>>()
@@ -198,14 +198,15 @@ export const leaderComplete: Check = {
     if (compared === 0)
       return unknown({
         expected,
-        seen: 'no leader after something was committed',
-        because: 'no change of leader was seen',
+        seen: 'no leader was elected after a commit',
+        because: 'no leader change was observed',
       })
-    if (lacking.length === 0) return pass({expected, seen: `${count(compared, 'new leader')}, each with all of it`})
+    if (lacking.length === 0)
+      return pass({expected, seen: `${count(compared, 'new leader')}, each with all committed entries`})
     return fail({
       expected,
       seen: some(lacking.map(lackingInWords)),
-      because: 'what was committed is not in the log that everybody will follow',
+      because: "committed entries are missing from the leader's log",
       nodes: distinct(lacking.map(s => s.leader.node)),
       lines: lacking.slice(0, 3).map(s => ({label: 'node', text: lackingInWords(s)})),
       cites: lacking.slice(0, 3).flatMap(s => [changeCite(s.leader), changeCite(s.committed)]),
@@ -216,7 +217,7 @@ export const leaderComplete: Check = {
 function lackingInWords({committed, end, leader}: Lacking): string {
   const leads = `n${leader.node} leads ${leader.group} at term ${leader.term}`
   if (end.index < committed.commit)
-    return `${leads} with entries up to ${end.index}; n${committed.node} had told commit ${committed.commit} at term ${committed.term}`
+    return `${leads} with entries up to ${end.index}; n${committed.node} had reported commit ${committed.commit} at term ${committed.term}`
   return `${leads} with a log that ends in term ${end.term}; n${committed.node} had committed an entry of term ${committed.term}`
 }
 
@@ -236,7 +237,7 @@ export const stateEqual: Check = {
   title: 'nodes that applied the same entries have the same state',
   needs: ['readings'],
   judge: ({readings}) => {
-    const expected = 'the same hash of the state wherever the same index was applied last'
+    const expected = 'nodes with the same applied index have the same state hash'
     const known = new Map<string, {hash: string; reading: NodeReading}>()
     const wrong: Array<{group: GroupName; applied: number; a: NodeReading; b: NodeReading}> = []
     const twice = new Set<string>()
@@ -256,17 +257,21 @@ export const stateEqual: Check = {
       return fail({
         expected,
         seen: some(distinct(wrong.map(words))),
-        because: 'the same entries gave different states',
+        because: 'the same entries produced different states',
         nodes: distinct(wrong.flatMap(w => [w.a.node, w.b.node])),
         cites: wrong.slice(0, 3).flatMap(w => [readingCite(w.a), readingCite(w.b)]),
       })
     }
     const compared = [...twice].filter(key => key.startsWith(METADATA_GROUP)).length
     if (twice.size === 0)
-      return unknown({expected, seen: 'no two answers at the same index', because: 'there is nothing to compare'})
+      return unknown({
+        expected,
+        seen: 'no two nodes were observed at the same index',
+        because: 'there is nothing to compare',
+      })
     return pass({
       expected,
-      seen: `${count(twice.size, 'index', 'indexes')} seen on two or more, ${compared} of them of ${METADATA_GROUP}`,
+      seen: `${count(twice.size, 'index', 'indexes')} observed on two or more nodes, ${compared} of them in ${METADATA_GROUP}`,
     })
   },
 }
@@ -280,11 +285,10 @@ function readingCite(r: NodeReading): Cite {
  */
 export const minorityCannotCommit: Check = {
   id: 'H1m',
-  title: 'without a quorum nothing is acknowledged (acks=all)',
+  title: 'no acks=all write is acknowledged without a quorum',
   needs: ['faults', 'history'],
   judge: ({changes, faults, starts, history, readings}, about) => {
-    const expected =
-      'while no quorum of the replicas of a partition lived, no write with acks=all to it was acknowledged that was sent then'
+    const expected = 'no acks=all write is sent and acknowledged while its partition has no quorum'
     const deaths = deathsOf({faults, starts, changes, readings})
     const quorum = majorityOf(about.replicas)
     const windowsOf = (partition: GroupName): ReturnType<typeof withoutQuorum> => {
@@ -297,22 +301,23 @@ export const minorityCannotCommit: Check = {
     const windows = new Map(distinct(writes.map(partitionOf)).map(partition => [partition, windowsOf(partition)]))
     const without = [...windows.values()].flat()
     if (without.length === 0 && withoutQuorum(deaths, about.nodes, quorum).length === 0)
-      return unknown({expected, seen: 'a quorum lived all the time', because: 'the fault did not happen'})
+      return unknown({expected, seen: 'quorum was never lost', because: 'the fault did not happen'})
     const then = (o: Operation): ReturnType<typeof withoutQuorum> =>
       (windows.get(partitionOf(o)) ?? []).filter(w => o.invokedAtMs >= w.fromMs && o.invokedAtMs < w.toMs)
     const tried = writes.filter(o => then(o).length > 0)
-    if (tried.length === 0) return unknown({expected, seen: 'no write was sent then', because: 'there was no load'})
+    if (tried.length === 0)
+      return unknown({expected, seen: 'no write was sent without a quorum', because: 'no workload ran'})
     const taken = tried.filter(o => o.result === 'ok' && then(o).some(w => (o.endedAtMs ?? 0) < w.toMs))
     if (taken.length === 0)
       return pass({
         expected,
-        seen: `${count(tried.length, 'write')} sent while ${some(distinct(without.map(w => nodeWords(w.dead))))} were dead, none acknowledged`,
+        seen: `${count(tried.length, 'write')} sent while ${some(distinct(without.map(w => nodeWords(w.dead))))} were down, none acknowledged`,
       })
     const first = taken[0]
     return fail({
       expected,
       seen: `${count(taken.length, 'write')} acknowledged, the first ${first.value} at ${first.topic}/${first.partition} offset ${first.offset ?? '?'}`,
-      because: 'what a minority holds can be lost with it',
+      because: 'data stored only on a minority can be lost',
       lines: [{label: 'client', text: `operation ${first.number}: ${first.value} acknowledged with acks=all`}],
       cites: taken.slice(0, 20).map(o => ({kind: 'operation', operation: o.number})),
     })

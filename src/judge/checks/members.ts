@@ -13,11 +13,10 @@ import {distinct} from './disk.ts'
  */
 export const membersEqual: Check = {
   id: 'L7',
-  title: 'nodes that applied the same entries have the same members in force',
+  title: 'nodes that applied the same entries have the same membership',
   needs: ['readings'],
   judge: ({changes, readings}) => {
-    const expected =
-      'the same voters and learners wherever the same index was applied last, and every leader one of the voters'
+    const expected = 'nodes with the same applied index have the same voters and learners, and every leader is a voter'
     const known = new Map<string, {members: string; reading: NodeReading}>()
     const wrong: Array<{words: string; nodes: NodeId[]}> = []
     const twice = new Set<string>()
@@ -53,15 +52,19 @@ export const membersEqual: Check = {
       return fail({
         expected,
         seen: some(distinct(wrong.map(w => w.words))),
-        because: 'two configurations in force at once may decide apart',
+        because: 'two active configurations can make conflicting decisions',
         nodes: distinct(wrong.flatMap(w => w.nodes)),
       })
     if (twice.size === 0)
-      return unknown({expected, seen: 'no two answers at the same index', because: 'there is nothing to compare'})
+      return unknown({
+        expected,
+        seen: 'no two nodes were observed at the same index',
+        because: 'there is nothing to compare',
+      })
     const most = Math.max(...[...seen.values()].map(all => all.size))
     return pass({
       expected,
-      seen: `${count(twice.size, 'index', 'indexes')} seen on two or more, ${count(most, 'configuration')} of one group`,
+      seen: `${count(twice.size, 'index', 'indexes')} observed on two or more nodes, ${count(most, 'configuration')} of one group`,
     })
   },
 }

@@ -16,6 +16,6 @@ export function newestMetadata(
   const newest = new Map(metadata.filter(m => m.askedAtMs === askedAtMs).map(m => [m.node, m]))
   const missing = nodes.filter(n => !newest.has(n))
   if (missing.length === 0) return {newest}
-  const seen = `no answer of ${nodeWords(missing)}`
-  return {missing: unknown({expected, seen, because: 'every node has to be asked', nodes: missing})}
+  const seen = `no response from ${nodeWords(missing)}`
+  return {missing: unknown({expected, seen, because: 'this check needs a response from every node', nodes: missing})}
 }

@@ -5,10 +5,10 @@ import {distinct} from './disk.ts'
 
 export const faultLanded: Check = {
   id: 'P0',
-  title: 'the fault happened: the process is gone',
+  title: 'the injected faults took effect',
   needs: ['faults'],
   judge: ({faults}) => {
-    const expected = 'every fault that was ordered was seen to be in force'
+    const expected = 'every injected fault is confirmed'
     const missed = faults.filter(f => !f.landed)
     const cites = faults.flatMap(f =>
       f.event === undefined ? [] : [{kind: 'event' as const, event: f.event, note: f.what}],
@@ -17,7 +17,7 @@ export const faultLanded: Check = {
       return unknown({
         expected,
         seen: some(missed.map(f => `${f.what} ${nodeWords(f.nodes)}: ${f.why ?? 'not seen'}`)),
-        because: 'what did not happen proves nothing',
+        because: 'a fault that did not take effect tests nothing',
         nodes: distinct(missed.flatMap(f => f.nodes)),
         cites,
       })
@@ -32,25 +32,25 @@ export const faultLanded: Check = {
 
 export const nobodyDiedAlone: Check = {
   id: 'P5',
-  title: 'nobody died by itself',
+  title: 'no node exits unexpectedly',
   needs: ['exits'],
   judge: ({exits}) => {
-    const expected = 'every process that ended was ended by an order'
+    const expected = 'every process exit was requested'
     const alone = exits.filter(e => !e.asked)
-    if (alone.length === 0) return pass({expected, seen: `${count(exits.length, 'exit')}, all ordered`})
+    if (alone.length === 0) return pass({expected, seen: `${count(exits.length, 'exit')}, all requested`})
     if (alone.every(e => e.silent || e.portTaken))
       return unknown({
         expected,
         seen: some(alone.map(e => `n${e.node} ${e.how}`)),
         because: alone.some(e => e.portTaken)
-          ? 'another program on this machine has a port of the node'
-          : 'a node did not answer any more; whether its process ended nobody here saw',
+          ? "another process is using one of the node's ports"
+          : 'a node stopped responding, and chronik cannot see whether its process exited',
         nodes: distinct(alone.map(e => e.node)),
       })
     return fail({
       expected,
       seen: some(alone.map(e => `n${e.node} ${e.how}`)),
-      because: 'a process ended that nobody had asked to end',
+      because: 'a process exited unexpectedly',
       nodes: distinct(alone.map(e => e.node)),
       lines: alone.slice(0, 3).map(e => ({label: 'node', text: `n${e.node} ${e.how}`})),
       cites: alone.flatMap(e => (e.event === undefined ? [] : [{kind: 'event' as const, event: e.event}])),

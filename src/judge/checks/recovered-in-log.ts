@@ -74,8 +74,8 @@ export function hardStateCause(all: readonly SaidWrongly[]): string | undefined 
 function phantomCause({onDisk}: SaidWrongly): string {
   const last = onDisk.guessed?.hardState
   return last
-    ? `a HardState with a commit also reads as an Entry, and was taken for one; the last that does not is ${placeWords(last)}, ${hardStateWords(last)}`
-    : 'every HardState also reads as an Entry, and was taken for one'
+    ? `a HardState with a commit index also decodes as an Entry and was mistaken for one; the last unambiguous HardState is ${placeWords(last)}, ${hardStateWords(last)}`
+    : 'every HardState also decodes as an Entry and was mistaken for one'
 }
 
 /** A node that goes back to an earlier term can vote a second time there. */
@@ -91,7 +91,7 @@ function votesAgain(all: readonly SaidWrongly[]): string | undefined {
   const from = Math.min(...back.map(b => b.from))
   const to = Math.max(...back.map(b => b.to))
   const terms = from === to ? `term ${from}` : `terms ${from} to ${to}`
-  return `${nodeWords(back.map(b => b.node))} can vote a second time in ${terms}: the votes there are forgotten`
+  return `${nodeWords(back.map(b => b.node))} can vote a second time in ${terms}: the earlier votes were lost`
 }
 
 export function entriesLines(all: readonly SaidWrongly[]): VerdictLine[] {
@@ -122,11 +122,11 @@ export function entriesCause({onDisk, log}: SaidWrongly): string | undefined {
     return `${count(guessed.phantomCount, 'HardState reads', 'HardStates read')} as entries too: ${onDisk.entries} + ${guessed.phantomCount} = ${entries}`
   const cut = log.cuts?.[0]
   if (cut && lastIndex < onDisk.lastIndex)
-    return `it found damage at ${cut.place} and cut its log there (${placeOf(log, cut)}): ${lastIndex + 1} to ${onDisk.lastIndex} have to come from the leader again`
-  if (entries > onDisk.entries) return `${entries - onDisk.entries} of them lie nowhere on the disk`
+    return `it found corruption at ${cut.place} and truncated its log there (${placeOf(log, cut)}): ${lastIndex + 1} to ${onDisk.lastIndex} must be fetched from the leader again`
+  if (entries > onDisk.entries) return `${entries - onDisk.entries} of them are not on disk`
   if (lastIndex < onDisk.lastIndex)
-    return `entries ${lastIndex + 1} to ${onDisk.lastIndex} lie sound on the disk, and were dropped`
-  return entries < onDisk.entries ? `${onDisk.entries - entries} that lie on the disk were dropped` : undefined
+    return `entries ${lastIndex + 1} to ${onDisk.lastIndex} are valid on disk but were dropped`
+  return entries < onDisk.entries ? `${onDisk.entries - entries} entries on disk were dropped` : undefined
 }
 
 /** Every HardState that was misread as an entry, with its place, and what the last of them was read as. */
@@ -163,7 +163,7 @@ function toldWords({entries, firstIndex, lastIndex}: NonNullable<LogTold['entrie
 }
 
 function said(log: LogTold): string {
-  return log.hardState ? hardStateWords(log.hardState) : 'no word of it'
+  return log.hardState ? hardStateWords(log.hardState) : 'not logged'
 }
 
 function entriesWords(g: GroupReading): string {

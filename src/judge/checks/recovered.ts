@@ -62,13 +62,13 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
     if (disk.after === '') continue
     const start = starts.find(s => s.node === disk.node && s.previous === disk.after)
     if (!start) {
-      silent.push({node: disk.node, why: 'it was not started again after the copy'})
+      silent.push({node: disk.node, why: 'it was not restarted after its disk was copied'})
       continue
     }
     const life = readings.filter(r => r.node === disk.node && lifeOf(r) === start.incarnation)
     if (life.length === 0) {
       const why = readings.find(r => r.incarnation === start.incarnation && r.source === 'log')?.why
-      silent.push({node: disk.node, why: why ?? 'its new life never answered'})
+      silent.push({node: disk.node, why: why ?? 'it never responded after the restart'})
       continue
     }
     const next = disks.find(d => d.node === disk.node && d.after === start.incarnation)
@@ -86,7 +86,7 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
       // Over the Kafka protocol a broker does not report which logs it has opened.
       const settled = start.caughtUpAtMs !== undefined && about.lacking === undefined
       if (!speaks && settled && reading.live && lacksTopicOf(reading.live, onDisk)) {
-        const why = `${onDisk.group} is not in its metadata any more, and whether somebody has deleted it is not known`
+        const why = `${onDisk.group} is no longer in its metadata, and it is not known whether a client deleted it`
         silent.push({node: disk.node, why})
         continue
       }
@@ -96,12 +96,12 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
         continue
       }
       if (!speaks && !settled && onDisk.entries > 0)
-        silent.push({node: disk.node, why: `its new life never spoke of ${onDisk.group}`})
+        silent.push({node: disk.node, why: `it did not report ${onDisk.group} after the restart`})
       const log = reading.told?.group === onDisk.group ? reading.told : undefined
       const group = reading.live?.groups.find(g => g.group === onDisk.group)
       const report = log ? reportOf(log) : group?.recovery
       if (group && !report)
-        silent.push({node: disk.node, why: `it never said what its recovery of ${onDisk.group} found`})
+        silent.push({node: disk.node, why: `it did not report what it recovered for ${onDisk.group}`})
       found.push({
         disk,
         onDisk,
@@ -177,7 +177,7 @@ function verdict(
       return fail({
         expected,
         seen,
-        because: ofLogs.cause(wrong) ?? "the node's log says something else than its disk",
+        because: ofLogs.cause(wrong) ?? "the node's log output contradicts its disk",
         nodes: distinct(wrong.map(p => p.disk.node)),
         lines: ofLogs.lines(wrong),
         cites: wrong.flatMap(ofLogs.cites),
@@ -185,7 +185,7 @@ function verdict(
     return fail({
       expected,
       seen,
-      because: first.cause ?? 'the node says something else than its disk',
+      because: first.cause ?? "the node's reported state differs from its disk",
       nodes: distinct(differences.map(d => d.pair.disk.node)),
       lines: [...linesOf(first, differences), ...differences.slice(1, 6).map(otherLine)],
       cites: differences.flatMap((d): Cite[] => [
@@ -197,8 +197,8 @@ function verdict(
   if (all.length === 0 || silent.length > 0)
     return unknown({
       expected,
-      seen: silent.length > 0 ? some(silent.map(s => `n${s.node}: ${s.why}`)) : 'no copy of a dead node',
-      because: `what recovery found has to be told by the node itself${wouldNeed(e.about, 'disks', 'told')}`,
+      seen: silent.length > 0 ? some(silent.map(s => `n${s.node}: ${s.why}`)) : 'no disk copy of a stopped node',
+      because: `the node must report what it recovered${wouldNeed(e.about, 'disks', 'told')}`,
       nodes: silent.map(s => s.node),
     })
   return pass({
@@ -216,7 +216,7 @@ function linesOf(d: Difference, all: readonly Difference[]): VerdictLine[] {
   const who = `${node}${isMetadata(onDisk.group) ? '' : `${onDisk.group}  `}`
   const lines: VerdictLine[] = [
     {label: 'disk', text: `${who}${d.disk}${where}`},
-    {label: 'node', text: `${who}${d.node}   asked after the restart`},
+    {label: 'node', text: `${who}${d.node}   reported after the restart`},
   ]
   if (d.cause) lines.push({label: 'cause', text: d.cause})
   if (d.place) lines.push({label: 'see', text: seeCommand(disk.dir, d.place)})
@@ -242,11 +242,11 @@ function notOpened(p: Pair): Difference | undefined {
   const unborn = p.onDisk.records === 0 && p.onDisk.damage.length === 0
   if (p.report)
     return p.report.born && !unborn
-      ? {pair: p, disk: inWords(p.onDisk), node: 'begun anew, as if nothing lay there'}
+      ? {pair: p, disk: inWords(p.onDisk), node: 'recreated empty, ignoring the existing log'}
       : undefined
   if (p.refused) {
     if (p.onDisk.damage.length > 0 || p.onDisk.holes.length > 0) return undefined
-    return {pair: p, disk: 'sound', node: `refused at ${p.refused.file}@${p.refused.at}: ${p.refused.why}`}
+    return {pair: p, disk: 'valid', node: `rejected at ${p.refused.file}@${p.refused.at}: ${p.refused.why}`}
   }
   return p.onDisk.entries > 0 && p.settled
     ? {pair: p, disk: inWords(p.onDisk), node: 'the group was not opened'}
@@ -259,12 +259,12 @@ function inWords(g: GroupReading): string {
 
 export const hardStateRecovered: Check = {
   id: 'D8',
-  title: 'HardState recovered as it lay on the disk',
+  title: 'the recovered HardState matches the disk',
   needs: ['disks', 'readings', 'starts'],
   judge: (e, about) =>
     verdict(
       {...e, about},
-      'term, vote and commit that recovery found are those of the copy taken while the node was dead',
+      'the recovered term, vote and commit index match the disk copy taken while the node was down',
       p => {
         const {report, onDisk} = p
         // One that is rebuilt begins in the term that the others told.
@@ -287,7 +287,7 @@ export const hardStateRecovered: Check = {
       },
       all => `${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}: disk and node agree`,
       {
-        missing: log => (log.hardState ? undefined : 'its log never says which HardState it recovered'),
+        missing: log => (log.hardState ? undefined : 'it did not log which HardState it recovered'),
         lines: hardStateLines,
         cause: hardStateCause,
         cites: ofOne => [
@@ -301,29 +301,29 @@ export const hardStateRecovered: Check = {
 /** Why the HardState may differ, as far as disk and answer show it. */
 function cause({onDisk}: Pair, report: Partial<RecoveryReport>): string | undefined {
   const disk = onDisk.hardState
-  if (!disk) return 'the node says a HardState that is not on its disk'
+  if (!disk) return 'the node reports a HardState that is not on its disk'
   if (report.term === 0 && report.vote === 0 && report.commit === 0 && report.lastIndex === onDisk.lastIndex)
     return `${FOUND_NO_HARD_STATE}${onDisk.alsoReadsAs ? `; this one also reads as ${onDisk.alsoReadsAs}` : ''}`
   const sameVote = report.term === disk.term && report.vote === disk.vote
   if (sameVote && (report.lastIndex ?? onDisk.lastIndex) < onDisk.lastIndex && report.commit === report.lastIndex)
-    return `the log ends at ${report.lastIndex} where the disk goes on to ${onDisk.lastIndex}: its newest entries were dropped`
+    return `the recovered log ends at ${report.lastIndex} but the disk has entries up to ${onDisk.lastIndex}: its newest entries were dropped`
   // A HardState that is misread as an entry may replace the last entry. Then the log is as long as before, and only a
   // HardState that cannot be misread was recovered.
   if (onDisk.alsoReadsAs && (report.lastIndex !== onDisk.lastIndex || (report.commit === 0 && (disk.commit ?? 0) > 0)))
     return `the record also reads as ${onDisk.alsoReadsAs}: recovered as a phantom entry`
   const older = onDisk.votes.findLast(v => v.term === report.term && v.vote === report.vote && v.at !== disk.at)
-  if (older && !sameVote) return `an older HardState was taken: ${placeWords(older)}`
-  return sameVote ? 'the commit index is another one' : undefined
+  if (older && !sameVote) return `an older HardState was recovered: ${placeWords(older)}`
+  return sameVote ? 'the commit index differs' : undefined
 }
 
 export const entriesRecovered: Check = {
   id: 'D8e',
-  title: 'entries recovered as they lay on the disk',
+  title: 'the recovered entries match the disk',
   needs: ['disks', 'readings', 'starts'],
   judge: (e, about) =>
     verdict(
       {...e, about},
-      'first and last index, number of entries and records, index and term of the snapshot, and bytes cut are those of the copy',
+      'the first and last index, entry and record counts, snapshot index and term, and truncated bytes match the disk copy',
       p => {
         const {report, onDisk} = p
         if (!report || report.born) return undefined
@@ -349,7 +349,7 @@ export const entriesRecovered: Check = {
           disk: wrong.map(([what, n]) => `${what} ${n}`).join(', '),
           node: wrong.map(([what, , n]) => `${what} ${n}`).join(', '),
           cause: dropped
-            ? `entries ${lastIndex + 1} to ${onDisk.lastIndex} lie sound on the disk, and the node does not have them`
+            ? `entries ${lastIndex + 1} to ${onDisk.lastIndex} are valid on disk but were not recovered`
             : undefined,
           place: entries === onDisk.entries ? onDisk.torn[0] : undefined,
         }
@@ -361,7 +361,7 @@ export const entriesRecovered: Check = {
           'entries',
         )} in ${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}`,
       {
-        missing: log => (log.entries ? undefined : 'its log never says how many entries it recovered'),
+        missing: log => (log.entries ? undefined : 'it did not log how many entries it recovered'),
         lines: entriesLines,
         cause: all => all.map(entriesCause).find(cause => cause !== undefined),
         cites: ofOne => [...phantomCites(ofOne), ...logCites(ofOne)],

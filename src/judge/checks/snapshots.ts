@@ -12,10 +12,10 @@ const SNAPSHOT_FILE = /(^|\/)snapshot_\d+_\d+\.snap$/
  */
 export const snapshotsSound: Check = {
   id: 'D6',
-  title: 'the snapshot after which a log begins is there, whole, and the state of every other replica at its index',
+  title: "each log's base snapshot is intact and matches the other replicas",
   needs: ['disks'],
   judge: ({disks}) => {
-    const expected = 'CRC, index and term as the marker says; one state hash a group and index'
+    const expected = 'the CRC, index and term match the snapshot marker; each group has one state hash per index'
     const groups = disks.flatMap(({dir, groups, node}) => groups.map(group => ({node, dir, group})))
     const compacted = groups.filter(({group}) => group.snapshot.index > 0)
     const found: Array<{node: number; words: string; line: VerdictLine}> = []
@@ -32,7 +32,7 @@ export const snapshotsSound: Check = {
       const known = first.get(`${group.group} ${index}`)
       if (!known) first.set(`${group.group} ${index}`, {node, hash: stateHash})
       else if (known.hash !== stateHash) {
-        const words = `n${known.node} and n${node} hold other states of ${group.group} at index ${index}`
+        const words = `n${known.node} and n${node} have different states of ${group.group} at index ${index}`
         const text = `${words} (term ${term}): ${known.hash.slice(0, 12)}…, ${stateHash.slice(0, 12)}…`
         found.push({node, words, line: {label: 'disk', text}})
       }

@@ -7,11 +7,10 @@ const CITES_MAX = 20
 
 export const newestValueStays: Check = {
   id: 'H12',
-  title: 'the newest value of each key stays',
+  title: 'compaction keeps the latest value of each key',
   needs: ['history'],
   judge: ({history}) => {
-    const expected =
-      'reading a compacted topic from its start shows the newest value of each key, and no key that was removed'
+    const expected = 'reading a compacted topic from the start returns the latest value of each key and no deleted key'
     const tables = tablesIn(history)
     const keys = new Set(tables.written.map(put => `${put.at} ${put.key}`))
     if (keys.size === 0) return unknown({expected, seen: 'no key was written', because: 'there was nothing to compare'})
@@ -23,7 +22,7 @@ export const newestValueStays: Check = {
       return unknown({
         expected,
         seen: `not read to the end: ${some(unread)}`,
-        because: 'what was not read cannot be judged',
+        because: 'unread records cannot be checked',
       })
     const lost = lostValues(tables)
     if (lost.length === 0)
@@ -34,7 +33,7 @@ export const newestValueStays: Check = {
     return fail({
       expected,
       seen: `${count(lost.length, 'key')}: ${some(lost)}`,
-      because: 'a consumer that begins now goes on with a value that was replaced',
+      because: 'a new consumer would see an outdated value',
       lines: [{label: 'client', text: lost[0]}],
       cites: operations
         .slice(-CITES_MAX)

@@ -28,15 +28,16 @@ function difference(was: GroupReading, now: GroupReading): string | undefined {
   if (was.highWatermark === undefined || was.entries === 0) return undefined
   const committed = Math.min(was.highWatermark - 1, was.lastIndex)
   const end = Math.max(now.lastIndex + 1, now.lastSegmentOffset ?? 0)
-  if (end <= committed) return `offsets ${end} to ${committed} were committed, and are gone`
+  if (end <= committed) return `offsets ${end} to ${committed} were committed, but are missing`
   if (!was.sums || !now.sums) return undefined
   const to = Math.min(committed, now.lastIndex)
   const from = Math.max(was.firstIndex, now.firstIndex)
   for (const offset of [from, ...[...was.terms, ...now.terms].map(t => t.from)].sort((x, y) => x - y))
     if (offset >= from && offset <= to && termAt(was, offset) !== termAt(now, offset))
-      return `committed offset ${offset} was of leader epoch ${termAt(was, offset)}, and is of ${termAt(now, offset)} now`
+      return `committed offset ${offset} changed from leader epoch ${termAt(was, offset)} to ${termAt(now, offset)}`
   const [a, b] = [{...was.sums}, {...now.sums}]
   for (let offset = Math.max(a.from, b.from); offset <= to; offset++)
-    if (a.crc32[offset - a.from] !== b.crc32[offset - b.from]) return `committed offset ${offset} holds other bytes now`
+    if (a.crc32[offset - a.from] !== b.crc32[offset - b.from])
+      return `the contents of committed offset ${offset} changed`
   return undefined
 }

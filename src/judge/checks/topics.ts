@@ -14,7 +14,7 @@ import {newestMetadata} from './newest-metadata.ts'
 
 export const metadataEqual: Check = {
   id: 'L9',
-  title: 'topics exist on every node, and are the same',
+  title: 'all nodes have the same topics',
   needs: ['metadata'],
   judge: ({metadata, topicOrders}, about) => {
     const expected = `the same topics with the same ids and partitions on ${nodeWords(about.nodes)}`
@@ -33,23 +33,23 @@ export const metadataEqual: Check = {
 
 export const topicsAsOrdered: Check = {
   id: 'L9a',
-  title: 'topics that were created are on every node, deleted ones on none',
+  title: 'topic creations and deletions reach every node',
   needs: ['metadata', 'topicOrders'],
   judge: ({metadata, topicOrders}, about) => {
-    const expected = `each topic whose creation was acknowledged is on ${nodeWords(about.nodes)} with its partitions, each that was deleted on none`
+    const expected = `each topic whose creation was acknowledged exists on ${nodeWords(about.nodes)} with all its partitions, and no deleted topic exists`
     const asked = newestMetadata(metadata, about.nodes, expected)
     if ('missing' in asked) return asked.missing
     const answers = [...asked.newest.values()]
     const sure = lastAcknowledged(topicOrders, answers)
     if (sure.length === 0)
-      return unknown({expected, seen: 'no order about topics was acknowledged', because: 'there is nothing to compare'})
+      return unknown({expected, seen: 'no topic request was acknowledged', because: 'there is nothing to compare'})
     const wrong = notCarriedOut(topicOrders, answers)
-    if (wrong.length > 0) return failed(wrong, {expected, because: 'a client was told that it is done'})
+    if (wrong.length > 0) return failed(wrong, {expected, because: 'the broker acknowledged the request'})
     const open = eachOnce(topicOrders).filter(o => o.result === 'info' || o.result === 'open').length
     const there = sure.filter(o => o.do !== 'delete').length
     return pass({
       expected,
-      seen: `${count(there, 'topic')} there, ${sure.length - there} gone${open > 0 ? `; ${count(open, 'order')} without an answer may have happened` : ''}`,
+      seen: `${count(there, 'topic')} present, ${sure.length - there} deleted${open > 0 ? `; ${count(open, 'request')} without a response may have taken effect` : ''}`,
     })
   },
 }

@@ -15,11 +15,10 @@ function committedReads(history: readonly Operation[]): Operation[] {
 
 export const nothingOpenIsRead: Check = {
   id: 'H9',
-  title: 'nothing of an open transaction is read',
+  title: 'records of open transactions are not visible',
   needs: ['history'],
   judge: ({history}) => {
-    const expected =
-      'a reader of committed records gets a record only after the commit of its transaction was asked for'
+    const expected = "a read_committed consumer receives a record only after its transaction's commit was requested"
     const sends = new Map(history.flatMap(o => (o.transaction && o.do === 'send' ? [[o.value, o] as const] : [])))
     let seen = 0
     const early: Array<{read: Operation; send: Operation}> = []
@@ -33,13 +32,11 @@ export const nothingOpenIsRead: Check = {
       }
     if (early.length > 0) {
       const [{read, send}] = early
-      const text = `${read.process} was given ${send.value} of ${partitionOf(send)}, whose commit ${
-        send.commitAskedAtMs === undefined ? 'nobody asked for' : 'was asked for later'
-      }`
+      const text = `${read.process} received ${send.value} from ${partitionOf(send)}, whose commit ${send.commitAskedAtMs === undefined ? 'was never requested' : 'was requested later'}`
       return fail({
         expected,
         seen: `${count(early.length, 'time')}: ${text}`,
-        because: 'what is read may still be aborted',
+        because: 'the transaction could still be aborted',
         lines: [{label: 'client', text}],
         cites: early.slice(0, CITES_MAX).flatMap(e => [
           {kind: 'operation', operation: e.send.number},
@@ -48,18 +45,18 @@ export const nothingOpenIsRead: Check = {
       })
     }
     if (seen === 0)
-      return unknown({expected, seen: 'no record of a transaction was read', because: 'there was nothing to compare'})
-    return pass({expected, seen: `${count(seen, 'record')} read, each after that`})
+      return unknown({expected, seen: 'no transactional record was read', because: 'there was nothing to compare'})
+    return pass({expected, seen: `${count(seen, 'record')} read, each after its commit was requested`})
   },
 }
 
 export const transactionsWhole: Check = {
   id: 'H13',
-  title: 'a transaction is there as a whole or not at all',
+  title: 'transactions are atomic',
   needs: ['history'],
   judge: ({history}, about) => {
     const expected =
-      'in the end a committed transaction is read in each of its partitions, once; an aborted one in none; one whose commit was not answered in all or in none, and together with its offsets'
+      'the final read has a committed transaction once in each of its partitions, an aborted one in none, and an indeterminate one in all or none, together with its offsets'
     const topics = [...transactionsIn(history)]
     const all = topics.flatMap(([, {written}]) => written)
     const torn = [
@@ -72,7 +69,7 @@ export const transactionsWhole: Check = {
       return unknown({
         expected,
         seen: `not read to the end: ${some(unread)}`,
-        because: 'what was not read cannot be judged',
+        because: 'unread records cannot be checked',
       })
     if (torn.length > 0) {
       const names = new Set(torn.slice(0, CITES_MAX).map(t => t.value))
@@ -80,7 +77,7 @@ export const transactionsWhole: Check = {
       return fail({
         expected,
         seen: `${count(torn.length, 'time')}: ${some(torn.map(t => t.text))}`,
-        because: 'whoever reads it takes a part for the whole, or what was given up for done',
+        because: 'consumers see a partial or aborted transaction',
         lines: [{label: 'client', text: torn[0].text}],
         cites: operations.map(o => ({kind: 'operation', operation: o.number, note: `${o.do} ${o.value ?? ''}`.trim()})),
       })
@@ -89,7 +86,7 @@ export const transactionsWhole: Check = {
     const undecided = ended('unknown') + ended('open')
     return pass({
       expected,
-      seen: `${ended('committed')} committed, ${ended('aborted')} aborted, ${undecided} whose commit was not answered`,
+      seen: `${ended('committed')} committed, ${ended('aborted')} aborted, ${undecided} indeterminate`,
     })
   },
 }
@@ -100,10 +97,10 @@ export const noTransactionHangs: Check = {
   needs: ['history'],
   judge: ({history}, about) => {
     const limitMs = LEFT_OPEN_MS + about.leaderWithinMs
-    const expected = `readers of committed records get to the high watermark within ${limitMs / 1_000} s after the last transaction`
+    const expected = `read_committed consumers reach the high watermark within ${limitMs / 1_000} s of the last transaction`
     const partitions = finalReads(history)
     if (partitions.size === 0)
-      return unknown({expected, seen: 'nothing was read to the end', because: 'what was not read cannot be judged'})
+      return unknown({expected, seen: 'no partition was read to the end', because: 'unread records cannot be checked'})
     const stuck = [...partitions].flatMap(([partition, reads]) => {
       const [first, last] = [reads[0], reads[reads.length - 1]]
       if ((last.lastStable ?? 0) >= (last.highWatermark ?? 0)) return []
@@ -111,14 +108,14 @@ export const noTransactionHangs: Check = {
       return [{last, text, forMs: (last.endedAtMs ?? 0) - first.invokedAtMs}]
     })
     const [one] = stuck
-    if (!one) return pass({expected, seen: `they did in ${count(partitions.size, 'partition')}`})
+    if (!one) return pass({expected, seen: `reached in ${count(partitions.size, 'partition')}`})
     const seen = some(stuck.map(s => s.text))
     if (stuck.every(s => s.forMs < limitMs))
-      return unknown({expected, seen, because: `it was not waited for that long: ${Math.round(one.forMs)} ms`})
+      return unknown({expected, seen, because: `the wait was too short: ${Math.round(one.forMs)} ms`})
     return fail({
       expected,
       seen,
-      because: 'a transaction was not ended in every partition, and hides all that follows it',
+      because: 'a transaction is still open in a partition and blocks all later records',
       lines: [{label: 'client', text: one.text}],
       cites: stuck.map(s => ({kind: 'operation', operation: s.last.number, note: s.text})),
     })

@@ -31,7 +31,7 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
       anomalies.add('deleted-too-much', () => ({
         key: p.key,
         offset: logStart,
-        text: `${p.key} was to lose what lies below ${most} at most, and begins at ${logStart}`,
+        text: `${p.key} starts at ${logStart}, but deletion was requested only below ${most}`,
         operations: [o.number],
       }))
     const before = took(logStart, o)
@@ -39,7 +39,7 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
       anomalies.add('deleted-read', () => ({
         key: p.key,
         offset: logStart,
-        text: `${o.process} was told that ${p.key} begins at ${logStart}, after everything below ${before.offset} had been deleted`,
+        text: `${o.process} saw ${p.key} start at ${logStart}, after all records below ${before.offset} had been deleted`,
         operations: [before.number, o.number],
       }))
   }

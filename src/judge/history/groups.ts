@@ -50,7 +50,7 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
         anomalies.add(last?.offset === answer ? 'stale-group-offset' : 'group-offset-regress', () => ({
           key,
           offset: answer,
-          text: `${o.group} was told offset ${earlier} in ${key}, and then ${answer < 0 ? 'that there is none' : answer}, which nobody had committed since`,
+          text: `${o.group} fetched offset ${earlier} for ${key}, and then ${answer < 0 ? 'no offset' : answer}, which had not been committed since`,
           operations: [number, o.number],
         }))
       }
@@ -61,8 +61,8 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
         key,
         offset: answer,
         text: before
-          ? `${o.group} had committed ${before.offset} in ${key}, and was then told ${answer < 0 ? 'that there is none' : answer}`
-          : `${o.group} was told offset ${answer} in ${key}, which nobody had committed`,
+          ? `${o.group} committed ${before.offset} for ${key}, but then fetched ${answer < 0 ? 'no offset' : answer}`
+          : `${o.group} fetched offset ${answer} for ${key}, which was never committed`,
         operations: [...(before ? [before.number] : []), o.number],
       }))
     }
@@ -72,7 +72,7 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
       anomalies.add('offset-beyond-log', () => ({
         key,
         offset: final.offset,
-        text: `${final.group} stands at offset ${final.offset} of ${key}, which ends at ${end}`,
+        text: `${final.group} has committed offset ${final.offset} for ${key}, which ends at ${end}`,
         operations: [...commits.filter(o => o.offset === final.offset).slice(0, 1), final].map(o => o.number),
       }))
   }

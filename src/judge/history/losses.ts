@@ -42,9 +42,9 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
     const fate = topicMissing
       ? 'its topic no longer exists'
       : wasRead
-        ? 'was read once, but the final read lacks it'
+        ? 'was read earlier, but is missing from the final read'
         : isBelowRead
-          ? `is not there, though offset ${highest} was read`
+          ? `is missing, although offset ${highest} was read`
           : 'was never read'
     anomalies.add(isBelowRead ? 'lost-write' : 'unseen', () => ({
       key: p.key,
@@ -78,7 +78,7 @@ export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: F
         key: p.key,
         value,
         offset,
-        text: `${value} was read at ${p.key} offset ${offset}, which in the end holds ${there >= 0 ? c.values[there] : 'nothing'}`,
+        text: `${value} was read at ${p.key} offset ${offset}, where the final read has ${there >= 0 ? c.values[there] : 'nothing'}`,
         operations: [...(acknowledged ? [send.number] : []), o.number, c.history[drain.first].number],
         lost: found.byFinalRead(id)
           ? undefined

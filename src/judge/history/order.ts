@@ -21,7 +21,7 @@ export function refusedRetries(p: PartitionColumns, c: Columns, anomalies: Anoma
     anomalies.add('retry-refused', () => ({
       key: p.key,
       value,
-      text: `${process} sent ${value} to ${p.key} and was told that it is out of order`,
+      text: `${process} sent ${value} to ${p.key} and received an out-of-order sequence error`,
       operations: before === undefined ? [number] : [before, number],
     }))
   }
@@ -74,7 +74,7 @@ export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies)
         anomalies.add(kindOf(back, within), () => ({
           key: p.key,
           offset,
-          text: `${o.process} read ${p.key} offset ${p.offsetOf(from)}, then ${offset}${back ? '' : `: ${rank - lower - 1} records between them were passed over`}`,
+          text: `${o.process} read ${p.key} offset ${p.offsetOf(from)}, then ${offset}${back ? '' : `: ${rank - lower - 1} records between them were skipped`}`,
           operations: within ? [o.number] : [c.history[earlier].number, o.number],
         }))
       }

@@ -78,7 +78,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         key: p.key,
         value: above.value,
         offset: above.offset,
-        text: `${o.process} was given ${above.value} at ${p.key} offset ${above.offset} by an answer that says the log ends at ${high}`,
+        text: `${o.process} received ${above.value} at ${p.key} offset ${above.offset} in a response with high watermark ${high}`,
         operations: [o.number],
       }))
     const earlier = told.before(o.invokedAtMs)
@@ -86,7 +86,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
       anomalies.add('stale-high-watermark', () => ({
         key: p.key,
         offset: high,
-        text: `${o.process} was told that ${p.key} ends at ${high}, after ${c.history[earlier.place].process} had been told ${earlier.height}`,
+        text: `${o.process} saw ${p.key} end at ${high}, after ${c.history[earlier.place].process} had seen ${earlier.height}`,
         operations: [c.history[earlier.place].number, o.number],
       }))
     const acked = sent.before(o.invokedAtMs)
@@ -98,7 +98,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
       anomalies.add('stale-end', () => ({
         key: p.key,
         offset: high,
-        text: `${o.process} asked where ${p.key} ends and was told ${high}, after offset ${acked.height} had been acknowledged`,
+        text: `${o.process} requested the end offset of ${p.key} and received ${high}, after offset ${acked.height} had been acknowledged`,
         operations: [c.history[acked.place].number, o.number],
       }))
   }
@@ -108,7 +108,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
     anomalies.add('high-watermark-regress', () => ({
       key: p.key,
       offset: highest.height,
-      text: `in the end ${p.key} ends at ${drain.end}, though offset ${highest.height} had been acknowledged`,
+      text: `the final read of ${p.key} ends at ${drain.end}, although offset ${highest.height} had been acknowledged`,
       operations: [c.history[highest.place].number, c.history[drain.last].number],
     }))
 }

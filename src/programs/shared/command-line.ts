@@ -34,7 +34,9 @@ function handleStrayErrors(): void {
     })
   process.on('uncaughtException', error => process.exit(reported(error, process.argv)))
   // Otherwise a command that waits for a promise which nothing can settle would end with 0, as if all was well.
-  process.on('beforeExit', () => process.exit(reported(new Error('the command has not come to its end'), process.argv)))
+  process.on('beforeExit', () =>
+    process.exit(reported(new Error('the command exited before completing'), process.argv)),
+  )
   process.on('unhandledRejection', error => process.exit(reported(error, process.argv)))
 }
 
@@ -54,7 +56,7 @@ async function main(argv: string[]): Promise<void> {
     if (command) return print(commandHelp(command))
     if (topic) return print(topic)
   }
-  if (!command && plain.length === 0) throw new UsageError(`No flag ${first}.`, 'chronik help')
+  if (!command && plain.length === 0) throw new UsageError(`Unknown flag ${first}.`, 'chronik help')
   await config.runCommand(command?.id ?? plain.join(':'), rest, command)
 }
 

@@ -17,7 +17,7 @@ export function crashPoints(log: (line: string) => void): CrashPoints {
 /** Only at points that there are: nobody waits for a name that was never given. */
 export function armAt(points: CrashPoints, name: string | undefined, times?: number): void {
   if (name !== undefined && !CRASH_POINTS.some(p => p.name === name))
-    throw new ChronikError('CHRONIK_NO_POINT', EXIT.usage, `No point ${name}.`)
+    throw new ChronikError('CHRONIK_NO_POINT', EXIT.usage, `Unknown crash point ${name}.`)
   points.arm(name, times)
 }
 

@@ -34,7 +34,7 @@ export class Requests {
   sends(m: Message): string | undefined {
     if (!ANSWERS.includes(m.type)) return undefined
     const at = this.#requests.findIndex(({answer, from}) => from === m.to && answer === m.type)
-    if (at < 0) return `sends n${m.to} a ${messageName(m.type)} that answers nothing`
+    if (at < 0) return `sends n${m.to} an unsolicited ${messageName(m.type)}`
     this.#requests.splice(at, 1)
     return undefined
   }
@@ -43,6 +43,6 @@ export class Requests {
   end(): string | undefined {
     if (this.#requests.length === 0) return undefined
     const owed = this.#requests.splice(0).find(({isOwed}) => isOwed)
-    return owed && `owes n${owed.from} a ${messageName(owed.answer)}`
+    return owed && `has not sent n${owed.from} the required ${messageName(owed.answer)}`
   }
 }

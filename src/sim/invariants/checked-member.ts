@@ -37,7 +37,7 @@ export class CheckedMember extends Member {
   }
 
   override step(m: Message): Refused | undefined {
-    if (this.group?.closed) this.#check('is closed, and takes a message')
+    if (this.group?.closed) this.#check('accepts a message after it was closed')
     const {term} = this
     const member = m.type === MessageType.MsgAppResp && m.term === term ? this.progress.get(m.from) : undefined
     const before = member && placeOf(member)
@@ -48,12 +48,12 @@ export class CheckedMember extends Member {
     this.#probes.end(m.from)
     this.#check(wrongTerm(m, term, this.term))
     if (before) this.#check(wrongConclusion(m, before, member, this.#options))
-    if (this.stableIndex < repeated) this.#check(`writes entry ${repeated} again, which it has stored`)
+    if (this.stableIndex < repeated) this.#check(`rewrites entry ${repeated}, which is already stored`)
     return undefined
   }
 
   override ready(): Ready {
-    if (this.group?.closed) this.#check('is closed, and goes on working')
+    if (this.group?.closed) this.#check('keeps working after it was closed')
     const ready = super.ready()
     for (const m of ready.messages) this.#sends(m)
     for (const m of ready.append?.after ?? []) if (m.to !== this.#options.id) this.#sends(m)
@@ -61,14 +61,13 @@ export class CheckedMember extends Member {
     if (!this.#hasOtherMembers) this.#check(wrongCampaign(ready.messages, this))
     this.#hasOtherMembers = false
     const first = ready.append?.entries[0]
-    if (first && this.stableIndex >= first.index)
-      this.#check(`takes entry ${first.index} for stored before it writes it`)
+    if (first && this.stableIndex >= first.index) this.#check(`treats entry ${first.index} as stored before writing it`)
     return ready
   }
 
   #sends(m: Message): void {
     this.#check(this.#requests.sends(m) ?? wrongAppend(m, this, this.#options))
-    if (m.type === MessageType.MsgHeartbeat && this.group?.asleep) this.#check('sleeps, and sends heartbeats')
+    if (m.type === MessageType.MsgHeartbeat && this.group?.asleep) this.#check('sends heartbeats while quiescent')
   }
 
   override reportRestarted(node: NodeId): void {
@@ -88,12 +87,12 @@ export class CheckedMember extends Member {
 
   override propose: RawNode['propose'] = (data, context) => {
     if (this.role !== 'leader' && this.group?.name !== METADATA_GROUP)
-      this.#check('proposes an entry, and does not lead')
+      this.#check('proposes an entry without being leader')
     return super.propose(data, context)
   }
 
   override proposeConfChange: RawNode['proposeConfChange'] = change => {
-    if (!this.mayChange) this.#check('proposes a change of its members that cannot follow now')
+    if (!this.mayChange) this.#check('proposes a membership change that is not allowed now')
     return super.proposeConfChange(change)
   }
 

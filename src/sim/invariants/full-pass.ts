@@ -45,14 +45,14 @@ function states(host: FullPassHost, machine: Machine): void {
     if (mirror && group.raft.term < mirror.hardState.term)
       host.fail(
         'L2',
-        `${life?.name} ${group.name} is in term ${group.raft.term}; synced is term ${mirror.hardState.term}`,
+        `${life?.name} ${group.name} is in term ${group.raft.term}; the synced term is ${mirror.hardState.term}`,
       )
     const known = truths.get(is)?.states.get(group.applied)
     const hash = group.machine.stateHash()
     if (group.applied > 0 && known && known.hash !== hash)
       host.fail(
         'L4',
-        `${life?.name} and ${known.by} have other states of ${group.name} at applied index ${group.applied}`,
+        `${life?.name} and ${known.by} have different states of ${group.name} at applied index ${group.applied}`,
       )
   }
 }
@@ -99,7 +99,10 @@ function matching(host: FullPassHost, group: GroupIdentity): void {
       for (let at = Math.min(a.log.last, b.log.last); at > Math.max(a.log.base, b.log.base); at--) {
         const equal = a.log.term(at) === b.log.term(at)
         if (same && !equal) {
-          host.fail('L6', `n${a.id} and n${b.id} hold the same entry of ${group} at ${at + 1}, and others at ${at}`)
+          host.fail(
+            'L6',
+            `n${a.id} and n${b.id} have the same entry of ${group} at ${at + 1}, but different entries at ${at}`,
+          )
           return
         }
         same = equal

@@ -54,7 +54,7 @@ export class Invariants {
   rebuilt(life: Life, group: GroupName): void {
     const replica = life.look?.group(group)
     if (replica && orderOutlivesRebuild(life.machine.disk, folderOfLog(replica)))
-      this.#known.fail('S1', `${life.name} votes in ${group} again; the removal of its order to rebuild is not synced`)
+      this.#known.fail('S1', `${life.name} votes in ${group} again before the removal of its rebuild marker is synced`)
   }
 
   /** To be called after each event; `life` is the process that it was about. */

@@ -35,7 +35,7 @@ export class Leases {
     if (latest && group.term < latest.term && group.serving)
       this.#known.fail(
         'H10',
-        `${life.name} would answer readers of ${group.name} by its lease of term ${group.term}; ${latest.name} leads term ${latest.term}`,
+        `${life.name} would serve reads of ${group.name} under its lease from term ${group.term}; ${latest.name} leads term ${latest.term}`,
       )
   }
 }

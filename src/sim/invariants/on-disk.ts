@@ -45,7 +45,7 @@ export class OnDisk {
     const known = entries.get(key)
     if (!known) entries.set(key, {crc, before})
     else if (known.crc !== crc)
-      this.#known.fail('L6', `n${machine.id} writes another entry ${index} of term ${term} of ${group}`)
+      this.#known.fail('L6', `n${machine.id} writes a different entry ${index} of term ${term} of ${group}`)
     else if (known.before !== undefined && before !== undefined && known.before !== before)
       this.#known.fail(
         'L6',
@@ -92,7 +92,7 @@ export class OnDisk {
     if (here.raft.commit < first - 1)
       this.#known.fail(
         'L7',
-        `n${machine.id} leads ${group} and begins change ${index}; what lies before its term ${term} (up to ${first - 1}) is committed up to ${here.raft.commit} only`,
+        `n${machine.id} leads ${group} and begins change ${index}; entries before its term ${term} (up to ${first - 1}) are committed only up to ${here.raft.commit}`,
       )
   }
 
@@ -122,10 +122,13 @@ export class OnDisk {
       if (state.term < promised)
         this.#known.fail(
           'L2',
-          `n${machine.id} ${group}: the synced term is ${state.term}; it had promised something to another node in term ${promised}`,
+          `n${machine.id} ${group}: the synced term is ${state.term}, but it had responded to another node in term ${promised}`,
         )
       if (state.term < before.term)
-        this.#known.fail('L2', `n${machine.id} ${group}: the synced term falls from ${before.term} to ${state.term}`)
+        this.#known.fail(
+          'L2',
+          `n${machine.id} ${group}: the synced term decreases from ${before.term} to ${state.term}`,
+        )
       else if (state.term === before.term && before.vote !== 0 && state.vote !== before.vote)
         this.#known.fail(
           'D5',
@@ -134,7 +137,7 @@ export class OnDisk {
       if (state.commit < before.commit)
         this.#known.fail(
           'L3',
-          `n${machine.id} ${group}: the synced commit falls from ${before.commit} to ${state.commit}`,
+          `n${machine.id} ${group}: the synced commit decreases from ${before.commit} to ${state.commit}`,
         )
       if (state.vote !== 0) this.#known.vote(machine, group, state.term, state.vote, 'synced')
       else if (this.#known.truth(group).asked.has(`${machine.id}.${machine.lives} ${state.term}`))

@@ -123,12 +123,15 @@ export class Running {
     const {term, role, commit} = raft
     if (term !== seen.term) {
       if (term < seen.term)
-        this.#known.fail('L2', `${life.name} ${group.name}: the term falls from ${seen.term} to ${term}`)
+        this.#known.fail('L2', `${life.name} ${group.name}: the term decreases from ${seen.term} to ${term}`)
       seen.term = term
     }
     if (commit !== seen.commit) {
       if (commit < seen.commit)
-        this.#known.fail('L3', `${life.name} ${group.name}: the commit index falls from ${seen.commit} to ${commit}`)
+        this.#known.fail(
+          'L3',
+          `${life.name} ${group.name}: the commit index decreases from ${seen.commit} to ${commit}`,
+        )
       else if (role === 'leader' && seen.role === 'leader') this.#ledCommit(life, group)
       seen.commit = commit
     }
@@ -151,7 +154,7 @@ export class Running {
     }
     if (seen.newLeader) this.#complete(life, group, seen)
     const undone = group.asleep && !group.queued ? leftUndone(group) : undefined
-    if (undone) this.#known.fail('L8', `${life.name} ${group.name} sleeps ${undone}`)
+    if (undone) this.#known.fail('L8', `${life.name} ${group.name} is quiescent ${undone}`)
   }
 
   #seenIn(life: Life): Seen[] {
@@ -180,12 +183,12 @@ export class Running {
     if (mirror && term < mirror.hardState.term)
       this.#known.fail(
         'L2',
-        `${life.name} ${group.name} starts in term ${term}; synced was term ${mirror.hardState.term}`,
+        `${life.name} ${group.name} starts in term ${term}; the synced term was ${mirror.hardState.term}`,
       )
     if (mirror && commit < mirror.hardState.commit)
       this.#known.fail(
         'L3',
-        `${life.name} ${group.name} starts with commit ${commit}; synced was ${mirror.hardState.commit}`,
+        `${life.name} ${group.name} starts with commit ${commit}; the synced commit was ${mirror.hardState.commit}`,
       )
     const lacks = notDurable(life.machine.disk, group)
     if (lacks) this.#known.fail('S1', `${life.name} has opened ${group.name}; ${lacks} is not synced`)
@@ -257,7 +260,7 @@ export class Running {
       if (is === undefined || committedBy[at] >= group.raft.term || written.term(at) === is) continue
       this.#known.fail(
         'L5',
-        `${life.name} leads ${group.name} in term ${group.raft.term}; its entry ${at} is of term ${written.term(at) ?? 'none'}, committed was term ${is}`,
+        `${life.name} leads ${group.name} in term ${group.raft.term}; its entry ${at} has term ${written.term(at) ?? 'none'}, but the committed entry has term ${is}`,
       )
       return
     }
@@ -268,12 +271,15 @@ export class Running {
     const mirror = this.#known.mirrors.get(life.machine.id)?.groups.get(seen.is)
     const {applied} = group
     if (applied < seen.applied)
-      this.#known.fail('L3', `${life.name} ${group.name}: what is applied falls from ${seen.applied} to ${applied}`)
+      this.#known.fail(
+        'L3',
+        `${life.name} ${group.name}: the applied index decreases from ${seen.applied} to ${applied}`,
+      )
     for (let at = seen.applied + 1; at <= applied; at++) {
       const term = mirror?.synced.term(at) ?? mirror?.written.term(at)
       if (term === undefined) {
         if (at > (mirror?.written.base ?? 0))
-          this.#known.fail('D7', `${life.name} applies entry ${at} of ${group.name}, which is not in its bytes`)
+          this.#known.fail('D7', `${life.name} applies entry ${at} of ${group.name}, which is not on its disk`)
         continue
       }
       const is = truth.committed[at]
@@ -285,7 +291,7 @@ export class Running {
       } else if (is !== term)
         this.#known.fail(
           'L3',
-          `${life.name} applies entry ${at} of ${group.name} of term ${term}; committed was term ${is} there`,
+          `${life.name} applies entry ${at} of ${group.name} with term ${term}; the committed entry has term ${is}`,
         )
     }
     if (group.name === METADATA_GROUP) {
@@ -298,7 +304,7 @@ export class Running {
     else if (known.hash !== hash)
       this.#known.fail(
         'L4',
-        `${life.name} and ${known.by} have other states of ${group.name} at applied index ${applied}`,
+        `${life.name} and ${known.by} have different states of ${group.name} at applied index ${applied}`,
       )
   }
 
@@ -353,7 +359,7 @@ export class Running {
     if (is && !sameMembers(is, configuration))
       this.#known.fail(
         'L7',
-        `${life.name} ${name}: in force at applied index ${applied} are ${membersInWords(configuration)}; by the log they are ${membersInWords(is)}`,
+        `${life.name} ${name}: the members at applied index ${applied} are ${membersInWords(configuration)}; the log specifies ${membersInWords(is)}`,
       )
     if (seen.configuration !== configuration) {
       seen.configuration = configuration
@@ -362,7 +368,7 @@ export class Running {
       if (is && !configurations.isFrom(applied, confState))
         this.#known.fail(
           'L7',
-          `${life.name} ${name}: the core goes by ${membersInWords(confState)} at applied index ${applied}; by the log they are ${membersInWords(is)}`,
+          `${life.name} ${name}: the Raft core uses ${membersInWords(confState)} at applied index ${applied}; the log specifies ${membersInWords(is)}`,
         )
     }
     if (raft.role === 'leader' && !voters.includes(life.machine.id))

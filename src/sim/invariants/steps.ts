@@ -40,11 +40,11 @@ export function wrongConclusion(m: Message, before: Place, after: Place, options
   if (isOutdated(m, before))
     return inWords(before) === inWords(after)
       ? undefined
-      : `goes from ${inWords(before)} to ${inWords(after)} for an outdated answer of n${m.from} about entry ${m.index}`
+      : `goes from ${inWords(before)} to ${inWords(after)} on a stale response from n${m.from} about entry ${m.index}`
   if (m.reject) return undefined
   const isInLog = m.index + 1 >= options.storage.firstIndex()
   if (isInLog && before.state !== 'replicate' && after.state !== 'replicate')
-    return `knows that n${m.from} has entry ${m.index}, and does not go on from there: ${inWords(after)}`
+    return `knows that n${m.from} has entry ${m.index}, but does not continue from there: ${inWords(after)}`
   const lacksSnapshot = after.next < options.storage.firstIndex() && after.state === 'replicate' && !after.paused
   return lacksSnapshot && options.storage.snapshot() !== 'pending'
     ? `no longer has entry ${after.next} for n${m.from}, and sends no snapshot`
@@ -77,11 +77,11 @@ export function wrongAppend(m: Message, raft: RawNode, options: RaftOptions): st
   if (m.type !== MsgApp || m.entries.length === 0) return undefined
   const member = raft.progress.get(m.to)
   if (member instanceof Progress && member.inflights.count > options.maxInflightMessages)
-    return `has ${member.inflights.count} appends on their way to n${m.to}; ${options.maxInflightMessages} may be`
+    return `has ${member.inflights.count} appends in flight to n${m.to}; the limit is ${options.maxInflightMessages}`
   if (m.entries.length === 1) return undefined
   const bytes = m.entries.reduce((sum, entry) => sum + entrySize(entry), 0)
   return bytes > options.maxSizePerMessage
-    ? `sends n${m.to} an append of ${bytes} bytes; ${options.maxSizePerMessage} may be`
+    ? `sends n${m.to} an append of ${bytes} bytes; the limit is ${options.maxSizePerMessage}`
     : undefined
 }
 

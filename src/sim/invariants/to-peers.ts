@@ -62,7 +62,7 @@ export class ToPeers {
       return
     }
     if (!mirror) {
-      this.#known.fail('S1', `n${machine.id} answers in ${group}, of which nothing was ever written here`)
+      this.#known.fail('S1', `n${machine.id} responds in ${group}, for which it has persisted nothing`)
       return
     }
     const promises = m.type === MessageType.MsgAppResp ? m.index > 0 : true
@@ -72,7 +72,7 @@ export class ToPeers {
       // The message was written before the topic's deletion, and sent afterwards.
       this.#known.isDeleted(group)
     if (promises && !m.reject && !listed)
-      this.#known.fail('S1', `n${machine.id} promises something in ${group}, which its groups.log does not list yet`)
+      this.#known.fail('S1', `n${machine.id} votes or acknowledges in ${group}, which its groups.log does not list yet`)
     const {hardState, synced} = mirror
     if (m.type === MessageType.MsgVoteResp) {
       if (m.reject) return
@@ -81,7 +81,7 @@ export class ToPeers {
       if (hardState.term < m.term || (hardState.term === m.term && hardState.vote !== m.to))
         this.#known.fail(
           'S1',
-          `n${machine.id} grants its vote in ${group}, term ${m.term}, to n${m.to}; synced are term ${hardState.term} and vote ${hardState.vote}`,
+          `n${machine.id} grants its vote in ${group}, term ${m.term}, to n${m.to}; the synced state is term ${hardState.term} and vote ${hardState.vote}`,
         )
       return
     }
@@ -100,13 +100,13 @@ export class ToPeers {
     if (synced.last < m.index)
       this.#known.fail(
         'S1',
-        `n${machine.id} acknowledges entry ${m.index} of ${group}; synced is the log up to ${synced.last}`,
+        `n${machine.id} acknowledges entry ${m.index} of ${group}; the log is synced only up to ${synced.last}`,
       )
     const [ours, theirs] = [synced.term(m.index), this.#ledLog(m.to, group, m.term)?.term(m.index)]
     if (ours !== undefined && theirs !== undefined && ours !== theirs)
       this.#known.fail(
         'S1',
-        `n${machine.id} acknowledges entry ${m.index} of ${group}, of term ${theirs}; synced is one of term ${ours}`,
+        `n${machine.id} acknowledges entry ${m.index} of ${group} with term ${theirs}; the synced entry has term ${ours}`,
       )
   }
 

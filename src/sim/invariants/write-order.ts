@@ -124,7 +124,7 @@ function namesUnsyncedHead({created, machine: {disk}, underWay}: Life, dir: stri
 function beforeEntries({hasUsedReserve, machine: {disk}}: Life, batch: Uint8Array | undefined): string | undefined {
   const reserve = hasUsedReserve ? disk.file(RESERVE_FILE) : undefined
   if (!reserve || (reserve.length === RESERVE_BYTES && !reserve.unsynced)) return undefined
-  return recordIn(WalKind.Entry, batch) && 'its reserve is not whole again'
+  return recordIn(WalKind.Entry, batch) && 'its reserved space has not been restored'
 }
 
 /** A batch is lost with the name of its segment, and a seal promises that there is a next one. */
@@ -141,8 +141,8 @@ function beforeCut({created, machine: {disk}}: Life, {dir, name, path}: Segment,
   const kept = created.delete(copy) ? disk.file(copy) : undefined
   if (!kept) return undefined
   const cut = (disk.file(path)?.length ?? 0) - size
-  if (cut === 0) return 'it has no torn end'
-  if (kept.length !== cut) return `${copy} has ${kept.length} of the ${cut} bytes that go`
+  if (cut === 0) return 'it has no torn tail'
+  if (kept.length !== cut) return `${copy} has ${kept.length} of the ${cut} bytes to be truncated`
   const lacks = notSynced(disk, copy)
   return lacks && `${lacks} is not synced`
 }

@@ -85,12 +85,12 @@ export class AttachedHandle extends NodeHandle {
 
   refuses(action: Action): string | undefined {
     if (action.do === 'kill' && action.powerLoss && this.config.unsyncedDir === undefined)
-      return "nobody knows what these nodes have not synced (cluster attach --exec start='{lossy} PROGRAM')"
+      return "unsynced writes are not tracked on these nodes (use cluster attach --exec start='{lossy} PROGRAM')"
     const inside = action.do === 'kill' && action.at !== undefined
     const needs = NEEDS[action.do]
     if (!needs || inside) return NOT_OURS
     if (action.do === 'kill' && (action.signal ?? 'SIGKILL') !== 'SIGKILL')
-      return `${NOT_OURS}; the command for kill sends what it sends`
+      return `${NOT_OURS}; the kill command determines the signal`
     return needs.map(verb => whyNot(verb, this.#cluster.options)).find(why => why !== undefined)
   }
 
@@ -99,9 +99,9 @@ export class AttachedHandle extends NodeHandle {
     void this.#follow()
     await given.until(() => this.#life, {withinMs: BEGIN_MS, everyMs: LOOK_MS})
     this.#known = true
-    if (this.#life) return {said: `n${node} answers`}
+    if (this.#life) return {said: `n${node} responds`}
     this.become('unknown', 'no answer yet')
-    return {said: `n${node} does not answer`}
+    return {said: `n${node} does not respond`}
   }
 
   /** One life after the other, for as long as the cluster is watched. */
@@ -142,7 +142,8 @@ export class AttachedHandle extends NodeHandle {
     this.startedMs = performance.now()
     this.#expected = undefined
     this.become('up')
-    if (this.#known && !this.#starting) this.events.noticed(`n${this.config.node} answers, started by nobody here`)
+    if (this.#known && !this.#starting)
+      this.events.noticed(`n${this.config.node} responds; it was started outside chronik`)
   }
 
   #ended(how: string): void {
@@ -171,7 +172,7 @@ export class AttachedHandle extends NodeHandle {
     this.#exited = this.#order(verb).then(async ms => {
       const {node} = this.config
       if (await within(life.over, GONE_MS)) return
-      throw failed(`n${node}: the command for ${verb} ended after ${ms} ms, and ${this.label} still answers.`)
+      throw failed(`n${node}: the ${verb} command finished after ${ms} ms, but ${this.label} still responds.`)
     })
     this.#exited.catch(() => {
       this.#expected = undefined
@@ -200,7 +201,7 @@ export class AttachedHandle extends NodeHandle {
       await given.until(() => this.#life, {withinMs: UP_MS, everyMs: LOOK_MS})
       if (!this.#life)
         throw failed(
-          `n${node}: the command for start ended after ${ms} ms, and ${this.label} does not answer within ${UP_MS / 1_000} s.`,
+          `n${node}: the start command finished after ${ms} ms, but ${this.label} did not respond within ${UP_MS / 1_000} s.`,
         )
     } finally {
       this.#starting = false
@@ -210,7 +211,7 @@ export class AttachedHandle extends NodeHandle {
   }
 
   async inject(): Promise<never> {
-    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `n/a here: ${NOT_OURS}.`)
+    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${NOT_OURS}.`)
   }
 
   async pause(): Promise<boolean> {
@@ -222,7 +223,7 @@ export class AttachedHandle extends NodeHandle {
   }
 
   async held(): Promise<string | undefined> {
-    return (await this.attendance?.ask(HELD_ASK_MS)) ? undefined : `${this.label} answers nothing`
+    return (await this.attendance?.ask(HELD_ASK_MS)) ? undefined : `${this.label} does not respond`
   }
 
   async resume(): Promise<boolean> {
@@ -265,7 +266,7 @@ export class AttachedHandle extends NodeHandle {
     const ran = await this.#engine.order(verb, this.config, this.#cluster, {...(dir ? {dir} : {}), signal})
     this.events.ran(verb, ranWords(ran), {command: ran.command, output: ran.output, code: ran.code ?? null})
     if (ran.code === 0) return Math.round(ran.ms)
-    throw failed(`n${node}: the command for ${verb} failed: ${ranWords(ran)}. It was: ${ran.command}`)
+    throw failed(`n${node}: the ${verb} command failed: ${ranWords(ran)}. Command: ${ran.command}`)
   }
 }
 

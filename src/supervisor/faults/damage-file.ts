@@ -56,7 +56,7 @@ export function damageFile(
   if (how !== 'drop-file' && size === 0) throw refuse(`${file} is empty: there is nothing to damage.`)
   const {byte} = target
   if (byte !== undefined && byte >= size)
-    throw refuse(`${oneLine(basename(file))} has ${size} bytes: there is no byte ${byte}.`)
+    throw refuse(`${oneLine(basename(file))} has ${size} bytes: byte ${byte} is out of range.`)
   const {at, bytes} = range(how, file, size, byte)
   const hit = SEGMENT.test(basename(file))
     ? hitAt(file, size, how === 'drop-file' ? size - 1 : (byte ?? at))
@@ -112,14 +112,14 @@ function fileOf(dataDir: string, target: DamageTarget): string {
   const segments = groupPlaces(nodeFiles, dataDir).find(p => p.group === group)?.segments ?? []
   if (target.path === undefined) {
     const last = segments.at(-1)
-    if (!last) throw refuse(`${oneLine(dataDir)} holds no segment of ${oneLine(group)}.`)
+    if (!last) throw refuse(`${oneLine(dataDir)} contains no segment of ${oneLine(group)}.`)
     return last.path
   }
   const byName = segments.find(s => basename(s.path) === target.path)
   const file = byName?.path ?? resolve(dataDir, target.path)
   // No path and no link leads out of the node's data.
   const there = lstatSync(file, {throwIfNoEntry: false})
-  if (!there?.isFile()) throw refuse(`${oneLine(target.path)} is ${there ? 'no regular file' : 'not there'}.`)
+  if (!there?.isFile()) throw refuse(`${oneLine(target.path)} is ${there ? 'not a regular file' : 'missing'}.`)
   if (!`${realpathSync(dirname(file))}${sep}`.startsWith(`${realpathSync(dataDir)}${sep}`))
     throw refuse(`${oneLine(target.path)} is not in ${oneLine(dataDir)}.`)
   return file
@@ -166,7 +166,7 @@ function hitAt(file: string, size: number, byte: number): Damaged['hit'] {
   return undefined
 }
 
-const kindOf = (seen: Seen): string => (seen.seen === 'record' ? seen.said.kind : 'no sound record')
+const kindOf = (seen: Seen): string => (seen.seen === 'record' ? seen.said.kind : 'no valid record')
 
 function wordsOf(seen: Seen): string {
   if (seen.seen === 'unsound') return oneLine(seen.why)
@@ -213,14 +213,14 @@ const FLIPPED = 0x08
 /** Why a file is not as the damage left it; undefined when it is. */
 function whyChanged(note: Note): string | undefined {
   const there = lstatSync(note.file, {throwIfNoEntry: false})
-  if (note.how === 'drop-file') return there ? 'a file of that name is there again' : undefined
-  if (!there?.isFile()) return 'it is no longer there'
-  if (there.size !== note.after) return `it has ${there.size} bytes since, and had ${note.after}`
+  if (note.how === 'drop-file') return there ? 'the file has been recreated' : undefined
+  if (!there?.isFile()) return 'the file no longer exists'
+  if (there.size !== note.after) return `its size changed from ${note.after} to ${there.size} bytes`
   if (note.how === 'tear') return undefined
   const now = read(note.file, note.at, note.bytes)
   const old = readFileSync(note.kept)
   const same = note.how === 'flip' ? now[0] === (old[0] ^ FLIPPED) : now.every(b => b === 0)
-  return same ? undefined : 'its bytes have changed since'
+  return same ? undefined : 'its contents have changed'
 }
 
 function putBack(note: Note): void {
@@ -232,7 +232,7 @@ function putBack(note: Note): void {
   try {
     const old = readFileSync(note.kept)
     for (let done = 0; done < old.length; ) done += writeSync(fd, old, done, old.length - done, note.at + done)
-    if (fstatSync(fd).size !== note.before) throw new Error(`${note.file} has a strange length`)
+    if (fstatSync(fd).size !== note.before) throw new Error(`${note.file} has an unexpected length`)
   } finally {
     closeSync(fd)
   }

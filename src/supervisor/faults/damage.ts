@@ -27,7 +27,7 @@ export function damageNodes(
     throw new ChronikError(
       'CHRONIK_RUNNING',
       EXIT.labState,
-      `n${node} is ${running.state}: only files of a node that does not run are damaged.`,
+      `n${node} is ${running.state}: stop it before damaging its files.`,
       {next: `chronik kill ${node}`},
     )
   }

@@ -48,7 +48,7 @@ export class InsideFaults {
           return seen
         },
         (error: unknown) => {
-          this.#faults.healed(fault, 'the node did not take it')
+          this.#faults.healed(fault, 'the node did not apply it')
           throw error
         },
       )
@@ -63,7 +63,7 @@ export class InsideFaults {
         node,
         effect: action.do === 'clock' ? 'clock moved' : `disk ${what}`,
         event: fault.event,
-        ...('missing' in seen ? {note: 'not seen in force'} : {}),
+        ...('missing' in seen ? {note: 'not confirmed'} : {}),
       })
       done.facts.push(
         {fact: 'fault', name: fault.name, kind: fault.kind, what: fault.what, forMs: action.forMs},
@@ -76,13 +76,13 @@ export class InsideFaults {
   async heal(fault: Fault, call: InsideOrder['call']): Promise<Fact> {
     const [node] = fault.nodes
     if (!this.#node(node).running) {
-      this.#faults.healed(fault, 'its process is gone')
-      return {fact: 'healed', name: fault.name, how: `n${node} does not run`}
+      this.#faults.healed(fault, 'its process exited')
+      return {fact: 'healed', name: fault.name, how: `n${node} is not running`}
     }
     this.#ending.add(fault)
     try {
       const seen = await this.#tell(node, call)
-      const how = 'seen' in seen ? seen.seen : `told, but ${seen.missing}`
+      const how = 'seen' in seen ? seen.seen : `requested, but ${seen.missing}`
       this.#faults.healed(fault, how)
       return {fact: 'healed', name: fault.name, how}
     } finally {
@@ -105,7 +105,7 @@ export class InsideFaults {
       const off = wallMs - Date.now()
       return Math.abs(off - byMs) < CLOCK_MS
         ? {
-            seen: `n${node} reads ${new Date(wallMs).toISOString()}, ${byMs === 0 ? 'as this machine does' : `${moved(byMs)}${byMs > 0 ? ' of' : ''} this machine's clock`}`,
+            seen: `n${node} reads ${new Date(wallMs).toISOString()}, ${byMs === 0 ? 'the same as this machine' : `${moved(byMs)}${byMs > 0 ? ' of' : ''} this machine's clock`}`,
           }
         : {missing: `n${node} reads ${new Date(wallMs).toISOString()}`}
     }
@@ -114,13 +114,13 @@ export class InsideFaults {
     if (trouble.roomBytes !== undefined && freeBytes > trouble.roomBytes)
       return {missing: `n${node} has ${freeBytes} bytes free`}
     if (trouble.syncDelayMs !== undefined && (syncMs ?? 0) + 1 < trouble.syncDelayMs)
-      return {missing: `a sync took ${Math.round(syncMs ?? 0)} ms`}
+      return {missing: `an fsync took ${Math.round(syncMs ?? 0)} ms`}
     return {
       seen: [
         trouble.roomBytes === undefined ? '' : `${freeBytes} bytes free`,
-        syncMs === undefined ? '' : `a sync took ${Math.round(syncMs)} ms`,
+        syncMs === undefined ? '' : `an fsync took ${Math.round(syncMs)} ms`,
         trouble.eio ? `the next ${trouble.eio.on} fails with EIO` : '',
-        Object.keys(trouble).length === 0 ? `n${node}'s disk is as it was` : '',
+        Object.keys(trouble).length === 0 ? `n${node}'s disk is back to normal` : '',
       ]
         .filter(Boolean)
         .join(', '),
@@ -138,7 +138,7 @@ function diskWords({roomBytes, eio, syncDelayMs}: DiskOrder): string {
     eio
       ? `EIO on ${eio.on}${eio.times === undefined ? '' : `, ${eio.times === 1 ? 'once' : `${eio.times} times`}`}`
       : '',
-    syncDelayMs === undefined ? '' : `syncs ${syncDelayMs} ms late`,
+    syncDelayMs === undefined ? '' : `fsync delayed by ${syncDelayMs} ms`,
   ]
     .filter(Boolean)
     .join(', ')

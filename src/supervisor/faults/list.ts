@@ -85,7 +85,7 @@ export class FaultList {
     fault.proof = proof ?? whyNot
     this.#journal.add(
       'proven',
-      proof === undefined ? `${fault.name} NOT seen in force: ${whyNot}` : `${fault.name} in force: ${proof}`,
+      proof === undefined ? `${fault.name} NOT confirmed: ${whyNot}` : `${fault.name} confirmed: ${proof}`,
       {...of(fault.nodes), data: {fault: fault.name, inForce: proof !== undefined}},
     )
     this.#save()
@@ -162,7 +162,7 @@ export class FaultList {
     const healed = due.length === 0 ? '' : ` ${due.map(f => f.name).join(' ')} expired meanwhile.`
     this.#journal.add(
       'slept',
-      `The machine slept ${Math.round(sleptMs / 1_000)} s.${healed} Timings across the gap do not count.`,
+      `The machine was suspended for ${Math.round(sleptMs / 1_000)} s.${healed} Timings across the gap are invalid.`,
       {data: {sleptMs}},
     )
     for (const fault of due) this.#expired(fault)

@@ -44,7 +44,7 @@ export class NetworkFaults {
   async partition(action: Partition, chosen: NodeId[], by: Asker): Promise<Outcome> {
     const links = this.#links()
     if (action.clients && this.#c.whyNotClients)
-      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `n/a here: ${this.#c.whyNotClients}.`)
+      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${this.#c.whyNotClients}.`)
     const groups = groupsOf(action, chosen, this.#c.nodes())
     const hold = cuts(groups, action)
     const fault = this.#c.faults.begin(
@@ -87,7 +87,7 @@ export class NetworkFaults {
         const views = (await links.probe(hold)).filter(v => v.faults.length === 0 && this.#able(v))
         shut = views.filter(v => v.seen !== 'passes')
         if (shut.length > 0) return undefined
-        return views.length === 0 ? 'nobody there to be reached' : `${list(views)} reached again`
+        return views.length === 0 ? 'no running node to probe' : `${list(views)} reachable again`
       },
       {withinMs: HEAL_MS, everyMs: AGAIN_MS},
     )
@@ -95,7 +95,7 @@ export class NetworkFaults {
       this.#c.faults.healed(fault, how)
       return {fact: 'healed', name: fault.name, how}
     }
-    const left = `${list(shut)} not reached for ${HEAL_MS / 1_000} s`
+    const left = `${list(shut)} unreachable for ${HEAL_MS / 1_000} s`
     this.#c.faults.healed(fault, `released; ${left}`)
     return {fact: 'released', name: fault.name, how: left}
   }
@@ -113,7 +113,7 @@ export class NetworkFaults {
         node,
         effect: fault.kind === 'partition' ? 'cut off' : 'link shaped',
         event: fault.event,
-        ...(proof === undefined ? {note: 'not seen in force'} : {}),
+        ...(proof === undefined ? {note: 'not confirmed'} : {}),
       })),
       facts: [
         {fact: 'fault', name: fault.name, kind: fault.kind, what: fault.what, forMs},
@@ -131,9 +131,10 @@ export class NetworkFaults {
         const views = await this.#links().probe(hold)
         const open = views.filter(v => v.seen === 'passes' || (v.seen !== 'cut' && this.#able(v)))
         const heard = open.length > 0 ? [] : await this.#heardSince(hold, sinceMs)
-        missing = open.length > 0 ? `${list(open)}: ${open[0].seen}` : `${heard.join(', ')} though the link is cut`
+        missing =
+          open.length > 0 ? `${list(open)}: ${open[0].seen}` : `${heard.join(', ')} although the link is blocked`
         if (open.length > 0 || heard.length > 0) return undefined
-        return `${views.length} ${views.length === 1 ? 'link' : 'links'} probed, nothing passes; what was open is cut`
+        return `${views.length} ${views.length === 1 ? 'link' : 'links'} probed, all blocked, including open connections`
       },
       {withinMs: this.#c.proveMs ?? PROVE_MS, everyMs: AGAIN_MS},
     )
@@ -151,7 +152,7 @@ export class NetworkFaults {
       const ago = reading?.live?.heardMs?.[from]
       if (!reading || ago === undefined) return []
       const afterCutMs = reading.monotonicMs - sinceMs - ago
-      return afterCutMs > 0 && ago < this.#c.quietMs ? [`n${to} hears n${from}`] : []
+      return afterCutMs > 0 && ago < this.#c.quietMs ? [`n${to} receives from n${from}`] : []
     })
   }
 
@@ -161,19 +162,19 @@ export class NetworkFaults {
     const missing = looks.find(look => 'missing' in look)
     if (missing || looks.length === 1) return missing ?? looks[0]
     const ms = views.flatMap(view => view.ms ?? [])
-    const took = ms.length === 0 ? '' : `; a question and its answer took ${text(Math.min(...ms))} or more`
+    const took = ms.length === 0 ? '' : `; a round trip took at least ${text(Math.min(...ms))}`
     return {seen: `${views.length} links probed${took}`}
   }
 
   #shapedAs(view: LinkView, shape: LinkShape): {seen: string} | {missing: string} {
     if (view.seen === 'passes' && view.ms !== undefined) {
-      if (view.ms + 1 >= (shape.latencyMs ?? 0)) return {seen: `a question and its answer took ${text(view.ms)}`}
-      return {missing: `a question and its answer took only ${text(view.ms)}`}
+      if (view.ms + 1 >= (shape.latencyMs ?? 0)) return {seen: `a round trip took ${text(view.ms)}`}
+      return {missing: `a round trip took only ${text(view.ms)}`}
     }
-    if (!this.#able(view)) return {seen: `n${view.to} does not run: it holds for all that will come`}
-    if ((shape.lossPercent ?? 0) > 0) return {seen: 'a question was lost'}
-    if (view.seen === 'silent' && isTooSlow(shape)) return {seen: 'a question has no answer yet'}
-    return {missing: `a question had no answer (${view.seen})`}
+    if (!this.#able(view)) return {seen: `n${view.to} is not running: the fault applies to future connections`}
+    if ((shape.lossPercent ?? 0) > 0) return {seen: 'a probe was lost'}
+    if (view.seen === 'silent' && isTooSlow(shape)) return {seen: 'a probe has no response yet'}
+    return {missing: `a probe got no response (${view.seen})`}
   }
 
   #able(view: LinkView): boolean {
@@ -185,7 +186,8 @@ export class NetworkFaults {
     throw new ChronikError(
       'CHRONIK_NOT_APPLICABLE',
       EXIT.labState,
-      this.#c.noLinks ?? 'n/a here: this cluster was made with --set links=direct, nothing stands between its nodes.',
+      this.#c.noLinks ??
+        'Not supported: this cluster was created with --set links=direct, so there are no proxies between its nodes.',
       this.#c.noLinks === undefined ? {next: 'chronik cluster up -c other'} : {},
     )
   }
@@ -197,7 +199,7 @@ export function holdOf(fault: Fault): LinkHold {
 
 function needNodes(named: readonly NodeId[], all: readonly NodeId[]): void {
   const unknown = named.find(n => !all.includes(n))
-  if (unknown !== undefined) throw new UsageError(`No node n${unknown}: there are ${nodeNames(all)}.`)
+  if (unknown !== undefined) throw new UsageError(`Unknown node n${unknown}: the cluster has ${nodeNames(all)}.`)
 }
 
 /** The links that are shaped, and what they are called: `n1:n2`, or `n2 <-> n1 n3`. */
@@ -206,14 +208,14 @@ function linksOf({from, to, who}: Link, chosen: NodeId[], all: NodeId[]): {what:
     const pairs = all.flatMap(a =>
       all.flatMap((b): LinkHold['links'] => (a !== b && (chosen.includes(a) || chosen.includes(b)) ? [[a, b]] : [])),
     )
-    if (pairs.length === 0) throw new UsageError('There is one node, and no link to another.')
+    if (pairs.length === 0) throw new UsageError('A single-node cluster has no links between nodes.')
     const others = all.filter(n => !chosen.includes(n))
     const sides = [chosen, others].filter(side => side.length > 0).map(nodeNames)
     return {what: sides.join(' <-> '), pairs}
   }
-  if (from === undefined || to === undefined) throw new UsageError('A link has two ends: 1:2')
+  if (from === undefined || to === undefined) throw new UsageError('Specify both ends of the link, as in 1:2')
   needNodes([from, to], all)
-  if (from === to) throw new UsageError(`n${from}:n${to} is no link: it needs two nodes.`)
+  if (from === to) throw new UsageError(`Invalid link n${from}:n${to}: the two nodes must differ.`)
   return {what: `n${from}:n${to}`, pairs: [[from, to]]}
 }
 
@@ -227,9 +229,9 @@ function groupsOf(action: Partition, chosen: NodeId[], all: NodeId[]): NodeId[][
   const rest = all.filter(n => !flat.includes(n))
   const groups = [...named.filter(g => g.length > 0), ...(rest.length > 0 ? [rest] : [])]
   if (groups.length < 2 && !action.clients)
-    throw new UsageError(`Every node is in one group: there is nobody to be cut off from.`)
+    throw new UsageError(`All nodes are in one group: a partition needs at least two.`)
   if (action.oneWay && groups.length > 2)
-    throw new UsageError('--one-way is between two groups: what is not named is one of them.')
+    throw new UsageError('--one-way requires exactly two groups; unlisted nodes count as one group.')
   return groups
 }
 

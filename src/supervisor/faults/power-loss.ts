@@ -17,7 +17,7 @@ export function mustBeLossy(spec: ClusterSpec): void {
   throw new ChronikError(
     'CHRONIK_PLAIN_DISK',
     EXIT.labState,
-    `${spec.name} has plain disks: nobody knows what was not synced.`,
+    `${spec.name} has plain disks, which do not track unsynced writes.`,
     {next: 'chronik cluster up -c lossy --disk lossy'},
   )
 }
@@ -29,9 +29,9 @@ export function mustBeWitnessed(who: readonly NodeHandle[], {engine}: ClusterSpe
     if (unsyncedDir === undefined || engine === 'embedded') continue
     const why = isPreloaded(unsyncedDir)
       ? whyUnwitnessed(dataDir, unsyncedDir, {isAlive: running})
-      : 'the lab has not started it yet, so it runs without the library that keeps what is not synced'
+      : 'chronik has not started it yet, so it runs without the library that tracks unsynced writes'
     if (why === undefined) continue
-    const message = `The power of n${node} cannot be cut, nothing was done: ${why}.`
+    const message = `Cannot simulate a power loss on n${node}, so nothing was done: ${why}.`
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
   }
 }

@@ -60,9 +60,9 @@ export function whyNotDeleted(dir: string): string | undefined {
   const real = realpathSync(dir)
   if (real === parse(real).root) return 'it is the root of the file system'
   const home = process.env.HOME ?? homedir()
-  if (real === safeReal(home)) return 'it is your home'
+  if (real === safeReal(home)) return 'it is your home directory'
   const cwd = process.cwd()
-  if (cwd === real || cwd.startsWith(real + sep)) return 'you are in it'
+  if (cwd === real || cwd.startsWith(real + sep)) return 'it contains the current directory'
   return undefined
 }
 

@@ -39,7 +39,7 @@ export function nameEmptyDisk(
   if (there && (!there.isDirectory() || !isEmpty(dataDir))) return
   const directoryId = randomBytes(16).toString('hex')
   giveFolder(dir, clusterId, {id: node, directoryId})
-  const text = `n${node} has an empty disk: directory ${directoryId} from now on`
+  const text = `n${node} has an empty disk: its new directory id is ${directoryId}`
   journal.add('node', text, {node, data: {directoryId}})
 }
 

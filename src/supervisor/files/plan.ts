@@ -103,7 +103,7 @@ export function create(dir: string, spec: ClusterSpec): void {
       throw new ChronikError(
         'CHRONIK_NOT_OURS',
         EXIT.labState,
-        `${dataDir} ${there.isDirectory() ? 'is not empty' : 'is no folder'} and not of this cluster${theirs(dataDir, spec)}.`,
+        `${dataDir} ${there.isDirectory() ? 'is not empty' : 'is not a directory'} and does not belong to this cluster${theirs(dataDir, spec)}.`,
       )
   }
   writeFileSync(`${path}.tmp`, `${JSON.stringify(spec, null, 2)}\n`, {mode: 0o600})
@@ -128,14 +128,14 @@ export function checkFolders(dir: string, spec: ClusterSpec): void {
       throw new ChronikError(
         'CHRONIK_NOT_OURS',
         EXIT.labState,
-        `${dataDir} is ${there.isSymbolicLink() ? 'a link' : 'no folder'}; the data of n${id} has to lie in the cluster's folder itself.`,
+        `${dataDir} is ${there.isSymbolicLink() ? 'a link' : 'not a directory'}; the data of n${id} must be stored directly in the cluster directory.`,
       )
   }
 }
 
 function theirs(dataDir: string, spec: ClusterSpec): string {
   const owner = clusterOf(dataDir)
-  return owner === undefined ? '' : ` (it is of ${owner}, this is ${spec.clusterId})`
+  return owner === undefined ? '' : ` (its cluster id is ${owner}, expected ${spec.clusterId})`
 }
 
 /** What a creation that never ended has made: folders that hold nothing but the identity that its draft gave them. */

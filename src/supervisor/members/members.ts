@@ -190,7 +190,7 @@ export class Members {
     const found = this.#w.nodes.find(n => n.config.node === id)
     if (found) return found
     const there = this.#w.nodes.map(n => `n${n.config.node}`).join(' ')
-    throw new ChronikError('CHRONIK_NO_NODE', EXIT.usage, `No node n${id}: there are ${there}.`)
+    throw new ChronikError('CHRONIK_NO_NODE', EXIT.usage, `Unknown node n${id}: the cluster has ${there}.`)
   }
 
   async #oneMore(): Promise<SpecNode> {
@@ -216,7 +216,7 @@ export class Members {
   #othersAreIn(id: NodeId): void {
     const half = this.#w.spec.nodes.find(n => n.joining && n.id !== id)
     if (!half) return
-    const message = `n${half.id} is being added and no voter yet.`
+    const message = `n${half.id} is still being added and is not a voter yet.`
     throw new ChronikError('CHRONIK_BUSY', EXIT.labState, message, {next: 'chronik cluster add'})
   }
 
@@ -246,7 +246,7 @@ export class Members {
       for (const {group, voters} of live?.groups.filter(g => !g.former) ?? [])
         if (voters.includes(id) && voters.filter(v => up.has(v)).length < majorityOf(voters.length)) stuck.add(group)
     if (stuck.size === 0) return
-    const message = `Without n${id}, which is ${this.#node(id).state}, there is no quorum of ${someOf([...stuck])}: what only its disk holds would be lost.`
+    const message = `Without n${id}, which is ${this.#node(id).state}, there is no quorum for ${someOf([...stuck])}: data stored only on its disk would be lost.`
     throw new ChronikError('CHRONIK_NO_QUORUM', EXIT.labState, message, {next: 'chronik start'})
   }
 
@@ -261,7 +261,7 @@ export class Members {
       throw new ChronikError(
         'CHRONIK_NO_PLACE',
         EXIT.labState,
-        `n${id} has replicas of ${someOf(full)}, and every other node has one already.`,
+        `n${id} has replicas of ${someOf(full)}, which cannot move because every other node already has one.`,
         {next: 'chronik cluster add'},
       )
     const down = others.filter(n => n.state !== 'up')
@@ -269,7 +269,7 @@ export class Members {
       throw new ChronikError(
         'CHRONIK_NO_PLACE',
         EXIT.labState,
-        `n${id} has replicas of ${someOf(had)}, which others have to take; ${down.map(n => `n${n.config.node} is ${n.state}`).join(', ')}.`,
+        `n${id} has replicas of ${someOf(had)}, which must move to other nodes; ${down.map(n => `n${n.config.node} is ${n.state}`).join(', ')}.`,
         {next: 'chronik start'},
       )
   }
@@ -330,7 +330,7 @@ export class Members {
       })
       return left.length === 0 ? true : undefined
     })
-    if (!done) throw this.#late(`n${id} is no voter of ${someOf(left)} yet`)
+    if (!done) throw this.#late(`n${id} is not yet a voter of ${someOf(left)}`)
     const observes = isObserver(spec, id)
     const voting = groups.filter(group => !observes || group !== METADATA_GROUP)
     if (observes) this.#say({fact: 'observer of', node: id, group: METADATA_GROUP})
@@ -338,7 +338,7 @@ export class Members {
   }
 
   #late(what: string): ChronikError {
-    const message = `${what} after ${this.#w.withinMs / 1_000} s; it goes on.`
+    const message = `${what} after ${this.#w.withinMs / 1_000} s; the change is still in progress.`
     return new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message, {next: 'chronik status'})
   }
 

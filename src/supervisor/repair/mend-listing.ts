@@ -51,7 +51,7 @@ export async function mendListing(n: NodeHandle, w: MendWorld): Promise<Fact[]> 
   const elsewhere = await askOthers(n, w)
   if ('why' in elsewhere) {
     if (!damage) return []
-    const what = 'What its groups.log listed, all other nodes together can tell'
+    const what = 'Rebuilding its groups.log requires all other nodes'
     const message = `n${node} cannot be repaired: ${elsewhere.why}. ${what}`
     throw new ChronikError('CHRONIK_NO_REPAIR', EXIT.labState, message, {next: 'chronik start'})
   }
@@ -76,7 +76,7 @@ export async function mendListing(n: NodeHandle, w: MendWorld): Promise<Fact[]> 
   sync(dataDir)
   const why = damage ? `was damaged at byte ${damage.at}` : `listed ${deleted.length} groups of deleted topics`
   const what = `${mended.size} groups, ${lost.length} of them lost`
-  w.journal.add('healed', `n${node} groups.log ${why} and is written anew: ${what}`, {node, data: {...damage, aside}})
+  w.journal.add('healed', `n${node} groups.log ${why} and was rewritten: ${what}`, {node, data: {...damage, aside}})
   if (!damage) return [{fact: 'deleted groups unlisted', node, groups: deleted, kept: aside}]
   const {at, why: found} = damage
   return [{fact: 'listing renewed', node, at, why: found, groups: mended.size, lost: lost.length, kept: aside}]
@@ -111,7 +111,7 @@ export function knownBy(
   const voters = new Map<GroupName, NodeId[]>()
   let isLed = false
   for (const {live, node} of readings) {
-    if (!live) return {why: `n${node} does not run`}
+    if (!live) return {why: `n${node} is not running`}
     for (const {name} of live.topics) topics.add(name)
     for (const state of live.groups) {
       voters.set(state.group, [...(voters.get(state.group) ?? []), ...state.voters])

@@ -82,7 +82,7 @@ export async function repairNode(
     facts.push({fact: 'moved aside', node, group: order.group, damage, to: aside})
     w.journal.add(
       'healed',
-      `n${node} repair of ${order.group}: moved aside, to be rebuilt from the others, by ${by.name} (pid ${by.pid})`,
+      `n${node} repair of ${order.group}: backed up, to be rebuilt from the other replicas, by ${by.name} (pid ${by.pid})`,
       {node, data: {...order, aside}},
     )
   }
@@ -125,7 +125,7 @@ async function orderFor(group: GroupName, node: NodeId, w: RepairWorld): Promise
   throw new ChronikError(
     'CHRONIK_NO_REPAIR',
     EXIT.labState,
-    `n${node} cannot be repaired: ${why}. ${oneLine(group)} is rebuilt from all its other replicas`,
+    `n${node} cannot be repaired: ${why}. Rebuilding ${oneLine(group)} requires all its other replicas`,
     {next: 'chronik start'},
   )
 }
@@ -146,12 +146,12 @@ async function others(
   if (voters.size === 0) {
     const elsewhere = knownBy(readings)
     if ('topics' in elsewhere && !elsewhere.topics.has(splitGroupName(group).topic)) return {order: 'deleted'}
-    return {why: 'no other node that runs holds this group'}
+    return {why: 'no other running node has this group'}
   }
   for (const voter of voters) {
     const state = states.get(voter)
     if (!state) return {why: `n${voter} is ${w.nodes.find(n => n.config.node === voter)?.state ?? 'unknown'}`}
-    if (state.rebuilding) return {why: `n${voter} is being rebuilt itself`}
+    if (state.rebuilding) return {why: `n${voter} is also being rebuilt`}
   }
   const term = Math.max(...[...states.values()].map(s => s.term))
   const leader = [...states].find(([, s]) => s.role === 'leader' && s.term === term && s.serving)

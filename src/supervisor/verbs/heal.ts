@@ -70,5 +70,5 @@ async function healOne(fault: Fault, cluster: Cluster, order: Order): Promise<Ou
 function faultNamed(name: string, {faults, journal}: Cluster): Fault | undefined {
   const fault = faults.named(name)
   if (fault || Number(name.slice(1)) <= journal.number) return fault
-  throw new ChronikError('CHRONIK_NO_FAULT', EXIT.labState, `No fault ${name} is in force.`, {next: 'chronik fault ls'})
+  throw new ChronikError('CHRONIK_NO_FAULT', EXIT.labState, `Fault ${name} is not active.`, {next: 'chronik fault ls'})
 }

@@ -108,7 +108,7 @@ export async function waitWhen(
   throw new ChronikError(
     'CHRONIK_NOT_REACHED',
     EXIT.unknown,
-    `${when} did not hold of ${o.group} within ${formatDuration(waitMs)}; nobody was killed.`,
+    `${when} did not become true for ${o.group} within ${formatDuration(waitMs)}; no node was killed.`,
     {next: 'chronik status'},
   )
 }

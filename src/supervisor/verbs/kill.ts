@@ -94,7 +94,7 @@ async function killOne(
   const dies = n.exited.then(() => true)
   if (!(await (signal === 'SIGKILL' ? dies : within(dies, waitMs)))) {
     n.expectKilled(undefined)
-    const message = `n${node} got ${signal} and lives on after ${formatDuration(waitMs)}.`
+    const message = `n${node} received ${signal} but is still running after ${formatDuration(waitMs)}.`
     throw new ChronikError('CHRONIK_LIVES_ON', EXIT.unknown, message, {next: `chronik kill ${node}`})
   }
   const afterMs = performance.now() - begunMs
@@ -138,7 +138,7 @@ async function whatFollows(
 async function killAtPoint(action: Kill, point: string, cluster: Cluster, order: Order): Promise<Outcome> {
   const who = await cluster.chosen(action.who)
   if (cluster.whyNoPoints !== undefined)
-    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `n/a here: ${cluster.whyNoPoints}.`)
+    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${cluster.whyNoPoints}.`)
   const done = await killAt(who, point, action.waitMs ?? MOMENT_MS, order.by, {
     journal: cluster.journal,
     group: action.who.group ?? cluster.metadataGroup,

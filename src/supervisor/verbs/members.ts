@@ -24,7 +24,7 @@ export const replace: Verb<'replace'> = {
 function membersOf(cluster: Cluster, {by, tell}: Order): Members {
   const {spec, dir, journal, nodes, whyMembersFixed} = cluster
   if (whyMembersFixed !== undefined)
-    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `n/a here: ${whyMembersFixed}.`)
+    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${whyMembersFixed}.`)
   return new Members(
     {
       spec,

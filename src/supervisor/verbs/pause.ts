@@ -24,7 +24,7 @@ async function pauseOne(n: NodeHandle, forMs: number | undefined, {faults}: Clus
     if (!paused) faults.healed(fault, 'it was not paused')
   }
   if (!paused) return alreadyThere(n)
-  faults.proven(fault, await n.held(), `${label} goes on`)
+  faults.proven(fault, await n.held(), `${label} resumed`)
   return {
     effect: {node, effect: 'paused', ...(id ? {pid: id.pid} : {}), event: fault.event},
     facts: [{fact: 'paused', node, ...process}],

@@ -14,6 +14,6 @@ export function startAgainAfter(
 ): void {
   if (forMs === undefined) return
   const nodes = who.map(n => n.config.node)
-  const what = `${nodeNames(nodes)} start again in ${formatDuration(forMs)}`
+  const what = `${nodeNames(nodes)} will restart in ${formatDuration(forMs)}`
   faults.begin({kind, what, nodes, forMs}, by, () => ({act: {do: 'start', who: {nodes}}}))
 }

@@ -23,7 +23,7 @@ export function whenHolds(text: string): (g: GroupState) => boolean {
   const read = Object.hasOwn(FIELDS, field ?? '') ? FIELDS[field] : undefined
   if (!read || !/^\d{1,15}$/.test(value ?? ''))
     throw new UsageError(
-      `--when '${text}': write hardstate.term>=3, entry.index=120 or role=candidate. There are: ${[...Object.keys(FIELDS), 'role'].join(' ')}`,
+      `--when '${text}': expected a condition such as hardstate.term>=3, entry.index=120 or role=candidate. Fields: ${[...Object.keys(FIELDS), 'role'].join(' ')}`,
     )
   const wanted = Number(value)
   const passes = field === 'entry.index' || field === 'applied' || field === 'hardstate.commit'

@@ -28,24 +28,22 @@ export function guideRows(model: Model, width: number): Line[] {
 
 function nextOf(tour: Tour, last: boolean): Line {
   if (last) return [span(' q', 'strong'), span('  ends the tour')]
-  return [span(' Enter', 'strong'), span(`  goes on: ${TASKS[tour.at + 1].title}`)]
+  return [span(' Enter', 'strong'), span(`  next: ${TASKS[tour.at + 1].title}`)]
 }
 
 function textOf(model: Model, tour: Tour, width: number): Line[] {
   const task = TASKS[tour.at]
   const rows = (text: string): Line[] => wrapped(text, width).map(row => [span(` ${row}`)])
   if (model.gone)
-    return rows(`The cluster of the tour has ended. q leaves; "chronik tour --from ${tour.at + 1}" goes on here.`)
+    return rows(`The tour's cluster has stopped. Press q, then resume with "chronik tour --from ${tour.at + 1}".`)
   if (tour.state === 'done') {
     const [first, ...rest] = wrapped(`Done. ${tour.told}`, width)
     return [[span(' Done.', 'good'), span(first.slice('Done.'.length))], ...rest.map(row => [span(` ${row}`)])]
   }
   const seen = seenIn(model)
   if (tour.state !== 'asked' || !seen) {
-    const said = model.command.state === 'failed' ? 'That has failed; "a" tries again.' : ''
-    return rows(
-      `One moment: the guide makes the cluster ready for this task, by the command behind the $ below. ${said}`,
-    )
+    const said = model.command.state === 'failed' ? 'That failed; press "a" to retry.' : ''
+    return rows(`Preparing the cluster for this task with the command shown below. ${said}`)
   }
   const instead = task.instead?.(seen)
   return [

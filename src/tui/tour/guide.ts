@@ -57,7 +57,7 @@ export function tourKey(model: Model, key: Key): Pressed | undefined {
     case 'N':
       return begun(model, tour, Math.max(0, tour.at - 1))
     case 'D':
-      return said(model, 'D: this cluster ends with the tour; q does that')
+      return said(model, 'D: press q to quit the tour and remove this cluster')
     default:
       return undefined
   }

@@ -27,44 +27,44 @@ const healthy = (now: ClusterSnapshot): Action | undefined => (now.health === 'H
 
 const findLeader: Task = {
   title: 'Find the leader',
-  ask: 'Three nodes keep copies of one log. One of them leads, the others follow. Find the leader in the table, and select it by its number.',
+  ask: 'Three nodes replicate one log. One is the leader and the others are followers. Find the leader in the table and press its number.',
   type: () => '1, 2 or 3',
   needs: healthy,
   done: ({model, now}) =>
     now.leader !== 0 && model.selected === now.leader
-      ? `n${now.leader} leads, in term ${now.leaderTerm}: terms count the elections. It takes all writes, and copies them to its followers. Its heartbeats (empty AppendEntries) say that it is alive: as long as they come, nobody else tries to lead.`
+      ? `n${now.leader} is the leader in term ${now.leaderTerm}. Each election starts a new term. The leader accepts all writes and replicates them. While its heartbeats (empty AppendEntries) keep arriving, no follower starts an election.`
       : undefined,
   instead: ({model, before}) =>
-    model.selected === before.selected ? undefined : `n${model.selected} is a follower: look at the column ROLE.`,
+    model.selected === before.selected ? undefined : `n${model.selected} is a follower: look at the ROLE column.`,
 }
 
 const write: Task = {
   title: 'Write to it',
-  ask: 'Start a load: 50 writes a second, each of them read back. Below the table, "acked" counts the writes that the cluster has promised to keep.',
+  ask: 'Start a workload that writes 50 records per second and reads them back. Below the table, "acked" counts the acknowledged writes.',
   type: () => 'b',
   needs: healthy,
   done: ({now, was}) =>
     records(now) > records(was)
-      ? 'The leader appends each write to its log and sends it to the followers. Once a majority has it on disk it is committed, and only then acknowledged. From now on "missing" has to stay 0, whatever you break.'
+      ? 'The leader appends each write to its log and sends it to the followers. Once a majority has it on disk, it is committed and then acknowledged. From now on, "missing" must stay at 0, whatever you break.'
       : undefined,
 }
 
 const killLeader: Task = {
   title: 'Kill the leader',
   ofLeader: true,
-  ask: 'The leader dies without a warning (SIGKILL). Watch the columns ROLE and TERM: who leads next?',
+  ask: 'Kill the leader without warning (SIGKILL). Watch the ROLE and TERM columns to see which node takes over.',
   type: () => 'L',
   needs: healthy,
   done: ({now, was}) => {
     const old = nodeIn(now, was.leader)
     const fell = !old || !isRunning(old) || old.incarnation !== nodeIn(was, was.leader)?.incarnation
     if (!fell || now.leader === 0 || now.leaderTerm <= was.leaderTerm) return undefined
-    return `n${was.leader} fell silent. n${now.leader} noticed, became a candidate, raised the term from ${was.leaderTerm} to ${now.leaderTerm} and asked for votes (RequestVote). A majority said yes. A node votes once a term, so no term has two leaders: Election Safety.`
+    return `n${was.leader} stopped responding. n${now.leader} became a candidate, raised the term from ${was.leaderTerm} to ${now.leaderTerm}, sent RequestVote and won a majority. Each node votes once per term, so no term has two leaders: Election Safety.`
   },
   instead: ({now, was}) => {
     const gone = down(now).filter(n => n.id !== was.leader)
     return gone.length > 0 && now.leader === was.leader
-      ? `${named(gone)} only followed: n${now.leader} still leads, and the term is the same. Kill the leader.`
+      ? `You killed ${named(gone)}, but n${now.leader} is still the leader in the same term. Kill the leader.`
       : undefined
   },
 }
@@ -83,7 +83,7 @@ function votesRead({command, focus, panes}: Model): Array<{node: number; term: n
 
 const readVote: Task = {
   title: 'Read the vote on the disk',
-  ask: 'A node that forgot its vote when it died could vote twice in one term. So its term and its vote are on disk before anybody hears of them. Read them there.',
+  ask: 'A node that lost its vote in a crash could vote twice in one term, so it persists its term and vote before it responds. Read them from disk.',
   type: () => ':hardstate  and Enter',
   needs: now => (now.leader === 0 ? HEAL : undefined),
   done: ({model, now}) => {
@@ -97,14 +97,14 @@ const readVote: Task = {
     const behind = disks.filter(d => d.term < term)
     const isCompared = model.focus === 'output' && / same$/m.test(model.panes.output.rows.map(r => r.text).join('\n'))
     const votes = voters.length > 0 ? `${named(voters)} voted for n${leader} in term ${term}` : `The term is ${term}`
-    const old = behind[0] ? ` n${behind[0].node} was not there: its disk still says term ${behind[0].term}.` : ''
-    return `${votes}: so it stands on the disk${isCompared ? ', and "same" means that the running node agrees' : ''}. The paper calls these two values currentTerm and votedFor.${old}`
+    const old = behind[0] ? ` n${behind[0].node} missed the election: its disk still has term ${behind[0].term}.` : ''
+    return `${votes}, as recorded on disk${isCompared ? ', and "same" means that the running node agrees' : ''}. The Raft paper calls these values currentTerm and votedFor.${old}`
   },
 }
 
 const bringBack: Task = {
-  title: 'Bring the dead node back',
-  ask: 'The dead node has missed the election, and all that was written since. Select it, start it, and watch ROLE, TERM and LAG.',
+  title: 'Restart the killed node',
+  ask: 'The killed node missed the election and all later writes. Select it, start it, and watch ROLE, TERM and LAG.',
   type: was => `${down(was)[0]?.id ?? 1}  s`,
   needs: now => (down(now).length > 0 ? undefined : {do: 'kill', who: {role: 'leader'}}),
   done: ({now, was}) => {
@@ -113,35 +113,35 @@ const bringBack: Task = {
       return node?.state === 'up' && node.term === now.leaderTerm && node.lag === 0
     })
     if (now.leader === 0 || back.length < down(was).length) return undefined
-    return `${named(back)} ${back.length > 1 ? 'are' : 'is'} back in term ${now.leaderTerm}. The leader looked for the last entry that both logs have in common, and sent everything after it (AppendEntries). So equal places hold equal entries: Log Matching. LAG 0 says that nothing is left to send.`
+    return `${named(back)} ${back.length > 1 ? 'are' : 'is'} back in term ${now.leaderTerm}. The leader found the last entry that both logs share and sent everything after it (AppendEntries), so the logs are identical: Log Matching. LAG 0 means that the node has caught up.`
   },
 }
 
 const cutOff: Task = {
-  title: 'Cut off the leader',
+  title: 'Isolate the leader',
   ofLeader: true,
-  ask: 'This time the leader lives on, but its network is cut. Select it, and partition it from the others. Does the cluster now have two leaders?',
+  ask: 'This time the leader keeps running but loses its network. Select it and partition it from the others. Does the cluster now have two leaders?',
   type: was => `${was.leader || 1}  P  and Enter`,
   needs: healthy,
   done: ({now, was}) => {
     const old = nodeIn(now, was.leader)
     if (!old || !isRunning(old) || now.leader === old.id || now.leader === 0) return undefined
     if (now.leaderTerm <= was.leaderTerm || (!isCutOff(old) && old.state !== 'paused')) return undefined
-    return `The majority has elected n${now.leader} in term ${now.leaderTerm}. n${old.id} may believe for a moment that it still leads term ${was.leaderTerm}, but it reaches no majority, and without one it commits nothing. So only one leader can acknowledge a write.`
+    return `The majority elected n${now.leader} in term ${now.leaderTerm}. n${old.id} may briefly act as the leader of term ${was.leaderTerm}, but it cannot commit without a majority. Only one leader can acknowledge writes.`
   },
   instead: ({now, was}) => {
     const old = nodeIn(now, was.leader)
-    if (old && !isRunning(old)) return `n${old.id} is dead, not cut off. "a" begins again, with all nodes up.`
+    if (old && !isRunning(old)) return `n${old.id} is down, not isolated. Press "a" to retry with all nodes up.`
     const cut = now.nodes.filter(n => isCutOff(n) && n.id !== was.leader)
     return cut.length > 0 && now.leader === was.leader
-      ? `${named(cut)} only followed, and n${now.leader} still leads. H heals; then cut off the leader.`
+      ? `You isolated ${named(cut)}, but n${now.leader} is still the leader. Press H to heal, then isolate the leader.`
       : undefined
   },
 }
 
 const heal: Task = {
   title: 'Heal the network',
-  ask: 'The old leader hears the others again, and finds a new leader in a new term. Which of the two gives way?',
+  ask: 'When the partition heals, the old leader finds a new leader in a higher term. Which of the two steps down?',
   type: () => 'H',
   needs: now => {
     const apart = now.nodes.filter(n => isCutOff(n) || n.state === 'paused')
@@ -153,7 +153,7 @@ const heal: Task = {
     const apart = was.nodes.filter(n => isCutOff(n) || n.state === 'paused')
     const together = now.nodes.every(n => !isRunning(n) || (n.state === 'up' && n.term === now.leaderTerm))
     if (now.health !== 'HEALTHY' || !together) return undefined
-    return `${named(apart)} did: a message with term ${now.leaderTerm}, which is higher than its own, turns every node into a follower. Had it taken writes alone, the log of n${now.leader} would replace them now. None of them was ever committed, or acknowledged.`
+    return `${named(apart)} did: a node becomes a follower when it sees a higher term, here ${now.leaderTerm}. Any writes it accepted while isolated are overwritten by the log of n${now.leader}. They were never committed or acknowledged.`
   },
 }
 
@@ -165,13 +165,13 @@ const loseMajority: Task = {
   done: ({now}) => {
     if (now.health !== 'NO QUORUM' && now.health !== 'DOWN') return undefined
     const left = now.nodes.filter(n => n.state === 'up')
-    return `${left.length > 0 ? `${named(left)} is alone` : 'Nobody is left'}: ${now.quorum} votes are needed to elect a leader, and ${now.quorum} copies to commit a write. So "acked" stands still. Raft would rather stop than promise what it might not keep, and what it did promise is safe.`
+    return `${left.length > 0 ? `${named(left)} is alone` : 'No node is running'}: it takes ${now.quorum} votes to elect a leader and ${now.quorum} replicas to commit a write, so "acked" stops growing. Raft gives up availability to stay consistent. Acknowledged writes are safe.`
   },
   instead: ({now}) => {
     const gone = down(now)
     const {length} = now.nodes
     return gone.length > 0
-      ? `Without ${named(gone)}, ${length - gone.length} of ${length} are still a majority. One more.`
+      ? `Without ${named(gone)}, ${length - gone.length} of ${length} are still a majority. Kill one more.`
       : undefined
   },
 }
@@ -180,29 +180,29 @@ const powerLost = (seen: Seen) => seen.events.filter(e => e.data?.powerLoss === 
 
 const cutPower: Task = {
   title: 'Cut the power',
-  ask: 'What a killed process has written is still in the memory of the system. A power cut takes that away, too: only what was synced to the disk stays. Cut the power of all nodes at once.',
+  ask: "A killed process's writes survive in the page cache. A power loss clears that too, and only fsynced data is safe. Cut the power to all nodes at once.",
   type: () => ':kill --all --power-loss  and Enter',
   needs: healthy,
   done: seen => {
     const lost = new Set(powerLost(seen).map(e => e.node))
     if (!seen.now.nodes.every(n => !isRunning(n) && lost.has(n.id))) return undefined
     const bytes = powerLost(seen).reduce((sum, e) => sum + Number(e.data?.unsyncedBytes ?? 0), 0)
-    const gone = bytes > 0 ? `${formatCount(bytes)} bytes were not synced yet` : 'Everything had been synced'
-    return `All nodes are off. ${gone}. A node syncs its term, its vote and its log before it answers any message; the paper calls them persistent state. If that is true, no acknowledged write can be lost. The next task finds out.`
+    const gone = bytes > 0 ? `${formatCount(bytes)} bytes were not yet fsynced` : 'All writes were fsynced'
+    return `All nodes are off. ${gone}. A node must fsync its term, vote and log (Raft's persistent state) before it responds. If it does, no acknowledged write is lost. The next task checks that.`
   },
   instead: seen => {
     const gone = down(seen.now)
     if (gone.length === 0) return undefined
     const lost = new Set(powerLost(seen).map(e => e.node))
     return gone.every(n => lost.has(n.id))
-      ? `${named(gone)} lost power, but the others still run.`
-      : `${named(gone)} died, but the power stayed. "a" begins again, with all nodes up.`
+      ? `${named(gone)} lost power, but the other nodes are still running.`
+      : `${named(gone)} stopped without a power loss. Press "a" to retry with all nodes up.`
   },
 }
 
 const startAll: Task = {
-  title: 'Switch it on again',
-  ask: 'Start all nodes. They read their logs from the disk and elect a leader. Then the load looks for every write that was acknowledged before.',
+  title: 'Restore the power',
+  ask: 'Start all nodes. They recover their logs from disk and elect a leader. The workload then reads back every acknowledged write.',
   type: () => ':start  and Enter',
   needs: now => {
     if (now.health === 'DOWN') return undefined
@@ -212,20 +212,20 @@ const startAll: Task = {
     if (now.leader === 0 || down(now).length > 0) return undefined
     const leads = `n${now.leader} leads term ${now.leaderTerm}.`
     const rule =
-      'A vote goes only to a candidate whose log is at least as complete as the own one. So whoever wins has all that was committed: Leader Completeness.'
+      'A node votes only for a candidate whose log is at least as up to date as its own, so the winner has every committed entry: Leader Completeness.'
     if (model.loads.length === 0) return `${leads} ${rule}`
     const account = events.findLast(e => e.kind === 'load' && typeof e.data?.missing === 'number' && e.data.after)
     if (!account) return undefined
     const {acked, missing} = account.data as {acked: number; missing: number}
     if (missing > 0)
-      return `${leads} But ${formatCount(missing)} of ${formatCount(acked)} acknowledged writes are missing: that is a bug of the broker, and the events below name them.`
-    return `${leads} All ${formatCount(acked)} writes that had been acknowledged are there. ${rule}`
+      return `${leads} But ${formatCount(missing)} of ${formatCount(acked)} acknowledged writes are missing. This is a broker bug; the events below list them.`
+    return `${leads} All ${formatCount(acked)} acknowledged writes survived. ${rule}`
   },
 }
 
 const readVerdict: Task = {
   title: 'Read the verdict',
-  ask: 'You have looked at a few crashes. chronik can judge many: it kills the nodes in several ways, and compares their disks with what they start from. It takes a while.',
+  ask: 'chronik can automate these tests. It kills nodes in several ways and compares their disks with the state they recover. This takes a while.',
   type: () => 'v  and Enter',
   needs: healthy,
   done: ({model, before}) => {
@@ -236,11 +236,11 @@ const readVerdict: Task = {
       const passed = checks.filter(c => c.result === 'pass').length
       if (passed + failed === 0) return undefined
       const verdict = failed > 0 ? `${failed} checks failed, and ${passed} passed` : `${passed} checks passed`
-      return `${verdict}. Each compares what lay on a disk with what a node did: term, vote, log, and every acknowledged write. The arrows choose a check, and Enter shows its evidence, down to the byte.`
+      return `${verdict}. The checks compare each disk with the node's term, vote, log and acknowledged writes. Select a check with the arrow keys and press Enter for its evidence.`
     }
     const {line, state, result} = model.command
     return state !== 'running' && /^chronik verify\b/.test(line) && model.focus === 'output'
-      ? `The last line says: ${result}. Above it stand the checks, each with its evidence.`
+      ? `The result is: ${result}. The checks and their evidence are listed above it.`
       : undefined
   },
 }

@@ -49,7 +49,7 @@ export class LabBorder {
     const byIds: AnyFunction = (...ids) => {
       const wrong = ids.findIndex(id => typeof id !== 'string' || !findCheck(id))
       if (wrong < 0) return (check as unknown as AnyFunction)(...ids)
-      throw refused('check', `there is no check ${shown(ids[wrong])}; there are ${Object.keys(CHECK_IDS).join(' ')}`)
+      throw refused('check', `unknown check ${shown(ids[wrong])}; available: ${Object.keys(CHECK_IDS).join(' ')}`)
     }
     const checks = this.#guarded(check, 'check', 'check')
     const {equal, that, history, notApplicable} = checks
@@ -124,8 +124,7 @@ export class LabBorder {
     if (typeof value === 'function' && /^cluster\.(until|seen)$/.test(name))
       return (state: unknown) => {
         const found: unknown = value(state)
-        if (isPromise(found))
-          throw refused(name, 'its fact gives a promise, which always holds: it has to answer at once')
+        if (isPromise(found)) throw refused(name, 'the condition returned a promise; it must be synchronous')
         return found
       }
     if (Array.isArray(value)) return value.map(v => this.#taken(name, v))
@@ -174,11 +173,11 @@ export function misfit(takes: Arguments, given: readonly unknown[]): string | un
     )
     // Options are called by their own names.
     const place = (typeof issue.path[0] === 'string' ? issue.path : [name, ...issue.path]).join('.')
-    if (issue.code === 'unrecognized_keys') return `there is no option "${issue.keys[0]}"`
+    if (issue.code === 'unrecognized_keys') return `unknown option "${issue.keys[0]}"`
     const unfit = notAValue(value)
     if (unfit !== undefined) return `${place} ${unfit}`
     if (value === undefined) return `${place} is missing`
-    return `${place} ${issue.message}, and is ${shown(value)}`
+    return `${place} ${issue.message}, got ${shown(value)}`
   }
   return undefined
 }

@@ -31,14 +31,14 @@ export async function givenBack(place: ClusterPlace, who: Asker, withinMs = WITH
       if (snapshot.heldBy !== undefined)
         return {
           whole: false,
-          words: `${place.name} is still held by ${snapshot.heldBy}. Try: chronik status -c ${place.name}`,
+          words: `${place.name} is still locked by ${snapshot.heldBy}. Try: chronik status -c ${place.name}`,
         }
       return stateInWords(snapshot, `-c ${place.name}`)
     } finally {
       client.close()
     }
   } catch (error) {
-    return {whole: false, words: `${place.name} could not be given back: ${messageOf(error)}`}
+    return {whole: false, words: `${place.name} could not be restored: ${messageOf(error)}`}
   }
 }
 
@@ -54,9 +54,9 @@ function stateInWords(
 ): GivenBack {
   const left = [
     ...nodes.filter(n => n.state !== 'up').map(n => `n${n.id} is ${n.state}`),
-    ...faults.map(f => `${f.name} (${f.kind}) is in force`),
+    ...faults.map(f => `${f.name} (${f.kind}) is still active`),
   ]
   return left.length === 0
-    ? {whole: true, words: `${cluster} was given back by its supervisor: every node is up, no fault in force`}
-    : {whole: false, words: `${cluster} is not as it was: ${left.join(', ')}. Try: chronik heal --start ${here}`}
+    ? {whole: true, words: `${cluster} was restored by its supervisor: all nodes are up and no fault is active`}
+    : {whole: false, words: `${cluster} was not fully restored: ${left.join(', ')}. Try: chronik heal --start ${here}`}
 }

@@ -26,7 +26,7 @@ export async function tidyUp(cluster: Cluster): Promise<void> {
 }
 
 /** The title of the verdict on a wait that ran out. */
-export const SEEN_IN_TIME = 'seen in time'
+export const SEEN_IN_TIME = 'the condition is met in time'
 
 /** Has this step waited in vain, for an election or for something else? */
 export function waitedInVain(step: StepReport): boolean {

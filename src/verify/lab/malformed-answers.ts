@@ -17,7 +17,7 @@ export class MalformedAnswers {
 
   /** A sentence for each kind, in the order in which they were seen. */
   get findings(): string[] {
-    return [...this.#seen].map(what => `A malformed answer: ${what}.`)
+    return [...this.#seen].map(what => `Malformed response: ${what}.`)
   }
 
   readonly add = (what: string): void => {

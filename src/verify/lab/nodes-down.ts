@@ -28,6 +28,6 @@ export class NodesDown {
     const left = this.#nodes - down.length
     if (left >= this.#quorum) return undefined
     const who = down.map(([id, {state}]) => `n${id} ${state}`).join(', ')
-    return `${who}: ${left} of ${this.#nodes} nodes ${left === 1 ? 'is' : 'are'} no majority`
+    return `${who}: ${left} of ${this.#nodes} nodes ${left === 1 ? 'is' : 'are'} not a majority`
   }
 }

@@ -24,19 +24,19 @@ export type Arguments = Readonly<Record<string, z.ZodType>>
 /** Timers take no more: they fire at once instead. */
 const MS_MAX = 2_147_483_647
 
-const text = z.string('has to be a text')
-const number = z.number('has to be a number')
-const count = z.int('has to be a whole number').min(0, 'has to be 0 or more').max(Number.MAX_SAFE_INTEGER)
-const some = z.int('has to be a whole number').min(1, 'has to be 1 or more')
-const ms = z.number('has to be a number of milliseconds').min(0, 'has to be 0 or more').max(MS_MAX, 'is too long')
-const flag = z.boolean('has to be true or false')
-const nodeId = z.int('has to be the number of a node').min(1, 'has to be the number of a node')
-const call = z.custom(v => typeof v === 'function', 'has to be a function')
+const text = z.string('must be a string')
+const number = z.number('must be a number')
+const count = z.int('must be an integer').min(0, 'must be at least 0').max(Number.MAX_SAFE_INTEGER)
+const some = z.int('must be an integer').min(1, 'must be at least 1')
+const ms = z.number('must be a number of milliseconds').min(0, 'must be at least 0').max(MS_MAX, 'is too long')
+const flag = z.boolean('must be true or false')
+const nodeId = z.int('must be a node id').min(1, 'must be a node id')
+const call = z.custom(v => typeof v === 'function', 'must be a function')
 const handle = z.custom(
   v => typeof v === 'object' && v !== null && 'logHash' in v,
-  'has to be a node, as cluster.node(1) gives it',
+  'must be a node handle, such as cluster.node(1)',
 )
-const within = z.strictObject({withinMs: ms}, 'has to be {withinMs: MS}')
+const within = z.strictObject({withinMs: ms}, 'must be {withinMs: MS}')
 const who = z.union(
   [
     z.strictObject({nodes: z.array(nodeId), group: text.optional()}),
@@ -45,11 +45,11 @@ const who = z.union(
       group: text.optional(),
     }),
   ],
-  'has to say who: {nodes: [1, 2]} or {role: "leader"}',
+  'must be a selector, such as {nodes: [1, 2]} or {role: "leader"}',
 )
 const cut = z.strictObject({oneWay: z.enum(['in', 'out']).optional(), clients: flag.optional()})
 const CALLS = ['begin', 'send', 'sendOffsets', 'commit', 'abort'] as const satisfies readonly TransactionCall[]
-const share = z.number('has to be a number').min(0, 'has to be 0 to 100').max(100, 'has to be 0 to 100')
+const share = z.number('must be a number').min(0, 'must be between 0 and 100').max(100, 'must be between 0 and 100')
 
 /** What a lab says of itself in front. */
 export const ABOUT = z.strictObject({
@@ -63,10 +63,14 @@ export const ABOUT = z.strictObject({
   withinMs: ms.optional(),
   cluster: z
     .strictObject({
-      nodes: z.int('has to be 1 to 9').min(1, 'has to be 1 to 9').max(9, 'has to be 1 to 9').optional(),
+      nodes: z
+        .int('must be between 1 and 9')
+        .min(1, 'must be between 1 and 9')
+        .max(9, 'must be between 1 and 9')
+        .optional(),
       nodesMin: some.optional(),
       settings: z.partialRecord(z.enum(Object.keys(DEFAULT_SETTINGS)), z.unknown()).optional(),
-      disk: z.literal('lossy', 'has to be "lossy"').optional(),
+      disk: z.literal('lossy', 'must be "lossy"').optional(),
     })
     .optional(),
 }) satisfies z.ZodType<About>
@@ -80,15 +84,15 @@ type Rules<T> = Record<MethodOf<T>, Arguments>
 
 const cluster: Rules<Cluster> = {
   node: {id: nodeId},
-  leader: {group: text.optional(), except: z.array(handle, 'has to be a list of nodes').optional()},
+  leader: {group: text.optional(), except: z.array(handle, 'must be an array of nodes').optional()},
   follower: {group: text.optional()},
   replicas: {group: text.optional()},
-  act: {action: z.looseObject({do: text}, 'has to be an order such as {do: "kill", who: {role: "leader"}}')},
+  act: {action: z.looseObject({do: text}, 'must be an action, such as {do: "kill", who: {role: "leader"}}')},
   kill: {who, how: z.strictObject({losesAll: flag.optional()}).optional()},
   start: {who: who.optional()},
   restart: {who},
   partition: {
-    who: z.union([who, z.array(z.array(nodeId))], 'has to say who, or groups: [[1, 2], [3]]'),
+    who: z.union([who, z.array(z.array(nodeId))], 'must be a selector, or groups such as [[1, 2], [3]]'),
     how: cut.optional(),
   },
   link: {
@@ -105,8 +109,8 @@ const cluster: Rules<Cluster> = {
   slowDisks: {who, byMs: ms},
   nemesis: {
     spec: z.strictObject({
-      faults: z.array(z.enum(NEMESIS_FAULTS, `has to be one of ${NEMESIS_FAULTS.join(' ')}`)).min(1, 'names no fault'),
-      everyMs: ms.min(1, 'has to be 1 or more'),
+      faults: z.array(z.enum(NEMESIS_FAULTS, `must be one of ${NEMESIS_FAULTS.join(' ')}`)).min(1, 'must not be empty'),
+      everyMs: ms.min(1, 'must be at least 1'),
       forMs: ms,
     }),
   },
@@ -133,7 +137,7 @@ const node: Rules<NodeHandle> = {
 }
 
 const files: Rules<NodeFiles> = {
-  save: {groups: z.array(text, 'has to be a list of groups').optional()},
+  save: {groups: z.array(text, 'must be an array of groups').optional()},
   all: {},
   records: {},
   cut: {file: text, at: count},
@@ -149,8 +153,8 @@ const load: Rules<Load> = {
   start: {
     spec: z
       .strictObject({
-        rate: z.number('has to be a number').positive('has to be more than 0').optional(),
-        acks: z.enum(['all', '1', '0', 'mixed'], 'has to be "all", "1", "0" or "mixed"').optional(),
+        rate: z.number('must be a number').positive('must be greater than 0').optional(),
+        acks: z.enum(['all', '1', '0', 'mixed'], 'must be "all", "1", "0" or "mixed"').optional(),
         topic: text.optional(),
         partitions: some.optional(),
         producers: some.optional(),
@@ -168,11 +172,11 @@ const load: Rules<Load> = {
   readerOf: {node: handle, partition: count.optional()},
   tried: {n: count, o: within},
   before: {
-    call: z.enum(CALLS, `has to be one of ${CALLS.join(' ')}`),
+    call: z.enum(CALLS, `must be one of ${CALLS.join(' ')}`),
     run: call,
     o: within,
   },
-  after: {deed: z.enum(DEEDS, `has to be one of ${DEEDS.join(' ')}`), run: call, o: within},
+  after: {deed: z.enum(DEEDS, `must be one of ${DEEDS.join(' ')}`), run: call, o: within},
   fence: {o: within},
   leaveOpen: {},
   committed: {n: count, o: within},
@@ -209,14 +213,14 @@ const app: Rules<App> = {
   kill: {instance: some},
   pause: {instance: some},
   add: {instance: some},
-  cut: {o: z.strictObject({forMs: ms}, 'has to be {forMs: MS}')},
-  refuseWrites: {o: z.strictObject({forMs: ms}, 'has to be {forMs: MS}')},
-  slow: {o: z.strictObject({byMs: ms}, 'has to be {byMs: MS}')},
+  cut: {o: z.strictObject({forMs: ms}, 'must be {forMs: MS}')},
+  refuseWrites: {o: z.strictObject({forMs: ms}, 'must be {forMs: MS}')},
+  slow: {o: z.strictObject({byMs: ms}, 'must be {byMs: MS}')},
 }
 
 const trial: Omit<Rules<Trial>, 'check'> = {
   step: {
-    title: z.union([text, z.strictObject({title: text, needsLeader: flag.optional()})], 'has to be a text'),
+    title: z.union([text, z.strictObject({title: text, needsLeader: flag.optional()})], 'must be a string'),
     run: call,
   },
   note: {text},
@@ -237,7 +241,7 @@ export const RULES = {
     visit: {
       scene: z.enum(
         SCENES.map(({name}) => name),
-        'has to be one of visitor.scenes',
+        'must be one of visitor.scenes',
       ),
     },
   } satisfies Rules<Visitor>,
@@ -252,7 +256,7 @@ export const RULES = {
       title: text,
       h: z.custom(
         v => Array.isArray((v as {operations?: unknown} | null)?.operations),
-        'has to be what load.stop() gives',
+        'must be the result of load.stop()',
       ),
     },
   },

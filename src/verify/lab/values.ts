@@ -17,7 +17,8 @@ export function compared(got: unknown, expected: unknown): Comparison {
   const because = notAValue(got) ?? notAValue(expected)
   if (because !== undefined) return {...words, result: 'unknown', because}
   if (!isDeepStrictEqual(got, expected)) return {...words, result: 'fail', because: ''}
-  if (holdsNothing(got)) return {...words, result: 'unknown', because: 'both are undefined: neither was seen'}
+  if (holdsNothing(got))
+    return {...words, result: 'unknown', because: 'both values are undefined, so nothing was compared'}
   return {...words, result: 'pass', because: ''}
 }
 

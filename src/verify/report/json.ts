@@ -34,7 +34,7 @@ function pageOr(make: () => string): string {
   try {
     return make()
   } catch (error) {
-    return `<!doctype html><meta charset="utf-8"><title>chronik</title><p>This page could not be made: ${text(messageOf(error))}</p><p>report.md beside it says everything.</p>\n`
+    return `<!doctype html><meta charset="utf-8"><title>chronik</title><p>This page could not be generated: ${text(messageOf(error))}</p><p>See report.md in the same folder.</p>\n`
   }
 }
 

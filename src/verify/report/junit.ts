@@ -39,7 +39,7 @@ function testCase(report: Report, v: NumberedVerdict): string[] {
     `seen: ${v.seen}`,
     ...(v.because ? [`because: ${v.because}`] : []),
     ...v.lines.map(l => `${l.label}: ${l.text}`),
-    `again: ${v.again || report.again}`,
+    `rerun: ${v.again || report.again}`,
   ].join('\n')
   return [
     `${open}>`,

@@ -19,7 +19,7 @@ export function markdownReport(report: Report): string {
   const facts = [
     cluster ? `${text(whereWords(cluster))}, ${cluster.nodes} nodes, ${text(cluster.engine)}` : 'no cluster',
     ...(cluster?.directories ? [] : [`seed \`${code(report.seed)}\``]),
-    ...(report.powerLoss ? ['every kill a power loss'] : []),
+    ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(report.plant ? [`planted bug \`${code(report.plant)}\``] : []),
     `chronik ${text(report.chronik)}, ${text(machineWords(report))}`,
     report.startedAt,
@@ -54,7 +54,7 @@ export function markdownReport(report: Report): string {
     for (const {node, before, after} of report.table) {
       const where = before ? `\`${code(before.file)}@${before.at}\`` : ''
       out.push(
-        `| n${node} | ${before ? hardStateWords(before) : 'none'} | ${where} | ${after ? hardStateWords(after) : 'not asked'} |`,
+        `| n${node} | ${before ? hardStateWords(before) : 'none'} | ${where} | ${after ? hardStateWords(after) : 'not queried'} |`,
       )
     }
     out.push('')
@@ -69,16 +69,16 @@ export function markdownReport(report: Report): string {
   if (report.load) {
     const l = report.load
     out.push(
-      `Load: ${l.sent} writes sent (${l.rate}/s asked${l.sentPerSecond === undefined ? '' : `, ${l.sentPerSecond}/s measured`}), ${l.acknowledged} acknowledged, ${l.failed} refused, ${l.undecided} never answered, ${l.readBack} read back.`,
+      `Workload: ${l.sent} writes sent (${l.rate}/s target${l.sentPerSecond === undefined ? '' : `, ${l.sentPerSecond}/s measured`}), ${l.acknowledged} acknowledged, ${l.failed} rejected, ${l.undecided} indeterminate, ${l.readBack} read back.`,
       '',
     )
   }
-  out.push('<details><summary>Every check</summary>', '', '| | check | | seen |', '|---|---|---|---|')
+  out.push('<details><summary>All checks</summary>', '', '| | check | | seen |', '|---|---|---|---|')
   // What a lab compares itself has no check of chronik's behind it.
   const idOf = ({check}: {check: string}): string => (check === 'E' || check === 'H' ? '' : `${text(check)}: `)
   for (const v of verdictsOf(report))
     out.push(`| ${IN_TABLE[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
-  out.push('', '</details>', '', `Again: \`${code(report.again)}\``, '')
+  out.push('', '</details>', '', `Rerun: \`${code(report.again)}\``, '')
   return out.join('\n')
 }
 

@@ -31,8 +31,8 @@ export const TIME_WORDS: Readonly<Record<string, string>> = {
   electionMs: 'election',
   writesStoodMs: 'writes blocked',
   rejoinMs: 'rejoin',
-  restartMs: 'restart of all, to a leader',
-  totalMs: 'the whole run',
+  restartMs: 'full restart until a leader is elected',
+  totalMs: 'total run time',
 }
 
 export function seconds(ms: number): string {
@@ -60,15 +60,14 @@ export function cut(text: string, most = TEXT_MAX): string {
 /** `Node.js 20.1.0, linux x64, 2 CPUs`, and how long the run had to wait for them where that was long. */
 export function machineWords({machine, tookMs}: Pick<Report, 'machine' | 'tookMs'>): string {
   const {withheldMs = 0} = machine
-  const busy =
-    withheldMs > tookMs / 5 ? `, busy: they were waited for ${seconds(withheldMs)} of ${seconds(tookMs)}` : ''
+  const busy = withheldMs > tookMs / 5 ? `, busy: waited for CPU for ${seconds(withheldMs)} of ${seconds(tookMs)}` : ''
   return `Node.js ${machine.node}, ${machine.platform} ${machine.arch}, ${machine.cpus} CPUs${busy}`
 }
 
 /** What was looked at: a scratch cluster, one that was named, or directories. */
 export function whereWords(cluster: ClusterReport): string {
-  if (cluster.directories) return 'directories of a run made elsewhere'
-  return cluster.scratch ? 'a scratch cluster' : `cluster ${cluster.name}`
+  if (cluster.directories) return 'copied data directories'
+  return cluster.scratch ? 'a temporary cluster' : `cluster ${cluster.name}`
 }
 
 interface StateSaid {

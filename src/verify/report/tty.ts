@@ -174,7 +174,7 @@ function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
     ...table.map(({node, before, after}) => {
       const same = sameState(before, after)
       const word = same === undefined ? look.paint('not seen', 'warn') : same ? 'same' : look.paint('DIFFERS', 'bad')
-      return `${`n${node}`.padEnd(6)}${cell(before, 'none')}${cell(after, 'not asked')}${word}`
+      return `${`n${node}`.padEnd(6)}${cell(before, 'none')}${cell(after, 'not queried')}${word}`
     }),
   ]
 }
@@ -197,7 +197,7 @@ export function lastLine(report: Report, look: Look): string {
   const counts = resultLine(report)
   if (report.result === 'pass')
     return `${look.paint(counts, report.loss ? 'warn' : 'good')}    ${seconds(report.tookMs)}    ${reportWords(look)}`
-  return `${look.paint(counts, report.result === 'fail' ? 'bad' : 'warn')}    again: ${oneLine(report.again)}`
+  return `${look.paint(counts, report.result === 'fail' ? 'bad' : 'warn')}    rerun: ${oneLine(report.again)}`
 }
 
 /** `Interrupted in step 3. Scratch cluster stopped, 3 processes gone, nothing left. Report (interrupted): …` */
@@ -205,10 +205,12 @@ export function interruptedLine(report: Report, look: Look): string {
   const step = report.interruptedIn === undefined ? '' : ` in step ${report.interruptedIn}`
   const scratch =
     report.stopped === undefined
-      ? ' The suite host was killed; its scratch cluster stops by itself (chronik doctor shows what is left).'
-      : ` Scratch cluster stopped, ${report.stopped} processes gone, nothing left.`
-  const early = report.stopped === undefined ? scratch : ' What was being started is stopped, nothing left.'
-  const left = report.error ? ` ${oneLine(report.error.message)}.` : ' The cluster goes on; every fault is healed.'
+      ? ' The test process was killed; its temporary cluster stops automatically (the doctor command lists leftovers).'
+      : ` Temporary cluster removed, ${report.stopped} processes stopped.`
+  const early = report.stopped === undefined ? scratch : ' Startup was cancelled; nothing was left running.'
+  const left = report.error
+    ? ` ${oneLine(report.error.message)}.`
+    : ' The cluster is still running; all faults are healed.'
   const cluster = report.cluster?.scratch ? scratch : left
   return `Interrupted${step}.${report.cluster ? cluster : early} Report (interrupted): ${look.runPath}/report.html`
 }

@@ -50,7 +50,7 @@ export async function pack(
   if (bytes > bytesMax) {
     const largest = files.reduce((a, b) => (b.bytes > a.bytes ? b : a))
     throw new BundleError(
-      `The run has ${mega(bytes)}, a bundle takes ${mega(bytesMax)}; its largest file is ${oneLine(largest.path)} (${mega(largest.bytes)})`,
+      `The run is ${mega(bytes)}, but bundles are limited to ${mega(bytesMax)}; its largest file is ${oneLine(largest.path)} (${mega(largest.bytes)})`,
     )
   }
   const archive = tar.pack()
@@ -124,34 +124,36 @@ export async function unpack(bundle: string, into: string, bytesMax = BUNDLE_BYT
   try {
     for await (const entry of extract) {
       const {name, type, size} = entry.header
-      if (++entries > ENTRIES_MAX) throw new BundleError(`${bundle} holds more than ${ENTRIES_MAX} files`)
+      if (++entries > ENTRIES_MAX) throw new BundleError(`${bundle} contains more than ${ENTRIES_MAX} files`)
       if (type === 'directory') {
         parts(name)
         entry.resume()
         continue
       }
       if (type !== 'file')
-        throw new BundleError(`${bundle} holds a ${oneLine(String(type))} (${oneLine(name)}): only files are taken`)
+        throw new BundleError(
+          `${bundle} contains a ${oneLine(String(type))} (${oneLine(name)}): only regular files are allowed`,
+        )
       bytes += size ?? 0
-      if (bytes > bytesMax) throw new BundleError(`${bundle} unpacks to more than ${mega(bytesMax)}`)
+      if (bytes > bytesMax) throw new BundleError(`${bundle} decompresses to more than ${mega(bytesMax)}`)
       const [top, ...rest] = parts(name)
-      if (id !== undefined && id !== top) throw new BundleError(`${bundle} holds more than one run`)
+      if (id !== undefined && id !== top) throw new BundleError(`${bundle} contains more than one run`)
       id = top
       if (rest.length === 0 || !TAKEN.has(rest[0]))
-        throw new BundleError(`${bundle} holds ${oneLine(name)}, which is no file of a run`)
+        throw new BundleError(`${bundle} contains ${oneLine(name)}, which is not part of a run`)
       const path = join(into, ...rest)
       mkdirSync(dirname(path), {recursive: true, mode: 0o700})
       // `wx`: a name that comes twice, or something put there meanwhile, is refused and never followed.
       await pipeline(entry, createWriteStream(path, {mode: 0o600, flags: 'wx'}))
     }
     await read
-    if (id === undefined) throw new BundleError(`${bundle} holds no run`)
+    if (id === undefined) throw new BundleError(`${bundle} contains no run`)
     return {id}
   } catch (error) {
     extract.destroy()
     rmSync(into, {recursive: true, force: true})
     if (error instanceof ChronikError) throw error
-    throw new BundleError(`${bundle} is no bundle of chronik: ${oneLine((error as Error).message)}`)
+    throw new BundleError(`${bundle} is not a chronik bundle: ${oneLine((error as Error).message)}`)
   }
 }
 
@@ -162,9 +164,11 @@ function parts(name: string): string[] {
     found.length > 12 ||
     found.some(p => p === '' || p === '.' || p === '..' || /[\0\\]/.test(p))
   )
-    throw new BundleError(`a bundle names ${oneLine(name.slice(0, 200))}, which is no place inside a run folder`)
+    throw new BundleError(
+      `the bundle contains the path ${oneLine(name.slice(0, 200))}, which is outside the run folder`,
+    )
   if (!/^[\w.-]{1,120}$/.test(found[0]))
-    throw new BundleError(`a bundle names a run ${oneLine(found[0].slice(0, 200))}`)
+    throw new BundleError(`the bundle has an invalid run name: ${oneLine(found[0].slice(0, 200))}`)
   return found
 }
 

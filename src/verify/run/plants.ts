@@ -35,7 +35,7 @@ export async function plantNamed(word: string): Promise<string> {
   const found = plants.find(p => p.name === word || p.id === word.toUpperCase())
   if (!found)
     throw new UsageError(
-      `No planted bug "${word}". There are: ${plants.map(p => p.name).join(', ')}`,
+      `Unknown planted bug "${word}". Available: ${plants.map(p => p.name).join(', ')}`,
       'chronik verify ls --plants',
     )
   return found.name

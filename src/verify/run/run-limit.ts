@@ -43,7 +43,7 @@ export class RunLimit {
     if (!this.#isOver) return undefined
     const tookMs = performance.now() - this.#begunMs
     const busy = busyWords(tookMs, this.#withheldMs)
-    return `The lab was not over after ${Math.round(tookMs / 1_000)} s${busy ? `; ${busy}` : ''}. --timeout 10m waits longer`
+    return `The lab timed out after ${Math.round(tookMs / 1_000)} s${busy ? `; ${busy}` : ''}. Raise the limit with --timeout, such as --timeout 10m`
   }
 
   #look(): void {

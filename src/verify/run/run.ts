@@ -127,8 +127,8 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
   const done = ended(child, text => {
     if (wild !== undefined) return
     const line = hostLine(text)
-    if (!line) return stop(`The lab wrote something that is no verdict where verdicts are told: ${text.slice(0, 80)}`)
-    if (line.say === 'verdict' && ++checks > CHECKS_MAX) return stop(`The lab made more than ${CHECKS_MAX} checks`)
+    if (!line) return stop(`The lab wrote invalid data to the result channel: ${text.slice(0, 80)}`)
+    if (line.say === 'verdict' && ++checks > CHECKS_MAX) return stop(`The lab ran more than ${CHECKS_MAX} checks`)
     heard.take(line)
     if (line.say === 'lab' && typeof line.withinMs === 'number') limit.takes(line.withinMs)
     if (line.say === 'withheld') limit.withheld(line.ms)
@@ -202,12 +202,12 @@ function hostDied(how: string, log: string, foreign: boolean): NonNullable<Repor
   return signal
     ? {
         code: 'CHRONIK_HOST_KILLED',
-        message: `The suite host got ${signal} before it gave a verdict: ${log}`,
+        message: `The test process received ${signal} before it reported a verdict: ${log}`,
         exitCode: EXIT.unknown,
       }
     : {
         code: 'CHRONIK_HOST_DIED',
-        message: `The suite host ended without a verdict (${how}): ${log}`,
+        message: `The test process exited without a verdict (${how}): ${log}`,
         exitCode: EXIT.bug,
       }
 }
@@ -230,7 +230,7 @@ export function noRoom(dir: string, error: unknown): unknown {
   return new ChronikError(
     'CHRONIK_RUN_FOLDER',
     EXIT.environment,
-    `The reports cannot be written to ${dir}: ${why}. Without them there is no verdict. --out DIR takes another folder`,
+    `Cannot write the reports to ${dir}: ${why}. The run has no verdict without them. Choose another folder with --out DIR`,
     {cause: error},
   )
 }

@@ -76,7 +76,7 @@ function emptyOut(dir: string): string {
   const foreign = names.filter(name => !OURS.has(name))
   if (foreign.length > 0 || (names.length > 0 && !MARKERS.some(name => names.includes(name))))
     throw new UsageError(
-      `${dir} is not empty and holds no report of chronik (${foreign[0] ?? names[0]}). --out takes a new folder`,
+      `${dir} is not empty and is not a chronik report folder (it contains ${foreign[0] ?? names[0]}). Pass a new folder to --out`,
     )
   for (const name of names) rmSync(join(dir, name), {recursive: true, force: true})
   makeFolder(dir)
@@ -118,7 +118,7 @@ export function listRuns(root = runsRoot()): RunEntry[] {
 export function removeRun(dir: string, root = runsRoot()): void {
   const foreign = readdirSync(dir).find(name => !OURS.has(name))
   if (foreign !== undefined)
-    throw new UsageError(`${dir} holds ${foreign}, which is no file of a run: it is left as it is.`)
+    throw new UsageError(`${dir} was not changed: it contains ${foreign}, which is not part of a run.`)
   rmSync(dir, {recursive: true, force: true})
   if (latestName(root) !== basename(dir)) return
   const [newest] = listRuns(root)
@@ -146,13 +146,13 @@ export function findRun(word: string | undefined, root = runsRoot()): RunEntry {
     const named = latestName(root)
     const found = runs.find(r => r.id === named) ?? runs[0]
     if (!found)
-      throw new ChronikError('CHRONIK_NO_RUN', EXIT.labState, 'No run yet.', {next: 'chronik verify recovery'})
+      throw new ChronikError('CHRONIK_NO_RUN', EXIT.labState, 'No runs yet.', {next: 'chronik verify recovery'})
     return found
   }
   if (existsSync(word) && statSync(word).isDirectory() && readReport(resolve(word)))
     return {id: basename(resolve(word)), dir: resolve(word), report: readReport(resolve(word))}
   const matching = runs.filter(r => r.id === word || r.id.startsWith(word))
-  if (matching.length === 0) throw new UsageError(`No run "${word}".`, 'chronik report ls')
+  if (matching.length === 0) throw new UsageError(`Run "${word}" does not exist.`, 'chronik report ls')
   return matching[0]
 }
 

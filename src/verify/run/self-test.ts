@@ -80,7 +80,7 @@ export async function selfTest(
     ...placesOf([CONTROL, ...SOUGHT]).map(place => ({
       ...place,
       name: 'nothing',
-      change: 'nothing: the broker as it is',
+      change: 'nothing (unmodified broker)',
     })),
     ...listed.filter(c => c.harmless).map(c => ({...CONTROL, ...c})),
   ]
@@ -91,7 +91,7 @@ export async function selfTest(
     // What could not be seen on a busy machine is looked at once more; what fails, fails.
     if (report.result === 'unknown' && !o.stopped()) report = await run(control, what)
     const bad = checksOf(report).find(c => c.result === 'fail')
-    tell(`${name}${control.harmless ? '' : ` (${lab})`}: ${bad ? `ACCUSED by ${bad.check}` : report.result}`)
+    tell(`${name}${control.harmless ? '' : ` (${lab})`}: ${bad ? `FALSE POSITIVE in ${bad.check}` : report.result}`)
     done.controls[at] = {
       lab,
       ...(step === undefined ? {} : {step}),

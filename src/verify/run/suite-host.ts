@@ -60,7 +60,7 @@ export async function runSuite(request: HostRequest, signal: AbortSignal): Promi
     const lab = await loadLab(request.module)
     say({say: 'lab', ...lab.about})
     if (request.cluster && lab.about.damages)
-      throw new UsageError(`${lab.about.name} damages files: it runs on a cluster of its own, without -c`)
+      throw new UsageError(`${lab.about.name} damages files, so it needs a temporary cluster: omit -c`)
     const nodes = await nodesOf(request, lab)
     const {nodesMin = 1} = lab.about.cluster ?? {}
     if (nodes < nodesMin) sayTooFew(lab.about.name, nodes, nodesMin)
@@ -304,9 +304,7 @@ async function nodesOf(request: HostRequest, lab: Lab): Promise<number> {
     const {cluster, nodes} = await client.snapshot()
     const observers = nodes.filter(n => n.observer).length
     if (observers === 0) return nodes.length
-    throw new UsageError(
-      `Suites need a cluster in which every node votes; ${cluster} has ${observers} that only observe.`,
-    )
+    throw new UsageError(`Suites require every node to be a voter; ${cluster} has ${observers} observers.`)
   } finally {
     client.close()
   }
@@ -317,7 +315,7 @@ function sayTooFew(title: string, nodes: number, nodesMin: number): void {
   const because = `needs ${nodesMin} nodes; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
   const verdict: NumberedVerdict = {
     check: 'E',
-    title: 'nodes enough',
+    title: 'the cluster has enough nodes',
     number: '1.1',
     again: '',
     ...notApplicable(because),
@@ -447,9 +445,14 @@ async function loadLab(module: string): Promise<Lab> {
   }
   const lab = loaded.default as Partial<Lab> | undefined
   if (lab?.chronikLab !== 1 || typeof lab.run !== 'function')
-    throw new ChronikError('CHRONIK_NO_LAB', EXIT.usage, `${module} has no default export made by lab() of chronik/lab`)
+    throw new ChronikError(
+      'CHRONIK_NO_LAB',
+      EXIT.usage,
+      `${module} must default-export the result of lab() from chronik/lab`,
+    )
   const why = misfit({lab: ABOUT}, [lab.about])
-  if (why !== undefined) throw new ChronikError('CHRONIK_NO_LAB', EXIT.usage, `${module}: what lab() was told: ${why}`)
+  if (why !== undefined)
+    throw new ChronikError('CHRONIK_NO_LAB', EXIT.usage, `${module}: invalid lab() options: ${why}`)
   return lab as Lab
 }
 

@@ -90,7 +90,7 @@ describe('a node that the lab did not start', () => {
     await controller.until(() => (controller.node(1).running ? undefined : true), 5_000)
     expect(controller.snapshot().faults).toEqual([])
     expect(journal.from(0).map(e => e.text)).toContainEqual(
-      expect.stringMatching(/^f\d+ pause n1 by its command: it does not answer any more$/),
+      expect.stringMatching(/^f\d+ pause n1 by its command: it stopped responding$/),
     )
     await controller.end('stop', 'the test is over')
   })

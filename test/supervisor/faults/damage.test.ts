@@ -48,7 +48,7 @@ describe('damage on purpose', () => {
     expect(torn[0].at + torn[0].bytes).toBe(at)
     expect(done.lines[0]).toMatch(
       new RegExp(
-        `^n2 wal_0_0\\.log@${at} torn off: ${whole.length - at} bytes gone, in Entry at wal_0_0\\.log@\\d+: term 1 index 9 `,
+        `^n2 wal_0_0\\.log@${at} truncated: ${whole.length - at} bytes removed, in Entry at wal_0_0\\.log@\\d+: term 1 index 9 `,
       ),
     )
     expect(done.next[1]).toBe('chronik start 2')
@@ -87,7 +87,7 @@ describe('damage on purpose', () => {
     hurt('drop-file')
     expect(reading().damage[0].why).toBe('listed in groups.log, and no segment is here')
     const done = hurt('drop-file', {path: 'groups.log'})
-    expect(done.lines[0]).toBe(`n2 groups.log@0 taken away: ${listing('__raft_metadata/0').length} bytes`)
+    expect(done.lines[0]).toBe(`n2 groups.log@0 removed: ${listing('__raft_metadata/0').length} bytes`)
     expect(done.next).toEqual(['chronik start 2'])
   })
 
@@ -112,7 +112,7 @@ describe('damage on purpose', () => {
     const now = log()
     const [line] = heal()
     expect(line).toMatch(
-      /stays as it is: it has \d+ bytes since, and had \d+; the old bytes are in .*aside\/n2-1-wal_0_0\.log@\d+$/,
+      /not restored: its size changed from \d+ to \d+ bytes; the original bytes are in .*aside\/n2-1-wal_0_0\.log@\d+$/,
     )
     expect(log().equals(now)).toBe(true)
   })
@@ -122,7 +122,7 @@ describe('damage on purpose', () => {
     const order = {do: 'damage' as const, how: 'flip' as const, who: {nodes: [2]}}
     const run = () => damageNodes([node(), node(true)], order, BY, where())
     expect(run).toThrow(expect.objectContaining({exitCode: 5, next: 'chronik kill 2'}))
-    expect(run).toThrow('n2 is up: only files of a node that does not run are damaged.')
+    expect(run).toThrow('n2 is up: stop it before damaging its files.')
     expect(log().equals(before)).toBe(true)
   })
 
@@ -135,9 +135,9 @@ describe('damage on purpose', () => {
     for (const [path, why] of [
       ['../precious', 'is not in'],
       [folder.path('precious'), 'is not in'],
-      ['link', 'is no regular file'],
+      ['link', 'is not a regular file'],
       ['dir/file', 'is not in'],
-      ['wal', 'is no regular file'],
+      ['wal', 'is not a regular file'],
       ['nothing', 'is not there'],
     ])
       expect(() => hurt('flip', {path}), path).toThrow(why)

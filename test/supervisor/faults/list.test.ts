@@ -52,7 +52,7 @@ describe('the list of faults', () => {
 
   it('one that was not seen says so', () => {
     list.proven(pause(), undefined, 'pid 9 goes on')
-    expect(journal.from(2)[0].text).toBe('f1 NOT seen in force: pid 9 goes on')
+    expect(journal.from(2)[0].text).toBe('f1 NOT confirmed: pid 9 goes on')
     expect(list.all()[0].state).toBe('not seen')
   })
 
@@ -85,7 +85,7 @@ describe('the list of faults', () => {
     expect(expired).toEqual(['f1'])
     expect(journal.from(journal.number)[0]).toMatchObject({
       kind: 'slept',
-      text: 'The machine slept 7979 s. f1 expired meanwhile. Timings across the gap do not count.',
+      text: 'The machine was suspended for 7979 s. f1 expired meanwhile. Timings across the gap are invalid.',
     })
   })
 

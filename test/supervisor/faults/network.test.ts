@@ -126,7 +126,7 @@ describe('partitions, on links that are really probed', () => {
     ['everybody alone', {groups: [[1], [2], [3]]}, [], ['1>2', '1>3', '2>1', '2>3', '3>1', '3>2']],
   ])('%s', async (_what, action, chosen, wanted) => {
     const done = await partition(action, chosen)
-    expect(inWords(done.facts[1])[0]).toMatch(/^in force: \d links? probed, nothing passes/)
+    expect(inWords(done.facts[1])[0]).toMatch(/^confirmed: \d links? probed, all blocked/)
     expect(await shut()).toEqual(wanted)
     const [fault] = faults.all()
     expect(await network.heal(fault, holdOf(fault))).toMatchObject({
@@ -150,7 +150,7 @@ describe('partitions, on links that are really probed', () => {
   it('what still hears a node behind the cut is told, and the partition is not seen in force', async () => {
     heard = (node): Record<number, number> => (node === 2 ? {1: 0} : {})
     const done = await partition({}, [1])
-    expect(inWords(done.facts[1])[0]).toBe('NOT seen in force: n2 hears n1 though the link is cut')
+    expect(inWords(done.facts[1])[0]).toBe('NOT confirmed: n2 receives from n1 although the link is blocked')
     expect(faults.all()[0].state).toBe('not seen')
     expect(done.did[0].note).toBe('not seen in force')
   })
@@ -167,10 +167,14 @@ describe('partitions, on links that are really probed', () => {
   })
 
   it.each<[string, Omit<Extract<Action, {do: 'partition'}>, 'do'>, number[]]>([
-    ['No node n4: there are n1 n2 n3.', {groups: [[1, 4], [2]]}, []],
+    ['Unknown node n4: the cluster has n1 n2 n3.', {groups: [[1, 4], [2]]}, []],
     ['n1 is in two groups.', {groups: [[1], [1, 2]]}, []],
-    ['Every node is in one group: there is nobody to be cut off from.', {}, [1, 2, 3]],
-    ['--one-way is between two groups: what is not named is one of them.', {groups: [[1], [2], [3]], oneWay: 'in'}, []],
+    ['All nodes are in one group: a partition needs at least two.', {}, [1, 2, 3]],
+    [
+      '--one-way requires exactly two groups; unlisted nodes count as one group.',
+      {groups: [[1], [2], [3]], oneWay: 'in'},
+      [],
+    ],
   ])('refused: %s', async (message, action, chosen) => {
     await expect(partition(action, chosen)).rejects.toThrow(message)
     expect(await shut()).toEqual([])
@@ -181,7 +185,7 @@ describe('partitions, on links that are really probed', () => {
 describe('shaped links', () => {
   it('that direction alone is slow, and seen to be', async () => {
     const done = await network.shape({do: 'link', from: 1, to: 2, shape: {latencyMs: 80}}, [], me)
-    expect(inWords(done.facts[1])[0]).toMatch(/^in force: a question and its answer took \d+ ms$/)
+    expect(inWords(done.facts[1])[0]).toMatch(/^confirmed: a round trip took \d+ ms$/)
     const views = await links.probe()
     // How long the others take is this machine's affair.
     expect(views.filter(v => v.faults.length > 0).map(v => `${v.from}>${v.to} ${v.faults}`)).toEqual([
@@ -192,7 +196,7 @@ describe('shaped links', () => {
 
   it('a latency of an hour is not waited for', async () => {
     const done = await network.shape({do: 'link', from: 1, to: 2, shape: {latencyMs: 3_600_000}}, [], me)
-    expect(inWords(done.facts[1])[0]).toBe('in force: a question has no answer yet')
+    expect(inWords(done.facts[1])[0]).toBe('in force: a probe has no response yet')
   })
 
   it('of a node alone, every link is slow in both directions', async () => {
@@ -200,7 +204,7 @@ describe('shaped links', () => {
     expect([done.facts.flatMap(inWords), done.did.map(d => d.node)]).toEqual([
       [
         expect.stringMatching(/^f\d+ link n2 <-> n1 n3 latency 40 ms$/),
-        expect.stringMatching(/^in force: 4 links probed; a question and its answer took \d+ ms or more$/),
+        expect.stringMatching(/^confirmed: 4 links probed; a round trip took at least \d+ ms$/),
       ],
       [2],
     ])
@@ -211,12 +215,12 @@ describe('shaped links', () => {
 
   it('one that loses everything is cut as far as anybody can see', async () => {
     const [view] = await Promise.all([network.shape({do: 'link', from: 2, to: 3, shape: {lossPercent: 100}}, [], me)])
-    expect(inWords(view.facts[1])[0]).toBe('in force: a question was lost')
+    expect(inWords(view.facts[1])[0]).toBe('in force: a probe was lost')
   })
 
   it.each([
-    ['n1:n1 is no link: it needs two nodes.', 1, 1],
-    ['No node n9: there are n1 n2 n3.', 9, 1],
+    ['Invalid link n1:n1: the two nodes must differ.', 1, 1],
+    ['Unknown node n9: the cluster has n1 n2 n3.', 9, 1],
   ])('refused: %s', async (message, from, to) => {
     await expect(network.shape({do: 'link', from, to, shape: {latencyMs: 1}}, [], me)).rejects.toThrow(message)
   })

@@ -40,7 +40,9 @@ describe('kill --power-loss', () => {
       const bad = handle(node)
       await written(bad, false)
       const [line] = losePower([bad], {seed: String(node), all: true}, BY, {journal}).flatMap(inWords)
-      expect(line).toBe(`n${node} lost power (all of it): 2,000 of 2,000 unsynced bytes, 1 of 1 unsynced names`)
+      expect(line).toBe(
+        `n${node} lost power (all unsynced data): 2,000 of 2,000 unsynced bytes, 1 of 1 unsynced directory entries`,
+      )
       expect(existsSync(join(bad.config.dataDir, 'a.log'))).toBe(false)
     }
   })
@@ -56,9 +58,9 @@ describe('kill --power-loss', () => {
     const gone = 2_000 - left.filter(b => b === 1).length
     expect(gone).toBeGreaterThan(0)
     expect(lines).toEqual([
-      `n1 lost power (seed 7): ${gone.toLocaleString('en')} of 2,000 unsynced bytes, 0 of 1 unsynced names`,
+      `n1 lost power (seed 7): ${gone.toLocaleString('en')} of 2,000 unsynced bytes, 0 of 1 unsynced directory entries`,
       expect.stringMatching(new RegExp(`^  a\\.log@\\d+  ${gone.toLocaleString('en')} bytes lost$`)),
-      'n2 lost power: all that it had written was synced, nothing is lost',
+      'n2 lost power: all writes were fsynced, nothing was lost',
     ])
     const events = journal.from(1)
     expect(events.map(e => [e.kind, e.node, e.data?.seed, e.data?.unsyncedBytes])).toEqual([
@@ -68,7 +70,7 @@ describe('kill --power-loss', () => {
     expect(events[0].text).toContain('; by chronik kill (pid 7)')
     // It happens once: what is left is what the disk holds.
     expect(losePower([bad], {seed: 'c', all: false}, BY, {journal}).flatMap(inWords)).toEqual([
-      'n1 lost power: all that it had written was synced, nothing is lost',
+      'n1 lost power: all writes were fsynced, nothing was lost',
     ])
   })
 

@@ -86,10 +86,10 @@ describe("a cluster's folder", () => {
     rmSync(join(real, 'node2'), {recursive: true})
     mkdirSync(join(root, 'elsewhere'))
     symlinkSync(join(root, 'elsewhere'), join(real, 'node2'))
-    expect(() => checkFolders(real, spec)).toThrow(/node2 is a link; the data of n2 has to lie in/)
+    expect(() => checkFolders(real, spec)).toThrow(/node2 is a link; the data of n2 must be stored directly in/)
     rmSync(join(real, 'cluster.json'))
     for (const node of ['node1', 'node3']) rmSync(join(real, node), {recursive: true})
-    expect(() => create(real, spec)).toThrow(/node2 is no folder and not of this cluster/)
+    expect(() => create(real, spec)).toThrow(/node2 is not a directory and does not belong to this cluster/)
     expect(readdirSync(join(root, 'elsewhere'))).toEqual([])
   })
 })
@@ -102,8 +102,8 @@ describe('purge', () => {
     symlinkSync(join(root, 'home'), join(root, 'link'))
     expect(whyNotDeleted(join(root, 'link'))).toBe('it is your home')
     vi.spyOn(process, 'cwd').mockReturnValue(join(root, 'home', 'here', 'deep'))
-    expect(whyNotDeleted(join(root, 'home', 'here'))).toBe('you are in it')
-    expect(whyNotDeleted(join(root, 'home', 'here', 'deep'))).toBe('you are in it')
+    expect(whyNotDeleted(join(root, 'home', 'here'))).toBe('it contains the current directory')
+    expect(whyNotDeleted(join(root, 'home', 'here', 'deep'))).toBe('it contains the current directory')
     mkdirSync(join(root, 'home', 'her'))
     expect(whyNotDeleted(join(root, 'home', 'her'))).toBeUndefined()
   })
@@ -169,7 +169,7 @@ describe('creating a cluster', () => {
     writeFileSync(join(dir, 'node1', 'data'), 'x')
     const {spec} = await newSpec({name: 'default', newPorts: true})
     expect(() => create(dir, spec)).toThrow(
-      `${join(dir, 'node1')} is not empty and not of this cluster (it is of ${clusterId}, this is ${spec.clusterId}).`,
+      `${join(dir, 'node1')} is not empty and does not belong to this cluster (its cluster id is ${clusterId}, expected ${spec.clusterId}).`,
     )
     expect(existsSync(join(dir, 'node1', 'data'))).toBe(true)
     expect(existsSync(join(dir, 'cluster.json.tmp'))).toBe(false)

@@ -115,25 +115,21 @@ describe('repair', () => {
     expect(readdirSync(`${aside}/log`)).toEqual(['wal_0_0.log'])
     expect(done.lines[0]).toMatch(/^n2 __raft_metadata\/0: wal_0_0\.log@\d+ CRC /)
     expect(done.lines[1]).toBe(`  moved to ${aside}`)
-    expect(done.lines[2]).toBe('n2 __raft_metadata/0: rebuilt up to index 9 at term 4, it votes again')
+    expect(done.lines[2]).toBe('n2 __raft_metadata/0: rebuilt up to index 9 at term 4, voting again')
     expect(done.effect).toMatchObject({node: 2, effect: 'repaired'})
     expect(w.journal.from(1).map(e => e.kind)).toEqual(['healed', 'healed'])
   })
 
   it.each<[string, Record<number, Said>, string]>([
     ['one of the others is down: it may hold a vote', {3: leader}, 'n1 is killed'],
-    [
-      'one of them is being rebuilt itself',
-      {1: {...follower, rebuilding: true}, 3: leader},
-      'n1 is being rebuilt itself',
-    ],
+    ['one of them is also being rebuilt', {1: {...follower, rebuilding: true}, 3: leader}, 'n1 is also being rebuilt'],
     [
       'a higher term is known than the leader’s',
       {1: {...follower, term: 5}, 3: leader},
       'there is no leader at term 5',
     ],
     ['the leader hears no quorum', {1: follower, 3: {...leader, serving: false}}, 'there is no leader at term 4'],
-    ['nobody else runs', {}, 'no other node that runs holds this group'],
+    ['nobody else runs', {}, 'no other running node has this group'],
   ])('repair: not when %s; nothing is touched then', async (_, said, why) => {
     const w = world(said)
     const before = files()
@@ -175,9 +171,9 @@ describe('repair', () => {
   it('repair: a node that refuses nothing is left alone; one that is not done in time says so', async () => {
     const w = world({1: follower, 3: leader}, {rebuilding: true, synced: 2, term: 4})
     const sound = {...w.nodes[0], running: true} as NodeHandle
-    expect((await repair(sound, BY, w)).lines).toEqual(['n1 refuses nothing: there is nothing to repair'])
+    expect((await repair(sound, BY, w)).lines).toEqual(['n1 reports no corrupt logs: nothing to repair'])
     expect(w.calls).toEqual([])
-    expect((await repair(w.nodes[1], BY, w)).lines.at(-1)).toMatch(/not caught up after \d+ ms: it does not vote yet$/)
+    expect((await repair(w.nodes[1], BY, w)).lines.at(-1)).toMatch(/not caught up after \d+ ms, not voting yet$/)
   })
 })
 
@@ -228,7 +224,7 @@ describe('repair of a damaged groups.log', () => {
     expect(logs()).toEqual([`+ 0102030405060708 ${GROUP}`, '+ 0102030405060708 orders/0'])
     expect(done.effect).toMatchObject({node: 2, effect: 'repaired'})
     expect(done.lines[0]).toMatch(
-      /^n2 groups\.log@\d+ a line that lists no group, .*: written anew, 2 groups, 0 of them lost$/,
+      /^n2 groups\.log@\d+ a line that lists no group, .*: rewritten with 2 groups, 0 of them lost$/,
     )
     expect(w.calls).toEqual(['start false'])
     const [kept] = readdirSync(folder.path('aside'))
@@ -268,7 +264,7 @@ describe('repair of a damaged groups.log', () => {
     const w = others([GROUP, 'orders/0'])
     const done = await repair(w.nodes[1], BY, w)
     expect(logs()).toEqual([`+ 0102030405060708 ${GROUP}`, '+ 0102030405060708 orders/0'])
-    expect(done.lines[0]).toBe('n2 groups.log listed old/0, whose topic was deleted: written anew')
+    expect(done.lines[0]).toBe('n2 groups.log listed old/0, whose topic was deleted: rewritten')
     expect(done.lines.at(-1)).toMatch(/rebuilt up to index 9/)
   })
 
@@ -288,6 +284,6 @@ describe('repair of a damaged groups.log', () => {
     damaged()
     const w = others([GROUP, 'orders/0'])
     const done = await repair(w.nodes[1], BY, w)
-    expect(done.lines.join()).not.toContain('written anew')
+    expect(done.lines.join()).not.toContain('rewritten')
   })
 })

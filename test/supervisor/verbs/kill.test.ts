@@ -26,7 +26,7 @@ it('a signal that does not end a node keeps no other order waiting, and is no en
     const hangUp = kill.run({do: 'kill', who: {nodes: [1]}, signal: 'SIGHUP', waitMs: 100}, cluster, order)
     await expect(hangUp).rejects.toMatchObject({
       code: 'CHRONIK_LIVES_ON',
-      message: 'n1 got SIGHUP and lives on after 100 ms.',
+      message: 'n1 received SIGHUP but is still running after 100 ms.',
     })
     if (node.id) process.kill(node.id.pid, 'SIGKILL')
     await node.exited

@@ -40,10 +40,10 @@ function fieldsOf(seen: Seen): ShownBytes['fields'] {
     [
       'CRC-32',
       seen.seen === 'record'
-        ? `${hex32(seen.record.crc32)}, right`
+        ? `${hex32(seen.record.crc32)}, valid`
         : seen.crc32 === undefined
           ? 'none'
-          : `${hex32(seen.crc32)}, WRONG`,
+          : `${hex32(seen.crc32)}, INVALID`,
     ],
   ]
   if (seen.seen === 'unsound') return [...head, ['unsound', seen.why]]
@@ -55,7 +55,7 @@ function fieldsOf(seen: Seen): ShownBytes['fields'] {
         ...head,
         ['kind', 'HardState'],
         ['term', String(said.term)],
-        ['vote', said.vote === 0 ? '0 (for nobody)' : `${said.vote} (for n${said.vote})`],
+        ['vote', said.vote === 0 ? '0 (no vote)' : `${said.vote} (for n${said.vote})`],
         ['commit', String(said.commit)],
         ...(other ? ([['also reads as', other]] as ShownBytes['fields']) : []),
       ]

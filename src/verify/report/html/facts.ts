@@ -68,7 +68,7 @@ export class PageFacts {
     const windows = (this.stored?.evidence.windows ?? []).map(w => ({
       at: this.labTime(w.toMs),
       kind: 'load',
-      text: `${w.acknowledged} writes acknowledged ${cut(w.what)} (${w.wanted} wanted)`,
+      text: `${w.acknowledged} writes acknowledged ${cut(w.what)} (${w.wanted} required)`,
     }))
     return [...events, ...windows].filter(d => within(d.at)).sort((a, b) => a.at - b.at)
   }

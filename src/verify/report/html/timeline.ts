@@ -140,7 +140,7 @@ function faultsOf(e: EvidenceSet, time: RunTime, toMs: number): TimelineData['fa
           : f.what === 'pause'
             ? resumed(e, f.nodes, f.atMs, time, toMs)
             : to,
-      text: cut(`${f.what} ${f.nodes.map(n => `n${n}`).join(' ')}${f.landed ? '' : ' (did not land)'}`),
+      text: cut(`${f.what} ${f.nodes.map(n => `n${n}`).join(' ')}${f.landed ? '' : ' (did not take effect)'}`),
       nodes: f.nodes,
       landed: f.landed,
     }

@@ -72,18 +72,18 @@ function places(v: NumberedVerdict, facts: PageFacts): string {
   const [first, ...others] = cites.slice(0, PLACES_MAX).map(c => placeFigure(c, bytesAt(facts.dir, c.file, c.at)))
   if (first === undefined) return ''
   const left = cites.length - 1 - others.length
-  const more = `${others.length} more ${others.length === 1 ? 'place' : 'places'}${left > 0 ? `, and ${left} that report.json names` : ''}`
+  const more = `${others.length} more ${others.length === 1 ? 'place' : 'places'}${left > 0 ? `, and ${left} more in report.json` : ''}`
   return others.length === 0 ? first : `${first}<details><summary>${more}</summary>${others.join('')}</details>`
 }
 
 function placeFigure(c: Extract<Cite, {kind: 'place'}>, bytes: ShownBytes | undefined): string {
-  const caption = `<figcaption>On the disk${c.node === undefined ? '' : ` of n${text(c.node)}`}, copied while the node was dead: <code>${text(c.file)}@${text(c.at)}</code>${c.note ? ` ${text(c.note)}` : ''}</figcaption>`
+  const caption = `<figcaption>On the disk${c.node === undefined ? '' : ` of n${text(c.node)}`}, copied while the node was down: <code>${text(c.file)}@${text(c.at)}</code>${c.note ? ` ${text(c.note)}` : ''}</figcaption>`
   if (!bytes) return `<figure class="bytes">${caption}<p>The copy is not in the run folder.</p></figure>`
   const fields = bytes.fields
     .map(([name, value]) => `<div><dt>${text(name)}</dt><dd>${text(value)}</dd></div>`)
     .join('')
   const hex = bytes.hex.map(line => text(line)).join('\n')
-  const left = bytes.left > 0 ? `\n… ${bytes.left} bytes more` : ''
+  const left = bytes.left > 0 ? `\n… ${bytes.left} more bytes` : ''
   return `<figure class="bytes">${caption}<dl class="fields">${fields}</dl><pre tabindex="0">${hex}${left}</pre></figure>`
 }
 
@@ -93,7 +93,7 @@ function operations(v: NumberedVerdict, facts: PageFacts): string {
   const rows = numbers.slice(0, OPERATIONS_MAX).map(n => operationRow(n, facts.operation(n), facts))
   const more =
     numbers.length > rows.length ? `<p class="more">and ${numbers.length - rows.length} more operations</p>` : ''
-  return `<div class="scroll"><table><caption>Operations of the clients (history.jsonl)</caption><thead><tr><th>op</th><th>begun</th><th>client</th><th>what</th><th>ended</th></tr></thead><tbody>${rows.join('')}</tbody></table></div>${more}`
+  return `<div class="scroll"><table><caption>Client operations (history.jsonl)</caption><thead><tr><th>op</th><th>started</th><th>client</th><th>request</th><th>result</th></tr></thead><tbody>${rows.join('')}</tbody></table></div>${more}`
 }
 
 function operationRow(n: number, o: Operation | undefined, facts: PageFacts): string {
@@ -115,7 +115,7 @@ function operationRow(n: number, o: Operation | undefined, facts: PageFacts): st
         ? `ok, ${o.records?.length ?? 0} records, high watermark ${o.highWatermark ?? '?'}`
         : `ok${o.offset === undefined ? '' : `, offset ${o.offset}`}`
       : o.result === 'open'
-        ? 'never answered'
+        ? 'indeterminate'
         : `${o.result}: ${o.error ?? ''}`
   return `<tr><td>${text(n)}</td><td>${inSeconds(facts.labTime(o.invokedAtMs))}</td><td>${text(o.process)}</td><td>${text(what)}</td><td>${text(result)}${text(took)}</td></tr>`
 }
@@ -126,7 +126,7 @@ function told(v: NumberedVerdict): string {
       v.cites.flatMap(c =>
         c.kind === 'reading'
           ? [
-              `n${c.node}, life ${c.incarnation}: ${c.pushed ? 'told by itself' : 'asked'}${c.note ? `: ${c.note}` : ''} (${c.source})`,
+              `n${c.node}, incarnation ${c.incarnation}: ${c.pushed ? 'pushed by the node' : 'queried'}${c.note ? `: ${c.note}` : ''} (${c.source})`,
             ]
           : c.kind === 'event'
             ? [`event ${c.event}${c.note ? `: ${c.note}` : ''}`]
@@ -154,7 +154,7 @@ function logLines(v: NumberedVerdict, step: StepReport, facts: PageFacts): strin
       const some = aroundStart(lines, facts.startOf(node, step))
       if (some.length === 0) return ''
       const shown = some.map(l => `<span class="at">${inSeconds(l.at)}</span> ${text(l.text)}`).join('\n')
-      return `<figure class="log"><figcaption>What n${text(node)} printed <code>nodes/n${text(node)}.log</code></figcaption><pre tabindex="0">${shown}</pre></figure>`
+      return `<figure class="log"><figcaption>Log of n${text(node)} <code>nodes/n${text(node)}.log</code></figcaption><pre tabindex="0">${shown}</pre></figure>`
     })
     .join('')
 }

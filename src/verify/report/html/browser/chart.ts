@@ -40,7 +40,7 @@ export class Chart {
       role: 'img',
       tabindex: 0,
       'aria-label':
-        'Timeline: steps, faults, what each node was, writes acknowledged, latency. The list below says the same in words.',
+        'Timeline of steps, faults, node roles, acknowledged writes and latency. The list below has the same events as text.',
     })
     this.#readout = html('p', {class: 'readout'})
     this.element = html(
@@ -169,7 +169,7 @@ export class Chart {
     const faults = d.faults.filter(f => ms >= f.from && ms <= f.to).map(f => f.text)
     const bin = d.acknowledged.counts[Math.floor(ms / d.acknowledged.everyMs)] ?? 0
     const rate = Math.round((bin * 1_000) / d.acknowledged.everyMs)
-    this.#readout.textContent = `${inSeconds(ms)}: ${roles.join(', ')}${faults.length > 0 ? `; ${faults.join(', ')}` : ''}; ${rate} ${d.instances ? 'outputs' : 'writes acknowledged'} a second`
+    this.#readout.textContent = `${inSeconds(ms)}: ${roles.join(', ')}${faults.length > 0 ? `; ${faults.join(', ')}` : ''}; ${rate} ${d.instances ? 'outputs' : 'writes acknowledged'} per second`
   }
 
   #draw(): void {
@@ -190,7 +190,7 @@ export class Chart {
     for (const {number, bars} of d.instances ?? []) this.#instance(shapes, bars, lane(`instance ${number}`, LANE))
     if (d.sends.total > 0) {
       this.#rate(shapes, lane(d.instances ? 'outputs/s' : 'acked/s', PLOT))
-      this.#latency(shapes, lane(d.instances ? 'on the way' : 'latency', PLOT))
+      this.#latency(shapes, lane('latency', PLOT))
     }
     this.#height = y
     const grid = this.#grid(top, y)
@@ -323,7 +323,7 @@ export class Chart {
     }
     into.push(
       svg('path', {class: 'rate', d: points.join('')}),
-      ...this.#scale(y, `top ${Math.round(most).toLocaleString('en')}`, '0'),
+      ...this.#scale(y, `max ${Math.round(most).toLocaleString('en')}`, '0'),
     )
   }
 
@@ -346,12 +346,8 @@ export class Chart {
     }
     into.push(
       svg('path', {class: 'dots', d: dots.join('')}),
-      svg(
-        'path',
-        {class: 'crosses', d: crosses.join('')},
-        svg('title', {}, 'writes that were refused or never answered'),
-      ),
-      ...this.#scale(y, most >= 1_000 ? `top ${(most / 1_000).toFixed(1)} s` : `top ${Math.round(most)} ms`, '0.1 ms'),
+      svg('path', {class: 'crosses', d: crosses.join('')}, svg('title', {}, 'rejected or indeterminate writes')),
+      ...this.#scale(y, most >= 1_000 ? `max ${(most / 1_000).toFixed(1)} s` : `max ${Math.round(most)} ms`, '0.1 ms'),
     )
   }
 
@@ -407,22 +403,22 @@ function legend(ofProgram: boolean): HTMLElement {
     item('candidate', 'candidate'),
     item('starting', 'starting'),
     item('down', 'down or paused'),
-    item('inforce', 'a fault in force'),
+    item('inforce', 'active fault'),
     item('hardkey', 'HardState written (term, vote, commit)'),
-    item('logkey', 'a line of its log'),
-    item('faultkey', 'a fault begins'),
-    item('failkey', 'a check failed here'),
-    item('unknownkey', 'a check could not be judged'),
+    item('logkey', 'log line'),
+    item('faultkey', 'fault injected'),
+    item('failkey', 'failed check'),
+    item('unknownkey', 'check with an unknown result'),
     ...(ofProgram
       ? [
-          item('ratekey', 'outputs a second'),
-          item('dotkey', 'an input: when it was written, and how long until its output'),
-          item('crosskey', 'an input without an output'),
+          item('ratekey', 'outputs per second'),
+          item('dotkey', 'input: write time and latency to its output'),
+          item('crosskey', 'input without an output'),
         ]
       : [
-          item('ratekey', 'writes acknowledged a second'),
-          item('dotkey', 'a write: when it began, and how long it took'),
-          item('crosskey', 'a write that was refused or never answered'),
+          item('ratekey', 'acknowledged writes per second'),
+          item('dotkey', 'write: start time and latency'),
+          item('crosskey', 'rejected or indeterminate write'),
         ]),
   )
 }

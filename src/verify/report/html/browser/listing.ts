@@ -36,15 +36,11 @@ export class Listing {
     this.element = html(
       'div',
       {class: 'listing'},
-      html(
-        'div',
-        {class: 'filters', role: 'group', 'aria-label': 'What the list shows'},
-        ...kinds.map(k => this.#filter(k)),
-      ),
+      html('div', {class: 'filters', role: 'group', 'aria-label': 'Event filters'}, ...kinds.map(k => this.#filter(k))),
       this.#count,
       html(
         'div',
-        {class: 'scroll rows', tabindex: 0, role: 'region', 'aria-label': 'What happened in the stretch in view'},
+        {class: 'scroll rows', tabindex: 0, role: 'region', 'aria-label': 'Events in the visible time range'},
         html(
           'table',
           {},
