@@ -79,6 +79,11 @@ export class UsageError extends ChronikError {
   }
 }
 
+/** A message, ready to be followed by its `next` command. */
+export function beforeTry(message: string): string {
+  return `${message}${/[.!?)]$/.test(message) ? '' : '.'} Try:`
+}
+
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown)
 }

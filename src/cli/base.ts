@@ -3,6 +3,7 @@ import {Command, Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, systemCode, UsageError} from '../base/errors.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {formatDuration, parseDuration} from '../base/units.ts'
+import {withCommand, wrapText} from '../base/wrap.ts'
 import type {Asker} from '../contracts/action.ts'
 import {given} from '../io/node/given-time.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
@@ -11,7 +12,7 @@ import {type ClusterEntry, type ClusterPlace, connect, locate, readCluster} from
 import {explained, flagValue} from './errors.ts'
 import type {Screen} from './live-run.ts'
 import {withInvocation} from './spelling.ts'
-import {wantsColour} from './terminal.ts'
+import {terminalColumns, wantsColour} from './terminal.ts'
 
 const POLL_MS = 100
 
@@ -146,8 +147,19 @@ export abstract class BaseCommand extends Command {
       })
   }
 
-  /** A result: a line or more on stdout. */
-  protected out(text: string): void {
+  /** Prints a result, wrapped to the terminal, and optionally a command for the user to run. */
+  protected out(text: string, command?: string): void {
+    this.verbatim(withCommand(text, command && this.hint(command), terminalColumns()))
+  }
+
+  /** Like `out`, on stderr. */
+  protected err(text: string, command?: string): void {
+    const wrapped = withCommand(text.trimEnd(), command && this.hint(command), terminalColumns(process.stderr))
+    process.stderr.write(`${wrapped}\n`)
+  }
+
+  /** Prints without wrapping: records, log lines, and text that is already laid out. */
+  protected verbatim(text: string): void {
     process.stdout.write(text.endsWith('\n') ? text : `${text}\n`)
   }
 
@@ -159,29 +171,23 @@ export abstract class BaseCommand extends Command {
   /** For what prints in the name of several commands. */
   protected get screen(): Screen {
     const {asJson, colour, quiet} = this
-    return {asJson, colour, quiet, out: text => this.out(text), json: value => this.json(value)}
+    return {asJson, colour, quiet, out: text => this.verbatim(text), json: value => this.json(value)}
   }
 
   /** Progress: on stderr, for eyes only. */
-  protected note(text: string): void {
+  protected note(text: string, command?: string): void {
     if (this.quiet || this.asJson || !process.stderr.isTTY) return
-    process.stderr.write(text.endsWith('\n') ? text : `${text}\n`)
+    this.err(text, command)
   }
 
   /** At most two commands to type next. */
   protected next(...commands: string[]): void {
-    if (commands.length > 0)
-      this.note(
-        `Next: ${commands
-          .slice(0, 2)
-          .map(c => this.hint(c))
-          .join('    ')}`,
-      )
+    for (const [i, command] of commands.slice(0, 2).entries()) this.note(i === 0 ? 'Next:' : '  or:', command)
   }
 
-  /** A text whose commands work as printed: with this cluster's -c, and `npx` where it is needed. */
-  protected hint(text: string): string {
-    return withInvocation(this.pointed(text))
+  /** A command that works as printed: with this cluster's -c, and `npx` where it is needed. */
+  protected hint(command: string): string {
+    return withInvocation(this.pointed(command))
   }
 
   /**
@@ -217,7 +223,7 @@ export abstract class BaseCommand extends Command {
       const answer = await new Promise<string>(resolve => {
         lines.once('close', () => resolve(''))
         lines.once('SIGINT', () => process.emit('SIGINT'))
-        lines.question(`${question} [y/N] `, resolve)
+        lines.question(`${wrapText(`${question} [y/N]`, terminalColumns(process.stderr))} `, resolve)
       })
       return /^\s*y(es)?\s*$/i.test(answer)
     } finally {
@@ -231,8 +237,8 @@ export abstract class BaseCommand extends Command {
   }
 
   /** Ends now, with what was printed flushed as far as it goes. */
-  protected leave(code: ExitCode, lastWords?: string): never {
-    if (lastWords && !this.asJson) process.stderr.write(`${withInvocation(lastWords)}\n`)
+  protected leave(code: ExitCode, message?: string, command?: string): never {
+    if (message && !this.asJson) this.err(message, command)
     process.exit(code)
   }
 
@@ -241,9 +247,8 @@ export abstract class BaseCommand extends Command {
     this.onInterrupt(() => {
       this.leave(
         EXIT.ok,
-        process.stderr.isTTY && !this.quiet
-          ? `\nCluster ${cluster} is still running. To stop it: ${this.hint('chronik cluster down')}`
-          : undefined,
+        process.stderr.isTTY && !this.quiet ? `\nCluster ${cluster} is still running. To stop it:` : undefined,
+        'chronik cluster down',
       )
     })
     return new Promise((_, reject) => {

@@ -4,7 +4,7 @@ import {tlsOf} from '../contracts/security.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {keptSecurity} from '../supervisor/access.ts'
 import {CA_FILE, clientFiles} from '../supervisor/files/client-files.ts'
-import {columns} from './terminal.ts'
+import {table} from './render/table.ts'
 
 /** What a client has to set for a cluster whose ports are guarded; for programs. */
 export interface ClientSettings {
@@ -56,5 +56,6 @@ export function clientLines({bootstrap}: ClusterSnapshot, settings: ClientSettin
       .slice(1)
       .map(other => ['also', `user ${other.username}, password ${other.password}: ${other.propertiesFile}`]),
   ]
-  return columns(rows, new Set())
+  // Not wrapped: these lines are for copying.
+  return table(rows, new Set(), Infinity)
 }

@@ -138,7 +138,7 @@ export class DashboardWorld implements World {
 function endOf(report: Report): string {
   const runPath = tildePath(join(runsRoot(), 'latest'))
   if (report.error && !report.interrupted) return report.error.message
-  return withInvocation(lastLine(report, {paint: text => text, runPath}))
+  return lastLine(report, {paint: text => text, runPath, spell: withInvocation})
 }
 
 function toneOf(report: Report): 'good' | 'bad' | 'warn' {

@@ -1,6 +1,7 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {
+  beforeTry,
   ChronikError,
   type ErrorShape,
   EXIT,
@@ -10,10 +11,12 @@ import {
   UsageError,
 } from '../base/errors.ts'
 import {withSourceLines} from '../base/source-lines.ts'
+import {withCommand} from '../base/wrap.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {nearest} from './help/nearest.ts'
 import {withInvocation} from './spelling.ts'
+import {terminalColumns} from './terminal.ts'
 
 /** Anything that was thrown, as an error of ours. What cannot be explained is a bug of chronik. */
 export function explained(thrown: unknown, flags: readonly string[] = [], command?: string): ChronikError {
@@ -101,11 +104,11 @@ function printable(error: ChronikError, json: boolean): string {
       message: `Internal error in chronik (${error.code}): ${error.message.replace(/\.$/, '')}. Trace: ${trace}`,
     }
   }
-  const message = withInvocation(shape.message)
+  const {message} = shape
   const next = shape.next === undefined ? undefined : withInvocation(shape.next)
-  if (json) return `${JSON.stringify({error: {...shape, message, next}})}\n`
-  const tail = next === undefined || message.includes(next) ? '' : ` Try: ${next}`
-  return `${tail && !/[.!?)]$/.test(message) ? `${message}.` : message}${tail}\n`
+  if (json) return `${JSON.stringify({error: {...shape, next}})}\n`
+  const text = next === undefined ? message : beforeTry(message)
+  return `${withCommand(text, next, terminalColumns(process.stderr))}\n`
 }
 
 /** Keeps the stack of a failure of our own where it can be sent from. */

@@ -23,7 +23,7 @@ export abstract class FaultCommand extends BaseCommand {
     const sofar: string[] = []
     this.onInterrupt(() => {
       const happened = sofar.length > 0 ? `completed so far: ${sofar.join('; ')}` : 'nothing has been confirmed yet'
-      this.leave(EXIT.interrupted, `\nInterrupted; ${happened}. See: chronik status`)
+      this.leave(EXIT.interrupted, `\nInterrupted; ${happened}. See:`, 'chronik status')
     })
     const client = await this.supervisor()
     try {
@@ -43,7 +43,7 @@ export abstract class FaultCommand extends BaseCommand {
         await client.snapshot(),
         done.did.map(d => d.node),
       )
-      if (!this.asJson) for (const line of refused) process.stderr.write(`${this.hint(line)}\n`)
+      if (!this.asJson) for (const {text, next} of refused) this.err(`${text} Try:`, next)
       return refused.length > 0 ? EXIT.environment : EXIT.ok
     } finally {
       client.close()

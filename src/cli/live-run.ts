@@ -1,9 +1,11 @@
 import {join} from 'node:path'
 import {oneLine} from '../base/one-line.ts'
+import {wrapWords} from '../base/wrap.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import type {Report} from '../verify/report/report.ts'
 import {
   afterSteps,
+  errorLine,
   headLine,
   interruptedLine,
   type Look,
@@ -51,7 +53,8 @@ export class LiveRun {
 
   tell(line: HostLine): void {
     const name = this.#beside ? `${this.#request.suite}  ` : ''
-    if (line.say === 'cluster') this.#during([headLine({...this.#request, cluster: line.cluster})])
+    if (line.say === 'cluster')
+      this.#during(wrapWords(headLine({...this.#request, cluster: line.cluster}), terminalColumns()))
     else if (line.say === 'stepDone') this.#during(stepLines(line.step, this.#look))
     else if (line.say === 'step') this.#running(`${name}${line.number}  ${oneLine(line.title)}`)
     else if (line.say === 'progress') this.#running(`${name}${oneLine(line.text)}`)
@@ -66,9 +69,10 @@ export class LiveRun {
     const look = this.#look
     this.#print(this.#kept)
     this.#print(afterSteps(report, look))
-    if (report.error && !report.interrupted) process.stderr.write(`${withInvocation(oneLine(report.error.message))}\n`)
+    const onStderr = {...look, columns: terminalColumns(process.stderr)}
+    if (report.error && !report.interrupted) process.stderr.write(`${errorLine(report.error, onStderr)}\n`)
     if (report.result !== 'pass' && !report.interrupted) this.#print([reportWords(look)])
-    if (report.interrupted) process.stderr.write(`${interruptedLine(report, look)}\n`)
+    if (report.interrupted) process.stderr.write(`${interruptedLine(report, onStderr)}\n`)
     else this.#print([lastLine(report, look)])
   }
 
@@ -78,13 +82,14 @@ export class LiveRun {
       paint: (text, tone) => painted(text, tone, this.#screen.colour),
       runPath: tildePath(ownFolder ? this.dir : join(runsRoot(), 'latest')),
       columns: terminalColumns(),
+      spell: withInvocation,
     }
   }
 
   #print(lines: readonly string[]): void {
     clearLine(this.#screen)
     if (this.#screen.asJson) return
-    for (const line of lines) this.#screen.out(withInvocation(line))
+    for (const line of lines) this.#screen.out(line)
   }
 
   #during(lines: readonly string[]): void {

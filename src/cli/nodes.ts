@@ -56,7 +56,8 @@ export function nodeOf(word: string, command: string): NodeId {
 /** For commands about exactly one node, named by its number. */
 export function oneNode(words: readonly string[], command: string): NodeId {
   const [word, ...more] = words
-  if (word === undefined || more.length > 0) throw new UsageError(`${command} takes one node: chronik ${command} 2`)
+  if (word === undefined || more.length > 0)
+    throw new UsageError(`${command} takes exactly one node.`, `chronik ${command} 2`)
   return nodeOf(word, command)
 }
 
@@ -81,7 +82,7 @@ export function selectorOf(words: readonly string[], flags: NodeChoice, command:
 /** For verbs that harm: somebody must be named. */
 export function requiredSelector(words: readonly string[], flags: NodeChoice, command: string): Selector {
   const who = selectorOf(words, flags, command)
-  if (!who) throw new UsageError(`Which node? chronik ${command} --leader, or 1 2 3`)
+  if (!who) throw new UsageError('Specify nodes by id (1 2 3) or by role.', `chronik ${command} --leader`)
   return who
 }
 

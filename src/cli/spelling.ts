@@ -36,8 +36,10 @@ function real(path: string): string | undefined {
   }
 }
 
-/** A text with the commands in it spelled so that they work as printed. */
-export function withInvocation(text: string, as: string = called()): string {
-  if (as === 'chronik') return text
-  return text.replace(/(?<!npx)(^|[\s`(:])chronik (?=[a-z-]+)(?! ?itself)/g, `$1${as} `)
+/** Spells a command, or several joined by `&&`, so that it runs in this terminal. Arguments are left as they are. */
+export function withInvocation(command: string, as: string = called()): string {
+  return command
+    .split(' && ')
+    .map(part => (part.startsWith('chronik ') ? as + part.slice('chronik'.length) : part))
+    .join(' && ')
 }

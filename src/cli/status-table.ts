@@ -4,7 +4,6 @@ import {formatAge, formatBytes, formatDuration} from '../base/units.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import {lossInWords} from '../contracts/facts-in-words.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
-import {refusals} from './refusals.ts'
 import {columns, painted} from './terminal.ts'
 
 /** `~/…` for what lies at home. */
@@ -57,20 +56,17 @@ export function statusTable(
     ]
     if (o.wide) all.push(...commitWords(n), `${n.kafka.host}:${n.kafka.port}`, raftOf(n) ?? '-')
     if (more.includes('FAULTS')) all.push((o.wide ? n.faults : otherFaults(n)).join(', ') || '-')
-    return all
+    return all.map(cell => tinted(cell, n, o.colour ?? false))
   })
-  const table = columns([[...head, ...more], ...rows], new Set([3, 4, 5, 6, 7, 8, 10])).split('\n')
-  const lines = [
-    headline(snapshot, now, o.colour ?? false),
-    ...table.map((line, i) => (i === 0 ? line : tinted(line, snapshot.nodes[i - 1], o.colour ?? false))),
-  ]
+  const table = columns([[...head, ...more], ...rows], new Set([3, 4, 5, 6, 7, 8, 10]))
+  const lines = [headline(snapshot, now, o.colour ?? false), table]
   lines.push(
     `group ${snapshot.group}   quorum ${snapshot.quorum} of ${snapshot.voters ?? snapshot.nodes.length}   data ${tildePath(snapshot.dir)}`,
   )
   for (const n of snapshot.nodes)
     if (n.detail && n.detail.length > DETAIL_MAX && !o.wide && n.state !== 'refused')
       lines.push(`n${n.id} ${n.state} ${oneLine(n.detail)}`)
-  lines.push(...refusals(snapshot), ...(snapshot.lost ?? []).map(lossInWords))
+  lines.push(...(snapshot.lost ?? []).map(lossInWords))
   if (o.wide) lines.push(`bootstrap ${snapshot.bootstrap.join(',')}`)
   return lines.join('\n')
 }

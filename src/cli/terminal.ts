@@ -1,3 +1,6 @@
+import {wrapText} from '../base/wrap.ts'
+import {type Row, table} from './render/table.ts'
+
 /** Colour on this stream? `--no-color`, NO_COLOR, FORCE_COLOR and TERM=dumb decide, in this order. */
 export function wantsColour(stream: {isTTY?: boolean}, argv: readonly string[], env: NodeJS.ProcessEnv): boolean {
   if (argv.includes('--no-color')) return false
@@ -20,26 +23,14 @@ export function painted(text: string, tone: Tone, colour: boolean): string {
   return colour && text !== '' ? `\u001b[${CODES[tone]}m${text}\u001b[0m` : text
 }
 
-/** Rows as columns: two spaces apart, numbers (`right`) to the right, no spaces at the end of a line. */
-export function columns(rows: ReadonlyArray<readonly string[]>, right: ReadonlySet<number> = new Set()): string {
-  const widths: number[] = []
-  for (const row of rows)
-    row.forEach((cell, i) => {
-      widths[i] = Math.max(widths[i] ?? 0, cell.length)
-    })
-  return rows
-    .map(row =>
-      row
-        .map((cell, i) => (right.has(i) ? cell.padStart(widths[i]) : cell.padEnd(widths[i])))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n')
+/** A table that fits the terminal; in a pipe, each row is one line. The columns in `right` are right-aligned. */
+export function columns(rows: readonly Row[], right: ReadonlySet<number> = new Set()): string {
+  return table(rows, right, terminalColumns() ?? Infinity)
 }
 
-/** How wide the terminal is; undefined when the output goes elsewhere, or the terminal does not say. */
-export function terminalColumns(): number | undefined {
-  return (process.stdout.isTTY && process.stdout.columns) || undefined
+/** The terminal's width. Undefined for a pipe or a file, or if the terminal does not report one. */
+export function terminalColumns(stream: NodeJS.WriteStream = process.stdout): number | undefined {
+  return (stream.isTTY && stream.columns) || undefined
 }
 
 /** How wide a text is that has to fit any terminal. */
@@ -47,18 +38,5 @@ export const WIDTH = 80
 
 /** Words on lines of at most 80 columns, all lines `indent` wide from the left (the first as well). */
 export function wrap(text: string, indent: number): string {
-  const lines: string[] = []
-  let line = ''
-  const lead = /^ */.exec(text)?.[0] ?? ''
-  for (const word of text.trim().split(/ +/)) {
-    if (line && indent + lead.length + line.length + 1 + word.length > WIDTH) {
-      lines.push(line)
-      line = word
-    } else line = line ? `${line} ${word}` : word
-  }
-  lines.push(line)
-  return lines
-    .map(l => ' '.repeat(indent) + lead + l)
-    .join('\n')
-    .trimEnd()
+  return wrapText(' '.repeat(indent) + text, WIDTH).trimEnd()
 }

@@ -140,7 +140,8 @@ export default class Consume extends KafkaCommand {
     this.#read++
     this.#lastMs = performance.now()
     if (this.asJson) this.json({topic, partition, offset, ...asText('key', key), ...asText('value', value)})
-    else if (process.stdout.isTTY) this.out(`${(value ? fromUtf8(value) : '').split('\t').map(oneLine).join('\t')}\n`)
+    else if (process.stdout.isTTY)
+      this.verbatim(`${(value ? fromUtf8(value) : '').split('\t').map(oneLine).join('\t')}\n`)
     else process.stdout.write(value ? Buffer.concat([value, LF]) : LF)
     if (this.#read === this.#max) this.#source?.stop()
     return true

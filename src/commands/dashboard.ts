@@ -23,7 +23,7 @@ export default class Dashboard extends BaseCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Dashboard.flags>): Promise<ExitCode> {
     if (!process.stdin.isTTY || !process.stdout.isTTY)
-      throw new UsageError('The dashboard needs a terminal. Try: chronik status --watch, or chronik events --follow')
+      throw new UsageError('The dashboard needs a terminal.', 'chronik status --watch')
     if (this.asJson) throw new UsageError('The dashboard does not support --json.', 'chronik status --json')
     this.asker.name = 'dashboard'
     const place = this.place()
@@ -31,10 +31,11 @@ export default class Dashboard extends BaseCommand {
     ;(await this.supervisor()).close()
     const {asker, colour, here} = this
     const session = await openSession(place, {here, asker, colour, fromStart: flags['from-start']})
+    const stillRunning = `Cluster ${place.name} is still running. To stop it:`
     this.onInterrupt(() => {
       session.close()
       session.ending()
-      this.leave(EXIT.ok, this.#goesOn(place.name))
+      this.leave(EXIT.ok, stillRunning, 'chronik cluster down')
     })
     const {stop, ending} = await session.show()
     for (const {what, done} of ending) {
@@ -42,7 +43,7 @@ export default class Dashboard extends BaseCommand {
       this.note(await this.within(done, what, ENDING_MS).catch((error: Error) => error.message))
     }
     if (!stop) {
-      process.stderr.write(`${this.#goesOn(place.name)}\n`)
+      this.err(stillRunning, 'chronik cluster down')
       return EXIT.ok
     }
     const client = await this.supervisor()
@@ -50,9 +51,5 @@ export default class Dashboard extends BaseCommand {
     const who = stopped.length > 0 ? `${nodeNames(stopped)} stopped; ` : ''
     this.out(`${who}${place.name} is down; its data and ports are kept`)
     return EXIT.ok
-  }
-
-  #goesOn(name: string): string {
-    return `Cluster ${name} is still running. To stop it: ${this.hint('chronik cluster down')}`
   }
 }

@@ -5,7 +5,7 @@ import {shellWord} from '../base/shell-word.ts'
 import {formatBytes} from '../base/units.ts'
 import {BaseCommand} from '../cli/base.ts'
 import {tildePath} from '../cli/status-table.ts'
-import {columns, wrap} from '../cli/terminal.ts'
+import {columns} from '../cli/terminal.ts'
 import {ENGINES} from '../engines/index.ts'
 import {leftFaults} from '../supervisor/faults/list.ts'
 import {isFree} from '../supervisor/files/ports.ts'
@@ -47,7 +47,7 @@ export default class Doctor extends BaseCommand {
       ...leftOvers(),
     ]
     if (this.asJson) for (const finding of findings) this.json(finding)
-    else this.out(table(findings, next => this.hint(next), process.stdout.isTTY))
+    else this.verbatim(table(findings, next => this.hint(next)))
     await this.#heal(findings)
     return findings.some(f => f.state === 'BAD') ? EXIT.environment : EXIT.ok
   }
@@ -65,18 +65,12 @@ export default class Doctor extends BaseCommand {
   }
 }
 
-/** What to type stands below the line that needs it. */
-function table(findings: readonly Finding[], withInvocation: (next: string) => string, terminal: boolean): string {
-  const [head, ...rows] = columns([['WHAT', 'STATE', ''], ...findings.map(f => [f.what, f.state, '|'])]).split('\n')
-  const indent = rows[0].indexOf('|')
-  return [
-    `${head.padEnd(indent)}SEEN`,
-    ...rows.flatMap((row, i) => {
-      const {seen, next} = findings[i]
-      const line = row.slice(0, indent) + (terminal ? wrap(seen, indent).trimStart() : seen)
-      return next ? [line, `${' '.repeat(indent)}Try: ${withInvocation(next)}`] : [line]
-    }),
-  ].join('\n')
+function table(findings: readonly Finding[], hint: (command: string) => string): string {
+  const rows = findings.flatMap(({what, state, seen, next}) => [
+    [what, state, seen],
+    ...(next ? [`Try: ${hint(next)}`] : []),
+  ])
+  return columns([['CHECK', 'STATE', 'DETAILS'], ...rows])
 }
 
 function nodeVersion(): Finding {

@@ -72,7 +72,7 @@ export default class Logs extends BaseCommand {
       if (line.node === 0) this.json({mark: line.text, time})
       else this.json({node: line.node, at: line.at, time, text: line.text})
     } else if (line.node === 0) this.out(`--  ${clockTime(line.wallMs)} mark: ${oneLine(line.text)}`)
-    else this.out(`n${line.node}  ${oneLine(line.text)}`)
+    else this.verbatim(`n${line.node}  ${oneLine(line.text)}`)
   }
 
   /** Roles are asked of the supervisor; without one there are none. */

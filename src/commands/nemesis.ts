@@ -4,8 +4,8 @@ import {BaseCommand, duration} from '../cli/base.ts'
 import {nearest} from '../cli/help/nearest.ts'
 import {NEMESIS_FAULTS, type NemesisFault} from '../supervisor/nemesis.ts'
 import {nemesis} from '../verify/lab/nemesis.ts'
-import {after} from '../workload/after.ts'
 import {drawSeed} from '../verify/run/run.ts'
+import {after} from '../workload/after.ts'
 
 const EVERY_MS = 3_000
 const FOR_MS = 30_000
@@ -36,7 +36,8 @@ export default class Nemesis extends BaseCommand {
     const stop = new AbortController()
     this.onInterrupt((_signal, times) => {
       stop.abort()
-      if (times > 1) this.leave(EXIT.interrupted, '\nInterrupted twice: faults may be left. See: chronik fault ls')
+      if (times > 1)
+        this.leave(EXIT.interrupted, '\nInterrupted twice: faults may still be active. See:', 'chronik fault ls')
     })
     const again = `chronik nemesis --faults ${faults.join(',')} --every ${flags.every}ms --for ${flags.for}ms --seed ${seed}`
     let done = 0
@@ -59,9 +60,8 @@ export default class Nemesis extends BaseCommand {
     } finally {
       client.close()
     }
-    const said = `${done} faults, seed ${seed}; rerun: ${this.hint(again)}`
     if (this.asJson) this.json({faults: done, seed, again, interrupted: stop.signal.aborted})
-    else this.out(said)
+    else this.out(`${done} faults, seed ${seed}; rerun:`, again)
     return stop.signal.aborted ? EXIT.interrupted : EXIT.ok
   }
 

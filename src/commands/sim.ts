@@ -111,7 +111,7 @@ export default class Sim extends BaseCommand {
     const begun = performance.now()
     const done = await pool.run(
       {...task, ...(flags.trace ? {trace: true} : {})},
-      flags.trace ? lines => this.out(lines.join('\n')) : undefined,
+      flags.trace ? lines => this.verbatim(lines.join('\n')) : undefined,
     )
     if (this.asJson) this.json(plain(done))
     else if (!flags.trace || done.violations.length > 0) {
@@ -180,7 +180,7 @@ export default class Sim extends BaseCommand {
       this.out(
         `${painted('FAIL', 'bad', this.colour)}  seed ${seed} (${scenario})  ${check} at event ${event}, ${(at / 1e6).toFixed(6)} s\n  ${oneLine(text)}`,
       )
-    this.out(`  Rerun: ${this.hint(again(this.argv, seed))}`)
+    this.out('  Rerun:', again(this.argv, seed))
   }
 
   /** `kinds`: the faults that could have come. */
@@ -212,7 +212,8 @@ export default class Sim extends BaseCommand {
     if (this.asJson) this.json({shrunk: path, entries: smallest.list.length, runs})
     else
       this.out(
-        `Shrunk to ${smallest.list.length} of ${done.schedule.list.length} entries in ${runs} runs: ${path}\n  Rerun: ${this.hint(`chronik sim --schedule ${path}${task.plant === undefined ? '' : ` --plant ${task.plant}`}`)}`,
+        `Shrunk to ${smallest.list.length} of ${done.schedule.list.length} entries in ${runs} runs: ${path}\n  Rerun:`,
+        `chronik sim --schedule ${path}${task.plant === undefined ? '' : ` --plant ${task.plant}`}`,
       )
   }
 }

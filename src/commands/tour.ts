@@ -39,15 +39,15 @@ export default class Tour extends BaseCommand {
     // A run without its report would stay for ever.
     for (const {done, what} of left?.ending ?? [])
       await this.within(done, what, REPORT_WITHIN_MS).catch(() => undefined)
-    if (left?.tour) process.stderr.write(`${this.#lastWords(left.tour)}\n`)
+    if (left?.tour) this.#summarise(left.tour)
     return EXIT.ok
   }
 
-  #lastWords({at, done}: {at: number; done: readonly number[]}): string {
+  #summarise({at, done}: {at: number; done: readonly number[]}): void {
     const count = new Set(done).size
     const begin = `${count} of ${TASKS.length} tasks done; the tour's cluster was removed.`
     if (count === TASKS.length || at === TASKS.length - 1)
-      return `${begin} To create your own: ${this.hint('chronik cluster up')}`
-    return `${begin} To continue: ${this.hint(`chronik tour --from ${at + 1 + Number(done.includes(at))}`)}`
+      this.err(`${begin} To create your own:`, 'chronik cluster up')
+    else this.err(`${begin} To continue:`, `chronik tour --from ${at + 1 + Number(done.includes(at))}`)
   }
 }

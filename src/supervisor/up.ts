@@ -164,8 +164,8 @@ function checkAsked(r: UpRequest, spec: ClusterSpec): void {
   const {name} = r.place
   if (r.nodes !== undefined && r.nodes !== spec.nodes.length)
     throw other(
-      `${name} has ${spec.nodes.length} nodes; you asked for ${r.nodes}.`,
-      `chronik cluster up -c ${NUMBERS[r.nodes] ?? 'other'} -n ${r.nodes}${r.nodes > spec.nodes.length ? ', or chronik cluster add' : ''}`,
+      `${name} has ${spec.nodes.length} nodes; you asked for ${r.nodes}.${r.nodes > spec.nodes.length ? ' Grow it with "cluster add", or create another cluster.' : ''}`,
+      `chronik cluster up -c ${NUMBERS[r.nodes] ?? 'other'} -n ${r.nodes}`,
     )
   if (r.engine !== undefined && r.engine !== spec.engine)
     throw other(`${name} runs ${spec.engine}; you asked for ${r.engine}.`)

@@ -1,15 +1,29 @@
 import {join} from 'node:path'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, onTestFinished, vi} from 'vitest'
+import {UsageError} from '../../src/base/errors.ts'
 import {packageRoot} from '../../src/base/package-root.ts'
+import {reported} from '../../src/cli/errors.ts'
 import {calledBy, withInvocation} from '../../src/cli/spelling.ts'
 
-it('commands are spelled as they work in this terminal; what another chronik has spelled stays', () => {
-  expect(withInvocation('Try: chronik start 1 -c k', 'npx chronik')).toBe('Try: npx chronik start 1 -c k')
-  expect(withInvocation('chronik start', 'npx chronik')).toBe('npx chronik start')
-  expect(withInvocation('exit 3: npx chronik start 3: no answer', 'npx chronik')).toBe(
-    'exit 3: npx chronik start 3: no answer',
-  )
-  expect(withInvocation('chronik start', 'chronik')).toBe('chronik start')
+it.each([
+  ['chronik start 1 -c k', 'npx chronik start 1 -c k'],
+  ['chronik cluster down && chronik cluster up', 'npx chronik cluster down && npx chronik cluster up'],
+  ["chronik verify './my chronik lab.ts'", "npx chronik verify './my chronik lab.ts'"],
+  ['npx chronik start 3', 'npx chronik start 3'],
+  ['npm run build', 'npm run build'],
+])('spells only the program name of %s', (command, spelled) => {
+  expect(withInvocation(command, 'npx chronik')).toBe(spelled)
+})
+
+it('an error keeps its message; only its next command is spelled', () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  onTestFinished(() => write.mockRestore())
+  const message = 'chronik cannot read format version 2; this chronik reads 1'
+  reported(new UsageError(message, 'chronik doctor'), ['--json'])
+  expect(JSON.parse(String(write.mock.calls[0][0])).error).toMatchObject({
+    message,
+    next: withInvocation('chronik doctor'),
+  })
 })
 
 describe('how a user calls chronik', () => {

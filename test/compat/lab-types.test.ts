@@ -33,6 +33,12 @@ describe('chronik/lab', () => {
     expectTypeOf<Lost<Then.LoadSpec, Omit<Now.LoadSpec, 'rate'>>>().toEqualTypeOf<'rate'>()
   })
 
+  it('accepts goesOn as the deprecated name of continueOnFailure', () => {
+    const continues = (options: Partial<Now.LabOptions>) =>
+      now.lab({name: 'a', proves: 'a', ...options}, async () => {}).about.continueOnFailure
+    expect([{}, {goesOn: true}, {continueOnFailure: true}].map(continues)).toEqual([undefined, true, true])
+  })
+
   it('gives a lab what it gave', () => {
     expectTypeOf<Now.Trial>().toExtend<Then.Trial>()
     expectTypeOf<Now.Ordered>().toExtend<Then.Ordered>()

@@ -76,7 +76,7 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     expect(started.code).toBe(4)
     expect(started.stdout).toMatch(/^n4 up after \d+ ms with a different disk: its peers reject it\n/)
     expect(started.stderr).toMatch(
-      /^n4 came back with another disk \(directory [0-9a-f]{8}\): the others refuse it\. The other two serve\. Try: .*chronik cluster replace 4\n$/,
+      /^n4 restarted with a different disk \(directory [0-9a-f]{8}\): its peers reject it\. The other two nodes are serving\. Try: .*chronik cluster replace 4\n$/,
     )
     expect((await status()).nodes.find(n => n.id === 4)).toMatchObject({state: 'refused', detail: 'another disk'})
     await produce('four')
@@ -98,7 +98,7 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     giveFolder(folder(), spec.clusterId, node)
     writeSpec(folder(), {...spec, voters: spec.nodes.map(n => n.id), nodes: [...spec.nodes, node], lastNodeId: id})
     const {stderr} = await home.ok('cluster', 'up')
-    expect(stderr).toCoFinished adding ntain(`n${id}: it is now a voter.\n`)
+    expect(stderr).toContain(`Finished adding n${id}: it is now a voter.\n`)
     const {nodes} = JSON.parse((await home.ok('cluster', 'status', '--json')).stdout)
     expect(nodes.map((n: {id: number; state: string}) => [n.id, n.state])).toContainEqual([id, 'up'])
     expect(readSpec(folder())?.nodes.at(-1)).not.toHaveProperty('joining')

@@ -70,7 +70,7 @@ describe('dashboard', {timeout: 120_000}, () => {
     const done = await home.run(['dashboard'])
     expect(done).toMatchObject({code: 2, stdout: ''})
     expect(done.stderr.replaceAll('npx chronik', 'chronik')).toBe(
-      'The dashboard needs a terminal. Try: chronik status --watch, or chronik events --follow\n',
+      'The dashboard needs a terminal. Try: chronik status --watch\n',
     )
     expect((await home.run(['dash'])).code).toBe(2)
   })

@@ -100,6 +100,9 @@ describe('help', {timeout: 120_000}, () => {
     expect(lines.length).toBeLessThanOrEqual(24)
     expect(lines.filter(line => line.length > 80)).toEqual([])
     expectReal(first.stdout)
+    const [, more = 'missing'] = /^More:(.*?)\n\n/ms.exec(first.stdout) ?? []
+    const known = new Set(['autocomplete', ...ids.flatMap(id => id.split(':'))])
+    expect(more.match(/[a-z-]+/g)?.filter(word => !known.has(word))).toEqual([])
     for (const page of PAGES) {
       const {stdout} = await home.ok('help', page)
       expect(
@@ -126,10 +129,10 @@ describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
     [['up'], 'Unknown command "up". Did you mean: cluster up'],
     [['xyzzyx'], 'Unknown command "xyzzyx". Try: chronik help'],
     [['wal', 'dum'], 'Unknown command "wal dum". Did you mean: wal dump'],
-    [['kill'], 'Which node? chronik kill --leader, or 1 2 3'],
+    [['kill'], 'Specify nodes by id (1 2 3) or by role. Try: chronik kill --leader'],
     [['kill', 'leader'], 'Invalid node "leader". Did you mean: kill --leader'],
     [['pause', '--follwer'], 'Unknown flag --follwer. Did you mean: --follower'],
-    [['kill', '--leader', '--all'], '--leader and --all: one of them. Try: chronik help selectors'],
+    [['kill', '--leader', '--all'], '--leader and --all cannot be combined. Try: chronik help selectors'],
     [['kill', '2', '--leader'], 'Specify either node ids or --leader, not both. Try: chronik help selectors'],
     [['kill', '2', '--partition', '1'], '--partition requires -t, --topic'],
     [['kill', '--leader', '-s', 'SIGKIL'], 'Unknown signal "SIGKIL". Did you mean: SIGKILL'],
@@ -149,10 +152,10 @@ describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
     [['cluster', 'up', '--plant', 'nothing'], 'Unknown planted bug "nothing"'],
     [['cluster', 'up', '--set', 'timming=calm'], 'Unknown setting "timming". Did you mean: --set timing=calm'],
     [['cluster', 'up', '--seed', 'XYZ'], '--seed XYZ: 1 to 16 of 0-9 a-f'],
-    [['cluster', 'up', '-c', '../evil'], 'is no name of a cluster'],
+    [['cluster', 'up', '-c', '../evil'], 'Invalid cluster name'],
     [['cluster', 'up', '-c', '-x'], ''],
-    [['cluster', 'up', '-c', 'a\nb'], 'is no name of a cluster'],
-    [['cluster', 'up', '-c', 'x'.repeat(64)], 'is no name of a cluster'],
+    [['cluster', 'up', '-c', 'a\nb'], 'Invalid cluster name'],
+    [['cluster', 'up', '-c', 'x'.repeat(64)], 'Invalid cluster name'],
     [['cluster', 'down', 'now'], 'Unexpected argument "now".'],
   ])('%j', async (args, words) => {
     const done = await home.run(args)
@@ -207,7 +210,8 @@ describe('bad moments, and every line on stderr is ours', {timeout: 240_000}, ()
     expect(again.stdout).toMatch(/^NODE {2}ROLE +TERM +PID +KAFKA +RAFT\n/)
     expect(await run('cluster', 'up', '-n', '5')).toMatchObject({
       code: 5,
-      stderr: 'default has 3 nodes; you asked for 5. Try: chronik cluster up -c five -n 5, or chronik cluster add\n',
+      stderr:
+        'default has 3 nodes; you asked for 5. Grow it with "cluster add", or create another cluster. Try: chronik cluster up -c five -n 5\n',
     })
   })
 
@@ -256,7 +260,7 @@ describe('bad moments, and every line on stderr is ours', {timeout: 240_000}, ()
   it('a node that dies at its start: when, how, its last lines; a damaged WAL is refused with its place', async () => {
     await run('cluster', 'down')
     expect((await run('kill', '1')).stderr).toMatch(
-      /^Cluster default is not running \(stopped, since \d\d:\d\d\)\. Try: chronik cluster up\n$/,
+      /^Cluster default is not running \(stopped at \d\d:\d\d\)\. Try: chronik cluster up\n$/,
     )
     const wal = join(home.clusters, 'default', 'node2', 'wal', '__meta', '__raft_metadata', '0', 'wal_0_0.log')
     const sound = readFileSync(wal)
@@ -267,7 +271,7 @@ describe('bad moments, and every line on stderr is ours', {timeout: 240_000}, ()
     expect(up.code, up.stderr).toBe(4)
     expect(up.stdout).toMatch(/^NODE {2}ROLE/)
     expect(up.stderr).toMatch(
-      /^n2 refuses __raft_metadata\/0: .*wal_0_0\.log@\d+ .*The other two serve\. Try: chronik repair 2\n$/,
+      /^n2 refuses to open __raft_metadata\/0: .*wal_0_0\.log@\d+ .*The other two nodes are serving\. Try: chronik repair 2\n$/,
     )
     expect(statSync(wal).size).toBe(sound.length)
     const table = await run('status')

@@ -3,8 +3,8 @@ import type {ClusterSnapshot, NodeStateWord} from '../../src/contracts/superviso
 import {EvidenceBook} from '../../src/verify/evidence/evidence-book.ts'
 import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../../src/verify/lab/api.ts'
 import {LabBorder} from '../../src/verify/lab/border.ts'
-import {TrialRun} from '../../src/verify/lab/trial.ts'
 import {LoadNotBegun} from '../../src/verify/lab/load.ts'
+import {TrialRun} from '../../src/verify/lab/trial.ts'
 import type {NumberedVerdict} from '../../src/verify/run/host-protocol.ts'
 import {about} from '../judge/evidence.ts'
 
@@ -77,7 +77,7 @@ const HERE = /\(lab-border\.test\.ts:\d+\)/
 
 describe('the border between a lab and chronik', () => {
   it.each<[string, (t: Untyped) => unknown, string]>([
-    ['note(5)', t => t.note(5), 'text must be a string, and is 5'],
+    ['note(5)', t => t.note(5), 'text must be a string, got 5'],
     ['note(undefined)', t => t.note(), 'text is missing'],
     ['a step without a title', t => t.step(undefined, async () => undefined), 'title is missing'],
     [
@@ -88,7 +88,7 @@ describe('the border between a lab and chronik', () => {
     [
       'a duration with a unit',
       t => t.cluster.until(() => 1, {withinMs: '5s'}),
-      'withinMs must be a number of milliseconds, and is 5s',
+      'withinMs must be a number of milliseconds, got 5s',
     ],
     ['a wait without its end', t => t.load.acknowledged(50), 'o is missing'],
     [

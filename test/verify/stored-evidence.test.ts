@@ -119,6 +119,9 @@ describe('stored evidence', () => {
       [true, undefined, 'the lab compared it itself'],
       [true, undefined, 'what it was judged on was not kept'],
     ])
+    const sameAs = (seen: string) => rejudge(report([{...was, seen}]), stored)[0].same
+    expect(sameAs(was.seen.replace('acknowledged', 'worded by another release'))).toBe(true)
+    expect(sameAs(was.seen.replace(/\d+/, '99'))).toBe(false)
     const lost = {...all, history: new Book().sent('a', 0).sent('b', 1).drained({1: 'b'}, 2).operations}
     expect(rejudge(r, {...stored, evidence: lost})[0]).toMatchObject({same: false, now: {result: 'fail'}})
   })

@@ -1,3 +1,5 @@
+import {withInvocation} from '../spelling.ts'
+
 /** The first screen: 24 lines of 80 columns. */
 export const ROOT_HELP = `Inject faults into a local Kafka-compatible cluster and check for data loss.
 
@@ -24,7 +26,7 @@ chronik COMMAND -h · chronik help selectors | exit-codes | environment | files
 
 /** The last line of the first screen: what there is, or where to begin. */
 export function rootFooter(clusters: ReadonlyArray<{name: string; state: string; engine: string}>): string {
-  if (clusters.length === 0) return '\nNo clusters yet. Start here:  chronik cluster up\n'
+  if (clusters.length === 0) return `\nNo clusters yet. Start here:  ${withInvocation('chronik cluster up')}\n`
   const width = Math.max(...clusters.map(c => c.name.length))
   return `\n${clusters.map(c => `  ${c.name.padEnd(width)}  ${c.state}  ${c.engine}`).join('\n')}\n`
 }

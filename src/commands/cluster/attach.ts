@@ -63,7 +63,7 @@ export default class ClusterAttach extends BaseCommand {
     const unknown = await unresolvable({nodes, shift})
     if (unknown.length === nodes.length)
       throw new ChronikError('CHRONIK_NOT_ATTACHED', EXIT.environment, unknown.join('\n'))
-    for (const line of unknown) process.stderr.write(`${line}\n`)
+    for (const line of unknown) this.err(line)
     const dirs = pathsOf('--node-dir', flags['node-dir'], {nodes, shift}, s => s.isDirectory())
     const logs = pathsOf('--node-log', flags['node-log'], {nodes, shift}, s => s.isFile())
     const attached: AttachedOptions = {

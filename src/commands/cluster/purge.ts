@@ -42,9 +42,7 @@ export default class ClusterPurge extends BaseCommand {
     if (this.asJson) this.json({cluster: place.name, deletedBytes: bytes, dir: place.dir, kept})
     else if (!this.quiet) this.out(`Purged ${place.name}: deleted ${what}`)
     if (kept.length > 0 && !this.asJson)
-      process.stderr.write(
-        `Kept files in ${tildePath(place.dir)} that do not belong to the cluster: ${kept.slice(0, 5).join(' ')}\n`,
-      )
+      this.err(`Kept files in ${tildePath(place.dir)} that do not belong to the cluster: ${kept.slice(0, 5).join(' ')}`)
     return EXIT.ok
   }
 }

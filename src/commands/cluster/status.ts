@@ -3,7 +3,7 @@ import {ChronikError, EXIT, type ExitCode} from '../../base/errors.ts'
 import {METADATA_GROUP} from '../../base/ids.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {groupFlags, groupOf} from '../../cli/nodes.ts'
-import {withInvocation} from '../../cli/spelling.ts'
+import {refusals} from '../../cli/refusals.ts'
 import {statusJson, statusTable} from '../../cli/status-table.ts'
 import {snapshotForGroup} from '../../contracts/snapshot-for-group.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
@@ -45,7 +45,10 @@ export default class ClusterStatus extends BaseCommand {
 
   private show(snapshot: ClusterSnapshot, wide: boolean): void {
     if (this.asJson) this.json(statusJson(snapshot))
-    else this.out(withInvocation(statusTable(snapshot, Date.now(), {wide, colour: this.colour})))
+    else {
+      this.out(statusTable(snapshot, Date.now(), {wide, colour: this.colour}))
+      for (const {text, next} of refusals(snapshot)) this.out(`${text} Try:`, next)
+    }
   }
 
   /** Redraws in place on a terminal; in a pipe each picture follows the one before. */
@@ -69,9 +72,8 @@ export default class ClusterStatus extends BaseCommand {
     this.onInterrupt(() => {
       this.leave(
         EXIT.ok,
-        this.quiet
-          ? undefined
-          : `\nCluster ${this.place().name} is still running. To stop it: ${this.hint('chronik cluster down')}`,
+        this.quiet ? undefined : `\nCluster ${this.place().name} is still running. To stop it:`,
+        'chronik cluster down',
       )
     })
     const changed = (s: ClusterSnapshot): void => {

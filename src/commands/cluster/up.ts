@@ -80,7 +80,7 @@ export default class ClusterUp extends BaseCommand {
         progress.end()
         this.note('Interrupted: stopping what was started …')
         abort.abort()
-      } else this.leave(EXIT.interrupted, 'Interrupted twice; what still runs: chronik doctor')
+      } else this.leave(EXIT.interrupted, 'Interrupted twice. To find leftover processes:', 'chronik doctor')
     })
     const request = {
       place: this.place(),
@@ -99,7 +99,7 @@ export default class ClusterUp extends BaseCommand {
       onProgress: (line: string) => progress.add(line),
       onWait: (line: string) => {
         progress.end()
-        if (!this.quiet && !this.asJson) process.stderr.write(`${line}\n`)
+        if (!this.quiet && !this.asJson) this.err(line)
       },
       signal: abort.signal,
     }
@@ -120,13 +120,13 @@ export default class ClusterUp extends BaseCommand {
         throw error
       })
       progress.end(result.alreadyUp ? undefined : formatDuration(result.tookMs))
-      for (const line of result.notes) if (!this.quiet && !this.asJson) process.stderr.write(`${this.hint(line)}\n`)
+      for (const line of result.notes) if (!this.quiet && !this.asJson) this.err(line)
       if (this.asJson) this.json(inJson(result))
       else this.#print(result.snapshot)
       this.next('chronik kill --leader', 'chronik verify recovery')
       result.client.close()
       const refused = refusals(result.snapshot)
-      if (!this.asJson) for (const line of refused) process.stderr.write(`${this.hint(line)}\n`)
+      if (!this.asJson) for (const {text, next} of refused) this.err(`${text} Try:`, next)
       return refused.length > 0 ? EXIT.environment : EXIT.ok
     } finally {
       progress.end()
@@ -136,7 +136,7 @@ export default class ClusterUp extends BaseCommand {
   #print(snapshot: ClusterSnapshot): void {
     this.out(upTable(snapshot))
     const settings = clientSettings(snapshot)
-    if (settings) this.out(clientLines(snapshot, settings))
+    if (settings) this.verbatim(clientLines(snapshot, settings))
   }
 
   /** A cluster that is nobody's but the caller's: Python, Java and Go start it so for their tests. */

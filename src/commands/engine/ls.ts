@@ -20,17 +20,11 @@ export default class EngineLs extends BaseCommand {
       for (const one of found) this.json(one)
       return EXIT.ok
     }
-    const [head, ...rows] = columns([
-      ['ENGINE', 'STATE', 'SEEN'],
-      ...found.map(e => [e.name, e.available ? 'here' : 'missing', e.available ? e.found : e.missing]),
-    ]).split('\n')
-    const indent = ' '.repeat(head.indexOf('SEEN'))
-    this.out(
-      [
-        head,
-        ...rows.flatMap((row, i) => (found[i].next ? [row, `${indent}Try: ${this.hint(found[i].next)}`] : [row])),
-      ].join('\n'),
-    )
+    const rows = found.flatMap(e => [
+      [e.name, e.available ? 'here' : 'missing', e.available ? e.found : e.missing],
+      ...(e.next ? [`Try: ${this.hint(e.next)}`] : []),
+    ])
+    this.verbatim(columns([['ENGINE', 'STATE', 'SEEN'], ...rows]))
     return EXIT.ok
   }
 }

@@ -10,7 +10,7 @@ export default class FaultPoints extends BaseCommand {
 
   protected async execute(): Promise<ExitCode> {
     if (this.asJson) for (const point of CRASH_POINTS) this.json(point)
-    else this.out(columns([['POINT', 'MEANS'], ...CRASH_POINTS.map(p => [p.name, p.means])]))
+    else this.out(columns([['POINT', 'WHEN'], ...CRASH_POINTS.map(p => [p.name, p.means])]))
     return EXIT.ok
   }
 }

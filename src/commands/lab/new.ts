@@ -14,7 +14,7 @@ export default class LabNew extends BaseCommand {
   static override strict = false
 
   protected async execute(): Promise<ExitCode> {
-    if (this.words.length !== 1) throw new UsageError('One name: chronik lab new lost-follower', 'chronik lab new -h')
+    if (this.words.length !== 1) throw new UsageError('Specify one lab name.', 'chronik lab new lost-follower')
     const [name] = this.words
     if (!/^[a-z0-9][a-z0-9-]{0,62}$/.test(name))
       throw new UsageError(

@@ -27,7 +27,7 @@ export default class QuorumDescribe extends KafkaCommand {
     const {clusterId} = snapshot
     const quorum = await this.#ask(snapshot)
     if (this.asJson) this.json({clusterId, ...quorum})
-    else this.out(flags.replication ? replication(quorum) : status(quorum, clusterId))
+    else this.verbatim(flags.replication ? replication(quorum) : status(quorum, clusterId))
   }
 
   /** Each node in turn, over and over: only the leader can tell, and it may be about to change. */

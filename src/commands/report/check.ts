@@ -1,15 +1,17 @@
 import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {hanging, wrapText} from '../../base/wrap.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {withInvocation} from '../../cli/spelling.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {painted} from '../../cli/terminal.ts'
+import {painted, terminalColumns} from '../../cli/terminal.ts'
 import type {DataLoss, Result} from '../../judge/verdict.ts'
 import {outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
 import {type Rejudged, rejudge} from '../../verify/evidence/rejudge.ts'
 import {readEvidence, type StoredEvidence} from '../../verify/evidence/stored-evidence.ts'
 import {exitCodeOf} from '../../verify/report/report.ts'
-import {atRun, WORD} from '../../verify/report/text.ts'
+import {WORD} from '../../verify/report/text.ts'
+import {detailLines} from '../../verify/report/tty.ts'
 import {findRun, type RunEntry} from '../../verify/run/runs.ts'
 
 export interface JudgedAgain {
@@ -32,7 +34,7 @@ export default class ReportCheck extends BaseCommand {
       throw new UsageError(`Unexpected argument "${this.words[1]}".`, 'chronik report check -h')
     const judged = judgeAgain(findRun(this.words[0]))
     if (this.asJson) this.json(rejudgedJson(judged))
-    else for (const line of rejudgedLines(judged, this.colour)) this.out(line)
+    else for (const line of rejudgedLines(judged, this.colour)) this.verbatim(line)
     return judged.exitCode
   }
 }
@@ -86,8 +88,14 @@ export function rejudgedLines({id, dir, checks, loss}: JudgedAgain, colour: bool
     ...checks
       .filter(r => !r.same || (r.now?.result ?? r.was.result) !== 'pass')
       .flatMap(r => linesOf(r, tildePath(dir), colour)),
-    `${id}: ${checks.length - kept.length} checks re-evaluated${taken}; ${differ} differ${differ === 1 ? 's' : ''}`,
-    `${loss ? `${oneLine(loss.summary)}; ` : ''}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,
+    wrapText(
+      `${id}: ${checks.length - kept.length} checks re-evaluated${taken}; ${differ} differ${differ === 1 ? 's' : ''}`,
+      terminalColumns(),
+    ),
+    wrapText(
+      `${loss ? `${oneLine(loss.summary)}; ` : ''}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,
+      terminalColumns(),
+    ),
   ]
 }
 
@@ -95,11 +103,14 @@ function linesOf(r: Rejudged, runPath: string, colour: boolean): string[] {
   const verdict = r.now ?? r.was
   const was = r.same ? '' : `   (it was ${WORD[outcomeOf(r.was)]}: ${oneLine(r.was.seen)})`
   const tone = verdict.result === 'fail' ? 'bad' : verdict.result === 'pass' ? 'good' : 'warn'
+  const look = {runPath, columns: terminalColumns(), spell: withInvocation}
   return [
-    `${painted(WORD[outcomeOf(verdict)], tone, colour)}  ${r.was.number}  ${oneLine(verdict.title)}   ${oneLine(verdict.seen || verdict.because)}${was}`,
-    ...(verdict.result === 'fail'
-      ? verdict.lines.map(l => withInvocation(`      ${oneLine(l.label).padEnd(5)} ${oneLine(atRun(l.text, runPath))}`))
-      : []),
+    ...hanging(
+      `${painted(WORD[outcomeOf(verdict)], tone, colour)}  ${r.was.number}  `,
+      `${oneLine(verdict.title)}   ${oneLine(verdict.seen || verdict.because)}${was}`,
+      look.columns,
+    ),
+    ...(verdict.result === 'fail' ? verdict.lines.flatMap(line => detailLines(line, look)) : []),
   ]
 }
 

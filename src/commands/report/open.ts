@@ -20,7 +20,7 @@ export default class ReportOpen extends BaseCommand {
     const opener = this.asJson || !process.stdout.isTTY ? undefined : openerOf(process.platform, process.env)
     const opened = opener !== undefined && (await started(opener, page))
     if (this.asJson) this.json({run: run.id, page, opened})
-    else this.out(tildePath(page))
+    else this.verbatim(tildePath(page))
     return EXIT.ok
   }
 }

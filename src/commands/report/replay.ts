@@ -3,7 +3,6 @@ import {basename, join} from 'node:path'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
-import {withInvocation} from '../../cli/spelling.ts'
 import {runsRoot} from '../../supervisor/registry.ts'
 import {unpack} from '../../verify/run/bundle.ts'
 import {RUN_ID, readReport, stampOf} from '../../verify/run/runs.ts'
@@ -35,8 +34,8 @@ export default class ReportReplay extends BaseCommand {
     const judged = judgeAgain({id: basename(dir), dir, report})
     if (this.asJson) this.json(rejudgedJson(judged))
     else {
-      for (const line of rejudgedLines(judged, this.colour)) this.out(line)
-      this.out(withInvocation(`To rerun it on this machine: ${oneLine(report.again)}`))
+      for (const line of rejudgedLines(judged, this.colour)) this.verbatim(line)
+      this.out('To rerun it on this machine:', oneLine(report.again))
     }
     return judged.exitCode
   }

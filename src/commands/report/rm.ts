@@ -10,7 +10,7 @@ export default class ReportRm extends BaseCommand {
   static override strict = false
 
   protected async execute(): Promise<ExitCode> {
-    if (this.words.length === 0) throw new UsageError('Which run? chronik report rm RUN', 'chronik report ls')
+    if (this.words.length === 0) throw new UsageError('Specify the runs to delete.', 'chronik report ls')
     // `latest` is one thing now and another after a run: what is deleted is named.
     if (this.words.includes('latest'))
       throw new UsageError('report rm requires a run id, not "latest".', 'chronik report ls')

@@ -20,8 +20,9 @@ export default class ReportShow extends BaseCommand {
         paint: (text, tone) => painted(text, tone, this.colour),
         runPath: tildePath(run.dir),
         columns: terminalColumns(),
+        spell: withInvocation,
       }))
-        this.out(withInvocation(line))
+        this.verbatim(line)
     return EXIT.ok
   }
 }

@@ -114,7 +114,7 @@ export default class VerifyApp extends BaseCommand {
         this.note('Interrupted: stopping, writing the report …')
         run.interrupt()
       } else if (times === 2) run.kill()
-      else this.leave(EXIT.interrupted, 'Interrupted three times; what is left: chronik doctor')
+      else this.leave(EXIT.interrupted, 'Interrupted three times. To find leftover processes:', 'chronik doctor')
     })
     const report = await run.done
     live.end(report)

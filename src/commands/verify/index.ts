@@ -6,7 +6,6 @@ import {BaseCommand, whole} from '../../cli/base.ts'
 import {chosenEngines, engineFlags} from '../../cli/engine-choice.ts'
 import {clearLine, LiveRun} from '../../cli/live-run.ts'
 import {interruptedText, selfTestText} from '../../cli/render/self-test.ts'
-import {withInvocation} from '../../cli/spelling.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {columns} from '../../cli/terminal.ts'
 import {ENGINE_NAMES} from '../../engines/index.ts'
@@ -133,7 +132,7 @@ export default class Verify extends BaseCommand {
         this.note('Interrupted: healing faults, stopping nodes and writing the report …')
         for (const run of running) run.interrupt()
       } else if (times === 2) for (const run of running) run.kill()
-      else this.leave(EXIT.interrupted, 'Interrupted three times; what is left: chronik doctor')
+      else this.leave(EXIT.interrupted, 'Interrupted three times. To find leftover processes:', 'chronik doctor')
     })
     const stop = (): boolean => interrupts > 0 || (failed && flags['fail-fast'])
     const ordered = width > 1 ? longestFirst(tasks) : tasks
@@ -293,7 +292,7 @@ export default class Verify extends BaseCommand {
     )
     if (this.asJson) this.json({...result, failed: selfTestFailed(result)})
     else if (interrupts > 0) this.out(interruptedText(result))
-    else this.out(withInvocation(selfTestText(result, this.colour)))
+    else this.out(selfTestText(result, this.colour))
     if (interrupts > 0) return EXIT.interrupted
     return selfTestFailed(result) ? EXIT.failed : EXIT.ok
   }

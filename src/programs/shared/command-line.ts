@@ -4,7 +4,6 @@ import {reported} from '../../cli/errors.ts'
 import {HELP_PAGES} from '../../cli/help/pages.ts'
 import {commandHelp, topicHelp} from '../../cli/help/render.ts'
 import {ROOT_HELP, rootFooter} from '../../cli/help/root.ts'
-import {withInvocation} from '../../cli/spelling.ts'
 import {type ClusterEntry, listClusters} from '../../supervisor/registry.ts'
 
 const HELP_FLAGS = new Set(['-h', '--help'])
@@ -79,7 +78,7 @@ function rootHelp(): void {
     // Help is there when the state folder cannot be read, too.
   }
   const shown = clusters.map(({name, state, spec}) => ({name, state, engine: spec?.engine ?? '-'}))
-  print(ROOT_HELP + withInvocation(rootFooter(shown)))
+  print(ROOT_HELP + rootFooter(shown))
 }
 
 function print(text: string): void {

@@ -32,6 +32,11 @@ export function rejudge(report: Report, stored: StoredEvidence): Rejudged[] {
       was.check === 'H' || !check
         ? historyVerdict(was.title, evidence, judged.about, was.again)
         : runCheck(check, evidence, judged.about, was.again)
-    return {was, now, same: now.result === was.result && now.seen === was.seen}
+    return {was, now, same: now.result === was.result && figuresOf(now) === figuresOf(was)}
   })
+}
+
+/** The counts, offsets and node ids of a verdict. Unlike its wording, they are comparable between releases. */
+function figuresOf({seen}: Verdict): string {
+  return (seen.match(/\d+/g) ?? []).sort().join(' ')
 }

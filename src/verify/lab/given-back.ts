@@ -15,6 +15,8 @@ const LOOK_EVERY_MS = 200
 export interface GivenBack {
   whole: boolean
   words: string
+  /** The command to run if the cluster was not restored. */
+  next?: string
 }
 
 /** Its supervisor undoes what was left: waits until that is over, and tells how it ended. */
@@ -31,7 +33,8 @@ export async function givenBack(place: ClusterPlace, who: Asker, withinMs = WITH
       if (snapshot.heldBy !== undefined)
         return {
           whole: false,
-          words: `${place.name} is still locked by ${snapshot.heldBy}. Try: chronik status -c ${place.name}`,
+          words: `${place.name} is still locked by ${snapshot.heldBy}.`,
+          next: `chronik status -c ${place.name}`,
         }
       return stateInWords(snapshot, `-c ${place.name}`)
     } finally {
@@ -58,5 +61,9 @@ function stateInWords(
   ]
   return left.length === 0
     ? {whole: true, words: `${cluster} was restored by its supervisor: all nodes are up and no fault is active`}
-    : {whole: false, words: `${cluster} was not fully restored: ${left.join(', ')}. Try: chronik heal --start ${here}`}
+    : {
+        whole: false,
+        words: `${cluster} was not fully restored: ${left.join(', ')}.`,
+        next: `chronik heal --start ${here}`,
+      }
 }

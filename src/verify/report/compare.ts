@@ -56,7 +56,8 @@ function keyed(report: Report) {
   const found = new Map<string, {check: string; title: string; step: string; result: string; seen: string}>()
   for (const step of report.steps)
     for (const v of step.checks) {
-      const key = `${step.title}\0${v.check}\0${v.title}`
+      // Built-in checks are identified by id, because their titles can change between releases.
+      const key = `${step.title}\0${v.check}\0${v.check === 'E' || v.check === 'H' ? v.title : ''}`
       // A check that is made twice in a step: the last word counts.
       found.set(key, {check: v.check, title: v.title, step: step.title, result: v.result, seen: v.seen || v.because})
     }

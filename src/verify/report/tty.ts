@@ -1,4 +1,6 @@
+import {beforeTry} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../../base/wrap.ts'
 import {WOULD_NEED} from '../../judge/check.ts'
 import {CHECK_IDS} from '../../judge/check-ids.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
@@ -12,6 +14,8 @@ import {atRun, resultLine, sameState, seconds, whereWords} from './text.ts'
 /** Letters of what was found, in the line of a check after the first that failed. */
 const SHORT = 100
 
+const INDENT = '      '
+
 export type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong'
 
 /** How a run looks on a terminal. Pure: the same lines come live and from `report show`. */
@@ -21,6 +25,8 @@ export interface Look {
   runPath: string
   /** How wide the terminal is. Undefined for a file or a pipe, where each finding stays on one line. */
   columns?: number
+  /** Spells a command so that it runs in this terminal. */
+  spell?(command: string): string
 }
 
 const WORD: Record<Outcome, [string, Tone]> = {
@@ -31,7 +37,7 @@ const WORD: Record<Outcome, [string, Tone]> = {
   'not applicable': ['n/a ', 'dim'],
 }
 
-/** `recovery on a scratch cluster: 3 nodes, embedded, seed 7f3a91 (default is not touched)` */
+/** `recovery on a temporary cluster: 3 nodes, embedded, seed 7f3a91 (default is not touched)` */
 export function headLine(o: {
   suite: string
   cluster: ClusterReport
@@ -58,15 +64,19 @@ export function stepLines(step: StepReport, look: Look): string[] {
   const outcome = outcomeOf(step)
   const [word, tone] = WORD[outcome]
   const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  `
-  if (outcome === 'not applicable') return [`${head}${oneLine(step.checks[0].because)}`]
+  if (outcome === 'not applicable') return besideOrBelow(head, oneLine(step.checks[0].because), look)
   const of = (result: Outcome, name: string): string[] => {
     const n = step.checks.filter(v => v.result === result).length
     return n > 0 ? [`${n} ${name}`] : []
   }
   const note = [...of('fail', 'failed'), ...of('unknown', 'unknown')].join(', ') || oneLine(step.note)
-  const line = `${head}${count(step.checks.length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
-  if (outcome !== 'lost' || !step.loss) return [`${line}${note}`.trimEnd()]
-  return [line.trimEnd(), ...fitted('      ', 6, oneLine(step.loss.summary), look)]
+  const totals = `${count(step.checks.length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
+  const loss = outcome === 'lost' && step.loss ? hanging(INDENT, oneLine(step.loss.summary), look.columns) : []
+  const rest = loss.length > 0 ? '' : note
+  const lines = fits(head + totals, look)
+    ? besideOrBelow(head + totals, rest, look)
+    : besideOrBelow(head, totals + rest, look)
+  return [...lines, ...loss]
 }
 
 /**
@@ -99,19 +109,22 @@ function recordLines({records, steps}: Report, look: Look): string[] {
   if (!records) return []
   const line = recordCountsLine(records)
   if (steps.some(s => outcomeOf(s) === 'pass' && s.note === line)) return []
-  return [line, ...records.examples].flatMap((text, n) => fitted(n === 0 ? 'DATA  ' : '      ', 6, oneLine(text), look))
+  return [line, ...records.examples].flatMap((text, n) =>
+    hanging(n === 0 ? 'DATA  ' : '      ', oneLine(text), look.columns),
+  )
 }
 
-/** `text` behind `head`, which is `indent` columns wide. What does not fit goes on below, in whole words. */
-function fitted(head: string, indent: number, text: string, {columns}: Look): string[] {
-  if (columns === undefined || indent + text.length <= columns) return [`${head}${text}`]
-  const rows: string[] = []
-  for (const word of text.split(/ +/)) {
-    const last = rows.at(-1)
-    if (last !== undefined && indent + last.length + 1 + word.length <= columns) rows[rows.length - 1] += ` ${word}`
-    else rows.push(word)
-  }
-  return rows.map((row, i) => `${i === 0 ? head : ' '.repeat(indent)}${row}`)
+function fits(line: string, {columns = Infinity}: Look): boolean {
+  return visibleLength(line.trimEnd()) <= columns
+}
+
+function besideOrBelow(head: string, text: string, look: Look): string[] {
+  if (fits(head + text, look)) return [(head + text).trimEnd()]
+  return [...wrapWords(head.trimEnd(), look.columns), ...hanging(INDENT, text.trimEnd(), look.columns)]
+}
+
+function spelled(command: string, {spell}: Pick<Look, 'spell'>): string {
+  return spell?.(command) ?? command
 }
 
 function foundWords({because, check, expected, result, seen}: NumberedVerdict): string {
@@ -122,7 +135,7 @@ function foundWords({because, check, expected, result, seen}: NumberedVerdict): 
 
 function verdictLines(v: NumberedVerdict, look: Look): string[] {
   if (v.lines.length === 0) return verdictLine(v, look, false)
-  return [...headed(v, titleAndNodes(v), look), ...v.lines.flatMap(l => shownLine(l, look))]
+  return [...headed(v, titleAndNodes(v), look), ...v.lines.flatMap(l => detailLines(l, look))]
 }
 
 /** `isShort`: something failed before, so that this one is only named. */
@@ -133,7 +146,7 @@ function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string[]
   const beside = `${title.padEnd(44)} ${found}`
   const indent = indentOf(v)
   if (indent + beside.length <= (look.columns ?? Infinity)) return headed(v, beside, look)
-  return [...headed(v, title, look), ...fitted(' '.repeat(indent), indent, found, look)]
+  return [...headed(v, title, look), ...hanging(' '.repeat(indent), found, look.columns)]
 }
 
 /** Ends behind a whole word; the report has the rest. */
@@ -144,7 +157,7 @@ function shortened(text: string): string {
 
 function headed(v: NumberedVerdict, text: string, look: Look): string[] {
   const [word, tone] = WORD[v.result]
-  return fitted(`${look.paint(word, tone)}  ${v.number}  `, indentOf(v), text, look)
+  return hanging(`${look.paint(word, tone)}  ${v.number}  `, text, look.columns)
 }
 
 function indentOf(v: NumberedVerdict): number {
@@ -157,11 +170,12 @@ function titleAndNodes(v: NumberedVerdict): string {
   return `${oneLine(v.title)}${v.nodes.length > 0 ? `   ${v.nodes.map(n => `n${n}`).join(' ')}` : ''}`
 }
 
-function shownLine({label, text}: NumberedVerdict['lines'][number], look: Look): string[] {
+/** One labelled line of a verdict's evidence. */
+export function detailLines({label, text}: NumberedVerdict['lines'][number], look: Omit<Look, 'paint'>): string[] {
   const head = `      ${oneLine(label).padEnd(5)} `
   const shown = oneLine(atRun(text, look.runPath))
   // A command stays whole, so that it can be copied.
-  return label === 'see' ? [`${head}${shown}`] : fitted(head, head.length, shown, look)
+  return label === 'see' ? [`${head}${spelled(shown, look)}`] : hanging(head, shown, look.columns)
 }
 
 /** Before (disk) and after (node): every node's HardState of the metadata group. */
@@ -182,25 +196,39 @@ function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
 /** What follows the last step. */
 export function afterSteps(report: Report, look: Look): string[] {
   const findings = (report.findings ?? []).flatMap(text =>
-    fitted(`${look.paint('NOTE', 'warn')}  `, 6, oneLine(text), look),
+    hanging(`${look.paint('NOTE', 'warn')}  `, oneLine(text), look.columns),
   )
   return [...tableLines(report.table, look), ...recordLines(report, look), ...findings, ...findingLines(report, look)]
 }
 
 /** The page that a person reads, and how to open it. */
-export function reportWords({runPath}: Look): string {
-  return `report ${runPath}/report.html${runPath.endsWith('/latest') ? ' (chronik report open)' : ''}`
+export function reportWords(look: Look): string {
+  const open = look.runPath.endsWith('/latest') ? `(${spelled('chronik report open', look)})` : undefined
+  return withCommand(`report ${look.runPath}/report.html`, open, look.columns)
+}
+
+/** Why a run ended early, and what to do about it. */
+export function errorLine({message, next}: NonNullable<Report['error']>, look: Look): string {
+  return withCommand(
+    next ? beforeTry(oneLine(message)) : oneLine(message),
+    next && spelled(oneLine(next), look),
+    look.columns,
+  )
 }
 
 /** The sum of it all, and where to read or how to repeat it. */
 export function lastLine(report: Report, look: Look): string {
   const counts = resultLine(report)
-  if (report.result === 'pass')
-    return `${look.paint(counts, report.loss ? 'warn' : 'good')}    ${seconds(report.tookMs)}    ${reportWords(look)}`
-  return `${look.paint(counts, report.result === 'fail' ? 'bad' : 'warn')}    rerun: ${oneLine(report.again)}`
+  if (report.result === 'pass') {
+    const totals = `${look.paint(counts, report.loss ? 'warn' : 'good')}    ${seconds(report.tookMs)}`
+    const line = `${totals}    ${reportWords(look)}`
+    return fits(line, look) ? line : `${wrapText(totals, look.columns)}\n${reportWords(look)}`
+  }
+  const totals = look.paint(counts, report.result === 'fail' ? 'bad' : 'warn')
+  return withCommand(`${totals}    rerun:`, spelled(oneLine(report.again), look), look.columns)
 }
 
-/** `Interrupted in step 3. Scratch cluster stopped, 3 processes gone, nothing left. Report (interrupted): …` */
+/** `Interrupted in step 3. Temporary cluster removed, 3 processes stopped. Report (interrupted): …` */
 export function interruptedLine(report: Report, look: Look): string {
   const step = report.interruptedIn === undefined ? '' : ` in step ${report.interruptedIn}`
   const scratch =
@@ -209,21 +237,23 @@ export function interruptedLine(report: Report, look: Look): string {
       : ` Temporary cluster removed, ${report.stopped} processes stopped.`
   const early = report.stopped === undefined ? scratch : ' Startup was cancelled; nothing was left running.'
   const left = report.error
-    ? ` ${oneLine(report.error.message)}.`
+    ? ` ${oneLine(report.error.message)}`
     : ' The cluster is still running; all faults are healed.'
   const cluster = report.cluster?.scratch ? scratch : left
-  return `Interrupted${step}.${report.cluster ? cluster : early} Report (interrupted): ${look.runPath}/report.html`
+  const text = `Interrupted${step}.${report.cluster ? cluster : early} Report (interrupted): ${look.runPath}/report.html`
+  const next = report.error?.next
+  return withCommand(next ? `${text}\nTry:` : text, next && spelled(oneLine(next), look), look.columns)
 }
 
 /** The whole report, as it looked when it ran. */
 export function reportLines(report: Report, look: Look): string[] {
   const lines: string[] = []
-  if (report.cluster) lines.push(headLine({...report, cluster: report.cluster}))
+  if (report.cluster) lines.push(...wrapWords(headLine({...report, cluster: report.cluster}), look.columns))
   for (const step of report.steps) lines.push(...stepLines(step, look))
   lines.push(...afterSteps(report, look))
-  if (report.error) lines.push(oneLine(report.error.message))
+  if (report.error) lines.push(errorLine(report.error, look))
   if (report.result !== 'pass') lines.push(reportWords(look))
   if (report.interrupted) lines.push(interruptedLine(report, look))
   lines.push(lastLine(report, look))
-  return lines
+  return lines.flatMap(line => line.split('\n'))
 }

@@ -183,7 +183,9 @@ function notBack(back: GivenBack | undefined): Report['error'] {
 }
 
 function withWords(error: Report['error'], back: GivenBack | undefined): Report['error'] {
-  return error && back ? {...error, message: `${error.message} ${back.words}`.trim()} : error
+  return error && back
+    ? {...error, message: `${error.message} ${back.words}`.trim(), next: back.next ?? error.next}
+    : error
 }
 
 /**
