@@ -1,30 +1,30 @@
-// A new user comes to a cluster without faults, and knows the right answer to everything that it asks. Where the other
-// suites look for what is lost, this one looks for what is answered wrongly.
-import {type ClusterState, DISK_CHECKS, judgeClients, lab, startWithCrowd} from 'chronik/lab'
+// Protocol conformance: every request has a known correct response. The other suites look for lost data; this one
+// looks for wrong responses.
+import {type ClusterState, DISK_CHECKS, judgeClients, lab, startWithBackground} from 'chronik/lab'
 
-/** The Raft groups that the crowd may keep awake. */
-const OF_THE_CROWD = /^(crowd-|__consumer_offsets\/|__raft_metadata\/)/
+/** The Raft groups that the background workload may keep active. */
+const BACKGROUND_GROUPS = /^(crowd-|__consumer_offsets\/|__raft_metadata\/)/
 
 export default lab(
   {
     name: 'answers',
     steps: 18,
-    goesOn: true,
+    continueOnFailure: true,
     withinMs: 600_000,
     // The metadata comes back from a snapshot then.
     cluster: {nodesMin: 3, disk: 'lossy', settings: {acls: 'kept', 'snapshot.interval.entries': 20}},
-    proves: 'A new user gets the right answer to each request, also to wrong ones, and after a coordinator died.',
+    proves: 'Valid and invalid requests get the expected responses, also after a coordinator crashes.',
   },
   async trial => {
-    const {cluster, load, visitor, check, step} = trial
-    if (visitor.whyNot !== undefined) {
-      check.notApplicable('every answer is right', visitor.whyNot)
+    const {cluster, load, conformance, check, step} = trial
+    if (conformance.whyNot !== undefined) {
+      check.notApplicable('every response is as expected', conformance.whyNot)
       return
     }
-    // If the load cannot begin, the visitor may find out why. The last step reports it.
-    const begun = startWithCrowd(trial)
+    // If the load cannot begin, the test cases may show why. The last step reports it.
+    const begun = startWithBackground(trial)
     await begun.catch(() => undefined)
-    for (const scene of visitor.scenes) await step(scene, () => visitor.visit(scene))
+    for (const testCase of conformance.testCases) await step(testCase, () => conformance.run(testCase))
 
     const checkAsleep = async (title: string, isIdle: (group: string) => boolean, dead = 0): Promise<void> => {
       // The replicas that were awake at every look.
@@ -34,22 +34,22 @@ export default lab(
         awake = awakeIn(state, isIdle).filter(replica => awake?.includes(replica) ?? true)
         return awake.length === 0
       }
-      await cluster.seen(allSlept, {withinMs: 2 * cluster.patienceMs})
+      await cluster.seen(allSlept, {withinMs: 2 * cluster.failoverTimeoutMs})
       check.that(title, awake && awake.length === 0, {
-        expected: 'every replica sleeps',
-        seen: awake ? `${awake.length} stay awake ${awake.slice(0, 3).join(', ')}`.trim() : 'not every node answers',
+        expected: 'every replica is quiescent',
+        seen: awake ? `${awake.length} stay active ${awake.slice(0, 3).join(', ')}`.trim() : 'not every node responds',
       })
     }
 
-    await step('idle groups fall asleep', async () => {
+    await step('idle groups quiesce', async () => {
       await load.stopSteady()
-      await checkAsleep('groups without clients come to rest', group => !OF_THE_CROWD.test(group))
+      await checkAsleep('groups without clients quiesce', group => !BACKGROUND_GROUPS.test(group))
       const leader = await cluster.leader(load.group())
       await leader.kill()
       await cluster.leader(load.group(), [leader])
-      await checkAsleep('a group comes to rest without its dead replica', group => group === load.group(), 1)
+      await checkAsleep('a group quiesces while a replica is down', group => group === load.group(), 1)
       await leader.start()
-      await cluster.until(leader.caughtUp, {withinMs: 2 * cluster.patienceMs})
+      await cluster.until(leader.caughtUp, {withinMs: 2 * cluster.failoverTimeoutMs})
     })
 
     await step('all killed, all restarted', async () => {
@@ -57,7 +57,7 @@ export default lab(
       await cluster.disks()
       await check('fault-happened', 'snapshots-sound', ...DISK_CHECKS.filter(name => name !== 'acknowledged-on-quorum'))
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, {withinMs: cluster.patienceMs})))
+      await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, {withinMs: cluster.failoverTimeoutMs})))
       await check(
         'hard-state-recovered',
         'entries-recovered',
@@ -69,10 +69,10 @@ export default lab(
       )
     })
 
-    await step('what the crowd did meanwhile', async () => {
+    await step('background workload history', async () => {
       await begun
       await judgeClients(trial)
-      await checkAsleep('a cluster without clients comes to rest', () => true)
+      await checkAsleep('a cluster without clients quiesces', () => true)
     })
   },
 )

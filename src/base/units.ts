@@ -63,3 +63,8 @@ export function clockTime(wallMs: number): string {
   const two = (n: number): string => String(n).padStart(2, '0')
   return `${two(t.getHours())}:${two(t.getMinutes())}:${two(t.getSeconds())}.${String(t.getMilliseconds()).padStart(3, '0')}`
 }
+
+/** A rate per second as `--rate` accepts it: `50/s`, or `30/m` if it is not a whole number. */
+export function formatRate(perSecond: number): string {
+  return Number.isInteger(perSecond) ? `${perSecond}/s` : `${Math.round(perSecond * 60)}/m`
+}

@@ -1,27 +1,72 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import {isTopicName} from '../base/ids.ts'
 import {formatDuration} from '../base/units.ts'
-import {makeTopic, type TopicToMake} from '../client/admin.ts'
+import {CREATE_TOPICS, makeTopic, type TopicToMake} from '../client/admin.ts'
 import type {Failed} from '../client/batches.ts'
 import {KafkaCluster, type TopicSeen} from '../client/metadata.ts'
 import {nameOf} from '../client/producer.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {logClientOf} from '../engines/index.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import {clientPorts} from '../io/node/client-ports.ts'
 import {accessTo} from '../supervisor/access.ts'
 import {BaseCommand} from './base.ts'
 import {nearest} from './help/nearest.ts'
+import {needsKafka, OwnClient} from './own-client.ts'
 
 /** A broker that is there answers a question about metadata within this time. */
 const ANSWER_MS = 2_000
 const AGAIN_MS = 50
+const CREATED_MS = 5_000
+const EXIT_MS = 500
 
 /** Where a cluster is reached, and what is needed there. */
 export type Reached = Pick<ClusterSnapshot, 'bootstrap' | 'dir' | 'engine' | 'security'>
 
 /** A command that speaks Kafka with the nodes of a running cluster. */
 export abstract class KafkaCommand extends BaseCommand {
+  #own: OwnClient | undefined
+
+  /** The running cluster, for a command that works only with Kafka's protocol. */
   protected async cluster(): Promise<ClusterSnapshot> {
+    const snapshot = await this.anyCluster()
+    if (await logClientOf(snapshot)) throw needsKafka('This command')
+    return snapshot
+  }
+
+  /** The engine's own client, if it has one. It is closed when the command ends. */
+  protected async ownClient(snapshot: ClusterSnapshot): Promise<OwnClient | undefined> {
+    const factory = await logClientOf(snapshot)
+    this.#own = factory && new OwnClient(factory, snapshot, this.timeoutMs)
+    return this.#own
+  }
+
+  protected override async finally(error: Error | undefined): Promise<void> {
+    await super.finally(error)
+    if (!this.#own) return
+    await this.#own.close()
+    // The user's client may have left a socket or a timer open.
+    process.stdout.write('', () => setTimeout(() => process.exit(), EXIT_MS).unref())
+  }
+
+  /** Whether the brokers offer this API. If none responds, the next request reports that. */
+  protected async supports(cluster: KafkaCluster, {key}: {key: number}): Promise<boolean> {
+    return (await cluster.versions(ANSWER_MS).catch(() => undefined))?.has(key) ?? true
+  }
+
+  /** A topic that the broker creates automatically, if it is configured to. */
+  protected async autoCreated(cluster: KafkaCluster, name: string): Promise<TopicSeen> {
+    const untilMs = performance.now() + Math.min(CREATED_MS, this.timeoutMs)
+    let [topic] = await this.topics(cluster, [name])
+    while (!topic && performance.now() < untilMs) {
+      ;[topic] = await cluster.refresh([name], ANSWER_MS, cluster.any(), true).catch(() => [])
+      if (topic) this.note(`Created topic ${name}.`)
+      else await cluster.pause(AGAIN_MS)
+    }
+    return topic ?? this.topic(cluster, name)
+  }
+
+  protected async anyCluster(): Promise<ClusterSnapshot> {
     const client = await this.supervisor()
     try {
       return await this.within(client.snapshot(), 'the supervisor')
@@ -92,6 +137,7 @@ export abstract class KafkaCommand extends BaseCommand {
 
   /** Creates a topic, and waits until each of its partitions has a leader. Undefined: it was there before. */
   protected async create(cluster: KafkaCluster, topic: TopicToMake): Promise<TopicSeen | undefined> {
+    if (!(await this.supports(cluster, CREATE_TOPICS))) throw unsupportedApi('CreateTopics')
     const {errorCode, errorMessage, repeated} = await makeTopic(cluster, topic, this.timeoutMs).catch(error => {
       throw unreachable(messageOf(error))
     })
@@ -119,6 +165,10 @@ export function unreachable(why: string): ChronikError {
   return new ChronikError('CHRONIK_KAFKA', EXIT.labState, `The brokers cannot be reached: ${why}`, {
     next: 'chronik status',
   })
+}
+
+export function unsupportedApi(api: string): ChronikError {
+  return new ChronikError('CHRONIK_KAFKA', EXIT.labState, `The broker does not support ${api}.`)
 }
 
 /** What a broker refuses, in its own words. */

@@ -25,7 +25,7 @@ export interface Failed {
  * the values that arrive. After a failure nothing more is sent.
  */
 export class BatchWriter {
-  readonly #producer: Producer
+  readonly #producer: Pick<Producer, 'sendAll'>
   readonly #o: BatchWriterOptions
   #waiting: Uint8Array[] = []
   #next = 0
@@ -38,7 +38,7 @@ export class BatchWriter {
   #refused = 0
   failed: Failed | undefined
 
-  constructor(producer: Producer, options: BatchWriterOptions) {
+  constructor(producer: Pick<Producer, 'sendAll'>, options: BatchWriterOptions) {
     this.#producer = producer
     this.#o = options
   }

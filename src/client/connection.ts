@@ -3,7 +3,7 @@ import {messageOf} from '../base/errors.ts'
 import {type Login, loginFrames, loginRefusal} from '../formats/kafka/plain-login.ts'
 import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import type {Address, Cancellable, Clock, Connection, Network} from '../io/ports.ts'
-import {API_VERSIONS, type Versions, versionsIn} from './versions.ts'
+import {API_VERSIONS, CLIENT_SOFTWARE, type Versions, versionsIn} from './versions.ts'
 
 /** What a client needs of its surroundings. */
 export interface ClientPorts {
@@ -28,6 +28,9 @@ export interface Call<Q, P> {
   read(r: WireReader, version: number): P
 }
 
+/** Sends one request to the broker that is responsible for it. */
+export type Send = <Q, P>(call: Call<Q, P>, request: Q) => Promise<P>
+
 /** The connection was lost, or no answer came in time: the request may have been carried out or not. */
 export class Unanswered extends Error {
   constructor(why: string) {
@@ -35,6 +38,9 @@ export class Unanswered extends Error {
     this.name = 'Unanswered'
   }
 }
+
+/** The response cannot be decoded, so the outcome of the request is unknown. */
+class Malformed extends Unanswered {}
 
 /**
  * A system asks for a connection less and less often, the longer nobody answers: after this long (ms) it is better
@@ -73,6 +79,8 @@ export class KafkaConnection {
   #wanted = 4
   /** Why the connection is closed; undefined while it is open. */
   lost: string | undefined
+  /** The broker's response to ApiVersions v0 was unusable. */
+  needsFlexibleHandshake = false
 
   constructor(ports: ClientPorts, to: Address, clientId: string) {
     this.#ports = ports
@@ -101,11 +109,23 @@ export class KafkaConnection {
 
   /** What the broker supports; it is asked once. Rejects with `Unanswered`. */
   versions(withinMs: number): Promise<Versions> {
-    this.#versions ??= this.#ask(API_VERSIONS, {}, withinMs).then(versionsIn, (error: unknown) => {
+    this.#versions ??= this.#negotiate(withinMs).catch((error: unknown) => {
       this.#versions = undefined
       throw error
     })
     return this.#versions
+  }
+
+  /** Current clients begin with version 3 or later, so a broker can work with them and still get version 0 wrong. */
+  async #negotiate(withinMs: number): Promise<Versions> {
+    try {
+      const versions = versionsIn(await this.#ask(API_VERSIONS, {}, withinMs))
+      if (versions.size > 0) return versions
+    } catch (error) {
+      if (!(error instanceof Malformed)) throw error
+    }
+    this.needsFlexibleHandshake = true
+    return versionsIn(await this.#ask({...API_VERSIONS, version: 3}, CLIENT_SOFTWARE, withinMs))
   }
 
   /** Settles with the answer; rejects with `Unanswered` when none came. */
@@ -140,7 +160,7 @@ export class KafkaConnection {
             const name = key === API_VERSIONS.key ? 'ApiVersions' : `API ${key}`
             const what = `${name} v${version} cannot be read (${messageOf(error)})`
             foreign?.malformed?.(what)
-            refuse(foreign ? new Unanswered(`the answer to ${what}`) : (error as Error))
+            refuse(foreign ? new Malformed(`the response to ${what}`) : (error as Error))
           }
         },
         refuse,
@@ -190,6 +210,7 @@ export class KafkaConnection {
       this.#pieces = [all]
       const size = viewOf(all).getInt32(0)
       if (size < 4 || size > ANSWER_BYTES_MAX) {
+        this.#ports.foreign?.malformed?.(`a frame with a length of ${size} bytes`)
         this.close(`an answer of ${size} bytes`)
         return
       }

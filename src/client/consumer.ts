@@ -1,15 +1,17 @@
 import {fromUtf8} from '../base/bytes.ts'
+import {messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import * as requests from '../formats/kafka/generated/fetch-request.ts'
 import * as responses from '../formats/kafka/generated/fetch-response.ts'
 import * as listRequests from '../formats/kafka/generated/list-offsets-request.ts'
 import * as listResponses from '../formats/kafka/generated/list-offsets-response.ts'
 import {READ_COMMITTED} from '../formats/kafka/isolation.ts'
-import {BATCH_HEADER_BYTES, iterateRecords, readBatchHeader} from '../formats/record-batch.ts'
+import {BATCH_HEADER_BYTES, readBatchHeader, recordsIn} from '../formats/record-batch.ts'
 import type {TopicSeen} from './agreed-topics.ts'
 import {type Call, type KafkaConnection, Unanswered} from './connection.ts'
 import {answered, askLeader} from './leader.ts'
 import type {KafkaCluster} from './metadata.ts'
+import {unpackRecords} from './unpack.ts'
 
 export const FETCH: Call<requests.FetchRequestInit, responses.FetchResponse> = {
   key: 1,
@@ -31,7 +33,7 @@ const BYTES_MAX = 1024 * 1024
 
 export interface Fetched {
   records: Array<{offset: number; value: string}>
-  /** Where to continue: after these records, and after compressed batches, which are skipped. */
+  /** Where to continue: after these records, and after any transaction markers. */
   next: number
   highWatermark: number
 }
@@ -77,28 +79,33 @@ async function fetch(
   return (await connection.ask(FETCH, wanted, withinMs)).responses[0]?.partitions[0]
 }
 
-function shown(one: responses.PartitionData | {error: string}, offset: number): Fetched | {error: string} {
-  return 'error' in one ? one : {...recordsFrom(one.records, offset), highWatermark: one.highWatermark}
-}
-
-/** The records from `offset` on; the first batch may begin before it. */
-function recordsFrom(
-  bytes: Uint8Array | readonly Uint8Array[] | null,
+/** The records from `offset` on; the first batch may begin before it. A batch that cannot be decoded is an error. */
+async function shown(
+  one: responses.PartitionData | {error: string},
   offset: number,
-): Pick<Fetched, 'records' | 'next'> {
+): Promise<Fetched | {error: string}> {
+  if ('error' in one) return one
+  const {highWatermark, records: bytes} = one
   const records: Fetched['records'] = []
   let next = offset
   for (const stretch of bytes === null ? [] : bytes instanceof Uint8Array ? [bytes] : bytes)
     for (let at = 0; at + BATCH_HEADER_BYTES <= stretch.length; ) {
       const batch = readBatchHeader(stretch, at)
-      // The last batch of an answer may be incomplete.
+      if (batch.bytes < BATCH_HEADER_BYTES || batch.magic !== 2) return {error: `no record batch at offset ${next}`}
+      // The last batch of a response may be incomplete.
       if (at + batch.bytes > stretch.length) break
-      for (const {offset: own, value} of batch.control ? [] : iterateRecords(stretch, at))
+      let body = stretch.subarray(at + BATCH_HEADER_BYTES, at + batch.bytes)
+      try {
+        if (batch.compression !== 'none') body = await unpackRecords(batch.compression, body)
+      } catch (error) {
+        return {error: `the record batch at offset ${batch.baseOffset}: ${messageOf(error)}`}
+      }
+      for (const {offset: own, value} of batch.control ? [] : recordsIn(body, batch))
         if (own >= offset) records.push({offset: own, value: fromUtf8(value ?? new Uint8Array(0))})
       next = Math.max(next, batch.baseOffset + batch.lastOffsetDelta + 1)
       at += batch.bytes
     }
-  return {records, next}
+  return {records, next, highWatermark}
 }
 
 /** Kafka's values for both ends of a log (ListOffsets). */

@@ -1,41 +1,8 @@
 import type {NodeId} from '../base/ids.ts'
-import * as beatRequests from '../formats/kafka/generated/heartbeat-request.ts'
-import * as beatResponses from '../formats/kafka/generated/heartbeat-response.ts'
-import * as joinRequests from '../formats/kafka/generated/join-group-request.ts'
-import * as joinResponses from '../formats/kafka/generated/join-group-response.ts'
-import * as syncRequests from '../formats/kafka/generated/sync-group-request.ts'
-import * as syncResponses from '../formats/kafka/generated/sync-group-response.ts'
-import type {Call} from './connection.ts'
 import {GroupOffsets} from './group-offsets.ts'
+import type {Membership} from './group-requests.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
-
-/** Version 3 makes a client a member at once; later ones first send it away with an id, to come back with it. */
-const JOIN_GROUP: Call<joinRequests.JoinGroupRequestInit, joinResponses.JoinGroupResponse> = {
-  key: 11,
-  version: 3,
-  flexible: joinRequests.joinGroupRequestFlexible,
-  write: joinRequests.writeJoinGroupRequest,
-  read: joinResponses.readJoinGroupResponse,
-}
-
-export const SYNC_GROUP: Call<syncRequests.SyncGroupRequestInit, syncResponses.SyncGroupResponse> = {
-  key: 14,
-  version: 3,
-  flexible: syncRequests.syncGroupRequestFlexible,
-  write: syncRequests.writeSyncGroupRequest,
-  read: syncResponses.readSyncGroupResponse,
-}
-
-export const HEARTBEAT: Call<beatRequests.HeartbeatRequestInit, beatResponses.HeartbeatResponse> = {
-  key: 12,
-  version: 3,
-  flexible: beatRequests.heartbeatRequestFlexible,
-  write: beatRequests.writeHeartbeatRequest,
-  read: beatResponses.readHeartbeatResponse,
-}
-
-const PROTOCOL = 'range'
 
 export interface MemberTimes {
   /** A member that is silent for so long is removed. */
@@ -52,13 +19,10 @@ export interface MemberTimes {
  */
 export class GroupMember {
   readonly #offsets: GroupOffsets
-  readonly #group: string
   readonly #times: MemberTimes
-  #memberId = ''
-  #generation = -1
+  #member: Membership = {memberId: '', generationId: -1}
 
   constructor(cluster: KafkaCluster, group: string, times: MemberTimes) {
-    this.#group = group
     this.#times = times
     this.#offsets = new GroupOffsets(cluster, group, times.answerMs)
   }
@@ -72,31 +36,13 @@ export class GroupMember {
   async join(): Promise<{joined: true} | {error: string}> {
     const {sessionMs, rebalanceMs, answerMs} = this.#times
     return this.#offsets.ask(async coordinator => {
-      const joined = await coordinator.ask(
-        JOIN_GROUP,
-        {
-          groupId: this.#group,
-          sessionTimeoutMs: sessionMs,
-          rebalanceTimeoutMs: rebalanceMs,
-          memberId: this.#memberId,
-          protocolType: 'consumer',
-          protocols: [{name: PROTOCOL}],
-        },
-        rebalanceMs + answerMs,
-      )
-      if (joined.errorCode !== 0) return this.#refused(joined.errorCode)
-      this.#memberId = joined.memberId
-      this.#generation = joined.generationId
-      const synced = await coordinator.ask(
-        SYNC_GROUP,
-        {
-          groupId: this.#group,
-          generationId: this.#generation,
-          memberId: this.#memberId,
-          assignments: joined.members.map(({memberId}) => ({memberId})),
-        },
-        rebalanceMs + answerMs,
-      )
+      const group = this.#offsets.requests(coordinator, rebalanceMs + answerMs)
+      const times = {sessionTimeoutMs: sessionMs, rebalanceTimeoutMs: rebalanceMs}
+      const {errorCode, generationId, memberId, members} = await group.join(this.#member.memberId, times)
+      if (errorCode !== 0) return this.#refused(errorCode)
+      this.#member = {memberId, generationId}
+      const assignments = members.map(member => ({memberId: member.memberId}))
+      const synced = await group.assign(this.#member, assignments)
       return synced.errorCode === 0 ? {joined: true} : this.#refused(synced.errorCode)
     })
   }
@@ -104,24 +50,23 @@ export class GroupMember {
   /** Sends a heartbeat. An error means that it has to join again. */
   async beat(): Promise<{member: true} | {error: string}> {
     return this.#offsets.ask(async coordinator => {
-      const about = {groupId: this.#group, generationId: this.#generation, memberId: this.#memberId}
-      const {errorCode} = await coordinator.ask(HEARTBEAT, about, this.#times.answerMs)
+      const errorCode = await this.#offsets.requests(coordinator).beat(this.#member)
       return errorCode === 0 ? {member: true} : this.#refused(errorCode)
     })
   }
 
   commit(topic: string, partition: number, offset: number): Promise<{committed: true} | {error: string}> {
-    return this.#offsets.commit(topic, partition, offset, {memberId: this.#memberId, generation: this.#generation})
+    return this.#offsets.commit(topic, partition, offset, this.#member)
   }
 
   leave(): Promise<{left: true} | {error: string}> {
-    return this.#offsets.leave(this.#memberId)
+    return this.#offsets.leave(this.#member.memberId)
   }
 
   #refused(code: number): {error: string} {
     const error = nameOf(code)
     // A member whose id is unknown joins as a new one.
-    if (error === 'UNKNOWN_MEMBER_ID') this.#memberId = ''
+    if (error === 'UNKNOWN_MEMBER_ID') this.#member = {...this.#member, memberId: ''}
     return {error}
   }
 }

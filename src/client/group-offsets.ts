@@ -1,44 +1,9 @@
 import type {NodeId} from '../base/ids.ts'
-import * as leaveRequests from '../formats/kafka/generated/leave-group-request.ts'
-import * as leaveResponses from '../formats/kafka/generated/leave-group-response.ts'
-import * as commitRequests from '../formats/kafka/generated/offset-commit-request.ts'
-import * as commitResponses from '../formats/kafka/generated/offset-commit-response.ts'
-import * as fetchRequests from '../formats/kafka/generated/offset-fetch-request.ts'
-import * as fetchResponses from '../formats/kafka/generated/offset-fetch-response.ts'
-import {type Call, type KafkaConnection, Unanswered} from './connection.ts'
+import {type KafkaConnection, Unanswered} from './connection.ts'
 import {type Coordinator, findCoordinator} from './coordinator.ts'
+import {GroupRequests, type Membership, OFFSET_FETCH} from './group-requests.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
-
-export const OFFSET_COMMIT: Call<commitRequests.OffsetCommitRequestInit, commitResponses.OffsetCommitResponse> = {
-  key: 8,
-  version: 8,
-  flexible: commitRequests.offsetCommitRequestFlexible,
-  write: commitRequests.writeOffsetCommitRequest,
-  read: commitResponses.readOffsetCommitResponse,
-}
-
-export const OFFSET_FETCH: Call<fetchRequests.OffsetFetchRequestInit, fetchResponses.OffsetFetchResponse> = {
-  key: 9,
-  version: 7,
-  flexible: fetchRequests.offsetFetchRequestFlexible,
-  write: fetchRequests.writeOffsetFetchRequest,
-  read: fetchResponses.readOffsetFetchResponse,
-}
-
-export const LEAVE_GROUP: Call<leaveRequests.LeaveGroupRequestInit, leaveResponses.LeaveGroupResponse> = {
-  key: 13,
-  version: 4,
-  flexible: leaveRequests.leaveGroupRequestFlexible,
-  write: leaveRequests.writeLeaveGroupRequest,
-  read: leaveResponses.readLeaveGroupResponse,
-}
-
-/** The member in whose name offsets are committed, if it is one. */
-export interface Membership {
-  memberId: string
-  generation: number
-}
 
 /**
  * Access to a consumer group for somebody who is not a member: reads its offsets, commits them while the group has no
@@ -65,20 +30,10 @@ export class GroupOffsets {
     topic: string,
     partition: number,
     offset: number,
-    {memberId, generation}: Membership = {memberId: '', generation: -1},
+    member: Membership = {memberId: '', generationId: -1},
   ): Promise<{committed: true} | {error: string}> {
     return this.ask(async coordinator => {
-      const answer = await coordinator.ask(
-        OFFSET_COMMIT,
-        {
-          groupId: this.#group,
-          generationIdOrMemberEpoch: generation,
-          memberId,
-          topics: [{name: topic, partitions: [{partitionIndex: partition, committedOffset: offset}]}],
-        },
-        this.#withinMs,
-      )
-      const code = answer.topics[0]?.partitions[0]?.errorCode ?? -1
+      const code = await this.requests(coordinator).commit(member, topic, offset, {partition})
       return code === 0 ? {committed: true} : {error: nameOf(code)}
     })
   }
@@ -100,10 +55,14 @@ export class GroupOffsets {
   /** Removes a member that is gone, so that the others need not wait for its session to end. */
   async leave(memberId: string): Promise<{left: true} | {error: string}> {
     return this.ask(async coordinator => {
-      const answer = await coordinator.ask(LEAVE_GROUP, {groupId: this.#group, members: [{memberId}]}, this.#withinMs)
-      const code = answer.errorCode !== 0 ? answer.errorCode : (answer.members[0]?.errorCode ?? -1)
+      const answer = await this.requests(coordinator).leave({memberId})
+      const code = answer.errorCode || (answer.members[0]?.errorCode ?? 0)
       return code === 0 ? {left: true} : {error: nameOf(code)}
     })
+  }
+
+  requests(coordinator: KafkaConnection, withinMs = this.#withinMs): GroupRequests {
+    return new GroupRequests(this.#group, (call, request) => coordinator.ask(call, request, withinMs))
   }
 
   /** Asks the group's coordinator. After an error the next call looks for the coordinator again. */

@@ -5,6 +5,7 @@ import {pause} from '../io/pause.ts'
 import type {Address, Cancellable} from '../io/ports.ts'
 import {agreedTopics, type TopicSeen} from './agreed-topics.ts'
 import {type Call, type ClientPorts, KafkaConnection, Unanswered} from './connection.ts'
+import type {Versions} from './versions.ts'
 
 export const METADATA: Call<requests.MetadataRequestInit, responses.MetadataResponse> = {
   key: 3,
@@ -87,6 +88,18 @@ export class KafkaCluster {
   any(): KafkaConnection {
     const addresses = this.#bootstrap()
     return this.to(addresses[this.#turn++ % addresses.length])
+  }
+
+  /** The API versions of the first bootstrap broker that responds. Rejects with `Unanswered` if none does. */
+  versions(withinMs: number): Promise<Versions> {
+    const requests = this.#bootstrap()
+      .slice(0, ASKED_MAX)
+      .map(address => this.to(address).versions(withinMs))
+    return new Promise((settle, refuse) => {
+      let open = requests.length
+      if (open === 0) refuse(new Unanswered('there is no broker to ask'))
+      for (const request of requests) request.then(settle, (error: unknown) => --open === 0 && refuse(error))
+    })
   }
 
   /**

@@ -44,7 +44,7 @@ export interface ProducerOptions {
  */
 export class Producer {
   readonly #cluster: KafkaCluster
-  readonly #options: ProducerOptions
+  readonly options: ProducerOptions
   #identity: {id: number; epoch: number} | undefined
   #identifying: Promise<Sent | undefined> | undefined
   readonly #sequences = new Map<string, number>()
@@ -54,7 +54,7 @@ export class Producer {
 
   constructor(cluster: KafkaCluster, options: ProducerOptions) {
     this.#cluster = cluster
-    this.#options = options
+    this.options = options
   }
 
   get busy(): boolean {
@@ -76,7 +76,7 @@ export class Producer {
   }
 
   async #deliver(topic: string, partition: number, values: ReadonlyArray<Omit<NewRecord, 'timestamp'>>): Promise<Sent> {
-    const {acks, idempotent, requestMs, deliveryMs} = this.#options
+    const {acks, idempotent, requestMs, deliveryMs} = this.options
     const clock = this.#cluster.clock
     const until = clock.monotonicMs() + deliveryMs
     if (idempotent && !this.#identity) {
@@ -149,7 +149,7 @@ export class Producer {
     while (clock.monotonicMs() < until) {
       try {
         const request = {transactionalId: null, transactionTimeoutMs: 60_000}
-        const answer = await this.#cluster.any().ask(INIT_PRODUCER_ID, request, this.#options.requestMs)
+        const answer = await this.#cluster.any().ask(INIT_PRODUCER_ID, request, this.options.requestMs)
         if (answer.errorCode === 0) {
           this.#identity = {id: answer.producerId, epoch: answer.producerEpoch}
           return undefined

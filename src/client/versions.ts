@@ -10,6 +10,9 @@ export const API_VERSIONS = {
   read: responses.readApiVersionsResponse,
 }
 
+/** The request body from version 3 on. */
+export const CLIENT_SOFTWARE = {clientSoftwareName: 'chronik', clientSoftwareVersion: '1'}
+
 /** The APIs that a broker supports: key → first and last version. */
 export type Versions = ReadonlyMap<number, readonly [first: number, last: number]>
 

@@ -1,14 +1,17 @@
 import {isUtf8} from 'node:buffer'
 import {existsSync} from 'node:fs'
 import {Args, Flags, type Interfaces} from '@oclif/core'
-import {fromUtf8} from '../base/bytes.ts'
+import {fromUtf8, utf8} from '../base/bytes.ts'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
 import {whole} from '../cli/base.ts'
-import {KafkaCommand, refused, topicProblem} from '../cli/kafka.ts'
+import {KafkaCommand, refused, topicProblem, unsupportedApi} from '../cli/kafka.ts'
+import {needsKafka, type OwnClient} from '../cli/own-client.ts'
+import {SYNC_GROUP} from '../client/group-requests.ts'
 import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
 import {TopicReader, type Unreadable} from '../client/topic-reader.ts'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {openOldMessage} from '../inspect/kafka/old-messages.ts'
 import type {Access} from '../io/node/client-ports.ts'
 import {accessTo} from '../supervisor/access.ts'
@@ -55,32 +58,55 @@ export default class Consume extends KafkaCommand {
   ): Promise<ExitCode> {
     const problem = topicProblem(args.topic)
     if (problem) throw new UsageError(problem)
-    const snapshot = await this.cluster()
-    const {cluster: name, dir} = snapshot
+    const snapshot = await this.anyCluster()
     this.#max = flags.max ?? Number.POSITIVE_INFINITY
     const patienceMs = flags.max === undefined && !this.typed.has('timeout') ? Number.POSITIVE_INFINITY : this.timeoutMs
+    const {group, 'from-beginning': fromBeginning} = flags
+    const own = await this.ownClient(snapshot)
+    if (own && group !== undefined) throw needsKafka('--group')
+    if (own) return this.#consume(this.#throughOwn(own, args.topic, fromBeginning), snapshot, patienceMs)
     return this.withClient(snapshot, async cluster => {
       const topic = await this.topic(cluster, args.topic, patienceMs)
-      const {group, 'from-beginning': fromBeginning} = flags
       const source =
         group === undefined
           ? this.#alone(cluster, topic, fromBeginning)
           : await this.#inGroup(cluster, topic, fromBeginning, group, accessTo(snapshot))
-      this.#source = source
-      this.onInterrupt(() => {
-        this.#interrupted = true
-        source.stop()
-      })
-      this.#lastMs = performance.now()
-      const looks = setInterval(() => {
-        // A cluster that is down may come back; one that was purged does not.
-        if (performance.now() - this.#lastMs > patienceMs || !existsSync(dir)) source.stop()
-      }, LOOK_MS)
-      await source.run().finally(() => clearInterval(looks))
-      if (!existsSync(dir) && !this.#interrupted && this.#read < this.#max)
-        throw new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `Cluster ${name} is gone; its files were deleted.`)
-      return this.#result(source.trouble)
+      return this.#consume(source, snapshot, patienceMs)
     })
+  }
+
+  async #consume(source: Source, {cluster: name, dir}: ClusterSnapshot, patienceMs: number): Promise<ExitCode> {
+    this.#source = source
+    this.onInterrupt(() => {
+      this.#interrupted = true
+      source.stop()
+    })
+    this.#lastMs = performance.now()
+    const looks = setInterval(() => {
+      // A cluster that is down may come back; one that was purged does not.
+      if (performance.now() - this.#lastMs > patienceMs || !existsSync(dir)) source.stop()
+    }, LOOK_MS)
+    await source.run().finally(() => clearInterval(looks))
+    if (!existsSync(dir) && !this.#interrupted && this.#read < this.#max)
+      throw new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `Cluster ${name} is gone; its files were deleted.`)
+    return this.#result(source.trouble)
+  }
+
+  #throughOwn(own: OwnClient, topic: string, fromBeginning: boolean): Source {
+    const stop = new AbortController()
+    const follow = (partition: number): Promise<void> =>
+      own.follow({topic, partition}, {fromBeginning, stop: stop.signal}, ({offset, value}) =>
+        this.#take(topic, partition, offset, null, utf8(value)),
+      )
+    return {
+      async run() {
+        await Promise.all((own.knownPartitions(topic) ?? [0]).map(follow)).finally(() => stop.abort())
+      },
+      stop: () => stop.abort(),
+      get trouble() {
+        return own.trouble
+      },
+    }
   }
 
   #alone(cluster: KafkaCluster, {name: topic, partitions}: TopicSeen, fromBeginning: boolean): Source {
@@ -112,6 +138,7 @@ export default class Consume extends KafkaCommand {
     groupId: string,
     access: Access,
   ): Promise<Source> {
+    if (!(await this.supports(cluster, SYNC_GROUP))) throw unsupportedApi('consumer groups')
     // kafkajs comes with it: loaded only here.
     const {GroupMember} = await import('../workload/clients/group-member.ts')
     const {asOurs, kafkaClient} = await import('../workload/clients/kafka-tools.ts')

@@ -1,15 +1,16 @@
+import {isUtf8} from 'node:buffer'
 import {Args, Flags, type Interfaces} from '@oclif/core'
-import {utf8} from '../base/bytes.ts'
+import {fromUtf8, utf8} from '../base/bytes.ts'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {formatCount} from '../base/units.ts'
 import {whole} from '../cli/base.ts'
 import {KafkaCommand, notWritten, topicProblem} from '../cli/kafka.ts'
 import {LineInput} from '../cli/line-input.ts'
-import {topicConfig} from '../client/admin.ts'
-import {BatchWriter} from '../client/batches.ts'
-import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
-import {Producer, type Sent} from '../client/producer.ts'
-import {API_VERSIONS} from '../client/versions.ts'
+import {clientFailed, needsKafka, type OwnClient} from '../cli/own-client.ts'
+import {DESCRIBE_CONFIGS, topicConfig} from '../client/admin.ts'
+import {BatchWriter, type Failed} from '../client/batches.ts'
+import {type KafkaCluster, METADATA, type TopicSeen} from '../client/metadata.ts'
+import {INIT_PRODUCER_ID, Producer, type Sent} from '../client/producer.ts'
 import {within} from '../engines/within.ts'
 import {valueBytesMax} from '../formats/record-batch.ts'
 
@@ -23,10 +24,19 @@ const ARRIVED = {
 const ANSWER_MS = 3_000
 /** What a batch may have by default (message.max.bytes of Kafka). */
 const BATCH_BYTES_MAX = 1_048_588
-/** A topic that the broker makes by itself is there within this time. */
-const CREATED_MS = 5_000
 /** After Ctrl-C what has come is sent within this time. */
 const LAST_SENDS_MS = 5_000
+
+type ProduceFlags = Interfaces.InferredFlags<typeof Produce.flags>
+
+/** Where the lines go. */
+interface Sink {
+  writer: BatchWriter
+  batchBytesMax: number
+  /** What a successful write means. */
+  arrived: string
+  notWritten(failed: Failed, account: string): ChronikError
+}
 
 export default class Produce extends KafkaCommand {
   static override summary = 'Write each line of standard input as a record, as soon as it comes.'
@@ -43,68 +53,86 @@ export default class Produce extends KafkaCommand {
     })(),
   }
 
-  protected async execute(
-    flags: Interfaces.InferredFlags<typeof Produce.flags>,
-    args: Interfaces.InferredArgs<typeof Produce.args>,
-  ): Promise<ExitCode> {
+  protected async execute(flags: ProduceFlags, args: Interfaces.InferredArgs<typeof Produce.args>): Promise<ExitCode> {
     const problem = topicProblem(args.topic)
     if (problem) throw new UsageError(problem)
-    return this.withClient(await this.cluster(), async cluster => {
-      const topic = await this.#topic(cluster, args.topic)
-      const limit = await topicConfig(cluster, topic.name, 'max.message.bytes', ANSWER_MS).catch(() => undefined)
-      const batchBytesMax = Number(limit) || BATCH_BYTES_MAX
-      const acks = ACKS[flags.acks]
-      const deliveryMs = this.timeoutMs
-      const requestMs = acks === -1 ? Math.min(ANSWER_MS, deliveryMs) : deliveryMs
-      const producer = new Producer(cluster, {acks, idempotent: acks === -1, requestMs, deliveryMs})
-      const key = flags.key === undefined ? undefined : utf8(flags.key)
-      const writer = new BatchWriter(producer, {
-        topic: topic.name,
-        key,
-        partitionOf: await partitionsFor(topic, flags.key, flags.partition),
-        batchBytesMax,
-        ...(acks === 0 ? {tell: (partition, send) => told(cluster, topic.name, partition, send)} : {}),
-      })
-      const input = new LineInput(process.stdin, writer, valueBytesMax(batchBytesMax, key?.length))
-      let interrupted = false
-      this.onInterrupt((_signal, times) => {
-        if (times > 1) this.leave(EXIT.interrupted, `Interrupted twice: ${account(writer, input.unsent)}.`)
-        interrupted = true
-        input.finish()
-      })
-      await input.read()
-      await (interrupted ? within(writer.settled(), LAST_SENDS_MS) : writer.settled())
-      const {written: records, failed} = writer
-      if (failed) throw notWritten(failed, account(writer, input.unsent))
-      const {tooLong} = input.lines
-      if (tooLong)
-        throw new ChronikError(
-          'CHRONIK_KAFKA',
-          EXIT.labState,
-          `Line ${formatCount(tooLong.number)} has ${tooLong.whole ? '' : 'more than '}${formatCount(tooLong.bytes)} bytes; a record batch of ${topic.name} may have ${formatCount(batchBytesMax)} (max.message.bytes). Written before it: ${formatCount(records)}; nothing behind it.`,
-        )
-      if (interrupted && input.unsent + writer.unanswered > 0)
-        throw new ChronikError(
-          'CHRONIK_INTERRUPTED',
-          EXIT.interrupted,
-          `Interrupted: ${account(writer, input.unsent)}.`,
-        )
-      if (this.asJson) this.json({topic: topic.name, records, acks: flags.acks})
-      else this.note(`${records} record${records === 1 ? '' : 's'} ${ARRIVED[flags.acks]}`)
-      return interrupted ? EXIT.interrupted : EXIT.ok
-    })
+    const {topic} = args
+    const snapshot = await this.anyCluster()
+    const own = await this.ownClient(snapshot)
+    if (own) return this.#write(topic, flags, await ownSink(own, topic, flags))
+    return this.withClient(snapshot, async cluster =>
+      this.#write(topic, flags, await this.#kafkaSink(cluster, topic, flags)),
+    )
   }
 
-  /** A topic that is not there is made by the broker, when it is set up to. */
-  async #topic(cluster: KafkaCluster, name: string): Promise<TopicSeen> {
-    const untilMs = performance.now() + Math.min(CREATED_MS, this.timeoutMs)
-    let [topic] = await this.topics(cluster, [name])
-    while (!topic && performance.now() < untilMs) {
-      ;[topic] = await cluster.refresh([name], ANSWER_MS, cluster.any(), true).catch(() => [])
-      if (topic) this.note(`Created topic ${name}.`)
-      else await cluster.pause(50)
-    }
-    return topic ?? this.topic(cluster, name)
+  async #kafkaSink(cluster: KafkaCluster, name: string, flags: ProduceFlags): Promise<Sink> {
+    const topic = await this.autoCreated(cluster, name)
+    const limit =
+      (await this.supports(cluster, DESCRIBE_CONFIGS)) &&
+      (await topicConfig(cluster, name, 'max.message.bytes', ANSWER_MS).catch(() => undefined))
+    const batchBytesMax = Number(limit) || BATCH_BYTES_MAX
+    const acks = ACKS[flags.acks]
+    const deliveryMs = this.timeoutMs
+    const idempotent = acks === -1 && (await this.supports(cluster, INIT_PRODUCER_ID))
+    const requestMs = idempotent ? Math.min(ANSWER_MS, deliveryMs) : deliveryMs
+    const producer = new Producer(cluster, {acks, idempotent, requestMs, deliveryMs})
+    const key = flags.key === undefined ? undefined : utf8(flags.key)
+    const writer = new BatchWriter(producer, {
+      topic: topic.name,
+      key,
+      partitionOf: await partitionsFor(topic, flags.key, flags.partition),
+      batchBytesMax,
+      ...(acks === 0 ? {tell: (partition, send) => told(cluster, topic.name, partition, send)} : {}),
+    })
+    return {writer, batchBytesMax, arrived: ARRIVED[flags.acks], notWritten}
+  }
+
+  async #write(topic: string, flags: ProduceFlags, sink: Sink): Promise<ExitCode> {
+    const {batchBytesMax, writer} = sink
+    const keyBytes = flags.key === undefined ? undefined : utf8(flags.key).length
+    const input = new LineInput(process.stdin, writer, valueBytesMax(batchBytesMax, keyBytes))
+    let interrupted = false
+    this.onInterrupt((_signal, times) => {
+      if (times > 1) this.leave(EXIT.interrupted, `Interrupted twice: ${account(writer, input.unsent)}.`)
+      interrupted = true
+      input.finish()
+    })
+    await input.read()
+    await (interrupted ? within(writer.settled(), LAST_SENDS_MS) : writer.settled())
+    const {written: records, failed} = writer
+    if (failed) throw sink.notWritten(failed, account(writer, input.unsent))
+    const {tooLong} = input.lines
+    if (tooLong)
+      throw new ChronikError(
+        'CHRONIK_KAFKA',
+        EXIT.labState,
+        `Line ${formatCount(tooLong.number)} has ${tooLong.whole ? '' : 'more than '}${formatCount(tooLong.bytes)} bytes; a record batch of ${topic} may have ${formatCount(batchBytesMax)} (max.message.bytes). Written before it: ${formatCount(records)}; nothing behind it.`,
+      )
+    if (interrupted && input.unsent + writer.unanswered > 0)
+      throw new ChronikError('CHRONIK_INTERRUPTED', EXIT.interrupted, `Interrupted: ${account(writer, input.unsent)}.`)
+    if (this.asJson) this.json({topic, records, acks: flags.acks})
+    else this.note(`${records} record${records === 1 ? '' : 's'} ${sink.arrived}`)
+    return interrupted ? EXIT.interrupted : EXIT.ok
+  }
+}
+
+async function ownSink(own: OwnClient, topic: string, flags: ProduceFlags): Promise<Sink> {
+  if (flags.key !== undefined) throw needsKafka('--key')
+  if (flags.acks !== 'all') throw needsKafka(`--acks ${flags.acks}`)
+  const partitions = await own.create(topic, 1)
+  if ((flags.partition ?? 0) >= partitions.length) throw new UsageError(`${topic} has no partition ${flags.partition}.`)
+  const appenders = partitions.map(partition => own.appender({topic, partition}))
+  const sendAll: Producer['sendAll'] = async (_topic, partition, [{value}]) =>
+    value && isUtf8(value)
+      ? appenders[partition](fromUtf8(value))
+      : {result: 'fail', error: 'a line is not valid UTF-8'}
+  const partitionOf = (n: number): number => flags.partition ?? n % partitions.length
+  return {
+    // With no room in a batch, each record is sent by itself.
+    writer: new BatchWriter({sendAll}, {topic, key: undefined, partitionOf, batchBytesMax: 0}),
+    batchBytesMax: BATCH_BYTES_MAX,
+    arrived: 'acknowledged',
+    notWritten: ({error}, lines) => clientFailed(`Cannot write to ${topic}: ${error}. ${lines}.`),
   }
 }
 
@@ -145,7 +173,7 @@ async function told(
   await send()
   try {
     if (!leader) return false
-    await leader.ask(API_VERSIONS, {}, ANSWER_MS)
+    await leader.ask(METADATA, {topics: [{name: topic}], allowAutoTopicCreation: false}, ANSWER_MS)
     return true
   } catch {
     return false

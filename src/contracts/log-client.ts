@@ -3,7 +3,8 @@
  * another protocol supplies its own.
  *
  * Every call gets a signal that aborts at its deadline. A call that throws has an unknown outcome. chronik retries
- * `create` and `read`, and never repeats an `append`.
+ * `create` and `read`, and never repeats an `append` that may have been stored. Calls to one client do not overlap.
+ * A result that does not match these types makes the run's result unknown.
  */
 export interface LogClient {
   /** Creates a topic. Succeeds if it already exists. */
@@ -25,12 +26,16 @@ export interface LogAddress {
 export type AppendResult = {offset: number} | {rejected: string}
 
 /**
- * `end` is the offset after the last committed record. `records` may stop before `end`, but is empty only if the broker
+ * `end` is the offset after the last committed record, so it is above every offset in `records`.
+ * `records` may stop before `end`, but is empty only if the broker
  * has no record between `from` and `end`. `missing`: the broker reports that the topic does not exist.
  */
 export type ReadResult = {records: Array<{offset: number; value: string}>; end: number} | {missing: true}
 
-/** Opens a client for these client addresses. chronik opens several, and replaces one after it has thrown. */
+/**
+ * Opens a client for these addresses; some brokers may be down. chronik opens several clients, and replaces one after a
+ * call that did not succeed. The list is rotated each time, so a simple client can always use the first address.
+ */
 export type LogClientFactory = (
   brokers: ReadonlyArray<{id: number; host: string; port: number}>,
 ) => LogClient | Promise<LogClient>

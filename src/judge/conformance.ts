@@ -16,7 +16,7 @@ export interface Visit {
 }
 
 export function judgeVisits(visits: readonly Visit[]): Judgement {
-  const expected = 'the right answer to each request'
+  const expected = 'the expected response to each request'
   const lines = visits.flatMap(({explained, wrong}, n) =>
     wrong === undefined ? [] : {label: `try ${n + 1}`, text: explained ? `${wrong} (${explained})` : wrong},
   )
@@ -31,7 +31,7 @@ export function judgeVisits(visits: readonly Visit[]): Judgement {
   const good = visits.find(visit => visit.wrong === undefined)
   if (!good) return unknown({expected, seen: lines[0].text, because: 'every attempt was disturbed', lines})
   const again = lines.length > 0 ? `, at attempt ${lines.length + 1}; before that ${lines[0].text}` : ''
-  return pass({expected, seen: `${good.right} answers${again}`, lines})
+  return pass({expected, seen: `${good.right} responses${again}`, lines})
 }
 
 /**

@@ -1,6 +1,6 @@
 import {EMPTY, fromUtf8, utf8} from '../base/bytes.ts'
 import type {NodeId} from '../base/ids.ts'
-import {addPartitions, createTopic, deleteRecords, deleteTopic, type NewTopic, reassign} from '../client/admin.ts'
+import {addPartitions, createTopic, deleteTopic, type NewTopic, reassign} from '../client/admin.ts'
 import {type ClientPorts, Unanswered} from '../client/connection.ts'
 import {endOf, fetchFrom} from '../client/consumer.ts'
 import {GroupMember} from '../client/group-member.ts'
@@ -14,6 +14,8 @@ import type {Operation as Recorded} from '../judge/evidence.ts'
 import type {Put, SeenTables} from '../judge/tables.ts'
 import {type SeenTransactions, valueIn, type WrittenTransaction} from '../judge/transactions.ts'
 import {Asker} from '../workload/conformance/asker.ts'
+import {Recorder} from '../workload/recorder.ts'
+import {RecordingClient} from '../workload/recording-client.ts'
 import {KAFKA_PORT, type SimCluster} from './cluster.ts'
 import type {Host} from './network.ts'
 import type {GivenOrder, Placement} from './placements.ts'
@@ -27,9 +29,18 @@ const BEAT_MS = 100
 const TRANSACTION_TIMES = {requestMs: 500, timeoutMs: 2_000}
 const MEMBER_TIMES = {sessionMs: 1_500, rebalanceMs: 1_000, answerMs: REQUEST_MS}
 
+class SimRecorder extends Recorder {
+  /** acks=1 promises nothing that survives the leader, so the record may or may not be there in the end. */
+  override acknowledged(o: Recorded, offset: number | undefined): void {
+    if (o.acks === 1) this.ended(o, 'info', 'acknowledged by the leader only')
+    else super.acknowledged(o, offset)
+  }
+}
+
 /** The simulated clients, and everything that they did and saw. */
 export class Clients {
-  readonly history: Recorded[] = []
+  readonly recorder = new SimRecorder(() => this.nowMs())
+  readonly history = this.recorder.operations
   readonly transactions: SeenTransactions = {written: [], read: new Map()}
   /** What consumers of committed records saw from the beginning on, by topic and partition. */
   readonly followed = new Map<string, Map<number, string[]>>()
@@ -75,17 +86,6 @@ export class Clients {
   nowMs(): number {
     return this.#cluster.world.now / 1_000
   }
-
-  record(operation: Omit<Recorded, 'number' | 'invokedAtMs' | 'result'>): Recorded {
-    const recorded: Recorded = {
-      number: this.history.length + 1,
-      invokedAtMs: this.nowMs(),
-      result: 'open',
-      ...operation,
-    }
-    this.history.push(recorded)
-    return recorded
-  }
 }
 
 /** One simulated client: a host that runs the client library on simulated ports. */
@@ -97,6 +97,7 @@ class Client implements Owner, Host {
   readonly #clients: Clients
   readonly #cluster: SimCluster
   readonly kafka: KafkaCluster
+  readonly #recording: RecordingClient
   readonly #failed: (error: unknown) => void
   #producers = new Map<string, {process: string; producer: Producer}>()
   #processes = 0
@@ -131,6 +132,11 @@ class Client implements Owner, Host {
     const brokers = cluster.machines.map(m => ({host: m.name, port: KAFKA_PORT}))
     const first = cluster.streams.of('bootstrap', name).below(brokers.length)
     this.kafka = new KafkaCluster(ports, [...brokers.slice(first), ...brokers.slice(0, first)], name)
+    this.#recording = new RecordingClient(this.kafka, clients.recorder, REQUEST_MS)
+  }
+
+  #newProcess(): string {
+    return `${this.name}.${++this.#processes}`
   }
 
   threw(error: unknown): void {
@@ -209,26 +215,11 @@ class Client implements Owner, Host {
     // An idempotent producer sends one batch after the other, so a second send at the same time needs another producer.
     if (!used || used.producer.spent || (idempotent && used.producer.busy)) {
       const options = {acks, idempotent, requestMs: REQUEST_MS, deliveryMs: DELIVERY_MS}
-      used = {process: `${this.name}.${++this.#processes}`, producer: new Producer(this.kafka, options)}
+      used = {process: this.#newProcess(), producer: new Producer(this.kafka, options)}
       this.#producers.set(kind, used)
     }
     const value = `${this.name}-${++this.#values}`.padEnd(operation.bytes ?? 0, '.')
-    const recorded = this.#clients.record({
-      process: used.process,
-      do: 'send',
-      topic,
-      partition,
-      value,
-      acks,
-      idempotent,
-    })
-    const sent = await used.producer.send(topic, partition, value)
-    recorded.endedAtMs = this.#clients.nowMs()
-    recorded.result = sent.result
-    if (sent.result !== 'ok') recorded.error = sent.error
-    else if (acks === -1) recorded.offset = sent.offset
-    // acks=1 promises nothing that survives the leader, so the record may be there in the end or not.
-    else recorded.result = 'info'
+    const sent = await this.#recording.send({process: used.process, topic, partition}, used.producer, [value])
     // After an operation with an unknown end, a process does no other one.
     if (sent.result === 'info' && this.#producers.get(kind) === used) this.#producers.delete(kind)
   }
@@ -240,24 +231,11 @@ class Client implements Owner, Host {
     this.#positions.set(key, position)
     if (position.busy) return
     position.busy = true
-    const recorded = this.#clients.record({
-      process: `${this.name} ${key}`,
-      do: 'read',
-      topic,
-      partition,
-      from: position.next,
-    })
-    const fetched = await fetchFrom(this.kafka, topic, partition, position.next, {withinMs: REQUEST_MS, waitMs: 100})
-    recorded.endedAtMs = this.#clients.nowMs()
+    const fetched = await this.#recording.read({process: `${this.name} ${key}`, topic, partition}, position.next, 100)
     if ('error' in fetched) {
-      recorded.result = 'fail'
-      recorded.error = fetched.error
       // Like a consumer with auto.offset.reset=earliest.
       if (fetched.error === 'OFFSET_OUT_OF_RANGE') position.next = await this.#earliest(topic, partition, position.next)
     } else {
-      recorded.result = 'ok'
-      recorded.records = fetched.records
-      recorded.highWatermark = fetched.highWatermark
       const last = fetched.records[fetched.records.length - 1]
       if (last) position.next = last.offset + 1
     }
@@ -270,16 +248,7 @@ class Client implements Owner, Host {
    * name.
    */
   async #readWhole({topic, partition}: {topic: string; partition: number}): Promise<void> {
-    const process = `${this.name}.${++this.#processes}`
-    const recorded = this.#clients.record({process, do: 'read', topic, partition, from: 0})
-    const fetched = await fetchFrom(this.kafka, topic, partition, 0, {withinMs: REQUEST_MS, waitMs: 100})
-    recorded.endedAtMs = this.#clients.nowMs()
-    recorded.result = 'error' in fetched ? 'fail' : 'ok'
-    if ('error' in fetched) recorded.error = fetched.error
-    else {
-      recorded.records = fetched.records
-      recorded.highWatermark = fetched.highWatermark
-    }
+    await this.#recording.read({process: this.#newProcess(), topic, partition}, 0, 100)
   }
 
   /**
@@ -296,19 +265,11 @@ class Client implements Owner, Host {
         if (fetched.error === 'OFFSET_OUT_OF_RANGE') from = await this.#earliest(topic, partition, from)
         continue
       }
-      const recorded = this.#clients.record({
-        process: `${this.name} drain ${as}/${partition}`,
-        do: 'read',
-        topic: as,
-        partition,
-        from,
-        records: fetched.records,
-        highWatermark: fetched.highWatermark,
-        final: true,
-      })
-      recorded.invokedAtMs = invokedAtMs
-      recorded.endedAtMs = this.#clients.nowMs()
-      recorded.result = 'ok'
+      const {recorder} = this.#clients
+      const process = `${this.name} drain ${as}/${partition}`
+      const read = recorder.invoke({process, do: 'read', topic: as, partition, from, final: true})
+      read.invokedAtMs = invokedAtMs
+      recorder.read(read, fetched.records, fetched.highWatermark)
       // Behind the last record there may be markers of transactions.
       from = fetched.next
       if (from >= fetched.highWatermark) return
@@ -325,15 +286,7 @@ class Client implements Owner, Host {
     const at = {topic, partition, withinMs: REQUEST_MS}
     const end = await endOf(this.kafka, 'latest', at)
     if ('error' in end || end.offset <= keep) return
-    const offset = end.offset - keep
-    const process = `${this.name}.${++this.#processes}`
-    const recorded = this.#clients.record({process, do: 'delete', topic, partition, offset})
-    const done = await deleteRecords(this.kafka, at, offset)
-    recorded.endedAtMs = this.#clients.nowMs()
-    // Even after an error, an order that was accepted may be carried out later.
-    recorded.result = 'error' in done ? 'info' : 'ok'
-    if ('error' in done) recorded.error = done.error
-    else recorded.logStart = done.logStart
+    await this.#recording.deleteRecords({process: this.#newProcess(), topic, partition}, end.offset - keep)
   }
 
   /** The topics as one broker knows them; asks until it answers. */
@@ -368,12 +321,7 @@ class Client implements Owner, Host {
   ): Promise<void> {
     // Commits its position, as a consumer does.
     const offset = this.#positions.get(`${topic}/${partition}`)?.next ?? 0
-    const process = `${this.name}.${++this.#processes}`
-    const recorded = this.#clients.record({process, do: 'commit', topic, partition, group, offset})
-    const done = await by.commit(topic, partition, offset)
-    recorded.endedAtMs = this.#clients.nowMs()
-    recorded.result = 'committed' in done ? 'ok' : 'info'
-    if ('error' in done) recorded.error = done.error
+    await this.#recording.commit({process: this.#newProcess(), topic, partition, group}, by, offset)
   }
 
   async #belong(operation: Extract<Operation, {do: 'join-group'}>): Promise<void> {
@@ -405,13 +353,8 @@ class Client implements Owner, Host {
 
   async #readOffset(operation: Extract<Operation, {do: 'read-offset'}>): Promise<void> {
     const {group, topic, partition} = operation
-    const process = `${this.name}.${++this.#processes}`
-    const recorded = this.#clients.record({process, do: 'committed', topic, partition, group})
-    const done = await new GroupOffsets(this.kafka, group, REQUEST_MS).read(topic, partition)
-    recorded.endedAtMs = this.#clients.nowMs()
-    recorded.result = 'error' in done ? 'fail' : 'ok'
-    if ('error' in done) recorded.error = done.error
-    else if (done.offset >= 0) recorded.offset = done.offset
+    const offsets = new GroupOffsets(this.kafka, group, REQUEST_MS)
+    await this.#recording.committed({process: this.#newProcess(), topic, partition, group}, offsets)
   }
 
   async #transact({topic, partitions, commit, group}: Extract<Operation, {do: 'transact'}>): Promise<void> {
@@ -421,13 +364,14 @@ class Client implements Owner, Host {
     const producer = new TransactionalProducer(this.kafka, this.name, TRANSACTION_TIMES)
     const records = partitions.map(partition => ({partition, value: valueIn(partition, written)}))
     const moved = group === undefined ? undefined : {group, topic, partition: partitions[0], offset}
-    const recorded = moved && this.#clients.record({process: written.value, do: 'commit', ...moved})
+    const {recorder} = this.#clients
+    const recorded = moved && recorder.invoke({process: written.value, do: 'commit', ...moved})
     written.outcome = await producer.write(topic, records, commit, moved)
     if (!recorded) return
     // A group may learn of its offset a little after the commit was answered.
     const known = written.outcome !== 'committed' || (await producer.begin()) !== undefined
-    recorded.endedAtMs = this.#clients.nowMs()
-    recorded.result = written.outcome === 'aborted' ? 'fail' : written.outcome === 'committed' && known ? 'ok' : 'info'
+    if (written.outcome === 'committed' && known) recorder.done(recorded)
+    else recorder.ended(recorded, written.outcome === 'aborted' ? 'fail' : 'info', written.outcome)
   }
 
   /**
@@ -521,12 +465,6 @@ class Client implements Owner, Host {
 
   /** Asks the leader for the end of the log. */
   async #listEnd(topic: string, partition: number): Promise<void> {
-    const process = `${this.name}.${++this.#processes}`
-    const recorded = this.#clients.record({process, do: 'list', topic, partition})
-    const done = await endOf(this.kafka, 'latest', {topic, partition, withinMs: REQUEST_MS})
-    recorded.endedAtMs = this.#clients.nowMs()
-    recorded.result = 'error' in done ? 'fail' : 'ok'
-    if ('error' in done) recorded.error = done.error
-    else recorded.highWatermark = done.offset
+    await this.#recording.listOffset({process: this.#newProcess(), topic, partition}, 'latest')
   }
 }

@@ -2,15 +2,17 @@ import type {Offset} from '../base/ids.ts'
 import type {Operation} from '../judge/evidence.ts'
 import {after} from './after.ts'
 import {classifyFailure} from './clients/classify.ts'
-import type {HistoryFile} from './history-file.ts'
-import type {KafkaClients, PartitionReader} from './clients/kafkajs.ts'
+import type {LogDriver, LogReader} from './clients/driver.ts'
+import type {Recorder} from './recorder.ts'
 
 const AGAIN_MS = 30
 const WAIT_MS = 50
+/** A log that ends too early is given this long to catch up, if its reader cannot confirm the end. */
+const LAG_MS = 10_000
 
-export interface DrainWorld {
-  history: HistoryFile
-  clients: KafkaClients
+export interface DrainWorld<Driver extends LogDriver = LogDriver> {
+  history: Recorder
+  clients: Driver
   now(): number
   signal: AbortSignal
   /** The cluster is up, no broker knows the topic, and the lab has not asked to delete it. */
@@ -20,7 +22,7 @@ export interface DrainWorld {
 /**
  * The final read of a partition: from `from`, or from where its log begins, to its high watermark. `committed`: as a
  * reader of committed records, which gets there when every transaction has ended. `table`: not every offset has a
- * record there, and keys are kept.
+ * record there, and keys are kept. `withinMs` counts from the last progress towards the expected end.
  */
 export async function drain(
   world: DrainWorld,
@@ -28,13 +30,14 @@ export async function drain(
   {withinMs, committed, table}: {withinMs: number; committed?: true; table?: true},
 ): Promise<void> {
   const {history, clients, now, signal} = world
-  const untilMs = now() + withinMs
+  let untilMs = now() + withinMs
   const own = history.operations.filter(o => o.topic === topic && o.partition === partition)
   const expectedEnd = own.reduce((end, o) => Math.max(end, endShownBy(o)), 0)
   const what = {process: `final-${partition}`, do: 'read', topic, partition, final: true, table} as const
   let reassigned = own.some(o => o.final) || undefined
-  let reader: PartitionReader | undefined
+  let reader: LogReader | undefined
   let from: number | undefined
+  let lagsUntilMs: number | undefined
   let error: string | undefined
   while (now() < untilMs && !signal.aborted) {
     let operation: Operation | undefined
@@ -48,17 +51,24 @@ export async function drain(
       const {records, highWatermark, next, lastStable} = await reader.fetch(topic, partition, from, WAIT_MS, committed)
       // A new leader's high watermark may lag. It refuses ListOffsets until it has caught up (KIP-207).
       const endsEarly = next >= highWatermark && highWatermark < expectedEnd
-      const end = endsEarly ? await reader.logEnd(topic, partition) : highWatermark
+      let end = highWatermark
+      if (endsEarly && reader.endMayLag) {
+        lagsUntilMs ??= now() + Math.min(LAG_MS, withinMs / 2)
+        if (now() < lagsUntilMs) end = expectedEnd
+      } else if (endsEarly) end = await reader.logEnd(topic, partition)
+      const skips = table || (records.length === 0 && next > from)
       history.read(
         operation,
         table ? records : records.map(({offset, value}) => ({offset, value})),
         highWatermark,
-        committed ? {next, lastStable} : table && {next},
+        committed ? {next, lastStable} : skips ? {next} : {},
       )
+      if (next > from && from < expectedEnd) untilMs = now() + withinMs
       from = next
       reassigned = undefined
       error = undefined
       if (next >= Math.max(end, highWatermark)) return
+      if (records.length === 0) await after(AGAIN_MS)
     } catch (thrown) {
       error = classifyFailure(thrown).error
       if (operation) history.ended(operation, 'info', error)

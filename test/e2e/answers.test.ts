@@ -12,13 +12,15 @@ describe('verify answers', {timeout: 600_000}, () => {
 
   it('passes a sound broker in every scene', async () => {
     const {stdout} = await home.ok('verify', 'answers')
-    for (const {name} of SCENES) expect(stdout).toMatch(new RegExp(`^PASS +\\d+ +${name} .* \\d+ answers`, 'm'))
+    for (const {name} of SCENES) expect(stdout).toMatch(new RegExp(`^PASS +\\d+ +${name} .* \\d+ responses`, 'm'))
     expect(stdout.match(/^PASS /gm)).toHaveLength(answers.about.steps ?? 0)
   })
 
   it('fails one that appends a repeated batch again, and says which answer was wrong', async () => {
     const {code, stdout} = await home.run(['verify', 'answers', '--plant', 'K12', '--fail-fast'])
-    expect(stdout).toMatch(/^FAIL {2}4\.1 {2}every answer is right +the first one again: "at 4"; right is "at 0"/m)
+    expect(stdout).toMatch(
+      /^FAIL {2}4\.1 {2}every response is as expected +the first one again: "at 4"; right is "at 0"/m,
+    )
     expect(code).toBe(1)
   })
 

@@ -240,7 +240,7 @@ describe('what verify refuses', () => {
     [['verify', './nowhere.ts'], /No file \.\/nowhere\.ts/],
     [['verify', 'recovery', '--plant', 'nothing'], /Unknown planted bug "nothing"\. Available: .*ignore-hardstate/],
     [['verify', 'recovery', '--seed', 'XYZ'], /--seed XYZ/],
-    [['verify', 'recovery', '--rate', 'fast'], /--rate fast/],
+    [['verify', 'recovery', '--rate', 'fast'], /--rate.*"fast" is not a rate/],
     [['verify', 'recovery', '--phase', '2'], /recovery is not in phase 2/],
     [['report', 'show', 'never'], /Run "never" does not exist/],
     [['verify', '--self-test', '--repeat', '5'], /--self-test selects its own/],

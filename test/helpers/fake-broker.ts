@@ -20,8 +20,14 @@ export interface FakeBroker {
 /**
  * Answers ApiVersions, and what it is told, and nothing else; one request of a connection after the other. `listed`:
  * the keys that it claims to answer. `newest`: it is an old broker, which hangs up on a later version of any API.
+ * `handshakeAs`: it responds to every ApiVersions request in the layout of this version.
  */
-export async function fakeBroker(answers: Answers, listed?: readonly number[], newest = 100): Promise<FakeBroker> {
+export async function fakeBroker(
+  answers: Answers,
+  listed?: readonly number[],
+  newest = 100,
+  handshakeAs?: number,
+): Promise<FakeBroker> {
   const names = Object.keys(answers) as ApiName[]
   const apiKeys = (listed ?? [APIS.ApiVersions.key, ...names.map(name => APIS[name].key)]).map(apiKey => {
     const known = Object.values(APIS).find(api => api.key === apiKey)
@@ -34,7 +40,7 @@ export async function fakeBroker(answers: Answers, listed?: readonly number[], n
     w.int32(0)
     w.int32(correlation)
     const name = names.find(n => APIS[n].key === key)
-    if (key === APIS.ApiVersions.key) writeApiVersionsResponse(w, {apiKeys}, version)
+    if (key === APIS.ApiVersions.key) writeApiVersionsResponse(w, {apiKeys}, handshakeAs ?? version)
     else if (name) {
       r.string(false)
       if (version >= APIS[name].flexible) {

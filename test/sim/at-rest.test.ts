@@ -43,7 +43,7 @@ describe('a cluster at rest', () => {
   }, 120_000)
 
   it('sim: a scene that does not exist is refused', () => {
-    expect(() => sceneNamed('batches are repeatd')).toThrow('The visitor has no scene "batches are repeatd".')
+    expect(() => sceneNamed('batches are repeatd')).toThrow('Unknown conformance test case "batches are repeatd".')
   })
 
   it('sim: a leader that waits for an answer, or has something left to send, is told from one at rest', () => {

@@ -12,10 +12,10 @@ const ends = (orders: readonly TopicOrder[]): string[] =>
 
 function topicsAt({at}: FakeBroker, own: Partial<ConstructorParameters<typeof LabTopics>[0]>): LabTopics {
   return new LabTopics({
-    access: {},
-    reading: {} as never,
+    clients: {access: {}, unsupported: {}, addressOf: () => at, driver: () => undefined} as never,
+    history: {} as never,
+    signal: new AbortController().signal,
     nodes: () => [1],
-    addressOf: () => at,
     replicas: () => 1,
     now: () => 0,
     creates: () => undefined,

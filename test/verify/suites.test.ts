@@ -33,5 +33,7 @@ it('a trial that asks for --power-loss gets it among all trials, and by itself r
 
 it('every suite and every trial starts a crowd', () => {
   const labs = SUITES.flatMap(({name}) => findRuns(name)).map(({lab}) => `labs/${lab.typed}.ts`)
-  expect(labs.filter(file => !/crowd: true|startWithCrowd\(/.test(readFileSync(file, 'utf8')))).toEqual([])
+  expect(
+    labs.filter(file => !/(crowd|background): true|startWith(Crowd|Background)\(/.test(readFileSync(file, 'utf8'))),
+  ).toEqual([])
 })

@@ -10,10 +10,10 @@ describe('the attempts at a test case', () => {
   const disturbed = visit('error 6', 'an election')
 
   it('pass when one is right and every wrong response before it is explained', () => {
-    expect(judgeVisits([visit()])).toMatchObject({result: 'pass', seen: '7 answers'})
+    expect(judgeVisits([visit()])).toMatchObject({result: 'pass', seen: '7 responses'})
     expect(judgeVisits([disturbed, visit()])).toMatchObject({
       result: 'pass',
-      seen: '7 answers, at attempt 2; before that error 6 (an election)',
+      seen: '7 responses, at attempt 2; before that error 6 (an election)',
     })
   })
 

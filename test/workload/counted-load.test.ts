@@ -3,7 +3,10 @@ import {KafkaCluster} from '../../src/client/metadata.ts'
 import {readBatchHeader, stampBatch} from '../../src/formats/record-batch.ts'
 import {nodeClock} from '../../src/io/node/clock.ts'
 import {nodeNetwork} from '../../src/io/node/network.ts'
-import {CountedLoad, isBroken} from '../../src/workload/continuous/counted-load.ts'
+import {judgeLoad, type LoadTotals} from '../../src/judge/numbered-writes.ts'
+import {CountedLoad} from '../../src/workload/continuous/counted-load.ts'
+import {overKafka} from '../../src/workload/continuous/partition-client.ts'
+import {Workloads} from '../../src/workload/workload.ts'
 import {type Answers, type FakeBroker, fakeBroker} from '../helpers/fake-broker.ts'
 import {until} from '../helpers/nodes.ts'
 
@@ -89,16 +92,26 @@ async function forgetfulBroker(how: Behaviour = {}): Promise<FakeBroker & {appen
 }
 
 /** A load of one partition, of which this broker is the leader. */
-function loadOn(broker: FakeBroker): CountedLoad {
-  const partition = {partition: 0, leader: 1, error: 0, epoch: 1, replicas: [1], isr: [1]}
-  return new CountedLoad({
-    topics: [{name: 't', id: '', partitions: [partition]}],
+function loadOn(broker: FakeBroker) {
+  const cluster = () => new KafkaCluster({clock: nodeClock, network: nodeNetwork}, [broker.at], 'test', {asksAll: true})
+  const load = new CountedLoad({
+    partitions: async () => [{topic: 't', partition: 0}],
     rate: 200,
     acks: -1,
     tag: 'load-1',
     now: () => performance.now(),
-    client: () => new KafkaCluster({clock: nodeClock, network: nodeNetwork}, [broker.at], 'test', {asksAll: true}),
+    client: log => overKafka(cluster(), log, {acks: -1, idempotent: true}),
   })
+  const workloads = new Workloads()
+  return {
+    start: () => workloads.start(load),
+    close: () => workloads.close(),
+    async stop(withinMs: number): Promise<LoadTotals> {
+      await workloads.stop(load, 1_000)
+      await workloads.finalRead(withinMs)
+      return load.totals as LoadTotals
+    },
+  }
 }
 
 describe('a counted load', {timeout: 60_000}, () => {
@@ -106,10 +119,10 @@ describe('a counted load', {timeout: 60_000}, () => {
     const broker = await forgetfulBroker({duplicates: true})
     const load = loadOn(broker)
     try {
-      load.start()
+      await load.start()
       await until(async () => broker.appended.length >= 10 || undefined, {what: 'five writes', withinMs: 5_000})
       const totals = await load.stop(5_000)
-      expect([isBroken(totals), isBroken({...totals, twice: 0})]).toEqual([true, false])
+      expect([totals, {...totals, twice: 0}].map(t => judgeLoad(t, {awaitsAcks: true}))).toEqual(['fail', 'pass'])
     } finally {
       load.close()
       broker.close()
@@ -120,7 +133,7 @@ describe('a counted load', {timeout: 60_000}, () => {
     const broker = await forgetfulBroker()
     const load = loadOn(broker)
     try {
-      load.start()
+      await load.start()
       await until(async () => broker.appended.length >= 10 || undefined, {what: 'ten writes', withinMs: 5_000})
       const {acked, missing, unanswered, whole} = await load.stop(5_000)
       expect({missing, whole}).toEqual({missing: [], whole: true})
@@ -136,7 +149,7 @@ describe('a counted load', {timeout: 60_000}, () => {
     const broker = await forgetfulBroker(how)
     const load = loadOn(broker)
     try {
-      load.start()
+      await load.start()
       const middle = await until(
         async () => {
           const at = broker.appended.length < 10 ? 0 : readBatchHeader(broker.appended[5]).baseOffset

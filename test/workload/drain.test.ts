@@ -3,9 +3,9 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {recordCounts} from '../../src/judge/record-counts.ts'
+import {readHistoryFile} from '../../src/verify/evidence/read-history.ts'
 import {drain} from '../../src/workload/drain.ts'
 import {HistoryFile} from '../../src/workload/history-file.ts'
-import {readHistoryFile} from '../../src/verify/evidence/read-history.ts'
 
 const refuse = (type: string) => () => Promise.reject({type})
 const EMPTY = {records: [], highWatermark: 0, next: 0}

@@ -3,10 +3,11 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {readHistory} from '../../src/judge/history.ts'
-import {LoadGroup} from '../../src/workload/groups/group.ts'
-import {HistoryFile} from '../../src/workload/history-file.ts'
-import {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
 import {readHistoryFile} from '../../src/verify/evidence/read-history.ts'
+import {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
+import {GroupWorkload} from '../../src/workload/groups/group.ts'
+import {HistoryFile} from '../../src/workload/history-file.ts'
+import {Workloads} from '../../src/workload/workload.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 let dir: string
@@ -31,7 +32,7 @@ describe('a consumer group of the load', {timeout: 60_000}, () => {
       const messages = ['a', 'b', 'c'].map(value => ({value, partition: 0}))
       await producer.send({topic: 'grouped', acks: -1, messages})
       const now = (): number => performance.now()
-      const group = new LoadGroup('the-group', {
+      const group = new GroupWorkload('the-group', {
         history,
         clients,
         now,
@@ -39,13 +40,15 @@ describe('a consumer group of the load', {timeout: 60_000}, () => {
         partitions: 1,
         fromBeginning: true,
       })
-      await group.start()
+      const workloads = new Workloads()
+      await workloads.start(group)
       const {operations} = history
       await until(async () => operations.some(o => o.do === 'committed' && o.offset === 3) || undefined, {
         what: 'an answer of 3',
         withinMs: 20_000,
       })
-      await group.stop(5_000)
+      await workloads.stop(group)
+      await workloads.finalRead(5_000)
       expect(operations.filter(o => o.do === 'commit').at(-1)).toMatchObject({
         offset: 3,
         result: 'ok',
@@ -88,12 +91,11 @@ describe('a consumer group of the load', {timeout: 60_000}, () => {
     const history = new HistoryFile(join(dir, 'history.jsonl'), () => performance.now())
     const clients = {consumer, admin, drop: async () => undefined} as unknown as KafkaClients
     const now = (): number => performance.now()
-    const group = new LoadGroup('g', {history, clients, now, topic: 't', partitions: 1, fromBeginning: true})
+    const group = new GroupWorkload('g', {history, clients, now, topic: 't', partitions: 1, fromBeginning: true})
     try {
-      await group.start()
+      await group.setup()
       expect(made).toEqual(['closed', 'runs'])
     } finally {
-      await group.stop(1_000)
       history.close()
     }
   })

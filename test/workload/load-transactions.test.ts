@@ -2,7 +2,7 @@ import {performance} from 'node:perf_hooks'
 import {afterEach, expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/judge/transactions.ts'
 import {WaitLimits} from '../../src/verify/lab/wait-limits.ts'
-import {TransactionalLoad, type TransactionsWorld} from '../../src/workload/transactions/transactions.ts'
+import {type TransactionsWorld, TransactionWorkload} from '../../src/workload/transactions/transactions.ts'
 
 afterEach(() => {
   vi.useRealTimers()
@@ -28,7 +28,7 @@ it('the final reads wait for the timeout of a transaction that was left open whi
     }),
     drop: vi.fn(),
   }
-  const load = new TransactionalLoad({
+  const load = new TransactionWorkload({
     clients,
     waits: new WaitLimits(1_000),
     history: {operations: [], invoke: vi.fn(), ended: vi.fn(), read: vi.fn()},
@@ -40,6 +40,6 @@ it('the final reads wait for the timeout of a transaction that was left open whi
   } as unknown as TransactionsWorld)
   expect(await load.leaveOpen()).toBe(true)
   expect(abortedAtMs).toBe(40_000 + 4 * LEFT_OPEN_MS)
-  await Promise.all([load.drain(), vi.runAllTimersAsync()])
+  await Promise.all([load.finalRead(1_000), vi.runAllTimersAsync()])
   expect(readAtMs).toEqual([abortedAtMs])
 })

@@ -3,6 +3,7 @@ import {UsageError} from '../../base/errors.ts'
 import {PARTITIONS_MAX} from '../../base/ids.ts'
 import {whole} from '../../cli/base.ts'
 import {KafkaCommand, topicProblem} from '../../cli/kafka.ts'
+import {needsKafka} from '../../cli/own-client.ts'
 
 export default class TopicCreate extends KafkaCommand {
   static override summary = 'Create a topic. Returns when its partitions have leaders.'
@@ -35,18 +36,22 @@ export default class TopicCreate extends KafkaCommand {
       if (at < 1) throw new UsageError(`--config ${text}: it is K=V`)
       return {name: text.slice(0, at), value: text.slice(at + 1)}
     })
-    await this.withClient(await this.cluster(), async cluster => {
-      const topic = {
-        name: args.name,
-        numPartitions: flags.partitions ?? -1,
-        replicationFactor: flags['replication-factor'] ?? -1,
-        configs,
-      }
-      const made = await this.create(cluster, topic)
-      if (!made) throw new UsageError(`Topic ${args.name} exists already.`, `chronik topic describe ${args.name}`)
-      const partitions = made.partitions.length
-      if (this.asJson) this.json({topic: args.name, partitions})
-      else this.out(`created ${args.name}, ${partitions} partition${partitions === 1 ? '' : 's'}`)
-    })
+    const {name} = args
+    const replicas = flags['replication-factor']
+    const snapshot = await this.anyCluster()
+    const own = await this.ownClient(snapshot)
+    let partitions: number
+    if (own) {
+      if (configs.length > 0) throw needsKafka('--config')
+      if (own.knownPartitions(name)) throw new UsageError(`Topic ${name} exists already.`)
+      partitions = (await own.create(name, flags.partitions ?? 3, replicas)).length
+    } else {
+      const topic = {name, numPartitions: flags.partitions ?? -1, replicationFactor: replicas ?? -1, configs}
+      const made = await this.withClient(snapshot, cluster => this.create(cluster, topic))
+      if (!made) throw new UsageError(`Topic ${name} exists already.`, `chronik topic describe ${name}`)
+      partitions = made.partitions.length
+    }
+    if (this.asJson) this.json({topic: name, partitions})
+    else this.out(`created ${name}, ${partitions} partition${partitions === 1 ? '' : 's'}`)
   }
 }

@@ -1,7 +1,7 @@
 import {Args, type Interfaces} from '@oclif/core'
 import {messageOf, UsageError} from '../../base/errors.ts'
-import {KafkaCommand, refused, topicProblem, unreachable} from '../../cli/kafka.ts'
-import {removeTopic} from '../../client/admin.ts'
+import {KafkaCommand, refused, topicProblem, unreachable, unsupportedApi} from '../../cli/kafka.ts'
+import {DELETE_TOPICS, removeTopic} from '../../client/admin.ts'
 import {nameOf} from '../../client/producer.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 
@@ -16,6 +16,7 @@ export default class TopicDelete extends KafkaCommand {
     if (problem) throw new UsageError(problem)
     await this.withClient(await this.cluster(), async cluster => {
       await this.topic(cluster, args.name)
+      if (!(await this.supports(cluster, DELETE_TOPICS))) throw unsupportedApi('DeleteTopics')
       const {errorCode, errorMessage, repeated} = await removeTopic(cluster, args.name, this.timeoutMs).catch(error => {
         throw unreachable(messageOf(error))
       })

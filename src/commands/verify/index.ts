@@ -5,6 +5,7 @@ import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand, whole} from '../../cli/base.ts'
 import {chosenEngines, engineFlags} from '../../cli/engine-choice.ts'
 import {clearLine, LiveRun} from '../../cli/live-run.ts'
+import {rateFlag} from '../../cli/rate.ts'
 import {interruptedText, selfTestText} from '../../cli/render/self-test.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {columns} from '../../cli/terminal.ts'
@@ -59,7 +60,7 @@ export default class Verify extends BaseCommand {
     repeat: whole({min: 1, max: 1_000, summary: 'number of runs'}),
     jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
     shard: Flags.string({helpValue: 'I/N', summary: 'run only part I of N; report merge combines the --out folders'}),
-    rate: Flags.string({helpValue: 'R/s', summary: 'writes a second (600/s)'}),
+    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (600/s)'}),
     'self-test': Flags.boolean({
       summary: 'test that the checks catch every planted bug and report no false positives',
     }),
@@ -98,7 +99,7 @@ export default class Verify extends BaseCommand {
     const seed = flags.seed
     if (seed !== undefined && !/^[0-9a-f]{1,16}$/.test(seed))
       throw new UsageError(`--seed ${oneLine(seed)}: expected 1 to 16 hex digits (0-9 a-f)`)
-    const rate = flags.rate === undefined ? undefined : perSecond(flags.rate)
+    const {rate} = flags
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const shard = flags.shard === undefined ? undefined : parseShard(flags.shard)
     if (this.placeTyped && (flags.jobs ?? 1) > 1)
@@ -359,12 +360,4 @@ async function rerun(words: readonly string[], flags: Record<string, unknown>): 
       ...(plant === undefined ? {} : {plant: await plantNamed(plant)}),
     })),
   )
-}
-
-/** `50/s` */
-function perSecond(text: string): number {
-  const match = /^(\d{1,6})(\/s)?$/.exec(text)
-  const rate = match ? Number(match[1]) : 0
-  if (rate < 1 || rate > 100_000) throw new UsageError(`--rate ${oneLine(text)}: writes a second, such as 50/s`)
-  return rate
 }

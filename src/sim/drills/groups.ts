@@ -7,7 +7,7 @@ import {CALLS} from '../../workload/conformance/calls.ts'
 import {type KnownGroup, NewConsumer} from '../../workload/conformance/consumer.ts'
 import {coordinatorOf} from '../../workload/conformance/coordinator.ts'
 import {Log} from '../../workload/conformance/records.ts'
-import {PARTITION, TransactionalProducer} from '../../workload/conformance/transactional-producer.ts'
+import {PARTITION, TransactionFixture} from '../../workload/conformance/transaction-fixture.ts'
 import type {Drill, Ground} from './drill.ts'
 
 /** Java's hash of this name leaves 1 when it is divided by the three partitions of the offsets. */
@@ -112,7 +112,7 @@ async function agree(on: Ground, members: readonly NewConsumer[]): Promise<numbe
 
 async function endAtOnce(on: Ground): Promise<void> {
   const {asker} = on
-  const producer = await new TransactionalProducer(asker, on.topic).begin()
+  const producer = await new TransactionFixture(asker, on.topic).begin()
   asker.same('a transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 0'])
   asker.same('its partition once more', await producer.addPartition(), 0)
   const askedMs = on.nowMs
@@ -134,7 +134,7 @@ async function endAtOnce(on: Ground): Promise<void> {
 /** A leader asks the coordinator about the first write of a transaction, and about no other. */
 async function writeWithoutCoordinator(on: Ground): Promise<void> {
   const {asker} = on
-  const producer = await new TransactionalProducer(asker, on.topic, `second-writer-of-${on.topic}`).begin()
+  const producer = await new TransactionFixture(asker, on.topic, `second-writer-of-${on.topic}`).begin()
   const {node} = await coordinatorOf(asker, 'transactions', producer.id)
   const {leader} = await on.roles(groupName(on.topic, PARTITION))
   asker.same('a third transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 4'])

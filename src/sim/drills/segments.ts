@@ -11,7 +11,7 @@ import {CALLS} from '../../workload/conformance/calls.ts'
 import {Log} from '../../workload/conformance/records.ts'
 import {untilAllLead} from '../../workload/conformance/restart.ts'
 import {createTopic} from '../../workload/conformance/topics.ts'
-import {PARTITION, TransactionalProducer} from '../../workload/conformance/transactional-producer.ts'
+import {PARTITION, TransactionFixture} from '../../workload/conformance/transaction-fixture.ts'
 import {type Drill, type Ground, range} from './drill.ts'
 
 const RECORDS = 24
@@ -97,7 +97,7 @@ export const COMPACTION: Drill = {
     const group = groupName(topic, PARTITION)
     const table = new Table(on)
     for (const key of 'abcabcabc') await table.put(key)
-    const producer = await new TransactionalProducer(asker, topic).begin()
+    const producer = await new TransactionFixture(asker, topic).begin()
     for (const [sequence, isCommitted] of [false, true].entries()) {
       asker.same('a partition of a transaction', await producer.addPartition(), 0)
       const offset = await table.put(isCommitted ? 'a' : 'b', {producer, sequence, counts: isCommitted})
@@ -141,10 +141,7 @@ class Table {
   }
 
   /** Returns the offset. `counts`: its transaction will be committed. */
-  async put(
-    key: string,
-    within?: {producer: TransactionalProducer; sequence: number; counts: boolean},
-  ): Promise<number> {
+  async put(key: string, within?: {producer: TransactionFixture; sequence: number; counts: boolean}): Promise<number> {
     const {asker} = this.#on
     const records = [{key: utf8(key), value: new Uint8Array(300), timestamp: asker.kafka.clock.wallMs()}]
     const {id, producerEpoch, producerId} = within?.producer ?? {}

@@ -1,9 +1,9 @@
 // What a partition does when it lacks room, or a replica.
 import type {NodeId} from '../../base/ids.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
+import {RESERVE_BYTES, RESERVE_FILE} from '../../wal/reserve.ts'
 import {Wrong} from '../../workload/conformance/asker.ts'
 import {CALLS} from '../../workload/conformance/calls.ts'
-import {RESERVE_BYTES, RESERVE_FILE} from '../../wal/reserve.ts'
 import {type Drill, ELECTION_MS, produce, TIMED_OUT_MS} from './drill.ts'
 
 export const FULL_DISK: Drill = {

@@ -9,10 +9,10 @@ import {
   emptyEvidence,
   type Operation,
 } from '../../judge/evidence.ts'
-import {readHistoryFile} from './read-history.ts'
 import type {ClockPoint} from './clock-track.ts'
 import {EqualParts} from './equal-parts.ts'
 import {gzipMember, unpackedMembers} from './gzip-members.ts'
+import {readHistoryFile} from './read-history.ts'
 import {keepShared, listsIn, type Piece, SharedList} from './shared-list.ts'
 import {addLines, linesIn, piecesOf} from './text-files.ts'
 

@@ -13,14 +13,14 @@ import type {CheckName, CheckId as ShortId} from '../../judge/check-ids.ts'
 import type {DiskReading, Operation, PushedChange} from '../../judge/evidence.ts'
 import type {Verdict} from '../../judge/verdict.ts'
 import type {NemesisFault} from '../../supervisor/nemesis.ts'
-import type {Deed} from '../../workload/background/operation-types.ts'
+import {OPERATION_TYPES, type OperationType} from '../../workload/background/operation-types.ts'
+import type {TransactionCall, TransactionHeld} from '../../workload/transactions/calls.ts'
 
 export type {
   Action,
   ActionResult,
   CheckName,
   ClusterSnapshot,
-  Deed,
   DiskReading,
   GroupName,
   GroupState,
@@ -32,9 +32,12 @@ export type {
   NodeLive,
   NodeReading,
   Operation,
+  OperationType,
   PushedChange,
   Selector,
   Term,
+  TransactionCall,
+  TransactionHeld,
   Verdict,
 }
 
@@ -46,7 +49,7 @@ type Known<T extends string> = string extends T ? string : CheckName | ShortId
 
 export {APP_STEPS} from '../../app/steps.ts'
 export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check-ids.ts'
-export {DEEDS} from '../../workload/background/operation-types.ts'
+export {OPERATION_TYPES}
 
 export interface LabOptions {
   name: string
@@ -310,51 +313,52 @@ export interface Cluster {
   seen<T>(condition: Condition<T>, o: {withinMs: number}): Promise<T | undefined>
 }
 
+/** What `load.start` runs. Workloads that the broker does not support are left out. */
 export interface LoadSpec {
-  /** Writes a second over all producers. */
+  /** Writes per second over all producers. Default: 600. `--rate` overrides it. */
   rate?: number
   /**
-   * `mixed`: each partition has an idempotent and a plain producer with acks=all, one with acks=1 and one with acks=0;
-   * only acks=all counts as acknowledged.
+   * Default: `all`. With `mixed`, each partition has an idempotent and a plain producer with acks=all, one with acks=1
+   * and one with acks=0, and `load.acknowledged` counts only acks=all. An engine's own client ignores this option.
    */
   acks?: 'all' | '1' | '0' | 'mixed'
   topic?: string
+  /** Default: 3. */
   partitions?: number
-  /** Producers of each kind a partition (1): so many writes may be under way at once. */
+  /** Producers of each kind per partition, each with one write in flight. Default: 1. */
   producers?: number
   /**
-   * Consumer groups (0) of one member each, that commits what it has read, while another client asks what is committed:
-   * for H11.
+   * Consumer groups, for check H11. Each has one member that commits what it has read, while another client polls the
+   * committed offsets. Default: 0.
    */
   groups?: number
-  /**
-   * Keys (0) of a compacted topic beside it: each gets new values all the time, and is sometimes removed. Its logs are
-   * cleaned as soon as they can be.
-   */
+  /** Keys in an additional compacted topic. They are continually overwritten and sometimes deleted. Default: 0. */
   keys?: number
   /**
-   * Transactional producers (0): each reads a partition of the topic, writes to several partitions of another one, and
-   * commits the offset of its group, all in one transaction. One of four is aborted. Readers with `read_committed` and
-   * without it follow.
+   * Transactional producers. In each transaction, a producer reads from the topic, writes to several partitions of a
+   * second topic, and commits its group's offset. One transaction in four is aborted. Consumers read the second topic
+   * at both isolation levels. Default: 0.
    */
   transactions?: number
   /**
-   * Each transaction stays open so long (0) before it ends: there are fewer of them, and a fault finds one open. While
-   * `load.committed` waits, they are committed at once.
+   * How long each transaction stays open, so that faults hit open transactions. While `load.committed` waits, they
+   * commit at once. Default: 0.
    */
   transactionOpenMs?: number
-  /** Only idempotent producers: each repeats its write until it is answered. */
+  /** Use only idempotent producers, which retry until they get a response. Without broker support they are plain. */
   idempotent?: true
-  /** Nodes that hold each partition; as many as there are, three at most, when not given. */
+  /** Replication factor, limited to the number of nodes. Default: 3. */
   replicas?: number
   /**
-   * A few more users work beside it until it stops. They create, enlarge and delete topics, join a group and commit
-   * offsets, write single records and large batches, and move the start of their log. See `Load.whyNoCrowd`.
+   * Also run the background workload. It creates, extends and deletes topics, joins a group and commits offsets, writes
+   * single records and large batches, and deletes records. See `Load.whyNoBackground`.
    */
+  background?: boolean
+  /** @deprecated Use `background`. */
   crowd?: boolean
 }
 
-/** What the clients did, every operation of it, read back to the end. */
+/** Every client operation, including the final read. */
 export interface History {
   topic: string
   operations: readonly Operation[]
@@ -366,81 +370,69 @@ export interface History {
   summary: string
   /** It has only the operations on `topic`, and `check.history` checks only those. */
   singleTopic?: true
-  /** Those that judge what a crowd did, beside `HISTORY_CHECKS`; none when there was no crowd. */
+  /** The checks that the background workload needs in addition to `HISTORY_CHECKS`. Empty if it did not run. */
+  backgroundChecks: readonly CheckName[]
+  /** @deprecated Use `backgroundChecks`. */
   crowdChecks: readonly CheckName[]
 }
 
-/** The calls of a transaction: the first record, a further one, the offsets of the group, and its end. */
-export type TransactionCall = 'begin' | 'send' | 'sendOffsets' | 'commit' | 'abort'
-
-/** Who has to do with a transaction that is held. */
-export interface TransactionHeld {
-  /** The node that coordinates it, and the one that coordinates the group whose offsets it commits. */
-  coordinator: NodeId
-  groupCoordinator: NodeId
-  /** The Raft groups of the partitions that it writes to. */
-  writesTo: GroupName[]
-}
-
 export interface NodeReader {
-  /** Asks for what comes next; kept in the history as any read. Gives what was answered, in words. */
+  /** Fetches the next records and adds the read to the history. Returns a description of the response. */
   read(o: {withinMs: number}): Promise<string>
 }
 
 export interface Load {
-  /** Why the load has no crowd on this cluster, whatever `start` is told; undefined: it may have one. */
+  /** Why the background workload cannot run on this cluster; undefined if it can. */
+  readonly whyNoBackground: string | undefined
+  /** @deprecated Use `whyNoBackground`. */
   readonly whyNoCrowd: string | undefined
-  /** The Raft group of a partition of its topic (0), for `cluster.leader`. */
+  /** The operations of the background workload that this cluster supports. */
+  readonly operationTypes: readonly OperationType[]
+  /** The Raft group of a partition of the load's topic (default: 0), for `cluster.leader`. */
   group(partition?: number): GroupName
-  /** The Raft group of its compacted topic. */
+  /** The Raft group of the compacted topic. */
   table(): GroupName
-  /** The node that coordinates its first consumer group now. */
+  /** The current coordinator of the first consumer group. */
   coordinator(): Promise<NodeId>
-  /**
-   * Idempotent and plain producers (half of the plain ones of a second client library), one of each a partition, one
-   * write after another; and a reader a partition.
-   */
+  /** Starts the workloads. By default, each partition gets an idempotent producer, a plain producer and a reader. */
   start(spec?: LoadSpec): Promise<void>
   /**
-   * Waits until so many more writes were acknowledged, on every partition at least one. Gives the number seen in time:
-   * when those are fewer, the lab does not pass (and fails where it has left no majority of the nodes), unless L8w
-   * judges the wait in the same step or the lab compares the number itself.
+   * Waits for `n` more acknowledged writes, at least one on each partition, and returns how many arrived in time. If
+   * there are too few, the result is unknown, or a failure if the lab has left no majority running. That does not apply
+   * if the step runs check L8w or compares the number itself.
    */
   acknowledged(n: number, o: {withinMs: number; what?: string}): Promise<number>
-  /** A reader that asks this node, over a connection that is open from now on, and nobody else, whoever leads. */
+  /** Opens a reader that is connected only to this node, whether or not it is the leader. */
   readerOf(node: NodeHandle, partition?: number): Promise<NodeReader>
-  /** Waits until so many more writes with acks=all were sent, answered or not. Gives the number seen in time. */
+  /** Waits until `n` more writes with acks=all have been sent, whatever their outcome. Returns how many were. */
   tried(n: number, o: {withinMs: number}): Promise<number>
   /**
-   * Holds the next transaction that comes to this call until `run` is over: what is killed meanwhile dies between two
-   * calls. False: none came to it in time.
+   * Suspends the next transaction that reaches this call until `run` has finished, so that a fault lands between two
+   * calls. Returns false on timeout.
    */
   before(call: TransactionCall, run: (at: TransactionHeld) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
   /**
-   * Calls `run` with the next node that acknowledges this to somebody in the crowd. That user waits until `run` is
-   * over. False: nothing of the kind was acknowledged in time.
+   * Calls `run` with the next node that acknowledges a background operation of this type. That client waits until `run`
+   * has finished. Returns false on timeout, or if the type is not in `operationTypes`.
    */
-  after(deed: Deed, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
+  after(type: OperationType, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
   /**
-   * A newer producer begins with the transactional id of one that is about to commit. Gives what the older one is told
-   * then: an error, or `committed`; undefined: none came to that in time.
+   * Starts a new producer with the transactional id of one that is about to commit. Returns the old producer's result,
+   * an error or `committed`; undefined on timeout.
    */
   fence(o: {withinMs: number}): Promise<string | undefined>
-  /** One more producer writes to every partition in a transaction, and is heard of no more. True when it has. */
+  /** Writes to every partition in a new transaction and abandons it. Returns true if the writes succeeded. */
   leaveOpen(): Promise<boolean>
-  /** Waits until so many more transactions are committed. Gives the number seen in time. */
+  /** Waits for `n` more committed transactions, and returns how many were committed in time. */
   committed(n: number, o: {withinMs: number}): Promise<number>
-  /**
-   * Milliseconds from `sinceMs` until a write was acknowledged on every partition again; undefined when there is one
-   * that has none.
-   */
+  /** The time from `sinceMs` until every partition had acknowledged a write again; undefined if one has not. */
   stoodMs(sinceMs: number): number | undefined
-  /** Stops the producers and readers of its topic, so that those logs grow no more. The crowd works on until `stop`. */
+  /** Stops the producers and readers of the load's topic. The other workloads continue until `stop`. */
   stopSteady(): Promise<void>
   /**
-   * Stops writing, reads every partition from its start to its high watermark, looks on the disks for what is missing.
-   * What is not read within `withinMs` (`cluster.patienceMs`, at least 8 s) is unknown; a transaction that was left
-   * open has its timeout before that.
+   * Stops all workloads, reads every partition to its high watermark, and searches the disks for missing records. A
+   * read that makes no progress for `withinMs` (default: `cluster.failoverTimeoutMs`, at least 8 s) leaves its records
+   * unknown. The timeout of an abandoned transaction is added to that.
    */
   stop(o?: {withinMs: number}): Promise<History>
 }
@@ -455,7 +447,7 @@ export interface Check {
   /** Records that a check does not apply to this cluster, and why. A run with no applicable check does not pass. */
   notApplicable(title: string, because: string): Verdict
   /** Runs all client history checks and combines them into one verdict. */
-  history(title: string, h: Omit<History, 'crowdChecks' | 'lost' | 'summary'>): Verdict
+  history(title: string, h: Omit<History, 'backgroundChecks' | 'crowdChecks' | 'lost' | 'summary'>): Verdict
 }
 
 /** Topic administration. Each request goes to the given node and is recorded as evidence for L9a. */
@@ -499,16 +491,20 @@ export interface Topics {
 }
 
 /**
- * A user who knows the right answers: it makes a topic, groups and transactions of its own, and asks the brokers
- * everything that can be asked of them, also what they have to refuse.
+ * Tests protocol conformance. It creates its own topics, groups and transactions, sends valid and invalid requests, and
+ * compares each response with the expected one.
  */
-export interface Visitor {
-  /** Why it cannot visit this cluster; undefined: it can. */
+export interface ConformanceClient {
+  /** Why it cannot test this cluster; undefined if it can. */
   readonly whyNot: string | undefined
-  /** The names of what it can do: `records are written, read and deleted`. Some of them kill a node, and start it. */
+  /** The names of its test cases. Some of them kill and restart nodes. */
+  readonly testCases: readonly string[]
+  /** Starts stopped nodes, waits until all have caught up, runs the test case, and records its verdict. */
+  run(testCase: string): Promise<void>
+  /** @deprecated Use `testCases`. */
   readonly scenes: readonly string[]
-  /** Starts the nodes that are dead, waits until all have caught up, does that, and judges the answers. */
-  visit(scene: string): Promise<void>
+  /** @deprecated Use `run`. */
+  visit(testCase: string): Promise<void>
 }
 
 /** A program of yours between two topics, on trial: `chronik verify app`. */
@@ -549,7 +545,9 @@ export interface LabContext {
   /** Available in labs run by `chronik verify app`. */
   app: App
   topics: Topics
-  visitor: Visitor
+  conformance: ConformanceClient
+  /** @deprecated Use `conformance`. */
+  visitor: ConformanceClient
   load: Load
   check: Check
   /**
@@ -586,3 +584,12 @@ export type CutHow = PartitionOptions
 
 /** @deprecated Use `NemesisResult`. */
 export type NemesisDone = NemesisResult
+
+/** @deprecated Use `ConformanceClient`. */
+export type Visitor = ConformanceClient
+
+/** @deprecated Use `OperationType`. */
+export type Deed = OperationType
+
+/** @deprecated Use `OPERATION_TYPES`. */
+export const DEEDS = OPERATION_TYPES

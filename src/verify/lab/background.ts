@@ -1,30 +1,33 @@
-// The crowd in a lab that is about something else: it is at work before the first fault, and judged after the last.
+// Helpers for labs that test something else, and run the background workload from before the first fault to the end.
 import {HISTORY_CHECKS} from '../../judge/check-ids.ts'
-import type {LoadSpec, Trial} from './api.ts'
-import type {Deed} from '../../workload/background/operation-types.ts'
+import type {LabContext, LoadSpec, OperationType} from './api.ts'
 
 /** For a lab that needs no writes of its own. */
 const LIGHT_LOAD: LoadSpec = {partitions: 1, idempotent: true, rate: 10}
 
-/** Starts the load, and waits until its crowd has committed an offset. A short lab would be over before that. */
-export async function startWithCrowd(trial: Trial, spec: LoadSpec = LIGHT_LOAD): Promise<void> {
-  await trial.load.start({...spec, crowd: true})
-  await waitFor(trial, 'offset')
+/** Starts the load with the background workload, and waits for its first offset commit, which a short lab would miss. */
+export async function startWithBackground(context: LabContext, spec: LoadSpec = LIGHT_LOAD): Promise<void> {
+  await context.load.start({...spec, background: true})
+  await waitFor(context, 'offset')
 }
 
-/** Undoes every fault, stops the load, and checks all that the clients were told. */
-export async function judgeClients(trial: Trial): Promise<void> {
-  const {cluster, load, check} = trial
+/** @deprecated Use `startWithBackground`. */
+export const startWithCrowd = startWithBackground
+
+/** Heals all faults, starts all nodes, stops the load, and checks the client history. */
+export async function judgeClients(context: LabContext): Promise<void> {
+  const {cluster, load, check} = context
   await cluster.heal()
   // Unlike `tidyUp`, this throws when a node cannot start: the lab then fails with that crash.
   await cluster.start()
-  // The faults may have left every earlier order about a topic without an answer.
-  await waitFor(trial, 'topic')
+  // The faults may have left every earlier topic operation without a response.
+  await waitFor(context, 'topic')
   const history = await load.stop()
-  await check(...HISTORY_CHECKS, ...history.crowdChecks)
+  await check(...HISTORY_CHECKS, ...history.backgroundChecks)
 }
 
-/** A wait that runs out is left to the checks: without any deed of their kind they are unknown. */
-async function waitFor({cluster, load}: Trial, deed: Deed): Promise<void> {
-  if (load.whyNoCrowd === undefined) await load.after(deed, async () => undefined, {withinMs: 2 * cluster.patienceMs})
+/** A timeout is left to the checks: without an operation of their type they are unknown. */
+async function waitFor({cluster, load}: LabContext, type: OperationType): Promise<void> {
+  if (load.operationTypes.includes(type))
+    await load.after(type, async () => undefined, {withinMs: 2 * cluster.failoverTimeoutMs})
 }

@@ -27,7 +27,8 @@ const PARTS: Partial<Record<string, Kind>> = {
   cluster: 'cluster',
   load: 'load',
   topics: 'topics',
-  visitor: 'visitor',
+  conformance: 'conformance',
+  visitor: 'conformance',
   files: 'files',
   app: 'app',
 }
@@ -64,9 +65,9 @@ export class LabBorder {
 
   /** A trial's own fields, with its methods, which labs take apart. */
   #methodsOf(trial: Trial): Trial {
-    const {cluster, app, load, topics, visitor, check, seed, signal} = trial
+    const {cluster, app, load, topics, conformance, visitor, check, seed, signal} = trial
     const {step, note, time, now} = trial
-    return {cluster, app, load, topics, visitor, check, seed, signal, step, note, time, now}
+    return {cluster, app, load, topics, conformance, visitor, check, seed, signal, step, note, time, now}
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {

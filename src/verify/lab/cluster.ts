@@ -25,6 +25,7 @@ import {disagreements, notCarriedOut, wasDeleted} from '../../judge/topic-orders
 import {lacksTopicOf} from '../../judge/topics-gone.ts'
 import {some} from '../../judge/words.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
+import {after} from '../../workload/after.ts'
 import {collectDisk} from '../evidence/collect.ts'
 import {Copies} from '../evidence/copies.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
@@ -32,7 +33,6 @@ import {lacks, whyUnreadable} from '../evidence/lacking.ts'
 import {LogsBefore} from '../evidence/logs-before.ts'
 import {DeadNodeFiles} from '../evidence/node-files.ts'
 import {type DiskLogs, SharedLogs} from '../evidence/shared-log.ts'
-import {after} from '../../workload/after.ts'
 import type {
   Cluster,
   ClusterState,

@@ -21,8 +21,12 @@ export function historyVerdict(title: string, all: Evidence, about: About, again
 }
 
 /** A history as a lab gets it. */
-export function labHistory(topic: string, operations: readonly Operation[]): History {
+export function labHistory(
+  topic: string,
+  operations: readonly Operation[],
+  backgroundChecks: readonly CheckName[] = [],
+): History {
   const {acknowledged, lost, readBack} = readHistory(operations)
   const summary = recordCountsLine(recordCounts(operations))
-  return {topic, operations, acknowledged, lost, readBack, summary, crowdChecks: []}
+  return {topic, operations, acknowledged, lost, readBack, summary, backgroundChecks, crowdChecks: backgroundChecks}
 }

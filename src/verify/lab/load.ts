@@ -1,29 +1,27 @@
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
-import type {GroupName, NodeId, Offset} from '../../base/ids.ts'
+import type {GroupName, NodeId} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
-import type {Access} from '../../io/node/client-ports.ts'
-import type {Address} from '../../io/ports.ts'
 import type {Operation, WindowRecord} from '../../judge/evidence.ts'
 import {readHistory} from '../../judge/history.ts'
-import {Crowd, type CrowdWorld} from '../../workload/background/background.ts'
-import type {Deed, History, Load, LoadSpec, NodeHandle, TransactionCall, TransactionHeld} from './api.ts'
+import {after} from '../../workload/after.ts'
+import {BackgroundWorkload, type BackgroundWorld, operationTypesOf} from '../../workload/background/background.ts'
+import {type BasicSpec, BasicWorkload} from '../../workload/basic.ts'
+import type {LogDriver} from '../../workload/clients/driver.ts'
+import {KafkaDriver} from '../../workload/clients/kafka-driver.ts'
+import {OneNodeReader} from '../../workload/clients/node-reader.ts'
+import {CompactionWorkload} from '../../workload/compaction.ts'
+import {GroupWorkload} from '../../workload/groups/group.ts'
+import type {Recorder} from '../../workload/recorder.ts'
+import type {Unsupported, WorkloadFeature} from '../../workload/support.ts'
+import {TransactionWorkload} from '../../workload/transactions/transactions.ts'
+import {Workloads} from '../../workload/workload.ts'
+import {lacks} from '../evidence/lacking.ts'
+import type {LoadReport} from '../run/host-protocol.ts'
+import type {History, Load, LoadSpec, NodeHandle, OperationType, TransactionCall, TransactionHeld} from './api.ts'
+import type {LabClients} from './clients.ts'
 import {labHistory} from './history-verdict.ts'
 import {ClusterUnusable, whyNoWrites} from './unusable.ts'
 import type {WaitLimits} from './wait-limits.ts'
-import type {LoadReport} from '../run/host-protocol.ts'
-import {after} from '../../workload/after.ts'
-import {begun} from '../../workload/begun.ts'
-import {classifyFailure} from '../../workload/clients/classify.ts'
-import {drain} from '../../workload/drain.ts'
-import {LoadGroup} from '../../workload/groups/group.ts'
-import type {HistoryFile} from '../../workload/history-file.ts'
-import {KafkaClients, type PartitionReader} from '../../workload/clients/kafkajs.ts'
-import type {LoadProducer} from '../../workload/clients/driver.ts'
-import {OneNodeReader} from '../../workload/clients/node-reader.ts'
-import {kafkajsProducer, secondClient} from '../../workload/clients/producers.ts'
-import {rest} from '../../workload/rest.ts'
-import {TableLoad} from '../../workload/compaction.ts'
-import {TransactionalLoad} from '../../workload/transactions/transactions.ts'
 
 /** No client of the load was served, or its topic could not be created. */
 export class LoadNotBegun extends ChronikError {
@@ -39,10 +37,9 @@ const STOP_WITHIN_MS = 5_000
 /** A cluster is unusable if it acknowledges no write to a partition for this long, before any fault. */
 const UNUSABLE_AFTER_MS = 5_000
 
-const CROWD_CHECKS: History['crowdChecks'] = ['group-offsets-kept', 'topics-as-ordered']
-
 export interface LoadWorld {
-  history: HistoryFile
+  history: Recorder
+  clients: LabClients
   /** Appears in every value, so that values of two runs never meet. */
   tag: string
   rate: number | undefined
@@ -50,29 +47,21 @@ export interface LoadWorld {
   /** A new leader may take so long, ms. */
   patienceMs: number
   now(): number
-  bootstrap(): readonly string[]
-  access: Access
-  /** Where a node takes clients. */
-  addressOf(node: NodeId): Address
   replicas(): number
   /** Told before a topic is created. */
   creates(topic: string): void
-  /** Half of the plain producers are of the second client library. */
-  secondClient: boolean
   signal: AbortSignal
-  /** Where a load may have a crowd: what that needs. Else why it may not. */
-  crowd: Pick<CrowdWorld, 'topics' | 'addresses' | 'askTopics'> | {whyNot: string}
+  background: Pick<BackgroundWorld, 'topics' | 'addresses' | 'askTopics'>
   window(w: WindowRecord): void
   waits: WaitLimits
   /** Has the lab injected a fault yet? */
   wasDisturbed(): boolean
-  isTopicMissing(topic: string): Promise<boolean>
   /** Copies the disks of the nodes as evidence. */
   search(): void
 }
 
 /** Which producers a partition has; the first says what counts as acknowledged. */
-const PRODUCERS: Record<NonNullable<LoadSpec['acks']>, ReadonlyArray<{acks: -1 | 0 | 1; idempotent: boolean}>> = {
+const PRODUCERS: Record<NonNullable<LoadSpec['acks']>, BasicSpec['producers']> = {
   all: [
     {acks: -1, idempotent: true},
     {acks: -1, idempotent: false},
@@ -87,60 +76,33 @@ const PRODUCERS: Record<NonNullable<LoadSpec['acks']>, ReadonlyArray<{acks: -1 |
   ],
 }
 
-/** One producer and the partition that it writes to. */
-interface Lane {
-  name: string
-  partition: number
-  acks: -1 | 0 | 1
-  idempotent: boolean
-  /** What it gets acknowledged counts for windows. */
-  counts: boolean
-  /** Makes one, also in the place of one that is lost. */
-  make(): Promise<LoadProducer>
-  producer: LoadProducer
-}
-
-/**
- * A steady load: one idempotent and one plain producer a partition, each writing one record after another; and a reader
- * a partition. Half of the plain producers are of another client library than everything else.
- */
-export class SteadyLoad implements Load {
+/** A lab's `load`: starts the workloads that the lab asks for and the broker supports, and waits for their progress. */
+export class LabLoad implements Load {
+  readonly #unsupported: Unsupported
+  readonly operationTypes: readonly OperationType[]
+  readonly whyNoBackground: string | undefined
+  readonly whyNoCrowd: string | undefined
   readonly #world: LoadWorld
-  #clients: KafkaClients | undefined
+  readonly #driver: LogDriver
+  readonly #workloads = new Workloads()
   #topic = ''
-  /** The topic was there before: it stays, and what it held then is neither read nor judged. */
-  #found = false
-  /** Where the load begins in each partition. */
-  readonly #begins: Offset[] = []
-  #partitions = 3
   #replicas = 3
-  #rate = DEFAULT_RATE
-  #tried = 0
-  #awaitsAcks = false
   #stopping = false
-  #workers: Array<Promise<void>> = []
-  #sequence = 0
-  readonly #acknowledgedOn: number[] = []
-  readonly #groups: LoadGroup[] = []
-  #transactions: TransactionalLoad | undefined
-  #table: TableLoad | undefined
-  #crowd: Crowd | undefined
+  #basic: BasicWorkload | undefined
+  #groups: GroupWorkload[] = []
+  #transactions: TransactionWorkload | undefined
+  #compaction: CompactionWorkload | undefined
+  #background: BackgroundWorkload | undefined
   readonly #nodeReaders: OneNodeReader[] = []
-  /** Producers of the second library that are open. */
-  readonly #seconds = new Set<LoadProducer>()
   readonly #waiting = new Set<() => void>()
 
   constructor(world: LoadWorld) {
     this.#world = world
-  }
-
-  get started(): boolean {
-    return this.#clients !== undefined
-  }
-
-  get whyNoCrowd(): string | undefined {
-    const {crowd} = this.#world
-    return 'whyNot' in crowd ? crowd.whyNot : undefined
+    this.#driver = world.clients.driver()
+    this.#unsupported = world.clients.unsupported
+    this.operationTypes = operationTypesOf(this.#unsupported)
+    this.whyNoBackground = this.#unsupported.background
+    this.whyNoCrowd = this.whyNoBackground
   }
 
   group(partition = 0): GroupName {
@@ -151,136 +113,103 @@ export class SteadyLoad implements Load {
     return Math.min(this.#replicas, this.#world.replicas())
   }
 
+  get #acknowledgedOn(): readonly number[] {
+    return this.#basic?.acknowledged ?? []
+  }
+
   async start(spec: LoadSpec = {}): Promise<void> {
-    if (this.#clients) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
-    this.#topic = spec.topic ?? `verify-${this.#world.tag}`
-    this.#partitions = spec.partitions ?? 3
-    this.#awaitsAcks = spec.acks !== '0'
+    if (this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
+    const {clients, rate, tag} = this.#world
+    this.#topic = spec.topic ?? `verify-${tag}`
     this.#replicas = spec.replicas ?? 3
-    this.#rate = this.#world.rate ?? spec.rate ?? DEFAULT_RATE
-    const clients = new KafkaClients(() => this.#world.bootstrap(), this.#world.access)
-    this.#clients = clients
+    this.#basic = new BasicWorkload(this.#worldWith(this.#driver), {
+      topic: this.#topic,
+      // A topic that is created automatically may have only one.
+      partitions: this.#unsupported['create-topics'] ? 1 : (spec.partitions ?? 3),
+      replicas: this.replicas,
+      rate: rate ?? spec.rate ?? DEFAULT_RATE,
+      producers: producersOf(spec, this.#unsupported),
+      secondClient: clients.platformatic,
+      tag,
+      progressed: () => this.#wake(),
+    })
     try {
-      await Promise.all([this.#begin(clients, spec), spec.crowd && this.#gather(clients)])
+      await Promise.all([this.#begin(this.#basic, spec), (spec.background ?? spec.crowd) && this.#beginBackground()])
     } catch (error) {
       throw error instanceof ChronikError && error.code !== 'CHRONIK_NO_LEADER' ? error : new LoadNotBegun(error)
     }
   }
 
-  async #begin(clients: KafkaClients, spec: LoadSpec): Promise<void> {
-    for (let p = 0; p < this.#partitions; p++) this.#acknowledgedOn[p] = 0
-    this.#world.creates(this.#topic)
-    this.#found = !(await clients.createTopic(this.#topic, this.#partitions, this.replicas))
-    const producers: Lane[] = []
-    const readers: Array<{name: string; partition: number; reader: PartitionReader}> = []
-    const kinds = Array.from({length: spec.producers ?? 1}, () => PRODUCERS[spec.acks ?? 'all'])
-      .flat()
-      .filter(kind => kind.idempotent || !spec.idempotent)
-    await Promise.all(
-      Array.from({length: this.#partitions}, (_, partition) => [
-        ...kinds.map(async ({acks, idempotent}, i) => {
-          const second = !idempotent && this.#world.secondClient && (partition + i) % 2 === 1
-          const name = `${idempotent ? 'idempotent' : second ? 'other' : 'plain'}-${partition}-${i}`
-          const make = (): Promise<LoadProducer> =>
-            second ? this.#second(clients, name) : kafkajsProducer(clients, name, idempotent)
-          const counts = acks !== 0 && acks === kinds[0].acks
-          producers.push({name, partition, acks, idempotent, counts, make, producer: await begun(make)})
-        }),
-        (async () => {
-          const name = `reader-${partition}`
-          const reader = await begun(() => clients.reader(name))
-          this.#begins[partition] = this.#found ? await reader.logEnd(this.#topic, partition) : 0
-          readers.push({name, partition, reader})
-        })(),
-      ]).flat(),
-    )
-    const world = {history: this.#world.history, clients, now: () => this.#world.now(), topic: this.#topic}
+  async #begin(basic: BasicWorkload, spec: LoadSpec): Promise<void> {
+    const {creates, seed, tag} = this.#world
+    const {partitions, replicas, topic} = basic.spec
+    creates(topic)
+    await basic.setup()
+    if (!(this.#driver instanceof KafkaDriver)) return this.#workloads.run(basic)
+    const world = this.#worldWith(this.#driver)
     // A group of an earlier load may have committed offsets of the same topic.
-    const own = this.#found ? `${this.#topic}-${this.#world.tag}` : this.#topic
-    for (let n = 0; n < (spec.groups ?? 0); n++)
-      this.#groups.push(
-        new LoadGroup(`${own}-group-${n}`, {...world, partitions: this.#partitions, fromBeginning: !this.#found}),
-      )
-    await Promise.all([
-      ...this.#groups.map(group => group.start()),
-      spec.transactions && this.#transact(clients, spec.transactions, spec.transactionOpenMs ?? 0),
-    ])
-    for (const [i, p] of producers.entries()) this.#workers.push(this.#produce(p, producers.length, i))
-    for (const r of readers) this.#workers.push(this.#read(r))
-    if (spec.keys) await this.#compact(clients, spec.keys)
-  }
-
-  /** What is written in transactions has a topic of its own: it always begins with this load. */
-  async #transact(clients: KafkaClients, movers: number, openMs: number): Promise<void> {
-    const {creates, history, isTopicMissing, now, patienceMs, seed, signal, tag, waits} = this.#world
-    const topic = `${this.#topic}-moved-${tag}`
-    creates(topic)
-    await begun(() => clients.createTopic(topic, this.#partitions, this.replicas))
-    this.#transactions = new TransactionalLoad({
-      history,
-      clients,
-      now: () => now(),
-      signal,
-      tag,
-      seed,
-      patienceMs,
-      openMs,
-      isTopicMissing,
-      waits,
-      input: {topic: this.#topic, begins: this.#begins},
-      output: {topic, partitions: this.#partitions},
-    })
-    await this.#transactions.start(movers)
-  }
-
-  async #compact(clients: KafkaClients, keys: number): Promise<void> {
-    const {creates, history, isTopicMissing, now, seed, signal, tag} = this.#world
-    const topic = `${this.#topic}-table-${tag}`
-    creates(topic)
-    const random = new SeededRandom(`${seed} keys`)
-    const world = {
-      history,
-      clients,
-      now: () => now(),
-      signal,
-      isTopicMissing,
-      random,
-      tag,
-      topic,
-      replicas: this.replicas,
+    const prefix = basic.isNewTopic ? topic : `${topic}-${tag}`
+    this.#groups = Array.from(
+      {length: this.#unsupported.groups ? 0 : (spec.groups ?? 0)},
+      (_, n) =>
+        new GroupWorkload(`${prefix}-group-${n}`, {...world, topic, partitions, fromBeginning: basic.isNewTopic}),
+    )
+    if (spec.transactions && !this.#unsupported.transactions) {
+      const output = {topic: `${topic}-moved-${tag}`, partitions, replicas}
+      creates(output.topic)
+      this.#transactions = new TransactionWorkload({
+        ...world,
+        movers: spec.transactions,
+        openMs: spec.transactionOpenMs ?? 0,
+        input: {topic, begins: basic.begins},
+        output,
+      })
     }
-    this.#table = new TableLoad(world)
-    await this.#table.start(keys)
+    // The consumers of the topic are ready before its first record is written.
+    await Promise.all([...this.#groups, this.#transactions].map(w => w && this.#workloads.start(w)))
+    this.#workloads.run(basic)
+    if (spec.keys && !this.#unsupported.compaction) {
+      const table = {topic: `${topic}-table-${tag}`, keys: spec.keys, replicas}
+      creates(table.topic)
+      this.#compaction = new CompactionWorkload({...world, ...table, random: new SeededRandom(`${seed} keys`)})
+      await this.#workloads.start(this.#compaction)
+    }
   }
 
-  async #gather(clients: KafkaClients): Promise<void> {
-    const {crowd: place, ...world} = this.#world
-    if ('whyNot' in place) return
-    this.#crowd = new Crowd({...world, ...place, clients, replicas: this.replicas})
-    await this.#crowd.start()
+  async #beginBackground(): Promise<void> {
+    if (this.#unsupported.background || !(this.#driver instanceof KafkaDriver)) return
+    const world = {...this.#worldWith(this.#driver), ...this.#world.background, replicas: this.replicas}
+    this.#background = new BackgroundWorkload(world)
+    await this.#workloads.start(this.#background)
   }
 
-  async after(deed: Deed, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean> {
-    if (this.#crowd) return this.#crowd.after(deed, run, o.withinMs)
-    const why = this.whyNoCrowd ?? 'load.start({crowd: true})'
-    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `the load has no crowd: ${why}`)
+  #worldWith<Driver extends LogDriver>(clients: Driver): Omit<LoadWorld, 'clients'> & LabClients & {clients: Driver} {
+    return {...this.#world, ...this.#world.clients, clients}
+  }
+
+  /** The workload that a method needs. `option` of `load.start` starts it. */
+  #needs<T>(workload: T | undefined, feature: WorkloadFeature, option: string): T {
+    if (workload) return workload
+    const why = this.#unsupported[feature]
+    if (why !== undefined) throw lacks(why)
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `this call needs load.start({${option}})`)
+  }
+
+  async after(type: OperationType, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean> {
+    const background = this.#needs(this.#background, 'background', 'background: true')
+    return this.operationTypes.includes(type) && background.after(type, run, o.withinMs)
   }
 
   table(): GroupName {
-    if (this.#table) return this.#table.group
-    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'the load has no compacted topic: load.start({keys: 8})')
+    return this.#needs(this.#compaction, 'compaction', 'keys: 8').group
   }
 
   async coordinator(): Promise<NodeId> {
-    const [group] = this.#groups
-    const clients = this.#clients
-    if (group && clients) return begun(() => clients.coordinatorOf('group', group.name))
-    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'the load has no consumer group: load.start({groups: 1})')
+    return this.#needs(this.#groups[0], 'groups', 'groups: 1').coordinator()
   }
 
-  #transactional(): TransactionalLoad {
-    if (this.#transactions) return this.#transactions
-    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'the load has no transactions: load.start({transactions: 1})')
+  #transactional(): TransactionWorkload {
+    return this.#needs(this.#transactions, 'transactions', 'transactions: 1')
   }
 
   async before(
@@ -308,13 +237,6 @@ export class SteadyLoad implements Load {
     )
   }
 
-  async #second(clients: KafkaClients, name: string): Promise<LoadProducer> {
-    const {secondProducer} = await secondClient()
-    const producer = secondProducer(name, clients.bootstrap(), this.#world.access)
-    this.#seconds.add(producer)
-    return producer
-  }
-
   async acknowledged(n: number, o: {withinMs: number; what?: string}): Promise<number> {
     const fromMs = this.#world.now()
     const before = [...this.#acknowledgedOn]
@@ -326,7 +248,8 @@ export class SteadyLoad implements Load {
     const acknowledged = enough() ? seen() : Math.min(seen(), n - 1)
     const idle = this.#acknowledgedOn.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
     const unserved = this.#acknowledgedOn.flatMap((have, p) => (have > 0 ? [] : this.group(p)))
-    const isUnserved = this.#awaitsAcks && unserved.length > 0 && this.#world.now() - fromMs >= UNUSABLE_AFTER_MS
+    const awaitsAcks = this.#basic?.spec.producers[0]?.acks !== 0
+    const isUnserved = awaitsAcks && unserved.length > 0 && this.#world.now() - fromMs >= UNUSABLE_AFTER_MS
     if (isUnserved && !this.#world.wasDisturbed() && !signal.aborted)
       throw new ClusterUnusable(whyNoWrites(history.operations, unserved))
     const window: WindowRecord = {
@@ -343,19 +266,21 @@ export class SteadyLoad implements Load {
 
   /** Opened and asked once: what it is asked later is at the node as soon as it is sent. */
   async readerOf(node: NodeHandle, partition = 0): Promise<OneNodeReader> {
-    const {access, history} = this.#world
+    const {clients, history} = this.#world
     const name = `reader-${partition}-of-n${node.id}-${this.#nodeReaders.length}`
-    const what = {history, topic: this.#topic, partition, from: this.#begins[partition] ?? 0, access}
-    const reader = new OneNodeReader(name, this.#world.addressOf(node.id), what)
+    const log = {topic: this.#topic, partition}
+    const from = this.#basic?.begins[partition] ?? 0
+    const reader = new OneNodeReader(clients.nodeFetcher(node.id, name), history, {process: name, ...log}, from)
     this.#nodeReaders.push(reader)
     await reader.read({withinMs: 5_000})
     return reader
   }
 
   async tried(n: number, o: {withinMs: number}): Promise<number> {
-    const before = this.#tried
-    await this.#waitFor(() => this.#tried - before >= n, o.withinMs)
-    return this.#tried - before
+    const tried = (): number => this.#basic?.tried ?? 0
+    const before = tried()
+    await this.#waitFor(() => tried() - before >= n, o.withinMs)
+    return tried() - before
   }
 
   stoodMs(sinceMs: number): number | undefined {
@@ -380,32 +305,32 @@ export class SteadyLoad implements Load {
   async stopSteady(): Promise<void> {
     this.#stopping = true
     this.#wake()
-    await Promise.race([Promise.all(this.#workers), after(this.#world.waits.forCleanup(STOP_WITHIN_MS))])
+    await this.#workloads.stop(this.#basic, this.#world.waits.forCleanup(STOP_WITHIN_MS))
   }
 
   async stop(o?: {withinMs: number}): Promise<History> {
     const {history, patienceMs, waits} = this.#world
     const withinMs = waits.forFinalRead(o?.withinMs ?? Math.max(DRAIN_WITHIN_MS, patienceMs))
     const endMs = waits.forCleanup(withinMs)
-    this.#stopping = true
-    await Promise.all([this.#transactions?.end(), this.#table?.end(endMs), this.#crowd?.end(endMs)])
+    const workloads = this.#workloads
+    await Promise.all([
+      workloads.stop(this.#basic, 0),
+      workloads.stop(this.#transactions),
+      workloads.stop(this.#compaction, endMs),
+      workloads.stop(this.#background, endMs),
+    ])
     await this.stopSteady()
+    await Promise.all(this.#groups.map(group => workloads.stop(group)))
     history.giveUp()
-    if (this.#clients) {
-      const read = Promise.all([
-        ...this.#acknowledgedOn.map((_, partition) => this.#drain(partition, withinMs)),
-        ...this.#groups.map(group => group.stop(withinMs)),
-        this.#transactions?.drain(o?.withinMs),
-        this.#crowd?.drain(withinMs),
-        this.#table?.drain(withinMs),
-      ])
+    if (this.#basic) {
+      const read = workloads.finalRead(withinMs)
       // A request to a stalled cluster may take longer than the whole final read is given.
       await (waits.isStalled ? Promise.race([read, after(withinMs + endMs)]) : read)
       const lost = readHistory(history.operations).anomalies.filter(a => a.lost?.acknowledged)
       if (lost.some(a => history.operations[a.operations[0] - 1].acks !== 1)) this.#world.search()
       await this.#closeAll()
     }
-    return {...labHistory(this.#topic, history.operations), crowdChecks: this.#crowd ? CROWD_CHECKS : []}
+    return labHistory(this.#topic, history.operations, this.#background?.checks)
   }
 
   /** Ends the clients without reading back: the run is over. */
@@ -415,13 +340,13 @@ export class SteadyLoad implements Load {
   }
 
   report(): LoadReport | undefined {
-    if (!this.#clients) return undefined
+    if (!this.#basic) return undefined
     const {operations} = this.#world.history
     const reading = readHistory(operations)
     const sends = operations.filter(o => o.do === 'send')
     return {
       topic: this.#topic,
-      rate: this.#rate,
+      rate: this.#basic.spec.rate,
       ...measuredRate(sends),
       sent: sends.length,
       acknowledged: reading.acknowledged,
@@ -433,90 +358,9 @@ export class SteadyLoad implements Load {
 
   async #closeAll(): Promise<void> {
     for (const reader of this.#nodeReaders) reader.close()
-    this.#crowd?.close()
+    this.#workloads.close()
     // A client whose node does not answer may take long to close.
-    const closed = Promise.all([this.#clients?.closeAll(), ...[...this.#seconds].map(producer => producer.close())])
-    await Promise.race([closed, after(this.#world.waits.forCleanup(CLOSE_WITHIN_MS))])
-    this.#seconds.clear()
-  }
-
-  async #produce(p: Lane, producers: number, place: number): Promise<void> {
-    const {history, now} = this.#world
-    const everyMs = (1_000 * producers) / this.#rate
-    let producer: LoadProducer | undefined = p.producer
-    let life = 1
-    let next = now() + (everyMs * place) / producers
-    while (!this.#stopping) {
-      const wait = next - now()
-      if (wait > 0) await after(wait)
-      if (this.#stopping) break
-      next = Math.max(now(), next + everyMs)
-      if (!producer) {
-        producer = await p.make().catch(() => undefined)
-        if (!producer) await rest(20)
-        continue
-      }
-      const value = `${this.#world.tag}.${p.idempotent ? 'i' : 'p'}${p.partition}.${++this.#sequence}`
-      const operation = history.invoke({
-        process: `${p.name}.${life}`,
-        do: 'send',
-        topic: this.#topic,
-        partition: p.partition,
-        value,
-        acks: p.acks,
-        idempotent: p.idempotent,
-      })
-      if (p.acks === -1) this.#tried++
-      this.#wake()
-      try {
-        const offset = await producer.send({topic: this.#topic, partition: p.partition, value, acks: p.acks})
-        history.acknowledged(operation, offset)
-        if (p.counts) this.#acknowledgedOn[p.partition]++
-        this.#wake()
-      } catch (thrown) {
-        const {result, error} = classifyFailure(thrown, producer.triesAgain)
-        history.ended(operation, result, error)
-        // A process that does not know what became of its write is over: its successor makes a new history.
-        if (result === 'info') life++
-        if (result === 'info' && !producer.asksAgain(error)) {
-          this.#seconds.delete(producer)
-          await producer.close()
-          producer = undefined
-        }
-        next = now() + 20
-      }
-    }
-  }
-
-  /** Follows one partition from where the load began: what it was shown before a crash has to be there after it. */
-  async #read(r: {name: string; partition: number; reader: PartitionReader}): Promise<void> {
-    let from = this.#begins[r.partition]
-    while (!this.#stopping) {
-      const operation = this.#world.history.invoke({
-        process: r.name,
-        do: 'read',
-        topic: this.#topic,
-        partition: r.partition,
-        from,
-      })
-      try {
-        const {records, highWatermark} = await r.reader.fetch(this.#topic, r.partition, from, 100)
-        this.#world.history.read(operation, records, highWatermark)
-        if (records.length > 0) from = records[records.length - 1].offset + 1
-        // Many small answers cost more than they show.
-        await rest(40)
-      } catch (thrown) {
-        this.#world.history.ended(operation, 'info', classifyFailure(thrown).error)
-        await rest(30)
-      }
-    }
-  }
-
-  /** Everything that the load may have written to one partition, up to the high watermark. */
-  #drain(partition: number, withinMs: number): Promise<void> {
-    const world = {...this.#world, clients: this.#clients as KafkaClients}
-    const place = {topic: this.#topic, partition, from: this.#begins[partition] ?? 0}
-    return drain(world, place, {withinMs})
+    await Promise.race([this.#driver.closeAll(), after(this.#world.waits.forCleanup(CLOSE_WITHIN_MS))])
   }
 
   async #waitFor(done: () => boolean, withinMs: number): Promise<void> {
@@ -547,6 +391,14 @@ export class SteadyLoad implements Load {
   #wake(): void {
     for (const look of [...this.#waiting]) look()
   }
+}
+
+/** Without a choice of acks, every write gets the broker's strongest acknowledgement. */
+function producersOf(spec: LoadSpec, unsupported: Unsupported): BasicSpec['producers'] {
+  const kinds = PRODUCERS[unsupported.acks ? 'all' : (spec.acks ?? 'all')]
+    .filter(kind => kind.idempotent || !spec.idempotent)
+    .map(kind => ({...kind, idempotent: kind.idempotent && !unsupported.idempotence}))
+  return Array.from({length: spec.producers ?? 1}, () => kinds).flat()
 }
 
 function measuredRate(sends: readonly Operation[]): {sentPerSecond?: number} {

@@ -1,12 +1,13 @@
 import * as z from 'zod'
 import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
 import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
+import {OPERATION_TYPES} from '../../workload/background/operation-types.ts'
 import {SCENES} from '../../workload/conformance/visit.ts'
-import {DEEDS} from '../../workload/background/operation-types.ts'
 import type {
   About,
   App,
   Cluster,
+  ConformanceClient,
   Load,
   NodeFiles,
   NodeHandle,
@@ -15,7 +16,6 @@ import type {
   TransactionCall,
   Trial,
   Undoable,
-  Visitor,
 } from './api.ts'
 
 /** What a method of `chronik/lab` takes: its arguments by name, in their order. */
@@ -164,6 +164,7 @@ const load: Rules<Load> = {
         transactionOpenMs: count.optional(),
         keys: count.optional(),
         replicas: some.optional(),
+        background: flag.optional(),
         crowd: flag.optional(),
       })
       .optional(),
@@ -176,7 +177,7 @@ const load: Rules<Load> = {
     run: call,
     o: within,
   },
-  after: {deed: z.enum(DEEDS, `must be one of ${DEEDS.join(' ')}`), run: call, o: within},
+  after: {type: z.enum(OPERATION_TYPES, `must be one of ${OPERATION_TYPES.join(' ')}`), run: call, o: within},
   fence: {o: within},
   leaveOpen: {},
   committed: {n: count, o: within},
@@ -228,6 +229,11 @@ const trial: Omit<Rules<Trial>, 'check'> = {
   now: {},
 }
 
+const testCase = z.enum(
+  SCENES.map(({name}) => name),
+  'must be one of conformance.testCases',
+)
+
 /** Every method that a lab can call. */
 export const RULES = {
   cluster,
@@ -237,14 +243,7 @@ export const RULES = {
   topics,
   app,
   trial,
-  visitor: {
-    visit: {
-      scene: z.enum(
-        SCENES.map(({name}) => name),
-        'must be one of visitor.scenes',
-      ),
-    },
-  } satisfies Rules<Visitor>,
+  conformance: {run: {testCase}, visit: {testCase}} satisfies Rules<ConformanceClient>,
   reader: {read: {o: within}} satisfies Rules<NodeReader>,
   fault: {undo: {}} satisfies Pick<Rules<Undoable>, 'undo'>,
   saved: {restore: {}},

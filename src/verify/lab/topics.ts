@@ -3,15 +3,23 @@ import type {NodeId} from '../../base/ids.ts'
 import {addPartitions, createTopic, deleteRecords, deleteTopic, surelyNotDone} from '../../client/admin.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
 import {Producer} from '../../client/producer.ts'
-import {type Access, clientPorts} from '../../io/node/client-ports.ts'
+import {clientPorts} from '../../io/node/client-ports.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import type {Address, Clock} from '../../io/ports.ts'
 import type {TopicOrder} from '../../judge/evidence.ts'
+import {after} from '../../workload/after.ts'
+import {Appender} from '../../workload/appender.ts'
 import {type DrainWorld, drain} from '../../workload/drain.ts'
+import {Recorder} from '../../workload/recorder.ts'
+import {RecordingClient} from '../../workload/recording-client.ts'
+import type {WorkloadFeature} from '../../workload/support.ts'
+import {lacks} from '../evidence/lacking.ts'
 import type {History, NodeHandle, Topics} from './api.ts'
+import type {LabClients} from './clients.ts'
 import {labHistory} from './history-verdict.ts'
 
 const ANSWER_WITHIN_MS = 5_000
+const RETRY_MS = 20
 const RECORDS = 100
 const RECORD_BYTES = 1_024
 const BATCH_VALUE_BYTES = 100
@@ -24,7 +32,7 @@ type Through = Pick<NodeHandle, 'id'>
  * itself.
  */
 export class LabTopics implements Topics {
-  readonly #access: Access
+  readonly #clients: LabClients
   /** Those that may be asked now. */
   readonly nodes: () => NodeId[]
   readonly #addressOf: (node: NodeId) => Address
@@ -36,31 +44,32 @@ export class LabTopics implements Topics {
   /** By topic: the offset of the first tracked record. */
   readonly #trackedFrom = new Map<string, number>()
   readonly #askedToRemove = new Set<string>()
+  #values = 0
   // Deprecated names in `chronik/lab`.
   readonly enlarge = this.addPartitions
   readonly shorten = this.writeAndTrim
   readonly toldBy = this.listedBy
 
   constructor(o: {
-    access: Access
+    clients: LabClients
     /** Those that may be asked. */
     nodes(): NodeId[]
-    addressOf(node: NodeId): Address
     replicas(): number
     now(): number
     /** Told before a topic is created. */
     creates(topic: string): void
     keep(order: TopicOrder): void
-    reading: DrainWorld
+    history: Recorder
+    signal: AbortSignal
   }) {
-    this.#access = o.access
+    this.#clients = o.clients
     this.nodes = o.nodes
-    this.#addressOf = o.addressOf
+    this.#addressOf = o.clients.addressOf
     this.#replicas = o.replicas
     this.#now = o.now
     this.#creates = o.creates
     this.#keep = o.keep
-    this.#reading = o.reading
+    this.#reading = {...o, clients: o.clients.driver(), isTopicMissing: o.clients.isTopicMissing}
   }
 
   create(
@@ -71,6 +80,13 @@ export class LabTopics implements Topics {
     const partitions = o.partitions ?? 1
     const replicas = o.on && this.#replicasWith(o.on.id)
     this.#creates(name)
+    const {'create-topics': noCreate, 'kafka-protocol': noKafka} = this.#clients.unsupported
+    // A log client takes no settings, so none are recorded: they would change what an acknowledgement promises.
+    if (noKafka ?? noCreate)
+      return this.#order('create', name, noCreate ? 1 : partitions, through, async () => {
+        await this.#reading.clients.createTopic(name, partitions, this.#replicas())
+        return 0
+      })
     return this.#order(
       'create',
       name,
@@ -93,13 +109,15 @@ export class LabTopics implements Topics {
     return inTurn.length > this.#replicas() ? inTurn.slice(0, this.#replicas()).sort((a, b) => a - b) : undefined
   }
 
-  addPartitions(name: string, through: Through, partitions: number): Promise<boolean> {
+  async addPartitions(name: string, through: Through, partitions: number): Promise<boolean> {
+    this.#require('create-partitions')
     return this.#order('enlarge', name, partitions, through, cluster =>
       addPartitions(cluster, {topic: name, count: partitions}, ANSWER_WITHIN_MS),
     )
   }
 
-  remove(name: string, through: Through): Promise<boolean> {
+  async remove(name: string, through: Through): Promise<boolean> {
+    this.#require('delete-topics')
     this.#askedToRemove.add(name)
     return this.#order('delete', name, 0, through, cluster => deleteTopic(cluster, name, ANSWER_WITHIN_MS))
   }
@@ -109,9 +127,10 @@ export class LabTopics implements Topics {
   }
 
   async writeAndTrim(name: string, o: {records?: number} = {}): Promise<boolean> {
+    this.#require('delete-records')
     const cluster = this.#cluster(this.nodes().map(this.#addressOf))
     try {
-      const producer = producerOf(cluster, ANSWER_WITHIN_MS)
+      const producer = this.#producer(cluster, ANSWER_WITHIN_MS)
       for (let n = 0; n < (o.records ?? RECORDS); n++)
         if ((await producer.send(name, 0, `${n} `.padEnd(RECORD_BYTES, '.'))).result !== 'ok') return false
       return 'logStart' in (await deleteRecords(cluster, {topic: name, partition: 0, withinMs: ANSWER_WITHIN_MS}, -1))
@@ -123,20 +142,28 @@ export class LabTopics implements Topics {
   }
 
   async write(name: string, {records, tracked, withinMs}: Parameters<Topics['write']>[1]): Promise<number | undefined> {
+    if (this.#clients.unsupported.idempotence) return this.#writeSingly(name, {records, tracked, withinMs})
     // As long as that takes of the time that the machine gives.
     const clock: Clock = {...nodeClock, monotonicMs: this.#now}
     const cluster = this.#cluster(this.nodes().map(this.#addressOf), clock)
     const value = utf8('.'.repeat(BATCH_VALUE_BYTES))
     try {
-      const producer = producerOf(cluster, withinMs)
+      const producer = this.#producer(cluster, withinMs)
+      const client = new RecordingClient(cluster, this.#reading.history, ANSWER_WITHIN_MS)
+      const at = {process: `writer-of-${name}`, topic: name, partition: 0}
       let first: number | undefined
       for (let left = records; left > 0; left -= RECORDS) {
         const count = Math.min(left, RECORDS)
         const sent = await (tracked
-          ? this.#sendTracked(producer, name, count)
+          ? client.send(
+              at,
+              producer,
+              Array.from({length: count}, () => this.#nextValue(name)),
+            )
           : producer.sendAll(name, 0, Array(count).fill({value})))
         if (sent.result !== 'ok') return undefined
         first ??= sent.offset
+        if (tracked) this.#track(name, sent.offset)
       }
       return first
     } finally {
@@ -144,30 +171,41 @@ export class LabTopics implements Topics {
     }
   }
 
-  /** One batch of unique values, each with an operation in the history. */
-  async #sendTracked(producer: Producer, topic: string, count: number): ReturnType<Producer['sendAll']> {
-    const {history} = this.#reading
-    const first = history.operations.length
-    const values = Array.from({length: count}, (_, n) => `${topic}.${first + n}`)
-    const what = {process: `writer-of-${topic}`, do: 'send', topic, partition: 0, acks: -1, idempotent: true} as const
-    const sends = values.map(value => history.invoke({...what, value}))
-    const sent = await producer.sendAll(
-      topic,
-      0,
-      values.map(value => ({value: utf8(value)})),
-    )
-    for (const [n, send] of sends.entries())
-      if (sent.result === 'ok') history.acknowledged(send, sent.offset + n)
-      else history.ended(send, 'info', sent.error)
-    if (sent.result === 'ok')
-      this.#trackedFrom.set(topic, Math.min(sent.offset, this.#trackedFrom.get(topic) ?? Infinity))
-    return sent
+  /** Without idempotence a write cannot be retried, so a record that is not acknowledged is followed by a new one. */
+  async #writeSingly(topic: string, o: Parameters<Topics['write']>[1]): Promise<number | undefined> {
+    const {clients, history, signal} = this.#reading
+    const spec = {name: `writer-of-${topic}`, kind: 'plain', topic, partition: 0, acks: -1} as const
+    const appender = new Appender(clients, o.tracked ? history : new Recorder(this.#now), spec)
+    let first: number | undefined
+    let left = o.records
+    for (let untilMs = this.#now() + o.withinMs; left > 0 && this.#now() < untilMs && !signal.aborted; ) {
+      const offset = (await appender.append(this.#nextValue(topic)))?.offset
+      if (offset === undefined) {
+        await after(RETRY_MS)
+        continue
+      }
+      first ??= offset
+      if (o.tracked) this.#track(topic, offset)
+      // As with batches, the time limit applies to each hundred records.
+      if (--left % RECORDS === 0) untilMs = this.#now() + o.withinMs
+    }
+    await appender.close()
+    return left === 0 ? first : undefined
+  }
+
+  #nextValue(topic: string): string {
+    return `${topic}.${this.#values++}`
+  }
+
+  #track(topic: string, offset: number): void {
+    this.#trackedFrom.set(topic, Math.min(offset, this.#trackedFrom.get(topic) ?? Infinity))
   }
 
   async readBack(topic: string, {withinMs}: {withinMs: number}): Promise<History> {
-    const {clients, history} = this.#reading
+    const {history} = this.#reading
+    const clients = this.#clients.driver()
     const from = this.#trackedFrom.get(topic)
-    if (from !== undefined) await drain(this.#reading, {topic, partition: 0, from}, {withinMs})
+    if (from !== undefined) await drain({...this.#reading, clients}, {topic, partition: 0, from}, {withinMs})
     await clients.closeAll()
     return {
       ...labHistory(
@@ -179,6 +217,7 @@ export class LabTopics implements Topics {
   }
 
   async listedBy(node: NodeHandle, name: string): Promise<boolean | undefined> {
+    this.#require('kafka-protocol')
     const cluster = this.#cluster([this.#addressOf(node.id)])
     try {
       return (await cluster.refresh([name], ANSWER_WITHIN_MS)).length > 0
@@ -189,8 +228,18 @@ export class LabTopics implements Topics {
     }
   }
 
+  #require(feature: WorkloadFeature): void {
+    const why = this.#clients.unsupported[feature]
+    if (why !== undefined) throw lacks(why)
+  }
+
+  #producer(cluster: KafkaCluster, deliveryMs: number): Producer {
+    const idempotent = !this.#clients.unsupported.idempotence
+    return new Producer(cluster, {acks: -1, idempotent, requestMs: ANSWER_WITHIN_MS, deliveryMs})
+  }
+
   #cluster(addresses: readonly Address[], clock = nodeClock): KafkaCluster {
-    return new KafkaCluster({...clientPorts(this.#access), clock}, addresses, 'chronik-verify')
+    return new KafkaCluster({...clientPorts(this.#clients.access), clock}, addresses, 'chronik-verify')
   }
 
   async #order(
@@ -217,9 +266,4 @@ export class LabTopics implements Topics {
       cluster.close()
     }
   }
-}
-
-/** Its records are acknowledged by all replicas in sync, and none is written twice. */
-function producerOf(cluster: KafkaCluster, deliveryMs: number): Producer {
-  return new Producer(cluster, {acks: -1, idempotent: true, requestMs: ANSWER_WITHIN_MS, deliveryMs})
 }

@@ -18,12 +18,12 @@ import {
 import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
-import {LoadNotBegun} from './load.ts'
 import type {HostLine, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
 import type {App, Check, Cluster, Load, Topics, Trial, Visitor} from './api.ts'
 import {NotSeen} from './cluster.ts'
 import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './going-on.ts'
 import {historyVerdict} from './history-verdict.ts'
+import {LoadNotBegun} from './load.ts'
 import {inPlace, messageInPlace} from './place.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {compared, notAValue, shown} from './values.ts'
@@ -75,6 +75,7 @@ export class TrialRun implements Trial {
   readonly app: App
   readonly load: Load
   readonly topics: Topics
+  readonly conformance: Visitor
   readonly visitor: Visitor
   readonly seed: number
   readonly signal: AbortSignal
@@ -139,6 +140,7 @@ export class TrialRun implements Trial {
     this.app = o.app
     this.load = o.load
     this.topics = o.topics
+    this.conformance = o.visitor
     this.visitor = o.visitor
     this.seed = o.seed
     this.signal = o.signal

@@ -6,15 +6,15 @@ import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {Address, Clock} from '../../io/ports.ts'
+import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from '../../judge/conformance.ts'
 import type {Evidence} from '../../judge/evidence.ts'
 import {type Judgement, notApplicable} from '../../judge/verdict.ts'
 import {Asker} from '../../workload/conformance/asker.ts'
 import {Sessions} from '../../workload/conformance/sessions.ts'
 import {SCENES, type Scene, sceneNamed, visit} from '../../workload/conformance/visit.ts'
 import type {Nodes} from '../../workload/conformance/visited.ts'
-import type {Cluster, Visitor} from './api.ts'
+import type {Cluster, ConformanceClient} from './api.ts'
 import {tidyUp} from './going-on.ts'
-import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from '../../judge/conformance.ts'
 
 /** Of the visitor's partitions: with fewer, none could lose its leader. */
 const REPLICAS = 3
@@ -40,9 +40,12 @@ export interface VisitorWorld {
   note(text: string): void
 }
 
-/** Sends the visitor, whom the simulator has too, to a cluster of real processes. */
-export class LabVisitor implements Visitor {
-  readonly scenes = SCENES.map(({name}) => name)
+/** Runs the conformance test cases, which the simulator runs too, on a cluster of real processes. */
+export class LabVisitor implements ConformanceClient {
+  readonly testCases = SCENES.map(({name}) => name)
+  // Deprecated names in `chronik/lab`.
+  readonly scenes = this.testCases
+  readonly visit = this.run
   readonly #world: VisitorWorld
   /** Each visit has a topic of its own. */
   #visits = 0
@@ -54,16 +57,17 @@ export class LabVisitor implements Visitor {
   get whyNot(): string | undefined {
     const {cluster} = this.#world
     const {engine, settings} = cluster.snapshot()
-    if (engine !== 'embedded') return 'the visitor knows the limits of the embedded broker alone'
-    if (!cluster.isScratch) return 'the visitor leaves groups and transactions behind: it needs a cluster of its own'
-    if (cluster.nodes.length < REPLICAS) return `the visitor needs ${REPLICAS} nodes`
+    if (engine !== 'embedded') return 'the expected responses are those of the embedded broker'
+    if (!cluster.isScratch)
+      return 'the conformance tests leave groups and transactions behind, so they need a temporary cluster'
+    if (cluster.nodes.length < REPLICAS) return `the conformance tests need ${REPLICAS} nodes`
     const other = ASSUMED.find(name => settings[name] !== DEFAULT_SETTINGS[name])
-    return other && `the visitor knows the right answers for ${other}=${DEFAULT_SETTINGS[other]}`
+    return other && `the expected responses assume ${other}=${DEFAULT_SETTINGS[other]}`
   }
 
-  async visit(name: string): Promise<void> {
+  async run(name: string): Promise<void> {
     const {judged, note} = this.#world
-    const title = 'every answer is right'
+    const title = 'every response is as expected'
     const {whyNot} = this
     if (whyNot !== undefined) return judged(title, notApplicable(whyNot))
     const visits: Visit[] = []

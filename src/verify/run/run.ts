@@ -10,6 +10,7 @@ import {oneLine} from '../../base/one-line.ts'
 import {packageVersion, programArgs} from '../../base/package-root.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
+import {formatRate} from '../../base/units.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
 import {given} from '../../io/node/given-time.ts'
@@ -334,7 +335,7 @@ function againCommand(r: RunRequest): string {
   if (r.plant) words.push(`--plant ${r.plant}`)
   if (r.powerLoss) words.push('--power-loss')
   if (r.promise) words.push(`--promise ${r.promise}`)
-  if (r.rate !== undefined) words.push(`--rate ${r.rate}/s`)
+  if (r.rate !== undefined) words.push(`--rate ${formatRate(r.rate)}`)
   if (r.app) words.push(r.app.flags)
   words.push(`--seed ${r.seed}`)
   if (r.app) words.push('--', ...r.app.command.map(shellWord))

@@ -13,36 +13,33 @@ import type {NodeSettings} from '../../contracts/node-config.ts'
 import {embedded} from '../../engines/embedded.ts'
 import {contractOf} from '../../engines/index.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
-import {clientPorts} from '../../io/node/client-ports.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About} from '../../judge/evidence.ts'
 import {lostRecords} from '../../judge/promise/assess.ts'
 import {recordCounts} from '../../judge/record-counts.ts'
 import {notApplicable, worst} from '../../judge/verdict.ts'
-import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
 import {connect} from '../../supervisor/registry.ts'
 import {startLimitMs} from '../../supervisor/start-limit.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {scratch} from '../../supervisor/up.ts'
-import {whyNoCrowd} from '../../workload/background/background.ts'
+import {KafkaClients} from '../../workload/clients/kafkajs.ts'
+import {HistoryFile} from '../../workload/history-file.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
 import {lackingOf} from '../evidence/lacking.ts'
 import type {Lab} from '../lab/api.ts'
 import {LabApp} from '../lab/app.ts'
 import {LabBorder, misfit} from '../lab/border.ts'
+import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
+import {LabLoad} from '../lab/load.ts'
 import {MadeTopics} from '../lab/made-topics.ts'
-import {MalformedAnswers} from '../lab/malformed-answers.ts'
 import {messageInPlace, showPlaces} from '../lab/place.ts'
 import {ABOUT} from '../lab/rules.ts'
 import {Story} from '../lab/story.ts'
 import {LabTopics} from '../lab/topics.ts'
 import {LabStopped, TrialRun} from '../lab/trial.ts'
 import {LabVisitor} from '../lab/visitor.ts'
-import {HistoryFile} from '../../workload/history-file.ts'
-import {KafkaClients} from '../../workload/clients/kafkajs.ts'
-import {SteadyLoad} from '../lab/load.ts'
 import type {HostLine, HostRequest, NumberedVerdict} from './host-protocol.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 
@@ -101,53 +98,40 @@ async function onCluster(
     syncsOnlyWith: powerLoss ? lacked : undefined,
     codecs,
   })
-  const malformed = new MalformedAnswers()
-  const access = accessTo(snapshot, {malformed: malformed.add})
-  const addressOf = (node: number) =>
-    labCluster.snapshot().nodes.find(n => n.id === node)?.kafka ?? {host: '127.0.0.1', port: 0}
-  // A node that sleeps takes a connection and never answers: kafkajs would ask it for ever.
-  const bootstrap = (): string[] => {
-    const {bootstrap: served, nodes} = labCluster.snapshot()
-    const asleep = nodes.flatMap(n => (n.state === 'paused' ? [`${n.kafka.host}:${n.kafka.port}`] : []))
-    return served.filter(address => !asleep.includes(address))
-  }
+  const clients = await labClients(labCluster)
+  const {access, addressOf} = clients
   /** Of a cluster of somebody's own, once it is held. */
   let made: MadeTopics | undefined
   const creates = (topic: string): void => made?.creates(topic)
-  const isTopicMissing = (topic: string): Promise<boolean> => labCluster.isTopicMissing(topic)
   const topics: LabTopics = new LabTopics({
-    access,
+    clients,
     nodes: () => labCluster.snapshot().nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])),
-    addressOf,
     replicas: () => load.replicas,
     now,
     creates,
     keep: order => book.topicOrder(order),
-    reading: {history, clients: new KafkaClients(bootstrap, access), now, signal, isTopicMissing},
+    history,
+    signal,
   })
-  const whyNot = whyNoCrowd(labCluster)
-  const load = new SteadyLoad({
+  const load = new LabLoad({
     history,
     tag: `${request.seed}-${Math.floor(Date.now() / 1_000).toString(36)}`,
     rate: request.rate,
     seed,
     patienceMs: labCluster.patienceMs,
     now,
-    bootstrap,
-    access,
-    addressOf,
+    clients,
     replicas: () => labCluster.snapshot().bootstrap.length,
     creates,
-    // An engine that is loaded with acks=1 alone speaks too little of the protocol for another client.
-    secondClient: contract.rules.loadAcks === 'all',
     signal,
-    crowd: whyNot
-      ? {whyNot}
-      : {topics, addresses: () => labCluster.snapshot().nodes.map(n => n.kafka), askTopics: () => labCluster.topics()},
+    background: {
+      topics,
+      addresses: () => labCluster.snapshot().nodes.map(n => n.kafka),
+      askTopics: () => labCluster.topics(),
+    },
     window: w => book.window(w),
     waits: labCluster.waits,
     wasDisturbed: () => book.wasDisturbed,
-    isTopicMissing,
     search: () => labCluster.search(),
   })
   book.evidence.history = history.operations
@@ -245,9 +229,9 @@ async function onCluster(
     if (request.cluster) {
       await client.hold(`verify ${lab.about.name}`)
       const seeds = [request.seed, seed.toString(36)]
-      made = await MadeTopics.begin(request.cluster.dir, new KafkaClients(bootstrap, access), seeds)
+      if (clients.kafkajs && !clients.unsupported['delete-topics'])
+        made = await MadeTopics.begin(request.cluster.dir, new KafkaClients(clients.bootstrap, access), seeds)
     }
-    if (access.foreign) await malformed.tryApiVersions(clientPorts(access), snapshot.nodes[0].kafka)
     if (signal.aborted) throw new LabStopped('interrupted')
     const border = new LabBorder()
     await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
@@ -258,6 +242,8 @@ async function onCluster(
     error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
     await judgeDisks()
   }
+  const violation = clients.violation()
+  if (violation) trial.found('the log client returns valid results', violation)
   trial.close()
   const records = history.operations.length > 0 ? recordCounts(history.operations) : undefined
   const loss = lostRecords(book.evidence, about())
@@ -282,7 +268,7 @@ async function onCluster(
     load: load.report(),
     records,
     loss,
-    findings: malformed.findings,
+    findings: clients.findings(history.operations),
     table: book.beforeAfter(
       snapshot.nodes.map(n => n.id),
       snapshot.group,

@@ -4,26 +4,30 @@ import {KafkaCluster} from '../../client/metadata.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {Address} from '../../io/ports.ts'
-import type {Cluster, Deed} from '../../verify/lab/api.ts'
-import type {LabTopics} from '../../verify/lab/topics.ts'
-import {after} from '../after.ts'
+import type {CheckName} from '../../judge/check-ids.ts'
 import {begun} from '../begun.ts'
+import type {KafkaDriver} from '../clients/kafka-driver.ts'
 import {type DrainWorld, drain} from '../drain.ts'
+import {RecordingClient} from '../recording-client.ts'
 import {rest} from '../rest.ts'
+import type {Unsupported, WorkloadFeature} from '../support.ts'
+import {untilAborted, type Workload} from '../workload.ts'
 import {Member} from './member.ts'
+import {OPERATION_TYPES, type OperationType} from './operation-types.ts'
 import {TopicOwner} from './topic-owner.ts'
 import {Trimmer} from './trimmer.ts'
-import type {User, UserWorld} from './world.ts'
+import {REQUEST_MS, type TopicAdmin, type Worker, type WorkerWorld} from './world.ts'
 import {Writer} from './writer.ts'
 
-/** So many paces fit into the time that an election may take: a pace is 200 ms with the embedded broker. */
-const PACES = 25
+/** Ticks per failover timeout: a tick is 200 ms with the embedded broker. */
+const TICKS = 25
 const AGAIN_MS = 20
 /** Small, so that deletions remove files. Apache Kafka takes no less than 1 MiB. */
 const SEGMENT_BYTES = {embedded: 64 * 1_024, foreign: 1_024 * 1_024}
 
-export interface CrowdWorld extends DrainWorld {
-  topics: LabTopics
+export interface BackgroundWorld extends DrainWorld<KafkaDriver> {
+  unsupported: Unsupported
+  topics: TopicAdmin
   /** Asks every node for its topics; kept as evidence. */
   askTopics(): Promise<void>
   access: Access
@@ -35,57 +39,69 @@ export interface CrowdWorld extends DrainWorld {
   patienceMs: number
 }
 
-/** Why a load has no crowd on this cluster; undefined: it may have one. */
-export function whyNoCrowd({acks, isScratch, syncsOnlyWith}: Cluster): string | undefined {
-  if (!isScratch) return 'a cluster of your own is used as little as possible'
-  if (acks !== 'all') return 'this engine is loaded with acks=1 alone'
-  if (syncsOnlyWith !== undefined) return `without ${syncsOnlyWith} this engine may lose anything with its power`
-  return undefined
+/** The operations that the background workload issues on a broker. Topics are created only if they can be deleted. */
+export function operationTypesOf(unsupported: Unsupported): OperationType[] {
+  const needs: Partial<Record<OperationType, WorkloadFeature[]>> = {
+    'log-start': ['delete-records'],
+    offset: ['groups'],
+    topic: ['delete-topics'],
+    partition: ['delete-topics', 'create-partitions'],
+    deletion: ['delete-topics'],
+  }
+  return unsupported.background ? [] : OPERATION_TYPES.filter(type => !needs[type]?.some(need => unsupported[need]))
 }
 
-/**
- * A few users who do what a steady load does not, all the time and side by side. Each draws from the seed what it does
- * next, and all that they do is evidence: in the history, or among the orders about topics.
- */
-export class Crowd {
-  readonly #world: CrowdWorld
+/** Concurrent workers that issue the group and admin operations and large batches that the basic workload lacks. */
+export class BackgroundWorkload implements Workload {
+  readonly checks: CheckName[] = []
+  readonly #world: BackgroundWorld
   readonly #topic: string
   readonly #over = new AbortController()
   readonly #clients: KafkaCluster[] = []
   readonly #trimmer: Trimmer
-  readonly #users: readonly User[]
-  #working: Promise<unknown> = Promise.resolve()
-  #awaited: {deed: Deed; reached(by: NodeId): Promise<unknown>} | undefined
+  readonly #workers: Worker[]
+  #awaited: {type: OperationType; reached(by: NodeId): Promise<unknown>} | undefined
 
-  constructor(world: CrowdWorld) {
+  constructor(world: BackgroundWorld) {
     this.#world = world
     this.#topic = `crowd-${world.tag}`
     this.#trimmer = new Trimmer(this.#worldOf('trimmer'))
     const position = (): Offset => this.#trimmer.position
-    this.#users = [
-      new Writer(this.#worldOf('writer'), world.patienceMs),
-      this.#trimmer,
-      ...['a', 'b'].flatMap(n => [
-        new Member(this.#worldOf(`member-${n}`), `crowd-member-${n}`, position),
-        new TopicOwner(this.#worldOf(`owner-${n}`), `${this.#topic}-${n}`, world.topics),
-      ]),
-    ]
+    this.#workers = [new Writer(this.#worldOf('writer'), world.patienceMs), this.#trimmer]
+    const types = operationTypesOf(world.unsupported)
+    if (types.includes('offset')) {
+      this.checks.push('group-offsets-kept')
+      for (const n of 'ab') this.#workers.push(new Member(this.#worldOf(`member-${n}`), `crowd-member-${n}`, position))
+    }
+    if (types.includes('topic')) {
+      this.checks.push('topics-as-ordered')
+      for (const n of 'ab')
+        this.#workers.push(new TopicOwner(this.#worldOf(`owner-${n}`), `${this.#topic}-${n}`, world.topics))
+    }
   }
 
-  async start(): Promise<void> {
+  async setup(): Promise<void> {
     const {access, clients, replicas} = this.#world
     const configs = {'segment.bytes': String(SEGMENT_BYTES[access.foreign ? 'foreign' : 'embedded'])}
-    await begun(() => clients.createTopic(this.#topic, 1, replicas, configs))
-    this.#working = Promise.all(this.#users.map(user => user.work()))
-    // Whoever stops the crowd hears of it.
-    this.#working.catch(() => undefined)
+    await begun(() =>
+      clients.createTopic(this.#topic, 1, replicas, configs).catch((error: {errors?: Array<{type?: string}>}) => {
+        // Another broker need not have segments.
+        if (!access.foreign || error.errors?.[0]?.type !== 'INVALID_CONFIG') throw error
+        return clients.createTopic(this.#topic, 1, replicas)
+      }),
+    )
+  }
+
+  async run(stop: AbortSignal): Promise<void> {
+    void untilAborted(stop).then(() => this.#over.abort())
+    await Promise.all(this.#workers.map(worker => worker.run()))
   }
 
   /** As `load.after`. */
-  async after(deed: Deed, run: (by: NodeId) => Promise<unknown>, withinMs: number): Promise<boolean> {
+  async after(type: OperationType, run: (by: NodeId) => Promise<unknown>, withinMs: number): Promise<boolean> {
     let running: Promise<unknown> | undefined
     this.#awaited = {
-      deed,
+      type,
       reached: by => {
         this.#awaited = undefined
         running = (async () => run(by))()
@@ -101,20 +117,16 @@ export class Crowd {
     return running !== undefined
   }
 
-  /** The users end what they have begun. */
-  async end(withinMs: number): Promise<void> {
-    this.#over.abort()
-    const waited = new AbortController()
-    await Promise.race([this.#working, after(withinMs, waited.signal)]).finally(() => waited.abort())
-  }
-
-  /** Asks once more for all that was acknowledged. */
-  async drain(withinMs: number): Promise<void> {
-    const lastLook = async (user: User): Promise<unknown> =>
-      given.until(async () => ((await user.look?.()) === false ? undefined : true), {withinMs, everyMs: AGAIN_MS})
+  async finalRead(withinMs: number): Promise<void> {
+    const read = (worker: Worker): Promise<unknown> =>
+      given.until(() => worker.read?.() ?? true, {withinMs, everyMs: AGAIN_MS})
     // A deletion without an answer may still be carried out: the reader begins behind it.
     const place = {topic: this.#topic, partition: 0, from: this.#trimmer.deletedTo}
-    await Promise.all([...this.#users.map(lastLook), drain(this.#world, place, {withinMs}), this.#world.askTopics()])
+    await Promise.all([
+      ...this.#workers.map(read),
+      drain(this.#world, place, {withinMs}),
+      this.checks.includes('topics-as-ordered') && this.#world.askTopics(),
+    ])
   }
 
   close(): void {
@@ -122,25 +134,25 @@ export class Crowd {
     for (const client of this.#clients) client.close()
   }
 
-  #worldOf(name: string): UserWorld {
-    const {access, addresses, history, patienceMs, seed} = this.#world
+  #worldOf(name: string): WorkerWorld {
+    const {access, addresses, history, patienceMs, seed, unsupported} = this.#world
     const {signal} = this.#over
     const random = new SeededRandom(`${seed} crowd ${name}`)
     const client = new KafkaCluster(clientPorts(access), addresses, `chronik-verify-crowd-${name}`)
     this.#clients.push(client)
     return {
-      history,
-      client,
+      client: new RecordingClient(client, history, REQUEST_MS),
+      unsupported,
       random,
-      topic: this.#topic,
-      rest: async paces => {
+      log: {topic: this.#topic, partition: 0},
+      rest: async ticks => {
         const share = (50 + random.below(100)) / 100
-        await rest((share * paces * patienceMs) / PACES, signal)
+        await rest((share * ticks * patienceMs) / TICKS, signal)
         return !signal.aborted
       },
       hasEnded: () => signal.aborted,
-      acknowledged: async (deed, by) => {
-        if (by !== undefined && this.#awaited?.deed === deed) await this.#awaited.reached(by)
+      acknowledged: async (type, by) => {
+        if (by !== undefined && this.#awaited?.type === type) await this.#awaited.reached(by)
       },
     }
   }

@@ -1,7 +1,7 @@
 /**
- * What a node acknowledges to somebody in the crowd: a single record, a large batch, a deletion of records, the offset
- * of a group, a new topic, a new partition, the deletion of a topic.
+ * The operations of the background workload: writing a single record, writing a large batch, deleting records,
+ * committing a group offset, creating a topic, adding a partition, and deleting a topic.
  */
-export const DEEDS = ['record', 'batch', 'log-start', 'offset', 'topic', 'partition', 'deletion'] as const
+export const OPERATION_TYPES = ['record', 'batch', 'log-start', 'offset', 'topic', 'partition', 'deletion'] as const
 
-export type Deed = (typeof DEEDS)[number]
+export type OperationType = (typeof OPERATION_TYPES)[number]

@@ -1,32 +1,39 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
-import type {KafkaCluster} from '../../client/metadata.ts'
-import type {Deed} from '../../verify/lab/api.ts'
-import type {HistoryFile} from '../history-file.ts'
+import type {RecordingClient} from '../recording-client.ts'
+import type {Unsupported} from '../support.ts'
+import type {OperationType} from './operation-types.ts'
 
-/** How long one answer may take, ms. */
-export const ANSWER_MS = 1_500
+/** The time limit for one request. */
+export const REQUEST_MS = 1_500
 
-/** What one user in the crowd has to work with. */
-export interface UserWorld {
-  history: HistoryFile
-  /** A client that nobody else uses. */
-  client: KafkaCluster
-  /** Numbers that nobody else draws from. */
+/** The environment of one worker. Its client and its random numbers are its own. */
+export interface WorkerWorld {
+  client: RecordingClient
   random: Random
-  /** The topic that the users share; it has one partition. */
-  topic: string
-  /** Waits for about so many paces. False: the load has ended. */
-  rest(paces: number): Promise<boolean>
+  unsupported: Unsupported
+  /** The topic that all workers share. It has one partition. */
+  log: {topic: string; partition: 0}
+  /** Waits for about this many ticks. Returns false if the workload has been stopped. */
+  rest(ticks: number): Promise<boolean>
   hasEnded(): boolean
-  /** This node has just acknowledged it. Settles when the lab that was waiting for that has done what it wanted to. */
-  acknowledged(deed: Deed, by: NodeId | undefined): Promise<void>
+  /** Reports an acknowledgement by this node, and waits for the callback of `load.after`, if there is one. */
+  acknowledged(type: OperationType, by: NodeId | undefined): Promise<void>
 }
 
-/** Somebody who uses the cluster while a lab breaks it. */
-export interface User {
-  /** Settles when the load has ended. */
-  work(): Promise<void>
-  /** Asks for what was last acknowledged. False: there was no answer. */
-  look?(): Promise<boolean>
+/** One client of the background workload. */
+export interface Worker {
+  /** Resolves when the workload has been stopped. */
+  run(): Promise<void>
+  /** Reads what was last acknowledged. Returns false if there was no response. */
+  read?(): Promise<boolean>
+}
+
+/** Recorded topic operations, each sent to the given node. They return true if they were acknowledged. */
+export interface TopicAdmin {
+  /** The nodes that are up. */
+  nodes(): NodeId[]
+  create(name: string, through: {id: NodeId}): Promise<boolean>
+  addPartitions(name: string, through: {id: NodeId}, partitions: number): Promise<boolean>
+  remove(name: string, through: {id: NodeId}): Promise<boolean>
 }

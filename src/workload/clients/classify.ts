@@ -7,6 +7,16 @@ import type {OperationResult} from '../../judge/evidence.ts'
  */
 const SURELY_NOT: ReadonlySet<number> = new Set([2, 10, 19, 45, 47, 87])
 
+/** A failure that the client has classified itself. */
+export class OperationFailed extends Error {
+  readonly result: 'fail' | 'info'
+
+  constructor(result: 'fail' | 'info', error: string) {
+    super(error)
+    this.result = result
+  }
+}
+
 /**
  * How a send that failed counts. Only an answer of the broker can promise that nothing was appended; a timeout, a lost
  * connection, and every other error leave it open for ever. So does the last answer of a send that may have been tried
@@ -17,6 +27,7 @@ export function classifyFailure(
   thrown: unknown,
   triedBefore = false,
 ): {result: Extract<OperationResult, 'fail' | 'info'>; error: string} {
+  if (thrown instanceof OperationFailed) return {result: thrown.result, error: thrown.message}
   const root = rootOf(thrown)
   const code = numberOf(root, 'code')
   const name = textOf(root, 'type') ?? textOf(root, 'code') ?? textOf(root, 'name') ?? 'error'

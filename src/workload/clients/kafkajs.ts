@@ -3,6 +3,7 @@ import type {NodeId, Offset} from '../../base/ids.ts'
 import {Aborted} from '../../client/aborted.ts'
 import type {Access} from '../../io/node/client-ports.ts'
 import {createTopic} from './create-topic.ts'
+import type {Fetched, LogReader} from './driver.ts'
 import {mendKafkajs} from './kafkajs-mends.ts'
 import {securedKafkajs} from './secured.ts'
 
@@ -17,13 +18,13 @@ const CREATED_MS = 10_000
  */
 export class KafkaClients {
   readonly #bootstrap: () => readonly string[]
-  readonly #access: Access
+  protected readonly access: Access
   readonly #made: Array<{disconnect(): Promise<void>}> = []
 
   /** `bootstrap` is asked anew for each client. */
   constructor(bootstrap: () => readonly string[], access: Access = {}) {
     this.#bootstrap = bootstrap
-    this.#access = access
+    this.access = access
   }
 
   /** Creates the topic and waits until each of its partitions has a leader. False: it was there before. */
@@ -151,7 +152,7 @@ export class KafkaClients {
     return new Kafka({
       clientId: `chronik-verify-${name}`,
       brokers: this.bootstrap(),
-      ...securedKafkajs(this.#access),
+      ...securedKafkajs(this.access),
       connectionTimeout: 1_000,
       requestTimeout: 1_500,
       logLevel: logLevel.NOTHING,
@@ -175,14 +176,6 @@ interface Retry {
  */
 const PATIENT: Retry = {initialRetryTime: 15, maxRetryTime: 40, factor: 0.2, multiplier: 1.5, retries: 500}
 const QUICK: Retry = {initialRetryTime: 15, maxRetryTime: 40, factor: 0.2, multiplier: 1.5, retries: 4}
-
-interface Fetched {
-  highWatermark: Offset
-  records: Array<{offset: Offset; value: string; key?: string}>
-  /** Behind everything in the answer, also what is no record or was left out. */
-  next: Offset
-  lastStable: Offset
-}
 
 /** What is used of kafkajs below its public API: fetching without a group. */
 interface RawCluster {
@@ -255,7 +248,7 @@ function rawCluster(kafka: Kafka): RawCluster {
 }
 
 /** Reads one partition after another by fetch requests to its leader: no group, no rebalance. */
-export class PartitionReader {
+export class PartitionReader implements LogReader {
   readonly #cluster: RawCluster
 
   constructor(kafka: Kafka) {

@@ -1,37 +1,44 @@
 import type {Offset} from '../../base/ids.ts'
 import {KafkaConnection} from '../../client/connection.ts'
-import {fetchOver} from '../../client/consumer.ts'
+import {type Fetched, fetchOver} from '../../client/consumer.ts'
+import type {LogAddress} from '../../contracts/log-client.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import type {Address} from '../../io/ports.ts'
-import type {NodeReader} from '../../verify/lab/api.ts'
-import type {HistoryFile} from '../history-file.ts'
+import type {Recorder} from '../recorder.ts'
 
-/** Reads one partition from one node, whether it leads or not: kafkajs would look for the leader by itself. */
-export class OneNodeReader implements NodeReader {
-  readonly #name: string
-  readonly #connection: KafkaConnection
-  readonly #history: HistoryFile
-  readonly #topic: string
-  readonly #partition: number
+/** Sends reads to a single node. */
+export interface NodeFetcher {
+  read(log: LogAddress, from: Offset, withinMs: number): Promise<Fetched | {error: string}>
+  close(): unknown
+}
+
+/** Uses one connection, because kafkajs would look for the leader by itself. */
+export function kafkaNodeFetcher(access: Access, to: Address, name: string): NodeFetcher {
+  const connection = new KafkaConnection(clientPorts(access), to, `chronik-verify-${name}`)
+  return {
+    read: ({partition, topic}, from, withinMs) => fetchOver(connection, topic, partition, from, {withinMs, waitMs: 0}),
+    close: () => connection.close(),
+  }
+}
+
+/** Reads one partition from one node, whether it leads or not. */
+export class OneNodeReader {
+  readonly #fetcher: NodeFetcher
+  readonly #history: Recorder
+  readonly #at: LogAddress & {process: string}
   #from: Offset
 
-  constructor(
-    name: string,
-    to: Address,
-    what: {history: HistoryFile; topic: string; partition: number; from: Offset; access: Access},
-  ) {
-    this.#name = name
-    this.#connection = new KafkaConnection(clientPorts(what.access), to, `chronik-verify-${name}`)
-    this.#history = what.history
-    this.#topic = what.topic
-    this.#partition = what.partition
-    this.#from = what.from
+  constructor(fetcher: NodeFetcher, history: Recorder, at: LogAddress & {process: string}, from: Offset) {
+    this.#fetcher = fetcher
+    this.#history = history
+    this.#at = at
+    this.#from = from
   }
 
   async read({withinMs}: {withinMs: number}): Promise<string> {
-    const [topic, partition, from] = [this.#topic, this.#partition, this.#from]
-    const operation = this.#history.invoke({process: this.#name, do: 'read', topic, partition, from})
-    const answer = await fetchOver(this.#connection, topic, partition, from, {withinMs, waitMs: 0})
+    const from = this.#from
+    const operation = this.#history.invoke({...this.#at, do: 'read', from})
+    const answer = await this.#fetcher.read(this.#at, from, withinMs)
     if ('error' in answer) {
       this.#history.ended(operation, 'info', answer.error)
       return answer.error
@@ -42,6 +49,6 @@ export class OneNodeReader implements NodeReader {
   }
 
   close(): void {
-    this.#connection.close()
+    this.#fetcher.close()
   }
 }

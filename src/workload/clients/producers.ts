@@ -1,7 +1,7 @@
 import {pathToFileURL} from 'node:url'
 import {programPath} from '../../base/package-root.ts'
-import type {KafkaClients} from './kafkajs.ts'
 import type {LoadProducer} from './driver.ts'
+import type {KafkaClients} from './kafkajs.ts'
 
 /**
  * After these kafkajs goes on asking the node that it asked before. A plain `Error` is "Broker not connected": a broker

@@ -8,11 +8,10 @@ import {
 } from '../../client/admin.ts'
 import type {Call} from '../../client/connection.ts'
 import {FETCH, LIST_OFFSETS} from '../../client/consumer.ts'
-import {HEARTBEAT, SYNC_GROUP} from '../../client/group-member.ts'
-import {LEAVE_GROUP, OFFSET_COMMIT, OFFSET_FETCH} from '../../client/group-offsets.ts'
+import {HEARTBEAT, LEAVE_GROUP, OFFSET_COMMIT, OFFSET_FETCH, SYNC_GROUP} from '../../client/group-requests.ts'
 import {METADATA} from '../../client/metadata.ts'
 import {INIT_PRODUCER_ID, PRODUCE} from '../../client/producer.ts'
-import {ADD_OFFSETS, ADD_PARTITIONS, COMMIT_OFFSETS, END_TRANSACTION} from '../../client/transactions.ts'
+import {ADD_OFFSETS, ADD_PARTITIONS, COMMIT_OFFSETS, END_TRANSACTION} from '../../client/transaction-session.ts'
 import * as alterClientQuotasRequest from '../../formats/kafka/generated/alter-client-quotas-request.ts'
 import * as alterClientQuotasResponse from '../../formats/kafka/generated/alter-client-quotas-response.ts'
 import * as alterConfigsRequest from '../../formats/kafka/generated/alter-configs-request.ts'
@@ -279,4 +278,10 @@ export const CALLS = {
   }),
   AddOffsetsToTxn: named('AddOffsetsToTxn', ADD_OFFSETS),
   TxnOffsetCommit: named('TxnOffsetCommit', COMMIT_OFFSETS),
+}
+
+/** The same API as `call`, with its name and in the version that the conformance client uses. */
+export function listed<Q, P>(call: Call<Q, P>): Named<Q, P> {
+  const {name = `API ${call.key}`, version = call.version} = Object.values(CALLS).find(c => c.key === call.key) ?? {}
+  return {...call, name, version}
 }

@@ -1,8 +1,9 @@
 import type {KafkaConnection} from '../../client/connection.ts'
+import {GroupRequests, type Membership} from '../../client/group-requests.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {WireReader, WireWriter} from '../../formats/kafka/wire.ts'
 import {type Asker, Wrong} from './asker.ts'
-import {CALLS, type Named} from './calls.ts'
+import {CALLS, listed, type Named} from './calls.ts'
 
 /** Long enough for a metadata leader to be elected while members wait for their answers. */
 export const SESSION_MS = 2_000
@@ -164,6 +165,7 @@ export interface ClassicConsumerOptions {
 /** A member with the classic protocol. Where it is made the leader it is alone, and assigns everything to itself. */
 export class ClassicConsumer implements Member {
   readonly #at: KnownGroup
+  readonly #group: GroupRequests
   readonly options: ClassicConsumerOptions
   readonly instanceId: string | null
   id = ''
@@ -173,6 +175,7 @@ export class ClassicConsumer implements Member {
   #mustJoin = true
 
   constructor(at: KnownGroup, options: ClassicConsumerOptions) {
+    this.#group = new GroupRequests(at.groupId, (call, request) => askCoordinator(at, listed(call), request))
     this.#at = at
     this.options = options
     this.instanceId = options.instanceId
@@ -199,20 +202,18 @@ export class ClassicConsumer implements Member {
   }
 
   /** Returns the error. */
-  async beat(differs: object = {}): Promise<number> {
-    return (await askCoordinator(this.#at, CALLS.Heartbeat, {...this.#who, ...differs})).errorCode
+  beat(differs: Partial<Membership> = {}): Promise<number> {
+    return this.#group.beat({...this.#who, ...differs})
   }
 
   async leave(): Promise<void> {
-    const {asker, groupId} = this.#at
     this.reads = new Set()
-    const members = [{memberId: this.id, groupInstanceId: this.instanceId}]
-    const answer = await askCoordinator(this.#at, CALLS.LeaveGroup, {groupId, members})
-    asker.same(`${this.id} leaves`, answer.members[0]?.errorCode, 0)
+    const {members} = await this.#group.leave(this.#who)
+    this.#at.asker.same(`${this.id} leaves`, members[0]?.errorCode, 0)
   }
 
-  get #who() {
-    return {groupId: this.#at.groupId, memberId: this.id, groupInstanceId: this.instanceId, generationId: this.epoch}
+  get #who(): Membership {
+    return {memberId: this.id, groupInstanceId: this.instanceId, generationId: this.epoch}
   }
 
   /** True: it is the leader. */
@@ -220,8 +221,8 @@ export class ClassicConsumer implements Member {
     const {asker} = this.#at
     const times = {sessionTimeoutMs: asker.timeout(SESSION_MS), rebalanceTimeoutMs: asker.timeout(REBALANCE_MS)}
     const protocols = [{name: 'range', metadata: subscriptionOf(this.topics, this.reads)}]
-    const request = {...this.#who, ...times, protocolType: 'consumer', protocols}
-    const {errorCode, generationId, leader, memberId} = await askCoordinator(this.#at, CALLS.JoinGroup, request)
+    const fields = {...times, groupInstanceId: this.instanceId, protocols}
+    const {errorCode, generationId, leader, memberId} = await this.#group.join(this.id, fields)
     const right = this.id === '' && this.instanceId === null ? KafkaError.MEMBER_ID_REQUIRED : 0
     asker.same(`a classic member joins as "${this.id}"`, errorCode, right)
     this.id = memberId
@@ -233,8 +234,7 @@ export class ClassicConsumer implements Member {
 
   async #sync(isLeader: boolean): Promise<Set<string>> {
     const all = {memberId: this.id, assignment: assignmentOf(partitionsOf(this.#at, this.topics))}
-    const request = {...this.#who, assignments: isLeader ? [all] : []}
-    const {assignment, errorCode} = await askCoordinator(this.#at, CALLS.SyncGroup, request)
+    const {assignment, errorCode} = await this.#group.assign(this.#who, isLeader ? [all] : [])
     this.#at.asker.same(`${this.id} asks for its partitions`, errorCode, 0)
     return partitionsIn(assignment)
   }

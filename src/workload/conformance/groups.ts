@@ -1,7 +1,8 @@
 import type {KafkaConnection} from '../../client/connection.ts'
+import {GroupRequests, type Membership} from '../../client/group-requests.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {type Asker, Wrong} from './asker.ts'
-import {CALLS} from './calls.ts'
+import {CALLS, listed} from './calls.ts'
 import {coordinatorOf} from './coordinator.ts'
 
 const SESSION_MS = 1_000
@@ -40,8 +41,8 @@ export async function belong(asker: Asker, topic: string): Promise<void> {
   const wrong = {...one, generationId: 2}
   asker.same('a heartbeat of no generation', await calls.beat(wrong), KafkaError.ILLEGAL_GENERATION)
   asker.same('a commit of no generation', await calls.commit(wrong, topic, 9), KafkaError.ILLEGAL_GENERATION)
-  asker.same('a commit', await calls.commit(one, topic, 5, 'm'.repeat(4_096)), 0)
-  const tooLong = await calls.commit(one, topic, 9, 'm'.repeat(4_097))
+  asker.same('a commit', await calls.commit(one, topic, 5, {metadata: 'm'.repeat(4_096)}), 0)
+  const tooLong = await calls.commit(one, topic, 9, {metadata: 'm'.repeat(4_097)})
   asker.same('a commit with too much beside it', tooLong, KafkaError.OFFSET_METADATA_TOO_LARGE)
   const outsider = {memberId: '', generationId: -1}
   asker.same('a commit of an outsider', await calls.commit(outsider, topic, 9), KafkaError.UNKNOWN_MEMBER_ID)
@@ -63,11 +64,11 @@ export async function belong(asker: Asker, topic: string): Promise<void> {
   asker.same('the leader assigns', await calls.sync(leads, [alone.memberId, memberId]), [0, [...ASSIGNMENT]])
   asker.same('the other is assigned', await follower, [0, [...ASSIGNMENT]])
   asker.same('a commit of the former generation', await calls.commit(one, topic, 9), KafkaError.ILLEGAL_GENERATION)
-  asker.same('both leave', await calls.leave(alone.memberId, memberId), [0, 0])
+  asker.same('both leave', await calls.remove(leads, follows), [0, 0])
   asker.same('who left is no member', await calls.beat(leads), KafkaError.UNKNOWN_MEMBER_ID)
   asker.same('the group without members', await calls.described(), ['Empty', []])
-  const listed = await asker.ask(CALLS.ListGroups, {statesFilter: ['Empty']}, coordinator)
-  if (!listed.groups.some(g => g.groupId === groupId)) throw new Wrong('an empty group is not listed')
+  const empty = await asker.ask(CALLS.ListGroups, {statesFilter: ['Empty']}, coordinator)
+  if (!empty.groups.some(g => g.groupId === groupId)) throw new Wrong('an empty group is not listed')
 
   asker.same('what is committed still', await committedOffset(asker, groupId, topic), 'at 5')
   asker.same('a commit of an outsider to an empty group', await calls.commit(outsider, topic, 6), 0)
@@ -96,13 +97,13 @@ async function restartAndMiss(asker: Asker, first: GroupCalls, second: GroupCall
   const after = await second.join('', fixed)
   asker.same('a static member that comes back', [after.errorCode, after.generationId], [0, before.generationId])
   asker.same('what it has then', await second.sync(after, []), [0, [...ASSIGNMENT]])
-  asker.same('its former process', await second.beat(before, 'fixed'), KafkaError.FENCED_INSTANCE_ID)
+  asker.same('its former process', await second.beat({...before, ...fixed}), KafkaError.FENCED_INSTANCE_ID)
   asker.same('the other member meanwhile', await first.beat(dynamic), 0)
   const alone = await second.join(after.memberId, {...fixed, protocols: [{name: 'range', metadata: ASSIGNMENT}]})
   const members = alone.members.map(m => m.memberId)
   asker.same('a rebalance that one misses', [alone.generationId, members], [after.generationId + 1, [after.memberId]])
   asker.same('who has missed it', await first.beat(dynamic), KafkaError.UNKNOWN_MEMBER_ID)
-  asker.same('the static member leaves', await second.leave(after.memberId), [0])
+  asker.same('the static member leaves', await second.remove(after), [0])
 }
 
 /** What a group has committed for partition 0: the error, or the offset as text. */
@@ -118,65 +119,42 @@ export async function committedOffset(
   return found.errorCode || `at ${found.committedOffset}`
 }
 
-interface Member {
-  memberId: string
-  generationId: number
-}
-
-/** The calls of the classic protocol, over one connection to the coordinator of a group. */
-export class GroupCalls {
+/** The client's group requests with the time limits and defaults of the test cases, and the admin requests. */
+export class GroupCalls extends GroupRequests {
   readonly #asker: Asker
-  readonly #groupId: string
   readonly #coordinator: KafkaConnection
 
   constructor(asker: Asker, groupId: string, coordinator: KafkaConnection) {
+    super(groupId, (call, request) => {
+      const waits = call.key === CALLS.JoinGroup.key || call.key === CALLS.SyncGroup.key
+      return asker.ask(listed(call), request, coordinator, waits ? JOINED_MS : undefined)
+    })
     this.#asker = asker
-    this.#groupId = groupId
     this.#coordinator = coordinator
   }
 
-  join(memberId: string, more: object = {}) {
+  override join(memberId: string, fields: object = {}): ReturnType<GroupRequests['join']> {
     const sessionTimeoutMs = this.#asker.limit(SESSION_MS)
-    const times = {sessionTimeoutMs, rebalanceTimeoutMs: sessionTimeoutMs}
-    const about = {groupId: this.#groupId, memberId, protocolType: 'consumer', protocols: [{name: 'range'}]}
-    return this.#asker.ask(CALLS.JoinGroup, {...times, ...about, ...more}, this.#coordinator, JOINED_MS)
+    return super.join(memberId, {sessionTimeoutMs, rebalanceTimeoutMs: sessionTimeoutMs, ...fields})
   }
 
-  async sync({generationId, memberId}: Member, all: readonly string[]): Promise<[error: number, assignment: number[]]> {
-    const assignments = all.map(id => ({memberId: id, assignment: ASSIGNMENT}))
-    const request = {groupId: this.#groupId, generationId, memberId, assignments}
-    const {assignment, errorCode} = await this.#asker.ask(CALLS.SyncGroup, request, this.#coordinator, JOINED_MS)
+  async sync(member: Membership, all: readonly string[]): Promise<[error: number, assignment: number[]]> {
+    const assignments = all.map(memberId => ({memberId, assignment: ASSIGNMENT}))
+    const {assignment, errorCode} = await this.assign(member, assignments)
     return [errorCode, [...assignment]]
   }
 
-  async beat({generationId, memberId}: Member, groupInstanceId: string | null = null): Promise<number> {
-    const request = {groupId: this.#groupId, generationId, memberId, groupInstanceId}
-    return (await this.#asker.ask(CALLS.Heartbeat, request, this.#coordinator)).errorCode
-  }
-
-  async commit(
-    {generationId, memberId}: Member,
-    topic: string,
-    offset: number,
-    committedMetadata = '',
-  ): Promise<number> {
-    const topics = [{name: topic, partitions: [{partitionIndex: 0, committedOffset: offset, committedMetadata}]}]
-    const request = {groupId: this.#groupId, memberId, generationIdOrMemberEpoch: generationId, topics}
-    return (await this.#asker.ask(CALLS.OffsetCommit, request, this.#coordinator)).topics[0].partitions[0].errorCode
-  }
-
-  async leave(...memberIds: string[]): Promise<number[]> {
-    const request = {groupId: this.#groupId, members: memberIds.map(memberId => ({memberId}))}
-    return (await this.#asker.ask(CALLS.LeaveGroup, request, this.#coordinator)).members.map(m => m.errorCode)
+  async remove(...members: Membership[]): Promise<number[]> {
+    return (await this.leave(...members)).members.map(m => m.errorCode)
   }
 
   async described(): Promise<[state: string, members: string[]]> {
-    const {groups} = await this.#asker.ask(CALLS.DescribeGroups, {groups: [this.#groupId]}, this.#coordinator)
+    const {groups} = await this.#asker.ask(CALLS.DescribeGroups, {groups: [this.groupId]}, this.#coordinator)
     return [groups[0].groupState, groups[0].members.map(m => m.memberId)]
   }
 
   async delete(): Promise<number> {
-    return (await this.#asker.ask(CALLS.DeleteGroups, {groupsNames: [this.#groupId]}, this.#coordinator)).results[0]
+    return (await this.#asker.ask(CALLS.DeleteGroups, {groupsNames: [this.groupId]}, this.#coordinator)).results[0]
       .errorCode
   }
 }

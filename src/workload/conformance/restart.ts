@@ -7,7 +7,7 @@ import {coordinatorOf} from './coordinator.ts'
 import {committedOffset, GroupCalls} from './groups.ts'
 import {batchOf, Log} from './records.ts'
 import {addPartitions} from './topics.ts'
-import {PARTITION, TransactionalProducer} from './transactional-producer.ts'
+import {PARTITION, TransactionFixture} from './transaction-fixture.ts'
 import {User} from './users.ts'
 import type {Visited} from './visited.ts'
 
@@ -117,7 +117,7 @@ async function storeGroup(asker: Asker, {topic}: Visited): Promise<Stored> {
       'the assignment of its member': async () => (await calls()).sync(member, []),
       'its offset': () => committedOffset(asker, groupId, topic),
     },
-    goOn: async () => asker.same('the member leaves', await (await calls()).leave(member.memberId), [0]),
+    goOn: async () => asker.same('the member leaves', await (await calls()).remove(member), [0]),
   }
 }
 
@@ -126,7 +126,7 @@ async function storeTransaction(asker: Asker, {clocksAgree, topic}: Visited): Pr
   if (!clocksAgree) return {ask: {}}
   const groupId = `movers-of-${topic}`
   const log = new Log(asker, topic, PARTITION)
-  const producer = await new TransactionalProducer(asker, topic).begin()
+  const producer = await new TransactionFixture(asker, topic).begin()
   const aborted = [await producer.addPartition(), await producer.write(0), await producer.end(false)]
   asker.same('a transaction that is aborted', aborted, [0, 'at 0', 0])
   asker.same('one that stays open', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])

@@ -3,7 +3,7 @@ import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {committedOffset} from './groups.ts'
 import {Log} from './records.ts'
-import {PARTITION, TransactionalProducer} from './transactional-producer.ts'
+import {PARTITION, TransactionFixture} from './transaction-fixture.ts'
 
 /** The timeout of a transaction that nobody ends. */
 const EXPIRES_MS = 700
@@ -16,10 +16,10 @@ export async function transact(asker: Asker, topic: string): Promise<void> {
     [900_001, KafkaError.INVALID_TRANSACTION_TIMEOUT],
     [900_000, 0],
   ]) {
-    const [error] = await new TransactionalProducer(asker, topic, `idler-of-${topic}`).init({transactionTimeoutMs})
+    const [error] = await new TransactionFixture(asker, topic, `idler-of-${topic}`).init({transactionTimeoutMs})
     asker.same(`a timeout of ${transactionTimeoutMs} ms`, error, right)
   }
-  const producer = await new TransactionalProducer(asker, topic).begin()
+  const producer = await new TransactionFixture(asker, topic).begin()
   const {producerEpoch, producerId} = producer
   asker.same('before the first transaction', await producer.state(), ['Empty'])
   asker.same('the end of no transaction', await producer.end(true), KafkaError.INVALID_TXN_STATE)
@@ -70,7 +70,7 @@ export async function commitOffsets(asker: Asker, topic: string): Promise<void> 
   const groupId = `movers-of-${topic}`
   const offset = (requireStable = false): Promise<number | string> =>
     committedOffset(asker, groupId, topic, requireStable)
-  const producer = await new TransactionalProducer(asker, topic).begin()
+  const producer = await new TransactionFixture(asker, topic).begin()
   asker.same('an offset in no transaction', await producer.commitOffset(groupId, 4), KafkaError.INVALID_TXN_STATE)
   for (const [committed, before] of [
     [true, 'at -1'],

@@ -82,7 +82,7 @@ export const SCENES: readonly Scene[] = [
 
 export function sceneNamed(name: string): Scene {
   const scene = SCENES.find(one => one.name === name)
-  if (!scene) throw new UsageError(`The visitor has no scene "${name}".`)
+  if (!scene) throw new UsageError(`Unknown conformance test case "${name}".`)
   return scene
 }
 
@@ -97,7 +97,7 @@ export async function visit(asker: Asker, scene: Scene, visited: Visited): Promi
     return undefined
   } catch (error) {
     if (error instanceof Wrong) return error.message
-    if (error instanceof WireError) return `an answer cannot be read: ${error.message}`
+    if (error instanceof WireError) return `a response cannot be decoded: ${error.message}`
     throw error
   }
 }

@@ -1,23 +1,20 @@
-import {utf8} from '../../base/bytes.ts'
 import type {Offset} from '../../base/ids.ts'
-import {endOf, type Fetched, fetchFrom} from '../../client/consumer.ts'
-import type {KafkaCluster, TopicSeen} from '../../client/metadata.ts'
-import {Producer} from '../../client/producer.ts'
+import type {Fetched} from '../../client/consumer.ts'
+import type {LogAddress} from '../../contracts/log-client.ts'
+import {countWrites, type LoadTotals, type WriteCounts} from '../../judge/numbered-writes.ts'
 import {after} from '../after.ts'
+import type {Workload} from '../workload.ts'
+import type {PartitionClient} from './partition-client.ts'
 
 const LATENCIES_KEPT = 512
-const BATCH_MAX = 500
+/** At most this many overdue records are written after writes were blocked. */
+const BACKLOG_MAX = 500
 const STALLED_MS = 5_000
-/** A leader that is cut off or asleep answers nothing: after this time the others are asked who leads now. */
-const ANSWER_MS = 500
-/** A write that cannot be sent again without being written twice (acks=1) has longer. */
-const ONLY_ANSWER_MS = 1_500
-/** For so long an idempotent write is sent again. */
-const DELIVERY_MS = 20_000
 const AGAIN_MS = 50
 
 export interface CountedLoadSpec {
-  topics: readonly TopicSeen[]
+  /** Creates the topics unless they exist, and returns their partitions. */
+  partitions(): Promise<readonly LogAddress[]>
   /** Records a second, over all topics. */
   rate: number
   acks: -1 | 0 | 1
@@ -26,7 +23,7 @@ export interface CountedLoadSpec {
   /** Monotonic milliseconds. */
   now(): number
   /** A client of its own: a broker answers one connection in order, and a fetch that waits would hold up writes. */
-  client(): KafkaCluster
+  client(log: LogAddress): PartitionClient
 }
 
 /** What became of the writes so far. */
@@ -41,41 +38,17 @@ export interface LoadFigures {
   p50Ms: number
 }
 
-export interface LoadTotals {
-  acked: number
-  /** Of the acknowledged, in the last reading of all. */
-  readBack: number
-  /** Of the acknowledged, below where the log begins by now: deleted by the topic's retention, or by somebody. */
-  deleted: number
-  missing: string[]
-  /** Values that are there more than once. */
-  twice: number
-  /** Sent, never answered: may be there or not. */
-  unanswered: number
-  /** False when the last reading did not reach the end of every partition. */
-  whole: boolean
-  p50Ms: number
-}
-
-/** A duplicate is the broker's fault: with acks=all the producer is idempotent, and otherwise it never sends again. */
-export function isBroken({missing, twice}: LoadTotals): boolean {
-  return missing.length > 0 || twice > 0
-}
-
 /** One partition: a writer that waits for each answer before it sends on, and a reader behind it. */
 interface Lane {
   topic: string
   partition: number
-  writer: KafkaCluster
-  producer: Producer
-  reader: KafkaCluster
-  sent: number
+  writer: PartitionClient
+  reader: PartitionClient
   open: number
   first: Offset | undefined
-  /** Reads all of it again after a fault; made when it is needed first. */
-  again: KafkaCluster | undefined
-  /** Sequence number → offset at which it was acknowledged. */
-  readonly acked: Map<number, Offset>
+  /** For each record sent, by its number: the offset at which it was acknowledged. */
+  readonly offsets: Array<Offset | undefined>
+  acked: number
   readonly unread: Set<number>
   readonly early: Set<number>
   from: Offset
@@ -90,6 +63,8 @@ interface Reached {
   lane: Lane
   first: Offset
   last: Offset
+  /** How many records had been sent and had an outcome. */
+  records: number
 }
 
 /** A moment of a load, such as a fault. */
@@ -110,10 +85,8 @@ export class Moment {
   inForce(nowMs: number): void {
     this.#atMs = nowMs
     this.#stoodMs = 0
-    this.#acked = this.#lanes.reduce((sum, lane) => sum + lane.acked.size, 0)
-    this.#reached = this.#lanes.flatMap(lane =>
-      lane.first === undefined ? [] : [{lane, first: lane.first, last: lane.last}],
-    )
+    this.#acked = this.#lanes.reduce((sum, lane) => sum + lane.acked, 0)
+    this.#reached = this.#lanes.flatMap(reachedBy)
     for (const lane of this.#lanes) this.#silent.add(lane)
   }
 
@@ -140,9 +113,13 @@ export class Moment {
 }
 
 /** Steady writes, read back while they go on, and every one accounted for. */
-export class CountedLoad {
+export class CountedLoad implements Workload {
+  /** The result of the final read. */
+  totals: LoadTotals | undefined
+  /** The most recent error of a write or read. */
+  lastError: string | undefined
   readonly #spec: CountedLoadSpec
-  readonly #clients: KafkaCluster[] = []
+  readonly #clients = new Set<PartitionClient>()
   readonly #lanes: Lane[] = []
   readonly #latencies: number[] = []
   readonly #recent: number[] = []
@@ -152,54 +129,44 @@ export class CountedLoad {
   /** Acknowledged, and deleted before it was read. */
   #deleted = 0
   #ended = false
-  #workers: Array<Promise<void>> = []
 
   constructor(spec: CountedLoadSpec) {
     this.#spec = spec
-    for (const {name: topic, partitions} of spec.topics)
-      for (const {partition} of partitions) {
-        const writer = this.#client()
-        this.#lanes.push({
-          topic,
-          partition,
-          writer,
-          producer: this.#producer(writer),
-          reader: this.#client(),
-          sent: 0,
-          open: 0,
-          first: undefined,
-          again: undefined,
-          acked: new Map(),
-          unread: new Set(),
-          early: new Set(),
-          from: 0,
-          begins: 0,
-          last: -1,
-        })
-      }
   }
 
-  start(): void {
-    for (const [i, lane] of this.#lanes.entries()) this.#workers.push(this.#write(lane, i), this.#read(lane))
+  async setup(): Promise<void> {
+    for (const log of await this.#spec.partitions())
+      this.#lanes.push({
+        ...log,
+        writer: this.#client(log),
+        reader: this.#client(log),
+        open: 0,
+        first: undefined,
+        offsets: [],
+        acked: 0,
+        unread: new Set(),
+        early: new Set(),
+        from: 0,
+        begins: 0,
+        last: -1,
+      })
   }
 
-  #client(): KafkaCluster {
-    const client = this.#spec.client()
-    this.#clients.push(client)
+  async run(stop: AbortSignal): Promise<void> {
+    const workers = this.#lanes.flatMap((lane, n) => [this.#write(lane, n, stop), this.#read(lane, stop)])
+    await Promise.all(workers)
+  }
+
+  #client(log: LogAddress): PartitionClient {
+    const client = this.#spec.client(log)
+    this.#clients.add(client)
     return client
-  }
-
-  #producer(writer: KafkaCluster): Producer {
-    const {acks} = this.#spec
-    const idempotent = acks === -1
-    const requestMs = idempotent ? ANSWER_MS : ONLY_ANSWER_MS
-    return new Producer(writer, {acks, idempotent, requestMs, deliveryMs: DELIVERY_MS})
   }
 
   figures(): LoadFigures {
     const now = this.#spec.now()
     while (this.#recent.length > 0 && now - this.#recent[0] > 1_000) this.#recent.shift()
-    const acked = this.#sum(lane => lane.acked.size)
+    const acked = this.#sum(lane => lane.acked)
     return {
       acked,
       readBack: acked - this.#sum(lane => lane.unread.size) - this.#missing.size - this.#deleted,
@@ -227,36 +194,13 @@ export class CountedLoad {
    * more for 5 s.
    */
   async readBack(moment: Moment): Promise<string[]> {
-    const found = await Promise.all(moment.reached.map(r => this.#readAgain(r)))
-    return found.flat()
-  }
-
-  async #readAgain({lane, first, last}: Reached): Promise<string[]> {
-    lane.again ??= this.#client()
-    const there = new Set<number>()
-    let movedMs = this.#spec.now()
-    for (let from = first; from <= last && !this.#ended; ) {
-      const answer = await fetched(lane.again, lane, from, 50)
-      if ('error' in answer) {
-        // The log ends before this offset: that is an answer.
-        if (answer.error !== 'OFFSET_OUT_OF_RANGE') movedMs = this.#spec.now()
-      } else {
-        for (const {offset, value} of answer.records) {
-          const number = this.#numberOf(value)
-          if (number !== undefined && lane.acked.get(number) === offset) there.add(number)
-        }
-        if (answer.next > from) movedMs = this.#spec.now()
-        from = answer.next
-      }
-      if (this.#spec.now() - movedMs > STALLED_MS) break
-    }
-    if (this.#ended) throw new Error('the load ended before all was read again')
-    const lost = [...lane.acked].filter(
-      ([number, offset]) => offset <= last && offset >= lane.begins && !there.has(number),
-    )
-    const names = lost.map(([number]) => this.#named(lane, number))
-    for (const name of names) this.#missing.add(name)
-    return names
+    const found = await Promise.all(moment.reached.map(reached => this.#count(reached)))
+    const lost = found.flatMap(counts => {
+      if (!counts) throw new Error('the load ended before all was read again')
+      return counts.missing
+    })
+    for (const name of lost) this.#missing.add(name)
+    return lost
   }
 
   /** How many of the writes that had been acknowledged by a moment were deleted since. */
@@ -264,23 +208,24 @@ export class CountedLoad {
     return reached.reduce((sum, {lane, last}) => sum + deletedIn(lane, last), 0)
   }
 
-  /** Ends the writing, waits for what is open, and reads all of it once more from the first record on. */
-  async stop(withinMs: number): Promise<LoadTotals> {
+  /** Writes that are acknowledged from now on may lie beyond the end of this read, and are not checked. */
+  async finalRead(withinMs: number): Promise<void> {
     const untilMs = this.#spec.now() + withinMs
-    this.#ended = true
-    await Promise.race([Promise.all(this.#workers), after(Math.min(5_000, withinMs))])
-    const totals: LoadTotals = {
-      acked: this.#sum(lane => lane.acked.size),
-      readBack: 0,
-      deleted: 0,
-      missing: [],
-      twice: 0,
-      unanswered: this.#sum(lane => lane.open),
-      whole: true,
-      p50Ms: this.#p50(),
+    const {acked, open: unanswered, p50Ms} = this.figures()
+    const found = await Promise.all(this.#lanes.flatMap(reachedBy).map(reached => this.#count(reached, untilMs)))
+    const sum = (name: Exclude<keyof WriteCounts, 'lost'>): number =>
+      found.reduce((n, one) => n + (one?.[name] ?? 0), 0)
+    this.totals = {
+      acked,
+      readBack: sum('readBack'),
+      deleted: sum('deleted'),
+      missing: found.flatMap(one => one?.missing ?? []),
+      twice: sum('twice'),
+      misplaced: sum('misplaced'),
+      unanswered,
+      whole: found.every(Boolean),
+      p50Ms,
     }
-    await Promise.all(this.#lanes.map(lane => this.#account(lane, totals, untilMs)))
-    return totals
   }
 
   close(): void {
@@ -288,27 +233,26 @@ export class CountedLoad {
     for (const client of this.#clients) client.close()
   }
 
-  async #write(lane: Lane, place: number): Promise<void> {
+  async #write(lane: Lane, place: number, stop: AbortSignal): Promise<void> {
     const {now, rate, acks, tag} = this.#spec
     const everyMs = (1_000 * this.#lanes.length) / rate
     let next = now() + (everyMs * place) / this.#lanes.length
-    while (!this.#ended) {
-      if (next > now()) await after(next - now())
-      if (this.#ended) return
-      const due = Math.min(BATCH_MAX, 1 + Math.floor(Math.max(0, now() - next) / everyMs))
-      // What could not be written while writes were blocked is not caught up with in one blow.
-      next = Math.max(next + due * everyMs, now() - everyMs * BATCH_MAX)
-      const base = lane.sent
-      lane.sent += due
+    for (;;) {
+      // A client may respond without any I/O, and timers must still get their turn.
+      await (next > now() ? after(next - now()) : new Promise(setImmediate))
+      if (stop.aborted) return
+      const due = Math.min(lane.writer.batchMax, 1 + Math.floor(Math.max(0, now() - next) / everyMs))
+      next = Math.max(next + due * everyMs, now() - everyMs * BACKLOG_MAX)
+      const base = lane.offsets.length
       lane.open += due
-      const records = Array.from({length: due}, (_, i) => ({value: utf8(`${tag}.${lane.partition}.${base + i}`)}))
+      const values = Array.from({length: due}, (_, i) => `${tag}.${lane.partition}.${base + i}`)
       const begun = now()
-      const sent = await lane.producer.sendAll(lane.topic, lane.partition, records)
+      const sent = await lane.writer.append(values)
+      for (let i = 0; i < due; i++) lane.offsets.push(sent.result === 'ok' ? sent.offset + i : undefined)
       // What was not answered stays open, which claims nothing.
       if (sent.result !== 'info' || acks === 0) lane.open -= due
       if (sent.result === 'ok') this.#acknowledged(lane, base, due, sent.offset, begun)
-      else if (acks !== 0) await after(AGAIN_MS)
-      if (lane.producer.spent) lane.producer = this.#producer(lane.writer)
+      else if (acks !== 0) await this.#failed(sent.error)
     }
   }
 
@@ -323,7 +267,7 @@ export class CountedLoad {
     lane.last = Math.max(lane.last, offset + count - 1)
     for (let i = 0; i < count; i++) {
       this.#recent.push(now)
-      lane.acked.set(base + i, offset + i)
+      lane.acked++
       if (lane.early.delete(base + i)) continue
       // The reader has been past this place and did not find it there.
       if (offset + i < lane.from) this.#notFound(lane, base + i)
@@ -332,27 +276,28 @@ export class CountedLoad {
   }
 
   #notFound(lane: Lane, number: number): void {
-    if ((lane.acked.get(number) ?? 0) < lane.begins) this.#deleted++
+    if ((lane.offsets[number] ?? 0) < lane.begins) this.#deleted++
     else this.#missing.add(this.#named(lane, number))
   }
 
-  /** Follows one partition; what was acknowledged has to be found at its place. */
-  async #read(lane: Lane): Promise<void> {
-    while (!this.#ended) {
+  /** Follows one partition for the running figures. They are no verdict. */
+  async #read(lane: Lane, stop: AbortSignal): Promise<void> {
+    while (!stop.aborted) {
       if (lane.first === undefined) {
         await after(20)
         continue
       }
-      const answer = await fetched(lane.reader, lane, lane.from, 100)
+      const answer = await this.#fetch(lane.reader, lane, lane.from, 100)
       if ('error' in answer) continue
       for (const {value} of answer.records) {
         const number = this.#numberOf(value)
-        if (number !== undefined && !lane.unread.delete(number) && !lane.acked.has(number)) lane.early.add(number)
+        if (number !== undefined && !lane.unread.delete(number) && lane.offsets[number] === undefined)
+          lane.early.add(number)
       }
       if (answer.next > lane.from) {
         lane.from = answer.next
         for (const number of lane.unread)
-          if ((lane.acked.get(number) ?? 0) < lane.from) {
+          if ((lane.offsets[number] ?? 0) < lane.from) {
             lane.unread.delete(number)
             this.#notFound(lane, number)
           }
@@ -361,43 +306,64 @@ export class CountedLoad {
     }
   }
 
-  /** What is acknowledged from now on may stand behind the end that is read to: it is not judged. */
-  async #account(lane: Lane, totals: LoadTotals, untilMs: number): Promise<void> {
-    if (lane.first === undefined) return
-    const acked = [...lane.acked]
-    const {last} = lane
-    const times = new Map<number, number>()
-    let from = lane.first
-    let high: Offset | undefined
-    let movedMs = this.#spec.now()
-    // A new leader may not know yet how far its log is committed: one that answers, and shows no more, has no more.
-    while (from <= last ? this.#spec.now() - movedMs <= STALLED_MS : high === undefined || from < high) {
-      if (this.#spec.now() > untilMs) {
-        totals.whole = false
-        return
+  /** Reads the partition with a new client and passes it to the judge. Undefined if the read did not finish. */
+  async #count(reached: Reached, untilMs = Infinity): Promise<(WriteCounts & {missing: string[]}) | undefined> {
+    const {lane, last} = reached
+    const {now} = this.#spec
+    const client = this.#client(lane)
+    const read = {numbers: [] as number[], offsets: [] as Offset[]}
+    let from = reached.first
+    let end: Offset | undefined
+    let movedMs = now()
+    try {
+      // A new leader's high watermark may lag. A log that stays short while its leader responds has ended.
+      while (from <= last ? now() - movedMs <= STALLED_MS : end === undefined || from < end) {
+        if (now() > untilMs || this.#ended) return undefined
+        const fetched = await this.#fetch(client, lane, from, 50)
+        if ('error' in fetched) {
+          if (!fetched.isAbsent) movedMs = now()
+          continue
+        }
+        end ??= fetched.highWatermark
+        for (const {offset, value} of fetched.records) {
+          const number = this.#numberOf(value)
+          if (number === undefined) continue
+          read.numbers.push(number)
+          read.offsets.push(offset)
+        }
+        if (fetched.next > from) movedMs = now()
+        else await after(AGAIN_MS)
+        from = fetched.next
       }
-      const answer = await fetched(lane.reader, lane, from, 50)
-      if ('error' in answer) {
-        if (answer.error !== 'OFFSET_OUT_OF_RANGE') movedMs = this.#spec.now()
-        continue
-      }
-      high ??= answer.highWatermark
-      for (const {value} of answer.records) {
-        const number = this.#numberOf(value)
-        if (number !== undefined) times.set(number, (times.get(number) ?? 0) + 1)
-      }
-      if (answer.next > from) movedMs = this.#spec.now()
-      from = answer.next
+    } finally {
+      this.#clients.delete(client)
+      client.close()
     }
-    for (const [number, offset] of acked)
-      if (times.has(number)) totals.readBack++
-      else if (offset < lane.begins) totals.deleted++
-      else totals.missing.push(this.#named(lane, number))
-    for (const n of times.values()) if (n > 1) totals.twice++
+    const counts = countWrites({acknowledged: lane.offsets.slice(0, reached.records), read, logStart: lane.begins})
+    return {...counts, missing: counts.lost.map(number => this.#named(lane, number))}
+  }
+
+  /** Skips deleted records. An error is returned after a pause, so that the caller can retry at once. */
+  async #fetch(
+    client: PartitionClient,
+    lane: Lane,
+    from: Offset,
+    waitMs: number,
+  ): Promise<(Omit<Fetched, 'highWatermark'> & Partial<Fetched>) | {error: string; isAbsent: boolean}> {
+    const fetched = await client.read(from, waitMs)
+    if ('error' in fetched) await this.#failed(fetched.error)
+    if (!('logStart' in fetched)) return fetched
+    lane.begins = Math.max(lane.begins, fetched.logStart)
+    return {records: [], next: fetched.logStart}
+  }
+
+  #failed(error: string): Promise<void> {
+    this.lastError = error
+    return after(AGAIN_MS)
   }
 
   #named(lane: Lane, number: number): string {
-    return `${lane.topic}/${lane.partition}@${lane.acked.get(number)} ${this.#spec.tag}.${lane.partition}.${number}`
+    return `${lane.topic}/${lane.partition}@${lane.offsets[number]} ${this.#spec.tag}.${lane.partition}.${number}`
   }
 
   #numberOf(value: string): number | undefined {
@@ -415,29 +381,10 @@ export class CountedLoad {
   }
 }
 
-function deletedIn({acked, begins}: Lane, last: Offset): number {
-  let deleted = 0
-  for (const offset of acked.values()) if (offset <= last && offset < begins) deleted++
-  return deleted
+function reachedBy(lane: Lane): Reached[] {
+  return lane.first === undefined ? [] : [{lane, first: lane.first, last: lane.last, records: lane.offsets.length}]
 }
 
-/** An error comes after a pause, so that it can be tried again at once. What was deleted meanwhile is passed over. */
-async function fetched(
-  client: KafkaCluster,
-  lane: Lane,
-  from: Offset,
-  waitMs: number,
-): Promise<(Omit<Fetched, 'highWatermark'> & Partial<Fetched>) | {error: string}> {
-  const {topic, partition} = lane
-  const answer = await fetchFrom(client, topic, partition, from, {withinMs: ANSWER_MS, waitMs})
-  if (!('error' in answer)) return answer
-  if (answer.error === 'OFFSET_OUT_OF_RANGE') {
-    const begin = await endOf(client, 'earliest', {topic, partition, withinMs: ANSWER_MS})
-    if (!('error' in begin) && begin.offset > from) {
-      lane.begins = Math.max(lane.begins, begin.offset)
-      return {records: [], next: begin.offset}
-    }
-  }
-  await after(AGAIN_MS)
-  return answer
+function deletedIn({begins, offsets}: Lane, last: Offset): number {
+  return offsets.filter(offset => offset !== undefined && offset <= last && offset < begins).length
 }

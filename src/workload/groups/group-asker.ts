@@ -1,8 +1,8 @@
 import type {Admin} from 'kafkajs'
 import {after} from '../after.ts'
 import {classifyFailure} from '../clients/classify.ts'
-import type {HistoryFile} from '../history-file.ts'
 import type {KafkaClients} from '../clients/kafkajs.ts'
+import type {Recorder} from '../recorder.ts'
 import {rest} from '../rest.ts'
 
 const ASK_EVERY_MS = 200
@@ -11,7 +11,7 @@ const AGAIN_MS = 60
 const ANSWER_WITHIN_MS = 2_000
 
 interface AskerWorld {
-  history: HistoryFile
+  history: Recorder
   clients: KafkaClients
   now(): number
   topic: string

@@ -1,16 +1,18 @@
 import type {Consumer} from 'kafkajs'
+import type {NodeId} from '../../base/ids.ts'
 import {begun} from '../begun.ts'
 import {classifyFailure} from '../clients/classify.ts'
-import {GroupAsker} from './group-asker.ts'
-import type {HistoryFile} from '../history-file.ts'
 import type {KafkaClients} from '../clients/kafkajs.ts'
+import type {Recorder} from '../recorder.ts'
 import {rest} from '../rest.ts'
+import {untilAborted, type Workload} from '../workload.ts'
+import {GroupAsker} from './group-asker.ts'
 
 /** The member rests after each commit. Without that, a commit for every second record would be most of the load. */
 const REST_MS = 100
 
 export interface GroupWorld {
-  history: HistoryFile
+  history: Recorder
   clients: KafkaClients
   now(): number
   topic: string
@@ -23,7 +25,7 @@ export interface GroupWorld {
  * One consumer group with one member: it reads the whole topic, commits what it has read, and somebody else asks all
  * the time what it has committed.
  */
-export class LoadGroup {
+export class GroupWorkload implements Workload {
   readonly name: string
   readonly #world: GroupWorld
   #consumer: Consumer | undefined
@@ -39,7 +41,7 @@ export class LoadGroup {
     this.#asker = new GroupAsker(name, {...world, partitions})
   }
 
-  async start(): Promise<void> {
+  async setup(): Promise<void> {
     const consumer = await begun(() => this.#subscribed())
     this.#consumer = consumer
     consumer.on('consumer.commit_offsets', ({payload}) => {
@@ -57,7 +59,10 @@ export class LoadGroup {
         await rest(REST_MS)
       },
     })
-    this.#asker.start()
+  }
+
+  coordinator(): Promise<NodeId> {
+    return begun(() => this.#world.clients.coordinatorOf('group', this.name))
   }
 
   /** kafkajs asks for the topic once, and gives up when the connection is gone by then. */
@@ -101,9 +106,11 @@ export class LoadGroup {
     }
   }
 
-  /** The member reads no more; asks once more what it has committed, until it is answered. */
-  async stop(withinMs: number): Promise<void> {
-    const {now, topic} = this.#world
+  /** The member has been reading since it joined, in `setup`. */
+  async run(stop: AbortSignal): Promise<void> {
+    const {topic} = this.#world
+    this.#asker.start()
+    await untilAborted(stop)
     this.#stopping = true
     try {
       // Paused, it only waits; it ends with its process.
@@ -111,6 +118,9 @@ export class LoadGroup {
     } catch {
       // It is just being started again.
     }
-    await this.#asker.stop(now() + withinMs)
+  }
+
+  finalRead(withinMs: number): Promise<void> {
+    return this.#asker.stop(this.#world.now() + withinMs)
   }
 }

@@ -3,11 +3,11 @@ import type {Offset} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {Operation} from '../../judge/evidence.ts'
 import {valueIn} from '../../judge/transactions.ts'
-import type {TransactionCall} from '../../verify/lab/api.ts'
 import {classifyFailure} from '../clients/classify.ts'
-import type {HistoryFile} from '../history-file.ts'
 import type {KafkaClients, PartitionReader} from '../clients/kafkajs.ts'
+import type {Recorder} from '../recorder.ts'
 import {rest} from '../rest.ts'
+import type {TransactionCall} from './calls.ts'
 
 /** Its coordinator aborts a transaction that takes longer. */
 export const TRANSACTION_TIMEOUT_MS = 20_000
@@ -19,7 +19,7 @@ const TAKEN_MAX = 5
 const ABORTS_EVERY = 4
 
 export interface MoverWorld {
-  history: HistoryFile
+  history: Recorder
   clients: KafkaClients
   now(): number
   random: Random

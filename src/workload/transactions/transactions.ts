@@ -2,24 +2,28 @@ import {performance} from 'node:perf_hooks'
 import type {GroupName, Offset} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {LEFT_OPEN_MS, valueIn} from '../../judge/transactions.ts'
-import type {TransactionCall, TransactionHeld} from '../../verify/lab/api.ts'
-import type {WaitLimits} from '../../verify/lab/wait-limits.ts'
 import {after} from '../after.ts'
 import {begun} from '../begun.ts'
 import {classifyFailure} from '../clients/classify.ts'
+import type {KafkaDriver} from '../clients/kafka-driver.ts'
+import type {PartitionReader} from '../clients/kafkajs.ts'
 import {type DrainWorld, drain} from '../drain.ts'
 import {GroupAsker} from '../groups/group-asker.ts'
-import type {PartitionReader} from '../clients/kafkajs.ts'
-import {Mover, TRANSACTION_TIMEOUT_MS} from './mover.ts'
 import {rest} from '../rest.ts'
+import {untilAborted, type Workload} from '../workload.ts'
+import type {TransactionCall, TransactionHeld} from './calls.ts'
+import {Mover, TRANSACTION_TIMEOUT_MS} from './mover.ts'
 
 const READ_EVERY_MS = 40
 /** A broker answers as soon as it has a record to show, so a long wait hides nothing. */
 const READ_WAIT_MS = 500
 const AGAIN_MS = 30
 
-export interface TransactionsWorld extends DrainWorld {
-  waits: WaitLimits
+export interface TransactionsWorld extends DrainWorld<KafkaDriver> {
+  /** Shortens time limits in a run that has already failed. */
+  waits: {readonly hasFailed: boolean; forCleanup(ms: number): number; forFinalRead(ms: number): number}
+  /** The number of transactional producers. */
+  movers: number
   tag: string
   seed: number
   /** A new leader may take so long. */
@@ -29,7 +33,14 @@ export interface TransactionsWorld extends DrainWorld {
   /** What the movers read, and where each partition of it begins. */
   input: {topic: string; begins: readonly Offset[]}
   /** What they write. */
-  output: {topic: string; partitions: number}
+  output: {topic: string; partitions: number; replicas: number}
+}
+
+interface Follower {
+  name: string
+  partition: number
+  committed: boolean
+  reader: PartitionReader
 }
 
 interface Hold {
@@ -38,13 +49,14 @@ interface Hold {
 }
 
 /** Movers, each with its own part of the input, and two readers a partition of what they write. */
-export class TransactionalLoad {
+export class TransactionWorkload implements Workload {
   readonly #world: TransactionsWorld
   readonly #movers: Mover[] = []
   readonly #askers: GroupAsker[] = []
   readonly #holds: Hold[] = []
   readonly #watching = new Set<(mover: Mover, committed: boolean, error?: string) => void>()
   #moving: Array<Promise<void>> = []
+  #followers: Follower[] = []
   #stopping = false
   /** Aborted while the lab waits for the end of a transaction. */
   #hurry = new AbortController()
@@ -59,8 +71,9 @@ export class TransactionalLoad {
     this.#world = world
   }
 
-  async start(movers: number): Promise<void> {
-    const {clients, history, input, now, output, seed, tag} = this.#world
+  async setup(): Promise<void> {
+    const {clients, history, input, movers, now, output, seed, tag} = this.#world
+    await begun(() => clients.createTopic(output.topic, output.partitions, output.replicas))
     this.#began = {wallMs: performance.now(), ms: now()}
     for (let n = 0; n < movers; n++) {
       const partition = n % input.begins.length
@@ -84,7 +97,7 @@ export class TransactionalLoad {
       this.#askers.push(new GroupAsker(mover.group, world))
     }
     const partitions = Array.from({length: output.partitions}, (_, partition) => partition)
-    const readers = await Promise.all(
+    this.#followers = await Promise.all(
       partitions.flatMap(partition =>
         [true, false].map(async committed => {
           const name = `${committed ? 'committed' : 'uncommitted'}-${partition}`
@@ -92,9 +105,19 @@ export class TransactionalLoad {
         }),
       ),
     )
-    for (const reader of readers) void this.#read(reader)
+  }
+
+  async run(stop: AbortSignal): Promise<void> {
+    for (const follower of this.#followers) void this.#read(follower)
     this.#moving = this.#movers.map(mover => mover.run())
     for (const asker of this.#askers) asker.start()
+    await untilAborted(stop)
+    if (!this.#stopping) await this.#end()
+  }
+
+  close(): void {
+    this.#stopping = true
+    for (const mover of this.#movers) mover.stop()
   }
 
   /** Holds the next transaction that comes to this call until `run` is over. */
@@ -188,7 +211,7 @@ export class TransactionalLoad {
   }
 
   /** Ends what is under way. */
-  async end(): Promise<void> {
+  async #end(): Promise<void> {
     const {now, waits} = this.#world
     const patienceMs = waits.forCleanup(this.#world.patienceMs)
     for (const mover of this.#movers) mover.stop()
@@ -204,7 +227,7 @@ export class TransactionalLoad {
   }
 
   /** Reads everything that is committed, and asks for the offsets of the groups. */
-  async drain(patienceMs = this.#world.patienceMs): Promise<void> {
+  async finalRead(patienceMs: number): Promise<void> {
     const world = this.#world
     const {now, output, signal, waits} = world
     // A machine that was busier then than now has made such a timeout longer than the final reads wait.
@@ -257,7 +280,7 @@ export class TransactionalLoad {
     while (!over() && now() < untilMs && !signal.aborted) await after(AGAIN_MS)
   }
 
-  async #read(r: {name: string; partition: number; committed: boolean; reader: PartitionReader}): Promise<void> {
+  async #read(r: Follower): Promise<void> {
     const {history, output} = this.#world
     const {committed, name, partition, reader} = r
     const {topic} = output

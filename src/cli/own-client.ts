@@ -1,0 +1,116 @@
+import {appendFileSync, existsSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {setTimeout as pause} from 'node:timers/promises'
+import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import type {Sent} from '../client/producer.ts'
+import type {LogAddress, LogClientFactory} from '../contracts/log-client.ts'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {type CheckedClient, LogClientSource, TOPIC_MISSING} from '../workload/clients/checked-client.ts'
+
+/** In a cluster's directory, a line `NAME PARTITIONS` for each topic that a command has created. */
+const TOPICS_FILE = 'client-topics'
+const POLL_MS = 50
+
+/** What the commands do through an engine's own `LogClient`. */
+export class OwnClient {
+  readonly #source: LogClientSource
+  readonly #topicsFile: string
+  readonly #nodes: number
+  readonly #withinMs: number
+  readonly #opened: CheckedClient[] = []
+  /** The last error of `follow`. */
+  trouble: string | undefined
+
+  /** `withinMs`: for how long a call is retried. */
+  constructor(factory: LogClientFactory, {dir, nodes}: ClusterSnapshot, withinMs: number) {
+    this.#source = new LogClientSource(factory, () => nodes.map(({id, kafka}) => ({id, ...kafka})))
+    this.#topicsFile = join(dir, TOPICS_FILE)
+    this.#nodes = nodes.length
+    this.#withinMs = withinMs
+  }
+
+  open(): CheckedClient {
+    const client = this.#source.open()
+    this.#opened.push(client)
+    return client
+  }
+
+  /** A log client cannot describe a topic. Undefined if no command has created this one. */
+  knownPartitions(topic: string): number[] | undefined {
+    const lines = existsSync(this.#topicsFile) ? readFileSync(this.#topicsFile, 'utf8').split('\n') : []
+    const length = Number(lines.findLast(line => line.startsWith(`${topic} `))?.split(' ')[1])
+    return length > 0 ? Array.from({length}, (_, partition) => partition) : undefined
+  }
+
+  /** Creates the topic unless it exists, and returns its partitions. */
+  async create(topic: string, wanted: number, replicas = Math.min(3, this.#nodes)): Promise<number[]> {
+    const known = this.knownPartitions(topic)
+    const partitions = known?.length ?? wanted
+    const error = await this.open().create(topic, {partitions, replicas}, this.#withinMs)
+    this.throwIfInvalid()
+    if (error !== undefined) throw clientFailed(`Cannot create topic ${topic}: ${error}.`)
+    if (!known) appendFileSync(this.#topicsFile, `${topic} ${partitions}\n`, {mode: 0o600})
+    return Array.from({length: partitions}, (_, partition) => partition)
+  }
+
+  /** A function that appends to this partition. It retries only a rejected record, which was certainly not stored. */
+  appender(log: LogAddress): (value: string) => Promise<Sent> {
+    const client = this.open()
+    let isReachable = false
+    return async value => {
+      for (const untilMs = performance.now() + this.#withinMs; ; await pause(POLL_MS)) {
+        // A read can be retried, so it finds a working broker before the first record is at risk.
+        const probe = isReachable ? {} : await client.read(log, 0)
+        const sent: Sent =
+          'error' in probe ? {result: 'fail', error: String(probe.error)} : await client.append(log, value)
+        isReachable = sent.result === 'ok'
+        if (sent.result !== 'fail' || this.#source.violation || performance.now() >= untilMs) return sent
+      }
+    }
+  }
+
+  /** Passes each record of the partition to `take` until `stop` is aborted. */
+  async follow(
+    log: LogAddress,
+    {fromBeginning, stop}: {fromBeginning: boolean; stop: AbortSignal},
+    take: (record: {offset: number; value: string}) => void,
+  ): Promise<void> {
+    const client = this.open()
+    let from = fromBeginning ? 0 : undefined
+    let missing = 0
+    while (!stop.aborted) {
+      const fetched = await client.read(log, from ?? 0)
+      this.throwIfInvalid()
+      const before = from
+      if ('error' in fetched) {
+        this.trouble = fetched.error
+        if (fetched.error === TOPIC_MISSING && ++missing >= this.#nodes)
+          throw new ChronikError('CHRONIK_NO_TOPIC', EXIT.labState, `No topic ${log.topic}.`)
+      } else {
+        missing = 0
+        if (from !== undefined) fetched.records.forEach(take)
+        from = from === undefined ? fetched.highWatermark : fetched.next
+      }
+      await pause(from === before ? POLL_MS : 0)
+    }
+  }
+
+  throwIfInvalid(): void {
+    const {violation} = this.#source
+    if (violation)
+      throw new ChronikError('CHRONIK_CLIENT', EXIT.unknown, `The engine's client is faulty: ${violation}.`)
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#opened.map(client => client.close()))
+  }
+}
+
+export function clientFailed(message: string): ChronikError {
+  return new ChronikError('CHRONIK_CLIENT', EXIT.labState, message, {next: 'chronik status'})
+}
+
+/** `what` is a flag or a command. */
+export function needsKafka(what: string): UsageError {
+  return new UsageError(`${what} needs Kafka's protocol. This cluster's engine has its own client.`)
+}

@@ -1,0 +1,123 @@
+import type {Offset} from '../base/ids.ts'
+import {after} from './after.ts'
+import {Appender} from './appender.ts'
+import {begun} from './begun.ts'
+import {classifyFailure} from './clients/classify.ts'
+import type {LogReader} from './clients/driver.ts'
+import {type DrainWorld, drain} from './drain.ts'
+import {rest} from './rest.ts'
+import type {Workload} from './workload.ts'
+
+const FETCH_WAIT_MS = 100
+const READ_EVERY_MS = 40
+const READ_RETRY_MS = 30
+const SEND_RETRY_MS = 20
+
+export interface BasicSpec {
+  topic: string
+  partitions: number
+  replicas: number
+  /** Writes per second over all producers. */
+  rate: number
+  /** The producers of each partition. Only writes with the acks of the first count in `acknowledged`. */
+  producers: ReadonlyArray<{acks: -1 | 0 | 1; idempotent: boolean}>
+  /** Half of the non-idempotent producers use the second client library. */
+  secondClient: boolean
+  /** Part of every value, so that values differ between runs. */
+  tag: string
+  /** Called when `tried` or `acknowledged` may have changed. */
+  progressed(): void
+}
+
+/** Appends unique values to each partition at a steady rate, while one reader per partition follows the log. */
+export class BasicWorkload implements Workload {
+  readonly spec: BasicSpec
+  /** Acknowledged writes by partition. */
+  readonly acknowledged: number[]
+  /** The workload's first offset in each partition. Older records are neither read nor checked. */
+  readonly begins: Offset[] = []
+  /** Writes sent with acks=all. */
+  tried = 0
+  isNewTopic = true
+  readonly #world: DrainWorld
+  readonly #appenders: Appender[] = []
+  readonly #readers: LogReader[] = []
+  #sequence = 0
+
+  constructor(world: DrainWorld, spec: BasicSpec) {
+    this.#world = world
+    this.spec = spec
+    this.acknowledged = Array(spec.partitions).fill(0)
+    for (let partition = 0; partition < spec.partitions; partition++)
+      for (const [n, {acks, idempotent}] of spec.producers.entries()) {
+        const kind = idempotent ? 'idempotent' : spec.secondClient && (partition + n) % 2 === 1 ? 'other' : 'plain'
+        const appender = {name: `${kind}-${partition}-${n}`, kind, topic: spec.topic, partition, acks} as const
+        this.#appenders.push(new Appender(world.clients, world.history, appender))
+      }
+  }
+
+  async setup(): Promise<void> {
+    const {clients} = this.#world
+    const {partitions, replicas, topic} = this.spec
+    this.isNewTopic = await clients.createTopic(topic, partitions, replicas)
+    await Promise.all([
+      ...this.#appenders.map(appender => begun(() => appender.connect())),
+      ...this.acknowledged.map(async (_, partition) => {
+        const reader = await begun(() => clients.reader(`reader-${partition}`))
+        this.#readers[partition] = reader
+        this.begins[partition] = this.isNewTopic ? 0 : await begun(() => reader.logEnd(topic, partition))
+      }),
+    ])
+  }
+
+  async run(stop: AbortSignal): Promise<void> {
+    await Promise.all([
+      ...this.#appenders.map((appender, place) => this.#produce(appender, place, stop)),
+      ...this.#readers.map((reader, partition) => this.#follow(reader, partition, stop)),
+    ])
+  }
+
+  async finalRead(withinMs: number): Promise<void> {
+    const {topic} = this.spec
+    await Promise.all(this.begins.map((from, partition) => drain(this.#world, {topic, partition, from}, {withinMs})))
+  }
+
+  async #produce(appender: Appender, place: number, stop: AbortSignal): Promise<void> {
+    const {now} = this.#world
+    const {producers, progressed, rate, tag} = this.spec
+    const {acks, kind, partition} = appender.spec
+    const everyMs = (1_000 * this.#appenders.length) / rate
+    const invoked = (): void => {
+      if (acks === -1) this.tried++
+      progressed()
+    }
+    for (let next = now() + (1_000 * place) / rate; ; ) {
+      // A client may respond without any I/O, and timers must still get their turn.
+      await (next > now() ? after(next - now()) : new Promise(setImmediate))
+      if (stop.aborted) return
+      next = Math.max(now(), next + everyMs)
+      const value = `${tag}.${kind === 'idempotent' ? 'i' : 'p'}${partition}.${++this.#sequence}`
+      if (!(await appender.append(value, invoked))) next = now() + SEND_RETRY_MS
+      else if (acks !== 0 && acks === producers[0].acks) this.acknowledged[partition]++
+      progressed()
+    }
+  }
+
+  /** What a reader has seen before a crash must still be there afterwards. */
+  async #follow(reader: LogReader, partition: number, stop: AbortSignal): Promise<void> {
+    const {history} = this.#world
+    const {topic} = this.spec
+    for (let from = this.begins[partition]; !stop.aborted; ) {
+      const read = history.invoke({process: `reader-${partition}`, do: 'read', topic, partition, from})
+      try {
+        const {records, highWatermark} = await reader.fetch(topic, partition, from, FETCH_WAIT_MS)
+        history.read(read, records, highWatermark)
+        if (records.length > 0) from = records[records.length - 1].offset + 1
+        await rest(READ_EVERY_MS)
+      } catch (thrown) {
+        history.ended(read, 'info', classifyFailure(thrown).error)
+        await rest(READ_RETRY_MS)
+      }
+    }
+  }
+}

@@ -1,0 +1,67 @@
+import type {KafkaConnection} from '../../client/connection.ts'
+import {TransactionSession} from '../../client/transaction-session.ts'
+import type {Asker} from './asker.ts'
+import {CALLS, listed} from './calls.ts'
+import {coordinatorOf} from './coordinator.ts'
+import {batchOf, Log} from './records.ts'
+
+/** Several commits, one after the other. */
+const ENDED_MS = 1_000
+const SLOW_APIS: readonly number[] = [CALLS.InitProducerId.key, CALLS.TxnOffsetCommit.key, CALLS.EndTxn.key]
+/** No test case lets it run out. */
+const TIMEOUT_MS = 600_000
+/** Of the test case's topic. */
+export const PARTITION = 1
+
+/** The client's transaction session with the time limits of the test cases, bound to one partition. */
+export class TransactionFixture extends TransactionSession {
+  readonly #asker: Asker
+  readonly #topic: string
+
+  constructor(asker: Asker, topic: string, id = `writer-of-${topic}`) {
+    super(id, TIMEOUT_MS, (kind, key) => async (call, request) => {
+      const {connection} = await coordinatorOf(asker, kind, key)
+      return asker.ask(listed(call), request, connection, SLOW_APIS.includes(call.key) ? ENDED_MS : undefined)
+    })
+    this.#asker = asker
+    this.#topic = topic
+  }
+
+  async coordinator(): Promise<KafkaConnection> {
+    return (await coordinatorOf(this.#asker, 'transactions', this.id)).connection
+  }
+
+  /** Its transactional id is new. */
+  async begin(): Promise<this> {
+    this.#asker.same('a transactional producer', [await this.open(), this.producerEpoch], [0, 0])
+    return this
+  }
+
+  /** The state of its transaction, then its partitions. */
+  async state(): Promise<string[]> {
+    const request = {transactionalIds: [this.id]}
+    const answer = await this.#asker.ask(CALLS.DescribeTransactions, request, await this.coordinator())
+    const [{topics, transactionState}] = answer.transactionStates
+    return [transactionState, ...topics.map(t => `${t.topic}/${t.partitions}`)]
+  }
+
+  addPartition(epoch?: number): Promise<number> {
+    return this.addPartitions(this.#topic, [PARTITION], epoch)
+  }
+
+  /** One record. Returns the error, or its offset as text. */
+  write(baseSequence: number, to?: KafkaConnection): Promise<number | string> {
+    const {id, producerEpoch, producerId} = this
+    const batch = batchOf([this.#asker.kafka.clock.wallMs()], {
+      producerId,
+      producerEpoch,
+      baseSequence,
+      transactional: true,
+    })
+    return new Log(this.#asker, this.#topic, PARTITION).write(batch, {to, id})
+  }
+
+  commitOffset(groupId: string, offset: number): Promise<number> {
+    return this.sendOffset(groupId, {topic: this.#topic, partition: 0, offset})
+  }
+}

@@ -1,0 +1,112 @@
+import type {Versions} from '../client/versions.ts'
+
+/** A part of the workloads that a broker may not support. */
+export type WorkloadFeature =
+  /** Any request in Kafka's protocol. */
+  | 'kafka-protocol'
+  /** A choice of acknowledgement levels. */
+  | 'acks'
+  | 'idempotence'
+  | 'groups'
+  | 'transactions'
+  | 'compaction'
+  | 'create-topics'
+  | 'delete-topics'
+  | 'create-partitions'
+  | 'delete-records'
+  | 'background'
+
+/** The features that cannot be used, each with the reason. */
+export type Unsupported = Readonly<Partial<Record<WorkloadFeature, string>>>
+
+export interface Support {
+  unsupported: Unsupported
+  /** Whether these client libraries can talk to the broker. */
+  kafkajs: boolean
+  platformatic: boolean
+}
+
+/** For each API: its key, and the first and last version that a client can use. */
+type Needs = Record<string, readonly [key: number, first: number, last: number]>
+
+const KAFKAJS: Needs = {
+  Produce: [0, 0, 7],
+  Fetch: [1, 0, 11],
+  ListOffsets: [2, 0, 3],
+  Metadata: [3, 0, 6],
+  CreateTopics: [19, 0, 3],
+}
+const PLATFORMATIC: Needs = {Produce: [0, 7, 11], Metadata: [3, 9, 12], ApiVersions: [18, 3, 3]}
+const RECORD_BATCHES: Needs = {Produce: [0, 3, 7], Fetch: [1, 4, 11]}
+const IDEMPOTENCE: Needs = {...RECORD_BATCHES, InitProducerId: [22, 0, 1]}
+const OFFSETS: Needs = {FindCoordinator: [10, 0, 2], OffsetFetch: [9, 1, 4]}
+
+/** These use kafkajs, too. */
+const WORKLOADS = {
+  acks: {},
+  background: RECORD_BATCHES,
+  idempotence: IDEMPOTENCE,
+  compaction: IDEMPOTENCE,
+  groups: {
+    ...OFFSETS,
+    OffsetCommit: [8, 2, 5],
+    JoinGroup: [11, 0, 3],
+    Heartbeat: [12, 0, 3],
+    LeaveGroup: [13, 0, 3],
+    SyncGroup: [14, 0, 3],
+  },
+  transactions: {
+    ...IDEMPOTENCE,
+    AddPartitionsToTxn: [24, 0, 1],
+    AddOffsetsToTxn: [25, 0, 1],
+    EndTxn: [26, 0, 1],
+    TxnOffsetCommit: [28, 0, 1],
+    ...OFFSETS,
+  },
+} as const
+
+const NEEDS: Record<WorkloadFeature, Needs> = {
+  ...WORKLOADS,
+  'kafka-protocol': {},
+  'create-topics': {CreateTopics: [19, 0, 7]},
+  'delete-topics': {DeleteTopics: [20, 0, 5]},
+  'delete-records': {DeleteRecords: [21, 0, 2]},
+  'create-partitions': {CreatePartitions: [37, 0, 3]},
+}
+
+export const FULL_SUPPORT: Support = {unsupported: {}, kafkajs: true, platformatic: true}
+
+/** An engine's own client runs the basic workload only. */
+export const OWN_CLIENT_SUPPORT: Support = {
+  unsupported: reasons(feature =>
+    feature === 'create-topics' ? undefined : "the engine does not use Kafka's protocol",
+  ),
+  kafkajs: false,
+  platformatic: false,
+}
+
+/** What can run on a broker, by its ApiVersions response. kafkajs cannot make a flexible handshake. */
+export function supportOf(versions: Versions, needsFlexibleHandshake = false): Support {
+  const noKafkajs = needsFlexibleHandshake ? 'the broker does not support ApiVersions v0' : firstGap(versions, KAFKAJS)
+  return {
+    unsupported: reasons(
+      feature => firstGap(versions, NEEDS[feature]) ?? (feature in WORKLOADS ? noKafkajs : undefined),
+    ),
+    kafkajs: noKafkajs === undefined,
+    platformatic: firstGap(versions, PLATFORMATIC) === undefined,
+  }
+}
+
+function reasons(whyNot: (feature: WorkloadFeature) => string | undefined): Unsupported {
+  const all = (Object.keys(NEEDS) as WorkloadFeature[]).map(feature => [feature, whyNot(feature)])
+  return Object.fromEntries(all.filter(([, reason]) => reason !== undefined))
+}
+
+function firstGap(versions: Versions, needs: Needs): string | undefined {
+  for (const [api, [key, first, last]] of Object.entries(needs)) {
+    const offered = versions.get(key)
+    if (!offered) return `the broker does not support ${api}`
+    if (offered[0] > last || offered[1] < first) return `the broker does not support ${api} v${first} to v${last}`
+  }
+  return undefined
+}
