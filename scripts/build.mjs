@@ -104,6 +104,7 @@ if (only.length === 0 || only.includes('cli')) {
       ...(programs.includes('cli') ? {cli: 'src/programs/cli.ts'} : {}),
       ...(existsSync('src/verify/lab/entry.ts') ? {lab: 'src/verify/lab/entry.ts'} : {}),
       ...(existsSync('src/library/index.ts') ? {index: 'src/library/index.ts'} : {}),
+      engine: 'src/engines/api.ts',
       ...Object.fromEntries(commands.map(f => [f.slice('src/'.length).replace(/\.tsx?$/, ''), f])),
       ...Object.fromEntries(
         filesUnder('src/cli/hooks').map(f => [f.slice('src/cli/'.length).replace(/\.tsx?$/, ''), f]),
@@ -203,7 +204,7 @@ function writeTypes() {
     '--target es2023 --allowImportingTsExtensions --verbatimModuleSyntax --strict --skipLibCheck --types node --jsx react-jsx --ignoreConfig'
   execFileSync(
     process.execPath,
-    [tsc, ...`${flags} ${more}`.split(' '), 'src/verify/lab/entry.ts', 'src/library/index.ts'],
+    [tsc, ...`${flags} ${more}`.split(' '), 'src/verify/lab/entry.ts', 'src/library/index.ts', 'src/engines/api.ts'],
     {
       stdio: ['ignore', 'inherit', 'inherit'],
     },
@@ -213,6 +214,7 @@ function writeTypes() {
     writeFileSync(file, text.replace(/(from |import\()(['"])(\.[^'"]*)\.tsx?\2/g, '$1$2$3.js$2'))
   }
   writeFileSync('dist/lab.d.ts', "export * from './types/verify/lab/entry.js'\n")
+  writeFileSync('dist/engine.d.ts', "export * from './types/engines/api.js'\n")
   writeFileSync('dist/index.d.ts', "export * from './types/library/index.js'\n")
 }
 

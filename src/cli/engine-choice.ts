@@ -1,24 +1,32 @@
-import {resolve} from 'node:path'
 import {Flags} from '@oclif/core'
-import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
-import {oneLine} from '../base/one-line.ts'
+import {UsageError} from '../base/errors.ts'
 import type {EngineName, EngineOptions} from '../contracts/engine.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
-import {ENGINE_NAMES, engineNamed} from '../engines/index.ts'
+import {
+  accepts,
+  chooseEngine,
+  DEFAULT_ENGINE,
+  ENGINE_NAMES,
+  notAccepted,
+  resolveEngine,
+  type UserOptions,
+} from '../engines/index.ts'
 import {settingsOf, unknownSettings} from './settings.ts'
 
 /** Flags of commands that begin a cluster: what its nodes run, and where the user has it. */
 export const engineFlags = {
   engine: Flags.string({
     char: 'e',
-    helpValue: 'NAME',
-    options: [...ENGINE_NAMES],
-    summary: `broker to run: ${ENGINE_NAMES.join(', ')} (embedded)`,
+    helpValue: 'ENGINE',
+    summary: `broker to run: ${ENGINE_NAMES.join(', ')} or an engine file (${DEFAULT_ENGINE})`,
   }),
-  binary: Flags.string({helpValue: 'PATH', summary: 'path of the chronik-server program (CHRONIK_SERVER)'}),
+  binary: Flags.string({
+    helpValue: 'PATH',
+    summary: "path of the broker's program (CHRONIK_SERVER for chronik-server)",
+  }),
   'kafka-home': Flags.string({
     helpValue: 'DIR',
-    summary: 'folder of Apache Kafka, or of its jars (KAFKA_HOME, otherwise what `engine install kafka` fetched)',
+    summary: 'directory of Apache Kafka or its jars (KAFKA_HOME, otherwise the one from `engine install kafka`)',
   }),
 } as const
 
@@ -28,59 +36,42 @@ export interface EngineChoice {
   settings: Partial<NodeSettings>
 }
 
-/**
- * What was chosen, with what it needs found and checked: an engine that is not there is said before anything is begun.
- */
-export async function chosenEngine(flags: {
+interface EngineFlags {
   engine?: string
   binary?: string
   'kafka-home'?: string
-  set?: string[]
-}): Promise<EngineChoice> {
-  const pairs = flags.set ?? []
-  const {binary, 'kafka-home': home} = flags
-  if (binary !== undefined && flags.engine !== 'chronik-server')
-    throw new UsageError('--binary is for --engine chronik-server')
-  if (home !== undefined && flags.engine !== 'kafka') throw new UsageError('--kafka-home is for --engine kafka')
-  if (flags.engine === undefined) return {settings: settingsOf(pairs)}
-  const engine = engineNamed(flags.engine)
-  if (engine.name === 'embedded') return {engine: engine.name, settings: settingsOf(pairs)}
-  // Any property of the broker itself may be set.
-  const own = engine.name === 'kafka' ? unknownSettings(pairs) : {}
-  const settings = settingsOf(pairs.filter(pair => !Object.hasOwn(own, pair.slice(0, pair.indexOf('=')))))
-  const options: EngineOptions = {}
-  const kafkaHome = home ?? process.env.KAFKA_HOME
-  const program = binary ?? process.env.CHRONIK_SERVER
-  if (engine.name === 'kafka' && kafkaHome) options.kafkaHome = resolve(kafkaHome)
-  const jvmOptions = process.env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g)
-  if (engine.name === 'kafka' && jvmOptions) options.jvmOptions = jvmOptions
-  if (engine.name === 'chronik-server' && program) options.binary = resolve(program)
-  if (Object.keys(own).length > 0) options.properties = own
-  const there = await engine.availability(options)
-  if (!there.available)
-    throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, oneLine(there.missing), {next: there.next})
-  return {engine: engine.name, engineOptions: options, settings}
 }
 
-/** `embedded,kafka`: each of them, with what belongs to it. Without a list the embedded broker. */
-export async function chosenEngines(flags: {
-  engine?: string
-  binary?: string
-  'kafka-home'?: string
-}): Promise<Array<Omit<EngineChoice, 'settings'>>> {
-  const names = [...new Set((flags.engine ?? 'embedded').split(','))]
-  const owner = {binary: 'chronik-server', 'kafka-home': 'kafka'} as const
-  for (const flag of ['binary', 'kafka-home'] as const)
-    if (flags[flag] !== undefined && !names.includes(owner[flag]))
-      throw new UsageError(`--${flag} is for --engine ${owner[flag]}`)
-  const found: Array<Omit<EngineChoice, 'settings'>> = []
-  for (const engine of names) {
-    const own = Object.fromEntries(
-      (['binary', 'kafka-home'] as const).filter(flag => owner[flag] === engine).map(flag => [flag, flags[flag]]),
-    )
-    const {settings: _, ...choice} = await chosenEngine({engine, ...own})
-    // What is the default is not said: the command that repeats a run stays as short as it was.
-    found.push(choice.engine === 'embedded' ? {} : choice)
-  }
-  return found
+export function optionsOf(flags: EngineFlags): UserOptions {
+  return {binary: flags.binary, kafkaHome: flags['kafka-home']}
+}
+
+/** The engine that the flags select. Throws if it is not installed. */
+export async function chosenEngine(flags: EngineFlags & {set?: string[]}): Promise<EngineChoice> {
+  const pairs = flags.set ?? []
+  const {engine} = await resolveEngine(flags.engine, optionsOf(flags))
+  const own = accepts(engine, 'properties') ? unknownSettings(pairs) : {}
+  const settings = settingsOf(pairs.filter(pair => !Object.hasOwn(own, pair.slice(0, pair.indexOf('=')))))
+  if (flags.engine === undefined) return {settings}
+  const properties = Object.keys(own).length > 0 ? own : undefined
+  return {...(await chooseEngine(flags.engine, {...optionsOf(flags), properties})), settings}
+}
+
+/** The engines of a list such as `embedded,kafka`, each with the options that it accepts. */
+export async function chosenEngines(flags: EngineFlags): Promise<Array<Omit<EngineChoice, 'settings'>>> {
+  const words = [...new Set((flags.engine ?? DEFAULT_ENGINE).split(','))]
+  const engines = await Promise.all(words.map(async word => (await resolveEngine(word)).engine))
+  const twice = engines.find(({name}, at) => engines.findIndex(other => other.name === name) !== at)
+  if (twice) throw new UsageError(`Two engine files are named ${twice.name}. Rename one of them.`)
+  const given = Object.entries(optionsOf(flags)) as Array<[keyof UserOptions, string | undefined]>
+  for (const [option, value] of given)
+    if (value !== undefined && !engines.some(engine => accepts(engine, option))) throw notAccepted(option)
+  return Promise.all(
+    words.map((word, at) =>
+      // The default is left out of the command that repeats a run.
+      word === DEFAULT_ENGINE
+        ? {}
+        : chooseEngine(word, Object.fromEntries(given.filter(([option]) => accepts(engines[at], option)))),
+    ),
+  )
 }

@@ -10,11 +10,11 @@ import {
   messageOf,
   UsageError,
 } from '../base/errors.ts'
+import {nearest} from '../base/nearest.ts'
 import {withSourceLines} from '../base/source-lines.ts'
 import {withCommand} from '../base/wrap.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {runsRoot} from '../supervisor/registry.ts'
-import {nearest} from './help/nearest.ts'
 import {withInvocation} from './spelling.ts'
 import {terminalColumns} from './terminal.ts'
 

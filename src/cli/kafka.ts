@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import {isTopicName} from '../base/ids.ts'
+import {nearest} from '../base/nearest.ts'
 import {formatDuration} from '../base/units.ts'
 import {CREATE_TOPICS, makeTopic, type TopicToMake} from '../client/admin.ts'
 import type {Failed} from '../client/batches.ts'
@@ -11,7 +12,6 @@ import {KafkaError} from '../formats/kafka/errors.ts'
 import {clientPorts} from '../io/node/client-ports.ts'
 import {accessTo} from '../supervisor/access.ts'
 import {BaseCommand} from './base.ts'
-import {nearest} from './help/nearest.ts'
 import {needsKafka, OwnClient} from './own-client.ts'
 
 /** A broker that is there answers a question about metadata within this time. */
@@ -21,7 +21,7 @@ const CREATED_MS = 5_000
 const EXIT_MS = 500
 
 /** Where a cluster is reached, and what is needed there. */
-export type Reached = Pick<ClusterSnapshot, 'bootstrap' | 'dir' | 'engine' | 'security'>
+export type Reached = Pick<ClusterSnapshot, 'bootstrap' | 'dir' | 'engine' | 'engineFile' | 'security'>
 
 /** A command that speaks Kafka with the nodes of a running cluster. */
 export abstract class KafkaCommand extends BaseCommand {

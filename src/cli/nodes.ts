@@ -1,9 +1,9 @@
 import {Flags} from '@oclif/core'
 import {UsageError} from '../base/errors.ts'
 import {groupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
+import {nearest} from '../base/nearest.ts'
 import type {Selector} from '../contracts/action.ts'
 import {whole} from './base.ts'
-import {nearest} from './help/nearest.ts'
 
 const ROLES = ['leader', 'follower', 'followers', 'random', 'minority', 'majority', 'all'] as const
 type RoleSelector = (typeof ROLES)[number]

@@ -1,7 +1,7 @@
 import {UsageError} from '../base/errors.ts'
+import {nearest} from '../base/nearest.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../contracts/node-config.ts'
 import {wholeNumber} from './base.ts'
-import {nearest} from './help/nearest.ts'
 
 /** Where -1 is no bound. */
 const UNBOUNDED = new Set(['retention.ms', 'retention.bytes'])

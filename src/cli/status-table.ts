@@ -80,7 +80,8 @@ function commitWords({live}: NodeView): [string, string] {
 
 function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
   const hidden = s.attached?.separateControllers ? 'controllers are not among these brokers' : 'no DescribeQuorum'
-  const none = hidesQuorum(s.attached) ? `leader unknown (${hidden})` : 'no leader'
+  const why = hidesQuorum(s.attached) ? hidden : s.engineFile?.contract.lacks?.['raft-state']
+  const none = why ? `leader unknown (${why})` : 'no leader'
   const leader = s.leader === 0 ? none : `n${s.leader} leads, term ${s.leaderTerm}`
   const word = s.health === 'DEGRADED' && s.up < s.nodes.length ? `DEGRADED ${s.up} of ${s.nodes.length}` : s.health
   const parts = [

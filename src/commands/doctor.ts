@@ -6,7 +6,7 @@ import {formatBytes} from '../base/units.ts'
 import {BaseCommand} from '../cli/base.ts'
 import {tildePath} from '../cli/status-table.ts'
 import {columns} from '../cli/terminal.ts'
-import {ENGINES} from '../engines/index.ts'
+import {builtInAvailability} from '../engines/index.ts'
 import {leftFaults} from '../supervisor/faults/list.ts'
 import {isFree} from '../supervisor/files/ports.ts'
 import {removeAsOwner} from '../supervisor/files/remove.ts'
@@ -118,8 +118,7 @@ function disk(): Finding {
 
 /** What is missing of other engines is worth knowing, and no fault: everything else works without. */
 async function engines(): Promise<Finding[]> {
-  const given = {kafkaHome: process.env.KAFKA_HOME, binary: process.env.CHRONIK_SERVER}
-  const found = await Promise.all(ENGINES.map(engine => engine.availability(given)))
+  const found = await builtInAvailability()
   return found.map(({name, available, found: seen, missing, next}) => ({
     what: `engine ${name}`,
     state: available ? 'ok' : 'note',

@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../base/errors.ts'
+import {nearest} from '../base/nearest.ts'
 import {BaseCommand, duration} from '../cli/base.ts'
-import {nearest} from '../cli/help/nearest.ts'
 import {NEMESIS_FAULTS, type NemesisFault} from '../supervisor/nemesis.ts'
 import {nemesis} from '../verify/lab/nemesis.ts'
 import {drawSeed} from '../verify/run/run.ts'

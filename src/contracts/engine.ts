@@ -1,8 +1,10 @@
 import type {GroupName} from '../base/ids.ts'
-import type {AttachedOptions, Runs} from './attached.ts'
+import type {AttachedOptions} from './attached.ts'
 import type {Capability} from './capabilities.ts'
+import type {Doors} from './node-config.ts'
 
-export type EngineName = Runs | 'attached'
+/** The name of a built-in engine or of an engine file. */
+export type EngineName = string
 
 /**
  * Faults that not every engine supports. Killing, stopping, pausing, and damaging files of a stopped node work for all.
@@ -30,6 +32,13 @@ export interface EngineContract {
   lacks?: Partial<Record<Capability, string>>
   /** Glob patterns, relative to a node's data directory, of the files that may be damaged. */
   damage?: readonly string[]
+  /** The most nodes of a new cluster. Absent: 9. */
+  maxNodes?: number
+  /**
+   * The broker is part of chronik: it supports the client's API versions and `--security`, and tracks its own unsynced
+   * writes.
+   */
+  bundled?: true
 }
 
 export interface EngineRules {
@@ -68,6 +77,8 @@ export interface EngineRules {
    * What is acknowledged lies in page caches, and is synced first only with this setting. Undefined: it always is.
    */
   syncsOnlyWith?: {name: string; brokerName?: string; value: string}
+  /** Records are acknowledged before they are fsynced, unless `syncsOnlyWith` is set and in force. */
+  acksBeforeFsync?: boolean
   /** acks=all waits for every in-sync replica, of which there are min.insync.replicas or more, not for a majority. */
   acksFromIsr?: boolean
   /** A node has caught up only when it is in the ISR of all its partitions. */
@@ -80,14 +91,34 @@ export interface EngineRules {
 
 /** What the user configured for an engine that is not part of chronik; stored with the cluster. */
 export interface EngineOptions {
-  /** chronik-server: the program. */
+  /** The path given with `--binary`. */
   binary?: string
   /** kafka: a distribution, or a folder of jars. */
   kafkaHome?: string
   /** kafka: JVM options that replace the lab's, from CHRONIK_KAFKA_JVM_OPTS. */
   jvmOptions?: string[]
-  /** kafka: properties of the brokers, from `--set`. */
+  /** The broker's own settings, from `--set`. */
   properties?: Record<string, string>
   /** attached: where its nodes are, and what may be done to them. */
   attached?: AttachedOptions
+  file?: EngineFile
+}
+
+/** What is stored of an engine file, so that only the commands that call its functions have to load it. */
+export interface EngineFile {
+  path: string
+  contract: EngineContract
+  ports: EnginePorts
+}
+
+export interface EnginePorts {
+  /** The first Kafka port to try; the Raft ports are `raftOffset` above. */
+  kafka: number
+  raftOffset: number
+  /** Distance between the ports of two nodes. */
+  step: number
+  /** Further ports of a node, relative to its Kafka port. */
+  more: number[]
+  /** Absent: each node can be told an address of its own for each other one. */
+  doors?: Doors
 }

@@ -31,8 +31,12 @@ export interface LinkView {
    * `silent`: there was no answer, and nobody knows why.
    */
   seen: 'passes' | 'cut' | 'down' | 'silent'
+  /** A connection does not go through the proxy, so no fault affects it. */
+  bypassed?: true
   /** Milliseconds from the question to its answer. */
   ms?: number
   /** The faults that affect this link. */
   faults: string[]
 }
+
+export const BYPASSED = 'a connection bypasses the proxy; brokers must use node.advertise, not node.listen'

@@ -137,13 +137,10 @@ export interface NodeIdentity {
 export interface Doors {
   /** How far above each door the node listens. */
   listensAbove: number
-  raftSpeaks: 'kafka' | 'http2'
+  /** Absent: unknown. */
+  peerProtocol?: 'kafka' | 'http2'
+  /** The client port does not speak Kafka's protocol. */
+  opaqueClients?: boolean
   /** Doors besides those of Kafka and Raft, relative to the Kafka port. */
   more: number[]
-}
-
-/** Where the node itself listens. */
-export function listensAt({kafka, raft, doors}: NodeConfig): Pick<NodeConfig, 'kafka' | 'raft'> {
-  const above = doors?.listensAbove ?? 0
-  return {kafka: {...kafka, port: kafka.port + above}, raft: {...raft, port: raft.port + above}}
 }

@@ -115,6 +115,14 @@ export interface GroupState extends MembersInForce {
   stateHash?: string
   /** Absent for engines that report it only in their log (`LogTold`). */
   recovery?: RecoveryReport
+  /** For engines whose state is polled. */
+  firstObserved?: FirstObserved
+}
+
+/** Term and vote in the first response of a process. Since its recovery it may have voted, or learned a higher term. */
+export interface FirstObserved {
+  term: Term
+  vote?: NodeId
 }
 
 /** A topic partition as one node sees it. */

@@ -2,6 +2,7 @@ import type {ErrorShape} from '../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
 import type {Action, Asker} from './action.ts'
 import type {ExecVerb, Runs} from './attached.ts'
+import type {EngineFile} from './engine.ts'
 import type {Fact, Loss, Outcome} from './fact.ts'
 import type {FaultView, LinkView} from './faults.ts'
 import type {JournalEvent} from './journal.ts'
@@ -119,6 +120,7 @@ export interface ClusterSnapshot {
   cluster: string
   clusterId: string
   engine: string
+  engineFile?: EngineFile
   /**
    * For an attached cluster: what its nodes run, how much a node's number is above its broker's, the verbs that it has
    * commands for, and the nodes whose files and logs can be read.

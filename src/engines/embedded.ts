@@ -5,6 +5,7 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import {METADATA_GROUP} from '../base/ids.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
 import {mallocEnvironment} from '../base/tuning/malloc.ts'
+import {NODES_MAX} from '../contracts/first-members.ts'
 import type {InsideAnswers, InsideOrder} from '../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
@@ -36,10 +37,12 @@ export const embedded: Engine = {
       leaderWithinMs: 5_000,
     },
     cannot: {},
+    bundled: true,
+    maxNodes: NODES_MAX,
   },
   ports: {kafka: 9_092, raftOffset: 100, step: 1, more: []},
   async availability() {
-    return {name: 'embedded', available: true, found: `chronik ${packageVersion()}, part of it`, missing: ''}
+    return {name: 'embedded', available: true, found: `chronik ${packageVersion()}, built in`, missing: ''}
   },
   // The files that the lab itself writes are all that this broker needs.
   prepare: () => undefined,

@@ -1,24 +1,24 @@
 import type {Readable} from 'node:stream'
 import type {ExecVerb} from '../contracts/attached.ts'
-import type {EngineContract, EngineName, EngineOptions} from '../contracts/engine.ts'
+import type {EngineContract, EngineName, EngineOptions, EnginePorts} from '../contracts/engine.ts'
 import type {InsideAnswers, InsideOrder} from '../contracts/inside.ts'
-import type {LogClientFactory} from '../contracts/log-client.ts'
-import type {Doors, NodeConfig, ReadyLine} from '../contracts/node-config.ts'
+import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {EngineDefinition} from './api.ts'
 import type {Ended} from './attached/command.ts'
 
 /**
- * What a node runs. Supervisor, checks, dashboard and reports use engines only through this interface; docs/engines.md
- * explains how to add one. An engine stores nothing about a cluster: what it needs is passed to it.
+ * What a node runs. Supervisor, checks, dashboard and reports use engines only through this interface; a new one
+ * is written against api.ts. An engine stores nothing about a cluster: what it needs is passed to it.
  */
 export interface Engine {
   readonly name: EngineName
   readonly contract: EngineContract
   readonly ports: EnginePorts
-  /** Absent: clients speak Kafka's protocol. */
-  readonly client?: LogClientFactory
+  /** Absent for the embedded broker, which is controlled from within. */
+  readonly definition?: EngineDefinition<string>
   /** What is installed and what is missing. Uses no network, and starts nothing that lasts. */
   availability(options: EngineOptions): Promise<Availability>
   /**
@@ -29,7 +29,7 @@ export interface Engine {
   /** Called before each start: writes the node's configuration next to its data, and says how to start the process. */
   launch(node: NodeConfig, cluster: EngineCluster): Promise<NodeLaunch>
   /** Watches one process of a node, from its start to its end. */
-  attend(node: NodeConfig, life: ProcessLife): Attendance
+  attend(node: NodeConfig, life: ProcessLife, cluster: EngineCluster): Attendance
 }
 
 /**
@@ -56,18 +56,6 @@ export interface EngineCluster {
   options: EngineOptions
 }
 
-export interface EnginePorts {
-  /** The first Kafka port to try; the Raft ports are `raftOffset` above. */
-  kafka: number
-  raftOffset: number
-  /** Distance between the ports of two nodes. */
-  step: number
-  /** Further ports of a node, relative to its Kafka port. */
-  more: number[]
-  /** Absent: each node can be told an address of its own for each other one. */
-  doors?: Doors
-}
-
 /** How to start a node's process. */
 export interface NodeLaunch {
   command: string
@@ -78,6 +66,8 @@ export interface NodeLaunch {
   guarded: boolean
   /** True for a script that may start the program as its child: then both get every signal. */
   launcher?: boolean
+  /** The command as an error shows it. */
+  shown?: string
 }
 
 /** One process of a node, as its watcher sees it. */

@@ -1,32 +1,127 @@
-import {ChronikError, EXIT} from '../base/errors.ts'
-import type {EngineContract, EngineName} from '../contracts/engine.ts'
+// Finds the engine that a user names or a cluster runs.
+import {existsSync, realpathSync} from 'node:fs'
+import {resolve} from 'node:path'
+import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
+import type {EngineContract, EngineFile, EngineName, EngineOptions, EnginePorts} from '../contracts/engine.ts'
+import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import type {LogClientFactory} from '../contracts/log-client.ts'
-import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {attachedContract} from './attached/contract.ts'
-import {chronikServer} from './chronik-server/index.ts'
+import {ENGINES} from './built-in.ts'
+import {type DiskReader, diskReaderOf} from './disk-reader.ts'
 import {embedded} from './embedded.ts'
-import type {Engine} from './engine.ts'
-import {kafka} from './kafka/index.ts'
+import type {Availability, Engine} from './engine.ts'
 
-/** Every engine, in the order in which they are listed. */
-export const ENGINES: readonly Engine[] = [embedded, kafka, chronikServer]
-
+export {ENGINES}
 export const ENGINE_NAMES: readonly EngineName[] = ENGINES.map(e => e.name)
+export const DEFAULT_ENGINE: EngineName = embedded.name
+/** The engine name of a cluster that chronik did not start. */
+export const ATTACHED = 'attached'
 
-export function engineNamed(name: string): Engine {
-  const found = ENGINES.find(e => e.name === name)
-  if (found) return found
-  throw new ChronikError('CHRONIK_NO_ENGINE', EXIT.usage, `No engine "${name}". There is: ${ENGINE_NAMES.join(', ')}`, {
-    next: 'chronik engine ls',
-  })
+/** A cluster's specification, its snapshot, or a request for a new cluster. */
+export interface EngineRef {
+  /** Absent: the default. */
+  engine?: EngineName
+  engineOptions?: EngineOptions
+  engineFile?: EngineFile
+  attached?: {runs?: EngineName}
 }
 
-/** The contract for the nodes of a cluster. For an attached cluster it depends on what its nodes run. */
-export function contractOf(cluster: {engine: string; runs?: EngineName}): EngineContract {
-  return cluster.engine === 'attached' ? attachedContract(cluster.runs) : engineNamed(cluster.engine).contract
+function fileOf(ref: EngineRef): EngineFile | undefined {
+  return ref.engineFile ?? ref.engineOptions?.file
+}
+
+function builtIn(name = DEFAULT_ENGINE): Engine {
+  const found = ENGINES.find(e => e.name === name)
+  if (found) return found
+  const message = `Unknown engine "${oneLine(name)}". Use ${ENGINE_NAMES.join(', ')}, or a file such as ./mine.ts.`
+  throw new ChronikError('CHRONIK_NO_ENGINE', EXIT.usage, message, {next: 'chronik engine ls'})
+}
+
+/** Never loads an engine file. The contract of an attached cluster depends on what its nodes run. */
+export function contractOf(ref: EngineRef): EngineContract {
+  if (ref.engine === ATTACHED) return attachedContract((ref.attached ?? ref.engineOptions?.attached)?.runs)
+  return (fileOf(ref) ?? builtIn(ref.engine)).contract
+}
+
+export function enginePorts(ref: EngineRef): EnginePorts {
+  return (fileOf(ref) ?? builtIn(ref.engine)).ports
+}
+
+export function maxNodesOf(ref: EngineRef): number {
+  return contractOf(ref).maxNodes ?? ALL_VOTE_MAX
+}
+
+const loaded = new Map<string, Promise<Engine>>()
+
+function load(path: string): Promise<Engine> {
+  const engine = loaded.get(path) ?? import('./defined/load.ts').then(module => module.loadEngineFile(path))
+  loaded.set(path, engine)
+  engine.catch(() => loaded.delete(path))
+  return engine
+}
+
+/** The engine of a cluster that chronik starts. Runs its engine file, if it has one. */
+export async function engineOf(ref: EngineRef): Promise<Engine> {
+  const file = fileOf(ref)
+  return file ? load(file.path) : builtIn(ref.engine)
 }
 
 /** The engine's own client for a cluster; undefined if its clients speak Kafka's protocol. */
-export async function logClientOf(cluster: ClusterSnapshot): Promise<LogClientFactory | undefined> {
-  return cluster.attached ? undefined : engineNamed(cluster.engine).client
+export async function logClientOf(ref: EngineRef): Promise<LogClientFactory | undefined> {
+  return contractOf(ref).lacks?.['kafka-protocol'] ? (await engineOf(ref)).definition?.client : undefined
+}
+
+/** The engine's own disk reader; undefined if it has none, or chronik knows its files. */
+export async function ownDiskReader(ref: EngineRef): Promise<DiskReader | undefined> {
+  return fileOf(ref) && !contractOf(ref).lacks?.['disk-reader'] ? diskReaderOf(await engineOf(ref)) : undefined
+}
+
+export const OPTION_FLAGS = {binary: '--binary', kafkaHome: '--kafka-home', properties: '--set'} as const
+export type UserOptions = Pick<EngineOptions, keyof typeof OPTION_FLAGS>
+
+export function accepts({definition}: Engine, option: keyof UserOptions): boolean {
+  return definition?.accepts?.includes(option) ?? false
+}
+
+export function notAccepted(option: keyof UserOptions): UsageError {
+  const names = ENGINES.filter(engine => accepts(engine, option)).map(engine => engine.name)
+  const flag = OPTION_FLAGS[option]
+  return new UsageError(`${flag} is for --engine ${names.join(', ')}, or an engine file that accepts '${option}'.`)
+}
+
+/** The engine for a name or the path of an engine file, with the options to store. It need not be installed. */
+export async function resolveEngine(
+  word: string = DEFAULT_ENGINE,
+  given: UserOptions = {},
+): Promise<{engine: Engine; options: EngineOptions}> {
+  const isFile = /\.(ts|mts|js|mjs)$/.test(word)
+  const path = isFile && existsSync(word) ? realpathSync(word) : resolve(word)
+  const engine = isFile ? await load(path) : builtIn(word)
+  const options: EngineOptions = {...engine.definition?.defaults?.(process.env)}
+  for (const option of Object.keys(OPTION_FLAGS) as Array<keyof UserOptions>)
+    if (given[option] !== undefined && !accepts(engine, option)) throw notAccepted(option)
+  for (const option of ['binary', 'kafkaHome'] as const) {
+    const value = given[option] ?? options[option]
+    options[option] = value ? resolve(value) : undefined
+  }
+  if (given.properties) options.properties = {...options.properties, ...given.properties}
+  if (isFile) options.file = {path, contract: engine.contract, ports: engine.ports}
+  return {engine, options}
+}
+
+/** The same for a new cluster: throws if the engine is not installed. */
+export async function chooseEngine(
+  word: string,
+  given: UserOptions = {},
+): Promise<{engine: EngineName; engineOptions?: EngineOptions}> {
+  const {engine, options} = await resolveEngine(word, given)
+  const {available, missing, next} = await engine.availability(options)
+  if (!available) throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, oneLine(missing), {next})
+  return engine.definition ? {engine: engine.name, engineOptions: options} : {engine: engine.name}
+}
+
+/** Which built-in engines are installed, in the order of `ENGINES`. */
+export function builtInAvailability(): Promise<Availability[]> {
+  return Promise.all(ENGINES.map(async engine => engine.availability((await resolveEngine(engine.name)).options)))
 }

@@ -1,6 +1,7 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {type ClusterSecurity, ownLogin, tlsOf} from '../contracts/security.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {contractOf, type EngineRef} from '../engines/index.ts'
 import type {Access} from '../io/node/client-ports.ts'
 import {readSpec} from './files/spec.ts'
 
@@ -10,8 +11,8 @@ type Guarded = Pick<ClusterSnapshot, 'dir' | 'security'>
  * What the lab itself needs to speak with the brokers of a cluster. It is read where the cluster keeps it, and never
  * part of a snapshot, which goes into reports.
  */
-export function accessTo(snapshot: Guarded & Pick<ClusterSnapshot, 'engine'>, foreign: Access['foreign'] = {}): Access {
-  if (snapshot.engine !== 'embedded') return {foreign}
+export function accessTo(snapshot: Guarded & EngineRef, foreign: Access['foreign'] = {}): Access {
+  if (!contractOf(snapshot).bundled) return {foreign}
   const kept = keptSecurity(snapshot)
   if (!kept) return {}
   return {...(tlsOf(kept) ? {ca: kept.ca} : {}), ...(kept.users ? {login: ownLogin(kept.secret)} : {})}

@@ -22,6 +22,7 @@ import {NetworkFaults} from './faults/network.ts'
 import {nameEmptyDisk} from './files/node-folder.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {Journal} from './journal.ts'
+import {leaderByMetadata} from './leaders.ts'
 import type {Links} from './links/links.ts'
 import {Losses} from './losses.ts'
 import {followSpec} from './members/follow-spec.ts'
@@ -88,7 +89,7 @@ export class Controller implements Cluster {
     this.journal = journal
     this.#elections = new ElectionJournal(journal)
     this.random = random
-    const contract = contractOf({engine: spec.engine, runs: spec.engineOptions?.attached?.runs})
+    const contract = contractOf(spec)
     const {cannot} = contract
     this.metadataGroup = contract.metadataGroup
     this.losses = new Losses(this.metadataGroup, journal)
@@ -217,15 +218,14 @@ export class Controller implements Cluster {
   }
 
   async startAll(progress: (line: string) => void): Promise<void> {
-    const lines = await Promise.all(
+    await Promise.all(
       this.nodes.map(async n => {
         if (this.whyMembersFixed === undefined) nameEmptyDisk(this, n)
         const line = await n.begin()
-        if ('said' in line) progress(line.said)
-        return {n, line}
+        if ('failed' in line) throw diedStarting(n, line.failed)
+        progress(line.said)
       }),
     )
-    for (const {n, line} of lines) if ('failed' in line) throw diedStarting(n, line.failed)
   }
 
   /** Waits until every node that is up follows the leader that there is. */
@@ -327,8 +327,13 @@ export class Controller implements Cluster {
     const group = who.group ?? this.metadataGroup
     const byLeader = 'role' in who && ['leader', 'follower', 'followers'].includes(who.role)
     const able = this.voters.filter(n => n.running && !n.paused).length >= this.quorum
-    if (byLeader && able && !this.leader(group)) await this.until(() => this.leader(group), ELECTION_MS)
+    if (byLeader && able && !this.#selectedLeader(group))
+      await this.until(() => this.#selectedLeader(group), ELECTION_MS)
     return this.#who(who)
+  }
+
+  #selectedLeader(group: GroupName): NodeId | undefined {
+    return this.leader(group)?.node.config.node ?? leaderByMetadata(this.spec, this.nodes, group)
   }
 
   #who(who: Selector): NodeHandle[] {
@@ -337,7 +342,7 @@ export class Controller implements Cluster {
       nodes: this.nodes.map(n => n.config.node),
       voters: (group === this.metadataGroup ? this.voters : this.nodes).map(n => n.config.node),
       running: new Set(this.nodes.filter(n => n.running).map(n => n.config.node)),
-      leader: this.leader(group)?.node.config.node ?? 0,
+      leader: this.#selectedLeader(group) ?? 0,
       group,
       leaderless: this.leaderless(group),
     }

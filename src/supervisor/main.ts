@@ -2,6 +2,7 @@ import {lstatSync, rmSync, writeSync} from 'node:fs'
 import net from 'node:net'
 import {join} from 'node:path'
 import {ChronikError, type ErrorShape, EXIT, type ExitCode, environmentError, messageOf} from '../base/errors.ts'
+import {nodeNames} from '../base/node-names.ts'
 import {packageVersion} from '../base/package-root.ts'
 import {SeededRandom} from '../base/random.ts'
 import {printError} from '../base/source-lines.ts'
@@ -9,12 +10,13 @@ import type {Asker} from '../contracts/action.ts'
 import type {Fact} from '../contracts/fact.ts'
 import {inWords, withoutLeader} from '../contracts/facts-in-words.ts'
 import {attached} from '../engines/attached/index.ts'
-import {engineNamed} from '../engines/index.ts'
+import {engineOf} from '../engines/index.ts'
 import {accounted} from './accounted.ts'
 import {attachedConfigs} from './attached/attached.ts'
 import {Controller} from './controller.ts'
 import {forgetLeftFaults, leftFaults} from './faults/list.ts'
 import {writeClientFiles} from './files/client-files.ts'
+import {withCurrentEngineFile} from './files/engine-file.ts'
 import {freeReserve, keepReserve, ownFolder, removeSockets, socketFolder} from './files/folder.ts'
 import {folderId} from './files/folder-id.ts'
 import {freeLock, takeLock} from './files/lock.ts'
@@ -24,9 +26,11 @@ import {removeCluster} from './files/remove.ts'
 import {type ClusterSpec, readSpec, writeSpec} from './files/spec.ts'
 import {takeOver} from './files/take-over.ts'
 import {Journal} from './journal.ts'
+import {showsLeader} from './leaders.ts'
 import {Links} from './links/links.ts'
 import {isAlive, startTimeOf} from './processes/process-id.ts'
 import {listedProcesses} from './processes/process-list.ts'
+import {diedStarting} from './processes/started.ts'
 import {recordSupervisor} from './registry.ts'
 import {areAllDead, getsLeader, unserved} from './served.ts'
 import {Server} from './server.ts'
@@ -136,7 +140,7 @@ class Supervising {
     if (!foreign) claimPorts(spec)
     writeClientFiles(dir, spec.security)
     const {plant} = spec
-    const engine = foreign ? attached : engineNamed(spec.engine)
+    const engine = foreign ? attached : await engineOf(spec)
     const cluster = {dir, options: spec.engineOptions ?? {}, ...(plant ? {plant} : {})}
     const journal = new Journal(dir)
     for (const p of ended)
@@ -172,9 +176,9 @@ class Supervising {
     // What somebody else started may be in any state: it is shown as it is.
     if (wait && !foreign) {
       if (!(await getsLeader(controller, LEADER_MS))) throw noLeader(controller)
-      this.#say({progress: 'leader elected'})
+      if (showsLeader(spec)) this.#say({progress: 'leader elected'})
       await this.#finishAdd(controller)
-      await controller.allFollow(ALL_FOLLOW_MS)
+      if (showsLeader(spec)) await controller.allFollow(ALL_FOLLOW_MS)
       const without = await unserved(controller, LEADER_MS)
       if (areAllDead(controller) && !this.#ending) throw noLeader(controller)
       if (without.length > 0) this.#say({note: withoutLeader(without)})
@@ -218,8 +222,9 @@ class Supervising {
   }
 
   /** A stored cluster keeps its ports, which its clients know, unless they are taken and new ones are allowed. */
-  async #reopen(spec: ClusterSpec, patienceMs: number): Promise<ClusterSpec> {
-    if (spec.engine === 'attached') return spec
+  async #reopen(stored: ClusterSpec, patienceMs: number): Promise<ClusterSpec> {
+    if (stored.engineOptions?.attached) return stored
+    const spec = await withCurrentEngineFile(this.#dir, stored, this.#order.request.engineOptions?.file)
     checkFolders(this.#dir, spec)
     if (!this.#order.request.newPorts) await needPorts(spec, patienceMs)
     else if (!(await takePorts(spec, patienceMs))) {
@@ -335,5 +340,12 @@ function shapeOf(error: unknown, dir: string): ErrorShape {
 }
 
 function noLeader(controller: Controller): ChronikError {
+  if (!showsLeader(controller.spec)) {
+    const crashed = controller.nodes.find(n => !n.running)
+    if (crashed) return diedStarting(crashed, {code: 'CHRONIK_NODE_DIED', message: crashed.detail ?? 'it exited'})
+    const silent = nodeNames(controller.nodes.flatMap(n => (n.live?.topicsUnknown ? n.config.node : [])))
+    const message = `No response from ${silent} to Kafka's Metadata request. An engine with another protocol needs a \`client\`.`
+    return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, message)
+  }
   return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, `${controller.leaderless()}.`)
 }

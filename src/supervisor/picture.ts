@@ -1,7 +1,6 @@
 import type {NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
 import {packageVersion} from '../base/package-root.ts'
-import {hidesQuorum} from '../contracts/attached.ts'
 import type {Loss} from '../contracts/fact.ts'
 import type {FaultKind} from '../contracts/faults.ts'
 import type {ClusterHealth, ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
@@ -9,6 +8,7 @@ import {attachedView} from './attached/attached.ts'
 import type {Fault} from './faults/list.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {Journal} from './journal.ts'
+import {showsLeader} from './leaders.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
 
 /** Behind the state of a node that runs, and reaches no quorum. */
@@ -107,11 +107,12 @@ export function picture(
   })
   const up = nodes.filter(n => n.state === 'up' && n.detail !== CUT_OFF)
   const lost = c.losses.forGood
-  const word = health(up, quorum, nodes, leader !== undefined || hidesQuorum(c.spec.engineOptions?.attached))
+  const word = health(up, quorum, nodes, leader !== undefined || !showsLeader(c.spec))
   return {
     cluster: c.spec.name,
     clusterId: c.spec.clusterId,
     engine: c.spec.engine,
+    engineFile: c.spec.engineOptions?.file,
     ...(c.spec.engineOptions?.attached ? {attached: attachedView(c.spec.engineOptions.attached)} : {}),
     ...(c.spec.plant ? {plant: c.spec.plant} : {}),
     ...(c.spec.disk ? {disk: c.spec.disk} : {}),

@@ -2,6 +2,7 @@ import type {GroupName} from '../base/ids.ts'
 import {contractOf} from '../engines/index.ts'
 import {given} from '../io/node/given-time.ts'
 import {withoutDeleted} from './deleted-topics.ts'
+import {showsLeader} from './leaders.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
 import type {Cluster} from './verbs/verb.ts'
 
@@ -11,9 +12,15 @@ const LATER_PER_PARTITION_MS = 2
 
 type Waiting = Pick<Cluster, 'faults' | 'leader' | 'metadataGroup' | 'nodes' | 'spec' | 'until'>
 
-/** Waits until the metadata group has a leader that serves. False when the time is over, or every node has died. */
+/**
+ * Waits until the metadata group has a leader that serves or, where none is visible, until all nodes respond. False
+ * when the time is over, or every node has died.
+ */
 export async function getsLeader(cluster: Waiting, withinMs: number): Promise<boolean> {
-  const isLed = (): boolean => isServed(cluster, cluster.metadataGroup)
+  const speaksKafka = !contractOf(cluster.spec).lacks?.['kafka-protocol']
+  const responds = (n: NodeHandle): boolean => n.state === 'up' && !(speaksKafka && n.live?.topicsUnknown)
+  const isLed = (): boolean =>
+    showsLeader(cluster.spec) ? isServed(cluster, cluster.metadataGroup) : cluster.nodes.every(responds)
   await cluster.until(() => isLed() || areAllDead(cluster) || undefined, withinMs)
   return isLed()
 }
@@ -24,8 +31,7 @@ export async function getsLeader(cluster: Waiting, withinMs: number): Promise<bo
  */
 export async function unserved(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   if (cluster.faults.all().length > 0 || cluster.nodes.some(n => n.state !== 'up')) return []
-  const {engine, engineOptions} = cluster.spec
-  const {rules} = contractOf({engine, runs: engineOptions?.attached?.runs})
+  const {rules} = contractOf(cluster.spec)
   return rules.opaqueTopics ? unservedByAnswers(cluster, withinMs) : unservedByGroups(cluster, withinMs)
 }
 
@@ -77,7 +83,10 @@ async function unservedByAnswers(cluster: Waiting, withinMs: number): Promise<Gr
   let left: GroupName[] = []
   const isOver = async (): Promise<true | undefined> => {
     if (areAllDead(cluster)) return true
-    const reading = await cluster.leader(cluster.metadataGroup)?.node.ask()
+    const reading = await (showsLeader(cluster.spec)
+      ? cluster.leader(cluster.metadataGroup)?.node
+      : cluster.nodes[0]
+    )?.ask()
     const without = (reading?.live?.partitions ?? []).filter(p => p.leader === 0)
     left = without.map(p => `${p.topic}/${p.partition}`)
     return left.length === 0 || undefined

@@ -1,7 +1,7 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {formatDuration} from '../base/units.ts'
 import type {Asker} from '../contracts/action.ts'
-import type {EngineName} from '../contracts/engine.ts'
+import {contractOf, type EngineRef} from '../engines/index.ts'
 import {given} from '../io/node/given-time.ts'
 import {lastHeard, startingNodes} from './last-heard.ts'
 import type {ClusterPlace} from './registry.ts'
@@ -13,8 +13,8 @@ export const FIRST_START_MS = 90_000
  * How long the scratch cluster of a suite may take to start. Undefined: as long as the whole run may take, which is
  * so for the embedded broker, and when the user has said how long that is.
  */
-export function startLimitMs(o: {engine?: EngineName; nodes: number; typedMs?: number}): number | undefined {
-  if ((o.engine ?? 'embedded') === 'embedded' || o.typedMs !== undefined) return undefined
+export function startLimitMs(o: EngineRef & {nodes: number; typedMs?: number}): number | undefined {
+  if (contractOf(o).bundled || o.typedMs !== undefined) return undefined
   return FIRST_START_MS * Math.ceil(o.nodes / 3)
 }
 

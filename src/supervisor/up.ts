@@ -248,7 +248,8 @@ async function startSupervisor(
     cleanup: false,
     stdio: ['ignore', log, log, 'pipe'],
     cwd: order.dir,
-    env: passedOn(process.env),
+    // An engine file runs in the supervisor, and may read any variable.
+    env: (r.engineOptions ?? readCluster(r.place).spec?.engineOptions)?.file ? process.env : passedOn(process.env),
     extendEnv: false,
     buffer: false,
     reject: false,

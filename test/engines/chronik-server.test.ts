@@ -13,9 +13,10 @@ import {join} from 'node:path'
 import {Readable} from 'node:stream'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../src/contracts/node-config.ts'
+import {chronikServer} from '../../src/engines/built-in.ts'
 import {configFile, fileArgs, flagArgs, generationIn} from '../../src/engines/chronik-server/command-line.ts'
-import {chronikServer} from '../../src/engines/chronik-server/index.ts'
-import {readRecovery} from '../../src/engines/log-phrases.ts'
+import {nodeOf} from '../../src/engines/defined/node.ts'
+import {readRecovery} from '../../src/engines/recorded.ts'
 import {newSpec} from '../../src/supervisor/files/plan.ts'
 import {freePorts} from '../../src/supervisor/files/ports.ts'
 import {ProcessHandle} from '../../src/supervisor/processes/process-handle.ts'
@@ -42,6 +43,8 @@ afterEach(async () => {
   rmSync(dir, {recursive: true, force: true})
 })
 
+const engineNode = (node: NodeConfig) => nodeOf(chronikServer.definition!, node, {dir, options: {}})
+
 function config(kafka = 39_112): NodeConfig {
   const at = (port: number) => ({host: '127.0.0.1', port})
   return {
@@ -51,12 +54,12 @@ function config(kafka = 39_112): NodeConfig {
     node: 2,
     dataDir: join(dir, 'node2'),
     kafka: at(kafka),
-    raft: at(kafka + 1),
+    raft: at(kafka + 100),
     secret: '',
     controlPath: '',
     peers: [
-      {node: 1, raft: at(39_093), kafka: at(39_092)},
-      {node: 3, raft: at(39_133), kafka: at(39_132)},
+      {node: 1, raft: at(39_192), kafka: at(39_092)},
+      {node: 3, raft: at(39_232), kafka: at(39_132)},
     ],
     voters: [1, 2, 3],
     exitOnStdinEnd: true,
@@ -93,13 +96,13 @@ describe('chronik-server: both generations of its command line', () => {
   })
 
   it('2.5.0 is told everything in flags; peers are the other nodes', () => {
-    expect(flagArgs(config()).join(' ')).toBe(
-      `--bind-addr 127.0.0.1 --kafka-port 39112 --admin-port 39114 --metrics-port 39115 --advertised-addr 127.0.0.1 --node-id 2 --data-dir ${dir}/node2/data raft-cluster --raft-addr 127.0.0.1:39113 --peers 1@127.0.0.1:39093,3@127.0.0.1:39133 --bootstrap`,
+    expect(flagArgs(engineNode(config())).join(' ')).toBe(
+      `--bind-addr 127.0.0.1 --kafka-port 39112 --admin-port 39114 --metrics-port 39115 --advertised-addr 127.0.0.1 --node-id 2 --data-dir ${dir}/node2/data raft-cluster --raft-addr 127.0.0.1:39212 --peers 1@127.0.0.1:39192,3@127.0.0.1:39232 --bootstrap`,
     )
   })
 
   it('a newer one reads a file; its peers are all nodes', () => {
-    expect(configFile(config())).toBe(`enabled = true
+    expect(configFile(engineNode(config()))).toBe(`enabled = true
 node_id = 2
 data_dir = ${JSON.stringify(`${dir}/node2/data`)}
 replication_factor = 3
@@ -108,38 +111,38 @@ min_insync_replicas = 2
 [bind]
 kafka = "127.0.0.1:39112"
 wal = "127.0.0.1:39122"
-raft = "127.0.0.1:39113"
+raft = "127.0.0.1:39212"
 
 [advertise]
 kafka = "127.0.0.1:39112"
 wal = "127.0.0.1:39122"
-raft = "127.0.0.1:39113"
+raft = "127.0.0.1:39212"
 
 [[peers]]
 id = 1
 kafka = "127.0.0.1:39092"
 wal = "127.0.0.1:39102"
-raft = "127.0.0.1:39093"
+raft = "127.0.0.1:39192"
 
 [[peers]]
 id = 2
 kafka = "127.0.0.1:39112"
 wal = "127.0.0.1:39122"
-raft = "127.0.0.1:39113"
+raft = "127.0.0.1:39212"
 
 [[peers]]
 id = 3
 kafka = "127.0.0.1:39132"
 wal = "127.0.0.1:39142"
-raft = "127.0.0.1:39133"
+raft = "127.0.0.1:39232"
 `)
   })
 
   it('a newer one listens behind its doors, and sends everybody to them', () => {
-    const node = {...config(), doors: chronikServer.ports.doors}
+    const node = engineNode({...config(), doors: chronikServer.ports.doors})
     expect(configFile(node)).toContain('[bind]\nkafka = "127.0.0.1:39113"\nwal = "127.0.0.1:39123"')
     expect(configFile(node)).toContain('[advertise]\nkafka = "127.0.0.1:39112"\nwal = "127.0.0.1:39122"')
-    expect(fileArgs(node, 'file').join(' ')).toContain('--advertise 127.0.0.1:39112')
+    expect(fileArgs(node).join(' ')).toContain('--advertise 127.0.0.1:39112')
   })
 
   it('without a program, and with one that is none: said with what is missing', async () => {
@@ -244,11 +247,15 @@ it('a server that takes its time for an answer is ready all the same', async () 
     },
   })
   const life = {says: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
-  const attendance = chronikServer.attend(config(broker.at.port), {
-    ...life,
-    took: () => undefined,
-    changed: () => undefined,
-  })
+  const attendance = chronikServer.attend(
+    config(broker.at.port),
+    {
+      ...life,
+      took: () => undefined,
+      changed: () => undefined,
+    },
+    {dir, options: {}},
+  )
   expect(await attendance.ready).toMatchObject({ready: {kafkaPort: broker.at.port}})
   attendance.close()
   broker.close()

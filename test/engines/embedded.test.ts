@@ -29,17 +29,21 @@ it('a watcher whose connection ends while the node lives watches again, and lear
   const told = new Promise<void>(resolve => {
     second = resolve
   })
-  const node = embedded.attend(config, {
-    says: Readable.from([]),
-    pid: 0,
-    logFile: '',
-    logFrom: 0,
-    took: (live: NodeLive) => {
-      pictures.push(live.sequence)
-      if (pictures.length === 2) second()
+  const node = embedded.attend(
+    config,
+    {
+      says: Readable.from([]),
+      pid: 0,
+      logFile: '',
+      logFrom: 0,
+      took: (live: NodeLive) => {
+        pictures.push(live.sequence)
+        if (pictures.length === 2) second()
+      },
+      changed: () => undefined,
     },
-    changed: () => undefined,
-  })
+    {dir: '', options: {}},
+  )
   await node.watch()
   watching[0].destroy()
   await told

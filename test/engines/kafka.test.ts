@@ -5,8 +5,9 @@ import {Readable} from 'node:stream'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {chosenEngine} from '../../src/cli/engine-choice.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../src/contracts/node-config.ts'
+import {kafka} from '../../src/engines/built-in.ts'
+import {nodeOf} from '../../src/engines/defined/node.ts'
 import {findKafka, installedHome} from '../../src/engines/kafka/find.ts'
-import {kafka} from '../../src/engines/kafka/index.ts'
 import {installKafka} from '../../src/engines/kafka/install.ts'
 import {cutIn, loadedEnd, type Transition, transitionIn} from '../../src/engines/kafka/log.ts'
 import {kafkaUuid, serverProperties} from '../../src/engines/kafka/properties.ts'
@@ -27,6 +28,10 @@ afterEach(() => {
 function transitions(file: string): Transition[] {
   const lines = readFileSync(join(logs, file), 'utf8').split('\n')
   return lines.map(transitionIn).filter(t => t !== undefined)
+}
+
+function propertiesOf(node: NodeConfig, dataDir: string, properties: Record<string, string>): string {
+  return serverProperties(nodeOf(kafka.definition!, {...node, dataDir}, {dir, options: {properties}}))
 }
 
 function config(change: Partial<NodeConfig> = {}): NodeConfig {
@@ -95,7 +100,7 @@ it('a node that is gone before it is watched is not watched', async () => {
   const told: unknown[] = []
   const life = {says: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
   const tell = (it: unknown): number => told.push(it)
-  const attendance = kafka.attend(config(), {...life, took: tell, changed: tell})
+  const attendance = kafka.attend(config(), {...life, took: tell, changed: tell}, {dir, options: {}})
   attendance.close()
   const timers = (): number => process.getActiveResourcesInfo().filter(name => name === 'Timeout').length
   const before = timers()
@@ -105,7 +110,7 @@ it('a node that is gone before it is watched is not watched', async () => {
 
 describe('how a Kafka node is prepared', () => {
   it('its properties name every voter at the address that it is told, and what the user set comes last', () => {
-    const text = serverProperties(config(), '/d', {'flush.messages': '1', 'num.io.threads': '7'})
+    const text = propertiesOf(config(), '/d', {'flush.messages': '1', 'num.io.threads': '7'})
     const lines = text.trimEnd().split('\n')
     expect(lines).toContain('controller.quorum.voters=1@127.0.0.1:29093,2@127.0.0.1:29113,3@127.0.0.1:29133')
     expect(lines).toContain('listeners=PLAINTEXT://127.0.0.1:29112,CONTROLLER://127.0.0.1:29113')
@@ -114,11 +119,11 @@ describe('how a Kafka node is prepared', () => {
     expect(lines.filter(l => l.startsWith('num.io.threads='))).toEqual(['num.io.threads=7'])
     // Nearer to 500 ms than this, followers would call an election against an idle leader.
     expect(lines).toContain('controller.quorum.fetch.timeout.ms=1200')
-    const calm = serverProperties(config({settings: {...DEFAULT_SETTINGS, timing: 'calm'}}), '/d', {})
+    const calm = propertiesOf(config({settings: {...DEFAULT_SETTINGS, timing: 'calm'}}), '/d', {})
     expect(calm).not.toContain('controller.quorum.fetch.timeout.ms')
-    expect(serverProperties(config(), '/d', {x: 'a\\b\nlisteners=evil'})).toContain('x=a\\\\b listeners=evil\n')
+    expect(propertiesOf(config(), '/d', {x: 'a\\b\nlisteners=evil'})).toContain('x=a\\\\b listeners=evil\n')
     // Java reads the file as Latin-1.
-    expect(serverProperties(config(), '/home/müller', {})).toContain('log.dirs=/home/m\\u00fcller\n')
+    expect(propertiesOf(config(), '/home/müller', {})).toContain('log.dirs=/home/m\\u00fcller/data\n')
   })
 
   /** Prepares a node with a Kafka whose storage tool is this script, and gives its log directory. */
@@ -170,7 +175,7 @@ describe('how a Kafka node is prepared', () => {
   })
 
   it('a folder whose name Kafka would split is refused by name', async () => {
-    await expect(prepared('a,b', FORMATS)).rejects.toThrow(`Kafka takes the comma in ${dir}/a,b/data`)
+    await expect(prepared('a,b', FORMATS)).rejects.toThrow(`Kafka cannot use ${dir}/a,b/data`)
   })
 
   it('java gets a small heap, the jars and the class archive when there is one; a guard ends it with its supervisor', async () => {

@@ -15,9 +15,9 @@ const runsOf = (...names: string[]) => names.map(name => ({lab: {name}}))
 
 describe('scheduling', () => {
   it('default jobs follow the CPUs, the memory and the engine', () => {
-    expect([0.25, 1, 2, 8].map(cpus => defaultJobs('embedded', cpus, 64 * GB))).toEqual([1, 1, 2, 8])
+    expect([0.25, 1, 2, 8].map(cpus => defaultJobs('bundled', cpus, 64 * GB))).toEqual([1, 1, 2, 8])
     expect([1, 2, 8].map(cpus => defaultJobs('other', cpus, 64 * GB))).toEqual([1, 1, 4])
-    expect(defaultJobs('embedded', 64, 2 * GB)).toBe(2)
+    expect(defaultJobs('bundled', 64, 2 * GB)).toBe(2)
   })
 
   it('every run is in one shard, and no shard is empty', () => {

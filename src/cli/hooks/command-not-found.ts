@@ -1,7 +1,7 @@
 import type {Hook} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
+import {nearest} from '../../base/nearest.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {nearest} from '../help/nearest.ts'
 
 /** An unknown word: the nearest command that exists, exit 2, never a question. */
 const hook: Hook.CommandNotFound = async options => {

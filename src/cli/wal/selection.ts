@@ -1,6 +1,6 @@
 import {UsageError} from '../../base/errors.ts'
+import {nearest} from '../../base/nearest.ts'
 import type {Seen} from '../../inspect/walk.ts'
-import {nearest} from '../help/nearest.ts'
 import {indexOf, KIND_NAMES, type KindName, kindOf} from '../render/wal-row.ts'
 
 /** Which records are shown. */

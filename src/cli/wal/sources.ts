@@ -88,13 +88,12 @@ function noNode(cluster: string, node: NodeId, nodes: readonly NodeId[]): Chroni
 export function nodeDirs(clusterDir: string): Map<NodeId, string> {
   const spec = readSpecFile(specPath(clusterDir))
   // Of a cluster that the lab did not start, files may be anywhere.
-  const ids =
-    spec?.engine === 'attached'
-      ? spec.nodes.map(n => n.id)
-      : nodeFiles.list(clusterDir).flatMap(name => {
-          const id = /^node([1-9]\d{0,3})$/.exec(name)?.[1]
-          return id === undefined ? [] : [Number(id)]
-        })
+  const ids = spec?.engineOptions?.attached
+    ? spec.nodes.map(n => n.id)
+    : nodeFiles.list(clusterDir).flatMap(name => {
+        const id = /^node([1-9]\d{0,3})$/.exec(name)?.[1]
+        return id === undefined ? [] : [Number(id)]
+      })
   return new Map(
     ids
       .map((node): [NodeId, string] => [node, dataDirOf(clusterDir, spec, node)])

@@ -9,6 +9,7 @@ import {statusTable} from '../../cli/status-table.ts'
 import type {AttachedOptions} from '../../contracts/attached.ts'
 import {isHost, parseExec} from '../../engines/attached/command.ts'
 import {discover, unresolvable} from '../../engines/attached/discover.ts'
+import {ATTACHED} from '../../engines/index.ts'
 import {readCluster} from '../../supervisor/registry.ts'
 import {up} from '../../supervisor/up.ts'
 
@@ -81,7 +82,7 @@ export default class ClusterAttach extends BaseCommand {
     // Only a program that is started with the lab's library tells what it has not synced.
     const disk = attached.exec.start?.includes('{lossy}') ? 'lossy' : undefined
     if (disk && dirs.size < nodes.length) throw new UsageError('{lossy} requires --node-dir for every broker')
-    const {client, snapshot} = await up({place, engine: 'attached', disk, engineOptions: {attached}}, this.asker)
+    const {client, snapshot} = await up({place, engine: ATTACHED, disk, engineOptions: {attached}}, this.asker)
     client.close()
     if (this.asJson)
       this.json({

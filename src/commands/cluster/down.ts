@@ -33,10 +33,9 @@ export default class ClusterDown extends BaseCommand {
     if (this.asJson) this.json({cluster: place.name, stopped, notes})
     else {
       const who = stopped.length > 0 ? `${nodeNames(stopped)} stopped; ` : ''
-      const left =
-        place.spec.engine === 'attached'
-          ? `${place.name} is detached; its nodes keep running because chronik did not start them`
-          : `${who}${place.name} is down; its data and ports are kept`
+      const left = place.spec.engineOptions?.attached
+        ? `${place.name} is detached; its nodes keep running because chronik did not start them`
+        : `${who}${place.name} is down; its data and ports are kept`
       this.out([...notes, left].join('\n'))
     }
     this.next('chronik cluster up', 'chronik cluster purge')

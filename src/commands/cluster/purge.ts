@@ -17,7 +17,7 @@ export default class ClusterPurge extends BaseCommand {
   protected async execute(): Promise<ExitCode> {
     const place = this.existing()
     const bytes = sizeOf(place.dir)
-    const foreign = place.spec.engine === 'attached'
+    const foreign = place.spec.engineOptions?.attached
     const what = `${foreign ? "chronik's record of the cluster (not its nodes or their data), " : ''}${formatBytes(bytes)} in ${tildePath(place.dir)}`
     const not = whyNotDeleted(place.dir)
     if (not) throw new UsageError(`Refusing to delete ${tildePath(place.dir)}: ${not}.`)

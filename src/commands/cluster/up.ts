@@ -11,6 +11,7 @@ import {upTable} from '../../cli/status-table.ts'
 import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {contractOf} from '../../engines/index.ts'
 import {readCluster} from '../../supervisor/registry.ts'
 import {FIRST_START_MS} from '../../supervisor/start-limit.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
@@ -65,10 +66,12 @@ export default class ClusterUp extends BaseCommand {
     if (flags.seed !== undefined && !/^[0-9a-f]{1,16}$/.test(flags.seed))
       throw new UsageError(`--seed ${flags.seed}: 1 to 16 of 0-9 a-f`)
     const {engine, engineOptions, settings} = await chosenEngine(flags)
-    if (flags.security !== undefined && (engine ?? 'embedded') !== 'embedded')
+    if (flags.security !== undefined && !contractOf({engine, engineOptions}).bundled)
       throw new UsageError('--security is for --engine embedded')
     if (flags['no-tls'] && flags.security !== 'sasl' && flags.security !== 'acl')
       throw new UsageError('--no-tls is for --security sasl or --security acl')
+    const {plants: noPlants} = contractOf({engine, engineOptions}).cannot
+    if (flags.plant !== undefined && noPlants) throw new UsageError(`--plant: ${noPlants}.`)
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const abort = new AbortController()
     const progress = new ProgressLine(

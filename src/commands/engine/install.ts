@@ -1,28 +1,33 @@
-import {Args, type Interfaces} from '@oclif/core'
-import {EXIT, type ExitCode} from '../../base/errors.ts'
+import type {Interfaces} from '@oclif/core'
+import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {shellWord} from '../../base/shell-word.ts'
 import {BaseCommand} from '../../cli/base.ts'
-import {engineFlags} from '../../cli/engine-choice.ts'
+import {engineFlags, optionsOf} from '../../cli/engine-choice.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {installKafka, makeArchive} from '../../engines/kafka/install.ts'
-import {freePorts} from '../../supervisor/files/ports.ts'
+import {resolveEngine} from '../../engines/index.ts'
+import {installEngine} from '../../engines/install.ts'
+import {newPorts} from '../../supervisor/files/ports.ts'
 
 export default class EngineInstall extends BaseCommand {
-  static override summary =
-    'Download Apache Kafka with Maven (44 MB, into the cache), and prepare it to start in half the time.'
-  static override usage = 'kafka [--kafka-home DIR]'
-  static override examples = ['chronik engine install kafka']
-  static override args = {engine: Args.string({required: true, options: ['kafka'], description: 'kafka'})}
+  static override summary = "Run an engine's installer. Apache Kafka is downloaded with Maven (44 MB) into the cache."
+  static override usage = 'ENGINE [--kafka-home DIR]'
+  static override examples = ['chronik engine install kafka', 'chronik engine install ./mine.ts']
+  static override strict = false
   static override flags = {'kafka-home': engineFlags['kafka-home']}
 
   protected async execute(flags: Interfaces.InferredFlags<typeof EngineInstall.flags>): Promise<ExitCode> {
-    const own = flags['kafka-home'] ?? process.env.KAFKA_HOME
-    const home = own ?? (await installKafka(line => this.note(line)))
-    const [kafka, raft] = await freePorts(2)
-    this.note('making the class archive: one node is started and stopped …')
-    const made = await makeArchive(home, [kafka, raft])
-    if (this.asJson) this.json({engine: 'kafka', home, archiveMade: made})
-    else this.out(`Kafka is in ${tildePath(home)}${made ? '' : '; its class archive was there already'}`)
-    this.next('chronik cluster up --engine kafka')
+    if (this.words.length !== 1) throw new UsageError('Name one engine to install.', 'chronik engine install kafka')
+    const [word] = this.words
+    const {engine, options} = await resolveEngine(word, optionsOf(flags))
+    const installed = await installEngine(engine, {
+      options,
+      log: line => this.note(oneLine(line)),
+      freePort: async () => (await newPorts(1, {newPorts: true}, engine.ports, [])).kafka[0],
+    })
+    if (this.asJson) this.json({engine: engine.name, ...installed})
+    else this.out(`${engine.name} is installed in ${oneLine(tildePath(installed.home))}`)
+    this.next(`chronik cluster up --engine ${shellWord(word)}`)
     return EXIT.ok
   }
 }

@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {columns} from '../../cli/terminal.ts'
-import {ENGINES} from '../../engines/index.ts'
+import {builtInAvailability, ENGINES} from '../../engines/index.ts'
 
 export default class EngineLs extends BaseCommand {
   static override summary = 'List the brokers that a node can run, and how to get those that are missing.'
@@ -9,13 +9,10 @@ export default class EngineLs extends BaseCommand {
   static override examples = ['chronik engine ls']
 
   protected async execute(): Promise<ExitCode> {
-    const found = await Promise.all(
-      ENGINES.map(async engine => ({
-        ...(await engine.availability({kafkaHome: process.env.KAFKA_HOME, binary: process.env.CHRONIK_SERVER})),
-        acknowledged: engine.contract.acknowledged,
-        cannot: engine.contract.cannot,
-      })),
-    )
+    const found = (await builtInAvailability()).map((availability, at) => {
+      const {acknowledged, cannot} = ENGINES[at].contract
+      return {...availability, acknowledged, cannot}
+    })
     if (this.asJson) {
       for (const one of found) this.json(one)
       return EXIT.ok

@@ -58,7 +58,8 @@ function matrix(links: readonly LinkView[], to: readonly NodeId[]): string {
   return columns([['FROM', ...to.map(n => `TO n${n}`)], ...rows])
 }
 
-function cell({seen, ms, faults}: LinkView): string {
+function cell({seen, ms, faults, bypassed}: LinkView): string {
+  if (bypassed) return 'bypassed'
   const word = seen === 'passes' && ms !== undefined ? `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms` : seen
   return faults.length > 0 ? `${word} (${faults.join(' ')})` : word
 }

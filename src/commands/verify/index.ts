@@ -9,7 +9,7 @@ import {rateFlag} from '../../cli/rate.ts'
 import {interruptedText, selfTestText} from '../../cli/render/self-test.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {columns} from '../../cli/terminal.ts'
-import {ENGINE_NAMES} from '../../engines/index.ts'
+import {contractOf, DEFAULT_ENGINE, ENGINE_NAMES} from '../../engines/index.ts'
 import {notUp, readCluster} from '../../supervisor/registry.ts'
 import {writeManifest} from '../../verify/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../verify/batch/schedule.ts'
@@ -17,7 +17,7 @@ import {engineTables, summaryOf, totalsLine} from '../../verify/batch/summary.ts
 import {writeSummary} from '../../verify/report/json.ts'
 import {failedRuns} from '../../verify/run/failed-runs.ts'
 import {plantNamed} from '../../verify/run/plants.ts'
-import {PROMISES} from '../../verify/run/promise.ts'
+import {isOfEngine, PROMISES} from '../../verify/run/promise.ts'
 import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../verify/run/run.ts'
 import {makeRunDir} from '../../verify/run/runs.ts'
 import {selfTest, selfTestFailed} from '../../verify/run/self-test.ts'
@@ -43,7 +43,7 @@ export default class Verify extends BaseCommand {
     engine: Flags.string({
       char: 'e',
       helpValue: 'LIST',
-      summary: `broker to test: ${ENGINE_NAMES.join(', ')}; several give a report with a column for each`,
+      summary: `broker to test: ${ENGINE_NAMES.join(', ')} or an engine file; several give a report with a column for each`,
     }),
     phase: whole({min: 1, max: 99, summary: 'run the suites of this phase'}),
     plant: Flags.string({
@@ -108,7 +108,7 @@ export default class Verify extends BaseCommand {
     const engines = await chosenEngines(flags)
     const many = shard !== undefined || jobs.length * repeat * engines.length > 1
     const cluster = await this.#named({plant, nodes: flags.nodes, engine: flags.engine})
-    if (flags.promise === 'kafka' && (!cluster || readCluster(cluster).spec?.engine !== 'attached'))
+    if (isOfEngine(flags.promise) && !(cluster && readCluster(cluster).spec?.engineOptions?.attached))
       throw new UsageError(
         '--promise kafka is for an attached cluster (-c NAME) whose brokers chronik does not recognise',
       )
@@ -119,7 +119,7 @@ export default class Verify extends BaseCommand {
     const top = many && flags.out !== undefined ? makeRunDir('all', {out: flags.out, atWallMs: Date.now()}) : undefined
     if (top && shard) writeManifest(top, shard, plan, flags)
     // A single suite, repeated or on several engines, runs alone by default, so that its timings can be compared.
-    const kind = engines.every(({engine = 'embedded'}) => engine === 'embedded') ? 'embedded' : 'other'
+    const kind = engines.every(engine => contractOf(engine).bundled) ? 'bundled' : 'other'
     const width = Math.min(tasks.length, flags.jobs ?? (cluster || jobs.length === 1 ? 1 : defaultJobs(kind)))
     if (shard) this.note(`Shard ${shard.index}/${shard.count}: ${tasks.length} of ${plan.length} runs.`)
     if (width > 1) this.note(`${tasks.length} runs, ${width} at a time. Each is printed when it ends.`)
@@ -143,7 +143,7 @@ export default class Verify extends BaseCommand {
         seed: seed ?? drawSeed(),
         ...(cluster ? {cluster, here: this.here} : {}),
         ...(flags.nodes === undefined ? {} : {nodes: flags.nodes}),
-        ...(engine && engine !== 'embedded' ? {engine, engineOptions} : {}),
+        ...(engine ? {engine, engineOptions} : {}),
         ...(plant ? {plant} : {}),
         ...(flags['power-loss'] ? {powerLoss: true} : {}),
         ...(rate === undefined ? {} : {rate}),
@@ -184,7 +184,7 @@ export default class Verify extends BaseCommand {
     if (this.placeTyped) return '-c'
     if (flags.nodes !== undefined) return '--nodes'
     if (flags['power-loss']) return '--power-loss'
-    return (flags.engine ?? 'embedded') === 'embedded' ? undefined : '--engine'
+    return (flags.engine ?? DEFAULT_ENGINE) === DEFAULT_ENGINE ? undefined : '--engine'
   }
 
   /** Every suite on every engine to which it applies; the others are named at once, and not begun. */

@@ -1,36 +1,23 @@
-import type {EngineContract, EngineName, EngineRules} from '../../contracts/engine.ts'
-import {chronikServer} from '../chronik-server/index.ts'
-import {embedded} from '../embedded.ts'
-import {kafka} from '../kafka/index.ts'
+import type {EngineContract, EngineName} from '../../contracts/engine.ts'
+import {ENGINES, kafka} from '../built-in.ts'
+import {DEFAULT_RULES} from '../defined/contract.ts'
 
 export const NOT_OURS = 'the lab did not start these nodes: this is done to clusters of its own'
 
 /** The lab does not know how its nodes start, and how long that takes. */
 const LEADER_WITHIN_MS = 30_000
 
-/** A broker that chronik does not recognise gets no exception: acks=all means fsynced on a majority. */
-const UNKNOWN_BROKER: EngineRules = {
-  commitOnDisk: false,
-  winnerForgetsItsVote: false,
-  opaqueTopics: true,
-  cutsAndFetchesAgain: false,
-  highWatermarkMayLag: false,
-  cutOffNodesMislead: false,
-  loadAcks: 'all',
-  leaderWithinMs: LEADER_WITHIN_MS,
-}
-
 /**
  * The contract for nodes that the lab did not start: the rules of what they run, without the faults that need a process
  * or a link of the lab.
  */
 export function attachedContract(runs: EngineName | undefined): EngineContract {
-  const known = [embedded, kafka, chronikServer].find(e => e.name === runs)?.contract
+  const known = ENGINES.find(e => e.name === runs)?.contract
   return {
     metadataGroup: (known ?? kafka.contract).metadataGroup,
     acknowledged: known ? known.acknowledged : 'not known; held to: synced to the disks of a majority',
     rules: {
-      ...(known?.rules ?? UNKNOWN_BROKER),
+      ...(known?.rules ?? DEFAULT_RULES),
       // The Kafka protocol only reports the quorum of the metadata.
       opaqueTopics: true,
       catchesUpByIsr: true,

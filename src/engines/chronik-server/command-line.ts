@@ -1,6 +1,7 @@
-import {join} from 'node:path'
 import {stringify} from 'smol-toml'
-import {listensAt, type NodeConfig} from '../../contracts/node-config.ts'
+import type {EngineNode} from '../api.ts'
+
+type ServerNode = EngineNode<'admin' | 'metrics' | 'wal'>
 
 /** `raft-cluster`: everything is in flags (2.5.0) · `start`: there is a configuration file. */
 export type Generation = 'raft-cluster' | 'start'
@@ -24,75 +25,49 @@ export async function generationOf(binary: string): Promise<Generation | string>
   return generationIn(asked.all)
 }
 
-/**
- * The ports of one node, relative to its Kafka port. The server itself chooses the one for its WAL, ten above. Where a
- * door of the lab stands at one of them, the node listens `door` above it.
- */
-export const ABOVE = {raft: 100, admin: 2, metrics: 3, wal: 10, door: 1} as const
+/** The ports of one node, relative to its Kafka port. The server itself computes the one for its WAL. */
+export const ABOVE = {peer: 100, admin: 2, metrics: 3, wal: 10} as const
 
 /** Further ports of the newer server, which cannot be changed: so only one such cluster can run on a machine. */
 export function fixedPorts(node: number): number[] {
   return [10_000 + node, 13_000 + node, 6_091 + node]
 }
 
-const HOST = '127.0.0.1'
-
-export function flagArgs(node: NodeConfig): string[] {
-  const {port} = node.kafka
-  const own = listensAt(node)
-  const peers = node.peers.map(p => `${p.node}@${addressOf(p.raft)}`).join(',')
+export function flagArgs({id, dir, listen, advertise, peers}: ServerNode): string[] {
   return [
-    '--bind-addr',
-    HOST,
-    '--kafka-port',
-    String(own.kafka.port),
-    '--admin-port',
-    String(port + ABOVE.admin),
-    '--metrics-port',
-    String(port + ABOVE.metrics),
-    '--advertised-addr',
-    HOST,
-    '--node-id',
-    String(node.node),
-    '--data-dir',
-    dataOf(node),
-    'raft-cluster',
-    '--raft-addr',
-    addressOf(own.raft),
-    '--peers',
-    peers,
-    '--bootstrap',
-  ]
+    ['--bind-addr', listen.client.host],
+    ['--kafka-port', listen.client.port],
+    ['--admin-port', listen.admin.port],
+    ['--metrics-port', listen.metrics.port],
+    ['--advertised-addr', advertise.client.host],
+    ['--node-id', id],
+    ['--data-dir', dir],
+    ['raft-cluster'],
+    ['--raft-addr', listen.peer],
+    ['--peers', peers.map(peer => `${peer.id}@${peer.advertise.peer}`).join(',')],
+    ['--bootstrap'],
+  ].flatMap(words => words.map(String))
 }
 
 /** The configuration file of the newer server. */
-export function configFile(node: NodeConfig): string {
-  const members = [node, ...node.peers].sort((a, b) => a.node - b.node)
+export function configFile(node: ServerNode): string {
   return stringify({
     enabled: true,
-    node_id: node.node,
-    data_dir: dataOf(node),
+    node_id: node.id,
+    data_dir: node.dir,
     replication_factor: node.settings['default.replication.factor'],
     min_insync_replicas: node.settings['min.insync.replicas'],
-    bind: addressesOf(listensAt(node)),
-    advertise: addressesOf(node),
-    peers: members.map(member => ({id: member.node, ...addressesOf(member)})),
+    bind: addressesOf(node.listen),
+    advertise: addressesOf(node.advertise),
+    peers: node.members.map(member => ({id: member.id, ...addressesOf(member.advertise)})),
   })
 }
 
-function addressesOf({kafka, raft}: Pick<NodeConfig['peers'][number], 'kafka' | 'raft'>) {
-  return {kafka: `${HOST}:${kafka.port}`, wal: `${HOST}:${kafka.port + ABOVE.wal}`, raft: addressOf(raft)}
+function addressesOf({client, wal, peer}: ServerNode['listen']): Record<string, string> {
+  return {kafka: `${client}`, wal: `${wal}`, raft: `${peer}`}
 }
 
-/** Without a port behind `--advertise` the server sends its clients to 9092. */
-export function fileArgs(node: NodeConfig, config: string): string[] {
-  return ['start', '--config', config, '--bind', HOST, '--advertise', addressesOf(node).kafka]
-}
-
-export function dataOf(node: NodeConfig): string {
-  return join(node.dataDir, 'data')
-}
-
-function addressOf(at: NodeConfig['raft'] | NodeConfig['peers'][number]['raft']): string {
-  return 'path' in at ? at.path : `${at.host}:${at.port}`
+/** Without a port after `--advertise` the server sends its clients to 9092. */
+export function fileArgs({configFile: file, listen, advertise}: ServerNode): string[] {
+  return ['start', '--config', file, '--bind', listen.client.host, '--advertise', `${advertise.client}`]
 }

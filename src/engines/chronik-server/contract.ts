@@ -1,7 +1,7 @@
 import {METADATA_GROUP} from '../../base/ids.ts'
-import type {EngineContract} from '../../contracts/engine.ts'
+import type {EngineContract} from '../api.ts'
 
-const OWN = 'chronik-server is a program of its own: this is done inside of the embedded broker only'
+const OWN = 'only the embedded broker has this fault'
 
 /**
  * What chronik-server claims. The embedded broker took over its log phrases, its metadata group and its framing on
@@ -19,15 +19,17 @@ export const contract: EngineContract = {
     cutOffNodesMislead: true,
     leadsWithoutQuorum: true,
     brokersStandAlone: true,
+    catchesUpByIsr: false,
     loadAcks: '1',
     leaderWithinMs: 10_000,
   },
+  lacks: {'partition-raft': 'partitions are not Raft groups', damage: 'no files to damage'},
   cannot: {
-    'client-links': 'chronik-server 2.5.0 tells its clients the port on which it listens itself: they pass by the lab',
+    'client-links': 'chronik-server 2.5.0 advertises its listening port, so clients bypass the proxy',
     disk: OWN,
     clock: OWN,
     'crash-points': OWN,
     plants: OWN,
-    members: 'chronik has no way to ask a chronik-server for a change of its members',
+    members: 'chronik cannot change the members of a chronik-server cluster',
   },
 }

@@ -1,55 +1,49 @@
-import {closeSync, mkdirSync, openSync, readSync, statSync, writeFileSync} from 'node:fs'
-import {join} from 'node:path'
+import {statSync} from 'node:fs'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import type {EngineOptions} from '../../contracts/engine.ts'
-import type {Engine} from '../engine.ts'
-import {keepsUnsynced} from '../preloaded.ts'
-import {ServerAttendance} from './attendance.ts'
-import {ABOVE, configFile, dataOf, fileArgs, flagArgs, type Generation, generationOf} from './command-line.ts'
+import {defineEngine, type EngineOptions} from '../api.ts'
+import {ABOVE, configFile, fileArgs, flagArgs, type Generation, generationOf} from './command-line.ts'
 import {contract} from './contract.ts'
+import {ServerMonitor} from './monitor.ts'
 
 /** What its Raft does, and errors. The other modules would print kilobytes for every write. */
 const RUST_LOG = 'error,raft=info,chronik_raft=info,chronik_server::raft=info,chronik_wal::raft=info'
 
 /** The Rust server that chronik's framing and log phrases come from. The user provides the program. */
-export const chronikServer: Engine = {
-  name: 'chronik-server',
+export const chronikServerDefinition = defineEngine({
+  acknowledged: 'fsynced',
   contract,
-  ports: {
-    kafka: 39_092,
-    raftOffset: ABOVE.raft,
+  ports: ['admin', 'metrics', 'wal'],
+  portLayout: {
+    first: 39_092,
     step: 21,
-    more: [ABOVE.admin, ABOVE.metrics, ABOVE.wal, ...[0, ABOVE.wal, ABOVE.raft].map(door => door + ABOVE.door)],
-    doors: {listensAbove: ABOVE.door, raftSpeaks: 'http2', more: [ABOVE.wal]},
+    offsets: ABOVE,
+    listenOffset: 1,
+    direct: ['admin', 'metrics'],
+    peerProtocol: 'http2',
   },
-  async availability(options) {
-    try {
-      const {binary, generation} = await findServer(options)
-      const found = `${binary}, started by ${generation === 'start' ? 'a configuration file' : 'flags (raft-cluster)'}`
-      return {name: 'chronik-server', available: true, found, missing: ''}
-    } catch (error) {
-      return {name: 'chronik-server', available: false, found: '', missing: (error as Error).message}
-    }
-  },
-  prepare: node => void mkdirSync(dataOf(node), {recursive: true, mode: 0o700}),
-  async launch(node, {dir, options}) {
+  accepts: ['binary'],
+  defaults: env => ({binary: env.CHRONIK_SERVER}),
+  async locate(options) {
     const {binary, generation} = await findServer(options)
-    const how = {command: binary, env: {RUST_LOG}, guarded: true, launcher: isScript(binary)}
-    if (generation === 'raft-cluster') return keepsUnsynced(node, {...how, args: flagArgs(node)})
-    const file = join(dir, `node${node.node}.conf`)
-    writeFileSync(file, configFile(node), {mode: 0o600})
-    return keepsUnsynced(node, {...how, args: fileArgs(node, file)})
+    return `${binary}, started by ${generation === 'start' ? 'a configuration file' : 'flags (raft-cluster)'}`
   },
-  attend: (node, life) => new ServerAttendance(node, life),
-}
+  config: configFile,
+  env: () => ({RUST_LOG}),
+  async command(node) {
+    const {binary, generation} = await findServer(node.options)
+    return [binary, ...(generation === 'start' ? fileArgs(node) : flagArgs(node))]
+  },
+  monitor: (node, process) => new ServerMonitor(node, process),
+})
 
 const GENERATIONS = new Map<string, Generation | string>()
 
 async function findServer({binary}: EngineOptions): Promise<{binary: string; generation: Generation}> {
   const missing = (message: string): ChronikError => new ChronikError('CHRONIK_NO_SERVER', EXIT.environment, message)
-  if (!binary) throw missing('No chronik-server: the program is yours, and given by --binary PATH or CHRONIK_SERVER.')
+  if (!binary) throw missing('No chronik-server: pass the program with --binary PATH or CHRONIK_SERVER.')
   const stat = statSync(binary, {throwIfNoEntry: false})
-  if (!stat?.isFile()) throw missing(`${binary} is not a file: --binary PATH or CHRONIK_SERVER names a chronik-server.`)
+  if (!stat?.isFile())
+    throw missing(`${binary} is not a file: --binary PATH or CHRONIK_SERVER must name a chronik-server.`)
   // Asked once for each file, because other nodes are being watched while one is started.
   const key = `${binary} ${stat.mtimeMs} ${stat.size}`
   const generation = GENERATIONS.get(key) ?? (await generationOf(binary))
@@ -57,16 +51,4 @@ async function findServer({binary}: EngineOptions): Promise<{binary: string; gen
   if (generation !== 'start' && generation !== 'raft-cluster')
     throw missing(`${binary} is not a chronik-server that can be run as a cluster: ${generation}.`)
   return {binary, generation}
-}
-
-/** A script may start the server as its child or be replaced by it, and nobody knows which. */
-function isScript(binary: string): boolean {
-  const fd = openSync(binary, 'r')
-  try {
-    const head = Buffer.alloc(2)
-    readSync(fd, head, 0, 2, 0)
-    return head.toString('latin1') === '#!'
-  } finally {
-    closeSync(fd)
-  }
 }

@@ -1,8 +1,8 @@
-import type {EngineContract} from '../../contracts/engine.ts'
+import type {EngineContract} from '../api.ts'
 
 export const CLUSTER_METADATA = '__cluster_metadata/0'
 
-const JVM = 'Apache Kafka is a program of its own: this is done inside of the embedded broker only'
+const JVM = 'only the embedded broker has this fault'
 
 /** What Kafka promises in KRaft mode, and how its state may change (KIP-595, KIP-966). */
 export const contract: EngineContract = {
@@ -17,12 +17,14 @@ export const contract: EngineContract = {
     highWatermarkMayLag: true,
     logStartMayFall: true,
     cutOffNodesMislead: true,
+    leadsWithoutQuorum: false,
     syncsOnlyWith: {name: 'flush.messages', brokerName: 'log.flush.interval.messages', value: '1'},
     acksFromIsr: true,
     catchesUpByIsr: true,
     loadAcks: 'all',
     leaderWithinMs: 20_000,
   },
+  lacks: {'partition-raft': 'partitions are not Raft groups'},
   cannot: {
     disk: JVM,
     clock: JVM,

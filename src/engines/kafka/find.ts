@@ -3,8 +3,8 @@ import {existsSync, readdirSync, statSync} from 'node:fs'
 import {homedir} from 'node:os'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import type {EngineOptions} from '../../contracts/engine.ts'
 import {isProgram, onPath} from '../../io/node/on-path.ts'
+import type {EngineOptions} from '../api.ts'
 
 /** The version that `engine install kafka` fetches. */
 export const KAFKA_VERSION = '4.3.1'
@@ -58,7 +58,7 @@ export function findKafka(options: EngineOptions): KafkaInstall {
     throw new ChronikError(
       'CHRONIK_NO_JAVA',
       EXIT.environment,
-      'Kafka needs Java 17; none on PATH or in JAVA_HOME. Everything but --engine kafka works without.',
+      'Kafka needs Java 17; none on PATH or in JAVA_HOME. Only --engine kafka needs it.',
       {next: 'chronik doctor'},
     )
   const home = options.kafkaHome ?? (process.env.KAFKA_HOME || installedHome())
@@ -67,7 +67,7 @@ export function findKafka(options: EngineOptions): KafkaInstall {
     throw new ChronikError(
       'CHRONIK_NO_KAFKA',
       EXIT.environment,
-      `No Kafka in ${home}: a distribution, or a folder of jars, is given by --kafka-home DIR or KAFKA_HOME.`,
+      `No Kafka in ${home}: pass a distribution or a directory of jars with --kafka-home DIR or KAFKA_HOME.`,
       {next: 'chronik engine install kafka'},
     )
   const cached = join(cacheDir(), `kafka-${archiveName(java, jars)}`)

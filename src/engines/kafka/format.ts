@@ -1,8 +1,9 @@
-import {cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {cpSync, existsSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {makeTemporaryFolder} from '../../io/node/make-folder.ts'
+import type {EngineNode} from '../api.ts'
 import type {KafkaInstall} from './find.ts'
 import {kafkaUuid, metaProperties} from './properties.ts'
 
@@ -17,26 +18,22 @@ log.dirs=data
 `
 
 /**
- * Makes `data` the log directory of a new node, as `kafka-storage format` does: with the features that this release
+ * Fills the log directory of a new node, as `kafka-storage format` does: with the features that this release
  * switches on in new clusters. The tool takes seconds, and what it writes differs from node to node in
  * `meta.properties` alone, so its work is kept in the cache.
  */
-export async function format(
-  data: string,
-  install: KafkaInstall,
-  identity: Parameters<typeof metaProperties>[0],
-): Promise<void> {
-  // It gets its name when it is whole: one that is there is never made again.
-  const draft = `${data}.new`
-  rmSync(draft, {recursive: true, force: true})
-  mkdirSync(draft, {mode: 0o700})
-  if (existsSync(install.formatted)) cpSync(install.formatted, draft, {recursive: true})
-  else {
-    await runStorageTool(install, draft)
-    keep(draft, install.formatted)
+export async function format(node: EngineNode, install: KafkaInstall): Promise<void> {
+  const {dir} = node
+  if (dir.includes(',')) {
+    const message = `Kafka cannot use ${dir}: log.dirs is a comma-separated list. Choose another directory with --dir.`
+    throw new ChronikError('CHRONIK_PATH', EXIT.environment, message)
   }
-  writeFileSync(join(draft, 'meta.properties'), metaProperties(identity), {mode: 0o600})
-  renameSync(draft, data)
+  if (existsSync(install.formatted)) cpSync(install.formatted, dir, {recursive: true})
+  else {
+    await runStorageTool(install, dir)
+    keep(dir, install.formatted)
+  }
+  writeFileSync(join(dir, 'meta.properties'), metaProperties(node), {mode: 0o600})
 }
 
 async function runStorageTool({java, jars}: KafkaInstall, into: string): Promise<void> {

@@ -1,13 +1,12 @@
-import {randomBytes} from 'node:crypto'
 import {existsSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import {DEFAULT_SETTINGS, type NodeConfig} from '../../contracts/node-config.ts'
 import {makeFolder, makeTemporaryFolder} from '../../io/node/make-folder.ts'
 import {onPath} from '../../io/node/on-path.ts'
+import type {EngineNode, InstallContext} from '../api.ts'
 import {cacheDir, findJava, findKafka, installedHome, jarsIn, KAFKA_VERSION, type KafkaInstall} from './find.ts'
 import {format} from './format.ts'
-import {kafkaArgs} from './index.ts'
+import {javaArgs, LOG4J2_FILE} from './jvm.ts'
 import {STARTED} from './log.ts'
 import {LOG4J2, serverProperties} from './properties.ts'
 
@@ -27,6 +26,16 @@ const POM = `<project xmlns="http://maven.apache.org/POM/4.0.0">
 </project>
 `
 
+export async function install(context: InstallContext): Promise<{home: string; archiveMade: boolean}> {
+  const home = context.options.kafkaHome ?? (await installKafka(context.log))
+  const found = findKafka({kafkaHome: home})
+  if (!found.hasArchive) {
+    context.log('Starting and stopping one node to create the class archive …')
+    await makeArchive(found, await context.scratchNode())
+  }
+  return {home, archiveMade: !found.hasArchive}
+}
+
 /** Fetches Kafka's jars with Maven into the user's cache (about 44 MB), unless they are there. Returns the folder. */
 export async function installKafka(say: (line: string) => void): Promise<string> {
   const home = installedHome()
@@ -41,7 +50,7 @@ export async function installKafka(say: (line: string) => void): Promise<string>
     throw new ChronikError(
       'CHRONIK_NO_MAVEN',
       EXIT.environment,
-      'Maven (mvn) is not on PATH; it fetches the jars. Without it: a Kafka distribution of your own, --kafka-home DIR.',
+      'Maven (mvn) is not on PATH; it downloads the jars. Install it, or pass a Kafka distribution with --kafka-home DIR.',
     )
   makeFolder(cacheDir())
   const work = makeTemporaryFolder('kafka-fetch-', cacheDir())
@@ -87,51 +96,16 @@ function putInPlace(work: string, home: string): void {
 
 /**
  * Makes an archive of classes, which halves the start of every later node: one node runs alone until it has started,
- * and writes the archive when it ends. False when there was one already.
+ * and writes the archive when it ends.
  */
-export async function makeArchive(kafkaHome: string | undefined, ports: [number, number]): Promise<boolean> {
-  const install = findKafka(kafkaHome === undefined ? {} : {kafkaHome})
-  if (install.hasArchive) return false
-  makeFolder(cacheDir())
-  const dir = makeTemporaryFolder('chronik-kafka-archive-')
-  try {
-    await recordClasses(install, dir, ports)
-  } finally {
-    rmSync(dir, {recursive: true, force: true})
-  }
-  return true
-}
-
-async function recordClasses(
-  install: KafkaInstall,
-  dir: string,
-  [kafkaPort, raftPort]: [number, number],
-): Promise<void> {
-  const at = (port: number) => ({host: '127.0.0.1', port})
-  const clusterId = randomBytes(16).toString('hex')
-  const node: NodeConfig = {
-    formatVersion: 1,
-    clusterId,
-    clusterName: 'archive',
-    node: 1,
-    dataDir: dir,
-    kafka: at(kafkaPort),
-    raft: at(raftPort),
-    secret: '',
-    controlPath: '',
-    peers: [],
-    voters: [1],
-    exitOnStdinEnd: true,
-    settings: {...DEFAULT_SETTINGS, 'min.insync.replicas': 1, 'default.replication.factor': 1},
-  }
-  const data = join(dir, 'data')
-  await format(data, install, {clusterId, node: 1, directoryId: randomBytes(16).toString('hex')})
-  writeFileSync(join(dir, 'log4j2.xml'), LOG4J2)
-  writeFileSync(join(dir, 'server.properties'), serverProperties(node, data, {}))
+async function makeArchive(install: KafkaInstall, node: EngineNode): Promise<void> {
+  const dir = node.configDir
+  for (const folder of [cacheDir(), dir]) makeFolder(folder)
+  await format(node, install)
+  writeFileSync(join(dir, LOG4J2_FILE), LOG4J2)
+  writeFileSync(node.configFile, serverProperties(node))
   const draft = join(dir, 'classes.jsa')
-  const args = kafkaArgs(install, join(dir, 'log4j2.xml'), join(dir, 'server.properties'), [
-    `-XX:ArchiveClassesAtExit=${draft}`,
-  ])
+  const args = [`-XX:ArchiveClassesAtExit=${draft}`, ...javaArgs(install, {...node, options: {}})]
   const {execa} = await import('execa')
   // The node may use the rest of its time to write the archive.
   const child = execa(install.java, args, {...TOOL, cwd: dir, timeout: ARCHIVE_MS, forceKillAfterDelay: false})

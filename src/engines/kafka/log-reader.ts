@@ -1,12 +1,11 @@
-import type {LogTold} from '../../contracts/node-state.ts'
-import {type Line, logLines} from '../log-lines.ts'
+import type {LoggedRecovery, OutputLine} from '../api.ts'
 import {CLUSTER_METADATA} from './contract.ts'
 import {cutIn, loadedEnd, type Transition, transitionIn} from './log.ts'
 
 /** What a Kafka node's log says of its process; of the last one when the log has several. */
 export class KafkaLogReader {
   readonly #file: string
-  #told: LogTold
+  #told: LoggedRecovery
   #state: Transition | undefined
   /** Where the last line with a change is. */
   #changedAt = 0
@@ -17,12 +16,12 @@ export class KafkaLogReader {
     this.#told = this.#born({at: from, bytes: 0}, 1)
   }
 
-  #born(began: LogTold['began'], recoveries: number): LogTold {
+  #born(began: LoggedRecovery['began'], recoveries: number): LoggedRecovery {
     return {file: this.#file, bytes: 0, began, recoveries, group: CLUSTER_METADATA, leaderships: []}
   }
 
   /** Handles a line; returns the change of state in it. */
-  take({text, ...line}: Line): Transition | undefined {
+  take({text, ...line}: OutputLine): Transition | undefined {
     const end = loadedEnd(text)
     const to = transitionIn(text)
     // A process begins with a log that is loaded, or with a first state.
@@ -45,15 +44,7 @@ export class KafkaLogReader {
     return to
   }
 
-  result(): LogTold {
+  result(): LoggedRecovery {
     return structuredClone(this.#told)
   }
-}
-
-/** What a whole log says of its last process; undefined when there is no recovery in it. */
-export function readKafkaLog(log: Uint8Array, file: string): LogTold | undefined {
-  const reader = new KafkaLogReader(file)
-  for (const line of logLines(log)) reader.take(line)
-  const told = reader.result()
-  return told.hardState || told.entries ? {...told, bytes: log.byteLength} : undefined
 }

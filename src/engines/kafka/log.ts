@@ -1,11 +1,11 @@
 import type {NodeId, Offset, Term} from '../../base/ids.ts'
-import type {RoleWord} from '../../contracts/node-state.ts'
+import type {Role} from '../api.ts'
 
 /** A change of a node's state in the quorum, which Kafka logs when it is durable. */
 export interface Transition {
   /** Kafka's own name: UnattachedState, FollowerState, ProspectiveState, CandidateState, Leader, ResignedState. */
   state: string
-  role: RoleWord
+  role: Role
   epoch: Term
   /** 0: not known. */
   leader: NodeId
@@ -19,7 +19,7 @@ export interface Transition {
 }
 
 const TRANSITION = /\[RaftManager id=(\d+)\] Completed transition to (\w+)\((.*)$/
-const ROLES: Record<string, RoleWord> = {
+const ROLES: Record<string, Role> = {
   ProspectiveState: 'pre-candidate',
   CandidateState: 'candidate',
   Leader: 'leader',

@@ -1,5 +1,5 @@
 import {Buffer} from 'node:buffer'
-import {listensAt, type NodeConfig} from '../../contracts/node-config.ts'
+import type {Addresses, EngineNode} from '../api.ts'
 
 /** An id as Kafka writes it: 16 bytes in base64url. `hex` has 32 digits. */
 export function kafkaUuid(hex: string): string {
@@ -43,25 +43,21 @@ const OF_BROKER: Readonly<Record<string, string>> = {
  * `server.properties` of one node. Later lines win: its identity and peers, then quick and small defaults, then the
  * user's settings.
  */
-export function serverProperties(node: NodeConfig, dataDir: string, own: Record<string, string>): string {
-  const {settings} = node
-  const at = (a: NodeConfig['raft'] | NodeConfig['peers'][number]['raft']): string =>
-    'path' in a ? a.path : `${a.host}:${a.port}`
-  const listeners = ({kafka, raft}: Pick<NodeConfig, 'kafka' | 'raft'>): string =>
-    `PLAINTEXT://${at(kafka)},CONTROLLER://${at(raft)}`
-  const members = [{node: node.node, raft: node.raft}, ...node.peers].sort((a, b) => a.node - b.node)
+export function serverProperties(node: EngineNode): string {
+  const {settings, members} = node
+  const listeners = ({client, peer}: Addresses): string => `PLAINTEXT://${client},CONTROLLER://${peer}`
   const replicas = String(settings['default.replication.factor'])
   const inSync = String(settings['min.insync.replicas'])
   const all: Record<string, string> = {
     'process.roles': 'broker,controller',
-    'node.id': String(node.node),
-    listeners: listeners(listensAt(node)),
-    'advertised.listeners': listeners(node),
+    'node.id': String(node.id),
+    listeners: listeners(node.listen),
+    'advertised.listeners': listeners(node.advertise),
     'controller.listener.names': 'CONTROLLER',
     'inter.broker.listener.name': 'PLAINTEXT',
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
-    'controller.quorum.voters': members.map(m => `${m.node}@${at(m.raft)}`).join(','),
-    'log.dirs': dataDir,
+    'controller.quorum.voters': members.map(m => `${m.id}@${m.advertise.peer}`).join(','),
+    'log.dirs': node.dir,
     // By default a node ends itself that has found no quorum for a minute: while the others are down, or on a machine
     // that gives them no time.
     'initial.broker.registration.timeout.ms': '3600000',
@@ -80,7 +76,7 @@ export function serverProperties(node: NodeConfig, dataDir: string, own: Record<
     'connections.max.reauth.ms': String(settings['connections.max.reauth.ms'] ?? 0),
     ...(settings.timing === 'calm' ? {} : QUICK),
     ...SMALL,
-    ...own,
+    ...node.options.properties,
   }
   return Object.entries(all)
     .map(([key, value]) => `${OF_BROKER[key] ?? key}=${escaped(value)}\n`)
@@ -96,8 +92,8 @@ function escaped(value: string): string {
 }
 
 /** `meta.properties` makes a folder a node's log directory; Kafka's `format` writes the same. */
-export function metaProperties(o: {clusterId: string; node: number; directoryId: string}): string {
-  return `version=1\ncluster.id=${kafkaUuid(o.clusterId)}\nnode.id=${o.node}\ndirectory.id=${kafkaUuid(o.directoryId)}\n`
+export function metaProperties(o: EngineNode): string {
+  return `version=1\ncluster.id=${kafkaUuid(o.clusterId)}\nnode.id=${o.id}\ndirectory.id=${kafkaUuid(o.directoryId)}\n`
 }
 
 /** Logging with a time in front of each line. In XML, because other formats need another parser. */

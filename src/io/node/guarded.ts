@@ -1,10 +1,11 @@
 /**
  * Reads descriptor 3, which is ours alone. A line dismisses it; the end of it without one, which the death of this
  * process brings, makes it end `whom`. The program itself takes the shell's place: its process id is the one that was
- * spawned, and signals reach it directly. No `--` stands before `whom`: dash refuses that.
+ * spawned, and signals reach it directly. No `--` stands before `whom`: dash refuses that. The guard is not a
+ * child of the program, so a signal to the program's process tree does not stop it.
  */
 const script = (whom: string): string =>
-  `(exec >/dev/null 2>&1; read -r _ <&3 || kill -KILL ${whom}) & exec 3<&-; exec "$@"`
+  `( (exec >/dev/null 2>&1; read -r _ <&3 || kill -KILL ${whom}) & ); exec 3<&-; exec "$@"`
 
 /**
  * Written to the guard when the process has ended by itself: there is nothing to end any more, and its number may be

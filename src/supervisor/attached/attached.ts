@@ -5,6 +5,7 @@ import {type AttachedOptions, EXEC_VERBS} from '../../contracts/attached.ts'
 import type {EngineOptions} from '../../contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {ATTACHED} from '../../engines/index.ts'
 import type {ClusterSpec} from '../files/spec.ts'
 
 /** The folder of copies of files that a command fetched. */
@@ -17,7 +18,7 @@ export function attachedSpec(name: string, attached: AttachedOptions, isLossy = 
     formatVersion: 1,
     name,
     clusterId: hex(16),
-    engine: 'attached',
+    engine: ATTACHED,
     engineOptions: {attached},
     ...(isLossy ? {disk: 'lossy'} : {}),
     seed: hex(3),

@@ -4,6 +4,7 @@ import {nodeNames} from '../../base/node-names.ts'
 import type {Action, Asker, LinkShape} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {LinkView} from '../../contracts/faults.ts'
+import {BYPASSED} from '../../contracts/faults.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {given} from '../../io/node/given-time.ts'
 import {isTooSlow, type LinkHold, type Links} from '../links/links.ts'
@@ -132,7 +133,9 @@ export class NetworkFaults {
         const open = views.filter(v => v.seen === 'passes' || (v.seen !== 'cut' && this.#able(v)))
         const heard = open.length > 0 ? [] : await this.#heardSince(hold, sinceMs)
         missing =
-          open.length > 0 ? `${list(open)}: ${open[0].seen}` : `${heard.join(', ')} although the link is blocked`
+          open.length > 0
+            ? `${list(open)}: ${open[0].bypassed ? BYPASSED : open[0].seen}`
+            : `${heard.join(', ')} although the link is blocked`
         if (open.length > 0 || heard.length > 0) return undefined
         return `${views.length} ${views.length === 1 ? 'link' : 'links'} probed, all blocked, including open connections`
       },
@@ -167,6 +170,7 @@ export class NetworkFaults {
   }
 
   #shapedAs(view: LinkView, shape: LinkShape): {seen: string} | {missing: string} {
+    if (view.bypassed) return {missing: `${list([view])}: ${BYPASSED}`}
     if (view.seen === 'passes' && view.ms !== undefined) {
       if (view.ms + 1 >= (shape.latencyMs ?? 0)) return {seen: `a round trip took ${text(view.ms)}`}
       return {missing: `a round trip took only ${text(view.ms)}`}

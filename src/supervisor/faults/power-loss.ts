@@ -3,6 +3,7 @@ import {SeededRandom} from '../../base/random.ts'
 import type {Asker} from '../../contracts/action.ts'
 import type {Fact} from '../../contracts/fact.ts'
 import {inWords} from '../../contracts/facts-in-words.ts'
+import {contractOf} from '../../engines/index.ts'
 import {cutPower} from '../../io/node/power-loss.ts'
 import {isPreloaded} from '../../io/node/preloaded/journal.ts'
 import {cutPowerOfProgram} from '../../io/node/preloaded/undo.ts'
@@ -23,10 +24,10 @@ export function mustBeLossy(spec: ClusterSpec): void {
 }
 
 /** Of each node it has to be known what it has not synced; asked before anything is done. */
-export function mustBeWitnessed(who: readonly NodeHandle[], {engine}: ClusterSpec): void {
+export function mustBeWitnessed(who: readonly NodeHandle[], spec: ClusterSpec): void {
   for (const {running, config} of who) {
     const {node, dataDir, unsyncedDir} = config
-    if (unsyncedDir === undefined || engine === 'embedded') continue
+    if (unsyncedDir === undefined || contractOf(spec).bundled) continue
     const why = isPreloaded(unsyncedDir)
       ? whyUnwitnessed(dataDir, unsyncedDir, {isAlive: running})
       : 'chronik has not started it yet, so it runs without the library that tracks unsynced writes'

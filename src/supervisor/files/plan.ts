@@ -4,10 +4,10 @@ import {join} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
-import {ALL_VOTE_MAX, firstMembers, NODES_MAX} from '../../contracts/first-members.ts'
+import {firstMembers} from '../../contracts/first-members.ts'
 import {DEFAULT_SETTINGS, type NodeConfig, type NodeIdentity, type NodeSettings} from '../../contracts/node-config.ts'
 import {type ClusterSecurity, PLAIN_USER, type SecurityLevel, SUPER_USER} from '../../contracts/security.ts'
-import {engineNamed} from '../../engines/index.ts'
+import {contractOf, DEFAULT_ENGINE, enginePorts, maxNodesOf} from '../../engines/index.ts'
 import {attachedSpec} from '../attached/attached.ts'
 import {makeCertificates} from './certificates.ts'
 import {HOST, newPorts} from './ports.ts'
@@ -34,13 +34,14 @@ export interface SpecRequest {
 export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec; notes: string[]}> {
   const foreign = request.engineOptions?.attached
   if (foreign) return {spec: attachedSpec(request.name, foreign, request.disk === 'lossy'), notes: []}
-  const count = request.nodes ?? 3
+  const most = maxNodesOf(request)
+  const count = request.nodes ?? Math.min(3, most)
   const notes: string[] = []
-  const engine = engineNamed(request.engine ?? 'embedded')
+  const engine = request.engine ?? DEFAULT_ENGINE
   const first = firstMembers(Array.from({length: count}, (_, i) => i + 1))
-  const most = engine.name === 'embedded' ? NODES_MAX : ALL_VOTE_MAX
-  if (count > most) throw new UsageError(`A new cluster of --engine ${engine.name} has at most ${most} nodes.`)
-  const {kafka, raft} = await newPorts(count, request, engine.ports, notes)
+  if (count > most)
+    throw new UsageError(`A new cluster of --engine ${engine} has at most ${most} ${most === 1 ? 'node' : 'nodes'}.`)
+  const {kafka, raft} = await newPorts(count, request, enginePorts(request), notes)
   const hex = (bytes: number): string => randomBytes(bytes).toString('hex')
   const clusterId = hex(16)
   const {security: level} = request
@@ -50,7 +51,7 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
       formatVersion: 1,
       name: request.name,
       clusterId,
-      engine: engine.name,
+      engine,
       ...(request.engineOptions ? {engineOptions: request.engineOptions} : {}),
       ...(request.plant ? {plant: request.plant} : {}),
       ...(request.disk === 'lossy' ? {disk: 'lossy'} : {}),
@@ -95,7 +96,7 @@ async function newSecurity(level: SecurityLevel, clusterId: string): Promise<Clu
 export function create(dir: string, spec: ClusterSpec): void {
   const path = specPath(dir)
   removeDraft(dir)
-  const folders = spec.engine === 'attached' ? [] : spec.nodes
+  const folders = spec.engineOptions?.attached ? [] : spec.nodes
   for (const {id} of folders) {
     const dataDir = join(dir, `node${id}`)
     const there = lstatSync(dataDir, {throwIfNoEntry: false})
@@ -166,7 +167,7 @@ const relayPath = (socketDir: string, from: NodeId, to: NodeId): string => join(
 /** How each node is started: made anew from the specification at every start. */
 export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): NodeConfig[] {
   const at = (port: number): {host: string; port: number} => ({host: HOST, port})
-  const {contract, ports} = engineNamed(spec.engine)
+  const [contract, ports] = [contractOf(spec), enginePorts(spec)]
   const relayed = spec.settings.links === 'relay' && contract.cannot.links === undefined
   const doors = relayed ? ports.doors : undefined
   const byAddresses = relayed && !doors

@@ -3,8 +3,8 @@ import {createSocket, type Socket} from 'node:dgram'
 import net from 'node:net'
 import {ChronikError, EXIT, systemCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {EnginePorts} from '../../engines/engine.ts'
-import {engineNamed} from '../../engines/index.ts'
+import type {EnginePorts} from '../../contracts/engine.ts'
+import {enginePorts} from '../../engines/index.ts'
 import {given} from '../../io/node/given-time.ts'
 import {portOwner} from '../processes/port-owner.ts'
 import type {ClusterSpec} from './spec.ts'
@@ -69,7 +69,7 @@ function* drawnBases(width: number): Generator<number> {
 }
 
 export async function withNewPorts(spec: ClusterSpec): Promise<ClusterSpec> {
-  const {kafka, raft} = await newPorts(spec.nodes.length, {newPorts: true}, engineNamed(spec.engine).ports, [])
+  const {kafka, raft} = await newPorts(spec.nodes.length, {newPorts: true}, enginePorts(spec), [])
   return {...spec, nodes: spec.nodes.map((n, i) => ({...n, kafkaPort: kafka[i], raftPort: raft[i]}))}
 }
 
@@ -115,7 +115,7 @@ export async function takePorts(spec: ClusterSpec, patienceMs: number): Promise<
 }
 
 function portsOf(spec: ClusterSpec): Array<{port: number; what: string}> {
-  const {more} = engineNamed(spec.engine).ports
+  const {more} = enginePorts(spec)
   return spec.nodes.flatMap(n => [
     {port: n.kafkaPort, what: `n${n.id}, kafka`},
     {port: n.raftPort, what: `n${n.id}, raft`},

@@ -10,7 +10,7 @@ const FILES =
   /^((cluster|processes|faults)\.json|events\.jsonl|supervisor\.(json|log|sock)|node[1-9]\d*\.(log|conf)|n[1-9]\d*\.sock|ca\.pem|(admin|client)\.properties|lock|reserve|verify-topics)([.-]\w+)*$/
 const LOGS = /\.(log|jsonl)(\.1)?$/
 const NODE = /^node[1-9]\d*$/
-const UNSYNCED = /^node[1-9]\d*\.unsynced$/
+const BESIDE_NODE = /^node[1-9]\d*\.(unsynced|conf\.d)$/
 
 /**
  * Deletes what a cluster put into its folder, and the folder when nothing else is in it and it is no link to elsewhere.
@@ -23,7 +23,10 @@ export function removeCluster(dir: string, clusterId: string, o: {keepLogs?: boo
     const path = join(dir, name)
     const stat = lstatSync(path)
     const ours = stat.isDirectory()
-      ? name === ASIDE || name === FETCHED || UNSYNCED.test(name) || (NODE.test(name) && clusterOf(path) === clusterId)
+      ? name === ASIDE ||
+        name === FETCHED ||
+        BESIDE_NODE.test(name) ||
+        (NODE.test(name) && clusterOf(path) === clusterId)
       : !stat.isSymbolicLink() && FILES.test(name) && !(o.keepLogs && LOGS.test(name))
     if (ours) rmSync(path, {recursive: true, force: true})
     else kept.push(name)

@@ -2,7 +2,7 @@
 import * as z from 'zod/mini'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import {isHost} from '../../engines/attached/command.ts'
-import {ENGINE_NAMES} from '../../engines/index.ts'
+import {ATTACHED, ENGINE_NAMES} from '../../engines/index.ts'
 
 const text = z.string()
 const hexId = text.check(z.regex(/^[0-9a-f]{32}$/))
@@ -35,13 +35,20 @@ const attached = z.object({
 const spec = z.discriminatedUnion('engine', [
   z.object({...common, engine: z.enum(ENGINE_NAMES)}),
   z
-    .object({...common, engine: z.literal('attached'), engineOptions: z.object({attached})})
+    .object({...common, engine: z.literal(ATTACHED), engineOptions: z.object({attached})})
     .check(
       z.refine(({nodes, engineOptions}) => nodes.length === engineOptions.attached.nodes.length, {path: ['nodes']}),
     ),
 ])
 
+const file = z.object({
+  path: text,
+  contract: z.object({metadataGroup: text, rules: z.object({}), cannot: z.object({})}),
+  ports: z.object({more: z.array(z.int())}),
+})
+const withEngineFile = z.object({...common, engine: text, engineOptions: z.object({file})})
+
 /** The path of the first invalid field of a cluster.json, such as `nodes.0.kafkaPort`. Unknown fields are allowed. */
-export function invalidField(value: object): string | undefined {
-  return spec.safeParse(value).error?.issues[0].path.join('.')
+export function invalidField(value: {engineOptions?: {file?: unknown}}): string | undefined {
+  return (value.engineOptions?.file ? withEngineFile : spec).safeParse(value).error?.issues[0].path.join('.')
 }

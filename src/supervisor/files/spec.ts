@@ -93,7 +93,7 @@ function readAt(path: string): ClusterSpec | undefined {
   const field = invalidField(spec)
   if (field !== undefined) throw refuse(path, `does not describe a cluster: ${field} is missing or invalid`)
   // Nodes on several hosts may well have the same ports.
-  const ports = spec.engine === 'attached' ? [] : spec.nodes.flatMap(n => [n.kafkaPort, n.raftPort])
+  const ports = spec.engineOptions?.attached ? [] : spec.nodes.flatMap(n => [n.kafkaPort, n.raftPort])
   const twice = ports.find((port, i) => ports.indexOf(port) !== i)
   if (twice !== undefined) throw refuse(path, `gives port ${twice} twice`)
   const unknown = Object.keys(spec.settings ?? {}).find(key => !Object.hasOwn(DEFAULT_SETTINGS, key))

@@ -5,14 +5,15 @@ import type {LinkView} from '../../contracts/faults.ts'
 import type {Doors, NodeConfig} from '../../contracts/node-config.ts'
 import {tlsOf} from '../../contracts/security.ts'
 import {childrenOf} from '../../io/node/cpu-time.ts'
-import {type Connection, whoDialled} from '../processes/port-owner.ts'
+import {type Connection, connectionsTo, whoDialled} from '../processes/port-owner.ts'
 import {Diallers} from './diallers.ts'
 import {type Dialler, Door} from './door.ts'
 import {OwnAddress, type Place} from './entrance.ts'
 import type {Lane} from './lane.ts'
-import {type Probed, probeHttp2, probeKafka, probePeer} from './probe.ts'
+import {type Probed, probeHttp2, probeKafka, probePeer, probeProxy} from './probe.ts'
 import {Relay} from './relay.ts'
 
+const PEER_PROBES = {kafka: probeKafka, http2: probeHttp2}
 const PROBE_MS = 400
 /** How often a question inside of TLS goes there and back, with the handshake. */
 const TLS_TRIPS = 3
@@ -167,7 +168,29 @@ export class Links {
     const views: LinkView[] = []
     for (let at = 0; at < ordered.length; at += PROBES_MAX)
       views.push(...(await Promise.all(ordered.slice(at, at + PROBES_MAX).map(link => this.#probe(link)))))
-    return views
+    const bypassed = await this.#bypassed()
+    return views.map(view =>
+      bypassed.has(`${view.from}:${view.to}`) ? {...view, seen: 'passes', bypassed: true} : view,
+    )
+  }
+
+  /** The links with a connection straight to a node's listening port, which no fault affects. */
+  async #bypassed(): Promise<Set<string>> {
+    const nodeAt = new Map<number, NodeId>()
+    for (const {node, kafka, raft, doors} of this.#configs.values())
+      if (doors)
+        for (const port of [kafka.port, raft.port, ...doors.more.map(above => kafka.port + above)])
+          nodeAt.set(port + doors.listensAbove, node)
+    if (nodeAt.size === 0) return new Set()
+    const connections = connectionsTo(port => nodeAt.has(port))
+    const diallers = await this.#whoDialled(connections)
+    // A connection that has closed meanwhile has no owner, and would be taken for a client's.
+    const open = new Set(connectionsTo(port => nodeAt.has(port)).map(({from}) => from))
+    return new Set(
+      connections.flatMap(({from, to}, at) =>
+        open.has(from) ? [`${diallers[at]}:${nodeAt.get(to)}`, `${nodeAt.get(to)}:${diallers[at]}`] : [],
+      ),
+    )
   }
 
   async #probe(link: Link): Promise<LinkView> {
@@ -210,9 +233,11 @@ function probes({relays: [first, toRaft], to, hasAnswers}: Link, config: NodeCon
   if (!hasAnswers) return [probePeer(first, config, to, patience(first))]
   const {doors} = config
   const keys = tlsOf(config.security)
-  const ofKafka = probeKafka(first, (keys ? TLS_TRIPS : 1) * patience(first), keys?.ca)
+  const ofKafka = doors?.opaqueClients
+    ? probeProxy(first, patience(first))
+    : probeKafka(first, (keys ? TLS_TRIPS : 1) * patience(first), keys?.ca)
   if (!doors) return [ofKafka]
-  return [ofKafka, (doors.raftSpeaks === 'kafka' ? probeKafka : probeHttp2)(toRaft, patience(toRaft))]
+  return [ofKafka, (doors.peerProtocol ? PEER_PROBES[doors.peerProtocol] : probeProxy)(toRaft, patience(toRaft))]
 }
 
 function has(hold: LinkHold, from: Link['from'], to: Link['from']): boolean {

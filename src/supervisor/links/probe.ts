@@ -6,6 +6,7 @@ import {systemCode} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import {probeAnswer, probeFrame} from '../../contracts/peer-probe.ts'
+import {within} from '../../engines/within.ts'
 import type {Relay} from './relay.ts'
 
 const LOOK_MS = 5
@@ -59,6 +60,18 @@ export function probeHttp2(relay: Relay, withinMs: number): Promise<Probed> {
     bytes: concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), settings(0)]),
     answered: got => Buffer.from(got).includes(Buffer.from(settings(1))) || undefined,
   })
+}
+
+/** For a protocol that chronik does not know: measures the proxy alone, and sends nothing to the broker. */
+export async function probeProxy(relay: Relay, withinMs: number): Promise<Probed> {
+  if (relay.forth.cut || relay.back.cut) return {seen: 'swallowed'}
+  if (relay.isTargetDown) return {seen: 'refused'}
+  const begun = performance.now()
+  let cancel = (): void => undefined
+  const echoed = new Promise<Probed>(resolve => {
+    cancel = relay.echo(() => resolve({seen: 'answer', ms: performance.now() - begun}))
+  })
+  return (await within(echoed, withinMs).finally(cancel)) ?? {seen: 'nothing'}
 }
 
 function probe(relay: Relay, withinMs: number, question: Question): Promise<Probed> {

@@ -57,6 +57,29 @@ export class Relay {
     return this.#entrance.dial()
   }
 
+  get isTargetDown(): boolean {
+    return this.#target === 'down'
+  }
+
+  /** Sends a byte through both lanes without involving the target. Returns a function that cancels it. */
+  echo(received: () => void): () => void {
+    const ignore = (): void => undefined
+    const pipe = (lane: Lane, take: (bytes: Buffer) => void): Pipe => {
+      const write = (bytes: Buffer): boolean => {
+        take(bytes)
+        return true
+      }
+      return new Pipe(lane, this.#random, {write, end: ignore, broken: ignore, pause: ignore, resume: ignore}, true)
+    }
+    const back = pipe(this.back, received)
+    const forth = pipe(this.forth, bytes => back.push(bytes))
+    forth.push(Buffer.of(0))
+    return () => {
+      forth.stop()
+      back.stop()
+    }
+  }
+
   /** The target is being started: who dials is let in, and waits. */
   starting(): Promise<void> {
     if (this.isPatient) return this.up()

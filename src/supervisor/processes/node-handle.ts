@@ -55,6 +55,8 @@ export abstract class NodeHandle {
   /** How long the life before this one lasted. */
   endedAfterMs = 0
   paused = false
+  /** The command of its last process, where that comes from an engine definition. */
+  command: string | undefined
   protected attendance: Attendance | undefined
   /** Groups that have told a change, and are in no whole answer yet. */
   readonly #newGroups = new Set<string>()

@@ -44,6 +44,14 @@ export async function whoDialled(
   })
 }
 
+/** The established connections to these ports. Only Linux lists them. */
+export function connectionsTo(isWanted: (port: number) => boolean): Connection[] {
+  if (process.platform !== 'linux') return []
+  const sockets = tcpSockets().filter(({remote, state}) => state === ESTABLISHED && isWanted(remote))
+  return sockets.map(({local, remote}) => ({from: local, to: remote}))
+}
+
+const ESTABLISHED = '01'
 const LISTEN = '0A'
 /** A row of /proc/net/tcp: both ports, the state and the inode. Closed connections, most of the rows, have inode 0. */
 const TCP_ROW = /^ *\d+: \w+:(\w+) \w+:(\w+) (\w+)(?: +\S+){5} +([1-9]\d*)/gm

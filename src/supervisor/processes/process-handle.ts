@@ -43,10 +43,15 @@ type Child = ReturnType<typeof started>
  * Nothing is collected: what it prints goes straight into its log. It ends when its standard input does, not by a
  * signal of ours at our own end.
  */
-function started(command: string, args: string[], o: {log: ChildLog; cwd: string; env: NodeJS.ProcessEnv}) {
+function started(
+  command: string,
+  args: string[],
+  o: {log: ChildLog; cwd: string; env: NodeJS.ProcessEnv; detached: boolean},
+) {
   return execa(command, args, {
     stdio: ['pipe', o.log, o.log, 'pipe'],
     cwd: o.cwd,
+    detached: o.detached,
     env: o.env,
     extendEnv: false,
     buffer: false,
@@ -74,8 +79,10 @@ export class ProcessHandle extends NodeHandle {
   /** How it has to end for that to be the end that is expected; undefined: however it ends. */
   #expectedHow: string | undefined
   #guarded = false
-  /** Its process may be a script that has started the program. */
+  /** Its process may have started the broker as a child. It leads a process group, which ends with it. */
   #launcher = false
+  /** Signals to a process tree are sent one after the other. */
+  #signalled: Promise<void> = Promise.resolve()
   /** It was asked to end, and did not in its grace. */
   #graceIsOver = false
   /** It has said that it cannot start, because one of its ports is in use. */
@@ -125,16 +132,19 @@ export class ProcessHandle extends NodeHandle {
     await this.events.starting()
     await this.#engine.prepare(this.config, this.#cluster)
     const launch = await this.#engine.launch(o ? {...this.config, dieAt: o.dieAt} : this.config, this.#cluster)
+    this.command = launch.shown
     this.#guarded = launch.guarded
     this.#launcher = launch.launcher === true
-    const [command, args] = launch.guarded ? guarded(launch) : [launch.command, launch.args]
+    const [command, args] = launch.guarded
+      ? guarded(launch, {withGroup: this.#launcher})
+      : [launch.command, launch.args]
     const log = this.#openLog()
     const env = {
       ...Object.fromEntries(ENVIRONMENT.flatMap(n => (process.env[n] === undefined ? [] : [[n, process.env[n]]]))),
       ...launch.env,
     }
     this.#processes.intend(this.config.node)
-    const child = started(command, args, {log, env, cwd: this.#dir})
+    const child = started(command, args, {log, env, cwd: this.#dir, detached: this.#launcher})
     closeSync(log)
     this.#child = child
     this.#portTaken = false
@@ -158,14 +168,18 @@ export class ProcessHandle extends NodeHandle {
       clearInterval(looking)
       this.#ended(how)
     })
-    const attendance = this.#engine.attend(this.config, {
-      says: child.stdio[3],
-      pid: child.pid ?? 0,
-      logFile: this.logFile,
-      logFrom: this.logFrom,
-      took: live => this.took(live),
-      changed: change => this.change(change),
-    })
+    const attendance = this.#engine.attend(
+      this.config,
+      {
+        says: child.stdio[3],
+        pid: child.pid ?? 0,
+        logFile: this.logFile,
+        logFrom: this.logFrom,
+        took: live => this.took(live),
+        changed: change => this.change(change),
+      },
+      this.#cluster,
+    )
     this.attendance = attendance
     if (attendance.incarnation) this.incarnation = attendance.incarnation
     const first = await within(Promise.race([attendance.ready, exit.then(() => undefined)]), this.#readyMs)
@@ -257,7 +271,7 @@ export class ProcessHandle extends NodeHandle {
     this.attendance = undefined
     const guard = child?.stdio[3] as Duplex | undefined
     guard?.on('error', () => undefined)
-    if (this.#guarded) guard?.write(GUARD_DISMISSED)
+    if (this.#guarded && !this.#launcher) guard?.write(GUARD_DISMISSED)
     guard?.destroy()
     const asked = this.#expectedHow === undefined || this.#expectedHow === how ? expected : undefined
     const isForced = this.#graceIsOver && how === 'SIGKILL'
@@ -282,7 +296,8 @@ export class ProcessHandle extends NodeHandle {
   #send(id: ProcessId, signal: NodeJS.Signals): boolean {
     if (!this.#launcher) return signalProcess(id, signal)
     if (!isAlive(id)) return false
-    void signalTree(id.pid, signal)
+    if (signal === 'SIGKILL') process.kill(-id.pid, signal)
+    else this.#signalled = this.#signalled.then(() => (isAlive(id) ? signalTree(id.pid, signal) : undefined))
     return true
   }
 
@@ -336,6 +351,7 @@ export class ProcessHandle extends NodeHandle {
   }
 
   async held(): Promise<string | undefined> {
+    await this.#signalled
     const {id} = this
     if (id) await given.until(() => isStopped(id), {withinMs: STOPPED_MS, everyMs: 2})
     return id && isStopped(id) ? `the system holds pid ${id.pid} still` : undefined

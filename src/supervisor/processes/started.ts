@@ -8,15 +8,20 @@ import type {NodeHandle} from './node-handle.ts'
 /** A node that did not come up: when, how, and what it printed last. */
 export function diedStarting(n: NodeHandle, {code, message: why}: {code: string; message: string}): ChronikError {
   const said = n
-    .lastLines(3)
+    .lastLines(n.command ? 8 : 3)
     .map(line => oneLine(line).slice(0, 300))
     .join('\n  ')
   const how = n.state === 'CRASHED' && n.detail ? n.detail : why
+  const command = n.command ? `\nCommand: ${oneLine(n.command)}` : ''
   const reason = how === why ? '' : ` (${why})`
+  const what =
+    code === 'CHRONIK_NODE_SILENT'
+      ? `did not start: ${why.replace(/\.$/, '')}`
+      : `CRASHED after ${Math.round(n.endedAfterMs)} ms: ${how}${reason}`
   return new ChronikError(
     'CHRONIK_NODE_FAILED',
     EXIT.environment,
-    `n${n.config.node} CRASHED after ${Math.round(n.endedAfterMs)} ms: ${how}${reason}. Its last lines (node${n.config.node}.log@${n.logFrom}):\n  ${said}`,
+    `n${n.config.node} ${what}. Its last lines (node${n.config.node}.log@${n.logFrom}):\n  ${said || '(none)'}${command}`,
     code === 'CHRONIK_REFUSED' ? {next: `chronik repair ${n.config.node}`} : {},
   )
 }

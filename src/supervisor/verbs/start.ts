@@ -1,11 +1,11 @@
 import type {Index} from '../../base/ids.ts'
 import type {Asker} from '../../contracts/action.ts'
-import {hidesQuorum} from '../../contracts/attached.ts'
 import type {Outcome} from '../../contracts/fact.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import {contractOf} from '../../engines/index.ts'
 import {readNode} from '../../inspect/node.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {showsLeader} from '../leaders.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {diedStarting, startedFact} from '../processes/started.ts'
 import {unserved} from '../served.ts'
@@ -67,8 +67,7 @@ function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' 
   const {metadataGroup: group} = cluster
   // What was committed when it came up: some logs never stand still.
   let target: Index | undefined
-  const {engine, engineOptions} = cluster.spec
-  const {catchesUpByIsr} = contractOf({engine, runs: engineOptions?.attached?.runs}).rules
+  const {catchesUpByIsr} = contractOf(cluster.spec).rules
   // A partition without a leader may be waiting for a node that is still down.
   const isInIsr = (): boolean =>
     n.live !== undefined &&
@@ -81,7 +80,7 @@ function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' 
     // Without a quorum nobody leads, however long that is waited for.
     if (cluster.voters.filter(other => other.running && !other.paused).length < cluster.quorum) return 'no quorum'
     if (catchesUpByIsr && !isInIsr()) return undefined
-    if (hidesQuorum(engineOptions?.attached)) return 'caught up'
+    if (!showsLeader(cluster.spec)) return 'caught up'
     const leader = cluster.leader(group)
     const own = n.group(group)
     const theirs = leader?.node.group(group)

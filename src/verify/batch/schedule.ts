@@ -30,7 +30,7 @@ const OTHER_SECONDS = 7
 
 /** What one run needs. Suites are mostly CPU-bound, so more jobs than CPUs gain nothing. */
 const PER_JOB = {
-  embedded: {cpus: 1, bytes: 2 ** 30},
+  bundled: {cpus: 1, bytes: 2 ** 30},
   other: {cpus: 2, bytes: 2 * 2 ** 30},
 }
 

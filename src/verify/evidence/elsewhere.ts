@@ -5,11 +5,8 @@ import {UsageError} from '../../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {contract as chronikServer} from '../../engines/chronik-server/contract.ts'
-import {contract as kafka} from '../../engines/kafka/contract.ts'
-import {readKafkaLog} from '../../engines/kafka/log-reader.ts'
 import {containersIn} from '../../engines/log-lines.ts'
-import {readRecovery} from '../../engines/log-phrases.ts'
+import {engineOfFiles, type RecordedEngine} from '../../engines/recorded.ts'
 import {isKafkaNode} from '../../inspect/kafka/node.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {runCheck} from '../../judge/check.ts'
@@ -27,11 +24,6 @@ import {Copies} from './copies.ts'
 import {EvidenceBook} from './evidence-book.ts'
 import {countsOfKinds, EvidenceWriter, type Judged} from './stored-evidence.ts'
 
-/**
- * As in a run of the lab's own: logs that go on for so long after a restart have to show a leader. Kafka's own timing
- * is as slow as its rules say.
- */
-const LEADER_WITHIN_MS = 5_000
 /** Logs above this are not read into memory. */
 const LOG_BYTES_MAX = 512 << 20
 
@@ -120,14 +112,14 @@ class DirectoryTrial {
     const nodes = [...before.keys()]
     const {evidence} = this.#book
     for (const [node, path] of before) this.#disk(dir, node, path, 'before')
-    const engine = engineOf(evidence, [...before.values()])
-    const own = engine === 'embedded' ? undefined : {kafka, 'chronik-server': chronikServer}[engine]
+    const {engine, readLog, leaderWithinMs} = engineOf(evidence, [...before.values()])
+    const own = engine.contract.bundled ? undefined : engine.contract
     const metadata = own?.metadataGroup ?? METADATA_GROUP
     const cluster: ClusterReport = {
       scratch: false,
       name: basename(resolve(o.before)),
       nodes: nodes.length,
-      engine,
+      engine: engine.name,
       directories: {before: resolve(o.before), after: resolve(o.after)},
     }
     tell({say: 'cluster', cluster})
@@ -135,7 +127,7 @@ class DirectoryTrial {
       nodes,
       quorum: majorityOf(nodes.length),
       replicas: nodes.length,
-      leaderWithinMs: engine === 'kafka' ? kafka.rules.leaderWithinMs : LEADER_WITHIN_MS,
+      leaderWithinMs: leaderWithinMs,
       losesUnsynced: false,
       oneMoment: true,
       ...(own ? {engine: {metadataGroup: metadata, rules: own.rules}} : {}),
@@ -145,7 +137,7 @@ class DirectoryTrial {
       this.#step({title, from, ids, note, about, again}, tell)
     }
     step('what lay on the disks', {}, ['D1', 'D2', 'D3', 'D4', 'D5'], sumOf(evidence, metadata))
-    for (const node of nodes) this.#log(dir, node, o.logs.get(node), engine === 'kafka' ? readKafkaLog : readRecovery)
+    for (const node of nodes) this.#log(dir, node, o.logs.get(node), readLog)
     step('what the nodes recovered', {}, ['D8', 'D8e'], '')
     const first = evidence.disks.length
     for (const [node, path] of after) this.#disk(dir, node, path, 'after')
@@ -172,7 +164,7 @@ class DirectoryTrial {
   }
 
   /** The restart as this log tells of it; a log without a recovery leaves the node silent. */
-  #log(runDir: string, node: NodeId, path: string | undefined, read: typeof readRecovery): void {
+  #log(runDir: string, node: NodeId, path: string | undefined, read: RecordedEngine['readLog']): void {
     const file = join('nodes', `n${node}.log`)
     const told = path === undefined ? undefined : read(readFileSync(path), file)
     if (path !== undefined) copyFileSync(path, join(runDir, file))
@@ -264,10 +256,11 @@ function lifeBefore(node: NodeId): string {
 }
 
 /** Whose directories they are, by what lies in them. */
-function engineOf({disks}: EvidenceSet, folders: readonly string[]): 'embedded' | 'kafka' | 'chronik-server' {
-  if (folders.some(dir => isKafkaNode(nodeFiles, dir))) return 'kafka'
-  const marked = disks.some(d => d.groups.some(g => g.records > 0 && !g.guessed && g.undecodable.length === 0))
-  return marked ? 'embedded' : 'chronik-server'
+function engineOf({disks}: EvidenceSet, folders: readonly string[]): RecordedEngine {
+  return engineOfFiles({
+    hasKafkaLayout: folders.some(dir => isKafkaNode(nodeFiles, dir)),
+    hasRecordKinds: disks.some(d => d.groups.some(g => g.records > 0 && !g.guessed && g.undecodable.length === 0)),
+  })
 }
 
 function sumOf({disks}: EvidenceSet, metadata: GroupName): string {

@@ -123,7 +123,7 @@ export class LabCluster implements Cluster {
     this.syncsOnlyWith = o.syncsOnlyWith
     this.#snapshot = o.snapshot
     const {attached, engine} = o.snapshot
-    const {cannot, rules} = contractOf({engine, runs: attached?.runs})
+    const {cannot, rules} = contractOf(o.snapshot)
     this.crashPoints = cannot['crash-points'] === undefined ? CRASH_POINTS : []
     this.cannot = cannot
     this.failoverTimeoutMs = rules.leaderWithinMs

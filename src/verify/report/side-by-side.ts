@@ -1,3 +1,4 @@
+import {DEFAULT_ENGINE} from '../../engines/index.ts'
 import {outcomeOf, worst} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
 import type {NumberedVerdict} from '../run/host-protocol.ts'
@@ -37,7 +38,7 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
 
 /** A run whose cluster never came up names its engine only in the command that repeats it. */
 function engineOf({cluster, again}: Report): string {
-  return cluster?.engine ?? /--engine (\S+)/.exec(again)?.[1] ?? 'embedded'
+  return cluster?.engine ?? /--engine (\S+)/.exec(again)?.[1] ?? DEFAULT_ENGINE
 }
 
 function timeWords(ms: number): string {

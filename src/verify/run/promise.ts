@@ -1,21 +1,29 @@
 // The promise that a run holds its cluster to: the engine's own, or the one named by `--promise`.
 import type {EngineRules} from '../../contracts/engine.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
-import {contract as kafka} from '../../engines/kafka/contract.ts'
+import {contractOf} from '../../engines/index.ts'
 import type {DurabilityPromise, TopicOrder} from '../../judge/evidence.ts'
 import {readSpec} from '../../supervisor/files/spec.ts'
 
 export const PROMISES = ['synced', 'kafka'] as const
 export type PromiseName = (typeof PROMISES)[number]
 
+/** Every promise except `synced` is that of the engine with its name. */
+export function isOfEngine(name: PromiseName | undefined): boolean {
+  return name !== undefined && name !== 'synced'
+}
+
 /** `--promise kafka` grants a broker that chronik does not recognise the exceptions of Apache Kafka. */
 export function rulesUnder(name: PromiseName | undefined, rules: EngineRules): EngineRules {
-  return name === 'kafka' ? {...kafka.rules, leaderWithinMs: rules.leaderWithinMs} : rules
+  return isOfEngine(name) ? {...contractOf({engine: name}).rules, leaderWithinMs: rules.leaderWithinMs} : rules
 }
 
 /** The setting that this cluster lacks to fsync before it acknowledges; undefined: it does fsync first. */
-export function lackedForSync({syncsOnlyWith}: EngineRules, {dir}: Pick<ClusterSnapshot, 'dir'>): string | undefined {
-  if (!syncsOnlyWith) return undefined
+export function lackedForSync(
+  {syncsOnlyWith, acksBeforeFsync}: EngineRules,
+  {dir}: Pick<ClusterSnapshot, 'dir'>,
+): string | undefined {
+  if (!syncsOnlyWith) return acksBeforeFsync ? 'an fsync' : undefined
   const {name, brokerName = name, value} = syncsOnlyWith
   const properties = readSpec(dir)?.engineOptions?.properties ?? {}
   return [name, brokerName].some(key => properties[key] === value) ? undefined : `${name}=${value}`
@@ -32,7 +40,7 @@ export function promiseOf(o: {
   if (o.name === 'synced') return {coversAcks1: true}
   const {acksFromIsr, syncsOnlyWith: sync} = o.rules
   const promise: DurabilityPromise = acksFromIsr ? {inSyncMin: o.inSyncMin} : {}
-  if (!sync || o.lacked === undefined) return promise
-  const synced = o.topicOrders.filter(t => t.result === 'ok' && t.configs?.[sync.name] === sync.value)
+  if (o.lacked === undefined) return promise
+  const synced = o.topicOrders.filter(t => sync && t.result === 'ok' && t.configs?.[sync.name] === sync.value)
   return {...promise, unsynced: {setting: o.lacked, exceptTopics: synced.map(t => t.name)}}
 }

@@ -15,6 +15,7 @@ import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
 import {given} from '../../io/node/given-time.ts'
 import {worstLoss, worstOfRun} from '../../judge/verdict.ts'
+import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
 import {type ClusterPlace, runsRoot} from '../../supervisor/registry.ts'
 import {type GivenBack, givenBack} from '../lab/given-back.ts'
 import {writeReports} from '../report/json.ts'
@@ -84,7 +85,7 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
   const startedWallMs = Date.now()
   const begun = performance.now()
   const {dir, log} = runFolder(request, startedWallMs)
-  const child = startHost(log)
+  const child = startHost(log, request)
   closeSync(log)
   const heard = new Heard()
   const order: HostRequest = {
@@ -329,7 +330,7 @@ function againCommand(r: RunRequest): string {
   const words = ['chronik verify', quoted(r.lab.typed)]
   if (r.cluster) words.push(r.here?.trim() || `-c ${r.cluster.name}`)
   if (r.nodes !== undefined) words.push(`-n ${r.nodes}`)
-  if (r.engine) words.push(`--engine ${r.engine}`)
+  if (r.engine) words.push(`--engine ${quoted(r.engineOptions?.file?.path ?? r.engine)}`)
   if (r.engineOptions?.binary) words.push(`--binary ${quoted(r.engineOptions.binary)}`)
   if (r.engineOptions?.kafkaHome) words.push(`--kafka-home ${quoted(r.engineOptions.kafkaHome)}`)
   if (r.plant) words.push(`--plant ${r.plant}`)
@@ -389,10 +390,12 @@ function hostLine(text: string): HostLine | undefined {
 }
 
 /** It ends by itself when nobody holds its standard input: it has a scratch cluster to give back. */
-function startHost(log: ChildLog) {
+function startHost(log: ChildLog, {cluster, engineOptions}: RunRequest) {
+  const hasEngineFile = (cluster ? readSpecFile(specPath(cluster.dir))?.engineOptions : engineOptions)?.file
   return execa(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START, ...programArgs('suite-host')], {
     stdio: ['pipe', log, log, 'pipe'],
-    env: hostEnv(process.env),
+    // An engine file may read any variable.
+    env: hasEngineFile ? process.env : hostEnv(process.env),
     extendEnv: false,
     buffer: false,
     cleanup: false,

@@ -11,7 +11,7 @@ import {shellWord} from '../../base/shell-word.ts'
 import {busyWords} from '../../base/units.ts'
 import type {NodeSettings} from '../../contracts/node-config.ts'
 import {embedded} from '../../engines/embedded.ts'
-import {contractOf} from '../../engines/index.ts'
+import {contractOf, maxNodesOf} from '../../engines/index.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About} from '../../judge/evidence.ts'
@@ -80,7 +80,7 @@ async function onCluster(
   const [up, codecs] = await Promise.all([cluster({...request, powerLoss}, lab, signal), allCodecs()])
   times.upMs = Math.round(now() - beganMs)
   const {client, snapshot} = up
-  const contract = contractOf({engine: snapshot.engine, runs: snapshot.attached?.runs})
+  const contract = contractOf(snapshot)
   const seed = new SeededRandom(request.seed).u32()
   const rules = rulesUnder(request.promise, contract.rules)
   const lacked = lackedForSync(rules, snapshot)
@@ -279,8 +279,8 @@ async function onCluster(
   }
 }
 
-function nodesOfScratch({nodes}: HostRequest, lab: Lab): number {
-  return nodes ?? lab.about.cluster?.nodes ?? 3
+function nodesOfScratch(request: HostRequest, lab: Lab): number {
+  return request.nodes ?? Math.min(lab.about.cluster?.nodes ?? 3, maxNodesOf(request))
 }
 
 async function nodesOf(request: HostRequest, lab: Lab): Promise<number> {
@@ -327,7 +327,7 @@ async function cluster(request: HostRequest, lab: Lab, signal: AbortSignal) {
   return scratch(
     {
       nodes,
-      withinMs: startLimitMs({engine: request.engine, nodes, typedMs: request.withinMs}),
+      withinMs: startLimitMs({...request, nodes, typedMs: request.withinMs}),
       ...(request.engine ? {engine: request.engine, engineOptions: request.engineOptions ?? {}} : {}),
       ...(request.plant ? {plant: request.plant} : {}),
       ...(request.powerLoss ? {disk: 'lossy' as const} : {}),

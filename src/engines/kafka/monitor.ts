@@ -1,17 +1,18 @@
-import {EXIT} from '../../base/errors.ts'
 import {sharedCall} from '../../base/shared-call.ts'
 import {KafkaConnection} from '../../client/connection.ts'
-import {KafkaCluster, type TopicSeen} from '../../client/metadata.ts'
 import {describeQuorum, type Quorum} from '../../client/quorum.ts'
-import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
-import type {GroupState, LogTold, NodeLive} from '../../contracts/node-state.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
-import type {Attendance, Life} from '../engine.ts'
-import {LifeReporter} from '../life-reporter.ts'
-import type {Line} from '../log-lines.ts'
-import {LogTail} from '../log-tail.ts'
-import {within} from '../within.ts'
+import type {
+  EngineNode,
+  GroupState,
+  LoggedRecovery,
+  NodeMonitor,
+  NodeProcess,
+  NodeStatus,
+  OutputLine,
+  TopicMetadata,
+} from '../api.ts'
 import {CLUSTER_METADATA} from './contract.ts'
 import {loadedEnd, PORT_TAKEN, STARTED, type Transition} from './log.ts'
 import {KafkaLogReader} from './log-reader.ts'
@@ -31,15 +32,11 @@ const PORTS = {clock: nodeClock, network: nodeNetwork, foreign: {}}
  * One process of a Kafka node. Its role in the quorum is in its log once a change is durable; its leader reports how
  * far the log is committed and held; topics and replicas come from its own broker.
  */
-export class KafkaAttendance implements Attendance {
+export class KafkaMonitor implements NodeMonitor {
   readonly source = 'kafka'
-  readonly ready: Promise<ReadyLine | undefined>
-  readonly #node: NodeConfig
-  readonly #life: Life
-  readonly #tail: LogTail
-  readonly #reporter: LifeReporter
+  readonly #node: EngineNode
+  readonly #process: NodeProcess
   readonly #bornWallMs = Date.now()
-  #settleReady: (line: ReadyLine | undefined) => void = () => undefined
   readonly #reader: KafkaLogReader
   #state: Transition | undefined
   #started = false
@@ -47,34 +44,25 @@ export class KafkaAttendance implements Attendance {
   #end = -1
   #commit = -1
   #quorum: Quorum | undefined
-  #topics: TopicSeen[] | undefined
+  #topics: TopicMetadata[] | undefined
   readonly #connections = new Map<string, KafkaConnection>()
-  #broker: KafkaCluster | undefined
   #polling: NodeJS.Timeout | undefined
   #closed = false
   readonly #look = sharedCall(() => this.#lookNow())
 
-  get incarnation(): string {
-    return this.#reporter.incarnation
-  }
-
-  constructor(node: NodeConfig, life: Life) {
+  constructor(node: EngineNode, process: NodeProcess) {
     this.#node = node
-    this.#life = life
-    this.#reporter = new LifeReporter(node, life)
-    this.#reader = new KafkaLogReader(`nodes/n${node.node}.log`, life.logFrom)
-    this.ready = new Promise(resolve => {
-      this.#settleReady = resolve
-    })
-    this.#tail = new LogTail(life.logFile, life.logFrom, line => this.#line(line))
+    this.#process = process
+    this.#reader = new KafkaLogReader(process.output.file, process.output.from)
   }
 
-  #line(line: Line): void {
+  output(line: OutputLine): void {
     const {text} = line
     const changed = this.#reader.take(line)
     const end = this.#state === undefined ? loadedEnd(text) : undefined
     if (end !== undefined) this.#end = end - 1
-    if (PORT_TAKEN.test(text) && !this.#started) this.#failed(`a port of n${this.#node.node} is taken: ${text}`)
+    if (PORT_TAKEN.test(text) && !this.#started)
+      this.#process.failed(`a port of n${this.#node.number} is in use: ${text.slice(0, 270)}`, {portInUse: true})
     if (STARTED.test(text)) {
       this.#started = true
       void this.#look()
@@ -82,14 +70,8 @@ export class KafkaAttendance implements Attendance {
     if (changed) this.#transition(changed)
   }
 
-  #failed(message: string): void {
-    this.#settleReady({
-      failed: {code: 'CHRONIK_PORT_IN_USE', message: message.slice(0, 300), exitCode: EXIT.environment},
-    })
-  }
-
   #transition(to: Transition): void {
-    if (to.first) this.#settleReady(this.#reporter.readyLine)
+    if (to.first) this.#process.ready()
     if (to.highWatermark !== undefined) this.#commit = Math.max(this.#commit, to.highWatermark - 1)
     if (to.epoch !== this.#state?.epoch || to.leader !== this.#state.leader) {
       this.#quorum = undefined
@@ -102,13 +84,10 @@ export class KafkaAttendance implements Attendance {
   }
 
   #tell(votes?: number[]): void {
-    this.#reporter.changed(this.#group(), votes)
+    this.#process.changed(this.#group(), votes)
   }
 
-  async watch(): Promise<void> {
-    // It may have ended since it was ready.
-    if (this.#closed) return
-    this.#reporter.watch()
+  async start(): Promise<void> {
     this.#polling = setInterval(() => void this.#look(), POLL_MS)
     const begun = performance.now()
     for (;;) {
@@ -122,25 +101,22 @@ export class KafkaAttendance implements Attendance {
     await this.#look()
   }
 
-  async ask(withinMs: number): Promise<NodeLive | undefined> {
-    if (this.#closed) return undefined
-    this.#tail.readNew()
-    await within(this.#look(), withinMs)
-    return this.#state ? this.#live() : undefined
+  refresh(): Promise<void> {
+    return this.#look()
   }
 
-  told(): LogTold {
+  status(): NodeStatus | undefined {
+    return this.#state && {group: this.#group(), topics: this.#topics}
+  }
+
+  recovery(): LoggedRecovery {
     return this.#reader.result()
   }
 
   close(): void {
-    this.#tail.readNew()
-    this.#tail.close()
     this.#closed = true
-    this.#settleReady(undefined)
     clearInterval(this.#polling)
     for (const connection of this.#connections.values()) connection.close()
-    this.#broker?.close()
   }
 
   async #lookNow(): Promise<void> {
@@ -149,23 +125,19 @@ export class KafkaAttendance implements Attendance {
     const topics = this.#lookAtTopics()
     await this.#lookAtQuorum()
     // The positions would be out of date after its broker was asked for topics.
-    this.#took()
+    this.#process.publish()
     await topics
-    this.#took()
-    if (this.#closed || !this.#state || !this.#reporter.watched) return
+    this.#process.publish()
+    if (this.#closed || !this.#state || !this.#polling) return
     // The commit position grows twice a second while nothing else happens, so only a change that others wait for is
     // reported.
     if (this.#group().serving !== served) this.#tell()
   }
 
-  #took(): void {
-    if (!this.#closed && this.#state && this.#reporter.watched) this.#life.took(this.#live())
-  }
-
   async #lookAtQuorum(): Promise<void> {
     const leader = this.#state?.leader ?? 0
-    const at = leader === this.#node.node ? this.#node.raft : this.#node.peers.find(p => p.node === leader)?.raft
-    if (!at || 'path' in at) return
+    const at = this.#node.members.find(m => m.number === leader)?.advertise.peer
+    if (!at) return
     const key = `${at.host}:${at.port}`
     let connection = this.#connections.get(key)
     if (!connection || connection.lost !== undefined) {
@@ -177,8 +149,8 @@ export class KafkaAttendance implements Attendance {
       if (typeof seen === 'number' || seen.epoch !== this.#state?.epoch) return
       const fell = this.#quorum?.epoch === seen.epoch && seen.highWatermark < this.#quorum.highWatermark
       this.#quorum = seen
-      const own = seen.voters.find(v => v.node === this.#node.node)
-      const leads = seen.leader === this.#node.node
+      const own = seen.voters.find(v => v.node === this.#node.number)
+      const leads = seen.leader === this.#node.number
       // The leader may still have the position of the process before this one.
       if (own && (leads || own.lastFetchMs >= this.#bornWallMs)) this.#end = own.logEndOffset - 1
       // A new leader does not know it before a quorum has its first entries. A decrease within one epoch is reported as
@@ -191,19 +163,10 @@ export class KafkaAttendance implements Attendance {
   }
 
   async #lookAtTopics(): Promise<void> {
-    if (!this.#started) return
-    this.#broker ??= new KafkaCluster(PORTS, [this.#node.kafka], 'chronik')
-    try {
-      const broker = this.#broker
-      this.#topics = await broker.refresh(undefined, ANSWER_MS, broker.to(this.#node.kafka))
-    } catch {
-      // It does not answer, and old answers are not its current state.
-      this.#topics = undefined
-    }
+    if (this.#started) this.#topics = (await this.#process.metadata())?.topics
   }
 
   #group(): GroupState {
-    const {node} = this.#node
     const state = this.#state
     const seen = this.#quorum
     const committed = Math.max(this.#commit, 0)
@@ -219,13 +182,9 @@ export class KafkaAttendance implements Attendance {
       firstIndex: 0,
       lastIndex: Math.max(this.#end, 0),
       synced: Math.max(this.#end, 0),
-      voters: [node, ...this.#node.peers.map(p => p.node)].sort((a, b) => a - b),
+      voters: this.#node.members.map(m => m.number),
       match: leads && seen ? Object.fromEntries(seen.voters.map(v => [v.node, v.logEndOffset - 1])) : undefined,
       serving: leads && this.#started && (seen?.highWatermark ?? -1) >= 0,
     }
-  }
-
-  #live(): NodeLive {
-    return this.#reporter.live(this.#group(), this.#topics)
   }
 }

@@ -1,6 +1,5 @@
-import {METADATA_GROUP} from '../base/ids.ts'
-import type {LogLine, LogTold} from '../contracts/node-state.ts'
-import {type Line, logLines} from './log-lines.ts'
+import {METADATA_GROUP} from '../../base/ids.ts'
+import type {LoggedRecovery, LogLine, OutputLine} from '../api.ts'
 
 const BEGAN = /Starting Raft WAL recovery from "/
 const EMPTY = /No (Raft WAL directory|WAL files) found - starting with empty state/
@@ -12,7 +11,7 @@ const LEADER = /became leader at term (\d{1,15})/
 /** Reads a log line by line: what the last recovery in it said, and which leaderships followed. */
 export class RecoveryReader {
   readonly #file: string
-  #told: LogTold | undefined
+  #told: LoggedRecovery | undefined
   #ended: LogLine | undefined
   #recoveries = 0
 
@@ -21,7 +20,7 @@ export class RecoveryReader {
     this.#file = file
   }
 
-  take({text, ...line}: Line): void {
+  take({text, ...line}: OutputLine): void {
     if (line.wallMs !== undefined) this.#ended = line
     if (BEGAN.test(text)) {
       this.#recoveries++
@@ -51,15 +50,7 @@ export class RecoveryReader {
   }
 
   /** Undefined when no recovery has begun. */
-  result(): LogTold | undefined {
+  result(): LoggedRecovery | undefined {
     return this.#told && {...this.#told, ended: this.#ended}
   }
-}
-
-/** The same for a whole log. */
-export function readRecovery(log: Uint8Array, file: string): LogTold | undefined {
-  const reader = new RecoveryReader(file)
-  for (const line of logLines(log)) reader.take(line)
-  const told = reader.result()
-  return told && {...told, bytes: log.byteLength}
 }

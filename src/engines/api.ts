@@ -1,0 +1,232 @@
+/**
+ * `chronik/engine`: describes a broker to chronik. An engine file is a module whose default export is made by
+ * `defineEngine`; `chronik verify recovery --engine ./mine.ts` tests that broker.
+ */
+import type {TopicSeen} from '../client/agreed-topics.ts'
+import type {EngineContract, EngineOptions, EngineRules} from '../contracts/engine.ts'
+import type {LogClientFactory} from '../contracts/log-client.ts'
+import type {NodeSettings} from '../contracts/node-config.ts'
+import type {GroupState, LogLine, LogTold, RoleWord} from '../contracts/node-state.ts'
+
+export type * from '../contracts/log-client.ts'
+export type {EngineContract, EngineOptions, EngineRules, GroupState, LogLine, NodeSettings}
+export type Role = RoleWord
+export type TopicMetadata = TopicSeen
+/** What a node's output says about its recovery, with the position of each line. */
+export type LoggedRecovery = LogTold
+
+/** The id by which a broker knows one of its nodes. */
+export type BrokerId = string | number
+
+/** Converts to `host:port` in a template string or a command. */
+export interface Address {
+  readonly host: string
+  readonly port: number
+  toString(): string
+}
+
+/** `client` is for clients and `peer` for the other nodes. `EngineDefinition.ports` adds further names. */
+export type Addresses<Port extends string = never> = Readonly<Record<'client' | 'peer' | Port, Address>>
+
+export interface Member<Port extends string = never> {
+  /** 1 for the node that chronik calls n1. */
+  readonly number: number
+  /** The same as `number`, unless the engine defines `nodeId`. */
+  readonly id: BrokerId
+  /** The addresses that clients and other nodes must connect to. chronik's proxies listen there. */
+  readonly advertise: Addresses<Port>
+}
+
+export interface EngineNode<Port extends string = never> extends Member<Port> {
+  /** The addresses that the node binds to. Network faults do not affect direct connections to them. */
+  readonly listen: Addresses<Port>
+  /** The data directory. A power loss affects only the files in it. */
+  readonly dir: string
+  /** The file that holds the text of `EngineDefinition.config`. */
+  readonly configFile: string
+  /** The directory that holds `EngineDefinition.files`. */
+  readonly configDir: string
+  /** The other nodes. */
+  readonly peers: ReadonlyArray<Member<Port>>
+  /** All nodes, including this one, by number. */
+  readonly members: ReadonlyArray<Member<Port>>
+  /** 32 hex digits each. */
+  readonly clusterId: string
+  readonly directoryId: string
+  /** chronik's own settings, such as `default.replication.factor`. */
+  readonly settings: NodeSettings
+  /** The options that the cluster was created with; see `EngineDefinition.accepts`. */
+  readonly options: EngineOptions
+}
+
+/** A node's state in the Raft group that holds the cluster's metadata. */
+export interface RaftState {
+  role: Role
+  /** The persisted term. A term that is lower after a restart fails a check. */
+  term: number
+  commit: number
+  lastIndex: number
+  /** `null`: it has not voted in this term. Leave it out if the broker does not report votes. */
+  vote?: BrokerId | null
+  leader?: BrokerId | null
+}
+
+/** A position in a file, whose path is relative to the data directory. */
+export interface FilePosition {
+  file: string
+  at?: number
+  bytes?: number
+}
+
+export interface DiskEntry extends FilePosition {
+  index: number
+  term: number
+  /** The text that `wal dump` shows. */
+  summary?: string
+}
+
+/** What a data directory holds of the Raft group of the cluster's metadata. */
+export interface DiskState {
+  /** Absent: none has been written yet. */
+  hardState?: FilePosition & {term: number; vote: BrokerId | null; commit?: number}
+  /** Only `wal dump` iterates over them, so a generator avoids reading the log for other commands. */
+  entries?: Iterable<DiskEntry>
+}
+
+type Awaitable<T> = T | Promise<T>
+
+export interface EngineDefinition<Port extends string = never> {
+  /**
+   * The program and its arguments. It must stay in the foreground. No shell is involved; a word that starts with `./`
+   * or `../` is relative to the engine file.
+   */
+  command(node: EngineNode<Port>): Awaitable<ReadonlyArray<string | number | Address>>
+  /**
+   * What the broker promises for an acknowledged record. `fsynced`: it is on the disks of a majority of the replicas.
+   * `in-page-cache`: they have written it without fsync, so it may be lost if they lose power together.
+   */
+  acknowledged: 'fsynced' | 'in-page-cache'
+
+  /** The most nodes that a cluster can have (9). Use 1 for a broker that does not replicate. */
+  maxNodes?: number
+  /** The broker's own id for node 1, 2, …, as it appears in votes and in Kafka's Metadata. */
+  nodeId?(number: number): BrokerId
+  /** The names of further ports, such as `['http']`. */
+  ports?: readonly Port[]
+  /** Environment variables, in addition to PATH, HOME, TMPDIR, TZ and the locale. */
+  env?(node: EngineNode<Port>): Record<string, string | number | Address>
+  /** The text of `node.configFile`, written before every start. */
+  config?(node: EngineNode<Port>): string
+  /** Further files by name, written to `node.configDir` before every start. */
+  files?(node: EngineNode<Port>): Record<string, string>
+  /** Initialises the empty `node.dir`, before the first start and after a wipe. */
+  format?(node: EngineNode<Port>): Awaitable<unknown>
+  /**
+   * Polled until it returns true, for at most a minute; an exception counts as false. It must not wait for a quorum.
+   * Default: the client port accepts connections.
+   */
+  ready?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<boolean>
+  /** Polled while the node runs; an exception counts as no response. Adds the checks of elections and terms. */
+  state?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<RaftState>
+  /**
+   * Reads a data directory or a copy of one, synchronously, and throws if it cannot be decoded. Adds `hardstate`,
+   * `wal dump` and the HardState checks.
+   */
+  disk?(dir: string): DiskState
+  /** Glob patterns, relative to `node.dir`, of the files that suites may truncate, corrupt or delete. */
+  damage?: readonly string[]
+  /** A client for a protocol other than Kafka's. */
+  client?: LogClientFactory
+
+  /** The flags that fill `node.options`: `--binary`, `--kafka-home`, and `--set` for `properties`. */
+  accepts?: ReadonlyArray<'binary' | 'kafkaHome' | 'properties'>
+  /** Options that apply where no flag is given. They are stored with a new cluster. */
+  defaults?(env: Readonly<Record<string, string | undefined>>): EngineOptions
+  /** Returns the version and location of the broker, or throws an error that says what is missing. */
+  locate?(options: EngineOptions): Awaitable<string>
+  /** Run by `chronik engine install`. `home` is where the broker is now; further fields appear in `--json`. */
+  install?(context: InstallContext): Awaitable<{home: string}>
+
+  /** For a broker that computes some of its ports from others. */
+  portLayout?: PortLayout<NoInfer<Port>>
+  /** Replaces `ready` and `state`, for a broker whose state has to be followed in its output. */
+  monitor?(node: EngineNode<Port>, process: NodeProcess): NodeMonitor
+  /** Replaces what chronik derives from the other parts. `rules` are merged with the defaults. */
+  contract?: Partial<Omit<EngineContract, 'rules' | 'bundled' | 'maxNodes'>> & {rules?: Partial<EngineRules>}
+}
+
+export interface InstallContext {
+  options: EngineOptions
+  /** Prints a line of progress. */
+  log(line: string): void
+  /** A one-node cluster with free ports in a temporary directory, for an installer that has to run the broker. */
+  scratchNode(): Promise<EngineNode>
+}
+
+export interface PortLayout<Port extends string = never> {
+  /** The preferred client port of n1, and the distance from one node's to the next. */
+  first: number
+  step: number
+  /** The advertised ports, relative to the client port. */
+  offsets: Readonly<Record<'peer' | Port, number>>
+  /** How far above an advertised port the node listens. */
+  listenOffset: number
+  /** Ports that get no proxy. */
+  direct?: readonly Port[]
+  /** Lets chronik send a request over a link to confirm a network fault. */
+  peerProtocol?: 'kafka' | 'http2'
+}
+
+/** One process of a node, as its monitor sees it. */
+export interface NodeProcess {
+  /** The name of its output file in reports, and the byte at which this process begins there. */
+  readonly output: {file: string; from: number}
+  /** Reports that the node has started. */
+  ready(): void
+  /** Reports that it cannot start. chronik ends the process. */
+  failed(message: string, options?: {portInUse?: boolean}): void
+  /** Records a change of role, term or vote as evidence. `votes`: the numbers of the nodes that elected it. */
+  changed(state: GroupState, votes?: number[]): void
+  /** Publishes the result of `NodeMonitor.status`. */
+  publish(): void
+  /** Sends Kafka's Metadata request to this node. Undefined: no response. */
+  metadata(): Promise<{topics: TopicMetadata[]; brokers: number} | undefined>
+}
+
+export interface OutputLine extends LogLine {
+  /** Without colours or a leading timestamp. */
+  text: string
+}
+
+export interface NodeStatus {
+  /** Nodes are named by their numbers. */
+  group?: GroupState
+  /** Absent: unknown. */
+  topics?: readonly TopicMetadata[]
+  /** How many brokers it names to clients. */
+  brokers?: number
+}
+
+/** Follows one process of a node. */
+export interface NodeMonitor {
+  /** Where the state comes from, for reports. */
+  readonly source: 'kafka' | 'log' | 'control'
+  /** Called for each line of stdout and stderr. */
+  output?(line: OutputLine): void
+  /** Called once after `ready`. The node counts as up when this resolves. */
+  start?(): Promise<void>
+  /** Queries the node, before `status` is used as evidence. */
+  refresh?(): Promise<void>
+  /** Undefined: the state is unknown. */
+  status(): NodeStatus | undefined
+  recovery?(): LoggedRecovery | undefined
+  /** The process has exited. */
+  close(): void
+}
+
+/** Declares an engine. chronik validates the definition when it loads the file. */
+export function defineEngine<const Port extends string = never>(
+  definition: EngineDefinition<Port>,
+): EngineDefinition<Port> {
+  return definition
+}

@@ -1,0 +1,11 @@
+import {chronikServerDefinition} from './chronik-server/index.ts'
+import {engineFrom} from './defined/engine.ts'
+import {embedded} from './embedded.ts'
+import type {Engine} from './engine.ts'
+import {kafkaDefinition} from './kafka/index.ts'
+
+export const kafka: Engine = engineFrom('kafka', kafkaDefinition)
+export const chronikServer: Engine = engineFrom('chronik-server', chronikServerDefinition)
+
+/** In the order in which they are listed. */
+export const ENGINES: readonly Engine[] = [embedded, kafka, chronikServer]

@@ -1,0 +1,94 @@
+// Implements the supervisor's `Engine` for a definition of `chronik/engine`.
+import {closeSync, existsSync, mkdirSync, openSync, readSync, rmSync, writeFileSync} from 'node:fs'
+import {dirname, join, resolve} from 'node:path'
+import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
+import {shellWord} from '../../base/shell-word.ts'
+import {isProgram, onPath} from '../../io/node/on-path.ts'
+import type {EngineDefinition, EngineNode} from '../api.ts'
+import type {Engine, NodeLaunch} from '../engine.ts'
+import {keepsUnsynced} from '../preloaded.ts'
+import {contractFor} from './contract.ts'
+import {MonitoredProcess} from './monitored-process.ts'
+import {type Definition, nodeOf, portsOf} from './node.ts'
+
+/** `file`: the engine file that the definition comes from. */
+export function engineFrom<Port extends string>(name: string, typed: EngineDefinition<Port>, file?: string): Engine {
+  const definition = typed as Definition
+  const contract = contractFor(definition)
+  return {
+    name,
+    definition,
+    contract,
+    ports: portsOf(definition),
+    async availability(options) {
+      try {
+        return {name, available: true, found: (await definition.locate?.(options)) ?? file ?? name, missing: ''}
+      } catch (error) {
+        const next = error instanceof ChronikError ? error.next : undefined
+        return {name, available: false, found: '', missing: messageOf(error), next: next ?? install(definition, file)}
+      }
+    },
+    prepare: (config, cluster) => format(definition, nodeOf(definition, config, cluster)),
+    async launch(config, cluster) {
+      const node = nodeOf(definition, config, cluster)
+      writeConfiguration(definition, node)
+      return keepsUnsynced(config, await launchOf(definition, node, file))
+    },
+    attend: (config, life, cluster) =>
+      new MonitoredProcess(definition, nodeOf(definition, config, cluster), config, life, contract.metadataGroup),
+  }
+}
+
+function install(definition: Definition, file: string | undefined): string | undefined {
+  return file && definition.install && `chronik engine install ${shellWord(file)}`
+}
+
+/** A directory is formatted once. The marker makes the next start repeat a format step that did not finish. */
+async function format(definition: Definition, node: EngineNode<string>): Promise<void> {
+  const marker = `${node.dir}.formatting`
+  if (existsSync(node.dir) && !existsSync(marker)) return
+  mkdirSync(dirname(node.dir), {recursive: true, mode: 0o700})
+  writeFileSync(marker, '')
+  rmSync(node.dir, {recursive: true, force: true})
+  mkdirSync(node.dir, {mode: 0o700})
+  writeConfiguration(definition, node)
+  await definition.format?.(node)
+  rmSync(marker)
+}
+
+function writeConfiguration({config, files}: Definition, node: EngineNode<string>): void {
+  if (config) writeFileSync(node.configFile, config(node), {mode: 0o600})
+  for (const [name, text] of Object.entries(files?.(node) ?? {})) {
+    mkdirSync(node.configDir, {recursive: true, mode: 0o700})
+    writeFileSync(join(node.configDir, name), text, {mode: 0o600})
+  }
+}
+
+async function launchOf(definition: Definition, node: EngineNode<string>, file?: string): Promise<NodeLaunch> {
+  const words = (await definition.command(node))
+    .map(String)
+    .map(word => (file && /^\.\.?\//.test(word) ? resolve(dirname(file), word) : word))
+  const [command, ...args] = words
+  const shown = words.map(shellWord).join(' ')
+  const program = command.includes('/') ? command : onPath(command)
+  if (!program || !isProgram(program)) {
+    const why = program ? (existsSync(program) ? 'is not executable' : 'does not exist') : 'is not on PATH'
+    const message = `Cannot start n${node.number}: ${command} ${why}.\nCommand: ${shown}`
+    throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, message, {next: install(definition, file)})
+  }
+  const env = Object.entries(definition.env?.(node) ?? {}).map(([name, value]) => [name, String(value)])
+  // A user's command may be any wrapper, such as `go run`.
+  const launcher = file !== undefined || isScript(program)
+  return {command, args, env: Object.fromEntries(env), guarded: true, launcher, shown}
+}
+
+function isScript(program: string): boolean {
+  const fd = openSync(program, 'r')
+  try {
+    const head = Buffer.alloc(2)
+    readSync(fd, head, 0, 2, 0)
+    return head.toString('latin1') === '#!'
+  } finally {
+    closeSync(fd)
+  }
+}

@@ -1,0 +1,113 @@
+import {EXIT} from '../../base/errors.ts'
+import type {GroupName, NodeId} from '../../base/ids.ts'
+import {KafkaCluster} from '../../client/metadata.ts'
+import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
+import type {LogTold, NodeLive} from '../../contracts/node-state.ts'
+import {nodeClock} from '../../io/node/clock.ts'
+import {nodeNetwork} from '../../io/node/network.ts'
+import type {EngineNode, NodeMonitor, NodeProcess} from '../api.ts'
+import type {Attendance, Life} from '../engine.ts'
+import {LifeReporter} from '../life-reporter.ts'
+import {LogTail} from '../log-tail.ts'
+import {within} from '../within.ts'
+import type {Definition} from './node.ts'
+import {PollingMonitor, RESPONSE_MS} from './polling-monitor.ts'
+
+/** Connects the monitor of one process to its output and to the supervisor. */
+export class MonitoredProcess implements Attendance {
+  readonly ready: Promise<ReadyLine | undefined>
+  readonly incarnation: string
+  readonly source: Attendance['source']
+  readonly #life: Life
+  readonly #reporter: LifeReporter
+  readonly #monitor: NodeMonitor
+  readonly #tail: LogTail | undefined
+  readonly #broker: KafkaCluster
+  /** Node numbers by broker id. */
+  readonly #numbers: Map<string, NodeId>
+  #settleReady: (line: ReadyLine | undefined) => void = () => undefined
+  #closed = false
+
+  constructor(definition: Definition, node: EngineNode<string>, config: NodeConfig, life: Life, group: GroupName) {
+    this.#life = life
+    this.#reporter = new LifeReporter(config, life)
+    this.incarnation = this.#reporter.incarnation
+    this.#broker = new KafkaCluster({clock: nodeClock, network: nodeNetwork, foreign: {}}, [config.kafka], 'chronik')
+    this.#numbers = new Map(node.members.map(({id, number}) => [String(id), number]))
+    this.ready = new Promise(resolve => {
+      this.#settleReady = resolve
+    })
+    const process: NodeProcess = {
+      output: {file: `nodes/n${node.number}.log`, from: life.logFrom},
+      ready: () => this.#settleReady(this.#reporter.readyLine),
+      failed: (message, {portInUse} = {}) => {
+        const code = portInUse ? 'CHRONIK_PORT_IN_USE' : 'CHRONIK_NODE_SILENT'
+        this.#settleReady({failed: {code, message, exitCode: EXIT.environment}})
+      },
+      changed: (state, votes) => {
+        if (!this.#closed) this.#reporter.changed(state, votes)
+      },
+      publish: () => this.#publish(),
+      metadata: () => this.#metadata(node),
+    }
+    const monitor: NodeMonitor =
+      definition.monitor?.(node, process) ?? new PollingMonitor(definition, node, process, group, life.logFile)
+    this.#monitor = monitor
+    this.source = monitor.source
+    this.#tail = monitor.output && new LogTail(life.logFile, life.logFrom, line => monitor.output?.(line))
+  }
+
+  async watch(): Promise<void> {
+    // The process may have exited since it was ready.
+    if (this.#closed) return
+    this.#tail?.readNew()
+    this.#reporter.watch()
+    await this.#monitor.start?.()
+    this.#publish()
+  }
+
+  async ask(withinMs: number): Promise<NodeLive | undefined> {
+    if (this.#closed) return undefined
+    this.#tail?.readNew()
+    if (this.#monitor.refresh) await within(this.#monitor.refresh(), withinMs)
+    return this.#live()
+  }
+
+  told(): LogTold | undefined {
+    return this.#monitor.recovery?.()
+  }
+
+  close(): void {
+    this.#tail?.readNew()
+    this.#tail?.close()
+    this.#closed = true
+    this.#settleReady(undefined)
+    this.#monitor.close()
+    this.#broker.close()
+  }
+
+  #publish(): void {
+    const live = this.#reporter.watched && !this.#closed && this.#live()
+    if (live) this.#life.took(live)
+  }
+
+  #live(): NodeLive | undefined {
+    const status = this.#monitor.status()
+    return status && {...this.#reporter.live(status.group, status.topics), brokersNamed: status.brokers}
+  }
+
+  async #metadata({members, listen, advertise}: EngineNode<string>): ReturnType<NodeProcess['metadata']> {
+    const topics = await this.#broker.refresh(undefined, RESPONSE_MS).catch(() => undefined)
+    if (!topics) return undefined
+    // The port identifies a broker even if its id is not the one that the definition gives it.
+    const above = listen.client.port - advertise.client.port
+    for (const [id, {port}] of this.#broker.brokers) {
+      const member = members.find(m => [port, port - above].includes(m.advertise.client.port))
+      if (member) this.#numbers.set(String(id), member.number)
+    }
+    const number = (id: number): NodeId => this.#numbers.get(String(id)) ?? id
+    for (const p of topics.flatMap(topic => topic.partitions))
+      Object.assign(p, {leader: number(p.leader), replicas: p.replicas.map(number), isr: p.isr.map(number)})
+    return {topics, brokers: this.#broker.brokers.size}
+  }
+}

@@ -1,0 +1,92 @@
+// Translates the supervisor's configuration of a node into what an engine definition sees.
+import {randomBytes} from 'node:crypto'
+import {readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import type {NodeId} from '../../base/ids.ts'
+import type {EnginePorts} from '../../contracts/engine.ts'
+import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
+import type {NodeConfig, NodeIdentity} from '../../contracts/node-config.ts'
+import type {Address, Addresses, BrokerId, EngineDefinition, EngineNode, Member, PortLayout} from '../api.ts'
+import type {EngineCluster} from '../engine.ts'
+
+export type Definition = EngineDefinition<string>
+
+/** The broker's own directory, inside the one that chronik keeps for the node. */
+export const DATA = 'data'
+const FIRST_PORT = 24_092
+
+function layoutOf({portLayout, ports = []}: Definition): PortLayout<string> {
+  const names = ['peer', ...ports]
+  const count = names.length + 1
+  const offsets = Object.fromEntries(names.map((name, i) => [name, i + 1]))
+  return portLayout ?? {first: FIRST_PORT, step: 2 * count, offsets, listenOffset: count}
+}
+
+export function portsOf(definition: Definition): EnginePorts {
+  const {first, step, offsets, listenOffset, direct = [], peerProtocol} = layoutOf(definition)
+  const {peer, ...further} = offsets
+  const proxied = Object.entries(further).flatMap(([name, offset]) => (direct.includes(name) ? [] : [offset]))
+  return {
+    kafka: first,
+    raftOffset: peer,
+    step,
+    more: [...Object.values(further), ...[0, peer, ...proxied].map(offset => offset + listenOffset)],
+    doors: {listensAbove: listenOffset, peerProtocol, opaqueClients: definition.client !== undefined, more: proxied},
+  }
+}
+
+function idOf({nodeId}: Definition, number: NodeId): BrokerId {
+  return nodeId?.(number) ?? number
+}
+
+/** The number of the node with this id; undefined if no node can have it. */
+export function numberOf(definition: Definition, id: BrokerId): NodeId | undefined {
+  for (let number = 1; number <= (definition.maxNodes ?? ALL_VOTE_MAX); number++)
+    if (String(idOf(definition, number)) === String(id)) return number
+  return undefined
+}
+
+type Configured = Pick<NodeConfig, 'node' | 'kafka' | 'doors' | 'peers' | 'dataDir' | 'clusterId' | 'settings'>
+
+export function nodeOf(definition: Definition, config: Configured, {dir, options}: EngineCluster): EngineNode<string> {
+  const {offsets, direct = []} = layoutOf(definition)
+  const addresses = ({host, port}: NodeConfig['kafka'], above: number): Addresses<string> =>
+    Object.fromEntries(
+      Object.entries({client: 0, ...offsets}).map(([name, offset]) => [
+        name,
+        address(host, port + offset + (direct.includes(name) ? 0 : above)),
+      ]),
+    )
+  const member = ({node, kafka}: Pick<NodeConfig, 'node' | 'kafka'>): Member<string> => ({
+    number: node,
+    id: idOf(definition, node),
+    advertise: addresses(kafka, 0),
+  })
+  const configFile = join(dir, `node${config.node}.conf`)
+  return {
+    ...member(config),
+    listen: addresses(config.kafka, config.doors?.listensAbove ?? 0),
+    dir: join(config.dataDir, DATA),
+    configFile,
+    configDir: `${configFile}.d`,
+    peers: config.peers.map(member),
+    members: [config, ...config.peers].map(member).sort((a, b) => a.number - b.number),
+    clusterId: config.clusterId,
+    directoryId: directoryIdIn(config.dataDir),
+    settings: config.settings,
+    options,
+  }
+}
+
+function address(host: string, port: number): Address {
+  return {host, port, toString: () => `${host}:${port}`}
+}
+
+function directoryIdIn(dataDir: string): string {
+  try {
+    return (JSON.parse(readFileSync(join(dataDir, 'node.json'), 'utf8')) as NodeIdentity).directoryId
+  } catch {
+    // A wiped disk is a new disk.
+    return randomBytes(16).toString('hex')
+  }
+}

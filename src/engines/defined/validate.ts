@@ -1,0 +1,219 @@
+// Engine files are not type-checked, so the definition and everything that its functions return is validated here.
+import {inspect} from 'node:util'
+import * as z from 'zod/mini'
+import {nearest} from '../../base/nearest.ts'
+import type {EngineRules} from '../../contracts/engine.ts'
+import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
+import type {BrokerId, DiskEntry, DiskState} from '../api.ts'
+import {mistakeIn, thrownBy} from './mistakes.ts'
+import {type Definition, numberOf, portsOf} from './node.ts'
+
+const text = z.string('a string')
+const flag = z.boolean('true or false')
+const count = z.custom<number>(value => Number.isSafeInteger(value) && Number(value) >= 0, 'a whole number')
+const func = z.custom(value => typeof value === 'function', 'a function')
+const id = z.union([text, count], 'a string or a whole number')
+const word = z.union([text, z.number(), z.object({host: text, port: count})], 'a string, a number or an address')
+const reasons = z.record(text, text, 'an object')
+
+const oneOf = (...values: string[]): z.ZodMiniType => z.enum(values, values.map(value => `'${value}'`).join(' or '))
+const list = (of: z.ZodMiniType): z.ZodMiniArray => z.array(of, 'an array')
+
+type Shape = Record<string, z.ZodMiniType>
+
+/** Rejects unknown properties, and suggests the nearest known one. */
+function object(required: Shape, optional: Shape = {}): z.ZodMiniType {
+  const shape = {...required, ...z.partial(z.object(optional)).shape}
+  return z.strictObject(shape, {
+    error: issue => {
+      if (issue.code !== 'unrecognized_keys') return 'an object'
+      const like = nearest(issue.keys[0], Object.keys(shape))
+      return like ? `Did you mean ${like}?` : `Known properties: ${Object.keys(shape).join(', ')}.`
+    },
+  })
+}
+
+const RULES = {
+  acksBeforeFsync: flag,
+  acksFromIsr: flag,
+  brokersStandAlone: flag,
+  catchesUpByIsr: flag,
+  commitOnDisk: flag,
+  cutOffNodesMislead: flag,
+  cutsAndFetchesAgain: flag,
+  highWatermarkMayLag: flag,
+  leaderWithinMs: count,
+  leadsWithoutQuorum: flag,
+  loadAcks: oneOf('1', 'all'),
+  logStartMayFall: flag,
+  opaqueTopics: flag,
+  syncsOnlyWith: object({name: text, value: text}, {brokerName: text}),
+  winnerForgetsItsVote: flag,
+} satisfies Record<keyof EngineRules, z.ZodMiniType>
+
+const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-page-cache')}, {
+  maxNodes: count.check(z.refine(n => n >= 1 && n <= ALL_VOTE_MAX, `between 1 and ${ALL_VOTE_MAX}`)),
+  nodeId: func,
+  ports: list(text.check(z.regex(/^(?!(client|peer)$)./, 'a name other than client and peer'))).check(
+    z.maxLength(8, 'at most 8 names'),
+  ),
+  env: func,
+  config: func,
+  files: func,
+  format: func,
+  ready: func,
+  state: func,
+  disk: func,
+  damage: list(text.check(z.regex(/^(?!\/|.*\.\.)./, 'a pattern inside the data directory'))),
+  client: func,
+  accepts: list(oneOf('binary', 'kafkaHome', 'properties')),
+  defaults: func,
+  locate: func,
+  install: func,
+  portLayout: object(
+    {first: count, step: count, listenOffset: count, offsets: z.catchall(z.object({peer: count}, 'an object'), count)},
+    {direct: list(text), peerProtocol: oneOf('kafka', 'http2')},
+  ),
+  monitor: func,
+  contract: object(
+    {},
+    {
+      metadataGroup: text,
+      acknowledged: text,
+      rules: object({}, RULES),
+      cannot: reasons,
+      lacks: reasons,
+      damage: list(text),
+    },
+  ),
+} satisfies Record<Exclude<keyof Definition, 'command' | 'acknowledged'>, z.ZodMiniType>)
+
+const POSITION = {file: text, at: z.optional(count), bytes: z.optional(count)}
+const ENTRY = z.object({...POSITION, index: count, term: count, summary: z.optional(text)}, 'an object')
+const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
+  'command',
+  'format',
+  'ready',
+  'state',
+  'client',
+  'locate',
+  'install',
+])
+
+function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.ZodMiniType>> {
+  const node = z.custom(
+    value => value === null || numberOf(definition, value as BrokerId) !== undefined,
+    'null or the id of a node (see nodeId)',
+  )
+  const role = oneOf('leader', 'follower', 'candidate', 'pre-candidate')
+  const fileName = text.check(z.regex(/^(?!\.\.?$)[^/]+$/))
+  return {
+    command: list(word).check(z.minLength(1, 'a program and its arguments')),
+    nodeId: id,
+    env: z.record(text, word, 'an object'),
+    config: text,
+    files: z.record(fileName, text, 'an object whose keys are file names without a slash'),
+    format: z.unknown(),
+    ready: flag,
+    state: z.object(
+      {role, term: count, commit: count, lastIndex: count, vote: z.optional(node), leader: z.optional(node)},
+      'an object',
+    ),
+    disk: object(
+      {},
+      {
+        hardState: z.object({...POSITION, term: count, vote: node, commit: z.optional(count)}, 'an object'),
+        entries: z.custom(value => Symbol.iterator in Object(value), 'an array or another iterable'),
+      },
+    ),
+    client: z.object({create: func, append: func, read: func, close: func}, 'an object'),
+    defaults: object({}, {binary: text, kafkaHome: text, jvmOptions: list(text), properties: reasons}),
+    locate: text,
+    install: z.object({home: text}, 'an object'),
+    monitor: z.object({source: text, status: func, close: func}, 'an object'),
+  }
+}
+
+/** The first problem of a value, and the top-level property that has it. */
+function problemOf(schema: z.ZodMiniType, value: unknown, name = ''): {part: string; message: string} | undefined {
+  const issues = schema.safeParse(value, {reportInput: true}).error?.issues ?? []
+  // A misspelt property also makes the right one missing.
+  const unknown = issues.find(issue => issue.code === 'unrecognized_keys')
+  const issue = unknown ?? issues.at(0)
+  if (!issue) return undefined
+  const path = unknown ? [...unknown.path, unknown.keys[0]] : issue.path
+  const steps = path.map(key => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`))
+  const where = `${name}${steps.join('')}`.replace(/^\./, '')
+  const got = inspect(issue.input, {depth: 0, maxStringLength: 60, maxArrayLength: 3})
+  const message = unknown
+    ? `unknown property ${where}. ${issue.message}`
+    : `${where} must be ${issue.message}; got ${got}.`
+  return {part: String(path[0]), message}
+}
+
+/** The definition in an engine file. Its functions throw errors that name the line. */
+export function validated(exported: unknown, file: string): Definition {
+  if (typeof exported !== 'object' || exported === null || 'chronikLab' in exported)
+    throw mistakeIn(file, undefined, 'an engine file needs `export default defineEngine({…})`.')
+  const problem = problemOf(DEFINITION, exported)
+  if (problem) throw mistakeIn(file, problem.part, problem.message)
+  const definition = {...exported} as Definition
+  for (const [part, schema] of Object.entries(resultsOf(definition))) {
+    const call: unknown = Reflect.get(definition, part)
+    if (typeof call === 'function') Reflect.set(definition, part, checked(call.bind(exported), schema, file, part))
+  }
+  const {disk} = definition
+  if (disk) definition.disk = dir => withCheckedEntries(disk(dir), file)
+  checkPorts(definition, file)
+  return definition
+}
+
+type Part = (...args: unknown[]) => unknown
+
+function checked(call: Part, schema: z.ZodMiniType, file: string, part: string): Part {
+  const accept = (result: unknown): unknown => {
+    const problem = problemOf(schema, result, `${part}()`)
+    if (problem) throw mistakeIn(file, part, problem.message)
+    return result
+  }
+  const reject = (thrown: unknown): never => {
+    throw thrownBy(file, part, thrown)
+  }
+  return (...args) => {
+    let result: unknown
+    try {
+      result = call(...args)
+    } catch (thrown) {
+      reject(thrown)
+    }
+    if (!(result instanceof Promise)) return accept(result)
+    if (MAY_BE_ASYNC.has(part)) return result.then(accept, reject)
+    result.catch(() => undefined)
+    throw mistakeIn(file, part, `${part}() must not be async.`)
+  }
+}
+
+function withCheckedEntries({hardState, entries}: DiskState, file: string): DiskState {
+  function* each(all: Iterable<DiskEntry>): Generator<DiskEntry> {
+    let problem: ReturnType<typeof problemOf>
+    try {
+      for (const entry of all) {
+        problem = problemOf(ENTRY, entry, 'disk().entries[]')
+        if (problem) break
+        yield entry
+      }
+    } catch (thrown) {
+      throw thrownBy(file, 'disk', thrown)
+    }
+    if (problem) throw mistakeIn(file, 'disk', problem.message)
+  }
+  return {hardState, entries: entries && each(entries)}
+}
+
+function checkPorts(definition: Definition, file: string): void {
+  const {step, raftOffset, more} = portsOf(definition)
+  const ports = Array.from({length: definition.maxNodes ?? ALL_VOTE_MAX}, (_, node) =>
+    [0, raftOffset, ...more].map(offset => node * step + offset),
+  ).flat()
+  if (new Set(ports).size < ports.length) throw mistakeIn(file, 'portLayout', 'portLayout uses a port twice.')
+}

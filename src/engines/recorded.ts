@@ -1,0 +1,47 @@
+// The engines of runs that were recorded elsewhere, and readers for their saved output.
+import type {LogTold} from '../contracts/node-state.ts'
+import {chronikServer, kafka} from './built-in.ts'
+import {RecoveryReader} from './chronik-server/log-reader.ts'
+import {embedded} from './embedded.ts'
+import type {Engine} from './engine.ts'
+import {KafkaLogReader} from './kafka/log-reader.ts'
+import {logLines} from './log-lines.ts'
+
+/**
+ * As in a run of the lab's own: logs that go on for so long after a restart have to show a leader. Kafka's own timing
+ * is as slow as its rules say.
+ */
+const LEADER_WITHIN_MS = 5_000
+
+export interface RecordedEngine {
+  engine: Engine
+  leaderWithinMs: number
+  /** The last recovery in a log; undefined if there is none. `file` is the log's name in reports. */
+  readLog(log: Uint8Array, file: string): LogTold | undefined
+}
+
+/** `hasRecordKinds`: WAL records state their kind, which chronik-server's do not. */
+export function engineOfFiles(files: {hasKafkaLayout: boolean; hasRecordKinds: boolean}): RecordedEngine {
+  if (files.hasKafkaLayout)
+    return {engine: kafka, readLog: readKafkaLog, leaderWithinMs: kafka.contract.rules.leaderWithinMs}
+  return {
+    engine: files.hasRecordKinds ? embedded : chronikServer,
+    readLog: readRecovery,
+    leaderWithinMs: LEADER_WITHIN_MS,
+  }
+}
+
+export function readRecovery(log: Uint8Array, file: string): LogTold | undefined {
+  return read(new RecoveryReader(file), log)
+}
+
+function readKafkaLog(log: Uint8Array, file: string): LogTold | undefined {
+  const recovery = read(new KafkaLogReader(file), log)
+  return recovery?.hardState || recovery?.entries ? recovery : undefined
+}
+
+function read(reader: RecoveryReader | KafkaLogReader, log: Uint8Array): LogTold | undefined {
+  for (const line of logLines(log)) reader.take(line)
+  const recovery = reader.result()
+  return recovery && {...recovery, bytes: log.byteLength}
+}

@@ -1,0 +1,30 @@
+// Leaders where nodes report no Raft state.
+import type {GroupName, NodeId} from '../base/ids.ts'
+import {hidesQuorum} from '../contracts/attached.ts'
+import {contractOf} from '../engines/index.ts'
+import type {ClusterSpec} from './files/spec.ts'
+import type {NodeHandle} from './processes/node-handle.ts'
+
+/** Do the nodes report who leads the metadata group? */
+export function showsLeader(spec: ClusterSpec): boolean {
+  return !hidesQuorum(spec.engineOptions?.attached) && !contractOf(spec).lacks?.['raft-state']
+}
+
+/**
+ * The leader of a partition that is not a Raft group, by Kafka's Metadata. Where the metadata group shows no leader,
+ * the node that leads most partitions takes its place.
+ */
+export function leaderByMetadata(
+  spec: ClusterSpec,
+  nodes: readonly NodeHandle[],
+  group: GroupName,
+): NodeId | undefined {
+  const {metadataGroup, rules} = contractOf(spec)
+  if (group === metadataGroup ? showsLeader(spec) : !rules.opaqueTopics) return undefined
+  const running = nodes.filter(n => n.running && !n.paused)
+  const led = running.flatMap(n => n.live?.partitions.filter(p => p.leader === n.config.node) ?? [])
+  if (group !== metadataGroup)
+    return led.filter(p => `${p.topic}/${p.partition}` === group).sort((a, b) => b.epoch - a.epoch)[0]?.leader
+  const count = (node: NodeId): number => led.filter(p => p.leader === node).length
+  return running.map(n => n.config.node).sort((a, b) => count(b) - count(a))[0]
+}
