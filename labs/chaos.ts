@@ -1,5 +1,5 @@
 // Random faults from the seed, one after another, under a steady load. The history must have no anomaly, and the
-// cluster must be well soon after the last fault.
+// cluster must recover soon after the last fault.
 import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk'] as const
@@ -18,10 +18,9 @@ export default lab(
     name: 'chaos',
     steps: 3,
     goesOn: true,
-    cluster: {nodesMin: 3},
     withinMs: 600_000,
     proves:
-      'Random faults under load lose, repeat and reorder nothing, show nothing that was never sent, and are over soon after they are healed.',
+      'Random faults under load cause no lost, duplicated, reordered or phantom records, and the cluster recovers soon after the last one.',
   },
   async ({cluster, load, check, step, note, time, now}) => {
     /**
@@ -37,18 +36,19 @@ export default lab(
       const {faults, healed} = await cluster.nemesis({faults: FAULTS, everyMs, forMs: FAULTS_DRAWN * everyMs})
       const landed = faults.filter(f => f.landed)
       const kinds = new Set(landed.map(f => f.fault))
-      check.that('faults were in force', landed.length >= LANDED_MIN && kinds.size > 1 ? true : undefined, {
-        expected: `${LANDED_MIN} faults or more, of more kinds than one`,
+      check.that('enough faults took effect', landed.length >= LANDED_MIN && kinds.size > 1 ? true : undefined, {
+        expected: `${LANDED_MIN} faults or more, of at least two kinds`,
         seen: `${landed.length} of ${faults.length}: ${faults.map(f => `${f.command.replace('chronik ', '')}${f.landed ? '' : ' (not seen)'}`).join(', ')}`,
       })
       const healedMs = now()
       // Where the metadata leader cannot be observed, catching up shows that every partition has a leader.
-      const leaderless = cluster.showsElections && !(await cluster.seen(oneServes, within))
+      const leaderless = cluster.has('raft-state') && !(await cluster.seen(oneServes, within))
       const whole = await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       await load.acknowledged(60, {...within, what: 'after healing'})
-      check.that(`well within ${within.withinMs / 1_000} s of healing`, !leaderless && whole.every(Boolean), {
-        expected: 'a leader that serves, and every node holds all that was committed',
-        seen: `${leaderless ? 'nobody leads; ' : ''}caught up: ${
+      const state = cluster.has('replica-state') ? 'caught up' : 'ready'
+      check.that(`recovered within ${within.withinMs / 1_000} s of healing`, !leaderless && whole.every(Boolean), {
+        expected: `a leader, and every node ${state}`,
+        seen: `${leaderless ? 'no leader; ' : ''}${state}: ${
           cluster.nodes
             .filter((_, i) => whole[i])
             .map(n => `n${n.id}`)
@@ -65,7 +65,7 @@ export default lab(
         'nobody-died-alone',
       )
       note(
-        `${landed.length} faults of ${kinds.size} kinds, well ${((now() - healedMs) / 1_000).toFixed(1)} s after healing`,
+        `${landed.length} faults of ${kinds.size} kinds, recovered ${((now() - healedMs) / 1_000).toFixed(1)} s after healing`,
       )
       time('healedMs', now() - healed.atMs)
     })
@@ -76,7 +76,7 @@ export default lab(
       await check('fault-happened', ...DISK_CHECKS)
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      await load.acknowledged(40, {...within, what: 'after the restart of all'})
+      await load.acknowledged(40, {...within, what: 'after the full restart'})
       await check(
         'hard-state-recovered',
         'entries-recovered',

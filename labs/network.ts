@@ -2,7 +2,12 @@
 // nothing may be lost.
 import {type ClusterState, HISTORY_CHECKS, lab, type NodeHandle, type Ordered, type Undoable} from 'chronik/lab'
 
-const LEADS_ON = 'a leader of this engine does not step down for want of a quorum, and Raft does not demand it'
+const LEADS_ON = 'this engine does not promise that a leader without a quorum steps down'
+const STEPS_DOWN = 'the isolated leader steps down'
+const NO_LEADER = 'no node leads without a quorum'
+
+/** Where elections cannot be observed, a partition lasts this share of the time that one may take. */
+const UNOBSERVED_CUT = 0.5
 
 /** Has a node reported after this order that it leads? Nodes that were cut off do not count. */
 function electedAfter(order: Ordered, cutOff: readonly number[]) {
@@ -20,14 +25,22 @@ function steppedDown(node: number) {
   }
 }
 
+/** Do the other nodes report leaders other than this node for all partitions? */
+function replacedInMetadata(node: number) {
+  return (s: ClusterState) => {
+    const partitions = s.readings.flatMap(r => (r.node === node ? [] : (r.live?.partitions ?? [])))
+    return partitions.length > 0 && partitions.every(p => p.leader > 0 && p.leader !== node)
+  }
+}
+
 export default lab(
   {
     name: 'network',
     steps: 6,
     goesOn: true,
     withinMs: 600_000,
-    cluster: {nodesMin: 3},
-    proves: 'Partitions lose no acknowledged write, leave one leader a term, and are over soon after they are healed.',
+    proves:
+      'Network partitions lose no acknowledged write and cause no split brain, and the cluster recovers when they heal.',
   },
   async ({cluster, load, check, step, note, time}) => {
     /**
@@ -35,6 +48,8 @@ export default lab(
      * partition.
      */
     const within = {withinMs: cluster.patienceMs}
+    const unobserved = {withinMs: UNOBSERVED_CUT * cluster.patienceMs}
+    const hasRaftState = cluster.has('raft-state')
     await load.start({acks: cluster.acks, crowd: true})
     await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
 
@@ -43,7 +58,17 @@ export default lab(
       const over = await cut.undo()
       await load.acknowledged(60, {...within, what: 'after healing'})
       for (const node of nodes) await cluster.until(node.caughtUp, within)
-      note(`reached again after ${Math.round(over.doneAtMs - over.atMs)} ms`)
+      note(`reachable after ${Math.round(over.doneAtMs - over.atMs)} ms`)
+    }
+
+    const checkStepsDown = async (old: NodeHandle, cut: Ordered): Promise<void> => {
+      const change = await cluster.seen(steppedDown(old.id), within)
+      check.that(STEPS_DOWN, change !== undefined, {
+        expected: `n${old.id} reports within ${within.withinMs} ms that it no longer leads`,
+        seen: change
+          ? `n${old.id} ${change.role} after ${Math.max(0, Math.round(change.atMs - cut.atMs))} ms`
+          : 'it did not',
+      })
     }
 
     /**
@@ -57,54 +82,57 @@ export default lab(
     ): Promise<void> => {
       const old = await cluster.leader()
       const cut = await cutOff(old)
-      const elected = await cluster.seen(electedAfter(cut, [old.id]), within)
-      const gaveUp = cluster.checksQuorum ? await cluster.seen(steppedDown(old.id), within) : undefined
-      if (writes) await load.acknowledged(60, {...within, what: `beside n${old.id}`})
-      if (!cluster.checksQuorum) check.notApplicable('the one that is cut off leads no more', LEADS_ON)
-      else
-        check.that('the one that is cut off leads no more', gaveUp !== undefined, {
-          expected: `n${old.id} tells, by itself, that it leads no more, within ${within.withinMs} ms`,
-          seen: gaveUp
-            ? `n${old.id} ${gaveUp.role} after ${Math.max(0, Math.round(gaveUp.atMs - cut.atMs))} ms`
-            : 'it did not',
-        })
+      const elected = hasRaftState ? await cluster.seen(electedAfter(cut, [old.id]), within) : undefined
+      if (!hasRaftState) {
+        // Clients must write during the partition for a split brain to show in their history.
+        await cluster.seen(replacedInMetadata(old.id), unobserved)
+        if (!writes) await load.tried(60, unobserved)
+        note(`n${old.id} isolated`)
+      } else if (cluster.checksQuorum) await checkStepsDown(old, cut)
+      else check.notApplicable(STEPS_DOWN, LEADS_ON)
+      if (writes) await load.acknowledged(60, {...within, what: `without n${old.id}`})
       await check('leader-elected')
-      if (elected) note(`another leads after ${Math.round(elected.atMs - cut.atMs)} ms`)
+      if (elected) note(`new leader after ${Math.round(elected.atMs - cut.atMs)} ms`)
       time(`${name}Ms`, elected && elected.atMs - cut.atMs)
       await healed(cut, [old])
       await check('fault-happened', 'one-leader-a-term', 'term-never-falls', 'writes-go-on')
     }
 
-    await step('leader cut off, clients reach it', () => leaderCut('isolated', leader => leader.isolate()))
+    await step({title: 'leader isolated from peers', needs: ['failover']}, () =>
+      leaderCut('isolated', leader => leader.isolate()),
+    )
 
     // The others get its heartbeats, so they elect nobody until it steps down.
-    await step('leader hears nobody', async () => {
-      if (cluster.checksQuorum) await leaderCut('deaf', leader => leader.isolate({oneWay: 'in'}))
-      else check.notApplicable('a leader that hears nobody makes way', LEADS_ON)
+    await step({title: 'leader cannot receive', needs: ['failover']}, async () => {
+      const deafen = (leader: NodeHandle): Promise<Undoable> => leader.isolate({oneWay: 'in'})
+      if (cluster.checksQuorum) await leaderCut('deaf', deafen)
+      else if (!hasRaftState) await leaderCut('deaf', deafen, false)
+      else check.notApplicable(STEPS_DOWN, LEADS_ON)
     })
 
-    await step('nobody hears the leader', () => leaderCut('mute', leader => leader.isolate({oneWay: 'out'})))
+    await step({title: 'leader cannot send', needs: ['failover']}, () =>
+      leaderCut('mute', leader => leader.isolate({oneWay: 'out'})),
+    )
 
     // A client that was talking to it waits for answers that never come, for as long as it wants to. So writes are only
     // counted after healing.
-    await step('clients cut off with it', async () => {
-      const why = cluster.cannot['client-links']
-      if (why) check.notApplicable('clients are cut off', why)
-      else await leaderCut('alone', leader => leader.isolate({clients: true}), false)
-    })
+    await step({title: 'leader fully isolated', needs: ['failover', 'client-links']}, () =>
+      leaderCut('alone', leader => leader.isolate({clients: true}), false),
+    )
 
-    await step('each alone: no leader, then one', async () => {
+    await step('every node isolated', async () => {
       const cut = await cluster.partition(cluster.nodes.map(n => [n.id]))
-      if (cluster.checksQuorum) {
+      if (!hasRaftState) await cluster.seen(() => false, unobserved)
+      else if (cluster.checksQuorum) {
         const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && nobodyLeads(s), within)
-        check.that('nobody leads without a quorum', led !== undefined, {
+        check.that(NO_LEADER, led !== undefined, {
           expected: `within ${within.withinMs} ms no node serves as leader of the metadata`,
-          seen: led ? 'nobody leads' : 'somebody leads',
+          seen: led ? 'no leader' : 'a node still leads',
         })
       } else {
         // So that the cut lasts as long as an election timeout.
         await cluster.seen(s => s.changes.some(c => c.role === 'candidate' && c.atMs > cut.atMs), within)
-        check.notApplicable('nobody leads without a quorum', LEADS_ON)
+        check.notApplicable(NO_LEADER, LEADS_ON)
       }
       await healed(cut, cluster.nodes)
       await cluster.topics()

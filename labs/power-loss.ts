@@ -1,8 +1,9 @@
 // Which acknowledged records can be read back after nodes were killed, after one lost its power, and after all lost it
 // at once: in a topic with the cluster's defaults, and in one that fsyncs every record.
-import {type ClusterState, HISTORY_CHECKS, lab, type Ordered} from 'chronik/lab'
+import {HISTORY_CHECKS, lab, type Ordered} from 'chronik/lab'
 
 const RECORDS = 2_000
+const SURVIVE = 'acknowledged records survive'
 const SYNCED = {'flush.messages': '1'}
 
 export default lab(
@@ -10,9 +11,9 @@ export default lab(
     name: 'power-loss',
     steps: 5,
     withinMs: 600_000,
-    proves: 'Acknowledged records survive the deaths and power losses for which the engine promises that.',
+    proves: 'Acknowledged records survive crashes and power loss, as far as the engine promises.',
     // No link is touched, and on a busy machine Apache Kafka starts sooner without relays.
-    cluster: {nodesMin: 3, disk: 'lossy', settings: {links: 'direct'}},
+    cluster: {disk: 'lossy', settings: {links: 'direct'}},
   },
   async ({cluster, load, topics, check, step, note, seed}) => {
     const within = {withinMs: 6 * cluster.patienceMs}
@@ -29,13 +30,16 @@ export default lab(
     }
     const readBack = async (name: string): Promise<void> => {
       const history = await topics.readBack(name, within)
-      check.history('acknowledged records are there', history)
+      check.history(SURVIVE, history)
       note(history.summary)
     }
 
     const [through] = cluster.nodes
     for (const name of [killed, one, all]) await topics.create(name, through)
-    await topics.create(synced, through, {configs: SYNCED})
+    // A broker that always fsyncs need not know Kafka's setting for it.
+    const hasSynced =
+      cluster.has('kafka-protocol') &&
+      ((await topics.create(synced, through, {configs: SYNCED})) || cluster.syncsOnlyWith !== undefined)
     const hasCrowd = load.whyNoCrowd === undefined
     if (hasCrowd) await load.start({acks: 'all', rate: 100, crowd: true})
 
@@ -43,21 +47,23 @@ export default lab(
       await writeBefore([killed], () => cluster.act({do: 'kill', who: {role: 'all'}}))
       await readBack(killed)
     })
-    await step('power of one node cut', async () => {
-      const leads = (s: ClusterState): number | undefined =>
-        s.readings.flatMap(r => r.live?.partitions ?? []).find(p => p.topic === one && p.leader > 0)?.leader
-      await writeBefore([one], async () =>
-        cluster.kill({nodes: [await cluster.until(leads, within)]}, {losesAll: true}),
-      )
+    await step({title: 'power loss on the leader', needs: ['peers']}, async () => {
+      await writeBefore([one], async () => {
+        const leader = await cluster.leader(`${one}/0`)
+        return cluster.kill({nodes: [leader.id]}, {losesAll: true})
+      })
       await readBack(one)
     })
-    await step('power of all nodes cut', async () => {
-      await writeBefore([synced, all], () => cluster.kill({role: 'all'}, {losesAll: true}))
+    await step('power loss on all nodes', async () => {
+      await writeBefore(hasSynced ? [synced, all] : [all], () => cluster.kill({role: 'all'}, {losesAll: true}))
       await readBack(all)
     })
-    await step('the same, flush.messages=1', () => readBack(synced))
+    await step({title: 'the same, flush.messages=1', needs: ['kafka-protocol']}, async () => {
+      if (hasSynced) await readBack(synced)
+      else check.notApplicable(SURVIVE, 'the broker did not create a topic with flush.messages=1')
+    })
     if (!hasCrowd) return
-    await step('what the crowd did meanwhile', async () => {
+    await step('background workload', async () => {
       await load.acknowledged(20, {...within, what: 'after the power loss'})
       const history = await load.stop()
       await check('writes-go-on', ...HISTORY_CHECKS, ...history.crowdChecks)

@@ -43,18 +43,18 @@ async function mayUse(cluster: Cluster, topic: string): Promise<boolean> {
 
 /** Why the load has no consumer group; undefined when it has one. */
 async function whyNoGroups(cluster: Cluster): Promise<string | undefined> {
-  if (cluster.acks !== 'all') return 'this engine is loaded with acks=1, and has no groups'
+  if (!cluster.has('groups')) return cluster.whyNot('groups')
   if (await mayUse(cluster, '__consumer_offsets')) return undefined
-  return 'this cluster has had no consumer group yet: the topic with their offsets would stay'
+  return 'this cluster has had no consumer group yet: the test would leave __consumer_offsets behind'
 }
 
 /** Why the load has no transactional producer; undefined when it has one. It commits the offsets of a group, too. */
 async function whyNoTransactions(cluster: Cluster): Promise<string | undefined> {
-  if (cluster.acks !== 'all') return 'this engine is loaded with acks=1, and has no transactions'
+  if (!cluster.has('transactions')) return cluster.whyNot('transactions')
   if (cluster.losesPower && cluster.syncsOnlyWith)
-    return `without ${cluster.syncsOnlyWith} this engine may lose any part of a transaction with its power`
+    return `without ${cluster.syncsOnlyWith} this engine may lose any part of a transaction in a power loss`
   if (await mayUse(cluster, '__transaction_state')) return whyNoGroups(cluster)
-  return 'this cluster has had no transaction yet: the topic with their states would stay'
+  return 'this cluster has had no transaction yet: the test would leave __transaction_state behind'
 }
 
 /** So that most kills find a transaction open, and transactions cost little. */
@@ -65,7 +65,6 @@ const ENTRIES_SOON = 100
 
 /** Why no node can be made to die while it writes a snapshot; undefined when it can. */
 function noSnapshots(cluster: Cluster): string | undefined {
-  if (!cluster.crashPoints.some(p => p.name === IN_A_SNAPSHOT)) return 'this engine has no named points to die at'
   const every = cluster.snapshot().settings['snapshot.interval.entries']
   if (every <= ENTRIES_SOON) return undefined
   return `a snapshot is made every ${every} entries here; cluster up --set snapshot.interval.entries=20`
@@ -91,8 +90,8 @@ export default lab(
     // A broken cluster lets most waits run out.
     withinMs: 600_000,
     // Frequent snapshots, so that one happens during the run.
-    cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': 20}},
-    proves: 'Nodes that are killed come back with what lay on their disks, and nothing that was acknowledged is lost.',
+    cluster: {settings: {'snapshot.interval.entries': 20}},
+    proves: 'Killed nodes recover from their disks, and no acknowledged record is lost.',
   },
   async ({cluster, load, topics, check, step, note, seed, time}) => {
     const within = {withinMs: cluster.patienceMs}
@@ -102,18 +101,22 @@ export default lab(
     const committedOne = async (): Promise<boolean> =>
       noTransactions === undefined && (await load.committed(1, {withinMs: 3 * cluster.patienceMs})) > 0
     // Only the embedded broker reports at once how far its log reaches, and what its state is.
-    const inside: CheckName[] = cluster.crashPoints.length > 0 ? ['same-state', 'leader-has-committed'] : []
+    const inside: CheckName[] = cluster.has('internals') ? ['same-state', 'leader-has-committed'] : []
+    const hasFailover = cluster.has('failover')
+    // Where the others cannot elect a leader without it, a restarted node need not come back as a follower.
+    const rejoined = onlyIf(hasFailover, 'rejoined-and-caught-up')
     /** Whichever node leads by then. */
     const allBack = async (): Promise<void> => {
       const back = await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      check.that('all are back and caught up', back.every(Boolean), {
-        expected: `every node holds all that was committed, within ${cluster.patienceMs / 1_000} s`,
-        seen: `caught up: ${cluster.nodes.flatMap((n, i) => (back[i] ? [`n${n.id}`] : [])).join(' ') || 'none'}`,
+      const state = cluster.has('replica-state') ? 'caught up' : 'ready'
+      check.that(`all nodes are ${state}`, back.every(Boolean), {
+        expected: `every node is ${state} within ${cluster.patienceMs / 1_000} s`,
+        seen: `${state}: ${cluster.nodes.flatMap((n, i) => (back[i] ? [`n${n.id}`] : [])).join(' ') || 'none'}`,
       })
     }
     /** Does not wait for a change of role that cannot be observed. */
     const seenInQuorum: Cluster['seen'] = async (fact, o) =>
-      cluster.showsElections ? cluster.seen(fact, o) : undefined
+      cluster.has('raft-state') ? cluster.seen(fact, o) : undefined
     await load.start({
       acks: cluster.acks,
       groups: noGroups === undefined ? 1 : 0,
@@ -123,7 +126,7 @@ export default lab(
     })
     await Promise.all([load.acknowledged(ENOUGH, {withinMs: 10_000, what: 'before any fault'}), committedOne()])
 
-    await step('follower killed, rejoins', async () => {
+    await step({title: 'follower killed, rejoins', needs: ['failover']}, async () => {
       const follower = await cluster.follower()
       await follower.kill()
       await load.acknowledged(20, {...within, what: 'without the follower'})
@@ -141,14 +144,14 @@ export default lab(
       time('rejoinMs', back && back.atMs - started.atMs)
     })
 
-    await step('leader killed, another leads', async () => {
+    await step({title: 'leader failover', needs: ['failover']}, async () => {
       const old: NodeHandle = await cluster.leader()
       const killed = await old.kill()
       const elected = await seenInQuorum(electedAfter(killed, [old.id]), {
         // The order has waited for the election already.
         withinMs: Math.max(1_000, cluster.patienceMs - (killed.doneAtMs - killed.atMs)),
       })
-      const mayServe = elected || !cluster.showsElections
+      const mayServe = elected || !cluster.has('raft-state')
       if (mayServe) await load.acknowledged(20, {...within, what: 'under the new leader'})
       await old.disk()
       await old.start()
@@ -170,7 +173,7 @@ export default lab(
       time('writesStoodMs', stood)
     })
 
-    await step('bounces chasing the leader', async () => {
+    await step('repeated leader crashes', async () => {
       const bounced: number[] = []
       for (let n = 0; n < BOUNCES; n++) {
         const old = await cluster.leader()
@@ -179,9 +182,12 @@ export default lab(
         // Does not wait until it has caught up: the next leader dies as soon as there is one.
         await old.start()
         bounced.push(old.id)
+        // Otherwise nothing shows that the next crash hits a node that has served writes again.
+        if (n < BOUNCES - 1 && !(hasFailover && cluster.has('raft-state')))
+          await load.acknowledged(20, {...within, what: `after crash ${n + 1}`})
       }
       await allBack()
-      await load.acknowledged(20, {...within, what: 'after the last bounce'})
+      await load.acknowledged(20, {...within, what: 'after the last crash'})
       await check(
         'fault-happened',
         'writes-go-on',
@@ -195,7 +201,7 @@ export default lab(
         'one-vote-a-term',
         'hard-state-recovered',
         'entries-recovered',
-        'rejoined-and-caught-up',
+        ...rejoined,
       )
       note(`n${bounced.join(' n')}`)
     })
@@ -211,24 +217,23 @@ export default lab(
         'term-never-falls',
         'commit-never-falls',
         ...inside,
-        'rejoined-and-caught-up',
+        ...rejoined,
       )
     })
 
-    await step('restarted in an election', async () => {
+    await step({title: 'crash during an election', needs: ['failover', 'raft-state']}, async () => {
       const old = await cluster.leader()
       const killed = await cluster.act({do: 'kill', who: {nodes: [old.id]}, patienceMs: 0})
-      const stands = await seenInQuorum(saysAfter(killed, [old.id], ['candidate', 'leader']), within)
+      const stands = await cluster.seen(saysAfter(killed, [old.id], ['candidate', 'leader']), within)
       if (stands) {
         await cluster.act({do: 'kill', who: {nodes: [stands.node]}, patienceMs: 0})
         await cluster.node(stands.node).disk()
         await cluster.start({nodes: [stands.node]})
       }
-      if (cluster.showsElections)
-        check.that('a node stood for election, and was restarted for it', stands ? true : undefined, {
-          expected: `a candidate or a new leader within ${cluster.patienceMs / 1_000} s of the death of the old one`,
-          seen: stands ? `n${stands.node} as ${stands.role} in term ${stands.term}` : 'none',
-        })
+      check.that('a candidate was killed and restarted', stands ? true : undefined, {
+        expected: `a candidate or a new leader within ${cluster.patienceMs / 1_000} s after the old leader was killed`,
+        seen: stands ? `n${stands.node} as ${stands.role} in term ${stands.term}` : 'none',
+      })
       await old.disk()
       await old.start()
       await allBack()
@@ -249,10 +254,10 @@ export default lab(
       if (stands) note(`n${stands.node} as ${stands.role} of term ${stands.term}`)
     })
 
-    await step('restarted in a snapshot', async () => {
+    await step({title: 'crash during a snapshot', needs: ['failover', 'crash-points']}, async () => {
       const why = noSnapshots(cluster)
       if (why !== undefined) {
-        check.notApplicable('it died in the middle of a snapshot', why)
+        check.notApplicable('a node crashed while writing a snapshot', why)
         return
       }
       const victim = await cluster.follower()
@@ -268,9 +273,9 @@ export default lab(
         await topics.remove(name, through)
       }
       const death = await dying
-      check.that('it died in the middle of a snapshot', death ? true : undefined, {
-        expected: `n${victim.id} ends itself at ${IN_A_SNAPSHOT}`,
-        seen: death ? (death.lines[0] ?? 'it did') : `never there within ${cluster.patienceMs / 1_000} s`,
+      check.that('a node crashed while writing a snapshot', death ? true : undefined, {
+        expected: `n${victim.id} crashes at ${IN_A_SNAPSHOT}`,
+        seen: death ? (death.lines[0] ?? 'it did') : `not reached within ${cluster.patienceMs / 1_000} s`,
       })
       if (!death) return
       await victim.disk()
@@ -315,18 +320,18 @@ export default lab(
 
     let hasNoLeader = false
     await step({title: 'all killed, all restarted', needsLeader: false}, async () => {
-      // Only disks of the embedded broker can be made slow.
-      if (cluster.losesPower && cluster.crashPoints.length > 0) await powerLost((await cluster.until(byLed, within))[0])
+      if (cluster.losesPower && cluster.has('disk') && cluster.has('peers'))
+        await powerLost((await cluster.until(byLed, within))[0])
       await cluster.kill({role: 'all'})
       const disks = await cluster.disks()
       const started = await cluster.start({role: 'all'})
       // Counted from the start: while the nodes were killed one after the other, the last ones may have elected a
       // leader that died, too.
       const elected = await seenInQuorum(electedAfter(started, []), within)
-      const mayServe = elected || !cluster.showsElections
+      const mayServe = elected || !cluster.has('raft-state')
       hasNoLeader = !mayServe
       if (mayServe) {
-        await load.acknowledged(20, {...within, what: 'after the restart of all'})
+        await load.acknowledged(20, {...within, what: 'after the full restart'})
         await allBack()
         await cluster.topics()
       }
@@ -347,12 +352,9 @@ export default lab(
         'commit-never-falls',
         ...onlyIf(mayServe, 'same-topics'),
         'nobody-died-alone',
-        ...onlyIf(
-          disks.some(d => d.groups.some(g => g.sums)),
-          'logs-match',
-        ),
+        ...onlyIf(!cluster.has('disk-entries') || disks.some(d => d.groups.some(g => g.sums)), 'logs-match'),
       )
-      const allowed = verdicts.find(v => v.check === 'D7' && v.result === 'not applicable')
+      const allowed = verdicts.find(v => v.check === 'D7' && v.result === 'not applicable' && !v.lacks)
       if (allowed && !allowed.loss) note(allowed.because)
       if (elected) note(`leader after ${((elected.atMs - started.atMs) / 1_000).toFixed(1)} s`)
       time('restartMs', elected && elected.atMs - started.atMs)
@@ -362,16 +364,19 @@ export default lab(
       const committed = !hasNoLeader && (await committedOne())
       const history = await load.stop(hasNoLeader ? {withinMs: LAST_TRY_MS} : undefined)
       await check(...HISTORY_CHECKS)
-      if (noGroups === undefined) await check('group-offsets-kept')
-      else check.notApplicable('an offset that a group committed is never older later', noGroups)
+      // A check whose capability is missing reports that itself.
+      if (noGroups === undefined || !cluster.has('groups')) await check('group-offsets-kept')
+      else check.notApplicable('committed group offsets never regress', noGroups)
       if (noTransactions === undefined) {
-        // One client that does not get on proves nothing against the brokers.
-        check.that('transactions go on after the last restart', committed || undefined, {
+        // One stuck client is no evidence against the brokers.
+        check.that('transactions commit after the last restart', committed || undefined, {
           expected: 'one more is committed',
           seen: committed ? 'it was' : 'none in time',
         })
+      }
+      if (noTransactions === undefined || !cluster.has('transactions'))
         await check('nothing-open-is-read', 'transactions-whole', 'no-transaction-hangs')
-      } else check.notApplicable('a transaction is there as a whole or not at all', noTransactions)
+      else check.notApplicable('transactions are atomic', noTransactions)
       if (load.whyNoCrowd === undefined) await check('topics-as-ordered')
       note(history.summary)
     })

@@ -14,13 +14,12 @@ export default lab(
     steps: 6,
     // Apache Kafka takes some ten seconds for each of the fourteen restarts.
     withinMs: 600_000,
-    cluster: {nodesMin: 3},
-    proves: 'A transaction is read as a whole or not at all, whoever dies between its calls.',
+    proves: 'Transactions stay atomic when coordinators and leaders crash between their calls.',
   },
   async ({cluster, load, check, step, note}) => {
     if (cluster.losesPower && cluster.syncsOnlyWith) {
-      const why = `this engine may lose a part of a transaction with its power; cluster up --set ${cluster.syncsOnlyWith}`
-      check.notApplicable('a transaction is there as a whole or not at all', why)
+      const why = `this engine may lose part of a transaction in a power loss; cluster up --set ${cluster.syncsOnlyWith}`
+      check.notApplicable('transactions are atomic', why)
       return
     }
     const within = {withinMs: cluster.patienceMs}
@@ -52,7 +51,7 @@ export default lab(
           },
           within,
         )
-        check.that(`one died before ${call}`, held || undefined)
+        check.that(`a node was killed before ${call}`, held || undefined)
         await cluster.start()
         await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       }
@@ -60,17 +59,17 @@ export default lab(
       note(dead.join(', '))
     }
 
-    await step('coordinators killed between the calls', async () => {
+    await step('coordinator crashes', async () => {
       await killed(async at => at.coordinator)
       await goesOn('after that')
     })
 
-    await step('leaders killed between the calls', async () => {
+    await step({title: 'partition leader crashes', needs: ['peers']}, async () => {
       await killed(async at => (await cluster.leader(at.writesTo[0])).id)
       await goesOn('after that')
     })
 
-    await step('killed in the middle of a commit', async () => {
+    await step('crash during a commit', async () => {
       const dead: string[] = []
       for (let n = 0; n < COMMITS; n++) {
         let killed: Promise<unknown> = Promise.resolve()
@@ -86,7 +85,7 @@ export default lab(
           within,
         )
         await killed
-        check.that('one died while a transaction was committed', held || undefined)
+        check.that('a node was killed during a commit', held || undefined)
         await cluster.start()
         await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
       }
@@ -95,9 +94,9 @@ export default lab(
       await goesOn('after that')
     })
 
-    await step('a newer producer', async () => {
+    await step('producer fencing', async () => {
       const told = await load.fence(within)
-      check.that('the older one cannot commit any more', told === undefined ? undefined : told !== 'committed', {
+      check.that('the fenced producer cannot commit', told === undefined ? undefined : told !== 'committed', {
         expected: 'its commit is refused',
         seen: told ?? 'none was about to commit',
       })
@@ -111,7 +110,7 @@ export default lab(
       await cluster.kill({role: 'all'})
       await cluster.start({role: 'all'})
       await check('fault-happened')
-      await goesOn('after the restart of all')
+      await goesOn('after the full restart')
     })
 
     await step('every transaction', async () => {

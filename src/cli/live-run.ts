@@ -71,7 +71,7 @@ export class LiveRun {
     this.#print(afterSteps(report, look))
     const onStderr = {...look, columns: terminalColumns(process.stderr)}
     if (report.error && !report.interrupted) process.stderr.write(`${errorLine(report.error, onStderr)}\n`)
-    if (report.result !== 'pass' && !report.interrupted) this.#print([reportWords(look)])
+    if (!report.interrupted) this.#print([reportWords(look)])
     if (report.interrupted) process.stderr.write(`${interruptedLine(report, onStderr)}\n`)
     else this.#print([lastLine(report, look)])
   }

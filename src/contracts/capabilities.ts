@@ -1,9 +1,15 @@
-/** What an engine may offer besides faults. Suites, steps and checks name the capabilities that they need. */
+import type {EngineContract, EngineFault} from './engine.ts'
+
+/** What an engine or a cluster may offer besides faults. */
 export type Capability =
   /** Role and term of each node in the metadata group, while it runs. */
   | 'raft-state'
+  /** Each node reports that state itself, rather than the leader for all of them. */
+  | 'per-node-state'
   /** Every partition is a Raft group whose state the nodes report. */
   | 'partition-raft'
+  /** Whether a node has caught up, from its Raft state or from the ISR. */
+  | 'replica-state'
   /** Term and vote that a node has after a restart. */
   | 'recovered-state'
   /** Term and vote, read from a data directory. */
@@ -16,3 +22,97 @@ export type Capability =
   | 'damage'
   /** Clients speak Kafka's protocol. */
   | 'kafka-protocol'
+  /** Writes with acks=all. */
+  | 'acks-all'
+  /** Idempotent producers. */
+  | 'idempotence'
+  /** Consumer groups and their committed offsets. */
+  | 'groups'
+  | 'transactions'
+  | 'compaction'
+  | 'create-topics'
+  | 'delete-topics'
+  | 'create-partitions'
+  | 'delete-records'
+  /** The nodes run chronik's own broker, so its settings, limits, file layout and state hashes are known. */
+  | 'internals'
+  /** At least two nodes. */
+  | 'peers'
+  /** At least three nodes, so that a majority remains when one fails. */
+  | 'failover'
+
+/** What a suite, step or check may need: a capability, or a fault that can be injected. */
+export type Need = Capability | EngineFault
+
+/** The needs that are not met, each with the reason. Query it with `unmetNeed`, which follows prerequisites. */
+export type Lacks = Partial<Record<Need, string>>
+
+export interface UnmetNeed {
+  need: Need
+  reason: string
+}
+
+/** `absent` names the lack in a few words. A need is unmet whenever one that it `requires` is. */
+export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly Need[]}>> = {
+  'raft-state': {absent: 'no Raft state'},
+  'per-node-state': {absent: 'no per-node Raft state', requires: ['raft-state']},
+  'partition-raft': {absent: 'no Raft state of partitions', requires: ['raft-state']},
+  'replica-state': {absent: 'no replica state'},
+  'recovered-state': {absent: 'no recovered state'},
+  'disk-reader': {absent: 'no disk reader'},
+  'disk-entries': {absent: 'no reader for Raft entries', requires: ['disk-reader']},
+  'disk-records': {absent: 'no reader for records', requires: ['disk-reader']},
+  damage: {absent: 'no file damage'},
+  'kafka-protocol': {absent: 'no Kafka protocol'},
+  'acks-all': {absent: 'no acks=all'},
+  idempotence: {absent: 'no idempotent producers', requires: ['kafka-protocol', 'acks-all']},
+  groups: {absent: 'no consumer groups', requires: ['kafka-protocol', 'acks-all']},
+  transactions: {absent: 'no transactions', requires: ['idempotence', 'groups']},
+  compaction: {absent: 'no compaction', requires: ['idempotence']},
+  'create-topics': {absent: 'no CreateTopics'},
+  'delete-topics': {absent: 'no DeleteTopics', requires: ['kafka-protocol']},
+  'create-partitions': {absent: 'no CreatePartitions', requires: ['kafka-protocol']},
+  'delete-records': {absent: 'no DeleteRecords', requires: ['kafka-protocol']},
+  internals: {absent: 'no broker internals'},
+  peers: {absent: 'single node'},
+  failover: {absent: 'no failover', requires: ['peers']},
+  links: {absent: 'no network faults'},
+  'client-links': {absent: 'no client network faults', requires: ['links']},
+  disk: {absent: 'no disk faults'},
+  clock: {absent: 'no clock faults'},
+  'power-loss': {absent: 'no power loss'},
+  'crash-points': {absent: 'no crash points'},
+  plants: {absent: 'no planted bugs'},
+  members: {absent: 'no membership changes'},
+}
+
+export const NEED_NAMES = Object.keys(NEEDS) as readonly Need[]
+
+/** The first of these needs that is not met, or its missing prerequisite; undefined if all are met. */
+export function unmetNeed(lacks: Lacks | undefined, needs: readonly Need[] = []): UnmetNeed | undefined {
+  for (const need of needs) {
+    const prerequisite = unmetNeed(lacks, NEEDS[need].requires)
+    if (prerequisite) return prerequisite
+    const reason = lacks?.[need]
+    if (reason !== undefined) return {need, reason}
+  }
+  return undefined
+}
+
+/** What an engine lacks on every cluster: what its contract lists, and what follows from its rules. */
+export function lacksOfEngine({cannot, lacks: listed, rules}: EngineContract): Lacks {
+  const lacks: Lacks = {...cannot, ...listed}
+  if (rules.opaqueTopics) lacks['partition-raft'] ??= 'the nodes do not report partitions as Raft groups'
+  if (rules.loadAcks !== 'all') lacks['acks-all'] ??= 'this engine is tested with acks=1 only'
+  // Bugs can be planted only in a broker that chronik builds itself.
+  if (cannot.plants !== undefined) lacks.internals ??= 'needs the internals of the embedded broker'
+  const showsIsr = rules.catchesUpByIsr && lacks['kafka-protocol'] === undefined
+  if (lacks['raft-state'] !== undefined && !showsIsr) lacks['replica-state'] ??= lacks['raft-state']
+  return lacks
+}
+
+/** What a cluster of this size lacks. */
+export function lacksOfSize(nodes: number): Lacks {
+  if (nodes >= 3) return {}
+  return nodes === 2 ? {failover: 'a failover needs 3 nodes; there are 2'} : {peers: 'the cluster has only one node'}
+}

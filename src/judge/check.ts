@@ -1,12 +1,13 @@
 import {messageOf} from '../base/errors.ts'
 import {byTopic} from './by-topic.ts'
 import type {CheckId} from './check-ids.ts'
+import {sourceOf, unmetNeedOf} from './check-needs.ts'
 import type {About, Evidence, EvidenceSet} from './evidence.ts'
-import {type Judgement, unknown, type Verdict} from './verdict.ts'
+import {type Judgement, notOffered, unknown, type Verdict} from './verdict.ts'
 
 /**
  * One check. `needs` names the evidence that it cannot do without: if that is missing or empty, the result is unknown.
- * `judge` is pure.
+ * `judge` is pure. The capabilities that a check needs are listed in check-needs.ts.
  */
 export interface Check {
   id: CheckId
@@ -20,7 +21,15 @@ export const WOULD_NEED = 'it would need'
 
 /** Runs one check. Missing evidence, or an error in the check, is unknown and never a pass. */
 export function runCheck(c: Check, evidence: Evidence, about: About, again: string): Verdict {
-  return {check: c.id, title: c.title, again, ...judgeSafely(c, evidence, about)}
+  return {check: c.id, title: c.title, again, ...judgeIfOffered(c, evidence, about)}
+}
+
+function judgeIfOffered(c: Check, evidence: Evidence, about: About): Judgement {
+  const unmet = unmetNeedOf(c.id, about.lacks)
+  if (!unmet) return judgeSafely(c, evidence, about)
+  // An anomaly that clients observed counts, whatever the broker says it supports.
+  const observed = sourceOf(c.id) === 'client history' ? judgeSafely(c, evidence, about) : undefined
+  return observed && (observed.result === 'fail' || observed.loss) ? observed : notOffered(unmet)
 }
 
 function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {

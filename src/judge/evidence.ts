@@ -1,4 +1,5 @@
 import {type GroupName, METADATA_GROUP, type NodeId, type Offset} from '../base/ids.ts'
+import type {Lacks} from '../contracts/capabilities.ts'
 import type {EngineContract} from '../contracts/engine.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
@@ -274,9 +275,11 @@ export interface About {
   oneMoment?: true
   /** The group with topics and brokers, and how the engine's state may change; undefined: the embedded broker. */
   engine?: Pick<EngineContract, 'metadataGroup' | 'rules'>
+  /** What this cluster does not offer. A check that needs one of these is not applicable. */
+  lacks?: Lacks
   /**
-   * What cannot be shown on this cluster, and what would be needed for it: by kind of evidence, by `told` (what a
-   * recovery found), or by the id of a check that cannot decide anything there.
+   * Present for attached clusters: what would supply evidence that is missing, by kind of evidence or by `told` (what a
+   * recovery found). Checks without their evidence are unknown. Older runs also list the ids of undecidable checks.
    */
   lacking?: Partial<Record<string, string>>
 }

@@ -1,3 +1,4 @@
+import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
 import type {CheckId} from './check-ids.ts'
 import type {EventNumber} from './evidence.ts'
 
@@ -44,6 +45,8 @@ export interface Verdict {
   cites: Cite[]
   /** Never present with `pass`: a permitted loss has the result `not applicable`, and is shown as LOST. */
   loss?: DataLoss
+  /** With `not applicable`: the capability or fault that the cluster does not offer. */
+  lacks?: Need
   /** The command that repeats it. */
   again: string
 }
@@ -74,15 +77,25 @@ export function worst(results: readonly Result[]): Result {
   return found === 'not applicable' ? 'unknown' : found
 }
 
+type Counted = Pick<Verdict, 'result' | 'loss' | 'lacks'> & Partial<Pick<Verdict, 'check'>>
+
+/** That a fault was injected (P0) is no pass when every check of its effect needs something that the cluster lacks. */
+function nothingApplies(checks: readonly Counted[]): boolean {
+  const isVoid = (c: Counted): boolean => c.result === 'not applicable' || (c.check === 'P0' && c.result === 'pass')
+  return checks.some(c => c.lacks) && checks.every(c => isVoid(c) && !c.loss)
+}
+
 /** The worst result of a step's checks. It is "not applicable" when all are, or when a loss was permitted. */
-export function worstOfStep(checks: ReadonlyArray<Pick<Verdict, 'result' | 'loss'>>): Result {
+export function worstOfStep(checks: readonly Counted[]): Result {
   if (checks.length > 0 && checks.every(c => c.result === 'not applicable')) return 'not applicable'
+  if (nothingApplies(checks)) return 'not applicable'
   const result = worst(checks.map(c => c.result))
   return result === 'pass' && checks.some(c => c.loss) ? 'not applicable' : result
 }
 
 /** The result of a run. A permitted loss is a verdict, and keeps the promise: the run exits 0. */
-export function worstOfRun(checks: ReadonlyArray<Pick<Verdict, 'result' | 'loss'>>): Result {
+export function worstOfRun(checks: readonly Counted[]): Result {
+  if (nothingApplies(checks)) return 'unknown'
   return worst(checks.map(c => (c.result === 'not applicable' && c.loss ? 'pass' : c.result)))
 }
 
@@ -115,6 +128,10 @@ export function unknown(parts: Parts): Judgement {
 
 export function notApplicable(because: string): Judgement {
   return judgement('not applicable', {expected: '', seen: '', because})
+}
+
+export function notOffered({need, reason}: UnmetNeed): Judgement {
+  return {...notApplicable(reason), lacks: need}
 }
 
 function judgement(result: Result, p: Parts): Judgement {

@@ -12,10 +12,17 @@ afterAll(async () => {
   await home.remove()
 })
 
-it.each([1, 2])('a suite that needs three nodes says so at once with %i, and fails nothing', async nodes => {
-  const done = await home.run(['verify', 'recovery', '-n', String(nodes)])
+it('recovery passes on one node, without the steps that need a failover', async () => {
+  const done = await home.run(['verify', 'recovery', '-n', '1'])
+  expect(done.code, done.stdout).toBe(0)
+  expect(done.stdout).toMatch(/^n\/a {3}2 {2}leader failover +the cluster has only one node$/m)
+  expect(done.stdout).toMatch(/based on client history, Raft state and disk contents; single node\n?$/)
+})
+
+it('a suite that needs more nodes says so at once, and fails nothing', async () => {
+  const done = await home.run(['verify', 'network', '-n', '1'])
   expect(done.code).toBe(3)
-  expect(done.stdout).toMatch(/^n\/a {3}1 {2}recovery +needs 3 nodes; there (is 1|are 2)$/m)
+  expect(done.stdout).toMatch(/^n\/a {3}1 {2}network +the cluster has only one node$/m)
   const report = JSON.parse(readFileSync(join(home.runs, 'latest', 'report.json'), 'utf8')) as Report
   expect(report).toMatchObject({result: 'unknown', counts: {passed: 0, failed: 0, unknown: 0, notApplicable: 1}})
   expect(report.steps).toMatchObject([{result: 'not applicable', checks: [{result: 'not applicable'}]}])

@@ -56,7 +56,7 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     // All of them, unless the machine was so slow that the system had written some back.
     const lost = expect.stringMatching(/^LOST [\d,]+ of 2,000 \(permitted: .*flush.messages=1 prevents it\)$/)
     expect(verdictsOf(report(out)).map(v => v.loss?.summary ?? v.result)).toEqual(['pass', 'pass', lost, 'pass'])
-    expect(run.stdout).toMatch(/^LOST +3 +power of all nodes cut[\s\S]*^LOST [\d,]+ of 8,000/m)
+    expect(run.stdout).toMatch(/^LOST +3 +power loss on all nodes[\s\S]*^LOST [\d,]+ of 8,000/m)
     expect(run.code).toBe(0)
   })
 
@@ -91,13 +91,14 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     await said('cluster', 'purge', '--yes')
   })
 
-  it('verify recovery goes through on a Kafka that the lab was only told of; what it cannot show is unknown', async () => {
+  it('verify recovery goes through on a Kafka that the lab was only told of; what it cannot show is n/a', async () => {
     const up = await chronik('cluster', 'up', '-c', 'far', '--engine', 'kafka', '--new-ports', '--json')
     expect(up.code).toBe(0)
     const far = join(home.clusters, 'far')
     const program = `'${process.execPath}' '${join(projectRoot, 'bin/run.js')}'`
     const exec = {
       kill: `${program} kill {node} -c far`,
+      stop: `${program} stop {node} -c far`,
       start: `${program} start {node} -c far --timeout 55s`,
       fetch: `cp -r '${far}'/node{node}/. {dir}`,
     }
@@ -110,10 +111,8 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     const run = await chronik('verify', 'recovery', '-c', 'seen', '--yes', '--out', out)
     const all = verdictsOf(report(out))
     expect(all.filter(v => v.result === 'fail')).toEqual([])
-    const open = all.filter(v => v.result === 'unknown')
-    expect(open.map(v => v.check)).toEqual(['L2', 'L3'])
-    for (const v of open) expect(v.because).toMatch(/it would need each node's own word/)
-    expect(run.code).toBe(3)
+    expect(new Set(all.flatMap(v => (v.lacks === 'per-node-state' ? v.check : [])))).toEqual(new Set(['L2', 'L3']))
+    expect(run.code, run.stdout).toBe(0)
     await home.ok('cluster', 'purge', '-c', 'seen', '--yes')
     await home.ok('cluster', 'purge', '-c', 'far', '--yes')
   })

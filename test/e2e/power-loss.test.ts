@@ -10,7 +10,7 @@ describe('verify power-loss', () => {
 
   it('passes a sound broker, with a crowd behind its steps', async () => {
     const {stdout} = await home.ok('verify', 'power-loss')
-    expect(stdout).toMatch(/^PASS +5 +what the crowd did meanwhile/m)
+    expect(stdout).toMatch(/^PASS +5 +background workload/m)
   })
 
   it('fails a broker that keeps every record but does not show the newest ones', async () => {

@@ -29,13 +29,13 @@ describe('verify recovery', () => {
     expect(lines[0]).toBe(`recovery on a temporary cluster: 3 nodes, embedded, seed ${SEED} (default is not touched)`)
     expect(lines[1]).toMatch(/^PASS {2}1 {2}follower killed, rejoins {6}\d+ checks +\d+\.\d s +rejoin \d+\.\d s$/)
     expect(lines[2]).toMatch(
-      /^PASS {2}2 {2}leader killed, another leads {2}\d+ checks +\d+\.\d s +election \d+ ms, writes blocked \d+ ms$/,
+      /^PASS {2}2 {2}leader failover +\d+ checks +\d+\.\d s +election \d+ ms, writes blocked \d+ ms$/,
     )
     const steps: Array<[title: string, note: RegExp]> = [
-      ['bounces chasing the leader', /^n\d n\d n\d$/],
+      ['repeated leader crashes', /^n\d n\d n\d$/],
       ['rolling restart', /^$/],
-      ['restarted in an election', /^n\d as (candidate|leader) of term \d+$/],
-      ['restarted in a snapshot', /^n\d at snapshot\.rename\.before$/],
+      ['crash during an election', /^n\d as (candidate|leader) of term \d+$/],
+      ['crash during a snapshot', /^n\d at snapshot\.rename\.before$/],
       ['all killed, all restarted', /^leader after \d+\.\d s$/],
       ['every acknowledged write', /^[\d,]+ acknowledged: 0 lost, 0 duplicated, 0 reordered$/],
     ]
@@ -47,8 +47,9 @@ describe('verify recovery', () => {
     expect(lines[9]).toBe('      BEFORE (disk)             AFTER (node)')
     for (const n of [1, 2, 3])
       expect(lines[9 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
-    expect(lines[13]).toMatch(
-      /^92 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}report ~\/\.local\/state\/chronik\/runs\/latest\/report\.html \(chronik report open\)$/,
+    expect(lines[13]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
+    expect(lines[14]).toMatch(
+      /^92 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
     )
     const r = report()
     expect(r).toMatchObject({result: 'pass', exitCode: 0, seed: SEED, interrupted: false, suite: 'recovery', phase: 4})
@@ -272,9 +273,12 @@ describe('what verify refuses', () => {
     expect(suites).toHaveLength(SUITES.length)
     for (const s of suites) expect([s.name, s.exists, s.proves.length > 20]).toEqual([s.name, true, true])
     const told = (await home.ok('verify', 'ls')).stdout.split('\n')
-    expect(told[0]).toMatch(/^SUITE +PHASE +PROVES +NEEDS$/)
-    expect(told.find(line => line.startsWith('recovery '))).toMatch(/a cluster of three nodes$/)
-    expect(told.find(line => line.startsWith('raft '))).toMatch(/a cluster of three nodes; the embedded broker only$/)
+    expect(told[0]).toMatch(/^SUITE +PHASE +VERIFIES$/)
+    expect(suites.find(s => s.name === 'cut-points')).toMatchObject({embeddedOnly: true})
+    const onKafka = await home.ok('verify', 'ls', '--engine', 'kafka')
+    expect(onKafka.stdout).toMatch(/^recovery /m)
+    expect(onKafka.stdout).not.toMatch(/^cut-points /m)
+    expect(onKafka.stderr).toMatch(/^n\/a: .*cut-points/m)
     const plants = await home.ok('verify', 'ls', '--plants')
     for (const id of ['R04', 'W01', 'W17']) expect(plants.stdout).toMatch(new RegExp(`^${id} `, 'm'))
   })

@@ -1,5 +1,6 @@
 import {SeededRandom} from '../../src/base/random.ts'
-import {SUITES, TRIALS} from '../../src/verify/run/suites.ts'
+import {contractOf} from '../../src/engines/index.ts'
+import {SUITES, TRIALS, whyNotFor} from '../../src/verify/run/suites.ts'
 
 /** One ordinary use of chronik: what is run, and on which cluster. */
 export interface Use {
@@ -25,7 +26,9 @@ const FACTORS = Object.keys(VALUES) as Array<keyof Use>
 
 /** These damage files, so they refuse a cluster that is somebody's own. */
 const ON_SCRATCH_ONLY: ReadonlySet<string> = new Set(['wal', 'storage', 'crash-points', 'cut-points'])
-const EMBEDDED_ONLY: ReadonlySet<string> = new Set(SUITES.flatMap(s => (s.embeddedOnly ? [s.name] : [])))
+const EMBEDDED_ONLY: ReadonlySet<string> = new Set(
+  SUITES.flatMap(s => (whyNotFor(s, contractOf({engine: 'kafka'})) ? [s.name] : [])),
+)
 
 /** Why there is no such use, as far as it is known; undefined: it is one. */
 export function impossible(use: Partial<Use>): string | undefined {

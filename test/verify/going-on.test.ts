@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
 import {EvidenceBook} from '../../src/verify/evidence/evidence-book.ts'
 import type {App, Cluster, ClusterState, Load, Topics, Visitor} from '../../src/verify/lab/api.ts'
-import {NotSeen} from '../../src/verify/lab/cluster.ts'
+import {NotSeen} from '../../src/verify/lab/cluster-observer.ts'
 import {hasLeader} from '../../src/verify/lab/going-on.ts'
 import {TrialRun} from '../../src/verify/lab/trial.ts'
 import {WaitLimits} from '../../src/verify/lab/wait-limits.ts'
@@ -126,7 +126,7 @@ it.each([
     did = fact(state) ? 'gives up' : 'waits on'
     return fact(state) || undefined
   }
-  expect(await hasLeader({seen} as unknown as Cluster, {waits: true})).toBe(false)
+  expect(await hasLeader({seen, has: () => true} as unknown as Cluster, {waits: true})).toBe(false)
   expect(did).toBe(does)
 })
 

@@ -280,3 +280,23 @@ it('a step that is cut off has not passed, though its checks so far have', async
   )
   expect(steps).toEqual(['pass', 'unknown'])
 })
+
+describe('a step with needs', () => {
+  const host = {about: () => ({...about, lacks: {links: 'no proxies'}})}
+
+  it('runs only if the cluster offers all of them', async () => {
+    const verdicts = await judged(async ({check, step}) => {
+      await step({title: 'cut', needs: ['raft-state', 'client-links']}, async () => check.that('ran', false))
+      await step({title: 'kill', needs: ['raft-state']}, async () => check.that('ran', true))
+    }, host)
+    expect(verdicts).toMatchObject([
+      {result: 'not applicable', because: 'no proxies', lacks: 'links'},
+      {result: 'pass'},
+    ])
+  })
+
+  it('rejects a misspelled need and lists the valid ones', async () => {
+    const [verdict] = await judged(({step}) => step({title: 'cut', needs: ['link' as Untyped]}, async () => {}), host)
+    expect(verdict).toMatchObject({result: 'unknown', seen: expect.stringMatching(/needs\.0 .*raft-state.*link/)})
+  })
+})

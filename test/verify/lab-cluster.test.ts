@@ -219,11 +219,11 @@ describe('a foreign broker', () => {
       writeFileSync(join(dataDir, 'log'), 'its own format')
       const {book, cluster} = clusterOf(
         {},
-        {engine: 'attached', attached: {}, nodes: [{id: 1, state: 'killed', dataDir}]},
+        {engine: 'attached', attached: {files: [1], logs: []}, nodes: [{id: 1, state: 'killed', dataDir}]},
         dir,
       )
       await cluster.disks()
-      expect([book.evidence.disks, cluster.hasUnknownFiles]).toEqual([[], true])
+      expect([book.evidence.disks, cluster.nodeDisks.hasUnknownFiles]).toEqual([[], true])
     } finally {
       rmSync(dir, {recursive: true})
     }

@@ -25,6 +25,7 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
     cluster: {
       patienceMs: 1,
       checksQuorum,
+      has: () => true,
       nodes: [node],
       leader: async () => node,
       seen,
@@ -40,8 +41,8 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
         found[what] = 'n/a'
       },
     }),
-    step: async (name: string, step: () => Promise<unknown>) => {
-      if (name === title) await step()
+    step: async (name: string | {title: string}, step: () => Promise<unknown>) => {
+      if ((typeof name === 'string' ? name : name.title) === title) await step()
     },
     note: () => undefined,
     time: () => undefined,
@@ -52,8 +53,8 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
 
 describe('suites whose leader changed between the question for it and what was done to it', () => {
   it('network: one that led no more when it was cut off has not failed to step down', async () => {
-    expect(await judged(network, 'leader cut off, clients reach it')).toEqual({
-      'the one that is cut off leads no more': true,
+    expect(await judged(network, 'leader isolated from peers')).toEqual({
+      'the isolated leader steps down': true,
     })
   })
 
@@ -64,8 +65,8 @@ describe('suites whose leader changed between the question for it and what was d
 
 describe('network, on an engine whose leaders do not check their quorum', () => {
   it.each([
-    ['leader cut off, clients reach it', 'the one that is cut off leads no more'],
-    ['leader hears nobody', 'a leader that hears nobody makes way'],
+    ['leader isolated from peers', 'the isolated leader steps down'],
+    ['leader cannot receive', 'the isolated leader steps down'],
   ])('%s: it need not step down', async (step, check) => {
     expect(await judged(network, step, {checksQuorum: false})).toEqual({[check]: 'n/a'})
   })

@@ -43,6 +43,7 @@ const check = z.strictObject({
   lines: z.array(z.strictObject({label: z.string(), text: z.string()})),
   cites: z.array(cite),
   loss,
+  lacks: z.string().optional(),
   again: z.string(),
 })
 
@@ -83,6 +84,7 @@ export const reportSchema = z.strictObject({
   counts: z.strictObject({passed: count, failed: count, unknown: count, notApplicable: count}),
   interrupted: z.boolean(),
   interruptedIn: count.optional(),
+  basis: z.strictObject({evidence: z.array(z.string()), lacks: z.array(z.string()), summary: z.string()}).optional(),
   findings: z.array(z.string()).optional(),
   cluster: z
     .strictObject({

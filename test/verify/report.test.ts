@@ -43,7 +43,8 @@ describe('terminal', () => {
       '      BEFORE (disk)             AFTER (node)',
       'n1    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
       'n2    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
-      '2 passed, 0 failed, 0 unknown    3.6 s    report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
+      'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
+      '2 passed, 0 failed, 0 unknown    3.6 s',
     ])
   })
 

@@ -1,19 +1,19 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
-import {findRuns, SUITES, whyNotFor} from '../../src/verify/run/suites.ts'
-
-const lab = (name: string, foreign?: true) => ({name, path: '', typed: name, ...(foreign ? {foreign} : {})})
+import {contractOf} from '../../src/engines/index.ts'
+import {findLab, findRuns, SUITES, whyNotFor} from '../../src/verify/run/suites.ts'
 
 describe('a suite', () => {
   it('is run on every broker of which it says something', () => {
-    const on = (engine: string) => SUITES.filter(s => !whyNotFor(lab(s.name), engine)).map(s => s.name)
+    const on = (engine: string) =>
+      SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
     expect(on('kafka')).toEqual(['recovery', 'transactions', 'power-loss', 'network', 'chaos'])
     expect(on('chronik-server')).toEqual(['recovery', 'network', 'chaos'])
   })
 
   it("of somebody's own is always run, whatever it is called", () => {
-    expect(whyNotFor(lab('raft', true), 'kafka')).toBeUndefined()
+    expect(whyNotFor(findLab('labs/crash-points.ts'), contractOf({engine: 'kafka'}))).toBeUndefined()
   })
 })
 

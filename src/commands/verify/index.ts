@@ -190,7 +190,7 @@ export default class Verify extends BaseCommand {
   /** Every suite on every engine to which it applies; the others are named at once, and not begun. */
   #applicable(jobs: readonly Job[], engines: Engines): Array<Job & Engines[number]> {
     const all = jobs.flatMap(job => engines.map(e => ({...job, ...e})))
-    const reasons = all.map(t => whyNotFor(t.lab, t.engine ?? 'embedded'))
+    const reasons = all.map(t => whyNotFor(t.lab, contractOf(t)))
     const applies = all.filter((_, i) => reasons[i] === undefined)
     if (applies.length === all.length) return all
     const named = (reason: string): string[] =>

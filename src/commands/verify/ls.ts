@@ -1,18 +1,21 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {shellWord} from '../../base/shell-word.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {engineFlags} from '../../cli/engine-choice.ts'
 import {columns} from '../../cli/terminal.ts'
+import {type Lacks, unmetNeed} from '../../contracts/capabilities.ts'
+import {resolveEngine} from '../../engines/index.ts'
 import {listPlants} from '../../verify/run/plants.ts'
-import {isBuiltIn, SUITES, whyNotFor} from '../../verify/run/suites.ts'
+import {isBuiltIn, SUITES, type Suite, whyNotFor} from '../../verify/run/suites.ts'
 
 export default class VerifyLs extends BaseCommand {
   static override summary = 'List the suites, or with --plants the planted bugs.'
   static override usage = '[-e ENGINE | --plants]'
-  static override examples = ['chronik verify ls', 'chronik verify ls --plants']
+  static override examples = ['chronik verify ls', 'chronik verify ls --engine kafka', 'chronik verify ls --plants']
   static override flags = {
-    engine: {...engineFlags.engine, summary: 'only the suites that apply to this broker'},
-    plants: Flags.boolean({summary: 'list the planted bugs, and the check that has to catch each'}),
+    engine: {...engineFlags.engine, summary: 'list only the suites that apply to this engine (a name or a file)'},
+    plants: Flags.boolean({summary: 'list the planted bugs, and the check that must detect each'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof VerifyLs.flags>): Promise<ExitCode> {
@@ -28,23 +31,33 @@ export default class VerifyLs extends BaseCommand {
         )
       return EXIT.ok
     }
-    const applying = SUITES.filter(s => whyNotFor(s, flags.engine ?? 'embedded') === undefined)
-    const suites = applying.map(s => ({...s, exists: isBuiltIn(s.name)}))
-    if (this.asJson) for (const suite of suites) this.json(suite)
-    else
-      this.out(
-        columns([
-          ['SUITE', 'PHASE', '', 'PROVES', 'NEEDS'],
-          ...suites.map(s => [
-            s.name,
-            s.phase === undefined ? '-' : String(s.phase),
-            s.exists ? '' : 'not yet',
-            s.proves,
-            `${s.needs ?? 'a cluster of three nodes'}${s.embeddedOnly ? '; the embedded broker only' : ''}`,
-          ]),
-        ]),
-      )
-    this.next('chronik verify recovery')
+    const {contract} = (await resolveEngine(flags.engine)).engine
+    const suites = SUITES.filter(s => whyNotFor(s, contract) === undefined)
+    if (this.asJson) for (const suite of suites) this.json(asJson(suite))
+    else {
+      const rows = suites.map(s => [
+        s.name,
+        String(s.phase ?? '-'),
+        s.needs ? `${s.proves}. Needs ${s.needs}` : s.proves,
+      ])
+      this.out(columns([['SUITE', 'PHASE', 'VERIFIES'], ...rows]))
+      for (const reason of new Set(SUITES.flatMap(s => whyNotFor(s, contract) ?? []))) {
+        const names = SUITES.filter(s => whyNotFor(s, contract) === reason).map(s => s.name)
+        this.note(`n/a: ${names.join(', ')}: ${reason}.`)
+      }
+    }
+    this.next(`chronik verify recovery${flags.engine ? ` --engine ${shellWord(flags.engine)}` : ''}`)
     return EXIT.ok
+  }
+}
+
+/** `embeddedOnly` and `needsAcksAll` are released fields that follow from `requires`. */
+function asJson(suite: Suite): object {
+  const failsWithout = (lacks: Lacks): true | undefined => (unmetNeed(lacks, suite.requires) ? true : undefined)
+  return {
+    ...suite,
+    embeddedOnly: failsWithout({internals: ''}),
+    needsAcksAll: failsWithout({'acks-all': ''}),
+    exists: isBuiltIn(suite.name),
   }
 }

@@ -296,7 +296,7 @@ export const rejoinedAsFollower: Check = {
       const behind = outOfSync(last.live).map(p => `${p.topic}/${p.partition}`)
       if (behind.length > 0) return fail({...ofNode, seen: `n${start.node} is outside the ISR of ${some(behind)}`})
     }
-    if (!state && about.lacking)
+    if (!state && (about.lacking || about.lacks?.['raft-state']))
       return start.caughtUpAtMs === undefined
         ? unknown({...ofNode, seen: `n${start.node} responds`, because: 'it was not observed to catch up'})
         : pass({...ofNode, seen: `n${start.node} is in the ISR of all its partitions again`})

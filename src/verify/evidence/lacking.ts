@@ -4,19 +4,42 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {formatBytes} from '../../base/units.ts'
 import {hidesQuorum} from '../../contracts/attached.ts'
+import type {Lacks} from '../../contracts/capabilities.ts'
 import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
 import type {About} from '../../judge/evidence.ts'
 
-/** The code of what a cluster was given no means for: its step is unknown, and the next one is tried. */
+/** Error code for an action that the cluster has no means for. Its step is unknown, and the next step runs. */
 export const LACKS = 'CHRONIK_NO_COMMAND'
 
-/** Of a node that the lab did not start no more than this is copied. */
+/** The most that is copied from a node of an attached cluster. */
 const COPIED_BYTES_MAX = 2 * 1024 ** 3
-const QUORUM = 'brokers that answer DescribeQuorum'
-const OWN_STATE = "each node's own word: over the Kafka protocol the leader alone speaks, for all of them"
+const GIVE_FILES = "cluster attach --node-dir N=PATH, or --exec fetch='CMD'"
+const GIVE_LOG = 'cluster attach --node-log N=PATH'
 
 /**
- * What a cluster that the lab did not start cannot show, with what it would need. Undefined: it is the lab's own.
+ * What an attached cluster does not offer. `onlyUnknownFiles`: data directories were read, and none could be decoded.
+ * Files or logs that were given for only some nodes, and missing `--exec` commands, make checks unknown instead.
+ */
+export function lacksOfAttached(attached: ClusterSnapshot['attached'], onlyUnknownFiles = false): Lacks {
+  if (!attached) return {}
+  const found: Lacks = {
+    'per-node-state': "DescribeQuorum gives the leader's view, not each node's own term and commit index",
+    damage: 'chronik does not change the files of an attached cluster',
+  }
+  if (hidesQuorum(attached))
+    found['raft-state'] = attached.separateControllers
+      ? 'the controllers are not among the brokers'
+      : 'the brokers report no Raft quorum that chronik recognises'
+  if (attached.files.length === 0) found['disk-reader'] = `no data directories were given (${GIVE_FILES})`
+  // A broker that chronik recognises must have files that it can decode.
+  else if (onlyUnknownFiles && attached.runs === undefined)
+    found['disk-reader'] = "chronik cannot decode this broker's files"
+  if (attached.logs.length === 0) found['recovered-state'] = `no node logs were given (${GIVE_LOG})`
+  return found
+}
+
+/**
+ * What would supply the evidence that is missing on an attached cluster; undefined for any other cluster.
  * `hasUnknownFiles`: a node's directory was read, and holds no log that chronik can decode.
  */
 export function lackingOf(
@@ -32,15 +55,11 @@ export function lackingOf(
     .join(' and ')
   const files = without(attached.files)
   const logs = without(attached.logs)
-  const quorum = attached.separateControllers ? 'brokers that are also the controllers' : QUORUM
   return {
     ...(hasUnknownFiles ? {disks: 'data directories in a format that chronik can decode'} : {}),
-    L2: OWN_STATE,
-    L3: OWN_STATE,
     ...(commands === '' ? {} : {faults: commands, starts: commands}),
-    ...(files === '' ? {} : {disks: `files of ${files} (cluster attach --node-dir N=PATH, or --exec fetch='CMD')`}),
-    ...(logs === '' ? {} : {told: `the log of ${logs} (cluster attach --node-log N=PATH)`}),
-    ...(hidesQuorum(attached) ? {changes: quorum, L1: quorum, L5: quorum, L8: quorum} : {}),
+    ...(files === '' ? {} : {disks: `files of ${files} (${GIVE_FILES})`}),
+    ...(logs === '' ? {} : {told: `the log of ${logs} (${GIVE_LOG})`}),
   }
 }
 

@@ -2,8 +2,10 @@
  * `chronik/lab`: the API for verification scripts. A lab is a module that default-exports the result of `lab()`.
  * `chronik verify ./my-lab.ts` runs it on a temporary cluster.
  */
+
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import type {Action, ActionResult, LinkShape, Selector} from '../../contracts/action.ts'
+import type {Need} from '../../contracts/capabilities.ts'
 import type {EngineContract} from '../../contracts/engine.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 import type {NodeSettings} from '../../contracts/node-config.ts'
@@ -27,6 +29,7 @@ export type {
   Index,
   LinkShape,
   LinkView,
+  Need,
   NemesisFault,
   NodeId,
   NodeLive,
@@ -59,6 +62,8 @@ export interface LabOptions {
   proves: string
   /** The lab corrupts node files, so it cannot run on an existing cluster (`-c`). */
   damages?: boolean
+  /** The capabilities and faults that the whole lab needs. If one is missing, it is reported as n/a and does not run. */
+  needs?: readonly Need[]
   /**
    * Continue with the next step after a timeout or a failed node start. Use it when the steps are independent. Faults
    * are healed and stopped nodes are started first. Applies only to temporary clusters. If the cluster stalls after a
@@ -250,10 +255,7 @@ export interface Cluster {
   readonly cutOffNodesMislead: boolean
   /** True if a leader steps down when it loses contact with a majority (CheckQuorum). Raft does not require this. */
   readonly checksQuorum: boolean
-  /**
-   * Elections of the metadata leader can be observed. False for attached brokers without DescribeQuorum, or with
-   * separate controllers: do not wait for one there.
-   */
+  /** The same as `has('raft-state')`. */
   readonly showsElections: boolean
   /** Faults that the engine does not support, with reasons. `nemesis` skips them. */
   readonly cannot: EngineContract['cannot']
@@ -268,6 +270,10 @@ export interface Cluster {
   readonly syncsOnlyWith?: string | undefined
   /** All crash points, as listed by `chronik fault points`. Empty for external engines. */
   readonly crashPoints: readonly CrashPoint[]
+  /** Whether this cluster offers a capability or supports a fault. Do not wait for something that it does not offer. */
+  has(need: Need): boolean
+  /** The reason why `has(need)` is false; undefined if it is true. */
+  whyNot(need: Need): string | undefined
   node(id: NodeId): NodeHandle
   /** Waits for a serving leader of a group (default: `__raft_metadata/0`) that is not in `except`. */
   leader(group?: GroupName, except?: readonly NodeHandle[]): Promise<NodeHandle>
@@ -554,7 +560,17 @@ export interface LabContext {
    * Runs a numbered step, which groups the checks made inside it. With `continueOnFailure`, the step is skipped if an
    * earlier failure left the cluster without a leader, unless `needsLeader` is false.
    */
-  step(title: string | {title: string; needsLeader?: boolean}, run: () => Promise<unknown>): Promise<void>
+  step(
+    title:
+      | string
+      | {
+          title: string
+          /** If the cluster lacks one of these, the step is reported as n/a and does not run. */
+          needs?: readonly Need[]
+          needsLeader?: boolean
+        },
+    run: () => Promise<unknown>,
+  ): Promise<void>
   /** Derived from `--seed`. */
   seed: number
   /** Aborted when the run is interrupted. */

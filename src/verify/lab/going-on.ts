@@ -34,9 +34,13 @@ export function waitedInVain(step: StepReport): boolean {
   return step.checks.some(c => isWait(c) && c.result === 'fail')
 }
 
-/** Does a node lead the metadata group? One look without a wait accuses nobody: a step that is left out is unknown. */
+/**
+ * Does a node lead the metadata group? Without Raft state: does a majority respond? Not waiting cannot cause a false
+ * positive, because a step that is left out is unknown.
+ */
 export async function hasLeader(cluster: Cluster, {waits}: {waits: boolean}): Promise<boolean> {
-  const leads = (s: ClusterState): boolean => s.readings.some(r => s.of(r.node)?.serving)
+  const leads = (s: ClusterState): boolean =>
+    cluster.has('raft-state') ? s.readings.some(r => s.of(r.node)?.serving) : s.readings.length >= s.snapshot.quorum
   // Nobody starts a node that has crashed again while this waits.
   const outcome = (s: ClusterState) => (majorityCrashed(s.snapshot) ? 'no majority' : leads(s))
   return (await cluster.seen(outcome, {withinMs: waits ? cluster.patienceMs : 0})) === true

@@ -1,5 +1,6 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {ClusterSnapshot, NodeReading} from '../../contracts/supervisor-protocol.ts'
+import type {FaultRecord} from '../../judge/evidence.ts'
 
 /** Have so many nodes crashed that the others can elect nobody? */
 export function majorityCrashed({nodes, quorum}: ClusterSnapshot): boolean {
@@ -23,10 +24,13 @@ export function leaderOfPartition(readings: readonly NodeReading[], name: GroupN
     ?.node
 }
 
-/** Where brokers do not answer DescribeQuorum: the broker that leads most partitions. */
-export function leaderOfMost(readings: readonly NodeReading[]): NodeId | undefined {
+/**
+ * Without Raft state: the node that leads most partitions. Among equals it is the one that has gone longest without a
+ * fault, so that repeated faults reach every node, and with that the real leader.
+ */
+export function presumedLeader(readings: readonly NodeReading[], faults: readonly FaultRecord[]): NodeId | undefined {
   const all = readings[0]?.live?.partitions ?? []
-  const nodes = readings.map(r => r.node)
   const led = (node: NodeId): number => all.filter(p => p.leader === node).length
-  return nodes.sort((a, b) => led(b) - led(a))[0]
+  const lastHit = (node: NodeId): number => faults.findLastIndex(f => f.nodes.includes(node))
+  return readings.map(r => r.node).sort((a, b) => led(b) - led(a) || lastHit(a) - lastHit(b))[0]
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import {NEED_NAMES} from '../../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
 import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
 import {OPERATION_TYPES} from '../../workload/background/operation-types.ts'
@@ -47,6 +48,8 @@ const who = z.union(
   ],
   'must be a selector, such as {nodes: [1, 2]} or {role: "leader"}',
 )
+const need = z.enum(NEED_NAMES, `must be one of ${NEED_NAMES.join(' ')}`)
+const needs = z.array(need, 'must be an array').optional()
 const cut = z.strictObject({oneWay: z.enum(['in', 'out']).optional(), clients: flag.optional()})
 const CALLS = ['begin', 'send', 'sendOffsets', 'commit', 'abort'] as const satisfies readonly TransactionCall[]
 const share = z.number('must be a number').min(0, 'must be between 0 and 100').max(100, 'must be between 0 and 100')
@@ -57,6 +60,7 @@ export const ABOUT = z.strictObject({
   proves: text,
   phase: count.optional(),
   damages: flag.optional(),
+  needs,
   goesOn: flag.optional(),
   continueOnFailure: flag.optional(),
   steps: count.optional(),
@@ -83,6 +87,8 @@ type MethodOf<T> = Exclude<
 type Rules<T> = Record<MethodOf<T>, Arguments>
 
 const cluster: Rules<Cluster> = {
+  has: {need},
+  whyNot: {need},
   node: {id: nodeId},
   leader: {group: text.optional(), except: z.array(handle, 'must be an array of nodes').optional()},
   follower: {group: text.optional()},
@@ -221,7 +227,10 @@ const app: Rules<App> = {
 
 const trial: Omit<Rules<Trial>, 'check'> = {
   step: {
-    title: z.union([text, z.strictObject({title: text, needsLeader: flag.optional()})], 'must be a string'),
+    title: z.preprocess(
+      given => (typeof given === 'string' ? {title: given} : given),
+      z.strictObject({title: text, needs, needsLeader: flag.optional()}, 'must be a string'),
+    ),
     run: call,
   },
   note: {text},

@@ -1,4 +1,5 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import {type Need, type UnmetNeed, unmetNeed} from '../../contracts/capabilities.ts'
 import {runCheck, WOULD_NEED} from '../../judge/check.ts'
 import {CHECK_IDS, type CheckName} from '../../judge/check-ids.ts'
 import {findCheck} from '../../judge/checks/index.ts'
@@ -9,6 +10,7 @@ import {
   type Judgement,
   NOT_OBSERVED,
   notApplicable,
+  notOffered,
   STALLED,
   unknown,
   type Verdict,
@@ -20,7 +22,7 @@ import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
 import type {HostLine, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
 import type {App, Check, Cluster, Load, Topics, Trial, Visitor} from './api.ts'
-import {NotSeen} from './cluster.ts'
+import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './going-on.ts'
 import {historyVerdict} from './history-verdict.ts'
 import {LoadNotBegun} from './load.ts'
@@ -174,16 +176,18 @@ export class TrialRun implements Trial {
   }
 
   step(named: Parameters<Trial['step']>[0], run: () => Promise<unknown>): Promise<void> {
-    const {title, needsLeader = true} = typeof named === 'string' ? {title: named} : named
+    const {title, needs = [], needsLeader = true} = typeof named === 'string' ? {title: named} : named
     if (this.#open?.betweenSteps) this.#finish(this.#open)
-    if (!this.#open) return this.#run(title, run, needsLeader)
+    if (!this.#open) return this.#run(title, run, needs, needsLeader)
     const open = `"${this.#open.title}" is not over`
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, `step "${title}" was begun while ${open}: await each step`)
   }
 
-  async #run(title: string, run: () => Promise<unknown>, needsLeader: boolean): Promise<void> {
+  async #run(title: string, run: () => Promise<unknown>, needs: readonly Need[], needsLeader: boolean): Promise<void> {
     this.#throwIfStopped()
     if (this.#only && !this.#only.includes(title)) return
+    const unmet = unmetNeed(this.#about().lacks, needs)
+    if (unmet) return this.skip(title, unmet)
     if (this.#limits?.isStalled && needsLeader) return this.#leaveOut(title, 'the step was left out', STALLED)
     const failed =
       this.#goesOn && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled) ? this.#lastRun : undefined
@@ -213,6 +217,13 @@ export class TrialRun implements Trial {
     this.#tidiedAfter = failed
     if (isFirstAfter) await tidyUp(this.cluster)
     return !needsLeader || hasLeader(this.cluster, {waits: isFirstAfter && !waitedInVain(failed)})
+  }
+
+  /** Reports a step that needs something that the cluster does not offer. */
+  skip(title: string, unmet: UnmetNeed): void {
+    const step = this.#begin(title)
+    this.#add({...this.#own(title), ...notOffered(unmet)})
+    this.#finish(step)
   }
 
   #leaveOut(title: string, seen: string, because: string): void {
@@ -269,6 +280,7 @@ export class TrialRun implements Trial {
   async judgeDisks(): Promise<void> {
     if (this.#failure === undefined || isMistakeOfLab(this.#failure) || this.#wasDamaged()) return
     if (this.#failure instanceof ClusterUnusable && !this.verdicts.some(v => v.result === 'fail')) return
+    if (this.#lacks('disk-reader') && this.#lacks('raft-state')) return
     const since = this.#steps.slice(this.#failedStep).flatMap(s => s.checks)
     if (since.some(c => c.check === CHECK_IDS['records-sound'])) return
     await this.step({title: 'could not go on: all killed, every disk read', needsLeader: false}, async () => {
@@ -285,10 +297,15 @@ export class TrialRun implements Trial {
     const {cluster} = this
     const orderedMs = this.now()
     await tidyUp(cluster)
-    await cluster.seen(s => s.changes.some(c => c.role === 'leader' && c.atMs > orderedMs), {
-      withinMs: cluster.patienceMs,
-    })
+    if (!this.#lacks('raft-state'))
+      await cluster.seen(s => s.changes.some(c => c.role === 'leader' && c.atMs > orderedMs), {
+        withinMs: cluster.patienceMs,
+      })
     await this.check(...RESTARTS_HOLD, 'leader-elected')
+  }
+
+  #lacks(need: Need): boolean {
+    return unmetNeed(this.#about().lacks, [need]) !== undefined
   }
 
   #wasDamaged(): boolean {
@@ -299,9 +316,7 @@ export class TrialRun implements Trial {
   #addFailed(names: readonly CheckName[]): void {
     const about = this.#about()
     const evidence = this.#book.since(this.#open?.mark)
-    // Other engines tell how far their logs reach only now and then.
-    const told = names.filter(name => name !== 'leader-has-committed' || about.engine === undefined)
-    for (const check of told.map(findCheck)) {
+    for (const check of names.map(findCheck)) {
       if (!check || this.#open?.checks.some(c => c.check === check.id && c.result === 'fail')) continue
       const verdict = runCheck(check, evidence, about, this.#again)
       if (verdict.result === 'fail') this.#judged(this.#add(verdict), about)

@@ -27,6 +27,12 @@ export function unknownsIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   return grouped(unknown, v => (v.because.startsWith(NOT_OBSERVED) ? `${v.title} ${v.seen}` : causeOf(v)))
 }
 
+/** The checks that need something that the cluster lacks, by reason. A skipped step gives its reason itself. */
+export function notOfferedIn(verdicts: readonly NumberedVerdict[]): Finding[] {
+  const checks = verdicts.filter(v => v.lacks && v.check !== 'E')
+  return grouped(checks, v => v.because)
+}
+
 /** What is missing, or else the reason without what was added about the machine. */
 export function causeOf({because}: NumberedVerdict): string {
   const need = because.indexOf(WOULD_NEED)

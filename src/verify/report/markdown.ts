@@ -14,6 +14,7 @@ export function markdownReport(report: Report): string {
   const {cluster} = report
   out.push(`# ${text(report.suite)}: ${runOutcome(report)}`, '')
   out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
+  if (report.basis) out.push(`Based on ${text(report.basis.summary)}.`, '')
   const {records} = report
   if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [

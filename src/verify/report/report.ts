@@ -3,6 +3,7 @@ import type {RecordCounts} from '../../judge/record-counts.ts'
 import {type DataLoss, type Result, worstOfRun} from '../../judge/verdict.ts'
 import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
 import type {PromiseName} from '../run/promise.ts'
+import type {Basis} from './basis.ts'
 
 /**
  * `report.json`: all that a run has to say. docs/report.md describes it; every other report is made from it and the run
@@ -27,6 +28,8 @@ export interface Report {
   /** From `--promise`; absent: the engine's own. */
   promise?: PromiseName
   counts: {passed: number; failed: number; unknown: number; notApplicable: number}
+  /** What the result rests on. Absent if no check reached a verdict. */
+  basis?: Basis
   interrupted: boolean
   /** Number of the step in which it was interrupted; absent before the first. */
   interruptedIn?: number

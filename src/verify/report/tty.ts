@@ -7,7 +7,7 @@ import {recordCountsLine} from '../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
-import {causeOf, type Finding, failuresIn, unknownsIn} from './findings.ts'
+import {causeOf, type Finding, failuresIn, notOfferedIn, unknownsIn} from './findings.ts'
 import {type Report, verdictsOf} from './report.ts'
 import {atRun, resultLine, sameState, seconds, whereWords} from './text.ts'
 
@@ -64,13 +64,14 @@ export function stepLines(step: StepReport, look: Look): string[] {
   const outcome = outcomeOf(step)
   const [word, tone] = WORD[outcome]
   const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  `
-  if (outcome === 'not applicable') return besideOrBelow(head, oneLine(step.checks[0].because), look)
+  if (outcome === 'not applicable')
+    return besideOrBelow(head, oneLine(step.checks.find(v => v.result === outcome)?.because ?? ''), look)
   const of = (result: Outcome, name: string): string[] => {
     const n = step.checks.filter(v => v.result === result).length
     return n > 0 ? [`${n} ${name}`] : []
   }
   const note = [...of('fail', 'failed'), ...of('unknown', 'unknown')].join(', ') || oneLine(step.note)
-  const totals = `${count(step.checks.length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
+  const totals = `${count(step.checks.filter(v => !v.lacks).length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
   const loss = outcome === 'lost' && step.loss ? hanging(INDENT, oneLine(step.loss.summary), look.columns) : []
   const rest = loss.length > 0 ? '' : note
   const lines = fits(head + totals, look)
@@ -96,6 +97,15 @@ function findingLines(report: Report, look: Look): string[] {
     return v.loss || inFull.includes(v) ? verdictLines({...v, title}, look) : verdictLine({...v, title}, look, true)
   })
   return [...failures, ...unknownsIn(verdicts).flatMap(finding => unknownLines(finding, look, first !== undefined))]
+}
+
+/** One line for each thing that the cluster lacks, with the checks that need it. */
+function notOfferedLines(report: Report, look: Look): string[] {
+  return notOfferedIn(verdictsOf(report)).flatMap(finding => {
+    const ids = Object.values(CHECK_IDS).filter(id => finding.some(v => v.check === id))
+    const head = `${look.paint(...WORD['not applicable'])}  `
+    return hanging(head, `${ids.join(' ')}: ${oneLine(finding[0].because)}`, look.columns)
+  })
 }
 
 function unknownLines([v, ...others]: Finding, look: Look, isShort: boolean): string[] {
@@ -198,7 +208,13 @@ export function afterSteps(report: Report, look: Look): string[] {
   const findings = (report.findings ?? []).flatMap(text =>
     hanging(`${look.paint('NOTE', 'warn')}  `, oneLine(text), look.columns),
   )
-  return [...tableLines(report.table, look), ...recordLines(report, look), ...findings, ...findingLines(report, look)]
+  return [
+    ...tableLines(report.table, look),
+    ...notOfferedLines(report, look),
+    ...recordLines(report, look),
+    ...findings,
+    ...findingLines(report, look),
+  ]
 }
 
 /** The page that a person reads, and how to open it. */
@@ -216,13 +232,14 @@ export function errorLine({message, next}: NonNullable<Report['error']>, look: L
   )
 }
 
-/** The sum of it all, and where to read or how to repeat it. */
+/** The counts, and what a pass rests on or how to repeat any other result. */
 export function lastLine(report: Report, look: Look): string {
   const counts = resultLine(report)
   if (report.result === 'pass') {
     const totals = `${look.paint(counts, report.loss ? 'warn' : 'good')}    ${seconds(report.tookMs)}`
-    const line = `${totals}    ${reportWords(look)}`
-    return fits(line, look) ? line : `${wrapText(totals, look.columns)}\n${reportWords(look)}`
+    const parts = report.basis ? [totals, `based on ${oneLine(report.basis.summary)}`] : [totals]
+    const line = parts.join('    ')
+    return fits(line, look) ? line : parts.map(part => wrapText(part, look.columns)).join('\n')
   }
   const totals = look.paint(counts, report.result === 'fail' ? 'bad' : 'warn')
   return withCommand(`${totals}    rerun:`, spelled(oneLine(report.again), look), look.columns)
@@ -252,7 +269,7 @@ export function reportLines(report: Report, look: Look): string[] {
   for (const step of report.steps) lines.push(...stepLines(step, look))
   lines.push(...afterSteps(report, look))
   if (report.error) lines.push(errorLine(report.error, look))
-  if (report.result !== 'pass') lines.push(reportWords(look))
+  lines.push(reportWords(look))
   if (report.interrupted) lines.push(interruptedLine(report, look))
   lines.push(lastLine(report, look))
   return lines.flatMap(line => line.split('\n'))

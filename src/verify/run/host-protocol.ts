@@ -1,4 +1,5 @@
 import type {AppSpec} from '../../app/on-trial.ts'
+import type {Need} from '../../contracts/capabilities.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
 import type {HardStateFound} from '../../judge/evidence.ts'
 import type {RecordCounts} from '../../judge/record-counts.ts'
@@ -14,6 +15,8 @@ import type {PromiseName} from './promise.ts'
 export interface HostRequest {
   /** Path of the lab's module: built-in (.mjs) or a user's (.ts, .js, .mjs). */
   module: string
+  /** What a built-in suite needs from the cluster. */
+  requires?: readonly Need[]
   /** The run folder: history.jsonl and nodes/ are written by the host. */
   runDir: string
   /** When the run began, on the wall: its times are told from there on. */

@@ -18,6 +18,7 @@ import {worstLoss, worstOfRun} from '../../judge/verdict.ts'
 import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
 import {type ClusterPlace, runsRoot} from '../../supervisor/registry.ts'
 import {type GivenBack, givenBack} from '../lab/given-back.ts'
+import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, exitCodeOf, type Report} from '../report/report.ts'
 import type {HostLine, HostRequest, NumberedVerdict, StepReport} from './host-protocol.ts'
@@ -90,6 +91,7 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
   const heard = new Heard()
   const order: HostRequest = {
     module: request.lab.path,
+    requires: request.lab.requires,
     runDir: dir,
     startedWallMs,
     seed: request.seed,
@@ -300,6 +302,7 @@ export function assemble(
     exitCode,
     loss: worstLoss([heard.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
+    basis: basisOf(verdicts, request.app && "the program's input and output"),
     records: heard.end?.records,
     promise: request.promise,
     interrupted: o.interrupted,

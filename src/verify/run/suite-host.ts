@@ -9,15 +9,15 @@ import {packageRoot} from '../../base/package-root.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {busyWords} from '../../base/units.ts'
+import {lacksOfSize, type Need, unmetNeed} from '../../contracts/capabilities.ts'
 import type {NodeSettings} from '../../contracts/node-config.ts'
-import {embedded} from '../../engines/embedded.ts'
 import {contractOf, maxNodesOf} from '../../engines/index.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About} from '../../judge/evidence.ts'
 import {lostRecords} from '../../judge/promise/assess.ts'
 import {recordCounts} from '../../judge/record-counts.ts'
-import {notApplicable, worst} from '../../judge/verdict.ts'
+import {type Judgement, notApplicable, notOffered, worst} from '../../judge/verdict.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
 import {connect} from '../../supervisor/registry.ts'
 import {startLimitMs} from '../../supervisor/start-limit.ts'
@@ -60,7 +60,10 @@ export async function runSuite(request: HostRequest, signal: AbortSignal): Promi
       throw new UsageError(`${lab.about.name} damages files, so it needs a temporary cluster: omit -c`)
     const nodes = await nodesOf(request, lab)
     const {nodesMin = 1} = lab.about.cluster ?? {}
-    if (nodes < nodesMin) sayTooFew(lab.about.name, nodes, nodesMin)
+    const tooFew = `needs ${nodesMin} nodes; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
+    const unmet = unmetNeed(lacksOfSize(nodes), needsOf(request, lab))
+    if (nodes < nodesMin) sayTooFew(lab.about.name, notApplicable(tooFew))
+    else if (unmet) sayTooFew(lab.about.name, notOffered(unmet))
     else end = await onCluster(request, lab, signal, times)
   } catch (thrown) {
     end = {...end, error: errorOf(thrown)}
@@ -99,6 +102,7 @@ async function onCluster(
     codecs,
   })
   const clients = await labClients(labCluster)
+  labCluster.addLacks(clients.unsupported)
   const {access, addressOf} = clients
   /** Of a cluster of somebody's own, once it is held. */
   let made: MadeTopics | undefined
@@ -132,7 +136,7 @@ async function onCluster(
     window: w => book.window(w),
     waits: labCluster.waits,
     wasDisturbed: () => book.wasDisturbed,
-    search: () => labCluster.search(),
+    search: () => labCluster.nodeDisks.search(),
   })
   book.evidence.history = history.operations
   const app = new LabApp({
@@ -169,8 +173,9 @@ async function onCluster(
       inSyncMin: snapshot.settings['min.insync.replicas'],
       topicOrders: book.evidence.topicOrders,
     }),
-    lacking: lackingOf(snapshot, labCluster.hasUnknownFiles),
-    engine: contract === embedded.contract ? undefined : {metadataGroup: contract.metadataGroup, rules},
+    lacks: labCluster.lacks,
+    lacking: lackingOf(snapshot, labCluster.nodeDisks.hasUnknownFiles),
+    engine: labCluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
   })
   const trial: TrialRun = new TrialRun({
     cluster: labCluster,
@@ -196,7 +201,7 @@ async function onCluster(
       say(line)
     },
     stepOver: step => {
-      if (!request.keepAlways) labCluster.stepOver(step)
+      if (!request.keepAlways) labCluster.nodeDisks.stepOver(step)
     },
   })
   let error: unknown
@@ -234,7 +239,9 @@ async function onCluster(
     }
     if (signal.aborted) throw new LabStopped('interrupted')
     const border = new LabBorder()
-    await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
+    const unmet = unmetNeed(labCluster.lacks, needsOf(request, lab))
+    if (unmet) trial.skip(lab.about.name, unmet)
+    else await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
     trial.forgot(border.forgotten())
     if (lab.about.continueOnFailure) await judgeDisks()
   } catch (thrown) {
@@ -279,6 +286,10 @@ async function onCluster(
   }
 }
 
+function needsOf(request: HostRequest, lab: Lab): Need[] {
+  return [...(request.requires ?? []), ...(lab.about.needs ?? [])]
+}
+
 function nodesOfScratch(request: HostRequest, lab: Lab): number {
   return request.nodes ?? Math.min(lab.about.cluster?.nodes ?? 3, maxNodesOf(request))
 }
@@ -297,14 +308,13 @@ async function nodesOf(request: HostRequest, lab: Lab): Promise<number> {
 }
 
 /** The only step of a lab for which the cluster is too small. */
-function sayTooFew(title: string, nodes: number, nodesMin: number): void {
-  const because = `needs ${nodesMin} nodes; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
+function sayTooFew(title: string, judgement: Judgement): void {
   const verdict: NumberedVerdict = {
     check: 'E',
     title: 'the cluster has enough nodes',
     number: '1.1',
     again: '',
-    ...notApplicable(because),
+    ...judgement,
   }
   say({say: 'step', number: 1, title})
   say({say: 'verdict', step: 1, verdict})
@@ -379,7 +389,7 @@ async function leave(
       await client.act({do: 'kill', who: {role: 'all'}}).catch(() => undefined)
       await keepLogs(request.runDir, cluster)
       try {
-        cluster.keepDisks()
+        cluster.nodeDisks.keep()
       } catch {
         // A disk without room for them takes no verdict along.
       }

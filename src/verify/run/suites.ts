@@ -2,7 +2,8 @@ import {existsSync, readdirSync} from 'node:fs'
 import {basename, extname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {packageRoot} from '../../base/package-root.ts'
-import {contractOf} from '../../engines/index.ts'
+import {lacksOfEngine, type Need, unmetNeed} from '../../contracts/capabilities.ts'
+import type {EngineContract} from '../../contracts/engine.ts'
 import {SOUGHT} from './sought.ts'
 
 export interface Suite {
@@ -11,10 +12,8 @@ export interface Suite {
   proves: string
   /** What it runs on, where a cluster of three nodes is not enough. */
   needs?: string
-  /** It is about the logs, the members or the recovery of the embedded broker, and says nothing of another one. */
-  embeddedOnly?: true
-  /** It rests on what acks=all promises. */
-  needsAcksAll?: true
+  /** The capabilities and faults without which the suite proves nothing. Its steps may need more. */
+  requires?: readonly Need[]
 }
 
 /** The suite that is a folder of labs, each with a run of its own. One alone is `trials/votes`. */
@@ -27,74 +26,78 @@ export const SUITES: readonly Suite[] = [
     phase: 1,
     proves: 'every acknowledged record is on disk, framed and checksummed; torn ends are cut, damage is refused',
     needs: 'a cluster of its own: it damages files',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
-  {name: 'raft', phase: 2, proves: 'one leader a term, logs match, HardState never regresses', embeddedOnly: true},
-  {name: 'replication', phase: 3, proves: 'acks mean what they say, a minority cannot commit', embeddedOnly: true},
-  {name: 'recovery', phase: 4, proves: 'nodes die and come back, and nothing acknowledged is lost'},
+  {name: 'raft', phase: 2, proves: 'one leader a term, logs match, HardState never regresses', requires: ['internals']},
+  {name: 'replication', phase: 3, proves: 'acks mean what they say, a minority cannot commit', requires: ['internals']},
+  {name: 'recovery', phase: 4, proves: 'nodes recover from crashes, and no acknowledged record is lost'},
   {
     name: 'transactions',
-    proves: 'a transaction is read as a whole or not at all, whoever dies between its calls',
-    needsAcksAll: true,
+    proves: 'transactions stay atomic when coordinators and leaders crash between their calls',
+    requires: ['transactions'],
   },
   {
     name: 'answers',
     proves: 'a new user gets the right answer to each request, also to wrong ones, and after a coordinator died',
     needs: 'a cluster of its own: it leaves groups and transactions behind',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
   {
     name: 'snapshots',
     phase: 5,
     proves: 'compaction and restarts from a snapshot lose nothing',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
   {
     name: 'compaction',
     proves: 'the newest value of each key stays, though leaders die while logs are cleaned',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
   {
     name: 'metadata',
     phase: 6,
     proves: 'topics are the same on every node, also after restarts; nodes are added, removed and replaced under load',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
   {
     name: 'storage',
     proves: 'power loss, bit flips and lost files are never a silent loss; damage is refused by name and repaired',
     needs: 'a cluster of its own, with disks that lose what was not synced: it damages files',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
   {
     name: 'power-loss',
-    proves: 'what was acknowledged survives deaths and power losses, as far as the engine promises that',
+    proves: 'acknowledged records survive crashes and power loss, as far as the engine promises',
     needs: 'disks that lose what was not synced',
-    needsAcksAll: true,
+    requires: ['acks-all', 'power-loss'],
   },
-  {name: 'network', proves: 'partitions lose no acknowledged write', needs: 'links that can be cut'},
+  {
+    name: 'network',
+    proves: 'partitions lose no acknowledged write',
+    needs: 'links that can be cut',
+    requires: ['links', 'peers'],
+  },
   {
     name: 'chaos',
-    proves: 'random faults under load leave a history without anomalies, and are over soon after they are healed',
-    needs: 'links that can be cut',
+    proves: 'random faults under load cause no anomaly, and the cluster recovers soon after the last one',
   },
   {
     name: 'crash-points',
     proves: 'a node that dies at any named point of the broker comes back with what lay on its disk',
     needs: 'a cluster of its own: it damages files',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
   {
     name: 'cut-points',
     proves: 'a log that is cut anywhere is recovered or refused',
     needs: 'a cluster of its own, of one node: it damages files',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
   {
     name: TRIALS,
     proves: 'a fault at the worst moment loses nothing: short labs, each of which waits for one such moment',
     needs: 'the clusters that its labs ask for: no -c, -n, -e or --power-loss',
-    embeddedOnly: true,
+    requires: ['internals'],
   },
 ]
 
@@ -102,12 +105,9 @@ function builtInPath(name: string): string {
   return join(packageRoot(), 'dist', 'labs', `${name}.mjs`)
 }
 
-/** Why a suite says nothing about such a broker; undefined: it does, as every lab of somebody's own may. */
-export function whyNotFor(lab: Pick<LabModule, 'name' | 'foreign'>, engine: string): string | undefined {
-  const suite = lab.foreign || engine === 'embedded' ? undefined : SUITES.find(s => s.name === lab.name)
-  if (suite?.embeddedOnly) return 'about what the embedded broker alone stores and does'
-  const lacksAcks = suite?.needsAcksAll && contractOf({engine}).rules.loadAcks !== 'all'
-  return lacksAcks ? 'about acks=all, and this engine is loaded with acks=1' : undefined
+/** Why a suite does not apply to an engine. Needs that depend on the running cluster are checked when it is up. */
+export function whyNotFor({requires}: Pick<Suite, 'requires'>, contract: EngineContract): string | undefined {
+  return unmetNeed(lacksOfEngine(contract), requires)?.reason
 }
 
 export function isBuiltIn(name: string): boolean {
@@ -146,6 +146,7 @@ export interface LabModule {
   typed: string
   /** Somebody's own: what goes wrong in it is no bug of chronik. */
   foreign?: boolean
+  requires?: Suite['requires']
 }
 
 const FILE = /\.(ts|mts|js|mjs)$/
@@ -170,7 +171,7 @@ export function findLab(word: string, cwd = process.cwd()): LabModule {
         next: 'npm run build',
       },
     )
-  if (suite) return {name: word, path: builtInPath(word), typed: word}
+  if (suite) return {name: word, path: builtInPath(word), typed: word, requires: suite.requires}
   throw new UsageError(
     `No suite "${word}". There is: ${SUITES.map(s => s.name).join(', ')}, or a file such as ./my-lab.ts`,
     'chronik verify ls',

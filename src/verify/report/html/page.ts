@@ -35,7 +35,7 @@ export function htmlReport(report: Report, dir: string): string {
 <p class="eyebrow">chronik verify · ${text(report.run)}</p>
 <h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(report.suite)}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
 <p class="lead">${report.loss ? `<strong>${text(report.loss.summary)}.</strong> ` : ''}${summary(report)}</p>${recordsOf(report)}
-<p><strong>Claim tested:</strong> ${text(report.proves)}</p>
+<p><strong>Claim tested:</strong> ${text(report.proves)}</p>${report.basis ? `\n<p><strong>Based on:</strong> ${text(report.basis.summary)}.</p>` : ''}
 <ul class="facts">${factsOf(report)
     .map(f => `<li>${f}</li>`)
     .join('')}</ul>
@@ -116,6 +116,8 @@ function summary(report: Report): string {
     return `${text(report.counts.failed)} of ${text(judged)} failed. The first, <a href="#check-${text(first.number)}">${text(first.number)} ${text(first.title)}</a>: ${text(firstWords(first))}.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
   if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
   if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'
+  if (report.result === 'pass' && report.counts.notApplicable > 0)
+    return `${text(report.counts.passed)} of ${text(judged)} passed; the others do not apply.`
   if (report.result === 'pass') return `${text(judged)} ran, and all passed.`
   return `Nothing failed, but ${text(report.counts.unknown || 'no check')} of ${text(judged)} had an unknown result, so the run did not pass.`
 }

@@ -1,0 +1,58 @@
+import {describe, expect, it} from 'vitest'
+import {type Lacks, NEED_NAMES} from '../../src/contracts/capabilities.ts'
+import {runCheck} from '../../src/judge/check.ts'
+import {CHECK_IDS, HISTORY_CHECKS} from '../../src/judge/check-ids.ts'
+import {checksAddedBy, unmetNeedOf} from '../../src/judge/check-needs.ts'
+import {findCheck} from '../../src/judge/checks/index.ts'
+import type {EvidenceSet} from '../../src/judge/evidence.ts'
+import {worstOfRun, worstOfStep} from '../../src/judge/verdict.ts'
+import {about, Book, evidence, fault, window} from './evidence.ts'
+
+function judged(id: string, lacks: Lacks, parts: Partial<EvidenceSet> = {}) {
+  const check = findCheck(id)
+  if (!check) throw new Error(`no check ${id}`)
+  return runCheck(check, evidence(parts), {...about, lacks}, '')
+}
+
+describe('a check', () => {
+  it('is n/a without its capability, and names the missing prerequisite', () => {
+    expect(judged('D7', {'disk-reader': 'no reader', 'disk-records': 'no records'})).toMatchObject({
+      result: 'not applicable',
+      lacks: 'disk-reader',
+      because: 'no reader',
+    })
+  })
+
+  it('stays unknown when the capability is offered and the evidence is missing', () => {
+    expect(judged('D7', {'raft-state': 'none'}).result).toBe('unknown')
+    expect(judged('L1', {'disk-reader': 'none'}).result).toBe('unknown')
+  })
+
+  it('fails on an anomaly that clients observed, although the broker denies the capability', () => {
+    const {operations: history} = new Book()
+      .sent('a', 0)
+      .did('commit', {group: 'g', offset: 1})
+      .did('committed', {group: 'g', offset: 0})
+    expect(judged('H11', {groups: 'none'}, {history}).result).toBe('fail')
+    expect(judged('H11', {groups: 'none'}).result).toBe('not applicable')
+  })
+
+  it('of the client history applies to an engine that offers nothing', () => {
+    const everything = Object.fromEntries(NEED_NAMES.map(need => [need, 'none']))
+    expect(HISTORY_CHECKS.filter(name => unmetNeedOf(CHECK_IDS[name], everything))).toEqual([])
+  })
+})
+
+it('a fault whose effect no check could examine is not a pass', () => {
+  const checks = [judged('P0', {}, {faults: [fault()]}), judged('D8', {'disk-reader': 'none'})]
+  expect([checks[0].result, worstOfStep(checks), worstOfRun(checks)]).toEqual(['pass', 'not applicable', 'unknown'])
+  checks.push(judged('L8w', {}, {windows: [window()]}))
+  expect([worstOfStep(checks), worstOfRun(checks)]).toEqual(['pass', 'pass'])
+})
+
+it('a capability adds only the checks whose other needs are met', () => {
+  const lacks: Lacks = {'disk-entries': 'none', 'disk-records': 'none', 'recovered-state': 'none'}
+  expect(checksAddedBy(['disk-reader'], lacks)).toEqual(['one-vote-a-term', 'nothing-taken-back'])
+  expect(checksAddedBy(['disk-reader', 'recovered-state'], lacks)).toContain('hard-state-recovered')
+  expect(checksAddedBy(['groups'])).toContain('transactions-whole')
+})
