@@ -66,7 +66,7 @@ export class Producer {
   }
 
   /** Sends all records in one batch. The offset is that of the first one. */
-  async sendAll(topic: string, partition: number, records: ReadonlyArray<Omit<NewRecord, 'timestamp'>>): Promise<Sent> {
+  async sendAll(topic: string, partition: number, records: ReadonlyArray<Partial<NewRecord>>): Promise<Sent> {
     this.#sending++
     try {
       return await this.#deliver(topic, partition, records)
@@ -75,7 +75,7 @@ export class Producer {
     }
   }
 
-  async #deliver(topic: string, partition: number, values: ReadonlyArray<Omit<NewRecord, 'timestamp'>>): Promise<Sent> {
+  async #deliver(topic: string, partition: number, values: ReadonlyArray<Partial<NewRecord>>): Promise<Sent> {
     const {acks, idempotent, requestMs, deliveryMs} = this.options
     const clock = this.#cluster.clock
     const until = clock.monotonicMs() + deliveryMs
@@ -90,7 +90,7 @@ export class Producer {
     const sequence = this.#sequences.get(key) ?? 0
     const timestamp = clock.wallMs()
     const records = encodeBatch({
-      records: values.map(({key, value}) => ({key, value, timestamp})),
+      records: values.map(record => ({timestamp, ...record})),
       producerId: this.#identity?.id,
       producerEpoch: this.#identity?.epoch,
       baseSequence: this.#identity && sequence,

@@ -1,4 +1,4 @@
-import {fromUtf8, readInt64, viewOf, writeInt64} from '../base/bytes.ts'
+import {fromUtf8, readInt64, utf8, viewOf, writeInt64} from '../base/bytes.ts'
 import {crc32c} from '../base/crc32c.ts'
 import type {Offset, Term} from '../base/ids.ts'
 import {KafkaError} from './kafka/errors.ts'
@@ -330,6 +330,7 @@ export function readVarint(bytes: Uint8Array, at: number): {value: number; end: 
 export interface NewRecord {
   key?: Uint8Array
   value?: Uint8Array
+  headers?: readonly RecordHeader[]
   timestamp: number
 }
 
@@ -344,14 +345,15 @@ export function encodeBatch(batch: {
 }): Uint8Array {
   const {records} = batch
   const baseTimestamp = records[0]?.timestamp ?? 0
-  const bodies = records.map(({key, value, timestamp}, n) =>
-    bodyBytes(key?.length, value?.length, timestamp - baseTimestamp, n),
+  const bodies = records.map(
+    ({key, value, headers, timestamp}, n) =>
+      bodyBytes(key?.length, value?.length, timestamp - baseTimestamp, n) + (headers ? headersBytes(headers) : 0),
   )
   const bytes = new Uint8Array(bodies.reduce((total, body) => total + varintBytes(body) + body, 0) + BATCH_HEADER_BYTES)
   let at = BATCH_HEADER_BYTES
   let maxTimestamp = baseTimestamp
   for (let n = 0; n < records.length; n++) {
-    const {key, value, timestamp} = records[n]
+    const {key, value, headers, timestamp} = records[n]
     maxTimestamp = Math.max(maxTimestamp, timestamp)
     at = writeVarint(bytes, at, bodies[n])
     // Attributes: 0, because none are defined for records.
@@ -359,8 +361,9 @@ export function encodeBatch(batch: {
     at = writeVarint(bytes, at, n)
     at = writeData(bytes, at, key)
     at = writeData(bytes, at, value)
-    // No headers.
-    at++
+    at = writeVarint(bytes, at, headers?.length ?? 0)
+    if (headers)
+      for (const header of headers) at = writeData(bytes, writeData(bytes, at, utf8(header.key)), header.value)
   }
   const view = viewOf(bytes)
   view.setInt32(LENGTH_AT, bytes.length - EPOCH_AT)
@@ -400,6 +403,12 @@ function bodyBytes(
   offsetDelta: number,
 ): number {
   return 2 + varintBytes(timestampDelta) + varintBytes(offsetDelta) + dataBytes(keyBytes) + dataBytes(valueBytes)
+}
+
+/** What headers add to a record. `bodyBytes` includes one byte for their count. */
+function headersBytes(headers: readonly RecordHeader[]): number {
+  const countBytes = varintBytes(headers.length) - 1
+  return headers.reduce((sum, {key, value}) => sum + dataBytes(utf8(key).length) + dataBytes(value?.length), countBytes)
 }
 
 function dataBytes(length: number | undefined): number {
