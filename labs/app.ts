@@ -1,100 +1,137 @@
-// A program of the user's between two topics: what it does when brokers die, and when it dies itself.
+// The steps of `chronik verify app`: faults of the brokers, the network and the service's own instances.
 import {lab, APP_STEPS as STEPS} from 'chronik/lab'
 
 const WITHIN = {withinMs: 60_000}
-/** Inputs on a quiet day. */
-const QUIET = 400
-/** Inputs that have to come out while something is wrong. */
+/** How many inputs a step without faults waits for. */
+const QUIET = 200
+/** A fault lasts until the service has processed this many inputs, or the time is over. */
 const MEANWHILE = 30
-/** Longer than a client waits before it tries again, shorter than it takes to give up. */
+const BRIEFLY = {withinMs: 10_000}
+/** Longer than a client's retry backoff, and shorter than its timeouts. */
 const CUT_MS = 3_000
 const REFUSED_MS = 2_000
 const SLOW_MS = 25
+const ACKS_ALL = -1
 
 export default lab(
   {
     name: 'app',
     steps: Object.keys(STEPS).length,
-    withinMs: 1_800_000,
-    proves: 'A program between two topics loses, repeats and reorders nothing when brokers or its instances die.',
+    withinMs: 3_600_000,
+    proves: 'Under broker, network and process faults, the service produces the same results as without them.',
   },
-  async ({app, cluster, step}) => {
+  async ({app, check, cluster, step}) => {
+    let hasRun = false
+    const judged = (title: string, fault: () => Promise<unknown>, whyNot?: string | false): Promise<void> =>
+      step(title, async () => {
+        if (whyNot) return check.notApplicable(title, whyNot)
+        hasRun = true
+        return app.judge(fault)
+      })
+    const meanwhile = (): Promise<boolean> => app.done(MEANWHILE, BRIEFLY)
+
     await app.start()
+    const {written, outageMs, nemesis} = app
+    const count = app.instances.length
+    const topic = app.output ?? app.input
+    const partitions = topic ? [0, 1, 2].map(n => `${topic}/${n}`) : written.slice(0, 3).map(w => w.partition)
+    const writesNothing = written.length === 0 && 'the service writes to no topic'
 
-    await step(STEPS.quiet, () => app.judge(() => app.done(QUIET, WITHIN)))
+    await judged(STEPS.quiet, () => app.done(QUIET, WITHIN))
 
-    await step(STEPS.broker, () =>
-      app.judge(async () => {
-        const node = await cluster.leader()
-        await node.kill()
-        await app.done(MEANWHILE, WITHIN)
-        await node.start()
-      }),
-    )
+    await judged(STEPS.broker, async () => {
+      const node = await cluster.leader()
+      await node.kill()
+      await meanwhile()
+      await node.start()
+      await cluster.until(node.caughtUp, WITHIN)
+    })
 
-    await step(STEPS.leaders, () =>
-      app.judge(async () => {
-        for (const partition of [0, 1, 2]) {
-          const node = await cluster.leader(`${app.output ?? app.input}/${partition}`)
+    await judged(
+      STEPS.leaders,
+      async () => {
+        for (const partition of partitions) {
+          const node = await cluster.leader(partition)
           await node.kill()
-          await app.done(MEANWHILE, WITHIN)
+          await meanwhile()
           await node.start()
           await cluster.until(node.caughtUp, WITHIN)
         }
-      }),
+      },
+      partitions.length === 0 && writesNothing,
     )
 
-    await step(STEPS.rolling, () =>
-      app.judge(async () => {
-        for (const node of cluster.nodes) {
-          await node.stop()
-          await node.start()
+    // Clients still reach the isolated leader. It loses what it acknowledges without its followers.
+    await judged(
+      STEPS.isolate,
+      async () => {
+        const weak = written.filter(w => w.acks !== ACKS_ALL)
+        for (const {partition} of weak.length > 0 ? weak.slice(0, 3) : written.slice(0, 1)) {
+          // A partition with fewer replicas may get no other leader.
+          if ((await cluster.replicas(partition)).length < 3) continue
+          const node = await cluster.leader(partition)
+          // The delay keeps writes in flight when the leader is cut off.
+          const slow = await app.slow({byMs: SLOW_MS})
+          const isolated = await node.isolate()
+          await slow.undo()
+          await cluster.leader(partition, [node])
+          await isolated.undo()
           await cluster.until(node.caughtUp, WITHIN)
+          await meanwhile()
         }
-      }),
+      },
+      writesNothing || cluster.cannot.links || (cluster.nodes.length < 3 && 'needs 3 brokers'),
     )
 
-    await step(STEPS.all, () =>
-      app.judge(async () => {
-        await cluster.kill({role: 'all'})
-        await cluster.start({role: 'all'})
-      }),
-    )
+    await judged(STEPS.rolling, async () => {
+      for (const node of cluster.nodes) {
+        await node.stop()
+        await node.start()
+        await cluster.until(node.caughtUp, WITHIN)
+      }
+    })
 
-    await step(STEPS.cut, () => app.judge(() => app.cut({forMs: CUT_MS})))
+    await judged(STEPS.all, async () => {
+      await cluster.kill({role: 'all'})
+      const endMs = Date.now() + (outageMs ?? 0)
+      if (outageMs) await cluster.seen(() => Date.now() >= endMs, {withinMs: outageMs})
+      await cluster.start({role: 'all'})
+    })
 
-    if (app.output !== undefined) await step(STEPS.refuse, () => app.judge(() => app.refuseWrites({forMs: REFUSED_MS})))
+    await judged(STEPS.cut, () => app.cut({forMs: outageMs ?? CUT_MS}))
 
-    await step(STEPS.slow, () =>
-      app.judge(async () => {
-        const slow = await app.slow({byMs: SLOW_MS})
-        await app.done(MEANWHILE, WITHIN)
-        await slow.undo()
-      }),
-    )
+    await judged(STEPS.refuse, () => app.refuseWrites({forMs: outageMs ?? REFUSED_MS}), writesNothing)
 
-    await step(STEPS.crash, () =>
-      app.judge(async () => {
-        const [instance] = app.instances
-        await app.kill(instance)
+    const noResponses = written.every(w => w.acks === 0) && 'writes with acks=0 have no response'
+    await judged(STEPS.retry, () => app.loseResponse(), writesNothing || noResponses)
+
+    await judged(STEPS.slow, async () => {
+      const slow = await app.slow({byMs: SLOW_MS})
+      await meanwhile()
+      await slow.undo()
+    })
+
+    await judged(STEPS.crash, async () => {
+      for (const commit of ['before', 'after'] as const) {
+        const instance = app.active
+        await app.kill(instance, {commit})
         await app.add(instance)
-      }),
-    )
+        await meanwhile()
+      }
+    })
 
-    await step(STEPS.sleep, () =>
-      app.judge(async () => {
-        const asleep = await app.pause(app.instances[0])
-        if (app.instances.length > 1) await app.done(MEANWHILE, WITHIN)
-        await asleep.undo()
-      }),
-    )
+    await judged(STEPS.sleep, async () => {
+      const paused = await app.pause(app.active)
+      if (app.instances.length > 1) await meanwhile()
+      await paused.undo()
+    })
 
-    // Of some programs no two can run on one machine.
-    if (app.instances.length > 1) await step(STEPS.scale, () => app.judge(() => app.add(app.instances.length + 1)))
+    await judged(STEPS.scale, () => app.add(count + 1), count === 1 && 'the service runs as one instance')
 
-    const {nemesis} = app
-    if (nemesis) await step(STEPS.random, () => app.judge(() => cluster.nemesis(nemesis)))
+    if (nemesis) await judged(STEPS.random, () => cluster.nemesis(nemesis))
 
-    await step(STEPS.again, () => app.judge(() => app.done(QUIET, WITHIN)))
+    await judged(STEPS.again, () => app.done(QUIET, WITHIN))
+
+    if (hasRun && app.aggregates.length > 0) await step(STEPS.final, () => app.compareFinalValues())
   },
 )

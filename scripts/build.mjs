@@ -53,7 +53,7 @@ const programs = (existsSync('src/programs') ? readdirSync('src/programs') : [])
   .map(f => f.slice(0, -3))
 
 // Large packages that few starts need are files of their own: inside of a program, every start would parse them.
-const SELDOM = {re2js: 'patterns', '@peculiar/x509': 'certificates'}
+const SELDOM = {re2js: 'patterns', '@peculiar/x509': 'certificates', avsc: 'avro', protobufjs: 'protobuf'}
 const seldomApart = {
   name: 'seldom apart',
   setup: bundler =>

@@ -24,7 +24,7 @@ const ROOMS: Record<string, readonly string[]> = {
   judge: ['inspect', 'contracts'],
   workload: ['client', 'judge', 'engines', 'contracts', 'formats', 'io'],
   sim: ['broker', 'plants', 'workload', 'client', 'inspect', 'judge', 'io', 'contracts', 'raft', 'wal', 'formats'],
-  app: ['judge', 'client', 'io', 'formats'],
+  app: ['workload', 'judge', 'client', 'io', 'formats'],
   engines: ['client', 'contracts', 'io'],
   supervisor: ['engines', 'inspect', 'contracts', 'io'],
   verify: ['app', 'workload', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],

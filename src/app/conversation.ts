@@ -3,7 +3,7 @@ import {KafkaError} from '../formats/kafka/errors.ts'
 import {writeProduceRequest} from '../formats/kafka/generated/produce-request.ts'
 import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import type {Address} from '../io/ports.ts'
-import {API_VERSIONS, APIS, type ApiKey, isUnderstood, type RequestOf, type ResponseOf} from './protocol.ts'
+import {API_VERSIONS, APIS, type ApiKey, isUnderstood, PRODUCE, type RequestOf, type ResponseOf} from './protocol.ts'
 
 /** Hears what one instance and the brokers say to each other. */
 export interface Listener {
@@ -56,6 +56,11 @@ export class Conversation {
     return isRefused ? withoutRecords(frame, bodyAt, request as RequestOf<0>, version) : frame
   }
 
+  /** Is this the response to a produce request? */
+  answersWrite(frame: Uint8Array): boolean {
+    return this.#waiting.get(viewOf(frame).getInt32(0))?.key === PRODUCE
+  }
+
   /** A whole answer, behind its length; returns what the program gets. */
   answer(frame: Uint8Array): Uint8Array {
     const correlation = viewOf(frame).getInt32(0)
@@ -81,6 +86,7 @@ export class Conversation {
   }
 
   #changes(key: ApiKey, version: number, message: object): boolean {
+    if (!CHANGED.has(key)) return false
     if (key === API_VERSIONS) return onlyUnderstood(message as ResponseOf<18>)
     if (key === 0 || key === 1) {
       const {nodeEndpoints} = message as ResponseOf<0>

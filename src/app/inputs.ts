@@ -1,51 +1,56 @@
-import {utf8} from '../base/bytes.ts'
-import type {KafkaCluster} from '../client/metadata.ts'
-import {Producer} from '../client/producer.ts'
-import type {Input} from '../judge/app/evidence.ts'
-import {MARKS_MAX} from './marks.ts'
+import {type Input, partitionName} from '../judge/app/evidence.ts'
+import {IDS_MAX} from './ids.ts'
+import type {Progress} from './progress.ts'
+import type {Prepared, Sender} from './senders.ts'
+import type {Serde} from './serde/serde.ts'
+import {PARTITIONS} from './spec.ts'
+import {KEYS, type Templates} from './templates.ts'
 
 const TICK_MS = 25
-const ANSWER_MS = 3_000
-/** A batch is tried again until a leader has taken it: brokers may all be down for a while. */
-const DELIVERY_MS = 60_000
-const BATCH_MAX = 200
+/** One input is sent this often whatever the backlog: a consumer that skipped the backlog needs a new record. */
+const TRICKLE_MS = 1_000
+const BATCH_BYTES_MAX = 512 << 10
+const TEXT_MAX = 100
 
 export interface InputsOptions {
-  cluster: KafkaCluster
-  topic: string
-  partitions: number
-  /** Records a second. */
+  templates: Templates
+  serde: Serde
+  sender: Sender
+  progress: Progress
+  /** Inputs per second, and the largest backlog. */
   rate: number
-  keys: readonly string[]
-  partitionOf(key: string): number
-  textOf(number: number): string
+  partitionOf(key: Uint8Array): number
   now(): number
-  /** How many inputs the program has not come to yet. While they are more than it gets in a second nothing is sent. */
-  waiting(): number
+  onError(error: unknown): void
 }
 
-/** Writes inputs at a steady rate, each with a mark of its own, in the order of their numbers for each key. */
+/** Generates inputs at a steady rate, and delivers those of each partition in the order of their numbers. */
 export class Inputs {
-  readonly all: Input[]
   readonly #o: InputsOptions
-  readonly #queues: Input[][]
-  readonly #idle: boolean[]
-  #producer: Producer
+  /** By partition name. A queue exists while it is being sent. */
+  readonly #queues = new Map<string, Prepared[]>()
   #timer: NodeJS.Timeout | undefined
   #due = 0
   #tickedMs = 0
+  /** Why the last unacknowledged input failed. */
+  lastError: string | undefined
 
-  constructor(all: Input[], options: InputsOptions) {
-    this.all = all
+  constructor(options: InputsOptions) {
     this.#o = options
-    this.#queues = Array.from({length: options.partitions}, () => [])
-    this.#idle = this.#queues.map(() => true)
-    this.#producer = this.#newProducer()
   }
 
-  flow(): void {
-    this.#tickedMs = this.#o.now()
-    this.#timer ??= setInterval(() => this.#tick(), TICK_MS)
+  /** Sends inputs until `hold` is called, or until the run has `total` of them. */
+  flow(total = IDS_MAX): void {
+    this.hold()
+    this.#tickedMs = performance.now()
+    this.#timer = setInterval(() => {
+      try {
+        this.#tick(total)
+      } catch (error) {
+        this.hold()
+        this.#o.onError(error)
+      }
+    }, TICK_MS)
   }
 
   hold(): void {
@@ -53,44 +58,78 @@ export class Inputs {
     this.#timer = undefined
   }
 
-  /** Every input that was sent was acknowledged, or refused for good. */
+  /** Gives up on the inputs that are still queued. */
+  cancel(): void {
+    this.hold()
+    for (const queue of this.#queues.values())
+      for (const {input} of queue.splice(0)) this.#o.progress.settled(input, 'fail')
+  }
+
+  /** Sends the acknowledged inputs of another session, with the same ids and timestamps. */
+  replay(inputs: readonly Input[]): void {
+    for (const {timestamp, result} of inputs) {
+      const prepared = this.#next(timestamp)
+      if (result === 'ok') this.#enqueue(prepared)
+      else this.#o.progress.settled(prepared.input, 'fail')
+    }
+  }
+
+  /** No input is in flight, and no more are generated. */
   get areSettled(): boolean {
-    return this.#queues.every(q => q.length === 0) && this.#idle.every(Boolean)
+    return this.#timer === undefined && this.#queues.size === 0
   }
 
-  #newProducer(): Producer {
-    return new Producer(this.#o.cluster, {acks: -1, idempotent: true, requestMs: ANSWER_MS, deliveryMs: DELIVERY_MS})
-  }
-
-  #tick(): void {
-    const {keys, now, partitionOf, rate, textOf, waiting} = this.#o
-    const atMs = now()
+  #tick(total: number): void {
+    const {now, progress, rate, sender} = this.#o
+    const {inputs} = progress.seen
+    const atMs = performance.now()
     this.#due = Math.min(this.#due + (rate * (atMs - this.#tickedMs)) / 1_000, rate)
     this.#tickedMs = atMs
-    const room = Math.min(rate - waiting(), MARKS_MAX - this.all.length)
-    for (let sent = 0; this.#due >= 1 && sent < room; this.#due--, sent++) {
-      const number = this.all.length
-      const key = keys[number % keys.length]
-      const input: Input = {number, text: textOf(number), key, partition: partitionOf(key), sentAtMs: atMs}
-      this.all.push(input)
-      this.#queues[input.partition].push(input)
-    }
-    for (const [partition, queue] of this.#queues.entries())
-      if (queue.length > 0 && this.#idle[partition]) void this.#send(partition)
+    const queued = [...this.#queues.values()].reduce((sum, queue) => sum + queue.length, 0)
+    const trickle = now() - (inputs.at(-1)?.sentAtMs ?? 0) > TRICKLE_MS ? 1 : 0
+    const room = Math.min(
+      Math.max(rate - progress.backlog, trickle),
+      KEYS * sender.batchMax - queued,
+      total - inputs.length,
+    )
+    for (let sent = 0; this.#due >= 1 && sent < room; this.#due--, sent++) this.#enqueue(this.#next(Date.now()))
+    if (inputs.length >= total) this.hold()
   }
 
-  async #send(partition: number): Promise<void> {
-    const queue = this.#queues[partition]
-    this.#idle[partition] = false
+  #next(timestamp: number): Prepared {
+    const {now, partitionOf, progress, serde, templates} = this.#o
+    const number = progress.seen.inputs.length
+    const rendered = templates.render(number, timestamp)
+    const {kind, topic, key, value, placeholders} = rendered
+    const record = serde.encode(rendered)
+    const partition = record.key ? partitionOf(record.key) : Number(placeholders.seq) % PARTITIONS.length
+    const text = value.length > TEXT_MAX ? `${value.slice(0, TEXT_MAX)}…` : value
+    const input: Input = {number, kind, text, key, topic, partition, timestamp, sentAtMs: now()}
+    progress.sent(input)
+    return {input, rendered, record}
+  }
+
+  #enqueue(prepared: Prepared): void {
+    const name = partitionName(prepared.input)
+    const queue = this.#queues.get(name) ?? []
+    queue.push(prepared)
+    if (this.#queues.has(name)) return
+    this.#queues.set(name, queue)
+    // After the rest of this tick's inputs, so that they share a batch.
+    queueMicrotask(() => void this.#send(name, queue).catch(this.#o.onError))
+  }
+
+  async #send(name: string, queue: Prepared[]): Promise<void> {
+    const {progress, sender} = this.#o
     while (queue.length > 0) {
-      const batch = queue.splice(0, BATCH_MAX)
-      const records = batch.map(({key, text}) => ({key: utf8(key), value: utf8(text)}))
-      const producer = this.#producer
-      const sent = await producer.sendAll(this.#o.topic, partition, records)
-      if (sent.result === 'ok') for (const [n, input] of batch.entries()) input.offset = sent.offset + n
-      // Its next sequence number is not known: another one goes on.
-      else if (producer.spent && producer === this.#producer) this.#producer = this.#newProducer()
+      const largest = Math.max(1, ...queue.slice(0, sender.batchMax).map(p => p.record.value?.length ?? 0))
+      const batch = queue.splice(0, Math.min(sender.batchMax, Math.floor(BATCH_BYTES_MAX / largest) || 1))
+      const sent = await sender.send(batch)
+      if (sent.result !== 'ok') this.lastError = sent.error
+      const first = sent.result === 'ok' ? sent.offset : undefined
+      for (const [n, {input}] of batch.entries())
+        progress.settled(input, sent.result, first === undefined ? undefined : first + n)
     }
-    this.#idle[partition] = true
+    this.#queues.delete(name)
   }
 }

@@ -24,12 +24,12 @@ export class OpenTransactions {
     this.#opened(producer).commits.push(...commits)
   }
 
-  /** Its writes count now, or never. Gives the offsets that count from now on. */
-  end(producer: Producer, isCommitted: boolean): Commit[] {
+  /** Returns the writes and offsets that take effect. */
+  end(producer: Producer, isCommitted: boolean): Open {
     const {commits, writes} = this.#opened(producer)
     this.#of.delete(nameOf(producer))
     for (const write of writes) write.transaction = isCommitted ? 'committed' : 'aborted'
-    return isCommitted ? commits : []
+    return isCommitted ? {commits, writes} : {commits: [], writes: []}
   }
 
   #opened(producer: Producer): Open {

@@ -1,5 +1,7 @@
 import * as versionRequests from '../formats/kafka/generated/api-versions-request.ts'
 import * as versionResponses from '../formats/kafka/generated/api-versions-response.ts'
+import * as beatRequests from '../formats/kafka/generated/consumer-group-heartbeat-request.ts'
+import * as beatResponses from '../formats/kafka/generated/consumer-group-heartbeat-response.ts'
 import * as clusterRequests from '../formats/kafka/generated/describe-cluster-request.ts'
 import * as clusterResponses from '../formats/kafka/generated/describe-cluster-response.ts'
 import * as endRequests from '../formats/kafka/generated/end-txn-request.ts'
@@ -113,12 +115,20 @@ export const APIS = {
     response: clusterResponses.readDescribeClusterResponse,
     write: clusterResponses.writeDescribeClusterResponse,
   }),
+  68: understood({
+    flexible: beatRequests.consumerGroupHeartbeatRequestFlexible,
+    last: beatRequests.consumerGroupHeartbeatRequestVersions.last,
+    request: beatRequests.readConsumerGroupHeartbeatRequest,
+    response: beatResponses.readConsumerGroupHeartbeatResponse,
+    write: beatResponses.writeConsumerGroupHeartbeatResponse,
+  }),
 } as const
 
 export type ApiKey = keyof typeof APIS
 export type RequestOf<K extends ApiKey> = ReturnType<(typeof APIS)[K]['request']>
 export type ResponseOf<K extends ApiKey> = ReturnType<(typeof APIS)[K]['response']>
 
+export const PRODUCE = 0
 export const API_VERSIONS = 18
 
 export function isUnderstood(key: number): key is ApiKey {

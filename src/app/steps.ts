@@ -1,18 +1,21 @@
-/** What a program goes through: the name for the command line, and what the report calls it. */
+/** The steps of `chronik verify app`: the name for `--steps`, and the title in the report. */
 export const APP_STEPS = {
-  quiet: 'quiet',
-  broker: 'a broker dies, comes back',
-  leaders: 'every leader dies, one by one',
+  quiet: 'no faults',
+  broker: 'a broker is killed',
+  leaders: 'each leader is killed',
+  isolate: 'a leader is isolated',
   rolling: 'rolling restart',
   all: 'all brokers restart',
   cut: 'the network is cut',
-  slow: 'the network is slow',
   refuse: 'writes are refused',
-  crash: 'an instance dies',
-  sleep: 'an instance sleeps too long',
+  retry: 'a response is lost',
+  slow: 'the network is slow',
+  crash: 'an instance is killed',
+  sleep: 'an instance is paused',
   scale: 'an instance is added',
   random: 'random faults',
-  again: 'quiet again',
+  again: 'no faults again',
+  final: 'final values are compared',
 } as const
 
 export type AppStep = keyof typeof APP_STEPS

@@ -1,228 +1,220 @@
-import {viewOf} from '../base/bytes.ts'
 import {nameOf} from '../client/producer.ts'
-import {unpackRecords} from '../client/unpack.ts'
+import type {Codecs} from '../formats/kafka/codecs.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader, recordsIn} from '../formats/record-batch.ts'
-import {type AppEvidence, type Commit, emptyAppEvidence, type Write} from '../judge/app/evidence.ts'
+import {type Commit, partitionName, type Write} from '../judge/app/evidence.ts'
 import type {Listener} from './conversation.ts'
-import {byContent, byMarks, type KnownAgain} from './known-again.ts'
-import type {Marks} from './marks.ts'
+import {Members} from './members.ts'
 import {OpenTransactions} from './open-transactions.ts'
+import type {Progress} from './progress.ts'
 import type {RequestOf, ResponseOf} from './protocol.ts'
+import type {Content} from './serde/serde.ts'
 
-/** A program as a member of a consumer group. */
-export interface Membership {
+/** What is known of the clients of an instance since it last started. */
+export interface Clients {
   instance: number
-  group: string
-  memberId: string
-  sessionTimeoutMs: number
+  isConnected: boolean
+  /** The offset that it last fetched from, by partition name. A fetch session repeats only what has changed. */
+  positions: Map<string, number>
+  members: Members
+  transactions: OpenTransactions
 }
 
-/** Notes down what the instances of a program and the brokers say to each other about the topics of the trial. */
+/** `before`: the broker has not got the request yet. `after`: it has committed, and the instance does not know yet. */
+export type CommitMoment = 'before' | 'after'
+
+export interface WitnessOptions {
+  progress: Progress
+  now(): number
+  codecs: Codecs
+  /** The numbers of the inputs that a record was made from. */
+  identify(topic: string, partition: number, record: Content): number[]
+}
+
+/** Records the requests and responses that pass through the proxies. */
 export class Witness {
-  readonly seen: AppEvidence
-  readonly #now: () => number
-  readonly knownAgain: KnownAgain
+  readonly #o: WitnessOptions
   readonly #topicNames = new Map<string, string>()
-  /** By instance: the newest membership. */
-  readonly members = new Map<number, Membership>()
-  /** The highest offset that was committed of each partition of the input: everything before it counts as done. */
-  readonly committed = new Map<number, number>()
-  /** Instances that have spoken to a broker. */
-  readonly connected = new Set<number>()
-  /** Instances that have asked for records of these partitions of the input topic. */
-  readonly reading = new Map<number, Set<number>>()
-  /** Called when an instance has committed an offset, before it hears of it. */
-  onMoment: ((instance: number) => void) | undefined
-  onCommitted: (() => void) | undefined
+  readonly clients = new Map<number, Clients>()
+  /** Called for each commit that advances an offset. */
+  onCommit: ((instance: number, moment: CommitMoment) => void) | undefined
 
-  constructor(o: {
-    about: Parameters<typeof emptyAppEvidence>[0]
-    /** The lab's clock. */
-    now: () => number
-    /** Undefined: the program has no inputs that could be marked. */
-    marks: Marks | undefined
-  }) {
-    this.seen = emptyAppEvidence(o.about)
-    this.#now = o.now
-    this.knownAgain = o.marks ? byMarks(o.marks) : byContent(this.seen.inputs)
+  constructor(options: WitnessOptions) {
+    this.#o = options
   }
 
-  /** Hears one instance. */
+  /** The listener for a new process of that instance. */
   of(instance: number): Listener['asked'] {
-    /** A fetch session repeats only what has changed. */
-    const positions = new Map<number, number>()
-    const open = new OpenTransactions()
+    const {progress, now} = this.#o
+    const members = new Members(
+      topicId => this.#topicNames.get(topicId) ?? '',
+      (group, assigned) => progress.assigned({instance, group, atMs: now()}, assigned),
+    )
+    const own: Clients = {
+      instance,
+      isConnected: false,
+      positions: new Map(),
+      members,
+      transactions: new OpenTransactions(),
+    }
+    this.clients.set(instance, own)
+    const handlers: Record<number, ((request: never) => unknown) | undefined> = {
+      0: request => this.#produce(own, request),
+      1: request => this.#fetch(own, request),
+      3: () => (response: ResponseOf<3>) => this.#metadata(response),
+      8: request => this.#offsetCommit(own, request),
+      11: request => members.joinGroup(request),
+      14: request => members.syncGroup(request),
+      26: request => this.#endTransaction(own, request),
+      28: request => this.#transactionOffsetCommit(own, request),
+      68: request => members.heartbeat(request),
+    }
     return (key, request) => {
-      this.connected.add(instance)
-      const heard = ((): unknown => {
-        if (key === 0) return this.#writes(instance, request as RequestOf<0>, open)
-        if (key === 1) return this.#reads(instance, request as RequestOf<1>, positions)
-        if (key === 3) return (answer: ResponseOf<3>) => this.#learn(answer)
-        if (key === 8) return this.#commits(instance, request as RequestOf<8>)
-        if (key === 11) return this.#joins(instance, request as RequestOf<11>)
-        if (key === 26) return this.#ends(instance, request as RequestOf<26>, open)
-        if (key === 28) return this.#commitsInTransaction(instance, request as RequestOf<28>, open)
-        if (key === 14) return this.#assigned(instance, request as RequestOf<14>)
-        return undefined
-      })()
-      return heard as ReturnType<Listener['asked']>
+      own.isConnected = true
+      return handlers[key]?.(request as never) as ReturnType<Listener['asked']>
     }
   }
 
-  #learn({topics}: ResponseOf<3>): void {
-    for (const {name, topicId} of topics) if (name !== null) this.#topicNames.set(topicId, name)
+  /** Later protocol versions name topics by their ids. */
+  nameTopic(topicId: string, name: string): void {
+    this.#topicNames.set(topicId, name)
   }
 
-  /** Later versions name topics by their ids. */
-  #is(topic: string | undefined, {name, topicId}: {name: string; topicId: string}): boolean {
-    return topic !== undefined && (name === '' ? this.#topicNames.get(topicId) : name) === topic
+  #metadata({topics}: ResponseOf<3>): void {
+    for (const {name, topicId} of topics) if (name !== null) this.nameTopic(topicId, name)
   }
 
-  #writes(
-    instance: number,
-    {acks, topicData}: RequestOf<0>,
-    open: OpenTransactions,
-  ): ((answer: ResponseOf<0>) => void) | undefined {
-    const asked: Write[] = []
-    for (const topic of topicData)
-      if (this.#is(this.seen.output, topic))
-        for (const {index: partition, records} of topic.partitionData) {
-          const write: Write = {instance, numbers: [], partition, acks, askedAtMs: this.#now()}
-          asked.push(write)
-          if (records) this.#numbersOf(records, write, open)
+  #topicOf({name, topic, topicId = ''}: {name?: string; topic?: string; topicId?: string}): string {
+    return name || topic || this.#topicNames.get(topicId) || ''
+  }
+
+  #produce({instance, transactions}: Clients, {acks, topicData}: RequestOf<0>): (response: ResponseOf<0>) => void {
+    const {progress, now} = this.#o
+    const askedAtMs = now()
+    const asked = new Map<string, {write: Write; records: number}>()
+    for (const data of topicData)
+      for (const {index: partition, records} of data.partitionData) {
+        const write: Write = {
+          instance,
+          numbers: [],
+          topic: this.#topicOf(data),
+          partition,
+          acks,
+          idempotent: false,
+          askedAtMs,
         }
-    this.seen.writes.push(...asked)
-    if (asked.length === 0) return undefined
+        asked.set(partitionName(write), {write, records: records ? this.#readBatches(records, write, transactions) : 0})
+        progress.wrote(write)
+      }
     return ({responses}) => {
-      const answeredAtMs = this.#now()
-      for (const {partitionResponses} of responses.filter(t => this.#is(this.seen.output, t)))
-        for (const {index, errorCode} of partitionResponses)
-          for (const write of asked.filter(w => w.partition === index))
-            Object.assign(write, {answeredAtMs, ...(isWritten(errorCode) ? {} : {error: nameOf(errorCode)})})
+      for (const response of responses)
+        for (const {index: partition, errorCode, baseOffset} of response.partitionResponses) {
+          const {write, records = 0} = asked.get(partitionName({topic: this.#topicOf(response), partition})) ?? {}
+          if (!write) continue
+          write.answeredAtMs = now()
+          if (!isWritten(errorCode)) write.error = nameOf(errorCode)
+          else if (baseOffset >= 0) write.end = baseOffset + records
+          if (!write.transaction) progress.appended(write)
+        }
     }
   }
 
-  #numbersOf(batches: Uint8Array, write: Write, open: OpenTransactions): void {
-    const {partition, askedAtMs: atMs} = write
+  /** Completes `write` from its batches, and returns how many records they have. */
+  #readBatches(batches: Uint8Array, write: Write, transactions: OpenTransactions): number {
+    const {codecs, identify} = this.#o
+    let records = 0
     for (let at = 0; at + BATCH_HEADER_BYTES <= batches.length; ) {
       const header = readBatchHeader(batches, at)
-      if (header.transactional) open.wrote(header, write)
-      const packed = batches.subarray(at + BATCH_HEADER_BYTES, at + header.bytes)
-      const take = (plain: Uint8Array): void => {
-        for (const record of recordsIn(plain, header)) write.numbers.push(...this.knownAgain(record, {partition, atMs}))
-      }
-      if (header.compression === 'none') take(packed)
-      else unpackRecords(header.compression, packed).then(take, () => undefined)
+      records += header.lastOffsetDelta + 1
+      write.idempotent = header.producerId >= 0
+      if (header.transactional) transactions.wrote(header, write)
+      const plain =
+        header.compression && codecs[header.compression]?.(batches.subarray(at + BATCH_HEADER_BYTES, at + header.bytes))
+      if (plain)
+        for (const record of recordsIn(plain, header))
+          write.numbers.push(...identify(write.topic, write.partition, record))
       at += Math.max(header.bytes, BATCH_HEADER_BYTES)
     }
+    return records
   }
 
-  #reads(
-    instance: number,
-    {topics}: RequestOf<1>,
-    positions: Map<number, number>,
-  ): ((answer: ResponseOf<1>) => void) | undefined {
-    for (const topic of topics)
-      if (this.#is(this.seen.input, {name: topic.topic, topicId: topic.topicId})) {
-        const reading = this.reading.get(instance) ?? new Set()
-        this.reading.set(instance, reading)
-        for (const {partition, fetchOffset} of topic.partitions) {
-          positions.set(partition, fetchOffset)
-          reading.add(partition)
+  #fetch({instance, positions}: Clients, {topics}: RequestOf<1>): (response: ResponseOf<1>) => void {
+    const {progress, now} = this.#o
+    for (const wanted of topics)
+      for (const {partition, fetchOffset} of wanted.partitions)
+        positions.set(partitionName({topic: this.#topicOf(wanted), partition}), fetchOffset)
+    // Another consumer of the instance may fetch from another offset before the response comes.
+    const before = new Map(positions)
+    return ({responses}) => {
+      for (const response of responses) {
+        const topic = this.#topicOf(response)
+        if (!progress.seen.inputTopics.includes(topic)) continue
+        for (const {partitionIndex: partition, records} of response.partitions) {
+          const span = records && offsetsIn(records)
+          if (!span) continue
+          const from = Math.max(span.from, before.get(partitionName({topic, partition})) ?? 0)
+          if (from < span.to) progress.read({instance, topic, partition, from, to: span.to, atMs: now()})
         }
       }
-    return ({responses}) => {
-      const atMs = this.#now()
-      for (const topic of responses)
-        if (this.#is(this.seen.input, {name: topic.topic, topicId: topic.topicId}))
-          for (const {partitionIndex: partition, records} of topic.partitions) {
-            const span = records && offsetsIn(records)
-            if (!span) continue
-            const from = Math.max(span.from, positions.get(partition) ?? 0)
-            if (from < span.to) this.seen.reads.push({instance, partition, from, to: span.to, atMs})
-          }
     }
   }
 
-  #commits(instance: number, {groupId, topics}: RequestOf<8>): ((answer: ResponseOf<8>) => void) | undefined {
-    const askedAtMs = this.#now()
-    const asked = topics
-      .filter(t => this.#is(this.seen.input, t))
-      .flatMap(t => t.partitions)
-      .map(p => ({instance, group: groupId, partition: p.partitionIndex, offset: p.committedOffset, askedAtMs}))
-    this.seen.commits.push(...asked)
-    if (asked.length === 0) return undefined
-    return answer => {
-      const answeredAtMs = this.#now()
-      for (const {partitions} of answer.topics.filter(t => this.#is(this.seen.input, t)))
-        for (const {partitionIndex, errorCode} of partitions)
-          for (const commit of asked.filter(c => c.partition === partitionIndex)) {
-            Object.assign(commit, {answeredAtMs, ...(errorCode === 0 ? {} : {error: nameOf(errorCode)})})
-            if (errorCode === 0) this.#passes(partitionIndex, commit.offset)
-          }
-      this.onMoment?.(instance)
-      this.onCommitted?.()
-    }
+  #offsetCommit({instance}: Clients, request: RequestOf<8>): (response: ResponseOf<8>) => void {
+    const commits = this.#requested(instance, request)
+    return response => this.#committed(instance, this.#accepted(commits, response))
   }
 
-  /** The offsets are part of a transaction: they count when that is committed. */
-  #commitsInTransaction(
-    instance: number,
-    {groupId, topics, ...producer}: RequestOf<28>,
-    open: OpenTransactions,
-  ): (answer: ResponseOf<28>) => void {
-    const askedAtMs = this.#now()
-    return answer => {
-      const taken = new Set(
-        answer.topics
-          .filter(t => this.#is(this.seen.input, t))
-          .flatMap(t => t.partitions.flatMap(p => (p.errorCode === 0 ? [p.partitionIndex] : []))),
-      )
-      const own = topics.filter(t => this.#is(this.seen.input, t)).flatMap(t => t.partitions)
-      const commits = own
-        .filter(p => taken.has(p.partitionIndex))
-        .map(p => ({instance, group: groupId, partition: p.partitionIndex, offset: p.committedOffset, askedAtMs}))
-      open.committed(producer, commits)
-    }
+  /** These offsets count when their transaction is committed. */
+  #transactionOffsetCommit(
+    {instance, transactions}: Clients,
+    request: RequestOf<28>,
+  ): (response: ResponseOf<28>) => void {
+    const commits = this.#requested(instance, request)
+    return response => transactions.committed(request, this.#accepted(commits, response))
   }
 
-  #ends(
-    instance: number,
-    {committed, ...producer}: RequestOf<26>,
-    open: OpenTransactions,
-  ): (answer: ResponseOf<26>) => void {
-    const askedAtMs = this.#now()
+  #endTransaction({instance, transactions}: Clients, request: RequestOf<26>): (response: ResponseOf<26>) => void {
     return ({errorCode}) => {
       if (errorCode !== 0) return
-      const commits: Commit[] = open.end(producer, committed)
-      const answeredAtMs = this.#now()
-      for (const commit of commits) {
-        this.seen.commits.push({...commit, askedAtMs, answeredAtMs})
-        this.#passes(commit.partition, commit.offset)
-      }
-      if (commits.length === 0) return
-      this.onMoment?.(instance)
-      this.onCommitted?.()
+      const {commits, writes} = transactions.end(request, request.committed)
+      for (const write of writes) this.#o.progress.appended(write)
+      const askedAtMs = this.#o.now()
+      this.#committed(
+        instance,
+        commits.map(commit => ({...commit, askedAtMs})),
+      )
     }
   }
 
-  #passes(partition: number, offset: number): void {
-    this.committed.set(partition, Math.max(this.committed.get(partition) ?? 0, offset))
+  #requested(instance: number, {groupId: group, topics}: RequestOf<8 | 28>): Commit[] {
+    const askedAtMs = this.#o.now()
+    const commits = topics.flatMap(t =>
+      t.partitions.map(p => ({
+        instance,
+        group,
+        topic: this.#topicOf(t),
+        partition: p.partitionIndex,
+        offset: p.committedOffset,
+        askedAtMs,
+      })),
+    )
+    if (commits.some(commit => this.#o.progress.advances(commit))) this.onCommit?.(instance, 'before')
+    return commits
   }
 
-  #joins(instance: number, {groupId: group, sessionTimeoutMs}: RequestOf<11>): (answer: ResponseOf<11>) => void {
-    return ({errorCode, memberId}) => {
-      if (errorCode === 0) this.members.set(instance, {instance, group, memberId, sessionTimeoutMs})
-    }
+  #accepted(commits: readonly Commit[], {topics}: ResponseOf<8 | 28>): Commit[] {
+    return commits.filter(({topic, partition}) =>
+      topics.some(
+        t => this.#topicOf(t) === topic && t.partitions.some(p => p.partitionIndex === partition && p.errorCode === 0),
+      ),
+    )
   }
 
-  #assigned(instance: number, {groupId: group}: RequestOf<14>): (answer: ResponseOf<14>) => void {
-    return ({errorCode, assignment}) => {
-      if (errorCode !== 0) return
-      const partitions = partitionsIn(assignment, this.seen.input)
-      this.seen.assignments.push({instance, group, partitions, atMs: this.#now()})
-    }
+  #committed(instance: number, commits: readonly Commit[]): void {
+    const {progress, now} = this.#o
+    const advancing = commits.filter(commit => progress.advances(commit))
+    for (const commit of advancing) progress.committed({...commit, answeredAtMs: now()})
+    if (advancing.length > 0) this.onCommit?.(instance, 'after')
   }
 }
 
@@ -241,24 +233,4 @@ function offsetsIn(records: Uint8Array): {from: number; to: number} | undefined 
     at += bytes
   }
   return span
-}
-
-/** Kafka's ConsumerProtocolAssignment: version, then each topic with its partitions. Other protocols are not read. */
-function partitionsIn(assignment: Uint8Array, topic: string | undefined): number[] {
-  const view = viewOf(assignment)
-  const found: number[] = []
-  try {
-    let at = 6
-    for (let topics = view.getInt32(2); topics > 0; topics--) {
-      const length = view.getInt16(at)
-      const name = Buffer.from(assignment.subarray(at + 2, at + 2 + length)).toString('utf8')
-      at += 2 + length
-      const count = view.getInt32(at)
-      at += 4
-      for (let n = 0; n < count; n++, at += 4) if (name === topic) found.push(view.getInt32(at))
-    }
-  } catch {
-    // It ends before its time: what was read of it counts.
-  }
-  return found.sort((a, b) => a - b)
 }

@@ -1,13 +1,12 @@
 import {describe, expect, it} from 'vitest'
-import {Marks} from '../../src/app/marks.ts'
+import {Progress} from '../../src/app/progress.ts'
 import type {ApiKey} from '../../src/app/protocol.ts'
 import {Witness} from '../../src/app/witness.ts'
-import {utf8} from '../../src/base/bytes.ts'
+import {plainCodecs} from '../../src/formats/kafka/codecs.ts'
 import {encodeBatch} from '../../src/formats/record-batch.ts'
 import {accountsOf} from '../../src/judge/app/account.ts'
-import {APP_CHECKS} from '../../src/judge/app/checks.ts'
+import {anInput, anOutput, judged as judgeAll, relayEvidence} from '../helpers/app.ts'
 
-const TAG = '085faa'
 const PRODUCER = 7
 const DUPLICATE_SEQUENCE_NUMBER = 46
 
@@ -15,16 +14,16 @@ describe('a program that writes its outputs and commits its offsets in transacti
   /** A program with one input a transaction, and who watches it. */
   function program() {
     let nowMs = 0
-    const marks = new Marks(TAG)
-    const about = {input: 'orders', output: 'invoices', beganAtMs: 0}
-    const witness = new Witness({about, now: () => ++nowMs, marks})
-    const {seen} = witness
+    const seen = relayEvidence()
+    const now = (): number => ++nowMs
+    const progress = new Progress(seen, now)
+    const witness = new Witness({progress, now, codecs: plainCodecs(), identify: (_, __, {value = []}) => [...value]})
     const hears = witness.of(1)
     const say = (key: ApiKey, request: object, answer: object): void =>
       (hears(key, request as never) as ((answer: object) => void) | undefined)?.(answer)
     const reads = (number: number): void => {
-      seen.inputs.push({number, text: marks.of(number), key: 'a', partition: 0, sentAtMs: nowMs, offset: number})
-      seen.reads.push({instance: 1, partition: 0, from: number, to: number + 1, atMs: ++nowMs})
+      progress.sent(anInput(number, {partition: 0, sentAtMs: nowMs, offset: number}))
+      progress.read({instance: 1, topic: 'orders', partition: 0, from: number, to: number + 1, atMs: ++nowMs})
     }
     let producerEpoch = 0
     /** Another producer takes the place of the one before. */
@@ -33,7 +32,7 @@ describe('a program that writes its outputs and commits its offsets in transacti
     }
     const writes = (number: number, errorCode = 0): void => {
       const records = encodeBatch({
-        records: [{key: undefined, value: utf8(marks.of(number)), timestamp: 0}],
+        records: [{key: undefined, value: Uint8Array.of(number), timestamp: 0}],
         producerId: PRODUCER,
         producerEpoch,
         baseSequence: number,
@@ -61,24 +60,23 @@ describe('a program that writes its outputs and commits its offsets in transacti
       say(26, {producerId: PRODUCER, producerEpoch, committed}, {errorCode})
     }
     const shown = (number: number): void => {
-      seen.outputs.push({number, sameKey: false, partition: 0, offset: number, atMs: ++nowMs})
+      progress.output(anOutput(number, {atMs: ++nowMs}))
     }
-    const judged = (title: string) =>
-      APP_CHECKS.find(c => c.title === title)?.check({seen, first: 0, fromMs: 0, duplicatesAllowed: false})
-    return {witness, seen, begins, reads, writes, commits, ends, shown, judged}
+    const judged = (title: string) => judgeAll(seen)[title]
+    return {witness, progress, say, seen, begins, reads, writes, commits, ends, shown, judged}
   }
 
   it('an offset counts as committed when its transaction is, and not before', () => {
-    const {commits, ends, judged, reads, seen, shown, witness, writes} = program()
+    const {commits, ends, judged, reads, seen, shown, progress, writes} = program()
     reads(0)
     writes(0)
     commits(1)
-    expect([seen.commits, witness.committed.get(0)]).toEqual([[], undefined])
+    expect([seen.commits, progress.committedBy(seen.inputs[0])]).toEqual([[], undefined])
     ends(true, 51)
     expect(seen.commits).toEqual([])
     ends(true)
     shown(0)
-    expect(witness.committed.get(0)).toBe(1)
+    expect(progress.committedBy(seen.inputs[0])?.offset).toBe(1)
     expect(accountsOf(seen)[0].doneBy).toMatchObject({group: 'g', offset: 1})
     expect(judged('offsets committed after the output')?.result).toBe('pass')
     expect(judged('every input has its output')?.result).toBe('pass')
@@ -110,6 +108,34 @@ describe('a program that writes its outputs and commits its offsets in transacti
     ends(true)
     shown(0)
     expect(judged('offsets committed after the output')?.result).toBe('pass')
+  })
+
+  it('reports both moments of a commit that advances, and whether an output is then unacknowledged', () => {
+    const {commits, ends, progress, reads, witness, writes} = program()
+    const moments: string[] = []
+    witness.onCommit = (instance, moment) => moments.push(`${moment} ${progress.isExposed(instance)}`)
+    reads(0)
+    reads(1)
+    writes(0)
+    for (const offset of [1, 1, 2]) {
+      commits(offset)
+      ends(true)
+    }
+    expect(moments).toEqual(['before false', 'after false', 'before false', 'after true'])
+  })
+
+  it('knows every member of an instance, in both group protocols', () => {
+    const {say, seen, witness} = program()
+    witness.nameTopic('t1', 'orders')
+    say(11, {groupId: 'old', memberId: ''}, {errorCode: 0, memberId: 'm1'})
+    const assignment = {topicPartitions: [{topicId: 't1', partitions: [2, 0]}]}
+    say(68, {groupId: 'new', memberId: '', memberEpoch: 0}, {errorCode: 0, memberId: 'm2', assignment})
+    say(68, {groupId: 'new', memberId: 'm2', memberEpoch: 1}, {errorCode: 0, memberId: 'm2', assignment: null})
+    expect(witness.clients.get(1)?.members.all.map(m => `${m.memberId} ${m.protocol}`)).toEqual([
+      'm1 classic',
+      'm2 consumer',
+    ])
+    expect(seen.assignments).toMatchObject([{group: 'new', partitions: [0, 2]}])
   })
 
   it('what a producer left open is not committed by its successor', () => {

@@ -43,6 +43,32 @@ describe('programs on trial', {timeout: 400_000}, () => {
     expect(done.code).toBe(1)
   })
 
+  it.each([
+    ['quiet', 'pass'],
+    ['crash', 'fail'],
+  ])('a count that is kept in memory, after the step %s: %s', {tags: 'long'}, async (steps, result) => {
+    const done = await trial(['node', 'test/e2e/programs/counts.js'], '--ignore', 'at', '--steps', steps, '--json')
+    expect(resultsOf(done)).toMatchObject({'final values match a fault-free run': result})
+  })
+
+  it.each([
+    ['{dir}/outbox', 'pass'],
+    ['/dev/null', 'fail'],
+  ])('an HTTP service that responds first, with its outbox in %s: %s', {tags: 'long'}, async (outbox, result) => {
+    const flags = `--feed http://127.0.0.1:{port} --output events --env OUTBOX=${outbox} --duplicates allowed --steps crash --json`
+    const done = await verify(['node', 'test/e2e/programs/outbox.js', '{port}'], ...flags.split(' '))
+    expect(resultsOf(done)).toMatchObject({'every input has its output': result})
+  })
+
+  it.each([
+    ['retry', 'retried without idempotence'],
+    ['crash', 'delivered again'],
+  ])('the step %s makes an at-least-once service write a duplicate', {tags: 'long'}, async (steps, cause) => {
+    const {stdout} = await trial(['node', 'examples/sound.js'], '--steps', steps)
+    expect(stdout).toMatch(/^FAIL.*two outputs/m)
+    expect(stdout).toContain(cause)
+  })
+
   it('one that only writes is judged by what it sends', async () => {
     const flags = ['--output', 'events', '--steps', 'broker,crash', '--json']
     const done = await verify(['node', 'test/e2e/programs/writes.js'], ...flags)

@@ -1,42 +1,89 @@
-import type {AppEvidence, Commit, Input, Output, Write} from './evidence.ts'
+import {
+  type AppEvidence,
+  type Commit,
+  DONE_ROWS,
+  type Input,
+  type Output,
+  partitionName,
+  type Read,
+  type Write,
+  type Yield,
+} from './evidence.ts'
 
 /** What became of one input. */
 export interface Account {
   input: Input
+  /** What its kind produces without faults. */
+  expected: readonly Yield[]
   outputs: Output[]
+  /** A write is listed once for each of its records that carries the input's id. */
   writes: Write[]
-  /** The first commit that counts it as done. */
+  /** The first commit that covers it. */
   commit?: Commit
-  /**
-   * The one by which every group that reads its partition has done so. A program may have several groups, and the one
-   * that writes the output need not be the first.
-   */
+  /** The commit with which the last of the service's groups covered it. Only one of them may write the output. */
   doneBy?: Commit
 }
 
-/**
- * What became of every input from `first` on that the brokers have acknowledged, in the order of their numbers; of a
- * program without inputs, of all that it has tried to write.
- */
-export function accountsOf(seen: AppEvidence, first = 0): Account[] {
+/** The accounts of all acknowledged inputs, in the order of their numbers. */
+export function accountsOf(seen: AppEvidence): Account[] {
   const accounts = new Map<number, Account>()
-  for (const input of seen.inputs.slice(first))
-    if (input.offset !== undefined || seen.input === undefined)
-      accounts.set(input.number, {input, outputs: [], writes: []})
+  for (const input of seen.inputs)
+    if (input.result === 'ok')
+      accounts.set(input.number, {input, expected: expectedOf(input, seen), outputs: [], writes: []})
   for (const output of seen.outputs) accounts.get(output.number)?.outputs.push(output)
   for (const write of seen.writes) for (const number of write.numbers) accounts.get(number)?.writes.push(write)
   addCommits([...accounts.values()], seen.commits)
   return [...accounts.values()]
 }
 
+export function expectedOf({kind, topic}: Input, {baseline, source}: AppEvidence): readonly Yield[] {
+  return source === 'none' ? [{topic, count: 1, distinct: 1}] : (baseline?.yields[kind] ?? [])
+}
+
+export function yieldOn(topic: string, outputs: readonly Output[]): Yield {
+  const digests = outputs.flatMap(o => (o.topic === topic ? [o.digest] : []))
+  return {topic, count: digests.length, distinct: new Set(digests).size}
+}
+
+/** A topic that has fewer outputs than expected. A duplicate of one record does not make up for another record. */
+export function missingOn({expected, outputs}: Account): string | undefined {
+  return expected.find(({topic, count, distinct}) => {
+    const found = yieldOn(topic, outputs)
+    return found.count < count || found.distinct < distinct
+  })?.topic
+}
+
+/** Were fewer of its records acknowledged by that time than it should produce? Writes to any topic count. */
+export function lacksWrites({expected, writes}: Account, atMs = Number.POSITIVE_INFINITY): boolean {
+  const due = expected.reduce((sum, y) => sum + (y.topic === DONE_ROWS ? 0 : y.count), 0)
+  return writes.filter(w => isAcknowledged(w) && (w.answeredAtMs ?? 0) <= atMs).length < due
+}
+
+/** Returns a test for whether a later input with the same key has all its outputs. */
+export function overtakenAmong(accounts: readonly Account[]): (account: Account) => boolean {
+  const keyOf = ({input}: Account): string => `${input.topic} ${input.key}`
+  const complete = accounts.filter(a => a.expected.length > 0 && missingOn(a) === undefined)
+  const newest = new Map(complete.map(a => [keyOf(a), a.input.number]))
+  return account => account.input.number < (newest.get(keyOf(account)) ?? -1)
+}
+
+export function readsOf({topic, partition, offset = -1}: Input, {reads}: AppEvidence): Read[] {
+  return reads.filter(r => r.partition === partition && r.from <= offset && offset < r.to && r.topic === topic)
+}
+
+/** Without a named output that carries ids, or with an aggregate, only the commit shows that an input is finished. */
+export function needsCommit({baseline, outputTopics}: AppEvidence): boolean {
+  return baseline?.commitLagMs !== undefined && (outputTopics.length === 0 || baseline.aggregates.length > 0)
+}
+
 /** A commit covers everything before its offset: each input gets the first of each group that covers it. */
 function addCommits(accounts: readonly Account[], commits: readonly Commit[]): void {
   const taken = commits.filter(c => c.answeredAtMs !== undefined && c.error === undefined)
   taken.sort((a, b) => a.askedAtMs - b.askedAtMs)
-  for (const partition of new Set(accounts.map(a => a.input.partition))) {
-    const own = accounts.filter(a => a.input.partition === partition)
+  for (const partition of new Set(accounts.map(a => partitionName(a.input)))) {
+    const own = accounts.filter(a => partitionName(a.input) === partition)
     own.sort((a, b) => (a.input.offset ?? 0) - (b.input.offset ?? 0))
-    const here = taken.filter(c => c.partition === partition)
+    const here = taken.filter(c => partitionName(c) === partition)
     const groups = [...new Set(here.map(c => c.group))].map(group => firstOfEach(own, here, group))
     for (const [i, account] of own.entries()) {
       const first = groups.flatMap(covering => covering[i] ?? []).sort((a, b) => a.askedAtMs - b.askedAtMs)
@@ -56,12 +103,8 @@ function firstOfEach(inputs: readonly Account[], commits: readonly Commit[], gro
   return found
 }
 
-/** When the brokers told the program that the output of this input is written; undefined: never. */
-export function acknowledgedAtMs({writes}: Account): number | undefined {
-  const times = writes.flatMap(w =>
-    w.error === undefined && w.answeredAtMs !== undefined && !isUndone(w) ? [w.answeredAtMs] : [],
-  )
-  return times.length > 0 ? Math.min(...times) : undefined
+export function isAcknowledged(write: Write): boolean {
+  return write.error === undefined && write.answeredAtMs !== undefined && !isUndone(write)
 }
 
 /** Was it written in a transaction that was not committed? */

@@ -1,186 +1,150 @@
 import {formatCount} from '../../base/units.ts'
-import {fail, type Judgement, notApplicable, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {type Account, accountsOf, acknowledgedAtMs} from './account.ts'
-import {type AppEvidence, timeIn} from './evidence.ts'
-import {lifeOfInput, whyMissing} from './life-of-input.ts'
+import {fail, notApplicable, pass, unknown} from '../verdict.ts'
+import {type Account, lacksWrites, missingOn, needsCommit, overtakenAmong, readsOf} from './account.ts'
+import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
+import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
+import {type AppEvidence, partitionName, timeIn} from './evidence.ts'
+import {livesOf, SHOWN_MAX} from './life-of-input.ts'
+import {inOrderForEachKey} from './order.ts'
 
-/** Records that a verdict tells of, one by one. */
-const SHOWN_MAX = 3
+const NO_IDS = 'no observed output carries an id'
+export const ALL_ENDED = 'every instance has exited'
 
-/** The part of a run that is judged, and by which rules. */
-export interface AppCase {
-  seen: AppEvidence
-  /** The first input of the step. */
-  first: number
-  /** When the step began. */
-  fromMs: number
-  /** Of a program without inputs, which goes on writing: what it sent later is not judged yet. */
-  untilMs?: number
-  duplicatesAllowed: boolean
-  /** How long the program was waited for after it did nothing more; undefined: it came to the end. */
-  stoodMs?: number
+/** Inputs that lack outputs. They are lost if the service has moved past them, and otherwise still pending. */
+function missingIn({seen, accounts, reported}: AppCase): {lost: Account[]; pending: Account[]} {
+  const isOvertaken = overtakenAmong(accounts)
+  const isLost = (a: Account): boolean => a.doneBy !== undefined || isOvertaken(a) || seen.source === 'feed'
+  const missing = accounts.filter(a => missingOn(a) !== undefined && !reported?.has(a.input.number))
+  return {lost: missing.filter(isLost), pending: missing.filter(a => !isLost(a))}
 }
 
-export type AppCheck = (about: AppCase) => Judgement
-
-/** Every input that was acknowledged, and that the program has passed, has an output. */
-const everyInputHasItsOutput: AppCheck = ({seen, first}) => {
-  if (!tellsOutputs(seen)) return everyInputIsRead(seen, first)
-  const accounts = accountsOf(seen, first)
-  const missing = accounts.filter(a => a.outputs.length === 0)
-  const expected = `an output for each of ${formatCount(accounts.length)} inputs`
-  if (dropsMarks(seen))
-    return unknown({
-      expected,
-      seen: `${formatCount(seen.unmarked)} outputs without a mark`,
-      because: 'which input they were made of cannot be told: the program has to keep the text of the input, or its id',
-    })
-  if (accounts.length === 0) return unknown({expected, seen: 'no input', because: 'nothing was written to the input'})
-  if (missing.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} outputs`})
-  const passedOver = missing.filter(a => a.doneBy)
-  const words = `${formatCount(missing.length)} of ${formatCount(accounts.length)} missing`
-  if (passedOver.length === 0)
-    return unknown({
-      expected,
-      seen: words,
-      because: 'the program has not come to them: their offsets are not committed',
-    })
-  return fail({expected, seen: words, lines: [...livesOf(passedOver, seen), cause(whyMissing(passedOver[0], seen))]})
+const everyInputHasItsOutput: AppCheck = about => {
+  const {seen} = about
+  if (!tracksIds(seen)) return notApplicable(NO_IDS)
+  const accounts = accountsOfStep(about)
+  const expected = `the outputs of the baseline for each of ${formatCount(accounts.length)} inputs`
+  const {lost, pending} = missingIn(about)
+  if (lost.length > 0) {
+    const lines = [...livesOf(lost, seen), ...causesOf(lost, a => whyMissing(a, seen))]
+    return fail({expected, seen: `${share(lost, about)} missing`, lines})
+  }
+  if (pending.length > 0)
+    return unknown({expected, seen: `${share(pending, about)} missing`, because: 'their offsets are not committed yet'})
+  if (!accounts.some(a => a.expected.length > 0))
+    return unknown({expected, seen: 'no input', because: 'no input that has an output was acknowledged'})
+  return pass({expected, seen: `${formatCount(accounts.flatMap(a => a.outputs).length)} outputs`})
 }
 
-/** All that is known of a program that only reads is what it was given, and what it says to have done. */
-function everyInputIsRead(seen: AppEvidence, first: number): Judgement {
-  const accounts = accountsOf(seen, first).filter(a => a.commit)
-  const isRead = ({input: {offset = -1, partition}}: Account): boolean =>
-    seen.reads.some(r => r.partition === partition && r.from <= offset && offset < r.to)
-  const missing = accounts.filter(a => !isRead(a))
+/** All that can be checked per input when no output carries its id. */
+const everyInputIsRead: AppCheck = about => {
+  const {seen} = about
+  const accounts = accountsOfStep(about).filter(a => a.commit)
+  const skipped = accounts.filter(a => readsOf(a.input, seen).length === 0)
   const expected = 'every input is read before its offset is committed'
-  if (accounts.length === 0)
-    return unknown({expected, seen: 'no commit', because: 'the program writes no output, and commits no offset'})
-  if (missing.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} read and committed`})
-  const words = `${formatCount(missing.length)} of ${formatCount(accounts.length)} never read`
-  return fail({expected, seen: words, lines: [...livesOf(missing, seen), cause(whyMissing(missing[0], seen))]})
+  if (accounts.length === 0) return unknown({expected, seen: 'no commit', because: 'the service committed no offset'})
+  if (skipped.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} read and committed`})
+  const lines = [...livesOf(skipped, seen), ...causesOf(skipped, a => whyMissing(a, seen))]
+  return fail({expected, seen: `${share(skipped, about)} never read`, lines})
 }
 
-/** It writes, but nothing that could be known again. */
-function dropsMarks(seen: AppEvidence): boolean {
-  return seen.outputs.length === 0 && seen.unmarked > 0
+/** Inputs that, in this step, got more outputs than in the baseline. */
+function surplusIn({seen, accounts, fromMs}: AppCase): Account[] {
+  const topics = [...new Set([...seen.outputTopics, ...(seen.baseline?.yields.flat().map(y => y.topic) ?? [])])]
+  return accounts.filter(account =>
+    topics.some(topic => {
+      const due = account.expected.find(y => y.topic === topic)?.count ?? 0
+      // An input that went to another topic instead is reported as missing.
+      if (due === 0 && missingOn(account) !== undefined) return false
+      const own = account.outputs.filter(o => o.topic === topic)
+      return own.length > due && own.some(o => o.atMs >= fromMs)
+    }),
+  )
 }
 
-function tellsOutputs(seen: AppEvidence): boolean {
-  return seen.output !== undefined || seen.done !== undefined
-}
-
-const noneTwice: AppCheck = ({seen, first, duplicatesAllowed}) => {
-  if (!tellsOutputs(seen)) return notApplicable('the program writes no output')
-  const accounts = accountsOf(seen, first)
-  const twice = accounts.filter(a => a.outputs.length > 1)
-  const expected = 'one output for each input'
-  const words = `${formatCount(twice.length)} of ${formatCount(accounts.length)} twice or more`
-  if (twice.length === 0) return pass({expected, seen: 'none twice'})
+const noneTwice: AppCheck = about => {
+  const {seen, duplicatesAllowed} = about
+  if (!tracksIds(seen)) return notApplicable(NO_IDS)
+  const twice = surplusIn(about).filter(a => a.expected.length > 0)
+  const expected = 'no more outputs than in the baseline'
+  const words = `${share(twice, about)} duplicated`
+  if (twice.length === 0) return pass({expected, seen: 'no duplicate'})
   if (duplicatesAllowed) return notApplicable(`duplicates are allowed: ${words}`)
-  const why =
-    'the output was written, and its offset not yet committed: whoever goes on writes it again (at least once)'
+  const see = {label: 'see', text: '--duplicates allowed, if at-least-once delivery is intended'}
   return fail({
     expected,
     seen: words,
-    lines: [...livesOf(twice, seen), cause(why), {label: 'see', text: '--duplicates allowed counts them'}],
+    lines: [...livesOf(twice, seen), ...causesOf(twice, a => whyRepeated(a, seen)), see],
   })
 }
 
-/** First outputs only: who repeats some of them after a crash does not change the order in which they came first. */
-export const inOrderForEachKey: AppCheck = ({seen, first}) => {
-  const expected = 'outputs of one key in the order of their inputs'
-  const firsts = accountsOf(seen, first).flatMap(account => {
-    const [output] = account.outputs.toSorted((a, b) => a.offset - b.offset)
-    return output?.sameKey ? [{account, output}] : []
-  })
-  if (firsts.length === 0) return notApplicable('no output has the key of its input')
-  const newest = new Map<string, Account>()
-  const late: Array<{account: Account; behind: Account}> = []
-  for (const {account, output} of firsts.sort((a, b) => a.output.offset - b.output.offset)) {
-    const place = `${output.partition} ${account.input.key}`
-    const before = newest.get(place)
-    if (before && before.input.number > account.input.number) late.push({account, behind: before})
-    else newest.set(place, account)
-  }
-  if (late.length === 0) return pass({expected, seen: `${formatCount(firsts.length)} in order`})
-  const [{account, behind}] = late
-  const text = `stands behind "${behind.input.text}", which has the same key (${account.input.key}) and came later`
-  const again = late.find(l => l.account.writes.some(w => w.error !== undefined || w.answeredAtMs === undefined))
-  return fail({
-    expected,
-    seen: `${formatCount(late.length)} of ${formatCount(firsts.length)} too late`,
-    lines: [
-      {label: `${seen.output}/${account.outputs[0].partition}@${account.outputs[0].offset}`, text},
-      ...livesOf(
-        late.map(l => l.account),
-        seen,
-      ),
-      cause(again ? 'a write that fails is sent again behind later ones' : 'inputs of one key are not done one by one'),
-    ],
-  })
+const filteredStayOut: AppCheck = about => {
+  const {seen} = about
+  const leaked = surplusIn(about).filter(a => a.expected.length === 0)
+  const expected = 'no output for an input that had none in the baseline'
+  if (leaked.length === 0) return pass({expected, seen: 'none'})
+  return fail({expected, seen: `${share(leaked, about)} with an output`, lines: livesOf(leaked, seen)})
 }
 
-/** An offset that is committed says that everything before it is done: the brokers had to know all of it by then. */
-const committedAfterDone: AppCheck = ({seen, first}) => {
+export function isCommittedEarly(account: Account): boolean {
+  return account.doneBy !== undefined && lacksWrites(account, account.doneBy.askedAtMs)
+}
+
+/** An early commit alone does not fail: the service may have stored the work durably elsewhere. */
+const committedAfterDone: AppCheck = about => {
   const expected = 'outputs are acknowledged before the offset of their input is committed'
-  if (seen.output === undefined) return notApplicable('the program writes no output')
-  if (dropsMarks(seen)) return notApplicable('its outputs carry no marks')
-  const accounts = accountsOf(seen, first).filter(a => a.doneBy)
-  if (accounts.length === 0) return notApplicable('no offset was committed')
-  const early = accounts.filter(a => {
-    // What somebody else wrote in its name was not overheard.
-    if (a.writes.length === 0) return a.outputs.length === 0
-    return (acknowledgedAtMs(a) ?? Number.POSITIVE_INFINITY) > (a.doneBy?.askedAtMs ?? 0)
-  })
-  if (early.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} committed, all of them done`})
-  return fail({
-    expected,
-    seen: `${formatCount(early.length)} of ${formatCount(accounts.length)} committed too early`,
-    lines: [...livesOf(early, seen), cause('a program that dies in between can lose them')],
-  })
+  const accounts = accountsOfStep(about).filter(a => a.doneBy && lacksWrites(a, Number.NEGATIVE_INFINITY))
+  if (accounts.length === 0) return notApplicable('no offset of an input with an output record was committed')
+  const early = accounts.filter(isCommittedEarly)
+  if (early.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} committed after their outputs`})
+  const lost = early.filter(a => missingOn(a) !== undefined)
+  const words = `${share(early, about)} committed early`
+  if (lost.length === 0) return notApplicable(`${words}, and none of them was lost`)
+  return fail({expected, seen: `${words}, ${formatCount(lost.length)} lost`, lines: livesOf(lost, about.seen)})
 }
 
-/** After a fault the program goes on by itself, until nothing waits any more. */
-const goesOn: AppCheck = ({seen, first, fromMs, stoodMs}) => {
-  const waiting = accountsOf(seen, first).filter(a => a.outputs.length === 0 && !a.commit)
-  const expected = 'the program goes on until no input waits'
-  if (waiting.length === 0 || stoodMs === undefined) return pass({expected, seen: 'no input waits'})
-  const lines: VerdictLine[] = livesOf(waiting, seen)
-  const wait = `${formatCount(waiting.length)} inputs wait`
+/** After a fault the service resumes by itself, until no input is pending. */
+const goesOn: AppCheck = about => {
+  const {seen, fromMs, stoodMs, rejected} = about
+  const expected = 'the service resumes and processes every input'
+  if (rejected !== undefined) {
+    const found = {expected, seen: 'no input was acknowledged after the fault', because: rejected}
+    return seen.source === 'feed' ? fail({...found, lines: [{label: 'feed', text: rejected}]}) : unknown(found)
+  }
+  const waiting = stoodMs === undefined ? [] : pendingIn(about)
+  if (waiting.length === 0) return pass({expected, seen: 'no input is pending'})
+  const lines = livesOf(waiting, seen)
+  const wait = `${formatCount(waiting.length)} inputs are pending`
   if (allEnded(seen))
     return fail({expected, seen: `${wait}, and no instance runs`, lines: [...lines, cause(ALL_ENDED)]})
-  const last = lastMovedMs(seen)
-  if (last > 0) lines.push({label: 'last', text: `output or commit at ${timeIn(seen, last)}`})
-  const assigned = seen.assignments.filter(a => a.atMs >= fromMs).at(-1)
-  if (assigned)
-    lines.push({
-      label: 'group',
-      text: `rebalanced at ${timeIn(seen, assigned.atMs)}: instance ${assigned.instance} has ${assigned.partitions.join(' ') || 'no'} of ${seen.input}`,
-    })
-  const isSince = assigned && lastMovedMs(seen, new Set(waiting.map(a => a.input.partition))) < assigned.atMs + SOON_MS
-  return fail({
-    expected,
-    seen: `${wait}, and nothing has moved for ${Math.round(stoodMs / 1_000)} s`,
-    lines: [...lines, cause(isSince ? 'it hangs since its group was rebalanced' : 'it hangs')],
-  })
+  const last = lastMovedMs(seen, new Set(waiting.map(a => partitionName(a.input))))
+  if (last > 0) lines.push({label: 'last', text: `output or commit for their partitions at ${timeIn(seen, last)}`})
+  const assigned = seen.assignments.findLast(a => a.atMs >= fromMs)
+  if (assigned) lines.push({label: 'group', text: `rebalanced at ${timeIn(seen, assigned.atMs)}`})
+  if (assigned && last < assigned.atMs + IN_FLIGHT_MS)
+    lines.push(cause('it has not resumed since its group was rebalanced'))
+  return fail({expected, seen: `${wait}, with no progress for ${Math.round((stoodMs ?? 0) / 1_000)} s`, lines})
 }
 
-/** What was under way when a group was rebalanced may still be seen so much later. */
-const SOON_MS = 1_000
+function pendingIn(about: AppCase): Account[] {
+  const {seen} = about
+  const isUnread = (a: Account): boolean => a.expected.length === 0 && readsOf(a.input, seen).length === 0
+  const others = accountsOfStep(about).filter(
+    a => seen.source === 'topics' && !a.doneBy && (needsCommit(seen) || isUnread(a)),
+  )
+  return [...new Set([...missingIn(about).pending, ...others])]
+}
 
-/** When the last output was seen, or the last offset committed; in these partitions of the input. 0: never. */
-function lastMovedMs({commits, inputs, outputs}: AppEvidence, partitions?: ReadonlySet<number>): number {
-  const isOf = (partition: number | undefined): boolean =>
-    partitions === undefined || (partition !== undefined && partitions.has(partition))
+/** Work that was in flight during a rebalance may be seen this much later. */
+const IN_FLIGHT_MS = 1_000
+
+/** The time of the last output or commit for these input partitions; 0 if there was none. */
+function lastMovedMs({commits, inputs, outputs}: AppEvidence, partitions: ReadonlySet<string>): number {
   let last = 0
-  for (const {atMs, number} of outputs) if (atMs > last && isOf(inputs[number]?.partition)) last = atMs
-  for (const {askedAtMs, partition} of commits) if (askedAtMs > last && isOf(partition)) last = askedAtMs
+  for (const {atMs, number} of outputs) if (atMs > last && partitions.has(partitionName(inputs[number]))) last = atMs
+  for (const commit of commits)
+    if (commit.askedAtMs > last && partitions.has(partitionName(commit))) last = commit.askedAtMs
   return last
 }
-
-export const ALL_ENDED = 'every instance has ended by itself'
 
 export function allEnded({lives}: AppEvidence): boolean {
   return lives.every(l => l.endedAtMs !== undefined)
@@ -190,30 +154,36 @@ export const staysUp: AppCheck = ({seen, fromMs}) => {
   const expected = 'no instance ends by itself'
   const ended = seen.lives.filter(l => l.alone && (l.endedAtMs ?? 0) >= fromMs)
   if (ended.length === 0) return pass({expected, seen: 'none did'})
-  const lines = ended.slice(0, SHOWN_MAX).flatMap(({instance, endedAtMs = 0, alone}) => [
-    {
-      label: `instance ${instance}`,
-      text: `ended with ${alone?.how} at ${timeIn(seen, endedAtMs)}`,
-    },
-    ...(alone?.lastLines ?? []).map(text => ({label: '', text})),
-  ])
+  const lines = ended
+    .slice(0, SHOWN_MAX)
+    .flatMap(({instance, endedAtMs = 0, alone}) => [
+      {label: `instance ${instance}`, text: `ended with ${alone?.how} at ${timeIn(seen, endedAtMs)}`},
+      ...(alone?.lastLines ?? []).map(text => ({label: '', text})),
+    ])
   return fail({expected, seen: `${ended.length} ended`, lines})
 }
 
-/** In the order in which a verdict tells them: what explains the others comes first. */
-export const APP_CHECKS: ReadonlyArray<{title: string; check: AppCheck}> = [
-  {title: 'no instance ends by itself', check: staysUp},
-  {title: 'every input has its output', check: everyInputHasItsOutput},
-  {title: 'no input has two outputs', check: noneTwice},
-  {title: 'outputs in order for each key', check: inOrderForEachKey},
-  {title: 'offsets committed after the output', check: committedAfterDone},
-  {title: 'the program goes on', check: goesOn},
-]
-
-export function livesOf(accounts: readonly Account[], seen: AppEvidence): VerdictLine[] {
-  return accounts.slice(0, SHOWN_MAX).map(a => lifeOfInput(a, seen))
+export function tracksIds({baseline}: AppEvidence): boolean {
+  return baseline?.yields.some(own => own.length > 0) ?? false
 }
 
-export function cause(text: string): VerdictLine {
-  return {label: 'cause', text}
+/** `3 of 401`: of the step's inputs, or of the whole run if earlier inputs are affected. */
+function share(some: readonly Account[], about: AppCase): string {
+  const all = some.some(a => a.input.number < about.first) ? about.accounts : accountsOfStep(about)
+  return `${formatCount(some.length)} of ${formatCount(all.length)}`
+}
+
+/** The checks for a service with inputs. Their titles identify them in reports. */
+export function appChecks(seen: AppEvidence): AppChecks {
+  const filters = tracksIds(seen) && seen.baseline?.yields.some(own => own.length === 0)
+  return [
+    {title: 'no instance ends by itself', check: staysUp},
+    {title: 'every input has its output', check: everyInputHasItsOutput},
+    {title: 'no input has two outputs', check: noneTwice},
+    {title: 'outputs in order for each key', check: inOrderForEachKey},
+    {title: 'offsets committed after the output', check: committedAfterDone},
+    {title: 'the program goes on', check: goesOn},
+    ...(filters ? [{title: 'filtered inputs have no output', check: filteredStayOut}] : []),
+    ...(needsCommit(seen) ? [{title: 'every input is read', check: everyInputIsRead}] : []),
+  ]
 }

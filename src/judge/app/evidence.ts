@@ -1,57 +1,85 @@
+/** The rows that `--done` prints are treated as the records of a topic with this name, which no real topic can have. */
+export const DONE_ROWS = '--done rows'
+
 /**
- * What was seen of a program on trial. All times are milliseconds of the lab's clock. An input is known by its number,
- * which stands in its value and again in what the program makes of it. Where there is no input topic, everything that
- * the program has tried to write is an input.
+ * What was observed of a service under test. Times are milliseconds of the lab's clock. Each input has a number, which
+ * its id encodes.
  */
 export interface AppEvidence {
   beganAtMs: number
-  /** Milliseconds from the beginning of the run to this time, as its journal and its timeline count them. */
+  /** Converts a time to milliseconds since the start of the run, as in its journal and timeline. */
   sinceRunBegan?(atMs: number): number
-  /** Topic that the program reads; undefined: it only writes. */
-  input?: string
-  /** Topic that it writes; undefined: it only reads. */
-  output?: string
-  /** The command that tells what it has done, a line for each: they stand in the place of outputs. */
-  done?: string
-  /** By number. */
+  /** Where inputs come from. With `none`, each distinct record that the service tries to write counts as an input. */
+  source: 'topics' | 'feed' | 'none'
+  inputTopics: string[]
+  /** The outputs that the user named, including DONE_ROWS. */
+  outputTopics: string[]
+  baseline?: Baseline
+  /** Indexed by number. */
   inputs: Input[]
   outputs: Output[]
-  /** Records of the output topic in which no mark of an input stands. */
-  unmarked: number
   reads: Read[]
   writes: Write[]
   commits: Commit[]
   lives: Life[]
   assignments: Assignment[]
-  /** What was done to whom, in words, in the order of time. */
   faults: AppFault[]
+}
+
+/** What the service does without faults. */
+export interface Baseline {
+  /** Indexed by the kind of input. An empty list means that the service filters that kind out. */
+  yields: Yield[][]
+  /** Outputs that are judged by their final value per key. */
+  aggregates: string[]
+  /** The longest time from an input to the commit of its offset. Undefined: no commit was seen. */
+  commitLagMs?: number
+}
+
+/** What one input produces on one topic. */
+export interface Yield {
+  topic: string
+  count: number
+  /** How many of these records differ from each other. */
+  distinct: number
 }
 
 export interface Input {
   number: number
-  /** As it was written: how a person finds it again. */
+  /** The index of its template. */
+  kind: number
   text: string
   key: string
+  /** Empty for a fed input. */
+  topic: string
   partition: number
+  /** The record's timestamp, in epoch milliseconds. */
+  timestamp: number
   sentAtMs: number
-  /** Undefined: the brokers did not acknowledge it, so nobody has to have read it; or there is no input topic. */
+  /** `info`: it may or may not have been delivered. Undefined: it is in flight. */
+  result?: 'ok' | 'fail' | 'info'
   offset?: number
+  /** The instance that it was fed to. */
+  instance?: number
 }
 
-/** A record of the output topic, as a consumer reads it. */
+/** A record that carries the id of an input, as a `read_committed` consumer sees it. */
 export interface Output {
-  /** The input that it was made of. */
+  /** The number of that input. */
   number: number
-  /** It has the key of its input: then their order can be compared. */
-  sameKey: boolean
+  topic: string
+  key?: string
+  /** A checksum of key and value, without ignored fields. */
+  digest: number
   partition: number
   offset: number
   atMs: number
 }
 
-/** An instance was given these records of the input topic. */
+/** A fetch response with records of an input topic. */
 export interface Read {
   instance: number
+  topic: string
   partition: number
   /** The first offset and the one after the last. */
   from: number
@@ -59,26 +87,29 @@ export interface Read {
   atMs: number
 }
 
-/** An instance asked a broker to append outputs. */
+/** The part of a produce request that goes to one partition. */
 export interface Write {
   instance: number
+  /** The inputs whose ids its records carry, once per record. */
   numbers: number[]
+  topic: string
   partition: number
-  /** -1: all replicas, 1: the leader alone, 0: nobody answers. */
   acks: number
+  idempotent: boolean
   askedAtMs: number
-  /** Undefined: no answer reached the instance. */
+  /** Undefined: no response reached the instance. */
   answeredAtMs?: number
-  /** Undefined: the records were acknowledged. */
   error?: string
-  /** It is part of one, and only a committed one counts; `open`: no end of it was acknowledged. */
+  /** The offset after its last record, once it is acknowledged. */
+  end?: number
+  /** `open`: the end of its transaction was not acknowledged. */
   transaction?: 'open' | 'committed' | 'aborted'
 }
 
-/** An instance committed an offset of the input topic: all records before it count as done. */
 export interface Commit {
   instance: number
   group: string
+  topic: string
   partition: number
   offset: number
   askedAtMs: number
@@ -98,7 +129,7 @@ export interface Life {
 export interface Assignment {
   instance: number
   group: string
-  /** Partitions of the input topic. */
+  /** Partitions of the input topics. */
   partitions: number[]
   atMs: number
 }
@@ -111,6 +142,7 @@ export interface AppFault {
   instance?: number
   /** It ends a fault: no input is lost for that. */
   isEnd?: true
+  isKill?: true
 }
 
 /** `1.303 s` */
@@ -118,12 +150,13 @@ export function timeIn(seen: AppEvidence, atMs: number): string {
   return `${((seen.sinceRunBegan?.(atMs) ?? atMs - seen.beganAtMs) / 1_000).toFixed(3)} s`
 }
 
-export function emptyAppEvidence(about: Pick<AppEvidence, 'beganAtMs' | 'input' | 'output' | 'done'>): AppEvidence {
+export function emptyAppEvidence(
+  about: Pick<AppEvidence, 'beganAtMs' | 'source' | 'inputTopics' | 'outputTopics'>,
+): AppEvidence {
   return {
     ...about,
     inputs: [],
     outputs: [],
-    unmarked: 0,
     reads: [],
     writes: [],
     commits: [],
@@ -131,4 +164,9 @@ export function emptyAppEvidence(about: Pick<AppEvidence, 'beganAtMs' | 'input' 
     assignments: [],
     faults: [],
   }
+}
+
+/** `orders/1` */
+export function partitionName({topic, partition}: {topic: string; partition: number}): string {
+  return `${topic}/${partition}`
 }

@@ -50,6 +50,7 @@ export type CheckId = CheckName | ShortId | (string & Record<never, never>)
 /** Restricts string literals to known check names and ids. */
 type Known<T extends string> = string extends T ? string : CheckName | ShortId
 
+export type {AppConfig} from '../../app/config.ts'
 export {APP_STEPS} from '../../app/steps.ts'
 export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check-ids.ts'
 export {OPERATION_TYPES}
@@ -513,35 +514,44 @@ export interface ConformanceClient {
   visit(testCase: string): Promise<void>
 }
 
-/** A program of yours between two topics, on trial: `chronik verify app`. */
+/** The service that `chronik verify app` tests. */
 export interface App {
-  /** The topics that it reads and writes, as far as it does. */
+  /** Its first input topic and its first output topic. */
   readonly input: string | undefined
   readonly output: string | undefined
-  /** Faults to be drawn at random (`--faults`, `--for`); undefined: none. */
+  /** The partitions that it has written to (`invoices/1`), each with the acks of the last write. */
+  readonly written: ReadonlyArray<{partition: string; acks: number}>
+  /** The outputs that only `compareFinalValues` can judge. */
+  readonly aggregates: readonly string[]
+  /** The random faults of `--faults` and `--for`. */
   readonly nemesis: NemesisSpec | undefined
-  /** The numbers of the instances that run, from 1. */
+  /** The value of `--outage`. */
+  readonly outageMs: number | undefined
+  /** The numbers of the running instances, from 1. */
   readonly instances: readonly number[]
-  /** Creates its topics, starts every instance, and waits until each partition of its input is read. */
+  /** The running instance that worked most recently. */
+  readonly active: number
+  /** Creates the topics, starts every instance, and learns the baseline. */
   start(): Promise<void>
-  /**
-   * Lets inputs flow while `run` runs, and until some that came after it are done; then none come any more, and the
-   * program does what is left. All that it was given since is judged by every check of programs.
-   */
+  /** Sends inputs before, during and after `run`, waits for the service to finish, and runs every check. */
   judge(run: () => Promise<unknown>): Promise<void>
-  /** Waits until so many more inputs have come out again. False: they did not in time. */
+  /** Replays all inputs to a fresh service without faults, and compares the aggregates. No step can follow it. */
+  compareFinalValues(): Promise<void>
+  /** Waits until this many more inputs are processed. False: the time ran out. */
   done(inputs: number, o: {withinMs: number}): Promise<boolean>
-  /** SIGKILL to one instance and all that it has started, at the worst moment that it offers. */
-  kill(instance: number): Promise<void>
-  /** SIGSTOP, and its group goes on without it, as when it sleeps longer than its session lasts. */
+  /** Sends SIGKILL to an instance and its children, just before or (by default) just after it commits offsets. */
+  kill(instance: number, o?: {commit: 'before' | 'after'}): Promise<void>
+  /** Sends SIGSTOP to an instance, and waits until its group has rebalanced without it. */
   pause(instance: number): Promise<{undo(): Promise<void>}>
-  /** Starts one more instance, or one that has ended. */
+  /** Starts a new instance or restarts one, and waits until it takes part in the work. */
   add(instance: number): Promise<void>
-  /** Nothing passes between the program and the brokers for so long. */
+  /** Cuts the network between the service and the brokers. */
   cut(o: {forMs: number}): Promise<void>
-  /** For so long brokers refuse every write of the program, as when too few replicas are in sync. */
+  /** Refuses its writes with NOT_ENOUGH_REPLICAS. An instance that commits their inputs anyway is killed. */
   refuseWrites(o: {forMs: number}): Promise<void>
-  /** Each request and each answer takes so much longer. */
+  /** Drops the response to a produce request that the broker has handled. */
+  loseResponse(): Promise<void>
+  /** Delays each request and each response. */
   slow(o: {byMs: number}): Promise<{undo(): Promise<void>}>
 }
 

@@ -1,210 +1,251 @@
-import type {Addresses} from '../../app/addresses.ts'
-import {AppOnTrial} from '../../app/on-trial.ts'
+import {writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {AppWorkload} from '../../app/app-workload.ts'
+import * as faults from '../../app/faults.ts'
+import {loadFunctions} from '../../app/load-config.ts'
+import {Serde} from '../../app/serde/serde.ts'
+import type {Session} from '../../app/session.ts'
+import {cannotTest, PARTITIONS} from '../../app/spec.ts'
+import {Templates} from '../../app/templates.ts'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {formatCount} from '../../base/units.ts'
+import type {EngineContract} from '../../contracts/engine.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {allCodecs} from '../../formats/kafka/codecs.ts'
 import {given} from '../../io/node/given-time.ts'
-import {APP_CHECKS, type AppCase} from '../../judge/app/checks.ts'
-import type {AppFault} from '../../judge/app/evidence.ts'
+import type {AppCase} from '../../judge/app/app-case.ts'
+import {describeBaseline} from '../../judge/app/baseline.ts'
+import {appChecks} from '../../judge/app/checks.ts'
+import {finalValuesMatch} from '../../judge/app/final-values.ts'
 import {longestPauseMs} from '../../judge/app/longest-pause.ts'
+import {blindSpotsOf, risksOf} from '../../judge/app/notes.ts'
 import {WRITER_CHECKS} from '../../judge/app/writer-checks.ts'
 import type {FaultRecord} from '../../judge/evidence.ts'
-import type {Judgement} from '../../judge/verdict.ts'
+import {type Judgement, unknown} from '../../judge/verdict.ts'
+import {freePorts} from '../../supervisor/files/ports.ts'
 import {partitionOfKey} from '../../workload/clients/kafka-tools.ts'
 import type {HostRequest} from '../run/host-protocol.ts'
 import type {App, NemesisSpec} from './api.ts'
 
-/** What a program without inputs has to write in each part of a step. */
-const FEW_WRITES = 10
-
-/** What was done to brokers, as it is told beside what happened to an input. */
+/** How broker faults appear in the history of an input. */
 const WORDS: Readonly<Record<string, string>> = {kill: 'killed', stop: 'stopped', restart: 'restarted', pause: 'paused'}
 
 export interface LabAppWorld {
-  /** Undefined: the lab was started without a program. */
+  /** Undefined: the lab was started without a service. */
   spec: HostRequest['app']
-  seed: string
+  contract: EngineContract
   runDir: string
   snapshot(): ClusterSnapshot
-  /** Milliseconds from the beginning of the run to this time of the lab's clock. */
+  /** Converts a time of the lab's clock to milliseconds since the start of the run. */
   sinceRunBegan(atMs: number): number
-  /** What was done to the brokers so far. */
+  /** The broker faults so far. */
   faults(): readonly FaultRecord[]
   judged(title: string, judgement: Judgement): void
   note(text: string): void
   time(name: string, ms: number | undefined): void
 }
 
-/** The program on trial as a lab sees it. */
+/** The service under test, as a lab sees it. */
 export class LabApp implements App {
   readonly #world: LabAppWorld
-  readonly #app: AppOnTrial | undefined
-  /** Faults of the cluster that the program's own account has already. */
-  #told = 0
+  #started: AppWorkload | undefined
+  /** How many broker faults have been copied into the service's evidence. */
+  #copied = 0
 
   constructor(world: LabAppWorld) {
-    const {runDir, seed, snapshot, spec} = world
     this.#world = world
-    this.#app =
-      spec &&
-      new AppOnTrial({
-        spec,
-        seed,
-        runDir,
-        nodes: snapshot().nodes.map(n => n.id),
-        brokerOf: node => snapshot().nodes.find(n => n.id === node)?.kafka ?? {host: '127.0.0.1', port: 0},
-        partitionOf: partitionOfKey,
-      })
-    if (this.#app) this.#app.seen.sinceRunBegan = atMs => world.sinceRunBegan(atMs)
   }
 
-  get #its(): AppOnTrial {
-    if (this.#app) return this.#app
-    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'there is no program on trial: chronik verify app starts one')
+  get #spec(): NonNullable<HostRequest['app']> {
+    if (this.#world.spec) return this.#world.spec
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'there is no service under test: chronik verify app starts one')
+  }
+
+  get #workload(): AppWorkload {
+    if (this.#spec && this.#started) return this.#started
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'call app.start() first')
+  }
+
+  get #session(): Session {
+    return this.#workload.session
   }
 
   get instances(): readonly number[] {
-    return this.#app?.program.instances ?? []
+    return this.#started?.session.service.instances ?? []
+  }
+
+  get active(): number {
+    const {reads, writes} = this.#session.seen
+    const runs = ({instance}: {instance: number}): boolean => this.instances.includes(instance)
+    return (reads.findLast(runs) ?? writes.findLast(runs))?.instance ?? this.instances[0] ?? 1
   }
 
   get input(): string | undefined {
-    return this.#its.spec.input
+    return this.#spec.inputs[0]
   }
 
   get output(): string | undefined {
-    return this.#its.spec.output
+    return this.#spec.outputs[0]
+  }
+
+  get written(): App['written'] {
+    return [...this.#session.progress.written].map(([partition, {acks}]) => ({partition, acks}))
+  }
+
+  get aggregates(): readonly string[] {
+    return this.#session.seen.baseline?.aggregates ?? []
   }
 
   get nemesis(): NemesisSpec | undefined {
-    return this.#its && this.#world.spec?.nemesis
+    return this.#spec.nemesis
   }
 
-  start(): Promise<void> {
-    return this.#its.start()
+  get outageMs(): number | undefined {
+    return this.#spec.outageMs
+  }
+
+  /** For the report: the baseline, the risks, and what was not checked. */
+  get findings(): string[] {
+    if (!this.#started?.isSetUp) return []
+    const {seen, spec, discovered, outputs} = this.#session
+    const blind = blindSpotsOf(seen, {
+      discovered,
+      withoutIds: [...outputs.withoutIds],
+      hasSent: spec.sent !== undefined,
+    })
+    return [...this.#learned, ...risksOf(seen), ...blind]
+  }
+
+  get #learned(): string[] {
+    const {seen, spec} = this.#session
+    return seen.baseline
+      ? [
+          `Baseline: ${describeBaseline(
+            seen.baseline,
+            spec.kinds.map(k => k.topic),
+          )}.`,
+        ]
+      : []
+  }
+
+  async start(): Promise<void> {
+    const spec = this.#spec
+    const {contract, runDir, snapshot, sinceRunBegan, note} = this.#world
+    const lacking = contract.lacks?.['kafka-protocol']
+    if (lacking !== undefined) throw cannotTest(`it needs an engine with Kafka's protocol (${lacking})`, EXIT.usage)
+    const functions = await loadFunctions(spec)
+    const nodeOf = (id: number) => snapshot().nodes.find(n => n.id === id)
+    this.#started = new AppWorkload({
+      spec,
+      functions,
+      runDir,
+      templates: new Templates(spec),
+      serde: await Serde.load(spec, functions),
+      codecs: await allCodecs(),
+      brokers: {
+        nodes: snapshot().nodes.map(n => n.id),
+        addressOf: id => nodeOf(id)?.kafka ?? {host: '127.0.0.1', port: 0},
+        isUp: id => nodeOf(id)?.state === 'up',
+      },
+      freePort: async () => (await freePorts(1))[0],
+      partitionOf: key => partitionOfKey(Buffer.from(key), PARTITIONS),
+    })
+    await this.#started.setup()
+    this.#session.seen.sinceRunBegan = sinceRunBegan
+    for (const text of this.#learned) note(text)
   }
 
   done(inputs: number, o: {withinMs: number}): Promise<boolean> {
-    const its = this.#its
-    // A program that writes by itself is not to be hurried.
-    return its.done(its.spec.input === undefined ? Math.min(inputs, FEW_WRITES) : inputs, o.withinMs)
+    return this.#workload.processed(inputs, o.withinMs)
   }
 
   async judge(run: () => Promise<unknown>): Promise<void> {
-    const app = this.#its
-    const {seen, spec} = app
-    const [first, fromMs] = [seen.inputs.length, given.now()]
-    app.flow()
-    const few = spec.input === undefined ? FEW_WRITES : Math.ceil(spec.rate / 2)
-    await app.done(few, spec.standsMs)
+    const workload = this.#workload
+    const {seen, spec} = this.#session
+    // Instances that exited in the step before have been reported there.
+    for (let n = 1; n <= spec.instances; n++) if (!this.instances.includes(n)) await this.add(n)
+    const stop = new AbortController()
+    const running = workload.run(stop.signal)
+    await workload.processed(workload.few, spec.standsMs)
     const faultMs = given.now()
     await run()
-    const overMs = given.now()
-    const goesOn = await app.done(few, spec.standsMs)
-    const untilMs = given.now()
-    const drainedMs = await app.drained(untilMs)
-    const stoodMs = spec.input !== undefined ? drainedMs : goesOn ? undefined : spec.standsMs
-    this.#tellFaults()
-    const about: AppCase = {seen, first, fromMs, untilMs, duplicatesAllowed: spec.duplicatesAllowed, stoodMs}
-    const checks = spec.input === undefined ? WRITER_CHECKS : APP_CHECKS
-    for (const {title, check} of checks) this.#world.judged(title, check(about))
-    this.#sum(about, seen.faults.some(f => f.atMs >= fromMs) ? {faultMs, overMs} : undefined)
-    await this.#startEnded()
+    stop.abort()
+    await running
+    await workload.finalRead()
+    this.#copyBrokerFaults()
+    const about = workload.takeCase()
+    for (const {title, check} of seen.source === 'none' ? WRITER_CHECKS : appChecks(seen))
+      this.#world.judged(title, check(about))
+    this.#summarize(about, faultMs)
   }
 
-  async kill(instance: number): Promise<void> {
-    const {program} = this.#its
-    await this.#its.worstMoment(instance)
-    program.freeze(instance)
-    this.#did(`instance ${instance} killed`, {instance})
-    await program.kill(instance)
-    await this.#its.expel(instance)
+  async compareFinalValues(): Promise<void> {
+    const judgement = finalValuesMatch(await this.#workload.rerun())
+    this.#world.judged('final values match a fault-free run', judgement)
+    this.#world.note(judgement.seen)
+  }
+
+  kill(instance: number, o?: {commit: 'before' | 'after'}): Promise<void> {
+    return faults.crash(this.#session, instance, o?.commit ?? 'after')
   }
 
   async pause(instance: number): Promise<{undo(): Promise<void>}> {
-    const {program} = this.#its
-    program.freeze(instance)
-    this.#did(`instance ${instance} paused`, {instance})
-    await this.#its.expel(instance)
-    return {
-      undo: async () => {
-        program.thaw(instance)
-        this.#did(`instance ${instance} goes on`, {instance, isEnd: true})
-      },
-    }
+    return {undo: await faults.pause(this.#session, instance)}
   }
 
-  async add(instance: number): Promise<void> {
-    await this.#its.program.start(instance)
-    this.#did(`instance ${instance} started`, {instance, isEnd: true})
+  add(instance: number): Promise<void> {
+    return faults.add(this.#session, instance)
   }
 
   cut({forMs}: {forMs: number}): Promise<void> {
-    return this.#forSoLong('network cut', forMs, own => own.cut())
+    return faults.cut(this.#session, forMs)
   }
 
   refuseWrites({forMs}: {forMs: number}): Promise<void> {
-    return this.#forSoLong('writes refused', forMs, own => {
-      own.refusesWrites = true
-    })
+    return faults.refuseWrites(this.#session, forMs)
   }
 
-  async #forSoLong(text: string, forMs: number, harm: (own: Addresses) => void): Promise<void> {
-    const {addresses} = this.#its.program
-    for (const own of addresses) harm(own)
-    this.#did(text)
-    await new Promise<void>(resolve => {
-      given.after(forMs, resolve)
-    })
-    for (const own of addresses) own.heal()
-    this.#did(`${text} no more`, {isEnd: true})
+  async loseResponse(): Promise<void> {
+    if (await faults.loseResponse(this.#session)) return
+    const found = {expected: 'a produce response to drop', seen: 'none', because: 'the service wrote nothing'}
+    this.#world.judged('the fault is injected', unknown(found))
   }
 
   async slow({byMs}: {byMs: number}): Promise<{undo(): Promise<void>}> {
-    const {addresses} = this.#its.program
-    for (const own of addresses) own.slow(byMs)
-    this.#did(`network slower by ${byMs} ms`)
-    return {
-      undo: async () => {
-        for (const own of addresses) own.heal()
-        this.#did('network as before', {isEnd: true})
-      },
-    }
+    faults.slow(this.#session, byMs)
+    return {undo: async () => faults.heal(this.#session, 'network restored')}
   }
 
-  #did(text: string, more: Pick<AppFault, 'instance' | 'isEnd'> = {}): void {
-    this.#its.seen.faults.push({text, atMs: given.now(), ...more})
-  }
-
+  /** Stops the service, and writes the evidence to the run folder. */
   async end(): Promise<void> {
-    await this.#app?.end()
+    if (!this.#started) return
+    await this.#started.stop()
+    writeFileSync(join(this.#world.runDir, 'app.json'), `${JSON.stringify(this.#session.seen)}\n`, {mode: 0o600})
   }
 
-  /** Those that ended by themselves are judged by now; what comes next begins with all of them. */
-  async #startEnded(): Promise<void> {
-    for (let n = 1; n <= this.#its.spec.instances; n++) if (!this.instances.includes(n)) await this.add(n)
-  }
-
-  #tellFaults(): void {
+  #copyBrokerFaults(): void {
     const all = this.#world.faults()
-    for (const {what, nodes, atMs} of all.slice(this.#told))
-      this.#its.seen.faults.push({text: `${nodes.map(n => `n${n}`).join(' ')} ${WORDS[what] ?? what}`, atMs})
-    this.#told = all.length
+    for (const {what, nodes, atMs} of all.slice(this.#copied))
+      this.#session.seen.faults.push({text: `${nodes.map(n => `n${n}`).join(' ')} ${WORDS[what] ?? what}`, atMs})
+    this.#copied = all.length
   }
 
-  #sum({seen, first}: AppCase, fault: {faultMs: number; overMs: number} | undefined): void {
+  #summarize({seen, first}: AppCase, faultMs: number): void {
+    const {note, time} = this.#world
     const outputs = seen.outputs.filter(o => o.number >= first)
-    if (fault) {
-      const times = [fault.faultMs, ...outputs.map(o => o.atMs).filter(ms => ms > fault.faultMs)]
-      const stoodMs = Math.round(longestPauseMs(times))
-      this.#world.note(`output stood ${stoodMs} ms`)
-      this.#world.time('outputStoodMs', stoodMs)
+    note(`${formatCount(seen.inputs.length - first)} in`)
+    if (this.aggregates.length > 0) note('values are compared at the end')
+    if (outputs.length === 0) return
+    note(`${formatCount(outputs.length)} out`)
+    if (seen.faults.some(f => f.atMs >= faultMs)) {
+      const pauseMs = Math.round(longestPauseMs([faultMs, ...outputs.map(o => o.atMs).filter(ms => ms > faultMs)]))
+      note(`longest pause ${pauseMs} ms`)
+      time('outputStoodMs', pauseMs)
       return
     }
-    const took = outputs.map(o => o.atMs - seen.inputs[o.number].sentAtMs).sort((a, b) => a - b)
-    const p50 = Math.round(took[took.length >> 1] ?? 0)
-    this.#world.note(
-      `${formatCount(seen.inputs.length - first)} in, ${formatCount(outputs.length)} out, ${p50} ms on the way (p50)`,
-    )
-    this.#world.time('onTheWayMs', p50)
+    const latencies = outputs.map(o => o.atMs - seen.inputs[o.number].sentAtMs).sort((a, b) => a - b)
+    const median = Math.round(latencies[latencies.length >> 1])
+    note(`median latency ${median} ms`)
+    time('onTheWayMs', median)
   }
 }

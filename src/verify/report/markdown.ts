@@ -4,6 +4,7 @@ import {outcomeOf} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
+import {subjectOf} from './service-name.ts'
 import {atRun, machineWords, notPassed, resultLine, runOutcome, seconds, TIME_WORDS, WORD, whereWords} from './text.ts'
 
 const IN_TABLE = {...WORD, fail: '**FAIL**', lost: '**LOST**'} as const
@@ -12,7 +13,7 @@ const IN_TABLE = {...WORD, fail: '**FAIL**', lost: '**LOST**'} as const
 export function markdownReport(report: Report): string {
   const out: string[] = []
   const {cluster} = report
-  out.push(`# ${text(report.suite)}: ${runOutcome(report)}`, '')
+  out.push(`# ${text(subjectOf(report))}: ${runOutcome(report)}`, '')
   out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
   if (report.basis) out.push(`Based on ${text(report.basis.summary)}.`, '')
   const {records} = report

@@ -9,6 +9,7 @@ import {count, hardStateWords} from '../../judge/words.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
 import {causeOf, type Finding, failuresIn, notOfferedIn, unknownsIn} from './findings.ts'
 import {type Report, verdictsOf} from './report.ts'
+import {topicsOfService} from './service-name.ts'
 import {atRun, resultLine, sameState, seconds, whereWords} from './text.ts'
 
 /** Letters of what was found, in the line of a check after the first that failed. */
@@ -51,7 +52,7 @@ export function headLine(o: {
   const planted = o.plant ? `, planted ${o.plant}` : ''
   const {program} = cluster
   const programs = program
-    ? `, ${program.instances} ${program.instances === 1 ? 'instance' : 'instances'} of \`${program.command}\``
+    ? `, ${program.instances} ${program.instances === 1 ? 'instance' : 'instances'} of \`${program.command}\`${topicsOfService(program)}`
     : ''
   const untouched = cluster.scratch ? ' (default is not touched)' : ''
   return oneLine(

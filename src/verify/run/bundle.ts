@@ -26,6 +26,7 @@ const TAKEN = new Set([
   EVIDENCE_FILE,
   'plan.json',
   'nodes',
+  'service',
 ])
 /** Texts by their place: a segment of a WAL is called .log too. */
 const TEXT = /^[^/]+\.(json|jsonl|md|xml|html)$|^nodes\/n\d+\.log$|\.json$/

@@ -1,4 +1,4 @@
-import type {AppSpec} from '../../app/on-trial.ts'
+import type {AppSpec} from '../../app/spec.ts'
 import type {Need} from '../../contracts/capabilities.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
 import type {HardStateFound} from '../../judge/evidence.ts'
@@ -91,7 +91,7 @@ export interface ClusterReport {
   nodes: number
   engine: string
   /** The program that was on trial: as it was typed, and how often it ran. */
-  program?: {command: string; instances: number}
+  program?: {command: string; instances: number; inputs?: string[]; outputs?: string[]}
   /** No cluster at all: directories of a run made elsewhere were judged. */
   directories?: {before: string; after: string}
 }

@@ -35,6 +35,8 @@ const OURS = new Set([
   'evidence.jsonl.gz',
   'plan.json',
   'app.json',
+  'service',
+  'service-state',
   SHARD_FILE,
   'suite-host.log',
   'nodes',
@@ -94,7 +96,7 @@ export function pointLatest(dir: string, root = runsRoot()): void {
 
 /** A passed run keeps all but the nodes' data and logs. */
 export function trim(dir: string): void {
-  rmSync(join(dir, 'nodes'), {recursive: true, force: true})
+  for (const name of ['nodes', 'service-state']) rmSync(join(dir, name), {recursive: true, force: true})
   rmSync(join(dir, 'suite-host.log'), {force: true})
 }
 

@@ -142,7 +142,7 @@ async function onCluster(
   const app = new LabApp({
     sinceRunBegan: atMs => story.wallAt(atMs) - request.startedWallMs,
     spec: request.app,
-    seed: request.seed,
+    contract,
     runDir: request.runDir,
     snapshot: () => labCluster.snapshot(),
     faults: () => book.evidence.faults,
@@ -228,8 +228,8 @@ async function onCluster(
       nodes: snapshot.nodes.length,
       engine: snapshot.engine,
     }
-    const {command, instances = 0} = request.app ?? {}
-    const program = command && {program: {command: command.map(shellWord).join(' '), instances}}
+    const {command, instances = 0, inputs, outputs} = request.app ?? {}
+    const program = command && {program: {command: command.map(shellWord).join(' '), instances, inputs, outputs}}
     say({say: 'cluster', cluster: {scratch: scratchy, name, nodes, engine, ...program}})
     if (request.cluster) {
       await client.hold(`verify ${lab.about.name}`)
@@ -275,7 +275,7 @@ async function onCluster(
     load: load.report(),
     records,
     loss,
-    findings: clients.findings(history.operations),
+    findings: [...app.findings, ...clients.findings(history.operations)],
     table: book.beforeAfter(
       snapshot.nodes.map(n => n.id),
       snapshot.group,

@@ -37,7 +37,7 @@ export function asOurs(error: unknown): ChronikError {
 }
 
 /** Where every client puts the records of this key. */
-export function partitionOfKey(key: string, partitions: readonly number[]): number {
+export function partitionOfKey(key: string | Buffer, partitions: readonly number[]): number {
   const partitionMetadata = partitions.map(partitionId => ({
     partitionId,
     partitionErrorCode: 0,

@@ -40,7 +40,7 @@ function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number,
           .filter(a => a.instance === number && isOfLife(a.atMs))
           .map(a => ({atMs: a.atMs, role: 'follower', words: `reads ${a.partitions.join(' ') || 'nothing'}`})),
         ...seen.faults
-          .filter(f => f.instance === number && isOfLife(f.atMs) && / (paused|goes on)$/.test(f.text))
+          .filter(f => f.instance === number && isOfLife(f.atMs) && / (paused|resumed|goes on)$/.test(f.text))
           .map(f => ({atMs: f.atMs, role: f.isEnd ? 'starting' : 'paused', words: f.isEnd ? 'goes on' : 'PAUSED'})),
       ].sort((a, b) => a.atMs - b.atMs)
       const next = lives[n + 1]?.beganAtMs ?? Number.POSITIVE_INFINITY
@@ -76,8 +76,10 @@ function flowOf(
     const bin = Math.floor(time(atMs) / everyMs)
     if (bin >= 0 && bin < counts.length) counts[bin]++
   }
-  const every = Math.max(1, Math.ceil(seen.inputs.length / POINTS_MAX))
-  const shown = seen.inputs.filter((input, i) => i % every === 0 || !first.has(input.number))
+  // An input that is filtered or aggregated has no output of its own.
+  const inputs = seen.inputs.filter(input => seen.baseline?.yields[input.kind].length !== 0)
+  const every = Math.max(1, Math.ceil(inputs.length / POINTS_MAX))
+  const shown = inputs.filter((input, i) => i % every === 0 || !first.has(input.number))
   const tookMs = shown.map(({number, sentAtMs}) => {
     const atMs = first.get(number)
     return atMs === undefined ? -1 : Math.max(0, Math.round(time(atMs) - time(sentAtMs)))
@@ -88,7 +90,7 @@ function flowOf(
       at: shown.map(i => time(i.sentAtMs)),
       took: tookMs,
       end: tookMs.map(ms => (ms < 0 ? 2 : 0)),
-      total: seen.inputs.length,
+      total: inputs.length,
     },
   }
 }

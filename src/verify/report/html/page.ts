@@ -7,6 +7,7 @@ import {hardStateWords} from '../../../judge/words.ts'
 import type {NumberedVerdict, StepReport} from '../../run/host-protocol.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
+import {subjectOf} from '../service-name.ts'
 import {
   countsLine,
   machineWords,
@@ -33,7 +34,7 @@ export function htmlReport(report: Report, dir: string): string {
   const body = `
 <header>
 <p class="eyebrow">chronik verify · ${text(report.run)}</p>
-<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(report.suite)}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
+<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(subjectOf(report))}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
 <p class="lead">${report.loss ? `<strong>${text(report.loss.summary)}.</strong> ` : ''}${summary(report)}</p>${recordsOf(report)}
 <p><strong>Claim tested:</strong> ${text(report.proves)}</p>${report.basis ? `\n<p><strong>Based on:</strong> ${text(report.basis.summary)}.</p>` : ''}
 <ul class="facts">${factsOf(report)

@@ -1,0 +1,96 @@
+import {makeTopic, removeTopic} from '../client/admin.ts'
+import type {Call} from '../client/connection.ts'
+import {endOf} from '../client/consumer.ts'
+import {GroupOffsets} from '../client/group-offsets.ts'
+import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
+import {nameOf} from '../client/producer.ts'
+import {KafkaError} from '../formats/kafka/errors.ts'
+import * as beatRequests from '../formats/kafka/generated/consumer-group-heartbeat-request.ts'
+import * as beatResponses from '../formats/kafka/generated/consumer-group-heartbeat-response.ts'
+import * as deleteRequests from '../formats/kafka/generated/delete-groups-request.ts'
+import * as deleteResponses from '../formats/kafka/generated/delete-groups-response.ts'
+import {given} from '../io/node/given-time.ts'
+import type {Member} from './members.ts'
+import {cannotTest, PARTITIONS, REQUEST_MS} from './spec.ts'
+
+const PATIENCE = {withinMs: 60_000, everyMs: 100}
+const LEAVE_EPOCH = -1
+const GONE = new Set([KafkaError.UNKNOWN_MEMBER_ID, KafkaError.GROUP_ID_NOT_FOUND].map(nameOf))
+
+const HEARTBEAT: Call<beatRequests.ConsumerGroupHeartbeatRequestInit, beatResponses.ConsumerGroupHeartbeatResponse> = {
+  key: 68,
+  version: 0,
+  flexible: beatRequests.consumerGroupHeartbeatRequestFlexible,
+  write: beatRequests.writeConsumerGroupHeartbeatRequest,
+  read: beatResponses.readConsumerGroupHeartbeatResponse,
+}
+
+const DELETE_GROUPS: Call<deleteRequests.DeleteGroupsRequestInit, deleteResponses.DeleteGroupsResponse> = {
+  key: 42,
+  version: 2,
+  flexible: deleteRequests.deleteGroupsRequestFlexible,
+  write: deleteRequests.writeDeleteGroupsRequest,
+  read: deleteResponses.readDeleteGroupsResponse,
+}
+
+/** Creates the topics, and waits until each partition has a leader that serves it. */
+export async function createTopics(cluster: KafkaCluster, names: readonly string[]): Promise<TopicSeen[]> {
+  for (const name of names) {
+    const wanted = {name, numPartitions: PARTITIONS.length, replicationFactor: -1, configs: []}
+    const {errorCode, errorMessage} = await makeTopic(cluster, wanted, PATIENCE.withinMs)
+    if (errorCode !== 0 && errorCode !== KafkaError.TOPIC_ALREADY_EXISTS)
+      throw cannotTest(`the topic ${name} was not created: ${errorMessage ?? nameOf(errorCode)}`)
+  }
+  for (const topic of names)
+    for (const partition of PARTITIONS) {
+      const at = {topic, partition, withinMs: REQUEST_MS}
+      if (!(await given.until(async () => 'offset' in (await endOf(cluster, 'latest', at)), PATIENCE)))
+        throw cannotTest(`${topic}/${partition} has no leader`)
+    }
+  return userTopics(cluster)
+}
+
+/** Removes members from their groups at once, as the coordinator does when their sessions time out. */
+export async function expel(cluster: KafkaCluster, members: readonly Member[]): Promise<void> {
+  for (const {group: groupId, memberId, protocol} of members) {
+    const group = new GroupOffsets(cluster, groupId, REQUEST_MS)
+    const request = {groupId, memberId, memberEpoch: LEAVE_EPOCH}
+    await untilGone(() =>
+      protocol === 'classic'
+        ? group.leave(memberId)
+        : group.ask(async to => outcome(await to.ask(HEARTBEAT, request, REQUEST_MS))),
+    )
+  }
+}
+
+/** Deletes these groups and every topic of the scratch cluster, so that the service can start from nothing. */
+export async function wipe(cluster: KafkaCluster, groups: ReadonlySet<string>): Promise<void> {
+  for (const name of groups) {
+    const group = new GroupOffsets(cluster, name, REQUEST_MS)
+    const isGone = await untilGone(() =>
+      group.ask(async to => outcome((await to.ask(DELETE_GROUPS, {groupsNames: [name]}, REQUEST_MS)).results[0])),
+    )
+    if (!isGone) throw cannotTest(`the group ${name} could not be deleted for the fault-free run`)
+  }
+  const isEmpty = await given.until(async () => {
+    const topics = await userTopics(cluster)
+    for (const {name} of topics) await removeTopic(cluster, name, PATIENCE.withinMs)
+    return topics.length === 0
+  }, PATIENCE)
+  if (!isEmpty) throw cannotTest('its topics could not be deleted for the fault-free run')
+}
+
+async function userTopics(cluster: KafkaCluster): Promise<TopicSeen[]> {
+  return (await cluster.refresh(undefined, PATIENCE.withinMs)).filter(({name}) => !name.startsWith('__'))
+}
+
+function outcome({errorCode}: {errorCode: number}): object {
+  return errorCode === 0 ? {} : {error: nameOf(errorCode)}
+}
+
+function untilGone(remove: () => Promise<object>): Promise<boolean | undefined> {
+  return given.until(async () => {
+    const result = await remove()
+    return !('error' in result) || GONE.has(String(result.error))
+  }, PATIENCE)
+}

@@ -1,0 +1,148 @@
+import {utf8} from '../base/bytes.ts'
+import {crc32c} from '../base/crc32c.ts'
+import type {KafkaRecord} from '../formats/record-batch.ts'
+import {DONE_ROWS, type Output} from '../judge/app/evidence.ts'
+import type {FinalValues} from '../judge/app/final-values.ts'
+import type {Progress} from './progress.ts'
+import type {Content, Decoded, Serde} from './serde/serde.ts'
+import type {AppSpec} from './spec.ts'
+import type {Templates} from './templates.ts'
+
+const TEXT_MAX = 100
+
+export interface OutputsOptions {
+  spec: Pick<AppSpec, 'outputs' | 'aggregates' | 'reset'>
+  progress: Progress
+  templates: Pick<Templates, 'ids'>
+  serde: Serde
+  now(): number
+}
+
+/** Attributes output records and `--done` rows to inputs, and keeps the last value of each key. */
+export class Outputs {
+  readonly #o: OutputsOptions
+  /** By topic, then key. */
+  readonly #finals = new Map<string, Map<string, string>>()
+  /** For each distinct row, the outputs of each of its occurrences. */
+  #rows = new Map<string, Output[][]>()
+  /** For a service without inputs: the number of each distinct record, and the values that have arrived. */
+  readonly #numbers = new Map<string, number>()
+  readonly arrived = new Set<string>()
+  /** Topics with at least one record that has an id, and with one that has none. */
+  readonly #withIds = new Set<string>()
+  readonly withoutIds = new Set<string>()
+  /** When the last output with an id arrived, or a final value changed. Undefined: never. */
+  changedAtMs: number | undefined
+
+  constructor(options: OutputsOptions) {
+    this.#o = options
+  }
+
+  /** The numbers of the inputs that a record in a produce request was made from. */
+  identify(topic: string, partition: number, record: Content): number[] {
+    try {
+      return this.#numbersOf(topic, partition, record, this.#o.serde.decode(topic, record))
+    } catch {
+      // `record` reports it, if this is a topic that must be readable.
+      return []
+    }
+  }
+
+  record(topic: string, partition: number, record: KafkaRecord): void {
+    const {now, progress, serde, spec} = this.#o
+    const isNamed = spec.outputs.includes(topic)
+    if (!isNamed && this.identify(topic, partition, record).length === 0) return
+    const decoded = serde.decode(topic, record)
+    const {key, value} = decoded
+    const numbers = this.#numbersOf(topic, partition, record, decoded)
+    if (progress.seen.source === 'none' && value !== undefined) this.arrived.add(value)
+    if (numbers.length === 0) {
+      this.#setFinal(topic, JSON.stringify(key ?? null), value)
+      return
+    }
+    const digest = crc32c(utf8(`${key}\0${value}`))
+    for (const number of numbers) this.#add({number, topic, key, digest, partition, offset: record.offset, atMs: now()})
+  }
+
+  /** Takes all rows that `--done` prints now. They are a multiset: their order means nothing, and rows may disappear. */
+  rows(lines: readonly string[]): void {
+    const {now, progress, serde, spec, templates} = this.#o
+    const before = this.#rows
+    const totals = new Map<string, number>()
+    this.#rows = new Map()
+    for (const line of lines) {
+      let outputs = before.get(line)?.shift()
+      if (!outputs) {
+        const row = {topic: DONE_ROWS, digest: crc32c(utf8(serde.comparable(line))), partition: 0, offset: 0}
+        outputs = templates.ids.in(line).map(number => ({...row, number, atMs: now()}))
+        for (const output of outputs) this.#add(output)
+      }
+      if (outputs.length > 0) this.#rows.set(line, [...(this.#rows.get(line) ?? []), outputs])
+      else if (spec.reset !== undefined) {
+        const row = JSON.stringify(serde.comparable(line))
+        totals.set(row, (totals.get(row) ?? 0) + 1)
+      }
+    }
+    progress.retract(new Set([...before.values()].flat(2)))
+    for (const row of this.#finals.get(DONE_ROWS)?.keys() ?? [])
+      if (!totals.has(row)) this.#setFinal(DONE_ROWS, row, undefined)
+    for (const [row, times] of totals)
+      this.#setFinal(DONE_ROWS, row, times === 1 ? 'present' : `present ${times} times`)
+  }
+
+  /** The named outputs that have records, none of them with an id. */
+  get aggregates(): string[] {
+    return [...this.withoutIds].filter(topic => !this.#withIds.has(topic))
+  }
+
+  finalValues(topics: readonly string[]): FinalValues {
+    return new Map(
+      topics.flatMap(topic =>
+        [...(this.#finals.get(topic) ?? [])].map(([key, value]) => [`${topic} ${key}`, value] as const),
+      ),
+    )
+  }
+
+  #add(output: Output): void {
+    this.#withIds.add(output.topic)
+    this.changedAtMs = output.atMs
+    this.#o.progress.output(output)
+  }
+
+  /** A tombstone removes its key. */
+  #setFinal(topic: string, key: string, value: string | undefined): void {
+    this.withoutIds.add(topic)
+    if (this.#withIds.has(topic)) return
+    const values = this.#finals.get(topic) ?? new Map<string, string>()
+    this.#finals.set(topic, values)
+    if (values.get(key) !== value) this.changedAtMs = this.#o.now()
+    if (value === undefined) values.delete(key)
+    else values.set(key, value)
+  }
+
+  #numbersOf(topic: string, partition: number, record: Content, decoded: Decoded): number[] {
+    const {now, progress, spec, templates} = this.#o
+    const {inputs, source} = progress.seen
+    if (source !== 'none')
+      return spec.aggregates.includes(topic) ? [] : templates.ids.in(decoded.searchable).filter(n => n < inputs.length)
+    if (!spec.outputs.includes(topic)) return []
+    const content = `${topic}\0${decoded.key}\0${Buffer.from(record.value ?? []).toString('latin1')}`
+    const number = this.#numbers.get(content) ?? inputs.length
+    if (number === inputs.length) {
+      this.#numbers.set(content, number)
+      const text = (decoded.value ?? '').slice(0, TEXT_MAX)
+      progress.sent({
+        number,
+        kind: 0,
+        text,
+        key: decoded.key ?? '',
+        topic,
+        partition,
+        timestamp: 0,
+        sentAtMs: now(),
+        result: 'ok',
+      })
+    }
+    return [number]
+  }
+}

@@ -1,0 +1,177 @@
+import net from 'node:net'
+import {ByteQueue} from '../base/byte-queue.ts'
+import {viewOf} from '../base/bytes.ts'
+import type {Address} from '../io/ports.ts'
+import {BrokerPort, listenOnLocalhost} from './broker-port.ts'
+import {Conversation, type Listener} from './conversation.ts'
+import {PRODUCE} from './protocol.ts'
+
+/** A longer frame is not Kafka's protocol. */
+const FRAME_BYTES_MAX = 256 << 20
+
+export interface Brokers {
+  nodes: readonly number[]
+  addressOf(node: number): Address
+  isUp(node: number): boolean
+}
+
+/** The proxy between one instance and the brokers. It reports each request, and injects network faults. */
+export class InstanceProxy implements Listener {
+  readonly #addresses = new Map<number, Address>()
+  readonly #ports: Array<{close(): unknown}> = []
+  readonly #sockets = new Set<net.Socket>()
+  readonly asked: Listener['asked']
+  #isCut = false
+  #delayMs = 0
+  /** Produce requests get NOT_ENOUGH_REPLICAS. */
+  refusesWrites = false
+  /** A connection delivers nothing from its next produce request on. For an instance that is about to be killed. */
+  blocksWrites = false
+  /** The next produce response is dropped and its connection closed; then this is called, once. */
+  onResponseLost: (() => void) | undefined
+
+  constructor(asked: Listener['asked']) {
+    this.asked = asked
+  }
+
+  /** `fixedPort` is one more bootstrap address, which leads to any running broker. */
+  async open(brokers: Brokers, fixedPort?: number): Promise<void> {
+    if (fixedPort !== undefined) {
+      let turn = 0
+      const servers = await listenOnLocalhost(fixedPort, client => {
+        const up = brokers.nodes.filter(node => brokers.isUp(node))
+        if (up.length === 0) client.destroy()
+        else this.#connect(client, brokers.addressOf(up[turn++ % up.length]))
+      })
+      this.#ports.push(...servers)
+    }
+    for (const node of brokers.nodes) {
+      const port: BrokerPort = new BrokerPort(
+        () => brokers.addressOf(node),
+        client => this.#connect(client, port.broker, port),
+      )
+      this.#ports.push(port)
+      this.#addresses.set(node, await port.open())
+    }
+  }
+
+  addressFor(node: number): Address | undefined {
+    return this.#addresses.get(node)
+  }
+
+  /** `127.0.0.1:41001,127.0.0.1:41002` */
+  get bootstrap(): string {
+    return [...this.#addresses.values()].map(({host, port}) => `${host}:${port}`).join(',')
+  }
+
+  /** Nothing passes in either direction, including a frame that is being reported. No connection is closed. */
+  cut(): void {
+    this.#isCut = true
+    for (const socket of this.#sockets) socket.pause()
+  }
+
+  /** Delays every request and every response. */
+  slow(delayMs: number): void {
+    this.#delayMs = delayMs
+  }
+
+  /** Ends every fault. Connections that may have lost a frame are closed. */
+  heal(): void {
+    if (this.#isCut || this.blocksWrites) for (const socket of this.#sockets) socket.destroy()
+    this.#isCut = false
+    this.#delayMs = 0
+    this.refusesWrites = false
+    this.blocksWrites = false
+    this.onResponseLost = undefined
+  }
+
+  close(): void {
+    for (const port of this.#ports) port.close()
+    for (const socket of this.#sockets) socket.destroy()
+  }
+
+  #connect(client: net.Socket, address: Address, port?: BrokerPort): void {
+    const broker = net.connect({...address, noDelay: true})
+    const conversation = new Conversation(this)
+    let isBlocked = false
+    this.#pass(client, broker, frame => {
+      isBlocked ||= this.blocksWrites && viewOf(frame).getInt16(0) === PRODUCE
+      const request = understood(frame, () => conversation.request(frame))
+      return isBlocked ? undefined : request
+    })
+    this.#pass(broker, client, frame => {
+      if (!this.onResponseLost || !conversation.answersWrite(frame))
+        return understood(frame, () => conversation.answer(frame))
+      client.destroy()
+      this.onResponseLost()
+      this.onResponseLost = undefined
+      return undefined
+    })
+    broker.on('close', () => {
+      if (!client.destroyed && !this.#isCut) port?.brokerLeft()
+    })
+    for (const socket of [client, broker]) {
+      this.#sockets.add(socket)
+      // An error is followed by 'close'.
+      socket.on('error', () => undefined)
+      socket.on('close', () => {
+        this.#sockets.delete(socket)
+        if (!this.#isCut) for (const other of [client, broker]) other.destroy()
+      })
+      if (this.#isCut) socket.pause()
+    }
+  }
+
+  /** `read` returns the frame to forward, or undefined to drop it. */
+  #pass(from: net.Socket, to: net.Socket, read: (frame: Uint8Array) => Uint8Array | undefined): void {
+    const queue = new ByteQueue()
+    const delayed: Array<() => void> = []
+    from.on('data', bytes => {
+      queue.push(bytes)
+      for (let head = queue.peek(4); head && !this.#isCut && !to.destroyed; head = queue.peek(4)) {
+        const length = viewOf(head).getInt32(0)
+        if (length < 4 || length > FRAME_BYTES_MAX) {
+          from.destroy()
+          return
+        }
+        const whole = queue.take(4 + length)
+        if (!whole) return
+        const frame = read(whole.subarray(4))
+        if (frame && !this.#isCut) this.#send(from, to, frame, delayed)
+      }
+    })
+    from.on('end', () => to.end())
+  }
+
+  /** `delayed` holds the frames of this direction that wait. They leave in order, whichever timer fires first. */
+  #send(from: net.Socket, to: net.Socket, frame: Uint8Array, delayed: Array<() => void>): void {
+    const write = (): void => {
+      if (to.destroyed) return
+      const length = Buffer.alloc(4)
+      length.writeInt32BE(frame.length)
+      to.cork()
+      to.write(length)
+      if (!to.write(frame)) {
+        from.pause()
+        to.once('drain', () => {
+          if (!this.#isCut) from.resume()
+        })
+      }
+      to.uncork()
+    }
+    if (this.#delayMs === 0 && delayed.length === 0) write()
+    else {
+      delayed.push(write)
+      setTimeout(() => delayed.shift()?.(), this.#delayMs)
+    }
+  }
+}
+
+/** What cannot be read passes as it came: the broker says itself what is wrong with it. */
+function understood(frame: Uint8Array, read: (frame: Uint8Array) => Uint8Array): Uint8Array {
+  try {
+    return read(frame)
+  } catch {
+    return frame
+  }
+}

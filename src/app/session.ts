@@ -1,0 +1,185 @@
+import type {ChronikError} from '../base/errors.ts'
+import {KafkaCluster} from '../client/metadata.ts'
+import type {Codecs} from '../formats/kafka/codecs.ts'
+import {nodeClock} from '../io/node/clock.ts'
+import {given} from '../io/node/given-time.ts'
+import {nodeNetwork} from '../io/node/network.ts'
+import {type AppEvidence, type AppFault, DONE_ROWS, emptyAppEvidence} from '../judge/app/evidence.ts'
+import {createTopics, expel, wipe} from './admin.ts'
+import type {AppFunctions} from './config.ts'
+import {Inputs} from './inputs.ts'
+import {Outputs} from './outputs.ts'
+import {Progress} from './progress.ts'
+import type {Brokers} from './proxy.ts'
+import {Query} from './query.ts'
+import {Readers} from './readers.ts'
+import {feedSender, topicSender} from './senders.ts'
+import type {Serde} from './serde/serde.ts'
+import {Service} from './service.ts'
+import {type AppSpec, cannotTest, PARTITIONS, POLL_MS} from './spec.ts'
+import type {Templates} from './templates.ts'
+import {Witness} from './witness.ts'
+
+/** Longer than the default `transaction.timeout.ms`: a killed instance may leave a transaction open. */
+const READ_TO_END_MS = 120_000
+/** The state topics of Kafka Streams and similar libraries. */
+const INTERNAL = /^__|-(changelog|repartition)$|^(changelog|repartition)__/
+
+export interface SessionOptions {
+  spec: AppSpec
+  functions: AppFunctions
+  templates: Templates
+  serde: Serde
+  codecs: Codecs
+  runDir: string
+  brokers: Brokers
+  freePort(): Promise<number>
+  partitionOf(key: Uint8Array): number
+}
+
+/** One execution of the service, from empty topics and empty state directories. */
+export class Session {
+  readonly spec: AppSpec
+  readonly seen: AppEvidence
+  readonly progress: Progress
+  readonly witness: Witness
+  readonly service: Service
+  readonly inputs: Inputs
+  readonly outputs: Outputs
+  readonly done: Query | undefined
+  readonly sent: Query | undefined
+  readonly #brokers: Brokers
+  readonly #readers: Readers
+  readonly #admin: KafkaCluster
+  readonly #clients: KafkaCluster[] = []
+  /** Aborted when the session ends, or with the error of something that runs in the background. */
+  readonly #running = new AbortController()
+
+  /** `prefix` starts the names of its logs. */
+  constructor(o: SessionOptions, prefix: string) {
+    const {spec} = o
+    const {signal} = this.#running
+    const now = (): number => given.now()
+    const onError = (error: unknown): void => this.#running.abort(error)
+    const source = spec.inputs.length > 0 ? 'topics' : spec.kinds.length > 0 ? 'feed' : 'none'
+    const outputTopics = spec.done === undefined ? spec.outputs : [...spec.outputs, DONE_ROWS]
+    this.spec = spec
+    this.#brokers = o.brokers
+    this.#admin = this.#connect()
+    this.seen = emptyAppEvidence({source, inputTopics: spec.inputs, outputTopics, beganAtMs: now()})
+    const progress = new Progress(this.seen, now)
+    const outputs = new Outputs({...o, progress, now})
+    const witness = new Witness({...o, progress, now, identify: (...record) => outputs.identify(...record)})
+    const service = new Service({
+      ...o,
+      prefix,
+      witness,
+      lives: this.seen.lives,
+      onExit: n => void this.expel(n).catch(onError),
+    })
+    const sender = source === 'feed' ? feedSender({...o, service, signal}) : topicSender(this.#connect(), spec.outageMs)
+    this.progress = progress
+    this.outputs = outputs
+    this.witness = witness
+    this.service = service
+    this.inputs = new Inputs({...o, sender, progress, rate: spec.rate, now, onError})
+    this.#readers = new Readers(() => this.#connect(), outputs, onError)
+    const query = {spec, service, signal}
+    if (spec.done !== undefined)
+      this.done = new Query({...query, flag: '--done', command: spec.done, onRows: rows => outputs.rows(rows)})
+    if (spec.sent !== undefined) this.sent = new Query({...query, flag: '--sent', command: spec.sent})
+  }
+
+  /** Creates the topics and starts every instance. */
+  async start(): Promise<void> {
+    const {inputs, outputs, instances} = this.spec
+    for (const {id, name} of await createTopics(this.#admin, [...inputs, ...outputs])) this.witness.nameTopic(id, name)
+    for (const topic of outputs) for (const partition of PARTITIONS) this.#readers.follow({topic, partition})
+    for (let instance = 1; instance <= instances; instance++) await this.service.start(instance)
+  }
+
+  /** Topics that the service writes and does not read, and that the user did not name. */
+  get discovered(): string[] {
+    const {written, subscribed} = this.progress
+    const named = [...this.spec.inputs, ...this.spec.outputs]
+    const topics = new Set([...written.values()].map(w => w.topic))
+    return [...topics].filter(topic => !named.includes(topic) && !subscribed.has(topic) && !INTERNAL.test(topic))
+  }
+
+  /** Waits for a condition. False: the time ran out. */
+  async until(holds: () => boolean | Promise<boolean>, withinMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    const look = (): boolean | Promise<boolean> => {
+      this.#running.signal.throwIfAborted()
+      this.#followWritten()
+      return holds()
+    }
+    return (await given.until(look, {withinMs, everyMs: POLL_MS})) === true
+  }
+
+  /** Like `until`, but gives up when no instance runs or the service has stalled. */
+  async whileWorking(holds: () => boolean, withinMs?: number): Promise<boolean> {
+    await this.until(() => holds() || this.isStalled, withinMs)
+    return holds()
+  }
+
+  get isStalled(): boolean {
+    return this.service.instances.length === 0 || this.progress.stalledMs > this.spec.standsMs
+  }
+
+  /** Reads every output to its current end, so that nothing counts as missing because it was not read yet. */
+  async readToEnd(): Promise<void> {
+    let isRead: (() => boolean) | undefined
+    const reached = await this.until(async () => {
+      isRead ??= await this.#readers.mark()
+      return isRead?.() ?? false
+    }, READ_TO_END_MS + this.spec.standsMs)
+    if (!reached) throw cannotTest('an output cannot be read to its end: it has no leader, or a transaction stays open')
+    await this.done?.read()
+    this.#running.signal.throwIfAborted()
+  }
+
+  recordFault(text: string, more: Omit<AppFault, 'text' | 'atMs'> = {}): void {
+    this.seen.faults.push({text, atMs: given.now(), ...more})
+  }
+
+  expel(instance: number): Promise<void> {
+    return expel(this.#admin, this.witness.clients.get(instance)?.members.takeAll() ?? [])
+  }
+
+  /** An error for a service that gets no verdict, with its exit or the end of its log. */
+  untestable(why: string): ChronikError {
+    const {instance, alone} = this.seen.lives.find(life => life.alone) ?? {}
+    const lines = (alone?.lastLines ?? this.service.lastLines()).join(' | ')
+    if (!alone) return cannotTest(`${why}. ${lines ? `Its last log lines: ${lines}` : 'It logged nothing.'}`)
+    const hint = this.spec.instances > 1 ? '. If its instances collide, use {port}, {dir} or --instances 1' : ''
+    return cannotTest(`instance ${instance} ended with ${alone.how}: ${lines || 'it logged nothing'}${hint}`)
+  }
+
+  /** `wipes`: also deletes its topics and groups, for the session that follows. */
+  async end({wipes = false} = {}): Promise<void> {
+    this.#running.abort(cannotTest('the run has ended'))
+    this.inputs.cancel()
+    this.#readers.stop()
+    try {
+      await this.service.end()
+      if (!wipes) return
+      for (const instance of this.witness.clients.keys()) await this.expel(instance)
+      await wipe(this.#admin, new Set([...this.seen.assignments, ...this.seen.commits].map(one => one.group)))
+    } finally {
+      for (const client of this.#clients) client.close()
+    }
+  }
+
+  #followWritten(): void {
+    const topics = [...this.spec.outputs, ...(this.seen.source === 'none' ? [] : this.discovered)]
+    for (const written of this.progress.written.values())
+      if (topics.includes(written.topic)) this.#readers.follow(written)
+  }
+
+  #connect(): KafkaCluster {
+    const {nodes, addressOf} = this.#brokers
+    const client = new KafkaCluster({clock: nodeClock, network: nodeNetwork}, nodes.map(addressOf), 'chronik-verify')
+    this.#clients.push(client)
+    return client
+  }
+}

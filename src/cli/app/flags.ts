@@ -1,0 +1,57 @@
+import {Flags, type Interfaces} from '@oclif/core'
+import {APP_STEPS} from '../../app/steps.ts'
+import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
+import {duration, whole} from '../base.ts'
+import {engineFlags} from '../engine-choice.ts'
+
+/** `final` is not chosen: it runs whenever the service has an aggregate. */
+export const STEP_NAMES = Object.keys(APP_STEPS).filter(name => name !== 'final')
+
+const text = (helpValue: string, summary: string) => Flags.string({helpValue, summary})
+const repeatable = (helpValue: string, summary: string) =>
+  Flags.string({helpValue, summary: `${summary}; repeatable`, multiple: true, multipleNonGreedy: true})
+
+/** The flags of `verify app`. None has a default here, because a config file may supply the value. */
+export const appFlags = {
+  config: text('FILE', 'TypeScript or JavaScript file with these options, and functions to encode, decode and feed'),
+  input: repeatable('TOPIC', 'topic that the service reads'),
+  output: repeatable('TOPIC', 'topic that it writes'),
+  aggregate: repeatable('TOPIC', 'output to compare by final value per key, even if it carries ids'),
+  feed: text('CMD|URL', 'deliver each input by a command or a POST request instead of a topic'),
+  done: text('CMD', 'command that prints the stored results, one row per line'),
+  sent: text('CMD', 'for a service without inputs: command that prints the values it meant to send'),
+  reset: text('CMD', 'command that clears external state before the service starts from scratch'),
+  value: repeatable('TEXT', 'template of an input, with {id}, {uuid} or {int}'),
+  values: repeatable('FILE', 'file with one such template per line'),
+  key: repeatable('TEXT', 'template of the key (key-{key})'),
+  header: repeatable('NAME=TEXT', 'template of a header'),
+  ignore: repeatable('FIELD', 'JSON field to leave out when outputs are compared'),
+  schema: repeatable('[TOPIC=]FILE', 'Avro or Protobuf schema of the values'),
+  'schema-id': repeatable('[TOPIC=]N', "schema id for Confluent's framing"),
+  registry: text('URL', 'schema registry that assigns the schema ids'),
+  env: repeatable('NAME=TEXT', 'variable for the service, with {bootstrap}, {instance}, {port} or {dir}'),
+  port: whole({min: 1, max: 65_535, summary: 'also serve the brokers at localhost:N, for a hard-coded address'}),
+  instances: whole({min: 1, max: 9, summary: 'number of instances (2; 1 with --port)'}),
+  rate: whole({helpValue: 'R', min: 1, max: 10_000, summary: 'inputs per second (200; 50 with --feed)'}),
+  duplicates: Flags.string({
+    helpValue: 'WORD',
+    options: ['allowed', 'refused'],
+    summary: 'allowed: at-least-once delivery is intended (refused)',
+  }),
+  order: Flags.string({
+    helpValue: 'WORD',
+    options: ['key', 'any'],
+    summary: 'any: outputs need not be ordered per key (key)',
+  }),
+  steps: text('LIST', `comma-separated steps to run: ${STEP_NAMES.join(', ')}`),
+  outage: duration({summary: 'length of the outage in the steps all, cut and refuse'}),
+  within: duration({summary: 'how long the service may make no progress while inputs are pending (1m)'}),
+  faults: text('LIST', `comma-separated kinds of random faults: ${NEMESIS_FAULTS.join(', ')}`),
+  for: duration({summary: 'how long to inject random faults (30s)'}),
+  ...engineFlags,
+  nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of brokers (3)'}),
+  seed: text('S', 'random seed: 1 to 16 hex digits'),
+  out: text('DIR', "folder for the reports and the service's logs"),
+}
+
+export type AppFlags = Partial<Interfaces.InferredFlags<typeof appFlags>>

@@ -1,0 +1,33 @@
+import type {Judgement} from '../verdict.ts'
+import type {Account} from './account.ts'
+import type {AppEvidence} from './evidence.ts'
+
+/** The step that is judged, and the rules that apply. */
+export interface AppCase {
+  seen: AppEvidence
+  /** All accounts of the run: a fault can also lose or repeat the work of an earlier step. */
+  accounts: readonly Account[]
+  /** The number of the step's first input. */
+  first: number
+  /** Inputs that an earlier step has reported as missing. */
+  reported?: ReadonlySet<number>
+  /** When the step began. */
+  fromMs: number
+  /** A service without inputs keeps writing: what it sent after this time is not judged yet. */
+  untilMs?: number
+  duplicatesAllowed: boolean
+  anyOrder?: boolean
+  /** How long the service made no progress before the wait was given up. Undefined: it finished. */
+  stoodMs?: number
+  /** The last error, if no input was acknowledged after the fault. */
+  rejected?: string
+  /** Lines of `--sent` that are in no output topic. */
+  unsent?: readonly string[]
+}
+
+export type AppCheck = (about: AppCase) => Judgement
+export type AppChecks = ReadonlyArray<{title: string; check: AppCheck}>
+
+export function accountsOfStep({accounts, first}: AppCase): Account[] {
+  return accounts.filter(a => a.input.number >= first)
+}

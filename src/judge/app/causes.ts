@@ -1,0 +1,69 @@
+// Each function names a cause only if the evidence shows it, and otherwise returns undefined.
+import type {VerdictLine} from '../verdict.ts'
+import {type Account, isAcknowledged, isUndone, missingOn, readsOf, yieldOn} from './account.ts'
+import {type AppEvidence, DONE_ROWS} from './evidence.ts'
+import {SHOWN_MAX} from './life-of-input.ts'
+
+/** The distinct causes for the inputs that a verdict lists. */
+export function causesOf(accounts: readonly Account[], why: (account: Account) => string | undefined): VerdictLine[] {
+  return [...new Set(accounts.slice(0, SHOWN_MAX).map(why))].flatMap(text => (text ? [cause(text)] : []))
+}
+
+export function cause(text: string): VerdictLine {
+  return {label: 'cause', text}
+}
+
+export function whyMissing(account: Account, seen: AppEvidence): string | undefined {
+  const {input, expected, outputs, doneBy} = account
+  const topic = missingOn(account) ?? ''
+  const instead = outputs.find(o => !expected.some(y => y.topic === o.topic) && !isUsual(o.topic, account, seen))
+  if (instead) return `the service wrote it to ${instead.topic} instead of ${topic}`
+  const writes = account.writes.filter(w => w.topic === topic)
+  const acknowledged = writes.filter(isAcknowledged)
+  if (acknowledged.length > yieldOn(topic, outputs).count)
+    return acknowledged.some(w => w.acks === 1)
+      ? 'the output is written with acks=1: only the leader had it when it was acknowledged'
+      : 'the brokers lost an acknowledged write: this is not the fault of the service'
+  if (writes.some(w => w.error === undefined && isUndone(w)))
+    return 'its output was written in a transaction that was not committed, and not written again'
+  if (writes.some(w => w.acks === 0)) return 'the output is written with acks=0, so a failed write goes unnoticed'
+  if (seen.source === 'none') return 'a failed write is not retried until it succeeds'
+  const failed = writes.find(w => !isAcknowledged(w))
+  if (seen.source === 'feed')
+    return topic === DONE_ROWS ? undefined : 'the input is acknowledged before the brokers acknowledge its output'
+  if (readsOf(input, seen).length === 0) return 'the consumer skipped it; check auto.offset.reset and calls to seek'
+  if (!doneBy) return undefined
+  if (failed?.error !== undefined && (failed.answeredAtMs ?? 0) <= doneBy.askedAtMs)
+    return 'the offset is committed although the write has failed'
+  if (!failed && !wasInterrupted(account, seen)) return undefined
+  return `offsets are committed before the ${topic === DONE_ROWS ? 'work is stored' : 'output is acknowledged'}`
+}
+
+/** Did the first input of this kind, which met no fault, also have a record on that topic? */
+function isUsual(topic: string, {input}: Account, {inputs, outputs}: AppEvidence): boolean {
+  const first = inputs.find(other => other.kind === input.kind && other.result === 'ok')
+  return outputs.some(o => o.number === first?.number && o.topic === topic)
+}
+
+/** Did the instance that committed it end before it produced an output for a later input with its key? */
+function wasInterrupted({input, doneBy}: Account, {inputs, lives, writes}: AppEvidence): boolean {
+  const life = lives.findLast(l => l.instance === doneBy?.instance && l.beganAtMs <= doneBy.askedAtMs)
+  const endedAtMs = life?.endedAtMs
+  if (endedAtMs === undefined) return false
+  const isLater = (n: number): boolean => n > input.number && inputs[n]?.key === input.key
+  return !writes.some(w => w.askedAtMs < endedAtMs && isAcknowledged(w) && w.numbers.some(isLater))
+}
+
+export function whyRepeated({input, writes}: Account, seen: AppEvidence): string | undefined {
+  const reads = readsOf(input, seen)
+  // A retry comes from the same instance, before the input is read again. A refused write left no record.
+  const retried = writes.find(write => {
+    if (write.acks === 0 || isAcknowledged(write) || write.error === 'NOT_ENOUGH_REPLICAS') return false
+    const rereadMs = reads.find(r => r.atMs > write.askedAtMs)?.atMs ?? Number.POSITIVE_INFINITY
+    return writes.some(w => w.instance === write.instance && w.askedAtMs > write.askedAtMs && w.askedAtMs < rereadMs)
+  })
+  if (retried && !retried.idempotent)
+    return 'an unacknowledged write was retried without idempotence; set enable.idempotence=true'
+  if (reads.length > 1) return 'the input was delivered again, and processed again (at least once)'
+  return retried && 'an unacknowledged write was sent again as a new record, which idempotence does not cover'
+}

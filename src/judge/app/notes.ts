@@ -1,0 +1,51 @@
+import {formatCount} from '../../base/units.ts'
+import {accountsOf, missingOn} from './account.ts'
+import {judgedTopics} from './baseline.ts'
+import {isCommittedEarly} from './checks.ts'
+import {type AppEvidence, DONE_ROWS, type Write} from './evidence.ts'
+
+/** Risks that the service's requests show, whether or not a fault turned them into harm. */
+export function risksOf(seen: AppEvidence): string[] {
+  const risks: string[] = []
+  const report = (isRisky: (write: Write) => boolean, text: string): void => {
+    const topics = new Set(seen.writes.filter(isRisky).map(w => w.topic))
+    if (topics.size > 0) risks.push(`Risk: the service writes to ${[...topics].join(', ')} ${text}.`)
+  }
+  report(w => w.acks === 0, 'with acks=0, so it cannot notice a failed write')
+  report(w => w.acks === 1, 'with acks=1, so a leader change can lose acknowledged records (step isolate)')
+  report(w => w.acks !== 0 && !w.idempotent, 'without idempotence, so a retry can duplicate records (step retry)')
+  const early = accountsOf(seen).filter(isCommittedEarly)
+  if (early.length > 0 && early.every(a => missingOn(a) === undefined)) {
+    const outcome = seen.faults.some(f => f.isKill)
+      ? 'Killing an instance lost none of them'
+      : 'The step crash tests whether that loses them'
+    risks.push(
+      `Risk: ${formatCount(early.length)} inputs were committed before their outputs were acknowledged. ${outcome}.`,
+    )
+  }
+  return risks
+}
+
+/** What the run could not observe, and a PASS therefore does not cover. */
+export function blindSpotsOf(
+  seen: AppEvidence,
+  o: {discovered: readonly string[]; withoutIds: readonly string[]; hasSent: boolean},
+): string[] {
+  const {baseline, outputTopics, source} = seen
+  const spots: string[] = []
+  if (source === 'none' && !o.hasSent)
+    spots.push('records that the service dropped before they reached a broker (use --sent or --feed)')
+  if (baseline) {
+    const judged = judgedTopics(baseline)
+    if (outputTopics.length === 0)
+      spots.push(
+        'what the service does with its inputs, so loss and duplicates cannot be seen without --done or --output',
+      )
+    else if (!outputTopics.includes(DONE_ROWS)) spots.push('effects outside Kafka (use --done)')
+    for (const topic of new Set([...outputTopics, ...o.discovered]))
+      if (baseline.aggregates.includes(topic)) spots.push(`intermediate values of ${topic}`)
+      else if (!judged.has(topic)) spots.push(`${topic}, which got no repeatable output with an id in the baseline`)
+      else if (topic !== DONE_ROWS && o.withoutIds.includes(topic)) spots.push(`records without an id on ${topic}`)
+  }
+  return spots.length > 0 ? [`Not checked: ${spots.join('; ')}.`] : []
+}

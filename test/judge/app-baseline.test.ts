@@ -1,0 +1,108 @@
+import {describe, expect, it} from 'vitest'
+import {describeBaseline, learnBaseline} from '../../src/judge/app/baseline.ts'
+import type {AppEvidence, Baseline} from '../../src/judge/app/evidence.ts'
+import {finalValuesMatch} from '../../src/judge/app/final-values.ts'
+import {blindSpotsOf} from '../../src/judge/app/notes.ts'
+import {anOutput, causeIn, faultFree, judged, results} from '../helpers/app.ts'
+
+function learn(seen: AppEvidence): Baseline | string {
+  const discovered = [...new Set(seen.writes.map(w => w.topic))].filter(topic => topic !== 'invoices')
+  return learnBaseline({seen, kinds: seen.inputs.length / 4, aggregates: [], discovered})
+}
+
+function learned(seen: AppEvidence): AppEvidence & {baseline: Baseline} {
+  const baseline = learn(seen)
+  if (typeof baseline === 'string') throw new Error(baseline)
+  return {...seen, baseline}
+}
+
+describe('the baseline of a service', () => {
+  const mixed = () => learned(faultFree([['invoices', 'invoices'], [], ['dlt']]))
+
+  it('accepts fan-out, filters and dead letters', () => {
+    expect(describeBaseline(mixed().baseline, ['', '', ''])).toBe(
+      'value 1 -> 2 records on invoices; value 2 -> nothing; value 3 -> 1 record on dlt',
+    )
+    expect(results(mixed())).toBe('+++++++')
+  })
+
+  it('does not let a duplicate of one record stand in for another', () => {
+    const seen = mixed()
+    seen.outputs[1].digest = seen.outputs[0].digest
+    expect(results(seen, {duplicatesAllowed: true})).toBe('+-+++++')
+  })
+
+  it('fails a lost dead letter, and an output for a filtered input', () => {
+    const seen = mixed()
+    seen.outputs.splice(2, 1, anOutput(1))
+    expect(results(seen, {duplicatesAllowed: true})).toBe('+-++++-')
+  })
+
+  it('names the topic that an input went to instead', () => {
+    const seen = mixed()
+    seen.outputs.splice(3, 2, anOutput(3, {topic: 'dlt'}))
+    expect(causeIn(judged(seen)['every input has its output'])).toBe('the service wrote it to dlt instead of invoices')
+  })
+
+  it('is refused when the named output stays empty', () => {
+    expect(learn(faultFree([[]]))).toContain('produced nothing on invoices.')
+    expect(learn(faultFree([['dlt']]))).toContain('but the service wrote to dlt')
+  })
+
+  it('is refused when equal inputs have different results, unless a redelivery explains it', () => {
+    const seen = faultFree()
+    seen.outputs.push(anOutput(2))
+    expect(learn(seen)).toContain('not repeatable')
+    seen.reads.push(seen.reads[2])
+    expect(learn(seen)).toMatchObject({yields: [[{count: 1}]]})
+    seen.outputs.shift()
+    expect(learn(seen)).toContain('not repeatable')
+  })
+
+  it('is refused when every instance processes every input', () => {
+    const seen = faultFree()
+    seen.outputs.push(...seen.outputs)
+    seen.reads.push(...seen.reads.map(read => ({...read, instance: 2})))
+    expect(learn(seen)).toContain('--instances 1')
+  })
+
+  it('claims nothing about the results of a sink without --done', () => {
+    const seen = learned({...faultFree([[]]), outputTopics: []})
+    expect(results(seen)).toBe('+////++')
+    expect(blindSpotsOf(seen, {discovered: [], withoutIds: [], hasSent: false})[0]).toContain(
+      'cannot be seen without --done',
+    )
+    seen.commits.pop()
+    expect(results(seen, {stoodMs: 60_000})).toBe('+////-+')
+  })
+})
+
+describe('final values', () => {
+  const counts = (n: number) => new Map(n > 0 ? [['counts "a"', String(n)]] : [])
+  const compare = (actual: number, references: number[], seen = faultFree()) =>
+    finalValuesMatch({seen, initial: counts(1), actual: counts(actual), references: references.map(counts)})
+
+  it.each([
+    ['equal values', 4, [4], 'pass'],
+    ['a different value', 5, [4, 4], 'fail'],
+    ['a missing key', 0, [4, 4], 'fail'],
+    ['references that disagree', 5, [4, 3], 'unknown'],
+    ['values that never change', 1, [1], 'unknown'],
+  ])('%s: %i against %j is %s', (_, actual, references, result) => {
+    expect(compare(actual, references).result).toBe(result)
+  })
+
+  it('gives no verdict on a difference that an indeterminate input may explain', () => {
+    const seen = faultFree()
+    seen.inputs[3].result = 'info'
+    expect(compare(4, [3, 3], seen).result).toBe('unknown')
+  })
+
+  it('blames redelivery only when there was one and the values are too high', () => {
+    const seen = faultFree()
+    expect(causeIn(compare(5, [4, 4], seen))).toBeUndefined()
+    seen.reads.push(seen.reads[3])
+    expect(causeIn(compare(5, [4, 4], seen))).toContain('count twice')
+    expect(causeIn(compare(3, [4, 4], seen))).toBeUndefined()
+  })
+})
