@@ -59,7 +59,7 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     const dead = (await status('other')).nodes.find((n: {id: number}) => n.id === before.leader)
     expect(dead).toMatchObject({state: 'killed'})
     const started = await home.ok('start', '-c', 'seen')
-    expect(started.stdout).toMatch(/recovered term \d+ vote \d commit \d+ = what lay on its disk/)
+    expect(started.stdout).toMatch(/recovered term \d+ vote \d commit \d+, matches its disk/)
     expect((await home.ok('hardstate', '-c', 'seen')).stdout.match(/ (same|ahead)/g)).toHaveLength(3)
     const journal = (await home.ok('events', '-c', 'seen')).stdout
     expect(journal).toMatch(/exec kill: exit 0 after \d+ ms/)

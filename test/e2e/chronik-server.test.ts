@@ -58,7 +58,7 @@ describe('a stand-in for chronik-server', () => {
     const before = heard(1)
     await hearsAgain(3)
     expect(heard(1)).toBe(before)
-    expect((await home.ok('heal', '-c', 'cut')).stdout).toContain('reached again')
+    expect((await home.ok('heal', '-c', 'cut')).stdout).toContain('reachable again')
     await hearsAgain(1)
     const refused = await home.run(['partition', '1', '--clients', '-c', 'cut'])
     expect(refused).toMatchObject({code: 5, stderr: expect.stringContaining('they pass by the lab')})

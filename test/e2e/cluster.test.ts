@@ -59,7 +59,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
     expect(between.health).toBe('DEGRADED')
     const started = await home.ok('start')
     expect(started.stdout).toContain(`n${before.leader} up after`)
-    expect(started.stdout).toContain('= what lay on its disk')
+    expect(started.stdout).toContain('matches its disk')
     expect((await status()).health).toBe('HEALTHY')
   })
 
@@ -114,8 +114,8 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
   })
 
   it('from within: a moved clock and a slow disk are measured in the node; it dies at a named point, and comes back', async () => {
-    expect((await home.ok('clock', '2', '--by', '1h')).stdout).toMatch(/in force: n2 reads .* 1 h 0 min ahead of/)
-    expect((await home.ok('disk', 'slow', '2', '--by', '50ms')).stdout).toMatch(/in force: an fsync took \d+ ms/)
+    expect((await home.ok('clock', '2', '--by', '1h')).stdout).toMatch(/confirmed: n2 reads .* 1 h 0 min ahead of/)
+    expect((await home.ok('disk', 'slow', '2', '--by', '50ms')).stdout).toMatch(/confirmed: an fsync took \d+ ms/)
     const healed = (await home.ok('heal')).stdout
     expect(healed).toMatch(/n2 reads .* the same as this machine/)
     expect(healed).toContain("n2's disk is back to normal")
@@ -149,7 +149,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
     ])
     expect(done.code).toBe(0)
     expect(done.stdout.match(/^ +\d\.\d s {2}chronik (pause|link set) /gm)).toHaveLength(3)
-    expect(done.stdout).toMatch(/3 faults, seed 7f; again: .*chronik nemesis .*--seed 7f\n$/)
+    expect(done.stdout).toMatch(/3 faults, seed 7f; rerun: .*chronik nemesis .*--seed 7f\n$/)
     expect((await home.ok('fault', 'ls')).stdout).toBe('no fault\n')
   })
 

@@ -50,7 +50,7 @@ async function left(terminal: PseudoTerminal): Promise<void> {
   expect(output.lastIndexOf(RESTORED)).toBeGreaterThan(output.lastIndexOf(ENTERED))
   expect(output.slice(output.lastIndexOf(RESTORED))).not.toContain('\u001b[?25l')
   expect(output.slice(output.lastIndexOf(RESTORED))).toMatch(
-    /default is still running\. To stop it: .*chronik cluster down/,
+    /default is still running\. To stop it:\s+.*chronik cluster down/,
   )
 }
 

@@ -87,7 +87,7 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     await said('kill', '--all')
     for (const node of [1, 2, 3]) truncateSync(file(node, '00000000000000000000.log'), 1_000)
     expect(await said('start')).toMatch(/restarted without the committed metadata entries/)
-    expect(await said('status')).toMatch(/DEGRADED.*LOST: the committed metadata entries \d+ to \d+ are gone/s)
+    expect(await said('status')).toMatch(/DEGRADED.*LOST: the committed metadata entries \d+ to \d+ are missing/s)
     await said('cluster', 'purge', '--yes')
   })
 

@@ -122,7 +122,7 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
     await home.ok('pause', '1')
     process.kill(JSON.parse(readFileSync(join(dir, 'supervisor.json'), 'utf8')).pid, 'SIGKILL')
     await until(async () => (processesOf(dir).length === 1 ? true : undefined), {what: 'one left', withinMs: 15_000})
-    expect((await home.ok('cluster', 'down')).stdout).toMatch(/n1 (pid \d+) was still running: sent SIGKILL/)
+    expect((await home.ok('cluster', 'down')).stdout).toMatch(/n1 \(pid \d+\) was still running: sent SIGKILL/)
     expect(processesOf(dir)).toEqual([])
   })
 

@@ -104,7 +104,7 @@ describe('lab new', () => {
     )
     const done = await home.run(['verify', './no-majority.ts'], {cwd})
     const why =
-      /^FAIL {2}1\.\d {2}writes are acknowledged .* \d+ of 50 in \d+ ms \(n\d paused, n\d paused: 1 of 3 nodes is no majority\), expected 50$/m
+      /^FAIL {2}1\.\d {2}writes are acknowledged .* \d+ of 50 in \d+ ms \(n\d paused, n\d paused: 1 of 3 nodes is not a majority\), expected 50$/m
     expect(`${done.stdout}${done.stderr}`).toMatch(why)
     expect(done.code).toBe(1)
   })
@@ -197,7 +197,7 @@ describe('hardening 10: labs that misbehave', () => {
     [
       'hands over what is no text',
       `${head}export default lab('x', async ({note}) => {\n  note(5 as any)\n})\n`,
-      /note \(hands-over-what-is-no-text\.mts:4\): text must be a string, and is 5/,
+      /note \(hands-over-what-is-no-text\.mts:4\): text must be a string, got 5/,
     ],
   ])('one that %s: unknown, never passed, its cluster gone', async (what, code, message) => {
     const file = join(folder('bad'), `${what.replaceAll(' ', '-')}.mts`)

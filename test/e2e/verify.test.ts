@@ -95,7 +95,7 @@ describe('verify recovery', () => {
       expect(first.check).toBe('D8')
       expect(first.lines.find(l => l.label === 'cause')?.text).toMatch(cause)
       expect(done.stdout.trimEnd().split('\n').at(-1)).toMatch(
-        new RegExp(`failed, \\d+ unknown {4}again: (npx )?chronik verify recovery --plant ${r.plant} --seed ${SEED}$`),
+        new RegExp(`failed, \\d+ unknown {4}rerun: (npx )?chronik verify recovery --plant ${r.plant} --seed ${SEED}$`),
       )
       // The bytes that show it are kept, where the verdict says they are.
       const see = first.lines.find(l => l.label === 'see')?.text ?? ''

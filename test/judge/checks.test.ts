@@ -195,7 +195,7 @@ const TRIALS: Record<string, Trial> = {
             }),
           ],
         },
-        seen: /falls from 3 to 2 at index 9/,
+        seen: /decreases from 3 to 2 at index 9/,
       },
       'fewer entries than indexes': {
         evidence: {disks: [disk(1, {groups: [onDisk({entries: 30})]})]},
@@ -534,7 +534,7 @@ const TRIALS: Record<string, Trial> = {
             reading(n, {groups: [], refused: [{group: '__raft_metadata/0', file: 'wal_0_0.log', at: 5, why: 'CRC'}]}),
           ),
         }),
-        seen: /refused at wal_0_0.log@5/,
+        seen: /rejected at wal_0_0.log@5/,
       },
       'a group that is begun anew': {evidence: restarted(report({born: true})), seen: /recreated empty/},
       'a group that is not opened at all': {
@@ -671,7 +671,7 @@ const TRIALS: Record<string, Trial> = {
       },
       'a log that is gone': {
         evidence: {disks: [disk(1), disk(1, {after: '', groups: []})]},
-        seen: /its log of 80 records is gone/,
+        seen: /its log of 80 records is missing/,
       },
     },
     cannotSee: {
@@ -957,11 +957,11 @@ const TRIALS: Record<string, Trial> = {
           metadata: [topics(1, {b: 'bb'}), topics(2, {b: 'bb'}), topics(3, {})],
           topicOrders: [ordered('b', {result: 'open', endedAtMs: 10}), ordered('b', {result: 'info'})],
         },
-        seen: /n3 does not know b/,
+        seen: /n3 does not list b/,
       },
       'a node without the topic': {
         evidence: {metadata: [topics(1, {orders: 'aa'}), topics(2, {orders: 'aa'}), topics(3, {})]},
-        seen: /n3 does not know orders/,
+        seen: /n3 does not list orders/,
         nodes: [3],
       },
       'another id': {
@@ -1016,7 +1016,7 @@ const TRIALS: Record<string, Trial> = {
           metadata: [topics(1, {a: 'id-a'}), topics(2, {}), topics(3, {a: 'id-a'})],
           topicOrders: [ordered('a')],
         },
-        seen: /n2 does not know a, created through n1/,
+        seen: /n2 does not list a, created through n1/,
         nodes: [2],
       },
       'a deleted one that is still there': {
@@ -1102,7 +1102,7 @@ const TRIALS: Record<string, Trial> = {
     rejects: {
       'a retry appended twice': {
         evidence: {history: new Book().sent('a', 0).drained({0: 'a', 1: 'a'}, 2).operations},
-        seen: /a stands at t\/0 offset 0 and t\/0 offset 1/,
+        seen: /a appears at t\/0 offset 0 and t\/0 offset 1/,
       },
       'a producer’s own next batch refused': {
         evidence: {
@@ -1625,7 +1625,7 @@ const TRIALS: Record<string, Trial> = {
             reading(2, {groups: [], refused: [{group: broken.group, file: 'wal_0_0.log', at: 512, why: 'CRC'}]}),
           ],
         },
-        seen: /damaged at wal_0_0.log@900: refused at wal_0_0.log@512/,
+        seen: /corrupt at wal_0_0.log@900: rejected at wal_0_0.log@512/,
       },
     },
     cannotSee: {

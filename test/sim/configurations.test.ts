@@ -34,7 +34,7 @@ describe('the members of a group, by its log', () => {
     )
     expect([0, 1, 2, 3].map(at => membersInWords(all.at(at) ?? NO_CONF_STATE))).toEqual([
       '1 2 3',
-      '1 2 3, learning 4',
+      '1 2 3, learners 4',
       '2 3 4 and 1 2 3',
       '2 3 4',
     ])

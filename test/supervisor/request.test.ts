@@ -48,12 +48,12 @@ describe('requests to the supervisor', () => {
   })
 
   it.each([
-    ['no JSON', undefined, '{'],
-    ['no object', undefined, '[]'],
-    ['no object', undefined, 'null'],
-    ['no id', undefined, '{"call":"snapshot"}'],
-    ['no id', undefined, '{"id":-1,"call":"snapshot"}'],
-    ['no id', undefined, '{"id":1e309,"call":"snapshot"}'],
+    ['invalid JSON', undefined, '{'],
+    ['not an object', undefined, '[]'],
+    ['not an object', undefined, 'null'],
+    ['missing id', undefined, '{"call":"snapshot"}'],
+    ['missing id', undefined, '{"id":-1,"call":"snapshot"}'],
+    ['missing id', undefined, '{"id":1e309,"call":"snapshot"}'],
     ['The supervisor does not support this request.', 1, '{"id":1,"call":"constructor"}'],
     ['The supervisor does not support this request.', 1, '{"id":1,"call":["act"]}'],
     ['The supervisor received an invalid act request.', 1, '{"id":1,"call":"act"}'],

@@ -79,7 +79,7 @@ describe('model', () => {
     expect(inBrief([{fact: 'nothing to heal'}])).toBe('nothing to heal')
     expect(facts.flatMap(inWords)).toEqual([
       'n3 was leader of __raft_metadata/0 at term 3 (and of load/1)',
-      'SIGKILL to pid 48213: gone after 3 ms',
+      'SIGKILL to pid 48213: exited after 3 ms',
       'n2 leads term 4 after 161 ms        quorum 2 of 3',
     ])
   })

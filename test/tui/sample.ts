@@ -206,7 +206,7 @@ export function killedLeader(): Model {
       result: 'n3 was leader of __raft_metadata/0; killed; n2 leads term 4 after 161 ms',
       full: [
         'n3 was leader of __raft_metadata/0 at term 3',
-        'SIGKILL to pid 48213: gone after 3 ms',
+        'SIGKILL to pid 48213: exited after 3 ms',
         'n2 leads term 4 after 161 ms  quorum 2 of 3',
       ],
       state: 'done',

@@ -83,7 +83,7 @@ describe('tour', () => {
     guest.types('3')
     expect(guest.reads).toContain('n3 is a follower')
     guest.types('2')
-    expect(guest.reads).toMatch(/^Done\. n2 is the leader in term 4: .*Enter {2}goes on: Write to it$/)
+    expect(guest.reads).toMatch(/^Done\. n2 is the leader in term 4\. .*Enter {2}next: Write to it$/)
   })
 
   it('the leader is killed when another leads a higher term; a dead follower is not what was asked for', () => {

@@ -93,10 +93,10 @@ describe('bundle', () => {
     ['a way out', [{name: `${ID}/../../evil`, content: 'x'}], /outside the run folder/],
     ['an absolute name', [{name: '/etc/evil', content: 'x'}], /outside the run folder/],
     ['a way out in the middle', [{name: `${ID}/nodes/../../../evil`, content: 'x'}], /outside the run folder/],
-    ['a symbolic link', [{name: `${ID}/nodes/l`, type: 'symlink', linkname: '/etc'}], /holds a symlink/],
-    ['a hard link', [{name: `${ID}/nodes/l`, type: 'link', linkname: '/etc/passwd'}], /holds a link/],
-    ['a device', [{name: `${ID}/nodes/d`, type: 'character-device'}], /holds a character-device/],
-    ['a FIFO', [{name: `${ID}/nodes/f`, type: 'fifo'}], /holds a fifo/],
+    ['a symbolic link', [{name: `${ID}/nodes/l`, type: 'symlink', linkname: '/etc'}], /contains a symlink/],
+    ['a hard link', [{name: `${ID}/nodes/l`, type: 'link', linkname: '/etc/passwd'}], /contains a link/],
+    ['a device', [{name: `${ID}/nodes/d`, type: 'character-device'}], /contains a character-device/],
+    ['a FIFO', [{name: `${ID}/nodes/f`, type: 'fifo'}], /contains a fifo/],
     ['a file of no run', [{name: `${ID}/.bashrc`, content: 'x'}], /not part of a run/],
     ['two runs', [{name: `${ID}/plan.json`}, {name: 'other/plan.json'}], /more than one run/],
     [
@@ -118,7 +118,7 @@ describe('bundle', () => {
 
   it('hardening 44: a bundle that unpacks to more than a run has is refused', async () => {
     const file = await hostile([{name: `${ID}/report.json`, content: 'x'.repeat(5_000)}])
-    await expect(unpack(file, join(dir, 'in'), 4_000)).rejects.toThrow(/unpacks to more than/)
+    await expect(unpack(file, join(dir, 'in'), 4_000)).rejects.toThrow(/decompresses to more than/)
     expect(existsSync(join(dir, 'in'))).toBe(false)
   })
 

@@ -81,7 +81,7 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
       [2, 1, 2],
       [2, 0, 2],
     ])
-    expect(verdict(report, 'L8o').seen).toMatch(/^n2 reports leading term 3 (n2\.log@\d+)$/)
+    expect(verdict(report, 'L8o').seen).toMatch(/^n2 reports leading term 3 \(n2\.log@\d+\)$/)
   })
 
   it('a node that says another epoch, or another end of its log, than lies on its disk fails', () => {

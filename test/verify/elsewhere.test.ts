@@ -64,10 +64,11 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
       ' node  term 1 vote 1 commit 0      n2.log@428',
       'n3 disk  term 4 vote 3 commit 22     wal_0_0.log@3496, 63 bytes, crc ok',
       ' node  term 1 vote 1 commit 0      n3.log@428',
-      'cause a HardState with a commit also reads as an Entry, and was taken for',
-      ' one; the last that does not is wal_0_0.log@0, term 1 vote 1 commit 0',
-      'so n2 n3 can vote a second time in terms 2 to 4: the votes there are',
-      ' forgotten',
+      'cause a HardState with a commit index also decodes as an Entry and was',
+      ' mistaken for one; the last unambiguous HardState is wal_0_0.log@0,',
+      ' term 1 vote 1 commit 0',
+      'so n2 n3 can vote a second time in terms 2 to 4: the earlier votes were',
+      ' lost',
       `see chronik wal dump RUN/nodes/n2-before/${META} --at 3496 --hex`,
     ])
     const entries = verdict(report, 'D8e')
@@ -105,7 +106,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
 
   it('all of it stays within 80 columns, the commands to type aside', () => {
     const lines = reportLines(judged(), {paint: text => text, runPath: 'latest'})
-    const long = lines.filter(l => l.length > 80 && !/ chronik wal dump | {4}again: |^\?{4}/.test(l))
+    const long = lines.filter(l => l.length > 80 && !/ chronik wal dump | {4}rerun: |^\?{4}/.test(l))
     expect(long).toEqual([])
   })
 
@@ -132,7 +133,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
     const report = judged({logs: [soundLog(1), soundLog(2, {leader: 5}), soundLog(3)]})
     expect(verdictsOf(report).filter(v => v.result !== 'pass')).toEqual([])
     expect([report.result, report.exitCode]).toEqual(['pass', 0])
-    expect(verdict(report, 'L8o').seen).toMatch(/^n2 reports leading term 5 (n2\.log@\d+)$/)
+    expect(verdict(report, 'L8o').seen).toMatch(/^n2 reports leading term 5 \(n2\.log@\d+\)$/)
   })
 
   it('a leader in a term below the disks of a quorum fails, and so do logs that go on for seconds without one', () => {

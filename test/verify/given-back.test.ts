@@ -27,6 +27,6 @@ describe('a cluster whose verification ended without giving it back', () => {
   it('is not, as long as that is not over, however well it looks', async () => {
     const {whole, words} = await ended('verify')
     expect(whole).toBe(false)
-    expect(words).toContain('still held')
+    expect(words).toContain('still locked')
   })
 })

@@ -217,7 +217,7 @@ describe('the border between a lab and chronik', () => {
         await load.acknowledged(60, {withinMs: 5_000})
       })
       expect(verdicts.map(v => [v.result, v.seen, v.expected])).toEqual([
-        ['fail', '7 of 50 in 5000 ms (n1 killed, n3 paused: 1 of 3 nodes is no majority)', '50'],
+        ['fail', '7 of 50 in 5000 ms (n1 killed, n3 paused: 1 of 3 nodes is not a majority)', '50'],
         ['unknown', '7 of 60 in 5000 ms', '60 acknowledged'],
       ])
       expect(verdicts[1].because).toContain('this machine is busy')

@@ -62,9 +62,9 @@ describe('terminal', () => {
       '      cause the record also reads as Entry type 3 term 1 index 31: recovered as a phantom entry',
       '      see   chronik wal dump ~/.local/state/chronik/runs/latest/nodes/n2/wal --at 3496 --hex',
       'FAIL  2.2  a leader is elected after the restart        none within 5 s',
-      '????  2.3  all nodes have the same topics no answer of n2: this check needs a response from every node',
+      '????  2.3  all nodes have the same topics               no answer of n2: this check needs a response from every node',
       'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
-      '1 passed, 2 failed, 1 unknown    again: chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
+      '1 passed, 2 failed, 1 unknown    rerun: chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
     ])
   })
 
@@ -87,7 +87,7 @@ describe('terminal', () => {
     const narrow = reportLines(sample('fail'), {...look, columns: 60})
     const words = (lines: string[]): string[] => lines.join(' ').split(/ +/)
     expect(words(narrow)).toEqual(words(wide))
-    const findings = narrow.filter(line => /^(\S+ +\d\.\d| )/.test(line) && !line.startsWith('      see'))
+    const findings = narrow.filter(line => /^(\S+ +\d\.\d| )/.test(line) && !/^ +(see |chronik )/.test(line))
     expect(findings.filter(line => line.length > 60)).toEqual([])
     expect(narrow).toContain(wide.find(line => line.startsWith('      see')))
   })

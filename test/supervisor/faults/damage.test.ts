@@ -138,11 +138,11 @@ describe('damage on purpose', () => {
       ['link', 'is not a regular file'],
       ['dir/file', 'is not in'],
       ['wal', 'is not a regular file'],
-      ['nothing', 'is not there'],
+      ['nothing', 'is missing'],
     ])
       expect(() => hurt('flip', {path}), path).toThrow(why)
-    expect(() => hurt('flip', {byte: 100_000})).toThrow(/has \d+ bytes: there is no byte 100000/)
-    expect(() => hurt('tear', {group: 'orders/1'})).toThrow('holds no segment of orders/1')
+    expect(() => hurt('flip', {byte: 100_000})).toThrow(/has \d+ bytes: byte 100000 is out of range/)
+    expect(() => hurt('tear', {group: 'orders/1'})).toThrow('contains no segment of orders/1')
     expect(readFileSync(folder.path('precious')).equals(Buffer.alloc(10))).toBe(true)
     expect(readFileSync(join(folder.path('elsewhere'), 'file')).equals(Buffer.alloc(10))).toBe(true)
   })

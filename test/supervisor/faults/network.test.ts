@@ -131,7 +131,7 @@ describe('partitions, on links that are really probed', () => {
     const [fault] = faults.all()
     expect(await network.heal(fault, holdOf(fault))).toMatchObject({
       fact: 'healed',
-      how: expect.stringMatching(/reached again$/),
+      how: expect.stringMatching(/reachable again$/),
     })
     expect(await shut()).toEqual([])
     expect(faults.all()).toEqual([])
@@ -152,7 +152,7 @@ describe('partitions, on links that are really probed', () => {
     const done = await partition({}, [1])
     expect(inWords(done.facts[1])[0]).toBe('NOT confirmed: n2 receives from n1 although the link is blocked')
     expect(faults.all()[0].state).toBe('not seen')
-    expect(done.did[0].note).toBe('not seen in force')
+    expect(done.did[0].note).toBe('not confirmed')
   })
 
   it('a node that is dead is cut off all the same, and found so when it comes back', async () => {
@@ -196,7 +196,7 @@ describe('shaped links', () => {
 
   it('a latency of an hour is not waited for', async () => {
     const done = await network.shape({do: 'link', from: 1, to: 2, shape: {latencyMs: 3_600_000}}, [], me)
-    expect(inWords(done.facts[1])[0]).toBe('in force: a probe has no response yet')
+    expect(inWords(done.facts[1])[0]).toBe('confirmed: a probe has no response yet')
   })
 
   it('of a node alone, every link is slow in both directions', async () => {
@@ -215,7 +215,7 @@ describe('shaped links', () => {
 
   it('one that loses everything is cut as far as anybody can see', async () => {
     const [view] = await Promise.all([network.shape({do: 'link', from: 2, to: 3, shape: {lossPercent: 100}}, [], me)])
-    expect(inWords(view.facts[1])[0]).toBe('in force: a probe was lost')
+    expect(inWords(view.facts[1])[0]).toBe('confirmed: a probe was lost')
   })
 
   it.each([

@@ -100,7 +100,7 @@ describe('purge', () => {
     vi.stubEnv('HOME', join(root, 'home'))
     mkdirSync(join(root, 'home', 'here', 'deep'), {recursive: true})
     symlinkSync(join(root, 'home'), join(root, 'link'))
-    expect(whyNotDeleted(join(root, 'link'))).toBe('it is your home')
+    expect(whyNotDeleted(join(root, 'link'))).toBe('it is your home directory')
     vi.spyOn(process, 'cwd').mockReturnValue(join(root, 'home', 'here', 'deep'))
     expect(whyNotDeleted(join(root, 'home', 'here'))).toBe('it contains the current directory')
     expect(whyNotDeleted(join(root, 'home', 'here', 'deep'))).toBe('it contains the current directory')

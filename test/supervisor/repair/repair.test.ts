@@ -252,7 +252,7 @@ describe('repair of a damaged groups.log', () => {
     const w = others([GROUP, 'orders/0'], ['orders'], 1)
     await expect(repair(w.nodes[1], BY, w)).rejects.toMatchObject({
       exitCode: 5,
-      message: expect.stringContaining('n1 does not run'),
+      message: expect.stringContaining('n1 is not running'),
     })
     expect(readFileSync(folder.path('node2/groups.log'))).toEqual(before)
     expect(w.calls).toEqual([])
