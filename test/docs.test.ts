@@ -1,21 +1,48 @@
 import {existsSync, readdirSync, readFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {describe, expect, it} from 'vitest'
+import {anchor} from '../scripts/docs/markdown.ts'
+import {GENERATED_PAGES} from '../scripts/docs/pages.ts'
+import {CHECK_IDS} from '../src/judge/check-ids.ts'
 import {projectRoot} from './helpers/chronik.ts'
 
-const pages = ['README.md', ...readdirSync(join(projectRoot, 'docs')).map(name => `docs/${name}`)].filter(page =>
+const pages = ['README.md', 'CHANGELOG.md', ...readdirSync(join(projectRoot, 'docs')).map(name => `docs/${name}`)].filter(page =>
   page.endsWith('.md'),
 )
 const read = (page: string): string => readFileSync(join(projectRoot, page), 'utf8')
+const withoutCode = (page: string): string => read(page).replace(/^```.*?^```$/gms, '')
+
+function exists(file: string, fragment: string | undefined): boolean {
+  if (!existsSync(join(projectRoot, file))) return false
+  return !fragment || [...withoutCode(file).matchAll(/^#+ (.*)$/gm)].some(([, heading]) => anchor(heading) === fragment)
+}
 
 describe('docs', () => {
-  it('every link leads to a page that is there', () => {
-    const dead = pages.flatMap(page =>
-      [...read(page).matchAll(/\]\((?!https?:|#)([^)#]+)/g)]
-        .filter(([, target]) => !existsSync(join(projectRoot, dirname(page), target)))
-        .map(([, target]) => `${page}: ${target}`),
+  it('every link leads to an existing file and heading', () => {
+    const broken = pages.flatMap(page =>
+      [...withoutCode(page).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)]
+        .filter(([, file, fragment]) => !exists(file ? join(dirname(page), file) : page, fragment))
+        .map(([link]) => `${page}: ${link}`),
     )
-    expect(dead).toEqual([])
+    expect(broken).toEqual([])
+  })
+
+  it('the README links to every page', () => {
+    expect(pages.filter(page => page !== 'README.md' && !read('README.md').includes(`](${page})`))).toEqual([])
+  })
+
+  it.each(Object.entries(GENERATED_PAGES))('%s is current (`npm run docs` regenerates it)', (page, render) => {
+    expect(read(page)).toBe(render())
+  })
+
+  it('the check reference has a row for every check', () => {
+    const rows = [...read('docs/checks.md').matchAll(/^\| (\w+) \| `([a-z-]+)` \| \w/gm)]
+    expect(Object.fromEntries(rows.map(([, id, name]) => [name, id]))).toEqual(CHECK_IDS)
+  })
+
+  it('the architecture page describes every module', () => {
+    const described = [...read('docs/architecture.md').matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name)
+    expect(described.sort()).toEqual(readdirSync(join(projectRoot, 'src')).sort())
   })
 
   it('contributing: every file and folder that it names is there', () => {

@@ -1,5 +1,5 @@
 /**
- * Every check, by the name that labs use and by its id, which is what reports, `--json` and docs/report.md use. D is
+ * Every check, by the name that labs use and by its id, which is what reports, `--json` and docs/checks.md use. D is
  * about disks, L about live nodes, H about the clients' history, and P about processes.
  */
 export const CHECK_IDS = {

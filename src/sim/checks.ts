@@ -1,5 +1,5 @@
 /**
- * Every correctness check of a simulated run, in the order of the table in docs/checks-on-trial.md: those of
+ * Every correctness check of a simulated run, in the order of the self-test's columns: those of
  * `chronik verify`, and those that only a simulator can make.
  */
 export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [

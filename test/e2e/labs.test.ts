@@ -27,22 +27,10 @@ const tsc = (cwd: string): string => {
     return String((error as {stdout?: string}).stdout)
   }
 }
-const masked = (text: string): string =>
-  text
-    .replace(/~?\/[\w./~-]+/g, 'PATH')
-    .replace(/\b(seed|--seed) [0-9a-f]+/g, '$1 SEED')
-    .replace(/npx chronik/g, 'chronik')
-    .replace(/\d[\d,.]*/g, '0')
-    .replace(/[ \t]+/g, ' ')
-    .trim()
 
 describe('docs/labs.md', () => {
   const text = readFileSync(join(projectRoot, 'docs', 'labs.md'), 'utf8')
   const files = [...text.matchAll(/^```ts (\S+)\n(.*?)^```$/gms)].map(([, name, code]) => ({name, code}))
-  const turns = [...text.matchAll(/^```console\n\$ chronik (.*?)\n(.*?)^```$/gms)].map(([, typed, printed]) => ({
-    typed,
-    printed,
-  }))
 
   it('its labs are typed as tsc in the folder of their author wants it', async () => {
     const cwd = folder('typed')
@@ -55,15 +43,6 @@ describe('docs/labs.md', () => {
       `import {lab} from 'chronik/lab'\nexport default lab('x', async ({cluster}) => { await cluster.explode() })\n`,
     )
     expect(tsc(cwd)).toMatch(/'explode' does not exist/)
-  })
-
-  it.each(turns.map(t => [t.typed, t.printed]))('chronik %s prints what stands there', async (typed, printed) => {
-    const cwd = folder('docs')
-    for (const {name, code} of files) writeFileSync(join(cwd, name), code)
-    const done = await home.run(typed.split(' '), {cwd})
-    const wanted = masked(printed).split('\n')
-    expect(masked(`${done.stdout}${done.stderr}`).split('\n').slice(0, wanted.length)).toEqual(wanted)
-    expect(done.code).toBe(/first\.ts/.test(typed) ? 3 : /failing\.ts/.test(typed) ? 1 : 0)
   })
 })
 

@@ -445,7 +445,7 @@ export interface Load {
 }
 
 export interface Check {
-  /** Runs built-in checks on the evidence collected in this step. docs/report.md lists them. */
+  /** Runs built-in checks on the evidence collected in this step. docs/checks.md lists them. */
   <T extends string>(...checks: Array<T & Known<T>>): Promise<Verdict[]>
   /** Asserts that the actual value `a` equals the expected value `b`. */
   equal(title: string, a: unknown, b: unknown): Verdict

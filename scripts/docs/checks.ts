@@ -1,0 +1,37 @@
+import {CHECK_IDS} from '../../src/judge/check-ids.ts'
+import {CHECKS} from '../../src/judge/checks/index.ts'
+import {SIM_CHECKS} from '../../src/sim/checks.ts'
+import {SUITES} from '../../src/verify/run/suites.ts'
+import {CONDITIONS} from './check-conditions.ts'
+import {code, generatedPage, prose, table} from './markdown.ts'
+
+const FAMILIES = {D: 'Disks', L: 'Live state', H: 'Client history', P: 'Processes'}
+
+export function checksPage(): string {
+  return generatedPage('Suites and checks', [
+    '## Suites',
+    '`chronik verify ls --engine NAME` shows which of these apply to an engine.',
+    table(
+      ['Suite', 'Verifies'],
+      SUITES.map(suite => [code(suite.name), prose(suite.proves)]),
+    ),
+    '## Checks',
+    "Reports identify a check by its id. [Labs](labs.md) accept its id or name. The ids E and H mark a lab's own assertions and `check.history`.",
+    ...Object.entries(FAMILIES).flatMap(([prefix, heading]) => [`### ${heading}`, checkTable(prefix)]),
+    '### Simulator only',
+    'The simulator also runs [efficiency tests](simulator.md#efficiency-tests) (S3).',
+    table(
+      ['Id', 'Passes if'],
+      SIM_CHECKS.filter(({id}) => !(id in CONDITIONS)).map(({id, holds}) => [id, prose(holds)]),
+    ),
+  ])
+}
+
+function checkTable(prefix: string): string {
+  return table(
+    ['Id', 'Name', 'Title in reports', 'Passes if'],
+    Object.entries(CHECK_IDS)
+      .filter(([, id]) => id.startsWith(prefix))
+      .map(([name, id]) => [id, code(name), prose(CHECKS.get(id)?.title ?? ''), CONDITIONS[id]]),
+  )
+}

@@ -1,0 +1,70 @@
+import {readFileSync} from 'node:fs'
+import type {Command, Interfaces} from '@oclif/core'
+import {BaseCommand} from '../../src/cli/base.ts'
+import {HELP_PAGES} from '../../src/cli/help/pages.ts'
+import {anchor, code, codeBlock, generatedPage, prose, table} from './markdown.ts'
+
+type Flag = Command.Flag.Cached
+
+/** Renders the command reference from the oclif manifest of the current build. */
+export function commandsPage(): string {
+  const manifest: Interfaces.Manifest = JSON.parse(
+    readFileSync(new URL('../../oclif.manifest.json', import.meta.url), 'utf8'),
+  )
+  const commands = Object.keys(manifest.commands)
+    .sort()
+    .map(id => manifest.commands[id])
+    .filter(command => !command.hidden)
+  const common = commands.flatMap(command => Object.values(command.flags)).filter(isCommon)
+  return generatedPage('Commands', [
+    '`chronik COMMAND -h` prints the same information. Durations (DUR) need a unit, as in `200ms`, `5s` or `1m`.',
+    table(
+      ['Command', 'Description'],
+      commands.map(({id, summary = ''}) => [`[${spaced(id)}](#${anchor(spaced(id))})`, prose(summary)]),
+    ),
+    '## Common flags',
+    flagTable([...new Map(common.map(flag => [flag.name, flag])).values()]),
+    ...commands.flatMap(commandSection),
+    ...Object.entries(HELP_PAGES).flatMap(([name, render]) => [`## help ${name}`, codeBlock(render())]),
+  ])
+}
+
+function commandSection(command: Command.Cached): string[] {
+  const name = spaced(command.id)
+  const usage = [command.usage ?? ''].flat().map(line => `chronik ${name} ${line}`.trimEnd())
+  const aliases = command.aliases.map(alias => code(`chronik ${spaced(alias)}`))
+  const examples = (command.examples ?? []).map(example => (typeof example === 'string' ? example : example.command))
+  return [
+    `## ${name}`,
+    prose(command.summary ?? ''),
+    codeBlock(usage.join('\n')),
+    ...(command.description ?? '').split('\n').map(prose),
+    aliases.length > 0 ? `Alias: ${aliases.join(', ')}` : '',
+    flagTable(Object.values(command.flags).filter(flag => !flag.hidden && !isCommon(flag))),
+    examples.length > 0 ? codeBlock(examples.join('\n'), 'sh') : '',
+  ]
+}
+
+/** A command that redefines a common flag lists it as its own. */
+function isCommon(flag: Flag): boolean {
+  return Object.entries(BaseCommand.baseFlags).some(
+    ([name, {summary}]) => name === flag.name && summary === flag.summary,
+  )
+}
+
+function flagTable(flags: Flag[]): string {
+  return table(
+    ['Flag', 'Description'],
+    flags.map(flag => [code(flagSyntax(flag)), prose(flag.summary ?? flag.description ?? '')]),
+  )
+}
+
+function flagSyntax(flag: Flag): string {
+  const names = flag.char ? `-${flag.char}, --${flag.name}` : `--${flag.name}`
+  if (flag.type === 'boolean') return names
+  return `${names} ${flag.helpValue ?? flag.options?.join('|') ?? 'VALUE'}${flag.multiple ? ' …' : ''}`
+}
+
+function spaced(id: string): string {
+  return id.replaceAll(':', ' ')
+}

@@ -1,0 +1,33 @@
+import {CONTROLS} from '../../src/plants/controls.ts'
+import {PLANTS} from '../../src/plants/index.ts'
+import {namedFor} from '../../src/sim/task.ts'
+import {SOUGHT} from '../../src/verify/run/sought.ts'
+import {code, generatedPage, prose, table} from './markdown.ts'
+
+export function plantedBugsPage(): string {
+  return generatedPage('Planted bugs', [
+    `The [self-tests](self-test.md) run ${PLANTS.length} bugs in the simulator and ${SOUGHT.length} on real processes. One of the listed [checks](checks.md) must detect each.`,
+    table(
+      ['Id', '`--plant`', 'Bug', 'Simulator', 'Real processes'],
+      PLANTS.map(plant => [
+        plant.id,
+        code(plant.name),
+        prose(plant.change),
+        `${namedFor(plant).join(', ')} in ${plant.scenarios.map(code).join(', ')}`,
+        onRealProcesses(plant.id),
+      ]),
+    ),
+    '## Controls',
+    'No check may fail for these harmless changes.',
+    table(
+      ['Control', 'Change'],
+      CONTROLS.map(control => [code(control.name), prose(control.change)]),
+    ),
+  ])
+}
+
+function onRealProcesses(id: string): string {
+  const run = SOUGHT.find(({plant}) => plant === id)
+  if (!run) return 'not run'
+  return `${run.checks.join(', ')} in ${code(run.powerLoss ? `${run.lab} --power-loss` : run.lab)}`
+}
