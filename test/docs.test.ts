@@ -6,9 +6,11 @@ import {GENERATED_PAGES} from '../scripts/docs/pages.ts'
 import {CHECK_IDS} from '../src/judge/check-ids.ts'
 import {projectRoot} from './helpers/chronik.ts'
 
-const pages = ['README.md', 'CHANGELOG.md', ...readdirSync(join(projectRoot, 'docs')).map(name => `docs/${name}`)].filter(page =>
-  page.endsWith('.md'),
-)
+const pages = [
+  'README.md',
+  'CHANGELOG.md',
+  ...readdirSync(join(projectRoot, 'docs')).map(name => `docs/${name}`),
+].filter(page => page.endsWith('.md'))
 const read = (page: string): string => readFileSync(join(projectRoot, page), 'utf8')
 const withoutCode = (page: string): string => read(page).replace(/^```.*?^```$/gms, '')
 

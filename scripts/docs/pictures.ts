@@ -16,6 +16,7 @@ const ROWS = 24
 const TERMINAL_STYLE = `
   body { margin: 12px; background: #16181d }
   pre { margin: 0 }
+  span[style*="#cc0000"] { color: #ff7b72 !important } /* xterm's red is too dark here. */
   pre > div { color: #dcdfe4 !important; background: none !important; font: 15px/18px "DejaVu Sans Mono", monospace !important }`
 
 if ((await execa(CHROMIUM, ['--version'], {reject: false})).failed) {
@@ -27,7 +28,7 @@ const home = new Home()
 try {
   await screenshot(await dashboardPage(), 'docs/dashboard.png', {width: 928, height: 456})
   await home.ok('cluster', 'down')
-  await screenshot(await failingReport(), 'docs/report.png', {width: 1100, height: 760})
+  await screenshot(await failingReport(), 'docs/report.png', {width: 1100, height: 900})
 } finally {
   await home.remove()
 }
@@ -60,7 +61,9 @@ async function screenShowing(terminal: PseudoTerminal, pattern: RegExp): Promise
     const serializer = new serialize.SerializeAddon()
     screen.loadAddon(serializer)
     await new Promise<void>(resolve => screen.write(terminal.output, resolve))
-    const text = Array.from({length: ROWS}, (_, row) => screen.buffer.active.getLine(row)?.translateToString()).join('\n')
+    const text = Array.from({length: ROWS}, (_, row) => screen.buffer.active.getLine(row)?.translateToString()).join(
+      '\n',
+    )
     if (pattern.test(text)) return serializer.serializeAsHTML()
     if (Date.now() > deadline) throw new Error(`The dashboard did not show ${pattern}:\n${text}`)
     await delay(100)
@@ -68,7 +71,7 @@ async function screenShowing(terminal: PseudoTerminal, pattern: RegExp): Promise
 }
 
 async function failingReport(): Promise<string> {
-  const {code, stdout, stderr} = await home.run(['verify', 'recovery', '--plant', 'ignore-hardstate'])
+  const {code, stdout, stderr} = await home.run(['verify', 'recovery', '--plant', 'ignore-hardstate', '--fail-fast'])
   if (code !== EXIT.failed) throw new Error(`Expected a failing run, but it exited ${code}:\n${stdout}${stderr}`)
   return join(home.runs, 'latest', 'report.html')
 }
