@@ -1614,7 +1614,7 @@ const TRIALS: Record<string, Trial> = {
           starts: [start(2)],
           readings: [reading(2, {groups: [group({recovery: report({entries: 8})})]})],
         },
-        seen: /n2 __raft_metadata\/0, damaged at wal_0_0.log@900: opened with 8 entries/,
+        seen: /n2 __raft_metadata\/0, corrupt at wal_0_0.log@900: opened with 8 entries/,
         nodes: [2],
       },
       'refused at another place': {
