@@ -1,19 +1,21 @@
-import {CHECK_IDS} from '../../src/judge/check-ids.ts'
+import {CHECK_IDS, type CheckName} from '../../src/judge/check-ids.ts'
+import {CHECK_NEEDS} from '../../src/judge/check-needs.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import {SIM_CHECKS} from '../../src/sim/checks.ts'
 import {SUITES} from '../../src/verify/run/suites.ts'
 import {CONDITIONS} from './check-conditions.ts'
-import {code, generatedPage, prose, table} from './markdown.ts'
+import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 
 const FAMILIES = {D: 'Disks', L: 'Live state', H: 'Client history', P: 'Processes'}
 
 export function checksPage(): string {
   return generatedPage('Suites and checks', [
+    'A suite or check is n/a on a cluster that lacks a [capability](labs.md#capabilities) it needs.',
     '## Suites',
     '`chronik verify ls --engine NAME` shows which of these apply to an engine.',
     table(
-      ['Suite', 'Verifies'],
-      SUITES.map(suite => [code(suite.name), prose(suite.proves)]),
+      ['Suite', 'Verifies', 'Needs'],
+      SUITES.map(suite => [code(suite.name), prose(suite.proves), codeList(suite.requires ?? [])]),
     ),
     '## Checks',
     "Reports identify a check by its id. [Labs](labs.md) accept its id or name. The ids E and H mark a lab's own assertions and `check.history`.",
@@ -29,9 +31,15 @@ export function checksPage(): string {
 
 function checkTable(prefix: string): string {
   return table(
-    ['Id', 'Name', 'Title in reports', 'Passes if'],
+    ['Id', 'Name', 'Title in reports', 'Passes if', 'Needs'],
     Object.entries(CHECK_IDS)
       .filter(([, id]) => id.startsWith(prefix))
-      .map(([name, id]) => [id, code(name), prose(CHECKS.get(id)?.title ?? ''), CONDITIONS[id]]),
+      .map(([name, id]) => [
+        id,
+        code(name),
+        prose(CHECKS.get(id)?.title ?? ''),
+        CONDITIONS[id],
+        codeList(CHECK_NEEDS[name as CheckName].needs),
+      ]),
   )
 }

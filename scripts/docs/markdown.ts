@@ -7,6 +7,10 @@ export function code(text: string): string {
   return `\`${text}\``
 }
 
+export function codeList(items: readonly string[]): string {
+  return items.map(code).join(', ')
+}
+
 export function codeBlock(text: string, language = ''): string {
   return `\`\`\`${language}\n${text.trimEnd()}\n\`\`\``
 }

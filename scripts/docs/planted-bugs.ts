@@ -2,7 +2,7 @@ import {CONTROLS} from '../../src/plants/controls.ts'
 import {PLANTS} from '../../src/plants/index.ts'
 import {namedFor} from '../../src/sim/task.ts'
 import {SOUGHT} from '../../src/verify/run/sought.ts'
-import {code, generatedPage, prose, table} from './markdown.ts'
+import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 
 export function plantedBugsPage(): string {
   return generatedPage('Planted bugs', [
@@ -13,7 +13,7 @@ export function plantedBugsPage(): string {
         plant.id,
         code(plant.name),
         prose(plant.change),
-        `${namedFor(plant).join(', ')} in ${plant.scenarios.map(code).join(', ')}`,
+        `${namedFor(plant).join(', ')} in ${codeList(plant.scenarios)}`,
         onRealProcesses(plant.id),
       ]),
     ),

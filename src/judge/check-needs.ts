@@ -14,7 +14,7 @@ const raft = (...needs: Need[]): CheckNeeds => ({source: 'Raft state', needs: ['
 const disks = (...needs: Need[]): CheckNeeds => ({source: 'disk contents', needs: ['disk-reader', ...needs]})
 const processes = (...needs: Need[]): CheckNeeds => ({source: 'processes', needs})
 
-const CHECK_NEEDS: Readonly<Record<CheckName, CheckNeeds>> = {
+export const CHECK_NEEDS: Readonly<Record<CheckName, CheckNeeds>> = {
   'records-sound': disks('disk-entries'),
   'payloads-decode': disks('disk-entries'),
   'log-without-holes': disks('disk-entries'),
