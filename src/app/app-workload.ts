@@ -81,10 +81,13 @@ export class AppWorkload implements Workload {
       return
     }
     const from = seen.inputs.length
-    const acknowledged = (): number => seen.inputs.slice(from).filter(input => input.result === 'ok').length
-    await session.whileWorking(() => acknowledged() >= this.few, spec.standsMs)
+    const acknowledged = (): Input[] => seen.inputs.slice(from).filter(input => input.result === 'ok')
+    // Each instance that is fed must recover, not only one of them.
+    const targets = new Set(seen.inputs.filter(input => input.result === 'ok').map(input => input.instance))
+    const isAccepting = (): boolean => new Set(acknowledged().map(input => input.instance)).size >= targets.size
+    await session.whileWorking(() => acknowledged().length >= this.few && isAccepting(), spec.standsMs)
     inputs.hold()
-    const isRejected = acknowledged() === 0 && service.instances.length > 0
+    const isRejected = !isAccepting() && service.instances.length > 0
     this.#end = {rejected: isRejected ? (inputs.lastError ?? 'no response') : undefined}
   }
 

@@ -34,6 +34,7 @@ export interface AppConfig extends Omit<AppFunctions, 'feed'> {
   sent?: string
   reset?: string
   ignore?: string | string[]
+  ignoreTopic?: string | string[]
   schema?: string | string[]
   schemaId?: number | string | string[]
   registry?: string

@@ -1,4 +1,5 @@
 // Faults of the service's instances, and of the network between them and the brokers.
+import {given} from '../io/node/given-time.ts'
 import {DONE_ROWS} from '../judge/app/evidence.ts'
 import {joined} from './readiness.ts'
 import type {Session} from './session.ts'
@@ -30,17 +31,18 @@ export async function crash(session: Session, instance: number, moment: CommitMo
   const [writes, reads] = [seen.writes.length, seen.reads.length]
   const hasWritten = (): boolean => seen.writes.slice(writes).some(w => w.instance === instance)
   const hasRead = (): boolean => seen.reads.slice(reads).some(r => r.instance === instance)
+  const blockedAtMs = given.now()
   let isFrozen = false
   running.proxy.blocksWrites = moment === 'after' && seen.source !== 'none'
   witness.onCommit = (who, now) => {
     if (who !== instance || now !== moment) return
-    if (moment === 'after' && isTransparent && !progress.isExposed(instance)) return
+    if (moment === 'after' && isTransparent && !progress.isExposed(instance, blockedAtMs)) return
     // Cut first: the request or response that is being reported must not be delivered.
     running.proxy.cut()
     running.process.freeze()
     isFrozen = true
   }
-  const isDue = (): boolean => isFrozen || (moment === 'after' && progress.isExposed(instance))
+  const isDue = (): boolean => isFrozen || (moment === 'after' && progress.isExposed(instance, blockedAtMs))
   await session.whileWorking(() => isDue() || hasRead() || hasWritten(), TAKEOVER_MS)
   if (commitLagMs === undefined) await session.until(isDue, MOMENT_MS)
   else if (moment === 'before') await session.whileWorking(isDue, spec.standsMs)
@@ -104,13 +106,14 @@ export async function cut(session: Session, forMs: number): Promise<void> {
 export async function refuseWrites(session: Session, forMs: number): Promise<void> {
   const {progress, service} = session
   for (const proxy of service.proxies) proxy.refusesWrites = true
+  const blockedAtMs = given.now()
   session.recordFault('writes refused')
   const {writes} = session.seen
   const known = writes.length
   // The outage starts with the first write, which a service that buffers may send much later.
   await session.whileWorking(() => writes.length > known, session.spec.standsMs)
   await outage(session, forMs)
-  const exposed = service.instances.find(instance => progress.isExposed(instance))
+  const exposed = service.instances.find(instance => progress.isExposed(instance, blockedAtMs))
   if (exposed !== undefined) await kill(session, exposed)
   heal(session, 'writes accepted')
   if (exposed !== undefined) await add(session, exposed)

@@ -151,10 +151,16 @@ export class Progress {
     return this.#open.size === 0 && (!needsCommit(this.seen) || this.isAllCommitted)
   }
 
-  /** Has the instance committed or acknowledged an input whose outputs the brokers have not acknowledged? */
-  isExposed(instance: number): boolean {
+  /**
+   * Has the instance committed or acknowledged an input whose outputs the brokers cannot have? A write without a
+   * response may still arrive if it was sent before `blockedAtMs`.
+   */
+  isExposed(instance: number, blockedAtMs: number): boolean {
     const ownerOf = (input: Input): number | undefined => input.instance ?? this.committedBy(input)?.instance
-    return this.open.some(a => a.input.result === 'ok' && ownerOf(a.input) === instance && lacksWrites(a))
+    const mayArrive = (write: Write): boolean => write.answeredAtMs === undefined && write.askedAtMs < blockedAtMs
+    return this.open.some(
+      a => a.input.result === 'ok' && ownerOf(a.input) === instance && lacksWrites(a) && !a.writes.some(mayArrive),
+    )
   }
 
   /** The last commit of the slowest group, if it covers the input. */

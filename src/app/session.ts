@@ -101,7 +101,7 @@ export class Session {
   /** Topics that the service writes and does not read, and that the user did not name. */
   get discovered(): string[] {
     const {written, subscribed} = this.progress
-    const named = [...this.spec.inputs, ...this.spec.outputs]
+    const named = [...this.spec.inputs, ...this.spec.outputs, ...this.spec.ignoredTopics]
     const topics = new Set([...written.values()].map(w => w.topic))
     return [...topics].filter(topic => !named.includes(topic) && !subscribed.has(topic) && !INTERNAL.test(topic))
   }

@@ -18,8 +18,8 @@ export async function quiesce(session: Session): Promise<boolean> {
     const isCommitted = progress.isAllCommitted
     // Work may be buffered until the commit, and only ids can show that it is not.
     const mayBuffer = seen.outputs.length === 0 || outputs.aggregates.length > 0
-    const neverCommits = seen.baseline !== undefined && seen.baseline.commitLagMs === undefined
-    if (!isCommitted && mayBuffer && !neverCommits) return false
+    const willCommit = seen.baseline?.commitsAll ?? true
+    if (!isCommitted && mayBuffer && willCommit) return false
     if (outputs.changedAtMs === undefined)
       return progress.stalledMs > (seen.outputTopics.length > 0 ? spec.graceMs : QUIET_MS)
     const quietMs = isCommitted && seen.source === 'topics' ? QUIET_MS : QUIET_UNCOMMITTED_MS
@@ -40,6 +40,7 @@ export async function drain(session: Session): Promise<number | undefined> {
   const areAllPassed = (): boolean =>
     progress.stalledMs > spec.graceMs &&
     progress.open.length > 0 &&
+    progress.open.every(a => seen.commits.length === 0 || progress.committedBy(a.input)) &&
     progress.open.every(overtakenAmong(progress.accounts))
   do {
     await session.whileWorking(() => progress.isFinished || areAllPassed())

@@ -44,6 +44,7 @@ export interface AppSpec {
   sent?: string
   reset?: string
   ignore: string[]
+  ignoredTopics: string[]
   schemas: SchemaSpec[]
   registry?: string
   /** A fixed bootstrap port. */

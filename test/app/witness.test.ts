@@ -5,7 +5,7 @@ import {Witness} from '../../src/app/witness.ts'
 import {plainCodecs} from '../../src/formats/kafka/codecs.ts'
 import {encodeBatch} from '../../src/formats/record-batch.ts'
 import {accountsOf} from '../../src/judge/app/account.ts'
-import {anInput, anOutput, judged as judgeAll, relayEvidence} from '../helpers/app.ts'
+import {anInput, anOutput, aWrite, judged as judgeAll, relayEvidence} from '../helpers/app.ts'
 
 const PRODUCER = 7
 const DUPLICATE_SEQUENCE_NUMBER = 46
@@ -113,7 +113,7 @@ describe('a program that writes its outputs and commits its offsets in transacti
   it('reports both moments of a commit that advances, and whether an output is then unacknowledged', () => {
     const {commits, ends, progress, reads, witness, writes} = program()
     const moments: string[] = []
-    witness.onCommit = (instance, moment) => moments.push(`${moment} ${progress.isExposed(instance)}`)
+    witness.onCommit = (instance, moment) => moments.push(`${moment} ${progress.isExposed(instance, 0)}`)
     reads(0)
     reads(1)
     writes(0)
@@ -122,6 +122,9 @@ describe('a program that writes its outputs and commits its offsets in transacti
       ends(true)
     }
     expect(moments).toEqual(['before false', 'after false', 'before false', 'after true'])
+    // A kill would not lose a write that is already on its way to the broker.
+    progress.wrote(aWrite(1, {askedAtMs: 100, answeredAtMs: undefined}))
+    expect([progress.isExposed(1, 99), progress.isExposed(1, 101)]).toEqual([true, false])
   })
 
   it('knows every member of an instance, in both group protocols', () => {

@@ -74,6 +74,8 @@ describe('the baseline of a service', () => {
     )
     seen.commits.pop()
     expect(results(seen, {stoodMs: 60_000})).toBe('+////-+')
+    // The same is normal for a service that commits every third record.
+    expect(results(learned(seen), {stoodMs: 60_000})).toBe('+////+')
   })
 })
 

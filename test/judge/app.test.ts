@@ -147,6 +147,9 @@ describe('checks of a service with inputs', () => {
     for (const list of [seen.outputs, seen.writes, seen.reads]) list.splice(1, 1)
     expect(results(seen, {stoodMs: 10_000})).toBe('+-++/+')
     expect(causeIn(judged(seen)[MISSING])).toContain('auto.offset.reset')
+    seen.reads = faultFree().reads
+    seen.lives[0].endedAtMs = 112
+    expect(causeIn(judged(seen)[MISSING])).toContain('commits no offsets')
   })
 
   it('tells a retry without idempotence from a redelivery', () => {

@@ -44,6 +44,7 @@ export function appSpecOf(o: AppOptions): AppSpec {
     sent,
     reset,
     ignore,
+    ignoredTopics: o['ignore-topic'] ?? [],
     schemas: schemasOf(o, inputs, outputs),
     registry,
     port,
@@ -66,6 +67,7 @@ function problemOf(
   const idle = (['done', 'aggregate', 'key', 'header'] as const).find(name => o[name] !== undefined)
   const empty = (['feed', 'done', 'sent', 'reset'] as const).find(name => o[name]?.trim() === '')
   if (both !== undefined) return `${both} is both --input and --output`
+  if (o['ignore-topic']?.some(topic => outputs.includes(topic))) return '--ignore-topic names an --output'
   if (empty) return `--${empty} is empty`
   if (isFed && inputs.length > 0) return 'Inputs come from --feed or from --input, not from both'
   if (!hasInputs && idle) return `--${idle} needs --input or --feed`

@@ -59,9 +59,10 @@ export function lacksWrites({expected, writes}: Account, atMs = Number.POSITIVE_
   return writes.filter(w => isAcknowledged(w) && (w.answeredAtMs ?? 0) <= atMs).length < due
 }
 
-/** Returns a test for whether a later input with the same key has all its outputs. */
+/** Returns a test for whether a later input with the same key and output topics has all its outputs. */
 export function overtakenAmong(accounts: readonly Account[]): (account: Account) => boolean {
-  const keyOf = ({input}: Account): string => `${input.topic} ${input.key}`
+  const keyOf = ({input, expected}: Account): string =>
+    `${partitionName(input)} ${expected.map(y => y.topic)} ${input.key}`
   const complete = accounts.filter(a => a.expected.length > 0 && missingOn(a) === undefined)
   const newest = new Map(complete.map(a => [keyOf(a), a.input.number]))
   return account => account.input.number < (newest.get(keyOf(account)) ?? -1)
@@ -73,7 +74,7 @@ export function readsOf({topic, partition, offset = -1}: Input, {reads}: AppEvid
 
 /** Without a named output that carries ids, or with an aggregate, only the commit shows that an input is finished. */
 export function needsCommit({baseline, outputTopics}: AppEvidence): boolean {
-  return baseline?.commitLagMs !== undefined && (outputTopics.length === 0 || baseline.aggregates.length > 0)
+  return baseline?.commitsAll === true && (outputTopics.length === 0 || baseline.aggregates.length > 0)
 }
 
 /** A commit covers everything before its offset: each input gets the first of each group that covers it. */

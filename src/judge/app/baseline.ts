@@ -30,7 +30,7 @@ export function learnBaseline({seen, kinds, aggregates, discovered}: BaselineRun
   }
   const lags = accounts.flatMap(({commit, input}) => (commit ? [commit.askedAtMs - input.sentAtMs] : []))
   const commitLagMs = lags.length > 0 ? lags.reduce((a, b) => Math.max(a, b)) : undefined
-  const baseline = {yields, aggregates, commitLagMs}
+  const baseline = {yields, aggregates, commitLagMs, commitsAll: lags.length === accounts.length}
   return whyEmpty(baseline, seen, discovered) ?? baseline
 }
 

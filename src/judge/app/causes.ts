@@ -31,11 +31,14 @@ export function whyMissing(account: Account, seen: AppEvidence): string | undefi
   const failed = writes.find(w => !isAcknowledged(w))
   if (seen.source === 'feed')
     return topic === DONE_ROWS ? undefined : 'the input is acknowledged before the brokers acknowledge its output'
-  if (readsOf(input, seen).length === 0) return 'the consumer skipped it; check auto.offset.reset and calls to seek'
+  const read = readsOf(input, seen).at(-1)
+  if (!read) return 'the consumer skipped it; check auto.offset.reset and calls to seek'
+  if (seen.commits.length === 0 && wasInterrupted(account, read.instance, read.atMs, seen))
+    return 'the consumer commits no offsets, and did not resume where it had stopped'
   if (!doneBy) return undefined
   if (failed?.error !== undefined && (failed.answeredAtMs ?? 0) <= doneBy.askedAtMs)
     return 'the offset is committed although the write has failed'
-  if (!failed && !wasInterrupted(account, seen)) return undefined
+  if (!failed && !wasInterrupted(account, doneBy.instance, doneBy.askedAtMs, seen)) return undefined
   return `offsets are committed before the ${topic === DONE_ROWS ? 'work is stored' : 'output is acknowledged'}`
 }
 
@@ -45,9 +48,14 @@ function isUsual(topic: string, {input}: Account, {inputs, outputs}: AppEvidence
   return outputs.some(o => o.number === first?.number && o.topic === topic)
 }
 
-/** Did the instance that committed it end before it produced an output for a later input with its key? */
-function wasInterrupted({input, doneBy}: Account, {inputs, lives, writes}: AppEvidence): boolean {
-  const life = lives.findLast(l => l.instance === doneBy?.instance && l.beganAtMs <= doneBy.askedAtMs)
+/** Did the instance that had it at that time end before it produced an output for a later input with its key? */
+function wasInterrupted(
+  {input}: Account,
+  instance: number,
+  atMs: number,
+  {inputs, lives, writes}: AppEvidence,
+): boolean {
+  const life = lives.findLast(l => l.instance === instance && l.beganAtMs <= atMs)
   const endedAtMs = life?.endedAtMs
   if (endedAtMs === undefined) return false
   const isLater = (n: number): boolean => n > input.number && inputs[n]?.key === input.key

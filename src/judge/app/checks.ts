@@ -13,7 +13,8 @@ export const ALL_ENDED = 'every instance has exited'
 /** Inputs that lack outputs. They are lost if the service has moved past them, and otherwise still pending. */
 function missingIn({seen, accounts, reported}: AppCase): {lost: Account[]; pending: Account[]} {
   const isOvertaken = overtakenAmong(accounts)
-  const isLost = (a: Account): boolean => a.doneBy !== undefined || isOvertaken(a) || seen.source === 'feed'
+  const isLost = (a: Account): boolean =>
+    a.doneBy !== undefined || (seen.commits.length === 0 && isOvertaken(a)) || seen.source === 'feed'
   const missing = accounts.filter(a => missingOn(a) !== undefined && !reported?.has(a.input.number))
   return {lost: missing.filter(isLost), pending: missing.filter(a => !isLost(a))}
 }
@@ -107,7 +108,7 @@ const goesOn: AppCheck = about => {
   const {seen, fromMs, stoodMs, rejected} = about
   const expected = 'the service resumes and processes every input'
   if (rejected !== undefined) {
-    const found = {expected, seen: 'no input was acknowledged after the fault', because: rejected}
+    const found = {expected, seen: 'inputs are not acknowledged since the fault', because: rejected}
     return seen.source === 'feed' ? fail({...found, lines: [{label: 'feed', text: rejected}]}) : unknown(found)
   }
   const waiting = stoodMs === undefined ? [] : pendingIn(about)

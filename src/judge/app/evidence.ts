@@ -34,6 +34,8 @@ export interface Baseline {
   aggregates: string[]
   /** The longest time from an input to the commit of its offset. Undefined: no commit was seen. */
   commitLagMs?: number
+  /** It committed every input. A service that commits every Nth record leaves the last ones uncommitted. */
+  commitsAll?: boolean
 }
 
 /** What one input produces on one topic. */
