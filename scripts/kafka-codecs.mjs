@@ -221,3 +221,33 @@ ${metadata.map(m => `  [${m.apiKey}, {name: '${m.name}', last: ${range(m.validVe
 ])
 `,
 )
+
+// The records of __consumer_offsets and __transaction_state by their type. Each topic numbers its own types.
+const values = schemas.filter(schema => schema.type === 'coordinator-value').sort((a, b) => a.apiKey - b.apiKey)
+const coordinatorTable = isTransaction =>
+  values
+    .filter(value => value.name.startsWith('Transaction') === isTransaction)
+    .map(({apiKey, name, validVersions}) => {
+      const record = name.replace(/Value$/, '')
+      return `  [${apiKey}, {name: '${record}', last: ${range(validVersions)[1]}, readKey: read${record}Key, readValue: read${name}}],`
+    })
+    .join('\n')
+const coordinator = schemas.filter(schema => schema.type.startsWith('coordinator-'))
+writeFileSync(
+  join(folder, 'generated', 'coordinator-records.ts'),
+  `// Made by scripts/kafka-codecs.mjs from the schemas of type "coordinator-key" and "coordinator-value".
+import type {WireReader} from '../wire.ts'
+${coordinator.map(m => `import {read${m.name}} from './${kebab(m.name)}.ts'`).join('\n')}
+
+type Read = (r: WireReader, v: number) => object
+type RecordType = {name: string; last: number; readKey: Read; readValue: Read}
+
+export const GROUP_RECORDS = new Map<number, RecordType>([
+${coordinatorTable(false)}
+])
+
+export const TRANSACTION_RECORDS = new Map<number, RecordType>([
+${coordinatorTable(true)}
+])
+`,
+)

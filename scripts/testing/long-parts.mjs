@@ -35,6 +35,10 @@ export const PARTS = {
   plants: {about: 'chronik sim --self-test'},
   'self-test': {about: 'chronik verify --self-test'},
   kafka: {about: 'real Apache Kafka', shards: 2, files: ['test/e2e/kafka.test.ts'], env: {CHRONIK_KAFKA: '1'}},
+  'kafka-volume': {
+    about: 'wal verify against Apache Kafka, on damaged data directories',
+    files: ['test/kafka-volume/differential.test.ts', 'test/kafka-volume/memory.test.ts'],
+  },
   ordinary: {about: 'every suite on clusters of many kinds', shards: 8, files: ['test/e2e/ordinary.test.ts']},
   busy: {about: 'starts and verdicts on a starved machine'},
   'mutant-tools': {

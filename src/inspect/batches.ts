@@ -74,7 +74,7 @@ export function readBatch(window: FileWindow, at: number, log: LogIdentity, pool
   if (typeof mark === 'string') return mark
   if (mark.at !== at) return `a mark that belongs to byte ${mark.at}`
   const end = at + mark.batchBytes
-  if (mark.batchBytes < first.record.bytes) return `its mark gives the batch ${mark.batchBytes} bytes`
+  if (mark.batchBytes < first.record.bytes) return `invalid batch length ${mark.batchBytes}`
   if (end > window.size) return `${end - window.size} of the batch's ${mark.batchBytes} bytes are missing`
   const seal = first.record.recordCount === 1
   const batch: SoundBatch = {at, end, mark, seal, records: 1, entries: [], states: [], odd: []}
@@ -82,7 +82,7 @@ export function readBatch(window: FileWindow, at: number, log: LogIdentity, pool
     const scanned = scanAt(window, next)
     if (scanned.found !== 'record') return `${scanned.why} (byte ${next})`
     const {record} = scanned
-    if (next + record.bytes > end) return `its records take more than its ${mark.batchBytes} bytes`
+    if (next + record.bytes > end) return `the records exceed the batch length of ${mark.batchBytes} bytes`
     const why = take(window, batch, record, log, pool)
     if (why) return `${why} (byte ${next})`
     batch.records++
@@ -100,9 +100,9 @@ function markAt(window: FileWindow, at: number, log: LogIdentity): BatchMark | u
 
 /** The mark in a record, if it belongs to this log, whatever byte it names. */
 function markOf(window: FileWindow, record: SeenRecord, log: LogIdentity): BatchMark | string {
-  if (!isMark(record)) return 'no batch mark stands here'
+  if (!isMark(record)) return 'expected a batch mark'
   const said = decide(window, record)
-  if (said.kind !== 'BatchMark') return 'a batch mark that does not parse'
+  if (said.kind !== 'BatchMark') return 'malformed batch mark'
   if (!ofLog(record, log)) return `a mark of ${record.topic}/${record.partition}`
   if (log.logId && !equalBytes(said.mark.logId, log.logId)) return 'a mark of another log'
   return said.mark

@@ -110,16 +110,16 @@ export class Fold {
   /** What is wrong with a log that was read to its end. */
   end(): string | undefined {
     const hole = this.holes()[0]
-    if (hole) return `entries ${hole.from} to ${hole.to} lay in a segment that is not here`
+    if (hole) return `entries ${hole.from} to ${hole.to} were in a missing segment`
     let term = this.marker.term
     for (const run of this.#runs) {
-      if ((run.term as Term) < term) return `the term falls from ${term} to ${run.term} at entry ${run.from}`
+      if ((run.term as Term) < term) return `the term decreases from ${term} to ${run.term} at entry ${run.from}`
       term = run.term as Term
     }
     const {term: own, commit} = this.hardState ?? {term: 0, commit: 0}
     if (term > own) return `the log is at term ${term}, its HardState at term ${own}`
-    if (commit > this.last) return `commit ${commit} lies above the last index ${this.last}`
-    if (commit < this.marker.index) return `commit ${commit} lies below the snapshot marker ${this.marker.index}`
+    if (commit > this.last) return `commit ${commit} is above the last index ${this.last}`
+    if (commit < this.marker.index) return `commit ${commit} is below the snapshot marker ${this.marker.index}`
     return undefined
   }
 

@@ -59,7 +59,7 @@ export function readGroup(
   }
   if (place.segments.length === 0) {
     const file = name(`${place.dir}/wal_${place.partition}_0.log`)
-    reading.damage.push({file, at: 0, bytes: 0, why: 'listed in groups.log, and no segment is here', chain: true})
+    reading.damage.push({file, at: 0, bytes: 0, why: 'listed in groups.log, but has no segments', chain: true})
     return {...NOTHING, reading}
   }
   const logId = logIdOf(files, place)
@@ -145,13 +145,13 @@ function snapshotDamage(
   const path = `${place.snapshotDir}/snapshot_${marker.index}_${marker.term}.snap`
   const stat = files.stat(path)
   const found = (why: string): Finding[] => [{path, at: 0, bytes: stat?.size ?? 0, why}]
-  if (!stat) return found('the snapshot that the marker names is not here')
-  if (stat.kind !== 'file') return found('the snapshot that the marker names is not a regular file')
+  if (!stat) return found('the snapshot that the log refers to is missing')
+  if (stat.kind !== 'file') return found('the snapshot that the log refers to is not a regular file')
   if (stat.size > SNAPSHOT_BYTES_MAX) return found(`a snapshot of ${stat.size} bytes is too large to be checked`)
   const bytes = new Uint8Array(stat.size)
   const got = files.readAt(path, 0, bytes)
   const read = readSnapshotFile(bytes.subarray(0, got), marker)
-  if (typeof read === 'string') return found(`the snapshot that the marker names is unsound: ${read}`)
+  if (typeof read === 'string') return found(`the snapshot that the log refers to is corrupt: ${read}`)
   reading.snapshot.stateHash = sha256Hex(read.data)
   return []
 }
@@ -163,10 +163,11 @@ const BIRTH_BYTES_MAX = 4096
 function birth(files: ReadOnlyFiles, place: GroupPlace, reading: GroupReading, name: (path: string) => string): void {
   for (const {number, path, bytes} of place.segments) {
     const file = name(path)
-    const why = 'not listed in groups.log, and more than an interrupted birth'
+    const why = 'not listed in groups.log, but has more data than an interrupted creation leaves'
     const more = number !== 0 ? 0 : moreThanHead(new FileWindow(files, path, bytes), place)
     if (more !== undefined) reading.damage.push({file, at: more, bytes: bytes - more, why})
-    else if (bytes > 0) reading.torn.push({file, at: 0, bytes, why: 'an interrupted birth: not listed in groups.log'})
+    else if (bytes > 0)
+      reading.torn.push({file, at: 0, bytes, why: 'interrupted group creation: not listed in groups.log'})
   }
 }
 

@@ -37,7 +37,7 @@ export function readGroupsLog(files: ReadOnlyFiles, path: string, o: {goOn?: boo
     if (!line || hex32(crc32(Buffer.from(line[2], 'utf8'))) !== line[1]) {
       // An incomplete last line does not count: nobody has relied on it.
       const others = end >= 0 && end < text.length - 1
-      if (others) listing.damage ??= {at, why: 'a line that lists no group, with others after it'}
+      if (others) listing.damage ??= {at, why: 'malformed line before the end of the file'}
       if (!others || !o.goOn) return listing
       at = end + 1
       continue

@@ -1,4 +1,17 @@
+import type {ReadOnlyFiles} from '../io/ports.ts'
+
 const BYTES_A_LINE = 16
+export const HEX_BYTES_MAX = 4096
+
+/** A hex dump of a record or batch. Of a long one, it shows the start, or the part with the byte `focus`. */
+export function hexLines(files: ReadOnlyFiles, path: string, piece: {at: number; bytes: number}, focus = 0): string[] {
+  const end = piece.at + piece.bytes
+  const from = focus >= piece.at + HEX_BYTES_MAX && focus < end ? focus - (focus % BYTES_A_LINE) : piece.at
+  const buffer = new Uint8Array(Math.min(end - from, HEX_BYTES_MAX))
+  const read = files.readAt(path, from, buffer)
+  const lines = hexView(buffer.subarray(0, read), from)
+  return from + read < end ? [...lines, `${' '.repeat(8)}… ${end - from - read} bytes more`] : lines
+}
 
 /**
  * Bytes for people: the offset in the file (decimal, as in FILE@BYTE), hex in two halves, printable ASCII. Repeated

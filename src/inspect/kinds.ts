@@ -75,7 +75,7 @@ export function decide(window: FileWindow, record: SeenRecord): Said {
         return {kind: 'Opaque', why: `kind ${record.flag}`}
     }
   } catch (error) {
-    return {kind: 'Opaque', why: `its payload does not parse: ${(error as Error).message}`}
+    return {kind: 'Opaque', why: `malformed payload: ${(error as Error).message}`}
   }
 }
 
@@ -84,7 +84,7 @@ function small(window: FileWindow, record: SeenRecord): Uint8Array {
   return window.view(record.dataAt, record.dataBytes)
 }
 
-const ODDLY = 'it parses, but is not written as eraftpb writes it'
+const ODDLY = 'not in the canonical eraftpb encoding'
 
 function told(said: Said, data: Uint8Array, again: Uint8Array): Said {
   if (!equalBytes(data, again)) said.oddly = ODDLY

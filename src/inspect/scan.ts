@@ -34,9 +34,9 @@ const V1_BYTES_MAX = WINDOW_BYTES
 /** What begins at byte `at`. */
 export function scanAt(window: FileWindow, at: number): Scanned {
   if (!window.holds(at, HEADER_BYTES))
-    return {found: 'short', why: `the file ends ${Math.max(0, window.size - at)} bytes after it`}
+    return {found: 'short', why: `incomplete record header (${Math.max(0, window.size - at)} bytes)`}
   if (window.u16(at) !== WAL_MAGIC)
-    return {found: 'unsound', why: `no record begins here (${magicWords(window.view(at, 4))})`}
+    return {found: 'unsound', why: `invalid record header (${magicWords(window.view(at, 4))})`}
   const version = window.u8(at + 2)
   if (version === 1) return scanV1(window, at)
   if (version !== 2) return {found: 'unsound', why: `record version ${version}`}

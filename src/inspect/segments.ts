@@ -113,9 +113,8 @@ export function judgeSegments(
   }
   for (const [i, segment] of segments.entries()) {
     const before = segments[i - 1]
-    if (before && segment.number !== before.number + 1)
-      bad(segment, 0, `segment ${before.number + 1} is not here`, true)
-    if (segment.batches > 0 && !segment.startsWithHead) bad(segment, 0, 'its first batch is not a head', true)
+    if (before && segment.number !== before.number + 1) bad(segment, 0, `segment ${before.number + 1} is missing`, true)
+    if (segment.batches > 0 && !segment.startsWithHead) bad(segment, 0, 'its first batch is not a segment head', true)
     if (segment.afterSeal !== undefined) bad(segment, segment.afterSeal, 'a batch after its seal', true)
     if (i < segments.length - 2) checkSealed(segment, segments[i + 1], bad)
   }
@@ -124,12 +123,12 @@ export function judgeSegments(
   const sound = markAfterUnsound(last, log)
   // Even if the next head says that it was empty: a segment begins with a head.
   if (previous && previous.batches === 0 && !previous.unsound) bad(previous, 0, 'it is empty')
-  if (sound !== undefined) bad(last, last.soundEnd, `${last.unsound}; a sound mark follows at ${sound}`)
+  if (sound !== undefined) bad(last, last.soundEnd, `${last.unsound}; a valid batch mark follows at ${sound}`)
   else if (last.batches === 0) {
     // An interrupted rotation, or a lost log: that depends on the segment before it.
-    if (!previous) bad(last, 0, last.unsound ?? 'it is empty: a listed group has a head')
+    if (!previous) bad(last, 0, last.unsound ?? 'it is empty, but groups.log lists the group')
     else if (previous.sealAt !== undefined)
-      bad(last, 0, 'it has no sound head, and the segment before it is sealed', true)
+      bad(last, 0, 'it has no valid head, and the segment before it is sealed', true)
     else if (previous.unsound) bad(previous, previous.soundEnd, previous.unsound)
     else if (last.bytes > 0) cut(last, 'the head of an interrupted rotation, torn')
   } else {
@@ -159,7 +158,7 @@ function checkSealed(segment: Segment, next: Segment, bad: Say): void {
     bad(
       segment,
       segment.sealAt,
-      `its seal stands at ${segment.sealAt}, the next head names ${next.predecessorBytes}`,
+      `its seal is at byte ${segment.sealAt}, but the next segment expects ${next.predecessorBytes}`,
       true,
     )
 }
@@ -177,10 +176,11 @@ function checkBeforeLast(
     return bad(
       segment,
       segment.soundEnd,
-      segment.unsound ?? `it is sound up to ${segment.soundEnd}, the next head names ${last.predecessorBytes}`,
+      segment.unsound ??
+        `it is valid up to byte ${segment.soundEnd}, but the next segment expects ${last.predecessorBytes}`,
       segment.unsound ? undefined : true,
     )
   const sound = markAfterUnsound(segment, log)
-  if (sound !== undefined) bad(segment, segment.soundEnd, `${segment.unsound}; a sound mark follows at ${sound}`)
+  if (sound !== undefined) bad(segment, segment.soundEnd, `${segment.unsound}; a valid batch mark follows at ${sound}`)
   else if (segment.unsound) cut(segment, `the seal of an interrupted rotation, torn: ${segment.unsound}`)
 }

@@ -52,7 +52,7 @@ function check(
 ): SidecarCheck {
   const bytes = files.stat(path)?.size ?? 0
   const leftOver = (why: string): SidecarCheck => ({path, bytes, word: 'LEFT OVER', why})
-  if (bytes > BYTES_MAX) return leftOver(`${bytes} bytes are too many`)
+  if (bytes > BYTES_MAX) return leftOver(`too large (${bytes} bytes)`)
   let content: Uint8Array = new Uint8Array(bytes)
   try {
     content = content.subarray(0, files.readAt(path, 0, content))
@@ -65,7 +65,7 @@ function check(
   const seen = {path, bytes, ...said(sidecar)}
   const segment = segments.find(s => s.number === number)
   const unfit = !segment
-    ? 'its segment is not here'
+    ? 'its segment is missing'
     : segment === segments[segments.length - 1]
       ? 'its segment is the last one'
       : whyUnusable(sidecar, segment, log)
@@ -98,9 +98,9 @@ function whyUnusable(
   segment: SegmentFile,
   log: LogIdentity,
 ): string | undefined {
-  if (log.logId && !equalBytes(logId, log.logId)) return 'it is of another log'
-  if (number !== segment.number) return `it is of segment ${number}`
-  if (bytes !== segment.bytes) return `its segment has ${segment.bytes} bytes, it names ${bytes}`
+  if (log.logId && !equalBytes(logId, log.logId)) return 'it belongs to another log'
+  if (number !== segment.number) return `it belongs to segment ${number}`
+  if (bytes !== segment.bytes) return `its segment has ${segment.bytes} bytes, expected ${bytes}`
   return undefined
 }
 
@@ -114,12 +114,11 @@ function differs(files: ReadOnlyFiles, sidecar: Sidecar, file: SegmentFile, log:
   })
   if (segment.unsound !== undefined) return undefined
   const {sealAt, segmentBatches} = sidecar
-  if (segment.sealAt !== sealAt)
-    return `it names ${sealAt} as the place of the seal, which is ${segment.sealAt ?? 'missing'}`
+  if (segment.sealAt !== sealAt) return `expected the seal at byte ${sealAt}, found ${segment.sealAt ?? 'none'}`
   if (segment.batches !== segmentBatches || records !== sidecar.records)
-    return `it names ${segmentBatches} batches and ${sidecar.records} records, there are ${segment.batches} and ${records}`
+    return `expected ${segmentBatches} batches and ${sidecar.records} records, found ${segment.batches} and ${records}`
   const crc = crcOver(segment.window, 0, segment.window.size, 0)
-  return entries.end() ?? (crc === sidecar.crc32 ? undefined : 'its segment has another CRC')
+  return entries.end() ?? (crc === sidecar.crc32 ? undefined : 'the CRC of its segment does not match')
 }
 
 /**
@@ -152,7 +151,7 @@ class EntriesHeld {
     if (entries.ats[i] !== at) return
     this.#met++
     if (entries.terms[i] !== term || entries.lengths[i] !== bytes)
-      this.#why ??= `entry ${index} is of term ${term} and ${bytes} bytes, it names ${entries.terms[i]} and ${entries.lengths[i]}`
+      this.#why ??= `entry ${index} has term ${term} and ${bytes} bytes, expected ${entries.terms[i]} and ${entries.lengths[i]}`
     if (entry.tag === TAG_BATCH && index <= state.metadata.index) this.#seeBatch(entry)
   }
 
@@ -166,7 +165,7 @@ class EntriesHeld {
     if (n === 0 && (indexes[0] ?? Number.POSITIVE_INFINITY) > index) return
     this.#batch++
     if (indexes[n] !== index || baseOffsets[n] !== header.baseOffset || maxTimestampsMs[n] !== header.maxTimestamp)
-      this.#why ??= `the batch of entry ${index} begins at offset ${header.baseOffset}, newest time ${header.maxTimestamp}; it names entry ${indexes[n]}, ${baseOffsets[n]}, ${maxTimestampsMs[n]}`
+      this.#why ??= `the batch of entry ${index} begins at offset ${header.baseOffset}, max timestamp ${header.maxTimestamp}; expected entry ${indexes[n]}, ${baseOffsets[n]}, ${maxTimestampsMs[n]}`
   }
 
   end(): string | undefined {
@@ -175,19 +174,19 @@ class EntriesHeld {
     const {ats, first, terms} = entries
     const last = first + ats.length - 1
     if (this.#lowest !== first || this.#last !== last || this.#met !== ats.length)
-      return `it names entries ${first} to ${last}, ${this.#met} of them are where it says, ${this.#lowest} to ${this.#last} are there`
+      return `expected entries ${first} to ${last}, found ${this.#lowest} to ${this.#last} with ${this.#met} at the listed positions`
     const {index, term} = state.metadata
     if (index < first || index > last || terms[index - first] !== term)
-      return `it knows what was applied at entry ${index} of term ${term}, which is not in its segment`
+      return `its applied state is for entry ${index} of term ${term}, which is not in its segment`
     if (this.#batch !== batches.indexes.length)
-      return `it names ${batches.indexes.length} batches, ${this.#batch} are there`
+      return `expected ${batches.indexes.length} batches, found ${this.#batch}`
     try {
       const {nextOffset} = decodePartitionState(state.data)
       return this.#nextOffset === undefined || nextOffset === this.#nextOffset
         ? undefined
-        : `the next offset at its end is ${this.#nextOffset}, it names ${nextOffset}`
+        : `the next offset at its end is ${this.#nextOffset}, expected ${nextOffset}`
     } catch (error) {
-      return `what was applied at its end does not parse (${messageOf(error)})`
+      return `malformed applied state (${messageOf(error)})`
     }
   }
 }

@@ -47,7 +47,7 @@ export function snapshotPaths(files: ReadOnlyFiles, dir: string): string[] {
 export function readSnapshot(files: ReadOnlyFiles, path: string): SnapshotSeen {
   const bytes = files.stat(path)?.size ?? 0
   const seen: SnapshotSeen = {path, bytes}
-  if (bytes > BYTES_MAX) return {...seen, why: `${bytes} bytes are too many to be checked`}
+  if (bytes > BYTES_MAX) return {...seen, why: `too large to check (${bytes} bytes)`}
   const content = new Uint8Array(bytes)
   try {
     fields(content.subarray(0, files.readAt(path, 0, content)), seen)
@@ -78,7 +78,7 @@ function fields(bytes: Uint8Array, seen: SnapshotSeen): void {
       } else r.skip()
     }
   } catch (error) {
-    seen.why = `it does not parse (${(error as Error).message})`
+    seen.why = `malformed snapshot (${(error as Error).message})`
   }
   if (metadata) {
     seen.index = metadata.index
@@ -99,7 +99,7 @@ function unsound({crc32, crcOk, index, stateHash, stateHashOk, term}: SnapshotSe
   if (!crcOk) return 'its CRC is wrong'
   if (stateHash === undefined || !stateHashOk) return 'its state hash is wrong'
   if (name && (Number(name[1]) !== index || Number(name[2]) !== term))
-    return `it is of index ${index} term ${term}, its name says ${name[1]} and ${name[2]}`
+    return `it has index ${index} term ${term}, but its name has ${name[1]} and ${name[2]}`
   return undefined
 }
 

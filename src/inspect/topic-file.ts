@@ -15,8 +15,8 @@ export function topicFileDamage(files: ReadOnlyFiles, place: GroupPlace): {path:
   const {listing, topic} = place
   if (topic === METADATA_TOPIC || typeof listing === 'string' || isToBeRebuilt(files, place)) return undefined
   const path = pathOf(place)
-  if (files.stat(path)?.kind !== 'file') return {path, why: 'it is gone, and groups.log lists a log of this topic'}
-  return topicIdOf(files, place) === undefined ? {path, why: 'it names no topic'} : undefined
+  if (files.stat(path)?.kind !== 'file') return {path, why: 'it is missing, but groups.log lists a log of this topic'}
+  return topicIdOf(files, place) === undefined ? {path, why: 'it has no valid topic ID'} : undefined
 }
 
 /** Is the log of this group to be fetched again from the other replicas? */

@@ -99,7 +99,7 @@ function judgeWithoutRecords(files: ReadOnlyFiles, check: SegmentCheck): void {
   else {
     check.word = 'CORRUPT'
     for (const fault of check.faulty) fault.torn = false
-    check.faulty[0].why += '; the whole file holds no sound record'
+    check.faulty[0].why += '; the file has no valid record'
   }
 }
 
@@ -145,7 +145,7 @@ function checkFile(files: ReadOnlyFiles, path: string, bytes: number): SegmentCh
         // Every mark after this one says so too.
         isMoved = true
         const moved = seen.at - said.mark.at
-        const why = `${Math.abs(moved)} bytes ${moved < 0 ? 'are missing' : 'too many are'} before it: this batch was written at byte ${said.mark.at}`
+        const why = `${Math.abs(moved)} bytes ${moved < 0 ? 'are missing' : 'were inserted'} before it: this batch was written at byte ${said.mark.at}`
         check.faulty.push({at: seen.at, bytes: said.mark.batchBytes, why, torn: false})
       }
       check.batches++

@@ -49,7 +49,7 @@ describe('wal dump', () => {
       '   963     61  ok   HardState     1         vote 2  commit 0',
       expect.stringMatching(/ ok {3}Entry {9}1 {6}2 {2}create topic orders, 3 partitions$/),
       expect.stringMatching(/ 63 {2}ok {3}HardState {5}1 {9}vote 2 {2}commit 1$/),
-      '7 records, 2 entries, 3 batch marks (--kind all shows them), 1,536 bytes, every CRC right, no torn tail',
+      '7 records, 2 entries, 3 batch marks (--kind all shows them), 1,536 bytes, all CRCs ok, no torn tail',
       '',
     ])
   })
@@ -135,7 +135,7 @@ describe('wal dump', () => {
     mkdirSync(dir, {recursive: true})
     const bytes = segment(1).bytes()
     writeFileSync(path, bytes.subarray(0, bytes.length - 10))
-    expect((await home.ok('wal', 'dump', dir)).stdout).toMatch(/torn tail: 502 bytes from wal_0_0\.log@1024 on/)
+    expect((await home.ok('wal', 'dump', dir)).stdout).toMatch(/torn tail: 502 bytes from wal_0_0\.log@1024 /)
     bytes[946] ^= 1
     writeFileSync(path, bytes)
     const {stdout} = await home.ok('wal', 'dump', dir)
@@ -186,12 +186,12 @@ describe('wal dump', () => {
   it.each([
     [['9'], 'No node n9: default has n1 n2.'],
     [['nothing'], '"nothing" is neither a node nor a path.'],
-    [['./nothing'], 'Nothing is at ./nothing.'],
-    [['/dev/null'], '/dev/null is neither a regular file nor a folder.'],
-    [['1', '--kind', 'entrie'], 'No kind "entrie". Did you mean: --kind entry'],
+    [['./nothing'], 'No such file or directory: ./nothing'],
+    [['/dev/null'], '/dev/null is neither a regular file nor a directory.'],
+    [['1', '--kind', 'entrie'], 'Unknown kind "entrie". Did you mean: --kind entry'],
     [['1', '--index', '3..1'], '--index: "3..1" ends before it begins'],
     [['1', '--index', 'x'], '--index: "x" is not a range; write 10..20, 10.. or ..20'],
-    [['1', '--at', '5', '--tail', '1'], '--at shows one place: it goes with neither --tail nor --follow.'],
+    [['1', '--at', '5', '--tail', '1'], '--at cannot be combined with --tail or --follow.'],
     [['1', '--at', '-1'], /--at/],
   ])('refuses %j', async (args, message) => {
     const {code, stdout, stderr} = await home.run(['wal', 'dump', ...args])

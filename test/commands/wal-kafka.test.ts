@@ -11,9 +11,9 @@ describe("Kafka's files on the command line", () => {
   it('wal dump shows batches and records, whatever the codec', async () => {
     const {stdout} = await home.ok('wal', 'dump', join(fixtures, 'static/n1/orders-0'), '--index', '11..14')
     expect(stdout).toMatch(/^ +597 +143 {2}ok {3}offset 10-11 {2}epoch 0 {2}2 records {2}snappy /m)
-    expect(stdout).toMatch(/^ +offset 14 {2}key key-14 {2}value value-14 x+$/m)
+    expect(stdout).toMatch(/^ +offset 14 {2}key key-14 {2}value value-14 x+ {2}header h1=v1 {2}header seq=14$/m)
     expect(stdout).not.toMatch(/offset 10 {2}key/)
-    expect(stdout).toContain('6 batches, 19 records, 1,177 bytes, every CRC right, no torn tail')
+    expect(stdout).toContain('6 batches, 19 records, 1,177 bytes, all CRCs ok, no torn tail')
   })
 
   it('wal dump --json decodes the metadata log', async () => {
@@ -39,7 +39,8 @@ describe("Kafka's files on the command line", () => {
     const torn = join(fixtures, 'damaged/meta-torn-tail')
     expect((await home.run(['wal', 'verify', torn])).code).toBe(0)
     expect((await home.run(['wal', 'verify', torn, '--strict'])).code).toBe(1)
-    expect((await home.run(['wal', 'verify', join(fixtures, 'snapshot'), join(fixtures, 'dynamic')])).code).toBe(0)
+    const valid = ['snapshot', 'static/n1', 'dynamic/n1/__cluster_metadata-0'].map(name => join(fixtures, name))
+    expect((await home.run(['wal', 'verify', ...valid])).code).toBe(0)
   })
 
   it('hardstate shows term and vote of quorum-state in the table of every engine', async () => {
@@ -105,7 +106,7 @@ describe("Kafka's files on the command line", () => {
       expect(stdout).toMatch(/^orders-0 {2}/)
       expect(stdout).not.toContain('__cluster_metadata')
       const missing = await home.run(['wal', 'verify', where, '-t', 'no-such-topic'])
-      expect([missing.code, missing.stderr]).toEqual([5, expect.stringMatching(/holds no log of no-such-topic-0/)])
+      expect([missing.code, missing.stderr]).toEqual([5, expect.stringMatching(/has no log of no-such-topic-0/)])
     }
     expect((await home.ok('wal', 'dump', '1', '--tail', '1')).stdout).toMatch(/^__cluster_metadata-0 {2}/)
     const listed = (await home.ok('wal', 'ls')).stdout

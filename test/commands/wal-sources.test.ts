@@ -2,7 +2,7 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {nodeDirs} from '../../src/cli/wal/sources.ts'
+import {nodeDirs} from '../../src/cli/wal/targets.ts'
 
 describe('the data directories of a cluster', () => {
   let dir: string

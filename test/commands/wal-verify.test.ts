@@ -34,7 +34,7 @@ describe('wal verify', () => {
     expect(stdout).toMatch(/^AMBIGUOUS {2}\S+ {2}__raft_metadata\/0 {2}wal_0_0\.log {2}3,\d+ bytes, \d\d records\n/)
     expect(stdout).toContain(`${records} HardStates also read as entries: wal_0_0.log@449 `)
     expect(stdout).toContain(`a reader that tries Entry first recovers ${entries} "entries", term 1 vote 1 commit 0`)
-    expect(stdout).toContain(`what is there: 23 entries, ${really}`)
+    expect(stdout).toContain(`actual content: 23 entries, ${really}`)
     expect((await home.run(['wal', 'verify', '--strict', join(fixture, `node${node}`)])).code).toBe(1)
   })
 
@@ -101,14 +101,14 @@ describe('wal verify', () => {
       const path = join(file('overwritten', overwritten), 'wal_0_0.log')
       expect(await verdicts(path)).toEqual([1, 1])
       const {stdout} = await home.run(['wal', 'verify', path])
-      expect(stdout).toMatch(/^CORRUPT .*\n.*wal_0_0\.log@0 {2}6,000 bytes: .*the whole file holds no sound record/)
+      expect(stdout).toMatch(/^CORRUPT .*\n.*wal_0_0\.log@0 {2}6,000 bytes: .*the file has no valid record/)
     })
 
     it('is no log at all under another name', async () => {
       const path = join(projectRoot, 'README.md')
       expect(await verdicts(path)).toEqual([2, 2])
       const {stderr} = await home.run(['hardstate', path])
-      expect(stderr).toMatch(/README\.md is not a log of chronik: it does not hold a single sound record/)
+      expect(stderr).toMatch(/README\.md is not a WAL or Kafka log file: no valid record found/)
     })
 
     it.each([
@@ -130,8 +130,8 @@ describe('wal verify', () => {
 
   it('what no single file shows is found: a lost segment, a snapshot that is missing', async () => {
     for (const [name, why] of [
-      ['059-gap', /segment \d+ is not here/],
-      ['174-snapshot-missing', /the snapshot that the marker names is not here/],
+      ['059-gap', /segment \d+ is missing/],
+      ['174-snapshot-missing', /the snapshot that the log refers to is missing/],
     ] as const) {
       const {code, stdout} = await home.run(['wal', 'verify', join(images, name, 'image')])
       expect(code).toBe(1)
@@ -166,7 +166,7 @@ describe('wal ls', () => {
 describe('wal diff', () => {
   it('the same logs are the same, whatever else differs', async () => {
     const {stdout} = await home.ok('wal', 'diff', join(fixture, 'node1'), join(fixture, 'node2'))
-    expect(stdout).toMatch(/: the same from 1 to 23$/m)
+    expect(stdout).toMatch(/: identical from 1 to 23$/m)
   })
 
   it('an uncommitted tail is none of a divergence; committed entries that part are one, to the byte', async () => {
@@ -174,7 +174,7 @@ describe('wal diff', () => {
     const a = file('a', common().entry(1).bytes())
     const b = file('b', common().entry(2).bytes())
     const tail = await home.ok('wal', 'diff', a, b)
-    expect(tail.stdout).toMatch(/the same from 1 to 2; an uncommitted tail from 3 on \(commit 2 and 2\)/)
+    expect(tail.stdout).toMatch(/identical from 1 to 2; an uncommitted tail from 3 \(commit 2 and 2\)/)
     const committed = (term: number, data: Uint8Array): SegmentBuilder => common().entry(term, {data}).entry(3).entry(3)
     const c = file('c', committed(2, new Uint8Array(40)).bytes())
     const d = file('d', committed(3, new Uint8Array(40)).bytes())
@@ -208,7 +208,7 @@ describe('wal diff', () => {
         recursive: true,
       })
     const {stdout} = await home.ok('wal', 'diff')
-    expect(stdout.match(/^ {2}n1 and n[23]: the same from 1 to 3$/gm)).toHaveLength(2)
+    expect(stdout.match(/^ {2}n1 and n[23]: identical from 1 to 3$/gm)).toHaveLength(2)
   })
 })
 

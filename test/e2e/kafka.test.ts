@@ -142,7 +142,9 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     expect(up.code).toBe(0)
     expect(javas()).toHaveLength(3)
     const states = await home.ok('hardstate', '-c', 'k')
-    expect(states.stdout.match(/quorum-state@0 {2}term \d+ vote \d commit \d+ {2}same, leader \d/g)).toHaveLength(3)
+    expect(states.stdout.match(/quorum-state@0 {2}term \d+ vote (\d|none) commit \d+ +same, leader \d/g)).toHaveLength(
+      3,
+    )
     await home.ok('cluster', 'attach', '--bootstrap-server', JSON.parse(up.stdout).bootstrap[2], '-c', 'seen')
     const seen = JSON.parse((await home.ok('status', '-c', 'seen', '--json')).stdout)
     expect(seen).toMatchObject({health: 'HEALTHY', group: '__cluster_metadata/0'})

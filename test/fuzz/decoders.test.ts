@@ -27,6 +27,7 @@ import {requestOf} from '../../src/supervisor/request.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {FUZZ_RUNS, mutated, withRightCrcs} from './mutate.ts'
 
+const SCHEMAS = ['metadata', 'offsets', 'transactions', 'data'] as const
 const SEED = 20_401
 const fixtures = join(projectRoot, 'test/fixtures')
 
@@ -127,7 +128,7 @@ describe('fuzz', {timeout: 3_600_000}, () => {
         batches++
         const batch = bytes.subarray(seen.at, end)
         if (random.below(20) === 0) expect(plainCrc32c(batch.subarray(21))).toBe(seen.header.crc)
-        recordsOf(batch, seen.header, codecs, random.below(2) === 0)
+        recordsOf(batch, seen.header, codecs, SCHEMAS[random.below(SCHEMAS.length)])
       }
       expect(end).toBe(bytes.length)
     })
@@ -154,7 +155,7 @@ describe('fuzz', {timeout: 3_600_000}, () => {
         bytes,
         {...seen.header, bytes: bytes.length, recordCount},
         codecs,
-        random.below(2) === 0,
+        SCHEMAS[random.below(SCHEMAS.length)],
       )
       if (why === undefined) expect(records.length).toBe(recordCount)
     })

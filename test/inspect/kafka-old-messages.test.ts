@@ -48,7 +48,7 @@ function walked(bytes: Uint8Array): KafkaSeen[] {
 const opened = (bytes: Uint8Array) =>
   walked(bytes).flatMap(s => {
     if (s.seen !== 'batch') throw new Error(s.why)
-    const {records, why} = recordsOf(bytes.subarray(s.at, s.at + s.bytes), s.header, codecs, false)
+    const {records, why} = recordsOf(bytes.subarray(s.at, s.at + s.bytes), s.header, codecs, 'data')
     if (why !== undefined) throw new Error(why)
     return records.map(r => `${r.offset} ${r.timestamp} ${r.key ?? '-'}=${r.value ?? '-'}`)
   })

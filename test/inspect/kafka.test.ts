@@ -5,7 +5,7 @@ import {SeededRandom} from '../../src/base/random.ts'
 import {allCodecs, loadCodec, plainCodecs} from '../../src/formats/kafka/codecs.ts'
 import {batchCrcOk} from '../../src/formats/record-batch.ts'
 import {FileWindow} from '../../src/inspect/file-window.ts'
-import {kafkaFiles, readEpochCheckpoint, readMetaProperties, readQuorumState} from '../../src/inspect/kafka/files.ts'
+import {readEpochCheckpoint, readMetaProperties, readQuorumState} from '../../src/inspect/kafka/files.ts'
 import {type RecordSaid, recordsOf} from '../../src/inspect/kafka/records.ts'
 import {type KafkaSeen, walkKafka} from '../../src/inspect/kafka/segment.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
@@ -42,7 +42,7 @@ function read(path: string, metadata: boolean): {seen: KafkaSeen[]; records: Rec
   const problems: string[] = []
   for (const s of seen) {
     if (s.seen !== 'batch') continue
-    const opened = recordsOf(bytes.subarray(s.at, s.at + s.bytes), s.header, codecs, metadata)
+    const opened = recordsOf(bytes.subarray(s.at, s.at + s.bytes), s.header, codecs, metadata ? 'metadata' : 'data')
     records.push(...opened.records)
     if (opened.why !== undefined) problems.push(opened.why)
     for (const r of opened.records) if (r.why !== undefined) problems.push(`${r.offset}: ${r.why}`)
@@ -158,26 +158,11 @@ describe("Kafka's small files", () => {
       'node.id': '1',
       version: '1',
     })
-    expect(
-      kafkaFiles(nodeFiles, path('static/n1'))
-        .map(f => f.kind)
-        .sort(),
-    ).toEqual(
-      [
-        'leader-epoch-checkpoint',
-        'leader-epoch-checkpoint',
-        'meta.properties',
-        'quorum-state',
-        'segment',
-        'segment',
-        'snapshot',
-      ].sort(),
-    )
   })
 
   it.each([
-    ['', 'no JSON'],
-    ['null', 'no object'],
+    ['', 'invalid JSON'],
+    ['null', 'not a JSON object'],
     ['{"data_version":7}', 'data_version 7'],
     ['{"data_version":0,"leaderId":1}', 'is missing'],
   ])('a quorum-state of %j is none', (text, why) => {
@@ -218,7 +203,12 @@ describe('hostile Kafka files', () => {
         at += s.bytes
         if (s.seen !== 'batch') continue
         expect(batchCrcOk(bytes, s.at)).toBe(true)
-        recordsOf(bytes.subarray(s.at, s.at + s.bytes), s.header, codecs, random.below(2) === 0)
+        recordsOf(
+          bytes.subarray(s.at, s.at + s.bytes),
+          s.header,
+          codecs,
+          (['metadata', 'offsets', 'transactions', 'data'] as const)[random.below(4)],
+        )
       }
       expect(at).toBe(bytes.length)
     }
@@ -236,9 +226,9 @@ describe('hostile Kafka files', () => {
     for (const compression of ['gzip', 'snappy', 'lz4', 'zstd'] as const)
       for (let n = 0; n < 60; n++) {
         const bytes = new Uint8Array(61 + random.below(200)).map(() => random.below(256))
-        const {records, why} = recordsOf(bytes, {...header, compression}, codecs, false)
+        const {records, why} = recordsOf(bytes, {...header, compression}, codecs, 'data')
         expect(records).toEqual([])
-        expect(why).toMatch(/cannot be unpacked|records, 0 are there/)
+        expect(why).toMatch(/decompression failed|records, found 0/)
       }
   })
 

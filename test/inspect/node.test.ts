@@ -98,7 +98,7 @@ describe('inspect: a node', () => {
         file: 'wal/orders/1/wal_1_0.log',
         at: 0,
         bytes: 0,
-        why: 'listed in groups.log, and no segment is here',
+        why: 'listed in groups.log, but has no segments',
         chain: true,
       },
     ])
@@ -157,12 +157,12 @@ describe('inspect: a node', () => {
       readNode(nodeFiles, folder.dir).flatMap(g => g.damage.map(d => `${g.group} ${d.file}@${d.at} ${d.why}`))
     named('orders', '{"formatVersion":1,"topic":"orders","id":"a"}')
     expect(damage()).toEqual([
-      'younger/0 wal/younger/topic.json@0 it is gone, and groups.log lists a log of this topic',
+      'younger/0 wal/younger/topic.json@0 it is missing, but groups.log lists a log of this topic',
     ])
     named('younger', '{"formatVersion":1,"topic":"orders","id":"a"}')
-    expect(damage()).toEqual(['younger/0 wal/younger/topic.json@0 it names no topic'])
+    expect(damage()).toEqual(['younger/0 wal/younger/topic.json@0 it has no valid topic ID'])
     named('younger', '{"formatVersion":1,"top')
-    expect(damage()).toEqual(['younger/0 wal/younger/topic.json@0 it names no topic'])
+    expect(damage()).toEqual(['younger/0 wal/younger/topic.json@0 it has no valid topic ID'])
     folder.write('wal/younger/0/rebuild.json', utf8('{}'))
     expect(damage()).toEqual([])
   })

@@ -112,25 +112,25 @@ describe('inspect: sidecars', () => {
   })
 
   const WRONG: ReadonlyArray<[what: string, change: (s: Sidecar) => void, why: RegExp]> = [
-    ['a term', s => s.entries.terms.fill(99, 2), /entry \d+ is of term \d+ and/],
-    ['a length', s => void s.entries.lengths[3]--, /entry \d+ is of term \d+ and \d+ bytes, it names/],
+    ['a term', s => s.entries.terms.fill(99, 2), /entry \d+ has term \d+ and/],
+    ['a length', s => void s.entries.lengths[3]--, /entry \d+ has term \d+ and \d+ bytes, expected/],
     ['a place', s => void s.entries.ats[3]++, /are where it says|the batch of entry/],
     [
       'an entry less',
       s => void [s.entries.terms, s.entries.ats, s.entries.lengths].map(c => c.pop()),
-      /it names entries/,
+      /expected entries/,
     ],
-    ['another first index', s => void s.entries.first--, /it names entries|is of term/],
+    ['another first index', s => void s.entries.first--, /expected entries|has term/],
     ['an offset', s => void s.batches.baseOffsets[4]++, /the batch of entry \d+ begins at offset \d+/],
-    ['a time', s => void s.batches.maxTimestampsMs[4]--, /newest time/],
+    ['a time', s => void s.batches.maxTimestampsMs[4]--, /max timestamp/],
     [
       'a batch less',
       s => void [s.batches.indexes, s.batches.baseOffsets, s.batches.maxTimestampsMs].map(c => c.pop()),
       /batch/,
     ],
     ['a record more', s => void s.records++, /\d+ batches and \d+ records/],
-    ['another place of the seal', s => void s.sealAt--, /the place of the seal/],
-    ['another CRC of the segment', s => void s.crc32--, /its segment has another CRC/],
+    ['another place of the seal', s => void s.sealAt--, /expected the seal at/],
+    ['another CRC of the segment', s => void s.crc32--, /the CRC of its segment does not match/],
     ['a state of another entry', s => void s.state.metadata.index--, /batches|next offset/],
     ['a state of another term', s => void s.state.metadata.term--, /not in its segment/],
     ['a state with another next offset', s => void s.state.data[3]++, /next offset|does not parse/],
@@ -145,7 +145,7 @@ describe('inspect: sidecars', () => {
   it('LEFT OVER: what a start does not take', () => {
     for (const [make, why] of [
       [d => d.put(sidecarAt(1), d.bytes(sidecarAt(1)).slice(0, -1)), /parse|CRC/],
-      [d => d.put(sidecarAt(1), d.bytes(sidecarAt(2)).slice()), /it is of segment 2/],
+      [d => d.put(sidecarAt(1), d.bytes(sidecarAt(2)).slice()), /it belongs to segment 2/],
       [d => d.put(sidecarAt(1), new Uint8Array(0)), /it has no CRC/],
     ] as ReadonlyArray<[(d: MemoryDisk) => void, RegExp]>) {
       const on = disk.copy()
@@ -162,10 +162,10 @@ describe('inspect: sidecars', () => {
       checks(on)
         .slice(-2)
         .map(c => c.why),
-    ).toEqual(['its segment is the last one', 'its segment is not here'])
+    ).toEqual(['its segment is the last one', 'its segment is missing'])
     expect(changed(s => s.logId.reverse())).toMatchObject({
       word: 'LEFT OVER',
-      why: 'it is of another log',
+      why: 'it belongs to another log',
     })
     expect(changed(s => void s.bytes++)).toMatchObject({word: 'LEFT OVER'})
   })

@@ -27,8 +27,8 @@ export function kindsOf(list: string | undefined, marks: boolean): ReadonlySet<K
       const like = nearest(word, [...Object.keys(WORDS), 'all'])
       throw new UsageError(
         like
-          ? `No kind "${word}". Did you mean: --kind ${like}`
-          : `No kind "${word}"; there are ${KIND_NAMES.join(', ')} and all.`,
+          ? `Unknown kind "${word}". Did you mean: --kind ${like}`
+          : `Unknown kind "${word}". Use ${KIND_NAMES.join(', ')} or all.`,
       )
     }
     kinds.add(kind)

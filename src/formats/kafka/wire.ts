@@ -183,7 +183,7 @@ export class WireReader {
       const tag = this.varint()
       const size = this.varint()
       const at = this.#take(size)
-      field?.(tag, new WireReader(this.#bytes.subarray(at, at + size), 0, this.#items))
+      field?.(tag, new (this.constructor as typeof WireReader)(this.#bytes.subarray(at, at + size), 0, this.#items))
     }
   }
 }

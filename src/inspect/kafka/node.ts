@@ -4,12 +4,14 @@ import {BATCH_BYTES_MAX, type BatchValues} from '../batch-values.ts'
 import {EntrySums} from '../entry-sums.ts'
 import {FileWindow} from '../file-window.ts'
 import type {GroupReading, HardStateFound, RecordFound} from '../reading.ts'
-import {type KafkaFile, kafkaFiles, readQuorumState} from './files.ts'
+import {readOffsetCheckpoint, readPartitionMetadata, readQuorumState} from './files.ts'
+import {METADATA_LOG, parseFileName} from './names.ts'
 import {type RecordSaid, recordsOf} from './records.ts'
 import {walkKafka} from './segment.ts'
-import {readSideFile} from './side-files.ts'
+import type {Entry} from './volume.ts'
 
-const METADATA = '__cluster_metadata-0'
+type KafkaFile = Pick<Entry, 'path' | 'kind' | 'bytes'>
+
 /** The attribute that the log cleaner sets on a batch with tombstones or markers (KIP-534). */
 const DELETE_HORIZON = 0x40
 const RECORDS_IN_BATCH_MAX = 1 << 20
@@ -19,10 +21,12 @@ export function isKafkaNode(files: ReadOnlyFiles, dataDir: string): boolean {
   return logDirOf(files, dataDir) !== undefined
 }
 
-function logDirOf(files: ReadOnlyFiles, dataDir: string): string | undefined {
+/** The log directory in a node's data directory. */
+export function logDirOf(files: ReadOnlyFiles, dataDir: string): string | undefined {
   const dir = dataDir.length > 1 ? dataDir.replace(/\/+$/, '') : dataDir
   return [`${dir}/data`, dir].find(
-    d => files.stat(`${d}/meta.properties`)?.kind === 'file' || files.stat(`${d}/${METADATA}`)?.kind === 'directory',
+    d =>
+      files.stat(`${d}/meta.properties`)?.kind === 'file' || files.stat(`${d}/${METADATA_LOG}`)?.kind === 'directory',
   )
 }
 
@@ -61,16 +65,27 @@ export function readKafkaNode(
 }
 
 function topicIdIn(files: ReadOnlyFiles, path: string): string | undefined {
-  const said = files.stat(path) && readSideFile(files, path, 'partition.metadata', Number.POSITIVE_INFINITY)
-  const id = typeof said === 'object' ? said.shown.find(row => row.topic_id)?.topic_id : undefined
-  return id === undefined ? undefined : Buffer.from(String(id), 'base64url').toString('hex')
+  const said = files.stat(path) && readPartitionMetadata(files, path)
+  return typeof said === 'object' ? Buffer.from(said.topicId, 'base64url').toString('hex') : undefined
 }
 
 /** The offset that a checkpoint file has for each partition. */
 function checkpoint(files: ReadOnlyFiles, path: string): Map<string, number> {
-  const said = files.stat(path) && readSideFile(files, path, 'offset checkpoint', Number.POSITIVE_INFINITY)
-  const rows = typeof said === 'object' ? said.shown : []
-  return new Map(rows.map(({topic, partition, offset}) => [`${topic}/${partition}`, Number(offset)]))
+  const said = files.stat(path) && readOffsetCheckpoint(files, path)
+  const rows = typeof said === 'object' ? said : []
+  return new Map(rows.map(({topic, partition, offset}) => [`${topic}/${partition}`, offset]))
+}
+
+/** The files of a partition that Kafka loads, sorted by name. Unlike `listFolder`, it throws on I/O errors. */
+function kafkaFiles(files: ReadOnlyFiles, dir: string): KafkaFile[] {
+  return files
+    .list(dir)
+    .sort()
+    .flatMap(name => {
+      const {kind, role} = parseFileName(name)
+      const stat = role === 'current' ? files.stat(`${dir}/${name}`) : undefined
+      return stat?.kind === 'file' ? [{path: `${dir}/${name}`, kind, bytes: stat.size}] : []
+    })
 }
 
 function isMetadata(group: string): boolean {
@@ -160,7 +175,7 @@ function readSegment(
         for (let n = 0; n <= lastOffsetDelta; n++) o.sums?.append({index: baseOffset + n, crc32: header.crc})
     }
     if (!o.raft || bytes > BATCH_BYTES_MAX) continue
-    const {records, why} = recordsOf(window.view(at, bytes).slice(), seen.header, {}, true)
+    const {records, why} = recordsOf(window.view(at, bytes).slice(), seen.header, {}, 'metadata')
     // No CRC covers a base offset, so a hole may be of any size. A log that has one is not compared.
     if (reading.holes.length === 0) for (const {offset} of records) o.sums?.append({index: offset, crc32: header.crc})
     const odd: Pick<RecordSaid, 'why' | 'unsupported'> | undefined = why

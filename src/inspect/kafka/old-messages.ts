@@ -73,13 +73,14 @@ export function oldRecords(
   const own = recordIn(bytes, 0, header)
   if (header.compression === 'none') return {records: [own]}
   const unpack = header.compression && codecs[header.compression]
-  if (!unpack) return {records: [], why: `its codec (${header.compression ?? header.attributes & 7}) is not known here`}
+  if (!unpack)
+    return {records: [], why: `unsupported compression codec (${header.compression ?? header.attributes & 7})`}
   let plain: Uint8Array
   try {
     const packed = own.value ?? new Uint8Array(0)
     plain = header.compression === 'lz4' && header.magic === 0 ? unpackOldLz4(packed, unpack) : unpack(packed)
   } catch (error) {
-    return {records: [], why: `it cannot be unpacked (${header.compression}): ${(error as Error).message}`}
+    return {records: [], why: `decompression failed (${header.compression}): ${(error as Error).message}`}
   }
   const records: KafkaRecord[] = []
   const done = (why?: string): {records: KafkaRecord[]; why?: string} => {
@@ -90,20 +91,21 @@ export function oldRecords(
       record.offset += before
       if (logTime) record.timestamp = header.maxTimestamp
     }
-    return {records, why: why && `the messages that are packed in it: ${why}`}
+    return {records, why: why && `invalid compressed message set: ${why}`}
   }
   for (let at = 0; at < plain.length; ) {
     const magic = plain[at + OLD_CRC_FROM]
-    if (at + oldBytesMin(header.magic) > plain.length || magic !== header.magic) return done('one has no head')
+    if (at + oldBytesMin(header.magic) > plain.length || magic !== header.magic)
+      return done('a message has an invalid header')
     const inner = oldHeader(plain, at)
     if (typeof inner === 'string') return done(inner)
-    if (at + inner.bytes > plain.length) return done('the last is cut off')
+    if (at + inner.bytes > plain.length) return done('the last message is truncated')
     const crc = crc32(plain.subarray(at + OLD_CRC_FROM, at + inner.bytes))
     if (crc !== inner.crc) return done(`CRC ${hex32(inner.crc)} should be ${hex32(crc)}`)
     records.push(recordIn(plain, at, inner))
     at += inner.bytes
   }
-  return done(records.length === 0 ? 'there is none' : undefined)
+  return done(records.length === 0 ? 'it is empty' : undefined)
 }
 
 /** The records of one complete message from a broker. */

@@ -6,7 +6,7 @@ import {METADATA_RECORDS} from '../../formats/kafka/generated/metadata-records.t
 import {readSnapshotFooterRecord} from '../../formats/kafka/generated/snapshot-footer-record.ts'
 import {readSnapshotHeaderRecord} from '../../formats/kafka/generated/snapshot-header-record.ts'
 import {readVotersRecord} from '../../formats/kafka/generated/voters-record.ts'
-import {WireReader} from '../../formats/kafka/wire.ts'
+import type {WireReader} from '../../formats/kafka/wire.ts'
 import {
   BATCH_HEADER_BYTES,
   type BatchHeader,
@@ -14,7 +14,17 @@ import {
   type KafkaRecord,
   recordsIn,
 } from '../../formats/record-batch.ts'
+import {coordinatorRecord} from './coordinator-records.ts'
 import {oldRecords} from './old-messages.ts'
+import {FieldReader} from './record-fields.ts'
+
+/** How the keys and values of a log are encoded. `data`: by the user, so they are not decoded. */
+export type LogSchema = 'metadata' | 'offsets' | 'transactions' | 'data'
+
+export function schemaOfTopic(topic: string): LogSchema {
+  if (topic === '__consumer_offsets') return 'offsets'
+  return topic === '__transaction_state' ? 'transactions' : 'data'
+}
 
 /** A record of a Kafka log, with its meaning if that is known. */
 export interface RecordSaid {
@@ -22,7 +32,9 @@ export interface RecordSaid {
   timestamp: number
   keyBytes: number
   valueBytes: number
-  /** For control and metadata records: their name. */
+  /** The undecoded key, value and headers. */
+  data: KafkaRecord
+  /** The name of a control, metadata or coordinator record. */
   type?: string
   fields?: object
   /** For topic records: key and value as text. */
@@ -51,22 +63,22 @@ const CONTROL: ReadonlyArray<readonly [string, Read | undefined]> = [
 ]
 
 /**
- * The records of a complete batch. `metadata`: it is from the KRaft metadata log. A text when the batch cannot be
- * unpacked, or has another number of records than its header says.
+ * The records of a complete batch. `why` is set if the batch cannot be decompressed, or if the number of its records
+ * does not match its header.
  */
 export function recordsOf(
   bytes: Uint8Array,
   header: BatchHeader,
   codecs: Codecs,
-  metadata: boolean,
+  schema: LogSchema,
 ): {records: RecordSaid[]; why?: string} {
   const records: RecordSaid[] = []
-  const why = eachRecord(bytes, header, codecs, record => records.push(said(record, header, metadata)))
+  const why = eachRecord(bytes, header, codecs, record => records.push(said(record, header, schema)))
   return why === undefined ? {records} : {records, why}
 }
 
 /**
- * How many records a complete batch has; `why` when it cannot be unpacked, or the number is not the one in its header.
+ * How many records a complete batch has; `why` when decompression failed, or the number is not the one in its header.
  */
 export function countRecords(bytes: Uint8Array, header: BatchHeader, codecs: Codecs): {records: number; why?: string} {
   // Most batches are as their producer wrote them, which can be checked without an object for each record.
@@ -92,11 +104,11 @@ function eachRecord(
   let records = bytes.subarray(BATCH_HEADER_BYTES)
   if (header.compression !== 'none') {
     const unpack = header.compression && codecs[header.compression]
-    if (!unpack) return `its codec (${header.compression ?? header.attributes & 7}) is not known here`
+    if (!unpack) return `unsupported compression codec (${header.compression ?? header.attributes & 7})`
     try {
       records = unpack(records)
     } catch (error) {
-      return `it cannot be unpacked (${header.compression}): ${(error as Error).message}`
+      return `decompression failed (${header.compression}): ${(error as Error).message}`
     }
   }
   let count = 0
@@ -104,50 +116,57 @@ function eachRecord(
     count++
     run(record)
   }
-  return count === header.recordCount ? undefined : `its header says ${header.recordCount} records, ${count} are there`
+  return count === header.recordCount ? undefined : `expected ${header.recordCount} records, found ${count}`
 }
 
-function said(record: KafkaRecord, header: BatchHeader, metadata: boolean): RecordSaid {
+function said(record: KafkaRecord, header: BatchHeader, schema: LogSchema): RecordSaid {
   const {key, offset, timestamp, value} = record
-  const base: RecordSaid = {offset, timestamp, keyBytes: key?.length ?? -1, valueBytes: value?.length ?? -1}
+  const base: RecordSaid = {
+    offset,
+    timestamp,
+    keyBytes: key?.length ?? -1,
+    valueBytes: value?.length ?? -1,
+    data: record,
+  }
   try {
     if (header.control) return {...base, ...control(key, value)}
-    if (metadata && value) return {...base, ...metadataRecord(value)}
+    if (schema === 'metadata' && value) return {...base, ...metadataRecord(value)}
+    if (key) base.key = fromUtf8(key)
+    if (value) base.value = fromUtf8(value)
+    if (key && (schema === 'offsets' || schema === 'transactions'))
+      return {...base, ...coordinatorRecord(schema, key, value)}
   } catch (error) {
     return {...base, why: (error as Error).message}
   }
-  if (key) base.key = fromUtf8(key)
-  if (value) base.value = fromUtf8(value)
   return base
 }
 
 function control(key: Uint8Array | undefined, value: Uint8Array | undefined): Partial<RecordSaid> {
   if (!key || key.length < 4) return {why: 'a control record without a type'}
-  const k = new WireReader(key)
+  const k = new FieldReader(key)
   k.int16()
   const type = k.int16()
   const [name, read] = CONTROL[type] ?? [`control ${type}`, undefined]
   if (!value || value.length < 2) return {type: name}
   if (type < 2) {
-    const r = new WireReader(value)
+    const r = new FieldReader(value)
     return {type: name, fields: {version: r.int16(), coordinatorEpoch: r.int32()}}
   }
   if (!read) return {type: name}
   // The first field is the version, which says how to read the rest.
   const version = new DataView(value.buffer, value.byteOffset, value.byteLength).getInt16(0)
-  return {type: name, fields: read(new WireReader(value), version)}
+  return {type: name, fields: read(new FieldReader(value), version)}
 }
 
 /** Three varints come before a metadata record: frame version 1, the record's key, and its version (KIP-631). */
 function metadataRecord(value: Uint8Array): Partial<RecordSaid> {
-  const r = new WireReader(value)
+  const r = new FieldReader(value)
   const frame = r.varint()
   if (frame > 1) return {why: `frame version ${frame}`}
   const key = r.varint()
   const version = r.varint()
   const known = METADATA_RECORDS.get(key)
-  if (!known) return {type: `record ${key}`, why: 'a kind of record that is not known here', unsupported: true}
-  if (version > known.last)
-    return {type: known.name, why: `version ${version} is newer than what is known here`, unsupported: true}
+  if (!known) return {type: `record ${key}`, why: 'unknown record type', unsupported: true}
+  if (version > known.last) return {type: known.name, why: `unsupported version ${version}`, unsupported: true}
   return {type: known.name, fields: known.read(r, version)}
 }

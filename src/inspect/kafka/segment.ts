@@ -1,7 +1,8 @@
 import {hex32, viewOf} from '../../base/bytes.ts'
 import {crc32c} from '../../base/crc32c.ts'
 import {BATCH_HEADER_BYTES, type BatchHeader, readBatchHeader} from '../../formats/record-batch.ts'
-import {type FileWindow, WINDOW_BYTES} from '../file-window.ts'
+import type {ReadOnlyFiles} from '../../io/ports.ts'
+import {FileWindow, WINDOW_BYTES} from '../file-window.ts'
 import {crcOver} from '../scan.ts'
 import {OLD_CRC_FROM, oldBytesMin, oldHeader} from './old-messages.ts'
 
@@ -10,15 +11,27 @@ export type KafkaSeen =
   | {seen: 'batch'; at: number; bytes: number; header: BatchHeader}
   /**
    * Bytes that are not a sound batch. `end`: up to the end of the file; `begun`: zeros, or the beginning of a batch
-   * that the file ends in.
+   * that the file ends in; `crcOk`: an intact batch whose offset is out of order.
    */
-  | {seen: 'unsound'; at: number; bytes: number; why: string; end: boolean; header?: BatchHeader; begun?: true}
+  | {
+      seen: 'unsound'
+      at: number
+      bytes: number
+      why: string
+      end: boolean
+      header?: BatchHeader
+      begun?: true
+      crcOk?: true
+    }
 
 const CRC_FROM = 21
 const BATCH_BYTES_MAX = 1 << 30
 
-/** Reads a segment, or a snapshot, which has the same batches. After damage it continues with the next sound batch. */
-export function* walkKafka(window: FileWindow, from = 0): Generator<KafkaSeen> {
+/**
+ * Reads the batches of a segment or snapshot, and continues with the next valid batch after damage. If the file does
+ * not start with a valid batch, `searchBytes` limits how much data, not counting zeros, is searched for the first.
+ */
+export function* walkKafka(window: FileWindow, from = 0, searchBytes = Number.POSITIVE_INFINITY): Generator<KafkaSeen> {
   let before: BatchHeader | undefined
   for (let at = from; at < window.size; ) {
     const found = batchAt(window, at)
@@ -33,6 +46,7 @@ export function* walkKafka(window: FileWindow, from = 0): Generator<KafkaSeen> {
           why: `base offset ${header.baseOffset} after ${(before as BatchHeader).baseOffset + (before as BatchHeader).lastOffsetDelta}`,
           end: at + header.bytes >= window.size,
           header,
+          crcOk: true,
         }
       else {
         yield {seen: 'batch', at, bytes: header.bytes, header}
@@ -41,11 +55,23 @@ export function* walkKafka(window: FileWindow, from = 0): Generator<KafkaSeen> {
       at += header.bytes
       continue
     }
-    const next = endOfUnsound(window, at, found.header) ?? nextSound(window, at + 1)
     const {begun, header, why} = found
+    const limit = at === 0 ? searchBytes : Number.POSITIVE_INFINITY
+    const next = endOfUnsound(window, at, header) ?? nextSound(window, at + 1, limit)
+    if (next === undefined) {
+      const gaveUp = `${why}; this does not look like a Kafka log, so the rest of the file was not searched`
+      yield {seen: 'unsound', at, bytes: window.size - at, why: gaveUp, end: true}
+      return
+    }
     yield {seen: 'unsound', at, bytes: next - at, why, end: next >= window.size, header, begun}
     at = next
   }
+}
+
+/** Does the file start with a valid batch? Of most other files, this reads only a few bytes. */
+export function startsWithBatch(files: ReadOnlyFiles, path: string, size: number): boolean {
+  const head = new FileWindow(files, path, Math.min(size, BATCH_HEADER_BYTES)).view(0, BATCH_HEADER_BYTES)
+  return head[0] === 0 && head[OLD_CRC_FROM] <= 2 && batchAt(new FileWindow(files, path, size), 0).sound
 }
 
 type At = {sound: true; header: BatchHeader} | {sound: false; why: string; header?: BatchHeader; begun?: true}
@@ -56,11 +82,12 @@ function batchAt(window: FileWindow, at: number): At {
   if (head.every(byte => byte === 0) && left > 0) return {sound: false, why: 'zeros', begun: true}
   const magicIs = head.length > OLD_CRC_FROM ? head[OLD_CRC_FROM] : -1
   if ((magicIs === 0 || magicIs === 1) && left >= oldBytesMin(magicIs)) return oldMessageAt(window, at, head)
-  if (head.length < BATCH_HEADER_BYTES) return {sound: false, why: `the file ends ${left} bytes after it`, begun: true}
+  if (head.length < BATCH_HEADER_BYTES)
+    return {sound: false, why: `incomplete batch header (${left} bytes)`, begun: true}
   const header = readBatchHeader(head)
-  if (header.magic !== 2) return {sound: false, why: `no batch begins here (magic ${header.magic})`}
+  if (header.magic !== 2) return {sound: false, why: `invalid batch header (magic ${header.magic})`}
   if (header.bytes < BATCH_HEADER_BYTES || header.bytes > BATCH_BYTES_MAX)
-    return {sound: false, why: `length ${header.bytes - 12}`}
+    return {sound: false, why: `invalid batch length ${header.bytes - 12}`}
   if (header.bytes > left)
     return {sound: false, why: `${header.bytes - left} of its ${header.bytes} bytes are missing`, begun: true}
   // The window slides to the beginning of the batch, where its records are read next.
@@ -76,7 +103,7 @@ function batchAt(window: FileWindow, at: number): At {
 /** A message from before Kafka 0.11: one record, or several compressed ones. */
 function oldMessageAt(window: FileWindow, at: number, head: Uint8Array): At {
   const header = oldHeader(head)
-  if (typeof header === 'string') return {sound: false, why: `no batch begins here (${header})`}
+  if (typeof header === 'string') return {sound: false, why: `invalid batch header (${header})`}
   const missing = at + header.bytes - window.size
   if (missing > 0) return {sound: false, why: `${missing} of its ${header.bytes} bytes are missing`, begun: true}
   const computed = crcOver(window, at + OLD_CRC_FROM, at + header.bytes, 0)
@@ -102,14 +129,19 @@ function endOfUnsound(window: FileWindow, at: number, header: BatchHeader | unde
   return next === window.size || (next < window.size && batchAt(window, next).sound) ? next : undefined
 }
 
-/** Where the next sound batch begins; the end of the file when there is none. */
-function nextSound(window: FileWindow, from: number): number {
+/** Where the next valid batch starts, or the end of the file. Undefined if there is none within `searchBytes`. */
+function nextSound(window: FileWindow, from: number, searchBytes: number): number | undefined {
+  let searched = 0
   // Limits the work, so that bytes that look like batches cannot make it quadratic.
   let budget = 16 * WINDOW_BYTES + 8 * (window.size - from)
   for (let at = from; at + BATCH_HEADER_BYTES <= window.size; ) {
     const bytes = window.view(at, WINDOW_BYTES)
     if (bytes.length < BATCH_HEADER_BYTES) break
-    const candidates = headersIn(bytes, window.size - at)
+    if (searched >= searchBytes) return undefined
+    // A preallocated segment has up to a gigabyte of zeros.
+    const isZeros = bytes[0] === 0 && Buffer.compare(bytes.subarray(1), bytes.subarray(0, -1)) === 0
+    if (!isZeros) searched += bytes.length
+    const candidates = isZeros ? [] : headersIn(bytes, window.size - at)
     const looked = bytes.length - BATCH_HEADER_BYTES + 1
     for (const {i, length} of candidates) {
       budget -= length

@@ -85,7 +85,7 @@ describe('damage on purpose', () => {
 
   it('disk drop-file: the file is gone, and kept', () => {
     hurt('drop-file')
-    expect(reading().damage[0].why).toBe('listed in groups.log, and no segment is here')
+    expect(reading().damage[0].why).toBe('listed in groups.log, but has no segments')
     const done = hurt('drop-file', {path: 'groups.log'})
     expect(done.lines[0]).toBe(`n2 groups.log@0 removed: ${listing('__raft_metadata/0').length} bytes`)
     expect(done.next).toEqual(['chronik start 2'])

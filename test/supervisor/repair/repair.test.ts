@@ -189,7 +189,7 @@ describe('repair of a damaged topic.json', () => {
     const done = await repair(w.nodes[1], BY, w)
     expect(done.effect).toMatchObject({effect: 'repaired'})
     expect(done.lines.slice(0, 2)).toEqual([
-      'n2 orders/0: topic.json@0 it names no topic',
+      'n2 orders/0: topic.json@0 it has no valid topic ID',
       `  moved to ${folder.path('aside/n2-1-orders-0')}`,
     ])
     expect(readdirSync(folder.path('aside/n2-1-orders-0')).sort()).toEqual(['log', 'topic.json'])

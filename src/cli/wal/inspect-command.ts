@@ -1,0 +1,46 @@
+import {UsageError} from '../../base/errors.ts'
+import {type DiskFormat, formatOf, formatOfNode, PROBE_BYTES} from '../../inspect/format.ts'
+import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {BaseCommand} from '../base.ts'
+import {groupFlags, groupOf} from '../nodes.ts'
+import {sanitise} from '../render/sanitise.ts'
+import type {Inspection, Inspector} from './inspector.ts'
+import {notALog, type Target, targetsOf} from './targets.ts'
+
+const INSPECTORS: Record<DiskFormat, () => Promise<Inspector>> = {
+  'raft-wal': async () => (await import('./raft/index.ts')).raftInspector,
+  kafka: async () => (await import('./kafka/index.ts')).kafkaInspector,
+}
+
+export const logFlags = {
+  topic: {...groupFlags.topic, summary: 'read only the log of this topic'},
+  partition: groupFlags.partition,
+}
+
+/** A command that reads data directories. */
+export abstract class InspectCommand extends BaseCommand {
+  /** Chooses the inspector by the format of the files that the arguments name. */
+  protected async inspect(flags: {topic?: string; partition?: number}): Promise<[Inspector, Inspection]> {
+    const {name: cluster, dir} = this.place()
+    const group = flags.topic === undefined && flags.partition === undefined ? undefined : groupOf(flags)
+    const targets = targetsOf(this.words, {cluster, dir})
+    const formats = targets.map(formatOfTarget)
+    // Where no format is recognised, the WAL reader explains what is missing.
+    const format = formats.find(Boolean) ?? 'raft-wal'
+    const other = formats.findIndex(f => f && f !== format)
+    if (other >= 0) {
+      const [a, b] = [targets[formats.indexOf(format)], targets[other]].map(({name}) => sanitise(name))
+      throw new UsageError(`${a} and ${b} have different file formats. Inspect them separately.`)
+    }
+    return [await INSPECTORS[format](), {...this.screen, targets: this.words, cluster, dir, group}]
+  }
+}
+
+function formatOfTarget({node, path}: Target): DiskFormat | undefined {
+  if (node !== undefined) return formatOfNode(nodeFiles, path)
+  const format = formatOf(nodeFiles, path)
+  const stat = nodeFiles.stat(path)
+  // A small file of unknown format can still be dumped as bytes.
+  if (!format && stat?.kind === 'file' && stat.size > PROBE_BYTES) throw notALog(path)
+  return format
+}

@@ -1,0 +1,142 @@
+import {toHex} from '../../../base/bytes.ts'
+import {EXIT, type ExitCode, messageOf, UsageError} from '../../../base/errors.ts'
+import {formatCount} from '../../../base/units.ts'
+import type {BatchHeader} from '../../../formats/record-batch.ts'
+import {HEX_BYTES_MAX, hexLines} from '../../../inspect/hex.ts'
+import {isLegacyWrapper, LogFile, lastOffsetOf} from '../../../inspect/kafka/log-file.ts'
+import type {LogSchema, RecordSaid} from '../../../inspect/kafka/records.ts'
+import {type KafkaSeen, walkKafka} from '../../../inspect/kafka/segment.ts'
+import {readSideFile} from '../../../inspect/kafka/side-files.ts'
+import {type Entry, type Folder, segmentsOf} from '../../../inspect/kafka/volume.ts'
+import {readTail} from '../../../inspect/tail.ts'
+import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {Printer} from '../../render/printer.ts'
+import {sanitise} from '../../render/sanitise.ts'
+import {tildePath} from '../../status-table.ts'
+import type {DumpOptions, Inspection} from '../inspector.ts'
+import {count, tailLine} from '../text.ts'
+import {batchJson, batchRow, recordJson, recordRow} from './rows.ts'
+import {kafkaSources} from './sources.ts'
+import {listOpenTransactions} from './transactions.ts'
+
+/** These are dumped with the segments of their directory. Other files are dumped only when they are named. */
+const DUMPED: ReadonlySet<Entry['kind']> = new Set([
+  'snapshot',
+  'quorum-state',
+  'meta.properties',
+  'leader-epoch-checkpoint',
+])
+
+interface Dump extends DumpOptions {
+  asJson: boolean
+  printer: Printer
+}
+
+export async function dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode> {
+  if (options.follow || options.decoder !== undefined)
+    throw new UsageError('--follow and --decoder are not supported for Kafka files.')
+  if (options.openTransactions) return listOpenTransactions(inspection)
+  const {asJson} = inspection
+  const printer = new Printer()
+  let code: ExitCode = EXIT.ok
+  let files = 0
+  for (const {folder} of kafkaSources(inspection, 'metadata'))
+    for (const entry of dumpedEntries(folder)) {
+      if (!asJson)
+        await printer.line(`${files++ > 0 ? '\n' : ''}${sanitise(folder.name)}  ${sanitise(tildePath(entry.path))}`)
+      try {
+        await dumpFile(folder, entry, {...options, asJson, printer})
+      } catch (error) {
+        await printer.line(fileLine(entry, messageOf(error), asJson))
+        code = EXIT.environment
+      }
+    }
+  await printer.flush()
+  return code
+}
+
+function dumpedEntries(folder: Folder): Entry[] {
+  const {path, name, error, entries} = folder
+  if (error) return [{path, name, error, kind: 'directory', role: 'foreign', bytes: 0}]
+  if (folder.kind === 'files') return entries
+  const segments = new Set(segmentsOf(nodeFiles, folder))
+  return entries.filter(entry => segments.has(entry) || (entry.role === 'current' && DUMPED.has(entry.kind)))
+}
+
+async function dumpFile(folder: Folder, entry: Entry, o: Dump): Promise<void> {
+  const {kind, error, path} = entry
+  if (error || kind === 'directory' || kind === 'other') throw new Error(error ?? 'not a Kafka file')
+  if (kind === 'segment' || kind === 'snapshot') await dumpLog(folder, entry, o)
+  else await o.printer.line(fileLine(entry, readSideFile(nodeFiles, path, kind), o.asJson))
+}
+
+function fileLine({path: file, kind, name}: Entry, content: object | string, asJson: boolean): string {
+  const isInvalid = typeof content === 'string'
+  if (asJson) return JSON.stringify({file, kind, [isInvalid ? 'why' : 'said']: content})
+  return sanitise(`${name}  ${isInvalid ? `CANNOT BE READ: ${content}` : JSON.stringify(content)}`)
+}
+
+async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
+  const log = new LogFile(nodeFiles, entry)
+  const schema = await log.schema(folder)
+  const totals = {batches: 0, records: 0, corrupt: 0, endsInvalid: false}
+  const held: KafkaSeen[] = []
+  const file = {path: entry.path, bytes: log.window.size}
+  // A file that is invalid from start to end has no tail to search for.
+  const [first] = o.tail ? log.batches() : []
+  const tail = first && first.bytes < file.bytes ? (o.tail ?? 0) : 0
+  const end = readTail(nodeFiles, [file], {count: tail, walk: walkKafka, isWanted: seen => isWanted(seen, o)})
+  for (const seen of end?.pieces.map(piece => piece.seen) ?? log.batches()) {
+    let shown = seen
+    if (seen.seen === 'batch') {
+      const header = isLegacyWrapper(seen.header)
+        ? fullHeader(seen.header, (await log.records(seen, 'data')).records)
+        : seen.header
+      shown = {...seen, header}
+      totals.batches++
+      totals.records += header.recordCount
+    } else if (seen.end) totals.endsInvalid = true
+    else totals.corrupt++
+    if (!isWanted(shown, o)) continue
+    if (o.tail === undefined) await printBatch(log, seen, schema, o)
+    else if (held.push(seen) > 2 * o.tail) held.splice(0, held.length - o.tail)
+  }
+  for (const seen of held.slice(-(o.tail ?? 0))) await printBatch(log, seen, schema, o)
+  if (o.asJson || o.at !== undefined) return
+  if (end) return o.printer.line(tailLine(end))
+  const parts = [
+    count(totals.batches, 'batch', 'batches'),
+    count(totals.records, 'record'),
+    count(log.window.size, 'byte'),
+  ]
+  if (totals.corrupt > 0) parts.push(`${formatCount(totals.corrupt)} CORRUPT`)
+  else if (!totals.endsInvalid) parts.push('all CRCs ok')
+  parts.push(totals.endsInvalid ? 'invalid bytes at the end' : 'no torn tail')
+  await o.printer.line(parts.join(', '))
+}
+
+async function printBatch(log: LogFile, seen: KafkaSeen, schema: LogSchema, o: Dump): Promise<void> {
+  const file = log.window.path
+  const hex = o.hex && o.asJson ? toHex(log.window.view(seen.at, Math.min(seen.bytes, HEX_BYTES_MAX))) : undefined
+  const {records, why} = seen.seen === 'batch' ? await log.records(seen, schema) : {records: [], why: undefined}
+  const shown = seen.seen === 'batch' ? {...seen, header: fullHeader(seen.header, records)} : seen
+  await o.printer.line(o.asJson ? JSON.stringify({...batchJson(shown, file, why), hex}) : batchRow(shown, why))
+  const {index} = o.selection
+  for (const record of records)
+    if (!index || (record.offset >= index.from && record.offset <= index.to))
+      await o.printer.line(o.asJson ? recordJson(record, file, seen.at, o.raw) : recordRow(record, o.raw))
+  if (o.hex && !o.asJson) for (const line of hexLines(nodeFiles, file, seen, o.at)) await o.printer.line(line)
+}
+
+/** Adds the first offset and the record count to the header of a compressed message from before Kafka 0.11. */
+function fullHeader(header: BatchHeader, records: readonly RecordSaid[]): BatchHeader {
+  if (!isLegacyWrapper(header) || records.length === 0) return header
+  const baseOffset = records[0].offset
+  return {...header, baseOffset, lastOffsetDelta: header.baseOffset - baseOffset, recordCount: records.length}
+}
+
+function isWanted(seen: KafkaSeen, {at, selection: {index}}: DumpOptions): boolean {
+  if (at !== undefined) return seen.at <= at && at < seen.at + seen.bytes
+  if (!index || seen.seen === 'unsound') return true
+  return seen.header.baseOffset <= index.to && lastOffsetOf(seen.header) >= index.from
+}

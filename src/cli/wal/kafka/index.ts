@@ -1,0 +1,7 @@
+import type {Inspector} from '../inspector.ts'
+import {diff} from './diff.ts'
+import {dump} from './dump.ts'
+import {hardState} from './hardstate.ts'
+import {ls, verify} from './verify.ts'
+
+export const kafkaInspector: Inspector = {ls, verify, dump, diff, hardState}

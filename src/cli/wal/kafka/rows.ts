@@ -1,0 +1,85 @@
+import {isUtf8} from 'node:buffer'
+import {fromUtf8, hex32, toHex} from '../../../base/bytes.ts'
+import {formatCount} from '../../../base/units.ts'
+import {fieldsJson} from '../../../inspect/kafka/record-fields.ts'
+import type {RecordSaid} from '../../../inspect/kafka/records.ts'
+import type {KafkaSeen} from '../../../inspect/kafka/segment.ts'
+import {sanitise, shortened} from '../../render/sanitise.ts'
+
+const DATA_SHOWN_MAX = 200
+const FIELDS_SHOWN_MAX = 1_000
+
+export function batchRow(seen: KafkaSeen, why: string | undefined): string {
+  const place = `${String(seen.at).padStart(6)}  ${String(seen.bytes).padStart(6)}`
+  if (seen.seen === 'unsound')
+    return `${place}  ${seen.header ? 'BAD' : '-  '}  ${sanitise(seen.why)}${seen.end ? ' (to the end of the file)' : ''}`
+  const h = seen.header
+  const cells = [
+    `offset ${h.baseOffset}${h.lastOffsetDelta > 0 ? `-${h.baseOffset + h.lastOffsetDelta}` : ''}`,
+    h.magic < 2 ? `magic ${h.magic}` : `epoch ${h.leaderEpoch}`,
+    `${formatCount(h.recordCount)} record${h.recordCount === 1 ? '' : 's'}`,
+    h.control ? 'control' : '',
+    h.transactional ? 'transactional' : '',
+    h.compression === 'none' ? '' : (h.compression ?? 'unknown codec'),
+    h.producerId >= 0 ? `producer ${h.producerId} epoch ${h.producerEpoch} sequence ${h.baseSequence}` : '',
+    why === undefined ? '' : `CANNOT BE READ: ${sanitise(why)}`,
+  ]
+  return `${place}  ok   ${cells.filter(Boolean).join('  ')}`
+}
+
+export function batchJson(seen: KafkaSeen, file: string, why: string | undefined): Record<string, unknown> {
+  const place = {file, at: seen.at, bytes: seen.bytes}
+  const {header} = seen
+  const about = header && {
+    magic: header.magic,
+    [header.magic < 2 ? 'crc32' : 'crc32c']: hex32(header.crc),
+    baseOffset: header.baseOffset,
+    lastOffset: header.baseOffset + header.lastOffsetDelta,
+    leaderEpoch: header.leaderEpoch,
+    records: header.recordCount,
+    compression: header.compression ?? null,
+    control: header.control,
+    transactional: header.transactional,
+    producerId: header.producerId,
+    producerEpoch: header.producerEpoch,
+    baseSequence: header.baseSequence,
+  }
+  if (seen.seen === 'unsound')
+    return {...place, crcOk: false, kind: 'RecordBatch', ...about, why: seen.why, toTheEnd: seen.end}
+  return {...place, crcOk: true, kind: 'RecordBatch', ...about, why}
+}
+
+/** With `raw`, the key, the value and the header values are printed in full, in hex. */
+export function recordRow({offset, type, fields, why, data}: RecordSaid, raw: boolean): string {
+  const show = (bytes: Uint8Array | undefined): string => {
+    if (!bytes) return '-'
+    if (raw) return toHex(bytes)
+    return shortened(isUtf8(bytes) ? sanitise(fromUtf8(bytes)) : `0x${toHex(bytes)}`, DATA_SHOWN_MAX)
+  }
+  let content =
+    type && !raw
+      ? shortened(sanitise(`${type} ${fields ? fieldsJson(fields) : ''}`), FIELDS_SHOWN_MAX)
+      : `key ${show(data.key)}  value ${show(data.value)}`
+  for (const {key, value} of data.headers) content += `  header ${sanitise(key)}=${show(value)}`
+  return `        offset ${offset}  ${content}${why ? `  (${sanitise(why)})` : ''}`
+}
+
+/** Data that is not valid UTF-8 is also given in base64. With `raw`, all data is. */
+export function recordJson({data, ...record}: RecordSaid, file: string, batchAt: number, raw: boolean): string {
+  const base64 = (bytes: Uint8Array | undefined, isShownAsText: boolean): string | undefined =>
+    bytes && (raw || (isShownAsText && !isUtf8(bytes))) ? Buffer.from(bytes).toString('base64') : undefined
+  const line = {
+    file,
+    batchAt,
+    kind: 'Record',
+    ...record,
+    keyBase64: base64(data.key, record.key !== undefined),
+    valueBase64: base64(data.value, record.value !== undefined),
+    headers: data.headers.map(({key, value}) => ({
+      key,
+      value: value ? fromUtf8(value) : null,
+      valueBase64: base64(value, true),
+    })),
+  }
+  return record.fields ? fieldsJson(line) : JSON.stringify(line)
+}

@@ -1,0 +1,44 @@
+import {EXIT, type ExitCode} from '../../../base/errors.ts'
+import {openTransactions} from '../../../inspect/kafka/transactions.ts'
+import {isMetadataLog, relist} from '../../../inspect/kafka/volume.ts'
+import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {sanitise} from '../../render/sanitise.ts'
+import {columns} from '../../terminal.ts'
+import type {Inspection} from '../inspector.ts'
+import {span} from '../text.ts'
+import {kafkaSources} from './sources.ts'
+
+/** `wal dump --open-transactions` */
+export async function listOpenTransactions(inspection: Inspection): Promise<ExitCode> {
+  const rows: string[][] = []
+  const problems: string[] = []
+  for (const {folder, label, node, broker} of kafkaSources(inspection, 'all')) {
+    if (isMetadataLog(folder)) continue
+    const {open, incomplete} = await openTransactions(nodeFiles, relist(nodeFiles, folder))
+    const where = {node, broker, dir: folder.path}
+    if (incomplete) {
+      problems.push(`${label}  ${sanitise(folder.name)}: the list may be wrong: ${sanitise(incomplete)}`)
+      if (inspection.asJson) inspection.json({...where, kind: 'Damage', why: incomplete})
+    }
+    for (const t of open) {
+      if (inspection.asJson) inspection.json({...where, kind: 'OpenTransaction', ...t})
+      const detail = t.state
+        ? `${t.transactionalId}: ${t.state} in ${t.partitions?.join(', ')}`
+        : `offsets ${span(t.firstOffset, t.lastOffset)}`
+      const started = new Date(t.startTimestamp ?? Number.NaN).toJSON() ?? '-'
+      rows.push([
+        label,
+        sanitise(folder.name),
+        String(t.producerId),
+        String(t.producerEpoch),
+        started,
+        sanitise(detail),
+      ])
+    }
+  }
+  if (!inspection.asJson) {
+    const head = ['NODE', 'PARTITION', 'PRODUCER', 'EPOCH', 'STARTED', 'TRANSACTION']
+    inspection.out([rows.length > 0 ? columns([head, ...rows]) : 'No open transactions.', ...problems].join('\n'))
+  }
+  return problems.length > 0 ? EXIT.unknown : EXIT.ok
+}

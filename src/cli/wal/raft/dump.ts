@@ -1,0 +1,242 @@
+import {basename} from 'node:path'
+import {toHex} from '../../../base/bytes.ts'
+import {EXIT, type ExitCode, UsageError} from '../../../base/errors.ts'
+import type {NodeId} from '../../../base/ids.ts'
+import {FileWindow} from '../../../inspect/file-window.ts'
+import {readGroup} from '../../../inspect/group.ts'
+import {HEX_BYTES_MAX, hexLines} from '../../../inspect/hex.ts'
+import {fieldsJson} from '../../../inspect/kafka/record-fields.ts'
+import type {GroupReading} from '../../../inspect/reading.ts'
+import {readSettled} from '../../../inspect/reread.ts'
+import {readTail} from '../../../inspect/tail.ts'
+import {type Seen, walk} from '../../../inspect/walk.ts'
+import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {Printer} from '../../render/printer.ts'
+import {sanitise, shortened} from '../../render/sanitise.ts'
+import {atWidth, rowHead, walJson, walLine, walRow} from '../../render/wal-row.ts'
+import {tildePath} from '../../status-table.ts'
+import type {DumpOptions, Inspection} from '../inspector.ts'
+import {recordRow} from '../kafka/rows.ts'
+import {isWanted, type Selection} from '../selection.ts'
+import {reloadGroup, versionOf, type WalSource, walSources} from '../sources.ts'
+import {tailLine} from '../text.ts'
+import {type TailSeen, WalTail} from '../wal-tail.ts'
+import {Decoder} from './decoder.ts'
+import {internalRecords} from './internal-topics.ts'
+import {dumpSnapshots, snapshotWords} from './snapshots.ts'
+import {Totals} from './totals.ts'
+
+const RAW_BYTES_MAX = 256
+const DECODED_SHOWN_MAX = 400
+/** A decoder is given so much of a payload. */
+const DECODED_BYTES_MAX = 1 << 20
+const POLL_MS = 100
+
+interface Shown {
+  seen: Seen
+  file: string
+}
+
+export function dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode> {
+  if (options.openTransactions) throw new UsageError('--open-transactions is supported for Kafka files only.')
+  return new Dump(inspection.asJson, options).run(inspection)
+}
+
+class Dump {
+  readonly #printer = new Printer()
+  readonly #asJson: boolean
+  readonly #options: DumpOptions
+  #decoder: Decoder | undefined
+
+  constructor(asJson: boolean, options: DumpOptions) {
+    this.#asJson = asJson
+    this.#options = options
+  }
+
+  async run(inspection: Inspection): Promise<ExitCode> {
+    const {decoder, follow, selection} = this.#options
+    const snapshots = snapshotWords(inspection.targets)
+    if (snapshots) {
+      await dumpSnapshots(snapshots, this.#printer, this.#asJson)
+      await this.#printer.flush()
+      return EXIT.ok
+    }
+    const sources = walSources(inspection.targets, inspection)
+    if (decoder !== undefined) this.#decoder = await Decoder.start(decoder)
+    if (follow) return this.follow(sources, selection)
+    for (const [i, source] of sources.entries()) {
+      if (i > 0 && !this.#asJson) await this.#printer.line('')
+      await this.dump(source, selection)
+    }
+    await this.#printer.flush()
+    this.#decoder?.close()
+    return EXIT.ok
+  }
+
+  /** The decoder's output for a record with a payload. */
+  private async decoded({file, seen}: Shown, source: WalSource): Promise<string | undefined> {
+    const payload = seen.seen === 'record' ? payloadOf(seen) : undefined
+    if (!this.#decoder || !payload || payload.bytes === 0) return undefined
+    const bytes = Math.min(payload.bytes, DECODED_BYTES_MAX)
+    const cut = bytes < payload.bytes ? {dataCut: true} : {}
+    const data = Buffer.from(bytesOf(file, payload.at, bytes)).toString('base64')
+    return this.#decoder.say({...walJson(seen, {node: source.node, group: source.place.group, file}), ...cut, data})
+  }
+
+  private async dump(source: WalSource, selection: Selection): Promise<void> {
+    const {place} = source
+    const totals = new Totals()
+    const tail: Shown[] = []
+    const files =
+      this.#options.at === undefined ? place.segments : place.segments.filter(s => s.bytes > (this.#options.at ?? 0))
+    if (this.#options.at !== undefined && files.length === 0)
+      throw new UsageError(`No segment of ${sanitise(place.group)} contains byte ${this.#options.at}.`)
+    let headed = ''
+    const show = async (shown: Shown): Promise<void> => {
+      if (headed !== shown.file && !this.#asJson) {
+        if (headed !== '') await this.#printer.line('')
+        await this.heading(source, shown.file, width)
+        headed = shown.file
+      }
+      await this.print(shown, source, width)
+    }
+    const width = atWidth(Math.max(0, ...files.map(f => f.bytes)))
+    const end = readTail(nodeFiles, files, {
+      count: this.#options.tail ?? 0,
+      walk,
+      isWanted: s => isWanted(s, selection),
+    })
+    if (end) {
+      for (const shown of end.pieces) await show(shown)
+      if (!this.#asJson) await this.#printer.line(tailLine(end))
+      return
+    }
+    for (const {path, bytes} of files) {
+      let before: Seen | undefined
+      let found = false
+      for (const seen of walk(new FileWindow(nodeFiles, path, bytes))) {
+        totals.take(path, seen)
+        if (!isWanted(seen, selection)) continue
+        const shown = {seen, file: path}
+        if (this.#options.tail !== undefined) {
+          tail.push(shown)
+          if (tail.length > 2 * this.#options.tail + 100) tail.splice(0, tail.length - this.#options.tail)
+          continue
+        }
+        if (this.#options.at === undefined) {
+          await show(shown)
+          continue
+        }
+        const holds = seen.at <= this.#options.at && this.#options.at < seen.at + seen.bytes
+        if (holds && before) await show({seen: before, file: path})
+        if (holds || found) await show(shown)
+        if (found) break
+        found = holds
+        before = seen
+      }
+    }
+    if (this.#options.tail !== undefined)
+      for (const shown of this.#options.tail === 0 ? [] : tail.slice(-this.#options.tail)) await show(shown)
+    if (this.#asJson || this.#options.at !== undefined) return
+    if (headed === '') await this.heading(source, place.segments[0]?.path ?? place.dir, width)
+    const reading = source.single ? undefined : await settled(source)
+    await this.#printer.line(totals.line({marksShown: selection.kinds.has('BatchMark'), reading}))
+  }
+
+  private async heading(source: WalSource, file: string, width: number): Promise<void> {
+    const node = source.node === undefined ? '' : `n${source.node}  `
+    await this.#printer.line(`${node}${sanitise(source.place.group)}  ${sanitise(tildePath(file))}`)
+    await this.#printer.line(rowHead(width))
+  }
+
+  private async print({seen, file}: Shown, source: WalSource, width: number): Promise<void> {
+    const decoded = await this.decoded({seen, file}, source)
+    const internal = this.#options.raw || this.#decoder ? [] : internalRecords(file, seen)
+    if (this.#asJson) {
+      const line = walJson(seen, {node: source.node, group: source.place.group, file})
+      const data = this.#options.hex ? {hex: toHex(bytesOf(file, seen.at, Math.min(seen.bytes, HEX_BYTES_MAX)))} : {}
+      const json = {...line, ...data, decoded}
+      const records = internal.map(({offset, type, fields, why}) => ({offset, type, fields, why}))
+      await this.#printer.line(records.length > 0 ? fieldsJson({...json, records}) : JSON.stringify(json))
+      return
+    }
+    await this.#printer.line(
+      walRow(seen, width, this.#options.raw ? rawWords(file, seen) : decoded && shownLine(decoded)),
+    )
+    for (const record of internal) await this.#printer.line(recordRow(record, false))
+    if (this.#options.hex) await this.hex(seen, file)
+  }
+
+  private async hex(seen: Seen, file: string): Promise<void> {
+    for (const line of hexLines(nodeFiles, file, seen, this.#options.at)) await this.#printer.line(line)
+  }
+
+  /** Prints the existing records, then polls the files for new ones. */
+  private async follow(sources: WalSource[], selection: Selection): Promise<ExitCode> {
+    const tail = new WalTail(sources, selection)
+    const pass = async (first: boolean): Promise<void> => {
+      const held: TailSeen[] = []
+      const show = async ({seen, file, source}: TailSeen): Promise<void> => {
+        if (this.#asJson) return this.print({seen, file}, source, 6)
+        const label = source.node === undefined ? sanitise(source.place.group) : `n${source.node}`
+        await this.#printer.line(
+          walLine(seen, label, basename(file), shownLine(await this.decoded({seen, file}, source))),
+        )
+        if (this.#options.hex) await this.hex(seen, file)
+      }
+      for (const shown of tail.pass())
+        if (first && this.#options.tail !== undefined) held.push(shown)
+        else await show(shown)
+      for (const shown of lastOf(held, this.#options.tail ?? 0)) await show(shown)
+      await this.#printer.flush()
+    }
+    await pass(true)
+    for (;;) {
+      await new Promise(done => setTimeout(done, POLL_MS))
+      await pass(false)
+    }
+  }
+}
+
+function lastOf<T extends {source: WalSource}>(shown: T[], n: number): T[] {
+  const left = new Map<NodeId | string, number>()
+  return shown
+    .reverse()
+    .filter(({source}) => {
+      const key = source.node ?? source.place.dir
+      left.set(key, (left.get(key) ?? 0) + 1)
+      return (left.get(key) ?? 0) <= n
+    })
+    .reverse()
+}
+
+async function settled(source: WalSource): Promise<GroupReading> {
+  const [reading] = await readSettled<WalSource, GroupReading>([source], {
+    read: () => readGroup(nodeFiles, reloadGroup(source).place).reading,
+    isSuspect: ({damage}) => damage.length > 0,
+    version: versionOf,
+  })
+  return reading
+}
+
+function bytesOf(file: string, at: number, bytes: number): Uint8Array {
+  const into = new Uint8Array(bytes)
+  return into.subarray(0, nodeFiles.readAt(file, at, into))
+}
+
+/** An Entry's data; an opaque record's payload. */
+function payloadOf(seen: Seen & {seen: 'record'}): {at: number; bytes: number} | undefined {
+  if (seen.said.kind === 'Entry') return {at: seen.said.entry.dataAt, bytes: seen.said.entry.dataBytes}
+  return seen.said.kind === 'Opaque' ? {at: seen.record.dataAt, bytes: seen.record.dataBytes} : undefined
+}
+
+function shownLine(decoded: string | undefined): string | undefined {
+  return decoded === undefined ? undefined : shortened(sanitise(decoded), DECODED_SHOWN_MAX)
+}
+
+function rawWords(file: string, seen: Seen): string | undefined {
+  if (seen.seen === 'unsound') return undefined
+  const {dataAt, dataBytes} = seen.record
+  const bytes = bytesOf(file, dataAt, Math.min(dataBytes, RAW_BYTES_MAX))
+  return toHex(bytes) + (dataBytes > bytes.length ? `… ${dataBytes - bytes.length} bytes more` : '')
+}

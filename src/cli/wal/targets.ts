@@ -1,0 +1,87 @@
+import {realpathSync, statSync} from 'node:fs'
+import {resolve} from 'node:path'
+import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import type {NodeId} from '../../base/ids.ts'
+import {nodeNames} from '../../base/node-names.ts'
+import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {dataDirOf} from '../../supervisor/attached/attached.ts'
+import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
+import {sanitise} from '../render/sanitise.ts'
+
+/** A `NODE` or `PATH` argument. */
+export interface Target {
+  /** For messages. */
+  name: string
+  node?: NodeId
+  /** An existing file or directory. */
+  path: string
+}
+
+/** `1`, `n1` and `node1` are the same node. */
+const NODE_WORD = /^(?:node|n)?([1-9]\d{0,3})$/
+
+/** Resolves the arguments. Without any, the targets are all nodes of the cluster in `dir`. */
+export function targetsOf(words: readonly string[], {cluster, dir}: {cluster: string; dir: string}): Target[] {
+  const nodes = nodeDirs(dir)
+  if (words.length === 0 && nodes.size === 0)
+    throw new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `No cluster ${cluster} in ${sanitise(dir)}.`, {
+      next: 'chronik cluster up',
+    })
+  return (words.length > 0 ? words : [...nodes.keys()].map(String)).map(word => {
+    const match = NODE_WORD.exec(word)
+    if (!match) return {name: word, path: existingPath(word)}
+    const node = Number(match[1])
+    const path = nodes.get(node)
+    if (path !== undefined) return {name: `n${node}`, node, path}
+    // Copies of volumes are often named like nodes.
+    if (nodes.size === 0 && nodeFiles.stat(resolve(word))) return {name: word, path: existingPath(word)}
+    throw noNode(cluster, node, [...nodes.keys()])
+  })
+}
+
+function existingPath(word: string): string {
+  const path = resolve(word)
+  const stat = nodeFiles.stat(path)
+  if (!stat) {
+    if (!/[/.]/.test(word)) throw new UsageError(`"${sanitise(word)}" is neither a node nor a path.`)
+    throw new UsageError(`No such file or directory: ${sanitise(word)}`)
+  }
+  if (stat.kind !== 'other') return path
+  // A directory may be named through a link (runs/latest). No other link is followed.
+  if (statSync(path, {throwIfNoEntry: false})?.isDirectory()) return realpathSync(path)
+  throw new UsageError(`${sanitise(word)} is neither a regular file nor a directory.`)
+}
+
+export function noLog(owner: string, log: string | undefined): ChronikError {
+  const message = sanitise(`${owner} has no log${log ? ` of ${log}` : ''}.`)
+  return new ChronikError('CHRONIK_NO_WAL', EXIT.labState, message, {next: 'chronik topic ls'})
+}
+
+export function notALog(path: string): UsageError {
+  return new UsageError(`${sanitise(path)} is not a WAL or Kafka log file: no valid record found.`)
+}
+
+function noNode(cluster: string, node: NodeId, nodes: readonly NodeId[]): ChronikError {
+  if (nodes.length > 0) return new UsageError(`No node n${node}: ${cluster} has ${nodeNames(nodes)}.`)
+  return new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `No cluster ${cluster}, so no n${node}.`, {
+    next: 'chronik cluster up',
+  })
+}
+
+/** The data directory of each node whose files are on this machine, running or not. */
+export function nodeDirs(clusterDir: string): Map<NodeId, string> {
+  const spec = readSpecFile(specPath(clusterDir))
+  // The files of an attached cluster may be anywhere.
+  const ids = spec?.engineOptions?.attached
+    ? spec.nodes.map(n => n.id)
+    : nodeFiles.list(clusterDir).flatMap(name => {
+        const id = /^node([1-9]\d{0,3})$/.exec(name)?.[1]
+        return id === undefined ? [] : [Number(id)]
+      })
+  return new Map(
+    ids
+      .map((node): [NodeId, string] => [node, dataDirOf(clusterDir, spec, node)])
+      .filter(([, dir]) => nodeFiles.stat(dir)?.kind === 'directory')
+      .sort(([a], [b]) => a - b),
+  )
+}

@@ -1,0 +1,127 @@
+import {join} from 'node:path'
+import {messageOf} from '../../../base/errors.ts'
+import {parseFileName} from '../names.ts'
+import type {Entry, Folder} from '../volume.ts'
+
+/**
+ * From worst to least. `CORRUPT`: data is damaged or missing, or Kafka cannot load it. `TORN`: a normal result of a
+ * crash. `WARNING`: suspicious, but the files alone do not prove a fault. `open`: a broker is writing the file.
+ */
+export const VERDICTS = ['CORRUPT', 'UNREADABLE', 'TORN', 'WARNING', 'open', 'LEFT OVER', 'IGNORED', 'OK'] as const
+export type Verdict = (typeof VERDICTS)[number]
+
+/** What Kafka does about a finding at its next start. */
+export interface Reaction {
+  action: 'refuses-to-start' | 'fails-log-dir' | 'discards-partition' | 'truncates' | 'repairs' | 'none'
+  /** Completes the sentence "Kafka …". */
+  text: string
+  /** The log end offset after a truncation of the whole log. */
+  offset?: number
+}
+
+export const REFUSES_TO_START: Reaction = {action: 'refuses-to-start', text: 'will not start'}
+export const FAILS_LOG_DIR: Reaction = {
+  action: 'fails-log-dir',
+  text: 'will take this log directory offline, and shut down if it is the only one or holds the metadata log',
+}
+export const repairs = (text: string): Reaction => ({action: 'repairs', text})
+export const unnoticed = (effect: string): Reaction => ({action: 'none', text: `will not repair this: ${effect}`})
+
+export interface Finding {
+  verdict: Verdict
+  why: string
+  /** The affected bytes. Absent if the finding is about the whole file. */
+  at?: number
+  bytes?: number
+  /** Absent if the files at hand do not determine it. */
+  kafka?: Reaction
+}
+
+const FINDINGS_MAX = 1_000
+
+/** The result for one file or directory. */
+export class FileCheck {
+  readonly entry: Entry
+  readonly findings: Finding[] = []
+  /** Set for a file that is not verified, because Kafka does not load it. */
+  skipped?: 'LEFT OVER' | 'IGNORED'
+  batches = 0
+  records = 0
+  offsets?: {first: number; last: number}
+
+  constructor(entry: Entry) {
+    this.entry = {...entry}
+  }
+
+  get verdict(): Verdict {
+    return VERDICTS.find(verdict => this.findings.some(f => f.verdict === verdict)) ?? this.skipped ?? 'OK'
+  }
+
+  add(verdict: Verdict, why: string, kafka?: Reaction, place?: {at: number; bytes: number}): Finding {
+    const finding: Finding = {verdict, why, at: place?.at, bytes: place?.bytes, kafka}
+    if (this.findings.length < FINDINGS_MAX) this.findings.push(finding)
+    return finding
+  }
+
+  /** Runs a reader on the file. An I/O error or invalid content becomes a finding. */
+  read<T extends object>(
+    reader: (path: string) => T | string,
+    kafka?: Reaction,
+    verdict: Verdict = 'CORRUPT',
+  ): T | undefined {
+    try {
+      if (this.entry.error) throw new Error(this.entry.error)
+      const result = reader(this.entry.path)
+      if (typeof result !== 'string') return result
+      this.add(verdict, result, kafka)
+    } catch (error) {
+      this.add('UNREADABLE', messageOf(error))
+    }
+    return undefined
+  }
+}
+
+/** The results for one directory. */
+export class FolderCheck {
+  readonly folder: Folder
+  readonly #entries: ReadonlyMap<string, Entry>
+  readonly #checks = new Map<string, FileCheck>()
+
+  constructor(folder: Folder) {
+    this.folder = folder
+    this.#entries = new Map(folder.entries.map(entry => [entry.name, entry]))
+    if (folder.error) this.file('.').add('UNREADABLE', folder.error)
+  }
+
+  get files(): FileCheck[] {
+    return [...this.#checks.keys()].sort().map(name => this.file(name))
+  }
+
+  /** The entries that no check has looked at yet. */
+  get remaining(): Entry[] {
+    return this.folder.entries.filter(({name}) => !this.#checks.has(name))
+  }
+
+  existing(name: string): FileCheck | undefined {
+    return this.#entries.has(name) ? this.file(name) : undefined
+  }
+
+  /** The result for an entry, which may be missing. `.` is the directory itself. */
+  file(name: string): FileCheck {
+    let check = this.#checks.get(name)
+    if (!check) {
+      const {kind, role} = parseFileName(name)
+      const path = join(this.folder.path, name)
+      check = new FileCheck(
+        this.#entries.get(name) ?? {path, name, kind: kind === 'other' ? 'directory' : kind, role, bytes: 0},
+      )
+      this.#checks.set(name, check)
+    }
+    return check
+  }
+}
+
+/** `offsets 10 to 19 are missing` */
+export function missingOffsets(from: number, to: number): string {
+  return from === to ? `offset ${from} is missing` : `offsets ${from} to ${to} are missing`
+}

@@ -1,0 +1,64 @@
+import {join} from 'node:path'
+import {afterAll, describe, expect, it} from 'vitest'
+import {Home, projectRoot} from '../helpers/chronik.ts'
+import {fileName, orders, Volume} from '../kafka-volume/volume.ts'
+
+const home = new Home()
+afterAll(() => home.remove())
+
+const [a, b] = ['a', 'b'].map(
+  name => new Volume(join(projectRoot, 'test/fixtures/kafka-volume'), join(home.dir, 'brokers', name, 'data')),
+)
+b.flip(orders(20), 15, 0x40)
+b.write('bootstrap.checkpoint', '')
+b.replace('__cluster_metadata-0/quorum-state', /"leaderId":0/, '"leaderId":-1')
+
+describe('the volumes of several brokers', () => {
+  it('wal verify names the broker and says what Kafka will do', async () => {
+    const {code, stdout} = await home.run(['wal', 'verify', 'brokers'])
+    expect(code).toBe(1)
+    expect(stdout).toMatch(
+      /^CORRUPT +b\/data \(broker 0\) {2}bootstrap.checkpoint .*\n.*empty.*\n +Kafka will not start/m,
+    )
+    expect(stdout).toMatch(/^a\/data \(broker 0\) {2}(\d+) files: \1 OK$/m)
+  })
+
+  it('wal diff names the first offset and the epochs that differ', async () => {
+    const {code, stdout} = await home.run(['wal', 'diff', 'brokers'])
+    expect(code).toBe(1)
+    expect(stdout).toMatch(/from 0 to 19; DIVERGED at offset 20\n +a\/data.* epoch \d .*\n +b\/data.* epoch 6\d /)
+  })
+
+  it('hardstate distinguishes node 0 from none', async () => {
+    expect((await home.ok('hardstate', 'brokers')).stdout).toMatch(/^a\/data.* leader 0\nb\/data.* leader none$/m)
+  })
+
+  it('wal dump keeps binary values and headers intact', async () => {
+    const args = ['wal', 'dump', a.path(orders(0)), '--index', '1']
+    expect((await home.ok(...args, '--raw')).stdout).toContain(
+      'value 00fffe01  header trace=616263  header id=00fffe01',
+    )
+    expect(JSON.parse((await home.ok(...args, '--json')).stdout.split('\n')[1])).toMatchObject({
+      key: 'k1',
+      valueBase64: 'AP/+AQ==',
+      headers: [
+        {key: 'trace', value: 'abc'},
+        {key: 'id', valueBase64: 'AP/+AQ=='},
+      ],
+    })
+  })
+
+  it('wal dump decodes internal logs, also in a renamed copy, and prints IDs as Kafka does', async () => {
+    const renamed = a.path(a.write('../../../copy.bin', a.read(`__consumer_offsets-0/${fileName(0)}`)))
+    const {stdout} = await home.ok('wal', 'dump', renamed, a.path('__cluster_metadata-0'))
+    expect(stdout).toContain('OffsetCommit {"group":"billing","topic":"orders","partition":0,"offset":12,')
+    const id = /topic_id: (\S+)/.exec(a.read('orders-0/partition.metadata').toString())?.[1]
+    expect(stdout).toContain(`TopicRecord {"name":"orders","topicId":"${id}"}`)
+    expect(stdout).not.toMatch(/"[0-9a-f]{32}"/)
+  })
+
+  it('wal dump lists open transactions', async () => {
+    const {stdout} = await home.ok('wal', 'dump', a.dir, '--open-transactions')
+    expect(stdout).toMatch(/pay-3: Ongoing in payments-0\n.*payments-0 +3 .*offsets 3\n$/)
+  })
+})

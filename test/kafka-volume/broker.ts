@@ -1,0 +1,124 @@
+import {writeFileSync} from 'node:fs'
+import {delimiter, join} from 'node:path'
+import {execa} from 'execa'
+import {Kafka, logLevel} from 'kafkajs'
+import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
+import {kafkaArgs} from '../../src/engines/kafka/index.ts'
+import {PORT_TAKEN} from '../../src/engines/kafka/log.ts'
+import {LOG4J2} from '../../src/engines/kafka/properties.ts'
+import {freePorts} from '../../src/supervisor/files/ports.ts'
+
+const SETTINGS = {
+  'process.roles': 'broker,controller',
+  'node.id': 0,
+  'controller.listener.names': 'CONTROLLER',
+  'broker.heartbeat.interval.ms': 200,
+  'group.initial.rebalance.delay.ms': 0,
+  'log.cleaner.dedupe.buffer.size': 2_000_000,
+  'log.cleaner.backoff.ms': 500,
+  'log.retention.ms': -1,
+  'log.segment.delete.delay.ms': 0,
+  'metadata.max.idle.interval.ms': 0,
+  'offsets.topic.num.partitions': 1,
+  'offsets.topic.replication.factor': 1,
+  'transaction.max.timeout.ms': 86_400_000,
+  'transaction.state.log.min.isr': 1,
+  'transaction.state.log.num.partitions': 1,
+  'transaction.state.log.replication.factor': 1,
+}
+
+export interface Broker {
+  /** False if the process exited instead. */
+  started: boolean
+  client: Kafka
+  output(): string
+  hasExited(): boolean
+  stop(signal?: NodeJS.Signals): Promise<void>
+}
+
+/** Runs Apache Kafka and its tools directly, so that nothing but Kafka touches the log directory. */
+export class RealKafka {
+  readonly #install: KafkaInstall
+  readonly #work: string
+
+  constructor(install: KafkaInstall, work: string) {
+    this.#install = install
+    this.#work = work
+    writeFileSync(join(work, 'log4j2.xml'), LOG4J2)
+  }
+
+  /** kafka-dump-log is not among the jars of a broker. */
+  async fetchTools(): Promise<void> {
+    const artifact = `-Dartifact=org.apache.kafka:kafka-tools:${this.#install.version}`
+    await execa('mvn', ['-q', '-B', 'dependency:copy', artifact, `-DoutputDirectory=${this.#work}`], {cwd: this.#work})
+  }
+
+  async format(logDir: string): Promise<void> {
+    const {properties} = await this.#configure(logDir, {})
+    const done = await this.#tool('kafka.tools.StorageTool', [
+      'format',
+      '-t',
+      'Y2hyb25pay1maXh0dXJlcw',
+      '-c',
+      properties,
+    ])
+    if (done.failed) throw new Error(done.all)
+  }
+
+  dumpLog(...args: string[]): Promise<{failed: boolean; all: string}> {
+    return this.#tool('org.apache.kafka.tools.DumpLogSegments', args)
+  }
+
+  async start(logDir: string, settings: object = {}): Promise<Broker> {
+    const {properties, address} = await this.#configure(logDir, settings)
+    const args = kafkaArgs(this.#install, join(this.#work, 'log4j2.xml'), properties)
+    const child = execa(this.#install.java, args, {all: true, buffer: false, reject: false, timeout: 240_000})
+    let output = ''
+    const started = await new Promise<boolean>((resolve, reject) => {
+      child.all.on('data', chunk => {
+        output += chunk
+        if (output.includes('Kafka Server started')) resolve(true)
+      })
+      void child.then(({timedOut}) =>
+        timedOut ? reject(new Error(`Kafka hangs: ${output.slice(-3_000)}`)) : resolve(false),
+      )
+    })
+    if (!started && PORT_TAKEN.test(output)) throw new Error('Address already in use')
+    return {
+      started,
+      client: new Kafka({brokers: [address], logLevel: logLevel.NOTHING, connectionTimeout: 20_000}),
+      output: () => output,
+      hasExited: () => child.exitCode !== null,
+      async stop(signal = 'SIGTERM') {
+        // execa's own kill() follows up with SIGKILL, which would interrupt a slow clean shutdown.
+        if (child.pid && child.exitCode === null && child.signalCode === null) process.kill(child.pid, signal)
+        await child
+      },
+    }
+  }
+
+  #tool(main: string, args: string[]): Promise<{failed: boolean; all: string}> {
+    const classPath = [this.#install.jars, this.#work].map(dir => join(dir, '*')).join(delimiter)
+    const jvm = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classPath]
+    return execa(this.#install.java, [...jvm, main, ...args], {all: true, reject: false})
+  }
+
+  async #configure(logDir: string, settings: object): Promise<{properties: string; address: string}> {
+    const [address, controller] = (await freePorts(2)).map(port => `127.0.0.1:${port}`)
+    const all = {
+      ...SETTINGS,
+      'log.dirs': logDir,
+      listeners: `PLAINTEXT://${address},CONTROLLER://${controller}`,
+      'controller.quorum.voters': `0@${controller}`,
+      ...settings,
+    }
+    const properties = join(this.#work, 'server.properties')
+    writeFileSync(
+      properties,
+      Object.entries(all)
+        .map(([key, value]) => `${key}=${value}\n`)
+        .join(''),
+    )
+    return {properties, address}
+  }
+}
