@@ -17,7 +17,7 @@ export default lab(
   {
     name: 'chaos',
     steps: 3,
-    goesOn: true,
+    continueOnFailure: true,
     withinMs: 600_000,
     proves:
       'Random faults under load cause no lost, duplicated, reordered or phantom records, and the cluster recovers soon after the last one.',
@@ -27,12 +27,12 @@ export default lab(
      * After healing, how long it may take until every node has everything committed, and writes are acknowledged on
      * every partition.
      */
-    const within = {withinMs: 2 * cluster.patienceMs}
-    await load.start({acks: cluster.acks, producers: 2, rate: 300, crowd: true})
+    const within = {withinMs: 2 * cluster.failoverTimeoutMs}
+    await load.start({acks: cluster.acks, producers: 2, rate: 300, background: true})
     await load.acknowledged(60, {...within, what: 'before any fault'})
 
     await step('random faults under load', async () => {
-      const everyMs = PACE * cluster.patienceMs
+      const everyMs = PACE * cluster.failoverTimeoutMs
       const {faults, healed} = await cluster.nemesis({faults: FAULTS, everyMs, forMs: FAULTS_DRAWN * everyMs})
       const landed = faults.filter(f => f.landed)
       const kinds = new Set(landed.map(f => f.fault))
@@ -90,7 +90,7 @@ export default lab(
 
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.crowdChecks)
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       note(history.summary)
     })
   },

@@ -1,6 +1,6 @@
 // The network between nodes is cut, in one direction or both, under a steady load. A majority must know the leader, and
 // nothing may be lost.
-import {type ClusterState, HISTORY_CHECKS, lab, type NodeHandle, type Ordered, type Undoable} from 'chronik/lab'
+import {type ClusterState, type CompletedAction, HISTORY_CHECKS, lab, type NodeHandle, type Undoable} from 'chronik/lab'
 
 const LEADS_ON = 'this engine does not promise that a leader without a quorum steps down'
 const STEPS_DOWN = 'the isolated leader steps down'
@@ -10,7 +10,7 @@ const NO_LEADER = 'no node leads without a quorum'
 const UNOBSERVED_CUT = 0.5
 
 /** Has a node reported after this order that it leads? Nodes that were cut off do not count. */
-function electedAfter(order: Ordered, cutOff: readonly number[]) {
+function electedAfter(order: CompletedAction, cutOff: readonly number[]) {
   return (s: ClusterState) =>
     s.changes.find(
       c => c.group === s.snapshot.group && c.role === 'leader' && c.atMs > order.atMs && !cutOff.includes(c.node),
@@ -37,7 +37,7 @@ export default lab(
   {
     name: 'network',
     steps: 6,
-    goesOn: true,
+    continueOnFailure: true,
     withinMs: 600_000,
     proves:
       'Network partitions lose no acknowledged write and cause no split brain, and the cluster recovers when they heal.',
@@ -47,10 +47,10 @@ export default lab(
      * After a cut, and after healing, how long it may take until a leader serves and writes are acknowledged on every
      * partition.
      */
-    const within = {withinMs: cluster.patienceMs}
-    const unobserved = {withinMs: UNOBSERVED_CUT * cluster.patienceMs}
+    const within = {withinMs: cluster.failoverTimeoutMs}
+    const unobserved = {withinMs: UNOBSERVED_CUT * cluster.failoverTimeoutMs}
     const hasRaftState = cluster.has('raft-state')
-    await load.start({acks: cluster.acks, crowd: true})
+    await load.start({acks: cluster.acks, background: true})
     await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
 
     /** Heals the cut: the node that was cut off follows again, and writes continue everywhere. */
@@ -61,7 +61,7 @@ export default lab(
       note(`reachable after ${Math.round(over.doneAtMs - over.atMs)} ms`)
     }
 
-    const checkStepsDown = async (old: NodeHandle, cut: Ordered): Promise<void> => {
+    const checkStepsDown = async (old: NodeHandle, cut: CompletedAction): Promise<void> => {
       const change = await cluster.seen(steppedDown(old.id), within)
       check.that(STEPS_DOWN, change !== undefined, {
         expected: `n${old.id} reports within ${within.withinMs} ms that it no longer leads`,
@@ -78,7 +78,7 @@ export default lab(
     const leaderCut = async (
       name: string,
       cutOff: (leader: NodeHandle) => Promise<Undoable>,
-      writes = !cluster.cutOffNodesMislead,
+      writes = !cluster.servesStaleMetadata,
     ): Promise<void> => {
       const old = await cluster.leader()
       const cut = await cutOff(old)
@@ -148,7 +148,7 @@ export default lab(
 
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.crowdChecks)
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       note(history.summary)
     })
   },

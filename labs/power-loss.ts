@@ -1,6 +1,6 @@
 // Which acknowledged records can be read back after nodes were killed, after one lost its power, and after all lost it
 // at once: in a topic with the cluster's defaults, and in one that fsyncs every record.
-import {HISTORY_CHECKS, lab, type Ordered} from 'chronik/lab'
+import {type CompletedAction, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const RECORDS = 2_000
 const SURVIVE = 'acknowledged records survive'
@@ -16,12 +16,12 @@ export default lab(
     cluster: {disk: 'lossy', settings: {links: 'direct'}},
   },
   async ({cluster, load, topics, check, step, note, seed}) => {
-    const within = {withinMs: 6 * cluster.patienceMs}
+    const within = {withinMs: 6 * cluster.failoverTimeoutMs}
     // A topic for each step, so that each count belongs to one fault.
     const [killed, one, all, synced] = ['killed', 'one', 'all', 'synced'].map(n => `power-${seed.toString(36)}-${n}`)
 
     /** Writes, injects the fault, and starts what is dead. */
-    const writeBefore = async (names: readonly string[], fault: () => Promise<Ordered>): Promise<void> => {
+    const writeBefore = async (names: readonly string[], fault: () => Promise<CompletedAction>): Promise<void> => {
       for (const name of names)
         if ((await topics.write(name, {records: RECORDS, tracked: true, ...within})) === undefined)
           throw new Error(`${RECORDS} writes to ${name} were not acknowledged in time`)
@@ -40,8 +40,8 @@ export default lab(
     const hasSynced =
       cluster.has('kafka-protocol') &&
       ((await topics.create(synced, through, {configs: SYNCED})) || cluster.syncsOnlyWith !== undefined)
-    const hasCrowd = load.whyNoCrowd === undefined
-    if (hasCrowd) await load.start({acks: 'all', rate: 100, crowd: true})
+    const hasBackground = load.whyNoBackground === undefined
+    if (hasBackground) await load.start({acks: 'all', rate: 100, background: true})
 
     await step('all nodes killed', async () => {
       await writeBefore([killed], () => cluster.act({do: 'kill', who: {role: 'all'}}))
@@ -62,11 +62,11 @@ export default lab(
       if (hasSynced) await readBack(synced)
       else check.notApplicable(SURVIVE, 'the broker did not create a topic with flush.messages=1')
     })
-    if (!hasCrowd) return
+    if (!hasBackground) return
     await step('background workload', async () => {
       await load.acknowledged(20, {...within, what: 'after the power loss'})
       const history = await load.stop()
-      await check('writes-go-on', ...HISTORY_CHECKS, ...history.crowdChecks)
+      await check('writes-go-on', ...HISTORY_CHECKS, ...history.backgroundChecks)
     })
   },
 )

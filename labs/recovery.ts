@@ -5,21 +5,22 @@ import {
   type CheckName,
   type Cluster,
   type ClusterState,
+  type CompletedAction,
+  type DiskReading,
   HISTORY_CHECKS,
   lab,
   type NodeHandle,
-  type Ordered,
 } from 'chronik/lab'
 
 /** Has a node reported one of these roles after this order? Nodes that it killed do not count. */
-function saysAfter(order: Ordered, killed: readonly number[], roles: readonly string[]) {
+function saysAfter(order: CompletedAction, killed: readonly number[], roles: readonly string[]) {
   return (s: ClusterState) =>
     s.changes.find(
       c => c.group === s.snapshot.group && roles.includes(c.role) && c.atMs > order.atMs && !killed.includes(c.node),
     )
 }
 
-const electedAfter = (order: Ordered, killed: readonly number[]) => saysAfter(order, killed, ['leader'])
+const electedAfter = (order: CompletedAction, killed: readonly number[]) => saysAfter(order, killed, ['leader'])
 
 /** A check that has evidence only under a condition. */
 const onlyIf = (holds: unknown, name: CheckName): CheckName[] => (holds ? [name] : [])
@@ -86,7 +87,7 @@ export default lab(
     name: 'recovery',
     phase: 4,
     steps: 8,
-    goesOn: true,
+    continueOnFailure: true,
     // A broken cluster lets most waits run out.
     withinMs: 600_000,
     // Frequent snapshots, so that one happens during the run.
@@ -94,12 +95,12 @@ export default lab(
     proves: 'Killed nodes recover from their disks, and no acknowledged record is lost.',
   },
   async ({cluster, load, topics, check, step, note, seed, time}) => {
-    const within = {withinMs: cluster.patienceMs}
+    const within = {withinMs: cluster.failoverTimeoutMs}
     const noGroups = await whyNoGroups(cluster)
     const noTransactions = await whyNoTransactions(cluster)
     /** A transaction needs three leaders, one after the other: of its state, its records and its offsets. */
     const committedOne = async (): Promise<boolean> =>
-      noTransactions === undefined && (await load.committed(1, {withinMs: 3 * cluster.patienceMs})) > 0
+      noTransactions === undefined && (await load.committed(1, {withinMs: 3 * cluster.failoverTimeoutMs})) > 0
     // Only the embedded broker reports at once how far its log reaches, and what its state is.
     const inside: CheckName[] = cluster.has('internals') ? ['same-state', 'leader-has-committed'] : []
     const hasFailover = cluster.has('failover')
@@ -110,7 +111,7 @@ export default lab(
       const back = await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       const state = cluster.has('replica-state') ? 'caught up' : 'ready'
       check.that(`all nodes are ${state}`, back.every(Boolean), {
-        expected: `every node is ${state} within ${cluster.patienceMs / 1_000} s`,
+        expected: `every node is ${state} within ${cluster.failoverTimeoutMs / 1_000} s`,
         seen: `${state}: ${cluster.nodes.flatMap((n, i) => (back[i] ? [`n${n.id}`] : [])).join(' ') || 'none'}`,
       })
     }
@@ -122,7 +123,7 @@ export default lab(
       groups: noGroups === undefined ? 1 : 0,
       transactions: noTransactions === undefined ? 1 : 0,
       transactionOpenMs: TRANSACTION_OPEN_MS,
-      crowd: true,
+      background: true,
     })
     await Promise.all([load.acknowledged(ENOUGH, {withinMs: 10_000, what: 'before any fault'}), committedOne()])
 
@@ -149,7 +150,7 @@ export default lab(
       const killed = await old.kill()
       const elected = await seenInQuorum(electedAfter(killed, [old.id]), {
         // The order has waited for the election already.
-        withinMs: Math.max(1_000, cluster.patienceMs - (killed.doneAtMs - killed.atMs)),
+        withinMs: Math.max(1_000, cluster.failoverTimeoutMs - (killed.doneAtMs - killed.atMs)),
       })
       const mayServe = elected || !cluster.has('raft-state')
       if (mayServe) await load.acknowledged(20, {...within, what: 'under the new leader'})
@@ -231,7 +232,7 @@ export default lab(
         await cluster.start({nodes: [stands.node]})
       }
       check.that('a candidate was killed and restarted', stands ? true : undefined, {
-        expected: `a candidate or a new leader within ${cluster.patienceMs / 1_000} s after the old leader was killed`,
+        expected: `a candidate or a new leader within ${cluster.failoverTimeoutMs / 1_000} s after the old leader was killed`,
         seen: stands ? `n${stands.node} as ${stands.role} in term ${stands.term}` : 'none',
       })
       await old.disk()
@@ -275,7 +276,7 @@ export default lab(
       const death = await dying
       check.that('a node crashed while writing a snapshot', death ? true : undefined, {
         expected: `n${victim.id} crashes at ${IN_A_SNAPSHOT}`,
-        seen: death ? (death.lines[0] ?? 'it did') : `not reached within ${cluster.patienceMs / 1_000} s`,
+        seen: death ? (death.lines[0] ?? 'it did') : `not reached within ${cluster.failoverTimeoutMs / 1_000} s`,
       })
       if (!death) return
       await victim.disk()
@@ -318,6 +319,20 @@ export default lab(
       await allBack()
     }
 
+    /** Where nodes do not report what they recovered, a second copy of each disk shows a term or vote that was lost. */
+    const compareWithSecondCopy = async (first: readonly DiskReading[]): Promise<void> => {
+      const found = first.filter(disk => disk.groups.some(g => g.hardState))
+      check.that('the disk reader finds a HardState', found.length === first.length || undefined, {
+        expected: 'on every node',
+        seen: `on ${found.length} of ${first.length} nodes`,
+      })
+      await cluster.kill({role: 'all'})
+      await cluster.disks()
+      await check('nothing-taken-back')
+      await cluster.start({role: 'all'})
+      await allBack()
+    }
+
     let hasNoLeader = false
     await step({title: 'all killed, all restarted', needsLeader: false}, async () => {
       if (cluster.losesPower && cluster.has('disk') && cluster.has('peers'))
@@ -354,6 +369,8 @@ export default lab(
         'nobody-died-alone',
         ...onlyIf(!cluster.has('disk-entries') || disks.some(d => d.groups.some(g => g.sums)), 'logs-match'),
       )
+      if (cluster.isScratch && cluster.has('disk-reader') && !cluster.has('recovered-state'))
+        await compareWithSecondCopy(disks)
       const allowed = verdicts.find(v => v.check === 'D7' && v.result === 'not applicable' && !v.lacks)
       if (allowed && !allowed.loss) note(allowed.because)
       if (elected) note(`leader after ${((elected.atMs - started.atMs) / 1_000).toFixed(1)} s`)
@@ -377,7 +394,7 @@ export default lab(
       if (noTransactions === undefined || !cluster.has('transactions'))
         await check('nothing-open-is-read', 'transactions-whole', 'no-transaction-hangs')
       else check.notApplicable('transactions are atomic', noTransactions)
-      if (load.whyNoCrowd === undefined) await check('topics-as-ordered')
+      if (history.backgroundChecks.includes('topics-as-ordered')) await check('topics-as-ordered')
       note(history.summary)
     })
   },

@@ -1,17 +1,18 @@
 import {describe, expect, it} from 'vitest'
 import {type Lacks, NEED_NAMES} from '../../src/contracts/capabilities.ts'
+import {contractOf} from '../../src/engines/index.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECK_IDS, HISTORY_CHECKS} from '../../src/judge/check-ids.ts'
 import {checksAddedBy, unmetNeedOf} from '../../src/judge/check-needs.ts'
 import {findCheck} from '../../src/judge/checks/index.ts'
-import type {EvidenceSet} from '../../src/judge/evidence.ts'
+import type {About, EvidenceSet} from '../../src/judge/evidence.ts'
 import {worstOfRun, worstOfStep} from '../../src/judge/verdict.ts'
-import {about, Book, evidence, fault, window} from './evidence.ts'
+import {about, Book, change, evidence, fault, METADATA, reading, start, window} from './evidence.ts'
 
-function judged(id: string, lacks: Lacks, parts: Partial<EvidenceSet> = {}) {
+function judged(id: string, lacks: Lacks, parts: Partial<EvidenceSet> = {}, engine?: About['engine']) {
   const check = findCheck(id)
   if (!check) throw new Error(`no check ${id}`)
-  return runCheck(check, evidence(parts), {...about, lacks}, '')
+  return runCheck(check, evidence(parts), {...about, lacks, engine}, '')
 }
 
 describe('a check', () => {
@@ -55,4 +56,17 @@ it('a capability adds only the checks whose other needs are met', () => {
   expect(checksAddedBy(['disk-reader'], lacks)).toEqual(['one-vote-a-term', 'nothing-taken-back'])
   expect(checksAddedBy(['disk-reader', 'recovered-state'], lacks)).toContain('hard-state-recovered')
   expect(checksAddedBy(['groups'])).toContain('transactions-whole')
+})
+
+it('without reported votes, a restarted node may lead a new term but not its old one', () => {
+  const engine = {...contractOf({engine: 'attached'}), metadataGroup: METADATA}
+  const restart = start(1, {caughtUpAtMs: 3_000})
+  const leadsAgain = (term: number) => {
+    const changes = [
+      change(1, {role: 'leader', term: 4, atMs: 10, incarnation: restart.previous}),
+      change(1, {role: 'leader', term, atMs: 2_000, incarnation: restart.incarnation}),
+    ]
+    return judged('L8r', {}, {starts: [restart], readings: [reading(1)], changes}, engine).result
+  }
+  expect([leadsAgain(5), leadsAgain(4)]).toEqual(['pass', 'fail'])
 })

@@ -4,6 +4,7 @@ import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {EngineName} from '../../src/contracts/engine.ts'
 import type {ClusterSnapshot, NodeReading} from '../../src/contracts/supervisor-protocol.ts'
+import {contractFor} from '../../src/engines/defined/contract.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import type {SupervisorClient} from '../../src/supervisor/client.ts'
@@ -227,5 +228,40 @@ describe('a foreign broker', () => {
     } finally {
       rmSync(dir, {recursive: true})
     }
+  })
+})
+
+describe('an engine with its own protocol, no Raft state and no disk reader', () => {
+  function smallest() {
+    const contract = contractFor({command: () => [], acknowledged: 'fsynced', client: () => expect.unreachable()})
+    const nodes = [1, 2, 3].map(id => ({id, state: 'up'}))
+    const snapshot = {
+      engineFile: {contract},
+      group: contract.metadataGroup,
+      health: 'HEALTHY',
+      nodes,
+    } as ClusterSnapshot
+    const client = {
+      ask: async (ids: number[]) => ids.map(id => reading(id, {groups: [], topics: [], partitions: []})),
+      act: async ({who}: {who: {nodes: number[]}}) => ({did: who.nodes.map(node => ({node, effect: 'killed'}))}),
+      snapshot: async () => snapshot,
+    } as unknown as SupervisorClient
+    const book = new EvidenceBook(() => performance.now())
+    const {signal} = new AbortController()
+    return new LabCluster({client, snapshot, book, runDir: '/', seed: 1, signal, isScratch: true})
+  }
+
+  it('gets the faults for its leader on each node in turn', async () => {
+    const cluster = smallest()
+    const victim = async () => (await cluster.kill({role: 'leader'})).did[0].node
+    expect([await victim(), await victim(), await victim(), await victim()]).toEqual([1, 2, 3, 1])
+  })
+
+  it('is not waited for, and its empty topic list is no evidence of a missing topic', async () => {
+    const cluster = smallest()
+    await cluster.until(cluster.node(1).caughtUp, {withinMs: 0})
+    await cluster.until(cluster.node(1).opened, {withinMs: 0})
+    expect(await cluster.replicas('t/0')).toHaveLength(3)
+    expect(await cluster.isTopicMissing('t')).toBe(false)
   })
 })

@@ -310,7 +310,14 @@ export const rejoinedAsFollower: Check = {
     // A leader that a majority has elected since then was a follower before, and has what was committed; L5 checks
     // that.
     const elected = led && (led.votes?.length ?? 0) >= about.quorum ? led : undefined
-    if (led && !elected && led.atMs < (start.caughtUpAtMs ?? Number.POSITIVE_INFINITY))
+    // An engine need not report who voted. A term above every earlier leader's then stands for the election.
+    const wonNewTerm =
+      about.engine &&
+      about.lacks &&
+      led &&
+      !led.votes &&
+      !changes.some(c => c.group === metadata && c.role === 'leader' && c.atMs < led.atMs && c.term >= led.term)
+    if (led && !elected && !wonNewTerm && led.atMs < (start.caughtUpAtMs ?? Number.POSITIVE_INFINITY))
       return fail({expected, seen: `it leads term ${led.term}`, nodes: [start.node], cites: [changeCite(led)]})
     if (start.caughtUpAtMs === undefined && about.lacking !== undefined && state.synced >= state.commit)
       return unknown({

@@ -56,8 +56,8 @@ export class LabVisitor implements ConformanceClient {
 
   get whyNot(): string | undefined {
     const {cluster} = this.#world
-    const {engine, settings} = cluster.snapshot()
-    if (engine !== 'embedded') return 'the expected responses are those of the embedded broker'
+    const {settings} = cluster.snapshot()
+    if (!cluster.has('internals')) return 'the expected responses are those of the embedded broker'
     if (!cluster.isScratch)
       return 'the conformance tests leave groups and transactions behind, so they need a temporary cluster'
     if (cluster.nodes.length < REPLICAS) return `the conformance tests need ${REPLICAS} nodes`

@@ -1,7 +1,7 @@
 import {oneLine} from '../../base/one-line.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
-import {hardStateWords} from '../../judge/words.ts'
+import {count, hardStateWords} from '../../judge/words.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
 import {subjectOf} from './service-name.ts'
@@ -19,7 +19,7 @@ export function markdownReport(report: Report): string {
   const {records} = report
   if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [
-    cluster ? `${text(whereWords(cluster))}, ${cluster.nodes} nodes, ${text(cluster.engine)}` : 'no cluster',
+    cluster ? `${text(whereWords(cluster))}, ${count(cluster.nodes, 'node')}, ${text(cluster.engine)}` : 'no cluster',
     ...(cluster?.directories ? [] : [`seed \`${code(report.seed)}\``]),
     ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(report.plant ? [`planted bug \`${code(report.plant)}\``] : []),

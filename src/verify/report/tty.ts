@@ -48,7 +48,7 @@ export function headLine(o: {
 }): string {
   const {cluster} = o
   if (cluster.directories)
-    return oneLine(`${o.suite} on ${whereWords(cluster)}: ${cluster.nodes} nodes, ${cluster.engine}`)
+    return oneLine(`${o.suite} on ${whereWords(cluster)}: ${count(cluster.nodes, 'node')}, ${cluster.engine}`)
   const planted = o.plant ? `, planted ${o.plant}` : ''
   const {program} = cluster
   const programs = program
@@ -56,7 +56,7 @@ export function headLine(o: {
     : ''
   const untouched = cluster.scratch ? ' (default is not touched)' : ''
   return oneLine(
-    `${o.suite} on ${whereWords(cluster)}: ${cluster.nodes} nodes, ${cluster.engine}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
+    `${o.suite} on ${whereWords(cluster)}: ${count(cluster.nodes, 'node')}, ${cluster.engine}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
   )
 }
 

@@ -140,6 +140,8 @@ export class BackgroundWorkload implements Workload {
     const random = new SeededRandom(`${seed} crowd ${name}`)
     const client = new KafkaCluster(clientPorts(access), addresses, `chronik-verify-crowd-${name}`)
     this.#clients.push(client)
+    // A broker may restart much faster than its failover timeout, so a whole suite can end within the first pause.
+    let skipsPause = access.foreign !== undefined
     return {
       client: new RecordingClient(client, history, REQUEST_MS),
       unsupported,
@@ -147,7 +149,8 @@ export class BackgroundWorkload implements Workload {
       log: {topic: this.#topic, partition: 0},
       rest: async ticks => {
         const share = (50 + random.below(100)) / 100
-        await rest((share * ticks * patienceMs) / TICKS, signal)
+        if (!skipsPause) await rest((share * ticks * patienceMs) / TICKS, signal)
+        skipsPause = false
         return !signal.aborted
       },
       hasEnded: () => signal.aborted,
