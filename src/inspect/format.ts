@@ -1,18 +1,14 @@
 import {basename} from 'node:path'
 import type {ReadOnlyFiles} from '../io/ports.ts'
-import {FileWindow} from './file-window.ts'
 import {isKafkaNode} from './kafka/node.ts'
 import {findFolders, namedFile} from './kafka/volume.ts'
 import {groupPlaces} from './node.ts'
-import {resync, scanAt} from './scan.ts'
+import {firstRecord} from './scan.ts'
 import {segmentNumbers} from './segments.ts'
 import {isSnapshotName} from './snapshot.ts'
 
 /** `raft-wal`: the segments (`wal_0_0.log`) and snapshots of docs/formats.md. `kafka`: Apache Kafka's log files. */
 export type DiskFormat = 'raft-wal' | 'kafka'
-
-/** A file with an unknown name is a WAL only if a valid record starts within this many bytes. */
-export const PROBE_BYTES = 16 << 20
 
 /** The format of a file, or of the files below a directory, by their names and then by their content. */
 export function formatOf(files: ReadOnlyFiles, path: string): DiskFormat | undefined {
@@ -33,7 +29,5 @@ export function formatOfNode(files: ReadOnlyFiles, dataDir: string): DiskFormat 
 function formatOfFile(files: ReadOnlyFiles, path: string, bytes: number): DiskFormat | undefined {
   if (segmentNumbers(basename(path)) || isSnapshotName(basename(path))) return 'raft-wal'
   if (namedFile(files, path).kind !== 'other') return 'kafka'
-  if (scanAt(new FileWindow(files, path, bytes), 0).found === 'record') return 'raft-wal'
-  const head = new FileWindow(files, path, Math.min(bytes, PROBE_BYTES))
-  return resync(head, 0) < head.size ? 'raft-wal' : undefined
+  return firstRecord(files, path, bytes) ? 'raft-wal' : undefined
 }

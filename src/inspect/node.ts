@@ -2,14 +2,13 @@ import {equalBytes, toHex} from '../base/bytes.ts'
 import {type GroupName, groupName, type Index, METADATA_TOPIC, splitGroupName, topicInFolder} from '../base/ids.ts'
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import {EntrySums} from './entry-sums.ts'
-import {FileWindow} from './file-window.ts'
 import type {FoldListener} from './fold.ts'
 import {firstLogId, type GroupPlace, readGroup} from './group.ts'
 import {type Listing, readGroupsLog} from './groups-log.ts'
 import {isKafkaNode, readKafkaNode} from './kafka/node.ts'
 import type {ReadLog} from './live-entries.ts'
 import type {GroupReading} from './reading.ts'
-import {resync, scanAt} from './scan.ts'
+import {firstRecord} from './scan.ts'
 import {type SegmentFile, segmentFiles, segmentNumbers} from './segments.ts'
 import {isToBeRebuilt, topicFileDamage, topicIdOf} from './topic-file.ts'
 
@@ -233,14 +232,8 @@ function saidGroup(
   segments: readonly SegmentFile[],
 ): {topic: string; partition: number} | undefined {
   for (const {path, bytes} of segments) {
-    const window = new FileWindow(files, path, bytes)
-    let scanned = scanAt(window, 0)
-    if (scanned.found !== 'record' && bytes > 0) {
-      const next = resync(window, 0)
-      if (next < window.size) scanned = scanAt(window, next)
-    }
-    if (scanned.found === 'record' && scanned.record.version === 2)
-      return {topic: scanned.record.topic, partition: scanned.record.partition}
+    const record = firstRecord(files, path, bytes)
+    if (record?.version === 2) return {topic: record.topic, partition: record.partition}
   }
   return undefined
 }

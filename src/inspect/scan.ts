@@ -2,7 +2,8 @@ import {hex32, viewOf} from '../base/bytes.ts'
 import {crc32} from '../base/crc32.ts'
 import {FIXED_BYTES, HEADER_BYTES, RECORD_BYTES_MAX, WAL_MAGIC, WalKind} from '../formats/wal-record.ts'
 import {decodeWalRecordV1, V1_CRC_AT, V1_FIXED_BYTES} from '../formats/wal-record-v1.ts'
-import {type FileWindow, WINDOW_BYTES} from './file-window.ts'
+import type {ReadOnlyFiles} from '../io/ports.ts'
+import {FileWindow, WINDOW_BYTES} from './file-window.ts'
 
 /** A record whose frame and CRC are right. kinds.ts says what its payload means. */
 export interface SeenRecord {
@@ -178,6 +179,17 @@ export function resync(window: FileWindow, after: number): number {
     if (scanAt(window, at).found === 'record') return at
   }
   return window.size
+}
+
+/** A file without a valid record in this many bytes at its start is not taken for a WAL. */
+export const PROBE_BYTES = 16 << 20
+
+export function firstRecord(files: ReadOnlyFiles, path: string, bytes: number): SeenRecord | undefined {
+  const window = new FileWindow(files, path, bytes)
+  let scanned = scanAt(window, 0)
+  if (scanned.found !== 'record')
+    scanned = scanAt(window, resync(new FileWindow(files, path, Math.min(bytes, PROBE_BYTES)), 0))
+  return scanned.found === 'record' ? scanned.record : undefined
 }
 
 /** The places after `after` with a magic number and a known version. */

@@ -2,7 +2,7 @@ import type {Index, NodeId, Term} from '../base/ids.ts'
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import {FileWindow} from './file-window.ts'
 import {type GroupPlace, logIdOf, readGroup} from './group.ts'
-import {scanAt} from './scan.ts'
+import {firstRecord, PROBE_BYTES, scanAt} from './scan.ts'
 import {segmentNumbers} from './segments.ts'
 import {checkSidecars, type SidecarCheck} from './sidecar.ts'
 import {readSnapshot, type SnapshotSeen, snapshotPaths} from './snapshot.ts'
@@ -77,6 +77,12 @@ const FAULTY_MAX = 1_000
  * itself, without what should be around it.
  */
 export function verifyGroup(files: ReadOnlyFiles, place: GroupPlace, alone = false): GroupCheck {
+  const [first] = place.segments
+  if (alone && first.bytes > PROBE_BYTES && !firstRecord(files, first.path, first.bytes)) {
+    const why = `no valid record in the first ${PROBE_BYTES >> 20} MiB; the rest of the file was not searched`
+    const faulty = [{at: 0, bytes: first.bytes, why, torn: false}]
+    return {segments: [{...emptyCheck(first.path, first.bytes), word: 'CORRUPT', faulty}], snapshots: [], sidecars: []}
+  }
   const checks = place.segments.map(({bytes, path}) => checkFile(files, path, bytes))
   const snapshots = alone ? [] : judge(files, place, checks)
   for (const check of checks) {
@@ -87,6 +93,10 @@ export function verifyGroup(files: ReadOnlyFiles, place: GroupPlace, alone = fal
     if (alone && check.records + check.batches === 0) judgeWithoutRecords(files, check)
   }
   return {segments: checks, snapshots, sidecars: alone ? [] : sidecarsOf(files, place)}
+}
+
+function emptyCheck(path: string, bytes: number): SegmentCheck {
+  return {path, bytes, word: 'OK', records: 0, batches: 0, entries: 0, sealed: false, faulty: []}
 }
 
 /** A crash leaves no more than this of a segment that was just created. */
@@ -119,16 +129,7 @@ function sidecarsOf(files: ReadOnlyFiles, place: GroupPlace): SidecarCheck[] {
  * nothing follows them.
  */
 function checkFile(files: ReadOnlyFiles, path: string, bytes: number): SegmentCheck {
-  const check: SegmentCheck = {
-    path,
-    bytes,
-    word: 'OK',
-    records: 0,
-    batches: 0,
-    entries: 0,
-    sealed: false,
-    faulty: [],
-  }
+  const check = emptyCheck(path, bytes)
   const phantoms: Phantoms = {records: 0, at: [], really: {entries: 0}, guessed: {entries: 0}}
   const window = new FileWindow(files, path, bytes)
   let isMoved = false
@@ -188,16 +189,7 @@ function judge(files: ReadOnlyFiles, place: GroupPlace, checks: SegmentCheck[]):
   const of = (path: string): SegmentCheck => {
     const found = checks.find(c => c.path === path)
     if (found) return found
-    const missing: SegmentCheck = {
-      path,
-      bytes: 0,
-      word: 'OK',
-      records: 0,
-      batches: 0,
-      entries: 0,
-      sealed: false,
-      faulty: [],
-    }
+    const missing = emptyCheck(path, 0)
     checks.push(missing)
     return missing
   }

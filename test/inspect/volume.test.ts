@@ -6,6 +6,8 @@ import {formatOf} from '../../src/inspect/format.ts'
 import {METADATA_LOG} from '../../src/inspect/kafka/names.ts'
 import {openTransactions} from '../../src/inspect/kafka/transactions.ts'
 import {listFolder} from '../../src/inspect/kafka/volume.ts'
+import {groupPlaces} from '../../src/inspect/node.ts'
+import {verifyGroup} from '../../src/inspect/verify.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import type {ReadOnlyFiles} from '../../src/io/ports.ts'
 import {projectRoot} from '../helpers/chronik.ts'
@@ -68,6 +70,12 @@ describe.concurrent('verifying a Kafka log directory', () => {
     expect(await verdicts(volume.dir, files)).toEqual([`open ${orders(20)}`])
   })
 
+  it('does not take the loss of all segments for the result of a crash', async () => {
+    const volume = copy().crash(0)
+    for (const offset of [0, 10, 20]) volume.removeSegment(orders(offset))
+    expect(await verdicts(volume.dir)).toContain('CORRUPT orders-0')
+  })
+
   it('only warns about a gap if the cleanup policy is unknown', async () => {
     const volume = copy().removeSegment(orders(10))
     volume.remove(METADATA_LOG)
@@ -99,6 +107,7 @@ describe.concurrent('verifying a Kafka log directory', () => {
 
   it.each([
     ['disk.img', 3e9],
+    ['wal_0_0.log', 3e9],
     [fileName(0), 3e9],
     [fileName(0), 2e9],
     [fileName(0, 'index'), 3e9],
@@ -110,11 +119,13 @@ describe.concurrent('verifying a Kafka log directory', () => {
       stat: () => ({kind: 'file', size}),
       readAt(_, __, into) {
         read += into.fill(0x61).length
-        if (read > 40e6) throw new Error('read too much')
+        if (read > 50e6) throw new Error('read too much')
         return into.length
       },
     }
     if (name === 'disk.img') expect(formatOf(files, `/${name}`)).toBeUndefined()
+    else if (name === 'wal_0_0.log')
+      expect(verifyGroup(files, groupPlaces(files, `/${name}`)[0], true).segments[0].word).toBe('CORRUPT')
     else expect(await findingsIn(`/${name}`, files)).toMatchObject([{verdict: 'CORRUPT'}])
   })
 })

@@ -3,11 +3,11 @@ import {delimiter, join} from 'node:path'
 import {execa} from 'execa'
 import {Kafka, logLevel} from 'kafkajs'
 import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
-import {kafkaArgs} from '../../src/engines/kafka/index.ts'
 import {PORT_TAKEN} from '../../src/engines/kafka/log.ts'
 import {LOG4J2} from '../../src/engines/kafka/properties.ts'
 import {freePorts} from '../../src/supervisor/files/ports.ts'
 
+const JVM = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData']
 const SETTINGS = {
   'process.roles': 'broker,controller',
   'node.id': 0,
@@ -71,7 +71,9 @@ export class RealKafka {
 
   async start(logDir: string, settings: object = {}): Promise<Broker> {
     const {properties, address} = await this.#configure(logDir, settings)
-    const args = kafkaArgs(this.#install, join(this.#work, 'log4j2.xml'), properties)
+    const archive = this.#install.hasArchive ? [`-XX:SharedArchiveFile=${this.#install.archive}`] : []
+    const logging = `-Dlog4j2.configurationFile=${join(this.#work, 'log4j2.xml')}`
+    const args = [...JVM, ...archive, logging, '-cp', join(this.#install.jars, '*'), 'kafka.Kafka', properties]
     const child = execa(this.#install.java, args, {all: true, buffer: false, reject: false, timeout: 240_000})
     let output = ''
     const started = await new Promise<boolean>((resolve, reject) => {
@@ -99,8 +101,7 @@ export class RealKafka {
 
   #tool(main: string, args: string[]): Promise<{failed: boolean; all: string}> {
     const classPath = [this.#install.jars, this.#work].map(dir => join(dir, '*')).join(delimiter)
-    const jvm = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classPath]
-    return execa(this.#install.java, [...jvm, main, ...args], {all: true, reject: false})
+    return execa(this.#install.java, [...JVM, '-cp', classPath, main, ...args], {all: true, reject: false})
   }
 
   async #configure(logDir: string, settings: object): Promise<{properties: string; address: string}> {

@@ -90,7 +90,7 @@ export const DAMAGE: Damage[] = [
   ],
   ['empty snapshot', 'CORRUPT', 'refuses-to-start', v => v.write(snapshot(v), '')],
   ['snapshot without a footer', 'CORRUPT', 'none', v => v.cut(snapshot(v), FOOTER_BYTES)],
-  ['snapshot that ends inside a batch', 'CORRUPT', 'refuses-to-start', v => v.cut(snapshot(v), 7)],
+  ['snapshot that ends inside a batch', 'CORRUPT', 'none', v => v.cut(snapshot(v), 7)],
   ['bit flip in the snapshot', 'CORRUPT', 'refuses-to-start', v => v.flip(snapshot(v), 200)],
   ['empty quorum-state', 'CORRUPT', 'refuses-to-start', v => v.write(QUORUM_STATE, '')],
   ['missing quorum-state', 'CORRUPT', 'repairs', v => v.remove(QUORUM_STATE)],

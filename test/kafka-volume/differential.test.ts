@@ -94,13 +94,13 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
     const errors = () =>
       broker
         .output()
-        .match(/^.*( ERROR |Exception).*$/gm)
+        .match(/^(\S+ ERROR |\S+Exception|Caused by).*$/gm)
         ?.slice(0, 5)
         .join('\n')
     if (action === 'refuses-to-start') return expect(broker.started, errors()).toBe(false)
     if (action === 'fails-log-dir') {
       await vi.waitFor(() => expect(broker.hasExited(), errors()).toBe(true), 60_000)
-      return expect(errors()).toContain(volume.path(file))
+      return expect(broker.output()).toContain(`Error while reading checkpoint file ${volume.path(file)}`)
     }
     expect(broker.started, errors()).toBe(true)
     await broker.stop()

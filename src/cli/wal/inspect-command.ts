@@ -1,5 +1,6 @@
 import {UsageError} from '../../base/errors.ts'
-import {type DiskFormat, formatOf, formatOfNode, PROBE_BYTES} from '../../inspect/format.ts'
+import {type DiskFormat, formatOf, formatOfNode} from '../../inspect/format.ts'
+import {PROBE_BYTES} from '../../inspect/scan.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {BaseCommand} from '../base.ts'
 import {groupFlags, groupOf} from '../nodes.ts'

@@ -1,14 +1,15 @@
 import {messageOf} from '../../../base/errors.ts'
 import type {ReadOnlyFiles} from '../../../io/ports.ts'
 import {type Batch, isLegacyWrapper, LogFile, lastOffsetOf, SEGMENT_BYTES_MAX} from '../log-file.ts'
+import type {KafkaSeen} from '../segment.ts'
 import {readSideFile} from '../side-files.ts'
 import {checkEpochOrder} from './epochs.ts'
 import {type FileCheck, type Finding, REFUSES_TO_START, type Reaction} from './findings.ts'
 
 interface BatchVisitor {
   batch?(batch: Batch, log: LogFile): void
-  /** Bytes that are not a valid batch. `failsRecovery`: Kafka's log recovery rejects them too. */
-  invalid?(finding: Finding, failsRecovery: boolean): void
+  /** Bytes that are not a valid batch. */
+  invalid?(finding: Finding, seen: KafkaSeen & {seen: 'unsound'}): void
 }
 
 /** Verifies the framing, checksum and records of every batch in a segment or snapshot. */
@@ -32,7 +33,7 @@ export async function checkBatches(
         // An interrupted append leaves part of a batch at the end of a segment, never a whole batch with a wrong CRC.
         const isTorn = isSegment && seen.end && !seen.header && (check.batches > 0 || seen.begun)
         const finding = check.add(isTorn ? 'TORN' : 'CORRUPT', seen.why, undefined, seen)
-        visitor.invalid?.(finding, !seen.crcOk)
+        visitor.invalid?.(finding, seen)
         continue
       }
       const {header} = seen
@@ -59,15 +60,17 @@ export async function checkBatches(
   return types
 }
 
-/** A metadata snapshot has a header record, consecutive offsets, and a footer record (KIP-630). */
+/** A metadata snapshot has a header record, consecutive offsets and a footer record (KIP-630). */
 export async function checkSnapshot(
   files: ReadOnlyFiles,
   check: FileCheck,
   kafka: {invalid?: Reaction; empty?: Reaction; incomplete?: Reaction} = {},
 ): Promise<void> {
   const {firstType, lastType} = await checkBatches(files, check, true, {
-    invalid(finding, failsRecovery) {
-      if (failsRecovery) finding.kafka = kafka.invalid
+    invalid(finding, {at, begun, crcOk, why}) {
+      // Kafka takes an incomplete batch for the end of the snapshot.
+      if (begun && why !== 'zeros') finding.kafka = at === 0 ? kafka.empty : kafka.incomplete
+      else if (!crcOk) finding.kafka = kafka.invalid
     },
   })
   if (check.findings.length > 0) return

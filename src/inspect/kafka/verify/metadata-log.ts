@@ -9,7 +9,7 @@ import type {SegmentScan} from './segments.ts'
 
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 const LOSES_METADATA = unnoticed(
-  'it loads incomplete metadata, and then either fails or discards the partitions that it no longer knows',
+  'it loads the metadata that is left, and may then fail or discard partitions that it no longer knows',
 )
 
 /** The rules for `__cluster_metadata-0`: its latest snapshot and its segments together must cover every offset. */

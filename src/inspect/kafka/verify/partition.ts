@@ -22,9 +22,12 @@ export async function checkPartition(files: ReadOnlyFiles, result: FolderCheck, 
   await scan.run()
 
   const last = epochs?.at(-1)
-  if (epochFile && epochs && last) {
+  // Kafka creates the first segment before it records an epoch, and never deletes the last one.
+  if (last && scan.segments.length === 0 && logDir.folder.kind === 'log directory' && !isRetired)
+    result.file('.').add('CORRUPT', 'all segments (*.log) are missing')
+  else if (epochFile && epochs && last) {
     compareEpochs(epochFile, epochs, scan.epochs, scan.recoveredFrom)
-    if (last.startOffset > scan.endOffset && !scan.endsInDamage && (scan.segments.length > 0 || logDir.isFormatted)) {
+    if (last.startOffset > scan.endOffset && !scan.endsInDamage && scan.segments.length > 0) {
       const why = `epoch ${last.epoch} starts at offset ${last.startOffset}, after the log end offset ${scan.endOffset}`
       epochFile.add(logDir.cleanShutdown ? 'CORRUPT' : 'TORN', why, repairs('will remove the entry'))
     }

@@ -86,14 +86,15 @@ export class SegmentScan {
         this.#add(batch, check)
         indexes.add(batch, log, this.#transactions.add(batch.header))
       },
-      invalid: (finding: Finding, failsRecovery) => {
+      invalid: (finding: Finding, {crcOk}) => {
         indexes.stop()
         this.#transactions.open.clear()
         this.endsInDamage = true
         // Kafka fsyncs a topic's segment in the background after rolling it, so a power loss can tear an inactive one.
         const canBeTorn = isActive || (this.#isPredictable && !this.isMetadata)
         if (!canBeTorn || !isUnflushed || this.endOffset < this.recoveryPoint) finding.verdict = 'CORRUPT'
-        if (!failsRecovery || !this.#isPredictable) return
+        // Kafka's recovery validates checksums, not the order of offsets.
+        if (crcOk || !this.#isPredictable) return
         reaction ??= this.#reaction(isUnflushed, indexes.forcesRecovery, isActive)
         finding.kafka = reaction
       },
