@@ -63,7 +63,7 @@ export default lab(
       await cluster.disks()
       await check('fault-happened', 'snapshots-sound', ...DISK_CHECKS)
       await cluster.start({role: 'all'})
-      await load.acknowledged(20, {...within, what: 'after the restart of all'})
+      await load.acknowledged(20, {...within, what: 'after the full restart'})
       await check('writes-go-on')
     })
 

@@ -27,7 +27,7 @@ export default lab(
     steps: 86,
     withinMs: 900_000,
     proves:
-      'A node that dies at any named point of the broker comes back with what lay on its disk, and nothing acknowledged is lost.',
+      'A node that crashes at any crash point recovers the state on its disk, and no acknowledged write is lost.',
     cluster: {nodesMin: 3, settings: {'segment.bytes': SEGMENT_BYTES, 'snapshot.interval.entries': INTERVAL}},
     damages: true,
   },
@@ -106,8 +106,8 @@ export default lab(
     const reached = (point: string, death: Ordered | undefined): death is Ordered => {
       if (death) died++
       else never.push(point)
-      check.that('it dies there', death ? true : undefined, {
-        expected: `the node ends itself at ${point}`,
+      check.that('the node crashes at this point', death ? true : undefined, {
+        expected: `the node exits at ${point}`,
         seen: death ? (death.lines[0] ?? 'it did') : `never reached within ${REACHED.withinMs / 1_000} s`,
       })
       return death !== undefined
@@ -115,9 +115,9 @@ export default lab(
 
     /** It does not matter whether it follows or is elected leader meanwhile. */
     const comesBack = (victim: NodeHandle, seen: unknown): void => {
-      check.that('it comes back and catches up', seen !== undefined, {
-        expected: `n${victim.id} holds all that was committed, within ${within.withinMs / 1_000} s`,
-        seen: seen ? 'it does' : 'not seen in time',
+      check.that('the node restarts and catches up', seen !== undefined, {
+        expected: `n${victim.id} has all committed entries within ${within.withinMs / 1_000} s`,
+        seen: seen ? 'caught up' : 'timed out',
       })
     }
 
@@ -128,7 +128,7 @@ export default lab(
       const death = await way(victim, point)
       if (!reached(point, death)) return
       if (leads) await cluster.leader(group)
-      await load.acknowledged(10, {...within, what: `while n${victim.id} is dead`})
+      await load.acknowledged(10, {...within, what: `while n${victim.id} is down`})
       await victim.disk()
       const started = await victim.start()
       const back = await cluster.seen(victim.caughtUp, within)
@@ -143,7 +143,7 @@ export default lab(
         'writes-go-on',
       )
       note(
-        `${leads ? 'leader' : 'follower'} ${back ? `back after ${Math.round(back.atMs - started.atMs)} ms` : 'not back'}`,
+        `${leads ? 'leader' : 'follower'} ${back ? `caught up after ${Math.round(back.atMs - started.atMs)} ms` : 'did not catch up'}`,
       )
       for (const name of leftOver.splice(0, leftOver.length - LEFT_OVER_MAX)) await topics.remove(name, victim)
     }
@@ -164,7 +164,7 @@ export default lab(
           readings.find(r => r.node === victim.id)?.live?.refused.find(g => g.group === METADATA) ?? undefined,
         within,
       )
-      check.that('what is not listed is refused, not begun anew', refused !== undefined, {
+      check.that('a log missing from groups.log is refused, not recreated', refused !== undefined, {
         expected: `n${victim.id} refuses ${METADATA}`,
         seen: refused ? `refused at ${refused.file}@${refused.at}` : 'not refused within 10 s',
       })
@@ -181,13 +181,13 @@ export default lab(
         'hard-state-recovered',
         'entries-recovered',
       )
-      note('its list lost: refused, then put back')
+      note('groups.log deleted: refused, then restored')
     }
 
     if (cluster.crashPoints.length === 0)
-      check.that('its nodes can be made to die at named points', undefined, {
+      check.that('the engine has crash points', undefined, {
         expected: 'points of `chronik fault points`',
-        seen: 'none: this engine is a program of its own',
+        seen: 'none',
       })
     await load.start({acks: 'all', rate: 100, crowd: true})
     await load.acknowledged(30, {...within, what: 'before any fault'})
@@ -200,14 +200,14 @@ export default lab(
       })
 
     await step('all killed, all restarted', async () => {
-      note(`died at ${died} of ${cluster.crashPoints.length} points in ${Math.round((now() - beganMs) / 1_000)} s`)
+      note(`crashed at ${died} of ${cluster.crashPoints.length} points in ${Math.round((now() - beganMs) / 1_000)} s`)
       if (never.length > 0) note(`never reached: ${never.join(' ')}`)
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await check('fault-happened', ...DISK_CHECKS, 'snapshots-sound')
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      await load.acknowledged(20, {...within, what: 'after the restart of all'})
+      await load.acknowledged(20, {...within, what: 'after the full restart'})
       await cluster.topics()
       await check(
         'hard-state-recovered',

@@ -70,7 +70,7 @@ function afterMetadata({readings}: ClusterState, {id}: NodeHandle): NodeLive | u
   return live && [...live.groups, ...live.refused].some(g => g.group === METADATA) ? live : undefined
 }
 
-type Outcome = 'as it was' | 'cut' | 'refused' | 'wrong' | 'not seen'
+type Outcome = 'unchanged' | 'truncated' | 'refused' | 'wrong' | 'not observed'
 
 export default lab(
   {
@@ -78,7 +78,7 @@ export default lab(
     steps: 4,
     withinMs: 600_000,
     proves:
-      'A log that ends anywhere, before any record or inside of it, is recovered up to the batch before, or refused; nothing else.',
+      'A log that is truncated before or inside any record is either recovered up to the previous batch or refused.',
     cluster: {nodes: 1, settings: {'segment.bytes': 4_096}},
     damages: true,
   },
@@ -101,7 +101,7 @@ export default lab(
       return cuts.map(cut => {
         const refused = live?.refused.find(g => g.group === cut.group)
         const recovery = live?.groups.find(g => g.group === cut.group)?.recovery
-        const end = refused ? 'refused' : recovery ? judged(cut, recovery.lastIndex) : 'not seen'
+        const end = refused ? 'refused' : recovery ? judged(cut, recovery.lastIndex) : 'not observed'
         const where = `${cut.head ? 'head' : cut.last ? 'last file' : 'earlier file'}: ${end}`
         outcomes.set(where, (outcomes.get(where) ?? 0) + 1)
         return refused && cut.last && !cut.head ? 'wrong' : end
@@ -115,30 +115,30 @@ export default lab(
       for (const cuts of rounds) ends.push(...(await round(cuts, restore)))
       await restore()
       const wrong = ends.filter(e => e === 'wrong').length
-      const unseen = ends.filter(e => e === 'not seen').length
+      const unseen = ends.filter(e => e === 'not observed').length
       check.that(
-        'each is recovered up to the batch before the cut, or refused',
+        'each log is recovered up to its last complete batch, or refused',
         wrong > 0 ? false : unseen > 0 || ends.length === 0 ? undefined : true,
         {
           expected:
-            'in the last file: what stands in whole batches before the cut, no more and no less; in an earlier one: refused',
+            'last segment: exactly the complete batches are recovered; earlier segment: the log is refused',
           seen: [...outcomes].map(([what, n]) => `${n} × ${what}`).join(', '),
         },
       )
       await check('fault-happened', 'hard-state-recovered', 'entries-recovered')
-      note(`${ends.length} cuts in ${rounds.length} starts`)
+      note(`${ends.length} truncations in ${rounds.length} starts`)
     }
 
     await startWithCrowd(trial, {partitions: PARTITIONS, rate: 100})
 
-    await step('logs of a topic are written', async () => {
-      await load.acknowledged(16 * PARTITIONS, {withinMs: 15_000, what: 'before any cut'})
+    await step('partition logs written', async () => {
+      await load.acknowledged(16 * PARTITIONS, {withinMs: 15_000, what: 'before any truncation'})
       await check('writes-go-on')
     })
     // Each further record would mean more cuts.
     await load.stopSteady()
 
-    await step('the metadata log', async () => {
+    await step('metadata log truncated at every record', async () => {
       // After a restart there is more to cut than after the first start.
       await node.kill()
       await node.start()
@@ -155,7 +155,7 @@ export default lab(
       await cluster.leader()
     })
 
-    await step('cut before every record and inside every record', async () => {
+    await step('partition logs truncated at every record', async () => {
       outcomes.clear()
       // With many nodes, not each has a replica of the topic.
       ;[node] = await cluster.replicas(load.group())
@@ -172,11 +172,11 @@ export default lab(
       await check('damage-refused')
     })
 
-    await step('what the clients were told', () => judgeClients(trial))
+    await step('client history', () => judgeClients(trial))
   },
 )
 
 function judged(cut: Cut, lastIndex: number): Outcome {
-  if (lastIndex === cut.whole) return cut.last && !cut.head && cut.before < cut.whole ? 'wrong' : 'as it was'
-  return cut.last && lastIndex === cut.before ? 'cut' : 'wrong'
+  if (lastIndex === cut.whole) return cut.last && !cut.head && cut.before < cut.whole ? 'wrong' : 'unchanged'
+  return cut.last && lastIndex === cut.before ? 'truncated' : 'wrong'
 }

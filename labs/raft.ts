@@ -117,7 +117,7 @@ export default lab(
       await check('fault-happened', ...DISK_CHECKS)
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      await load.acknowledged(40, {...within, what: 'after the restart of all'})
+      await load.acknowledged(40, {...within, what: 'after the full restart'})
       await check(
         'hard-state-recovered',
         'entries-recovered',

@@ -76,7 +76,7 @@ export default lab(
       await check('fault-happened', ...DISK_CHECKS, 'snapshots-sound')
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      await load.acknowledged(40, {...within, what: 'after the restart of all'})
+      await load.acknowledged(40, {...within, what: 'after the full restart'})
       await look()
       await check(
         'hard-state-recovered',
@@ -103,7 +103,7 @@ export default lab(
       await away.start()
       await cluster.seen(away.caughtUp, within)
       const itself = await cluster.seen(compacted([away], last), within)
-      await load.acknowledged(40, {...within, what: 'after it came back'})
+      await load.acknowledged(40, {...within, what: 'after the restart'})
       check.that('it was sent a snapshot', beyond !== undefined && itself !== undefined, {
         expected: `its log begins after index ${last}, where it ended, as those of the others did`,
         seen: `others ${beyond?.join(', ') ?? 'still held it'}; itself ${itself?.join() ?? 'still holds older entries'}`,

@@ -218,7 +218,7 @@ export default lab(
       await check('fault-happened', ...DISK_CHECKS, 'snapshots-sound')
       await cluster.start({role: 'all'})
       await caughtUp(cluster.nodes)
-      await load.acknowledged(20, {...within, what: 'after the restart of all'})
+      await load.acknowledged(20, {...within, what: 'after the full restart'})
       await cluster.topics()
       await check('hard-state-recovered', 'entries-recovered', 'leader-elected', 'writes-go-on', 'same-topics')
     })

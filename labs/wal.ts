@@ -59,7 +59,7 @@ export default lab(
       })
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      await load.acknowledged(40, {...within, what: 'after the restart of all'})
+      await load.acknowledged(40, {...within, what: 'after the full restart'})
       await check(
         'hard-state-recovered',
         'entries-recovered',
@@ -81,7 +81,7 @@ export default lab(
       await follower.disk()
       await follower.start()
       await cluster.seen(follower.caughtUp, within)
-      await load.acknowledged(40, {...within, what: 'after it came back'})
+      await load.acknowledged(40, {...within, what: 'after the restart'})
       await check(
         'fault-happened',
         'records-sound',

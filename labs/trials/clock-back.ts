@@ -9,7 +9,7 @@ const ASLEEP_MS = 350
 export default lab(
   {
     name: 'clock-back',
-    proves: 'How long ago a leader heard a majority is measured with a clock that never jumps.',
+    proves: 'A leader measures its lease with a monotonic clock.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async trial => {
@@ -44,7 +44,7 @@ export default lab(
     const asked = reader.read(WITHIN)
     await next.state()
     await old.resume()
-    note(`n${next.id}: ${told}; n${old.id}, after ${naps} naps: ${await asked}`)
+    note(`n${next.id}: ${told}; n${old.id}, after ${naps} pauses: ${await asked}`)
     await judgeClients(trial)
     await check('writes-go-on')
   },

@@ -6,7 +6,7 @@ const WITHIN = {withinMs: 20_000}
 export default lab(
   {
     name: 'deaf-leader',
-    proves: 'A leader that hears no majority steps down, and another one leads.',
+    proves: 'A leader that receives no messages from a majority steps down, and another is elected.',
     cluster: {nodesMin: 3},
   },
   async trial => {

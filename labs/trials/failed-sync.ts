@@ -7,7 +7,7 @@ const WITHIN = {withinMs: 20_000}
 export default lab(
   {
     name: 'failed-sync',
-    proves: 'A failed sync is never tried again: the node ends. With --power-loss.',
+    proves: 'A node exits after a failed fsync and does not retry it. Needs --power-loss.',
     cluster: {nodesMin: 3},
   },
   async trial => {
@@ -19,7 +19,7 @@ export default lab(
     // A node may die of it before it can answer.
     await cluster
       .act({do: 'disk', who: {nodes: others}, trouble: {eio: {on: 'sync', times: 1}}})
-      .catch(error => note(`the order: ${(error as Error).message}`))
+      .catch(error => note(`fault injection: ${(error as Error).message}`))
     const dead = await cluster.seen(
       s => others.every(id => s.snapshot.nodes.some(n => n.id === id && n.state === 'CRASHED')),
       {withinMs: 3_000},
@@ -27,7 +27,7 @@ export default lab(
     await cluster.kill({nodes: cluster.nodes.map(n => n.id)}, {losesAll: true})
     await cluster.disks()
     await check('records-sound', 'log-without-holes', 'hard-state-fits-log', 'acknowledged-on-quorum')
-    note(dead ? 'both ended' : 'they went on')
+    note(dead ? 'both exited' : 'they kept running')
     await judgeClients(trial)
   },
 )

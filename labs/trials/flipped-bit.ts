@@ -6,7 +6,7 @@ const WITHIN = {withinMs: 20_000}
 export default lab(
   {
     name: 'flipped-bit',
-    proves: 'A damaged log is refused, and never cut or read as if it were whole.',
+    proves: 'A node refuses a corrupt log instead of truncating or serving it.',
     cluster: {nodesMin: 3},
     damages: true,
   },
@@ -28,7 +28,7 @@ export default lab(
       return live?.refused.find(g => g.group === group)?.why ?? (s.of(follower.id, group) && 'opened')
     }, WITHIN)
     await check('fault-happened', 'damage-refused')
-    note(`entry ${hit.index} of ${entries.length}: ${said ?? 'nothing was said'}`)
+    note(`entry ${hit.index} of ${entries.length}: ${said ?? 'nothing reported'}`)
     await judgeClients(trial)
   },
 )

@@ -8,18 +8,18 @@ const ROOM_BYTES = 1_024
 const WRITES_A_SECOND = 200
 
 export default lab(
-  {name: 'full-for-a-while', proves: 'A log on a full disk waits for room, and goes on whole.', cluster: {nodesMin: 3}},
+  {name: 'full-for-a-while', proves: 'A log on a full disk stays intact, and writes resume when space is available.', cluster: {nodesMin: 3}},
   async trial => {
     const {cluster, load, check} = trial
-    /** Checks that another node than this one comes to lead the partition, and gives that node. */
+    /** Checks that a node other than this one comes to lead the partition, and gives that node. */
     const successorOf = async (old: NodeHandle, title: string): Promise<NodeHandle | undefined> => {
       const next = await cluster.seen(
         s => cluster.nodes.find(n => n !== old && s.of(n.id, load.group())?.role === 'leader'),
         WITHIN,
       )
       check.that(title, next !== undefined, {
-        expected: `another node than n${old.id} leads within ${WITHIN.withinMs / 1_000} s`,
-        seen: next ? `n${next.id} leads` : 'none does',
+        expected: `a node other than n${old.id} leads within ${WITHIN.withinMs / 1_000} s`,
+        seen: next ? `n${next.id} leads` : 'no new leader',
       })
       return next
     }
@@ -29,7 +29,7 @@ export default lab(
     await load.acknowledged(2 * WRITES_A_SECOND, {withinMs: 3 * WITHIN.withinMs, what: 'before any fault'})
     const first = await cluster.leader(load.group())
     await cluster.act({do: 'disk', who: {nodes: [first.id]}, trouble: {roomBytes: 0}})
-    const second = await successorOf(first, 'a leader with a full disk hands over')
+    const second = await successorOf(first, 'a leader with a full disk transfers leadership')
     if (second) {
       // No leader can commit now, so the kill does not wait for one that serves.
       await cluster.act({do: 'kill', who: {nodes: [second.id]}, patienceMs: 0})
@@ -44,7 +44,7 @@ export default lab(
     await cluster.act({do: 'disk', who: {nodes: others.map(n => n.id)}, trouble: {roomBytes: ROOM_BYTES}})
     await load.tried(20, WITHIN)
     await cluster.heal()
-    await load.acknowledged(20, {...WITHIN, what: 'with room again'})
+    await load.acknowledged(20, {...WITHIN, what: 'after space was freed'})
     await cluster.kill({role: 'all'})
     await cluster.disks()
     await check(

@@ -14,7 +14,7 @@ function offsetsOn(s: ClusterState, node: number): string[] | undefined {
 export default lab(
   {
     name: 'lonely-coordinator',
-    proves: 'Offsets that a group was told are committed are there under the next coordinator.',
+    proves: 'Committed group offsets survive a coordinator failover.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async trial => {
@@ -32,6 +32,6 @@ export default lab(
     await check('fault-happened', 'writes-go-on')
     // With a crowd, the offsets of every group were judged above.
     if (load.whyNoCrowd !== undefined) await check('group-offsets-kept')
-    note(`n${old.id} coordinated when it was cut off`)
+    note(`n${old.id} was the coordinator when it was isolated`)
   },
 )

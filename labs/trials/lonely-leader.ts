@@ -6,7 +6,7 @@ const WITHIN = {withinMs: 20_000}
 export default lab(
   {
     name: 'lonely-leader',
-    proves: 'A leader alone acknowledges nothing.',
+    proves: 'An isolated leader acknowledges no writes.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async trial => {

@@ -8,7 +8,7 @@ const INTERVAL = 16
 export default lab(
   {
     name: 'newborn',
-    proves: 'A topic that the metadata does not know yet when a node starts is left alone.',
+    proves: 'A starting node keeps the log of a topic that is not yet in its metadata.',
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': INTERVAL}},
   },
   async trial => {
@@ -36,7 +36,7 @@ export default lab(
     await cluster.kill({role: 'all'})
     await cluster.disks()
     await check('fault-happened', 'acknowledged-on-quorum')
-    note(`logs began at ${firsts?.join(' ') ?? '?'} before the topic was there, at ${now.join(' ')} after`)
+    note(`first indexes ${firsts?.join(' ') ?? '?'} before the topic was created, ${now.join(' ')} after`)
     await judgeClients(trial)
   },
 )

@@ -7,7 +7,7 @@ const WITHIN = {withinMs: 20_000}
 export default lab(
   {
     name: 'older-log',
-    proves: 'Who leads next is decided by the term of the last entry, and only then by the length of the log.',
+    proves: 'Elections compare the term of the last entry first, and the log length second.',
     cluster: {nodesMin: 3, nodes: 3, settings: {timing: 'calm'}},
   },
   async trial => {

@@ -7,7 +7,7 @@ const WITHIN = {withinMs: 20_000}
 export default lab(
   {
     name: 'overwritten',
-    proves: 'Entries that a new leader overwrites are gone for good, with everything after them.',
+    proves: 'Entries that a new leader overwrites never reappear, nor do the entries after them.',
     cluster: {nodesMin: 5, nodes: 5, settings: {timing: 'calm'}},
   },
   async trial => {
@@ -39,7 +39,7 @@ export default lab(
     await cluster.start({role: 'all'})
     await cluster.seen(old.caughtUp, WITHIN)
     await check('hard-state-recovered', 'entries-recovered')
-    note(`entries up to ${tail} stood on n${old.id} and n${beside.id} alone`)
+    note(`entries up to ${tail} were only on n${old.id} and n${beside.id}`)
     await judgeClients(trial)
   },
 )

@@ -8,7 +8,7 @@ const SLOW_MS = 1_500
 export default lab(
   {
     name: 'recovered-not-synced',
-    proves: 'What recovery reads is synced before it counts. With --power-loss.',
+    proves: 'A node fsyncs recovered entries before it acknowledges them. Needs --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async trial => {
@@ -36,7 +36,7 @@ export default lab(
     // Later writes stay unsynced for a while, so that their sync does not include it.
     await cluster.slowDisks({nodes: [back.id]}, SLOW_MS)
     // It is asked at once, because the next acknowledgement may come before the link is known to be healed.
-    await Promise.all([load.acknowledged(1, {...WITHIN, what: 'after one that recovered'}), cut.undo()])
+    await Promise.all([load.acknowledged(1, {...WITHIN, what: 'after the recovery'}), cut.undo()])
     await cluster.kill({role: 'all'}, {losesAll: true})
     await cluster.disks()
     await check(
@@ -47,7 +47,7 @@ export default lab(
       'one-vote-a-term',
       'acknowledged-on-quorum',
     )
-    note(`entry ${written} was written and not synced when n${back.id} was killed, n${beside.id} never synced it`)
+    note(`entry ${written} was written but not fsynced when n${back.id} was killed; n${beside.id} never fsynced it`)
     await judgeClients(trial)
   },
 )

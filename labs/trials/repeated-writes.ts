@@ -7,7 +7,7 @@ const SLOW_MS = 2_500
 export default lab(
   {
     name: 'repeated-writes',
-    proves: 'What an idempotent producer repeats is there once, also when all were restarted.',
+    proves: 'Retries of an idempotent producer are deduplicated, even after a full restart.',
     cluster: {nodesMin: 3},
   },
   async trial => {
@@ -29,7 +29,7 @@ export default lab(
     }, WITHIN)
     await cluster.kill({role: 'all'})
     await cluster.start({role: 'all'})
-    await load.acknowledged(20, {...WITHIN, what: 'after the restart of all'})
+    await load.acknowledged(20, {...WITHIN, what: 'after the full restart'})
     await judgeClients(trial)
     await check('fault-happened', 'writes-go-on')
   },

@@ -10,7 +10,7 @@ const ROUNDS = 4
 export default lab(
   {
     name: 'rotations',
-    proves: 'A segment is sealed when the head of the next one is synced, not before. With --power-loss.',
+    proves: 'A segment is sealed only after the header of the next one is fsynced. Needs --power-loss.',
     // Room for a head and one batch: each write is a rotation.
     cluster: {nodesMin: 3, settings: {'segment.bytes': 1_024}},
   },
@@ -27,7 +27,7 @@ export default lab(
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, WITHIN)))
       // A log that is refused ends the trial: with two of them, nothing can be written any more.
-      if ((await load.acknowledged(20, {...WITHIN, what: 'after the loss of power'})) < 20) break
+      if ((await load.acknowledged(20, {...WITHIN, what: 'after the power loss'})) < 20) break
     }
     await check(
       'fault-happened',

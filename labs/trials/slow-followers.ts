@@ -9,7 +9,7 @@ const SLOW_MS = 1_500
 export default lab(
   {
     name: 'slow-followers',
-    proves: 'What is acknowledged has been synced by a majority, however slow their disks are. With --power-loss.',
+    proves: 'A majority fsyncs each write before it is acknowledged, even with slow disks. Needs --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async trial => {

@@ -8,7 +8,7 @@ const SLOW_MS = 1_500
 export default lab(
   {
     name: 'slow-leader',
-    proves: 'Nothing is committed that a leader counts itself for and has not synced. With --power-loss.',
+    proves: 'A leader counts itself toward a commit only after its own fsync. Needs --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async trial => {
@@ -40,7 +40,7 @@ export default lab(
     await cluster.start({nodes: cluster.nodes.flatMap(n => (n === follower ? [] : [n.id]))})
     await cluster.leader(group)
     await check('leader-has-committed', 'one-leader-a-term', 'term-never-falls')
-    note(early ? 'committed before the leader had synced it' : 'nothing was committed that the leader had not synced')
+    note(early ? 'committed before the leader’s fsync' : 'no commit before the leader’s fsync')
     await judgeClients(trial)
   },
 )

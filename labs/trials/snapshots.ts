@@ -4,7 +4,7 @@ import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 export default lab(
   {
     name: 'snapshots',
-    proves: 'The newest snapshot is kept, and is whole before the log begins after it. Also with --power-loss.',
+    proves: 'The newest snapshot is complete before the log is truncated, and is kept. Also holds with --power-loss.',
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': 3}},
   },
   async trial => {
@@ -35,7 +35,7 @@ export default lab(
       'one-vote-a-term',
       'snapshots-sound',
     )
-    note(`logs begin at ${firsts?.join(' ') ?? '?'}`)
+    note(`first indexes ${firsts?.join(' ') ?? '?'}`)
     await judgeClients(trial)
   },
 )

@@ -4,7 +4,7 @@ import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
 const WITHIN = {withinMs: 10_000}
 
 export default lab(
-  {name: 'torn-ends', proves: 'A torn end is cut, and the node goes on.', cluster: {nodesMin: 3}, damages: true},
+  {name: 'torn-ends', proves: 'A node truncates a torn write and continues.', cluster: {nodesMin: 3}, damages: true},
   async trial => {
     const {cluster, load, check, note} = trial
     await startWithCrowd(trial, {acks: 'all', partitions: 1, rate: 100})
@@ -16,7 +16,7 @@ export default lab(
     await cluster.disks()
     await cluster.start({role: 'all'})
     await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, WITHIN)))
-    await load.acknowledged(10, {...WITHIN, what: 'after all came back'})
+    await load.acknowledged(10, {...WITHIN, what: 'after the full restart'})
     await check('fault-happened', 'leader-elected', 'hard-state-recovered', 'entries-recovered', 'writes-go-on')
     note(`${torn} logs torn`)
     await judgeClients(trial)

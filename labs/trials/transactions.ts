@@ -6,7 +6,7 @@ import {judgeClients, lab, startWithCrowd, TRANSACTION_CHECKS} from 'chronik/lab
 const LOOKS = 5
 
 export default lab(
-  {name: 'transactions', proves: 'Transactions are whole, and over in time.', cluster: {nodesMin: 3}},
+  {name: 'transactions', proves: 'Transactions are atomic and complete in time.', cluster: {nodesMin: 3}},
   async trial => {
     const {cluster, load, check} = trial
     const within = {withinMs: 2 * cluster.patienceMs}

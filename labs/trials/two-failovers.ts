@@ -9,7 +9,7 @@ const LATENCY_MS = 400
 export default lab(
   {
     name: 'two-failovers',
-    proves: 'A follower gives up no entry for a new leader that does not contradict it.',
+    proves: 'A follower truncates only entries that conflict with the new leader’s log.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async trial => {
@@ -23,7 +23,7 @@ export default lab(
     // The follower's answers arrive late. When it is cut off, it does not know that its last answers have committed
     // something.
     await cluster.link(beside.id, first.id, {latencyMs: LATENCY_MS})
-    await load.acknowledged(40, {...WITHIN, what: 'with one cut off'})
+    await load.acknowledged(40, {...WITHIN, what: 'with one node isolated'})
     const alone = await first.isolate({oneWay: 'out'})
     const ahead = await cluster.seen(
       s => {
@@ -59,11 +59,11 @@ export default lab(
     await cluster.disks()
     await check('logs-match')
     await cluster.start({role: 'all'})
-    await load.acknowledged(10, {...WITHIN, what: 'with all of them'})
+    await load.acknowledged(10, {...WITHIN, what: 'with all nodes'})
     await judgeClients(trial)
     await check('fault-happened', 'writes-go-on', 'leader-has-committed')
     note(
-      `n${first.id} led, ${ahead ?? 'few'} commits ahead, then n${next.id}${short ? '; who followed had given up entries' : ''}`,
+      `n${first.id} led, ${ahead ?? 'few'} commits ahead, then n${next.id}${short ? '; the follower had truncated entries' : ''}`,
     )
   },
 )

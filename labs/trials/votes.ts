@@ -6,12 +6,12 @@ const WITHIN = {withinMs: 20_000}
 /** Less than a candidate waits for votes, so that it wins even when voters sync first. */
 const SLOW_MS = 500
 /** On a full disk a vote takes another way: it goes ahead of the entries that wait for room. */
-const ROUNDS = ['with room', 'with room', 'with room', 'full'] as const
+const ROUNDS = ['not full', 'not full', 'not full', 'full'] as const
 
 export default lab(
   {
     name: 'votes',
-    proves: 'A vote is on the disk before it is given, so that it is given once. With --power-loss.',
+    proves: 'A node fsyncs its vote before granting it, so it votes once per term. Needs --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
   async trial => {

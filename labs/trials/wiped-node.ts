@@ -9,8 +9,7 @@ const ALONE_MS = 3_000
 export default lab(
   {
     name: 'wiped-node',
-    proves:
-      'A node that comes back with an empty disk has no vote: what it acknowledged is gone, and nobody may lead without it.',
+    proves: 'A node that restarts with an empty disk cannot vote, so no leader is elected that lacks acknowledged writes.',
     cluster: {nodesMin: 3},
     damages: true,
   },
@@ -23,14 +22,14 @@ export default lab(
     const [beside, away] = (await cluster.replicas(group)).filter(n => n !== leader)
     await away.isolate()
     await cluster.leader(group, [away])
-    await load.acknowledged(30, {...WITHIN, what: 'with one cut off'})
+    await load.acknowledged(30, {...WITHIN, what: 'with one node isolated'})
     await cluster.kill({nodes: [leader.id, beside.id]})
     await beside.files.wipe()
     await cluster.heal()
     await beside.start()
     const led = await cluster.seen(s => s.of(away.id, group)?.role === 'leader', {withinMs: ALONE_MS})
     await leader.start()
-    await load.acknowledged(20, {...WITHIN, what: 'with those that have their disks'})
+    await load.acknowledged(20, {...WITHIN, what: 'without the wiped node'})
     const history = await load.stop()
     // The others tell an empty node nothing, so it cannot know the topics of the crowd.
     const crowdChecks = history.crowdChecks.filter(name => name !== 'topics-as-ordered')
@@ -42,6 +41,6 @@ export default lab(
       ...HISTORY_CHECKS,
       ...crowdChecks,
     )
-    note(led ? `n${away.id} led with the vote of n${beside.id}` : 'nobody led')
+    note(led ? `n${away.id} led with the vote of n${beside.id}` : 'no leader elected')
   },
 )
