@@ -13,37 +13,40 @@ export default lab(
   {
     name: 'compaction',
     steps: 4,
+    withinMs: 600_000,
     cluster: {nodesMin: 3, settings: {'log.retention.check.interval.ms': LOOKS_MS}},
-    proves: 'The newest value of each key stays, though leaders die while logs are cleaned.',
+    proves: 'The latest value of each key survives leader crashes during log compaction.',
   },
-  async ({cluster, load, check, step, note}) => {
-    const within = {withinMs: 2 * cluster.patienceMs}
+  async ({cluster, load, logs, check, step, note}) => {
+    const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     const every = cluster.snapshot().settings['log.retention.check.interval.ms']
     if (every > SOON_MS) {
-      const why = `logs are cleaned every ${every / 1_000} s here; cluster up --set log.retention.check.interval.ms=${LOOKS_MS}`
-      check.notApplicable('the newest value of each key stays', why)
+      const why = `the log cleaner runs only every ${every / 1_000} s; use cluster up --set log.retention.check.interval.ms=${LOOKS_MS}`
+      check.notApplicable('the latest value of each key survives', why)
       return
     }
-    await load.start({rate: 150, idempotent: true, keys: KEYS, crowd: true})
+    await load.start({rate: 150, idempotent: true, keys: KEYS, background: true})
     const table = load.table()
-    const firstOf = (s: ClusterState): number =>
+    const firstIndex = (s: ClusterState): number =>
       Math.max(0, ...cluster.nodes.map(n => s.of(n.id, table)?.firstIndex ?? 0))
-    /** Does a log begin later than that? */
+    /** Waits until the log starts after this position: a Raft index if the nodes report one, otherwise an offset. */
     const cleaned = async (after: number): Promise<number | undefined> => {
-      const first = await cluster.seen(s => firstOf(s) > after && firstOf(s), within)
-      check.that('logs are cleaned', first === undefined ? undefined : true, {
-        expected: `a log of the compacted topic begins after entry ${after}`,
-        seen: first === undefined ? 'none does' : `at entry ${first}`,
+      const first = cluster.has('internals')
+        ? await cluster.seen(s => firstIndex(s) > after && firstIndex(s), within)
+        : await logs.compacted(table, {...within, after})
+      check.that('the log is compacted', first === undefined ? undefined : true, {
+        expected: `the oldest entry of the compacted topic is after ${after}`,
+        seen: first === undefined ? 'no compaction observed' : `it is at ${first}`,
       })
       return first
     }
 
     let first = 1
-    await step('logs are cleaned under load', async () => {
+    await step('log compaction under load', async () => {
       first = (await cleaned(first)) ?? first
     })
 
-    await step('leaders killed while logs are cleaned', async () => {
+    await step('leaders killed during compaction', async () => {
       const killed: string[] = []
       for (let n = 0; n < KILLS; n++) {
         const leader = await cluster.leader(table)
@@ -67,9 +70,9 @@ export default lab(
       await check('writes-go-on')
     })
 
-    await step('the newest values', async () => {
+    await step('latest value of each key', async () => {
       const history = await load.stop()
-      await check('newest-value-stays', ...HISTORY_CHECKS, ...history.crowdChecks)
+      await check('newest-value-stays', ...HISTORY_CHECKS, ...history.backgroundChecks)
     })
   },
 )

@@ -26,8 +26,7 @@ export default lab(
     name: 'crash-points',
     steps: 86,
     withinMs: 900_000,
-    proves:
-      'A node that crashes at any crash point recovers the state on its disk, and no acknowledged write is lost.',
+    proves: 'A node that crashes at any crash point recovers the state on its disk, and no acknowledged write is lost.',
     cluster: {nodesMin: 3, settings: {'segment.bytes': SEGMENT_BYTES, 'snapshot.interval.entries': INTERVAL}},
     damages: true,
   },

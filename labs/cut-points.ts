@@ -120,8 +120,7 @@ export default lab(
         'each log is recovered up to its last complete batch, or refused',
         wrong > 0 ? false : unseen > 0 || ends.length === 0 ? undefined : true,
         {
-          expected:
-            'last segment: exactly the complete batches are recovered; earlier segment: the log is refused',
+          expected: 'last segment: exactly the complete batches are recovered; earlier segment: the log is refused',
           seen: [...outcomes].map(([what, n]) => `${n} × ${what}`).join(', '),
         },
       )

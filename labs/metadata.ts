@@ -1,8 +1,15 @@
 // Topics are created and deleted through every node: with nodes down, during an election, and before all nodes restart.
 // Every node has to end with the same topics.
-import {type Action, type ClusterState, lab, type NodeHandle, type Ordered, type PushedChange} from 'chronik/lab'
+import {
+  type Action,
+  type ClusterState,
+  type CompletedAction,
+  HISTORY_CHECKS,
+  lab,
+  type NodeHandle,
+  type PushedChange,
+} from 'chronik/lab'
 
-const METADATA = '__raft_metadata/0'
 /** How many records a topic gets before it is deleted. */
 const RECORDS = 20
 /**
@@ -16,13 +23,13 @@ export default lab(
   {
     name: 'metadata',
     phase: 6,
-    steps: 7,
+    steps: 8,
+    withinMs: 600_000,
     cluster: {nodesMin: 3},
-    proves:
-      'Topics that are created or deleted through any node are so on all nodes, also after deaths, elections and restarts; nodes that are added, removed and replaced lose nothing.',
+    proves: 'All nodes agree on the topics after crashes, elections and restarts, and membership changes lose nothing.',
   },
-  async ({cluster, load, topics, check, step, note, now, seed}) => {
-    const within = {withinMs: cluster.patienceMs}
+  async ({cluster, load, logs, topics, check, step, note, now, seed}) => {
+    const within = {withinMs: cluster.failoverTimeoutMs}
     let made = 0
     const fresh = (): string => `verify-${seed.toString(36)}-${++made}`
     const living = new Set<string>()
@@ -36,20 +43,52 @@ export default lab(
       if (await topics.remove(name, through)) living.delete(name)
     }
     /** Undefined: the brokers have refused it, which they have no reason for in a sound cluster. */
-    const change = async (action: Action): Promise<Ordered | undefined> => {
+    const change = async (action: Action): Promise<CompletedAction | undefined> => {
       try {
         return await cluster.act(action)
       } catch (error) {
         const {code, message, reason} = error as Error & {code?: string; reason?: string}
         if (code !== 'CHRONIK_MEMBERS' || reason !== 'refused') throw error
-        check.that('the members can be changed', false, {expected: `${action.do} is carried out`, seen: message})
+        check.that('the membership change is accepted', false, {expected: `${action.do} succeeds`, seen: message})
         return undefined
       }
     }
+    /** Where a recreated partition ends: on each replica if they report it, otherwise with `stale` as its leader. */
+    const endsOf = async (name: string, stale: NodeHandle): Promise<number[] | undefined> => {
+      if (cluster.has('internals')) {
+        const ends = ({readings}: ClusterState) =>
+          readings.flatMap(r => r.live?.partitions.filter(p => p.topic === name && p.leader > 0) ?? [])
+        const served = await cluster.seen(s => ends(s).length === ends(s)[0]?.replicas.length && ends(s), within)
+        return served?.map(p => p.highWatermark ?? -1)
+      }
+      if (await logs.transferLeadership(`${name}/0`, stale.id, within)) note(`n${stale.id} leads the new topic`)
+      const end = await topics.write(name, {...within, records: 1})
+      return end === undefined ? undefined : [end]
+    }
+    const checkEmpty = async (
+      name: string,
+      stale: NodeHandle,
+      o: {filled: boolean; isAnew: boolean},
+    ): Promise<void> => {
+      const ends = await endsOf(name, stale)
+      check.that(
+        'the new topic has no records of the deleted one',
+        // Nothing can be left of a topic that never had any records.
+        ends?.every(end => end === 0) ? o.filled || undefined : o.isAnew ? false : undefined,
+        {
+          expected: `${name}/0 has a leader and is empty, although the deleted topic had records`,
+          seen: [
+            ends ? `high watermarks ${ends.join(' ')}` : 'not served by all replicas',
+            ...(o.filled ? [] : ['the deleted topic was not written in time']),
+            ...(o.isAnew ? [] : ['the creation was not acknowledged']),
+          ].join('; '),
+        },
+      )
+    }
     // The step that judges the load does not apply to a cluster of somebody's own.
-    if (cluster.isScratch) await load.start({acks: cluster.acks, rate: 150, crowd: true})
+    if (cluster.isScratch) await load.start({acks: cluster.acks, rate: 150, background: true})
 
-    await step('created and deleted through each node', async () => {
+    await step('topics created and deleted through each node', async () => {
       const names: string[] = []
       for (const node of cluster.nodes) for (const partitions of [1, 3]) names.push(await create(node, partitions))
       for (const [i, node] of cluster.nodes.entries()) await remove(names[2 * ((i + 1) % cluster.nodes.length)], node)
@@ -58,7 +97,7 @@ export default lab(
       note(`${living.size} topics`)
     })
 
-    await step('with a node down', async () => {
+    await step('topics changed while a node is down', async () => {
       const [kept = await create(cluster.nodes[0])] = living
       const away = await cluster.follower()
       await away.kill()
@@ -80,7 +119,7 @@ export default lab(
       )
     })
 
-    await step('made anew under its name while a node is cut off', async () => {
+    await step({title: 'topic recreated while a node is isolated', needs: ['links']}, async () => {
       const [through, ...more] = cluster.nodes
       const name = await create(through)
       const group = `${name}/0`
@@ -93,7 +132,9 @@ export default lab(
         await old.start()
         await cluster.seen(old.caughtUp, within)
       }
-      const filled = await topics.shorten(name, {records: RECORDS})
+      const filled = cluster.has('delete-records')
+        ? await topics.writeAndTrim(name, {records: RECORDS})
+        : (await topics.write(name, {...within, records: RECORDS})) !== undefined
       const leader = await cluster.leader()
       const [away] = (await cluster.replicas(group)).filter(n => n !== leader)
       const others = [through, ...more].filter(n => n !== away)
@@ -105,21 +146,7 @@ export default lab(
       await cut.undo()
       await cluster.seen(away.caughtUp, within)
       await cluster.topics()
-      const ends = ({readings}: ClusterState) =>
-        readings.flatMap(r => r.live?.partitions.filter(p => p.topic === name && p.leader > 0) ?? [])
-      const served = await cluster.seen(
-        s => ends(s).length > 0 && ends(s).length === ends(s)[0].replicas.length && ends(s),
-        within,
-      )
-      check.that(
-        'nothing of the deleted topic is in the new one',
-        // Nothing can be left of a topic that never had any records.
-        served?.every(p => p.highWatermark === 0) ? filled || undefined : isAnew ? false : undefined,
-        {
-          expected: `${group} has a leader, and is empty on each of its replicas, though the deleted one had records`,
-          seen: `${served ? `high watermarks ${served.map(p => p.highWatermark).join(' ')}` : 'not served by all replicas'}${filled ? '' : '; the deleted one was not filled in time'}${isAnew ? '' : '; no new one was acknowledged'}`,
-        },
-      )
+      await checkEmpty(name, away, {filled, isAnew})
       await check(
         'fault-happened',
         'same-topics',
@@ -134,7 +161,7 @@ export default lab(
       )
     })
 
-    await step('asked of a node that hears of it late', async () => {
+    await step({title: 'topics listed by a lagging node', needs: ['links']}, async () => {
       const leader = await cluster.leader()
       const late = await cluster.follower()
       const others = cluster.nodes.filter(n => n.id !== late.id)
@@ -144,34 +171,39 @@ export default lab(
       for (let n = 0; n < LATE_TRIES; n++) {
         const fromMs = now()
         const name = await create(leader)
-        const born = living.has(name) ? await topics.toldBy(late, name) : undefined
+        const born = living.has(name) ? await topics.listedBy(late, name) : undefined
         await remove(name, leader)
-        const gone = living.has(name) ? undefined : await topics.toldBy(late, name)
+        const gone = living.has(name) ? undefined : await topics.listedBy(late, name)
         // A node without a leader may answer with old metadata.
         const led = await cluster.seen(
-          s => s.of(late.id)?.leader === leader.id && !s.changes.some(c => strayed(c, late, leader, fromMs)),
+          s =>
+            s.of(late.id)?.leader === leader.id &&
+            !s.changes.some(c => c.group === s.snapshot.group && strayed(c, late, leader, fromMs)),
           {withinMs: 500},
         )
         if (led && born !== undefined && gone !== undefined) answers.push({name, fresh: born && !gone})
       }
       for (const link of slow) await link.undo()
       const stale = answers.filter(a => !a.fresh).map(a => a.name)
-      check.that(
-        'what was acknowledged is in the next answer of a node that hears of it late',
-        answers.length > 0 ? stale.length === 0 : undefined,
-        {
-          expected: `n${late.id} shows a topic created through n${leader.id} as soon as that is acknowledged, and not when its deletion is`,
-          seen:
-            answers.length === 0
-              ? `no answer while it followed n${leader.id}`
-              : `${answers.length} of ${LATE_TRIES} tries count, ${stale.length} stale${stale.map(name => ` ${name}`).join('')}`,
-        },
-      )
+      // Other brokers promise only that the node catches up, which is checked below.
+      if (!cluster.has('internals')) note(`${stale.length} of ${answers.length} listings stale at first (permitted)`)
+      else
+        check.that(
+          'a lagging node lists every acknowledged change',
+          answers.length > 0 ? stale.length === 0 : undefined,
+          {
+            expected: `n${late.id} reflects each creation and deletion as soon as n${leader.id} has acknowledged it`,
+            seen:
+              answers.length === 0
+                ? `no response while it followed n${leader.id}`
+                : `${answers.length} of ${LATE_TRIES} attempts usable, ${stale.length} stale${stale.map(name => ` ${name}`).join('')}`,
+          },
+        )
       await cluster.topics()
       await check('same-topics', 'topics-as-ordered', 'same-state')
     })
 
-    await step('in the moment of an election', async () => {
+    await step('topics created during an election', async () => {
       const old = await cluster.leader()
       const others = cluster.nodes.filter(n => n.id !== old.id)
       // It dies as soon as it has acknowledged a topic, which the others have to know then.
@@ -199,7 +231,7 @@ export default lab(
       )
     })
 
-    await step('after a restart of all', async () => {
+    await step('all killed, all restarted', async () => {
       const [gone] = living
       await create(cluster.nodes[0], 3)
       await remove(gone, cluster.nodes[1 % cluster.nodes.length])
@@ -230,22 +262,22 @@ export default lab(
       note(`${living.size} topics`)
     })
 
-    await step('a node added, the leader removed, another replaced', async () => {
+    await step({title: 'node added, leader removed, node replaced', needs: ['members']}, async () => {
       if (!cluster.isScratch) {
-        check.notApplicable('nodes come and go under load', 'the nodes of a cluster of your own stay who they are')
+        check.notApplicable('membership changes under load', 'only a scratch cluster has its membership changed')
         return
       }
-      const acknowledged = (what: string) => load.acknowledged(40, {withinMs: 10_000, what})
+      const acknowledged = (what: string) => load.acknowledged(40, {withinMs: 2 * cluster.failoverTimeoutMs, what})
       await acknowledged('before any change')
       const added = await change({do: 'add'})
       if (!added) return
-      await acknowledged('with a node more')
+      await acknowledged('with the added node')
       const old = await cluster.leader()
       if (!(await change({do: 'remove', node: old.id}))) return
       await acknowledged('without the old leader')
       const disk = await cluster.follower()
       if (!(await change({do: 'replace', node: disk.id}))) return
-      await acknowledged('with an empty disk in a node')
+      await acknowledged('with the replaced node')
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       // Who the members are has to be on their disks, too.
       await cluster.kill({role: 'all'})
@@ -254,7 +286,6 @@ export default lab(
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       await acknowledged('after a restart of the new members')
       await cluster.topics()
-      const history = await load.stop()
       await check(
         'fault-happened',
         'hard-state-recovered',
@@ -263,22 +294,23 @@ export default lab(
         'same-members',
         'same-state',
         'writes-go-on',
-        'no-lost-write',
-        'all-read-back',
-        'one-record-an-offset',
-        'no-duplicate',
-        'nothing-vanished',
-        'nothing-refused-is-read',
-        'real-time-order',
-        ...history.crowdChecks,
       )
       note(`n${added.did[0].node} added, n${old.id} removed, n${disk.id} replaced`)
+    })
+
+    await step('every acknowledged write', async () => {
+      if (!cluster.isScratch) {
+        check.notApplicable('no acknowledged write is lost', 'this suite runs a workload only on a scratch cluster')
+        return
+      }
+      const history = await load.stop()
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
+      note(history.summary)
     })
   },
 )
 
 /** After that moment, did this node follow another node than `leader`, or none? */
 function strayed(change: PushedChange, node: NodeHandle, leader: NodeHandle, sinceMs: number): boolean {
-  const {group, atMs} = change
-  return change.node === node.id && group === METADATA && atMs >= sinceMs && change.leader !== leader.id
+  return change.node === node.id && change.atMs >= sinceMs && change.leader !== leader.id
 }

@@ -2,21 +2,22 @@
 // In the end, all disks are compared.
 import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
-const METADATA = '__raft_metadata/0'
-
 /** Has a node reported after this moment that it is a candidate or leads? */
 function stands(sinceMs: number, not: number) {
   return (s: ClusterState) =>
     s.changes.find(
       c =>
-        c.group === METADATA && c.node !== not && c.atMs > sinceMs && (c.role === 'candidate' || c.role === 'leader'),
+        c.group === s.snapshot.group &&
+        c.node !== not &&
+        c.atMs > sinceMs &&
+        (c.role === 'candidate' || c.role === 'leader'),
     )
 }
 
 /** Who leads in the highest term, when that is another node? It may have been so before this one was paused. */
 function leadsInsteadOf(node: number) {
   return (s: ClusterState) => {
-    const leaders = s.changes.filter(c => c.group === METADATA && c.role === 'leader')
+    const leaders = s.changes.filter(c => c.group === s.snapshot.group && c.role === 'leader')
     const newest = leaders.reduce((a, b) => (b.term > a.term ? b : a), leaders[0])
     return newest?.node === node ? undefined : newest
   }
@@ -27,16 +28,17 @@ export default lab(
     name: 'raft',
     phase: 2,
     steps: 5,
+    withinMs: 600_000,
     cluster: {nodesMin: 3},
     proves:
-      'One leader a term, one log on all nodes, no commit lost by an election, and no vote or term that a disk forgets.',
+      'Each term has at most one leader, logs match, elections lose no committed entry, and terms and votes are durable.',
   },
   async ({cluster, load, check, step, note}) => {
-    const within = {withinMs: cluster.patienceMs}
-    await load.start({acks: 'all', crowd: true})
-    await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
+    const within = {withinMs: cluster.failoverTimeoutMs}
+    await load.start({acks: 'all', background: true})
+    await load.acknowledged(60, {withinMs: 2 * cluster.failoverTimeoutMs, what: 'before any fault'})
 
-    await step('three leaders killed, one after the other', async () => {
+    await step('three leaders killed in turn', async () => {
       const terms: number[] = []
       for (let n = 0; n < 3; n++) {
         const old = await cluster.leader()
@@ -64,15 +66,15 @@ export default lab(
       note(`terms ${terms.join(' ')}`)
     })
 
-    await step('a leader paused, deposed, resumed', async () => {
+    await step('leader paused, replaced, resumed', async () => {
       const old = await cluster.leader()
       await old.pause()
       const deposed = await cluster.seen(leadsInsteadOf(old.id), within)
       await old.resume()
       await cluster.seen(old.caughtUp, within)
-      await load.acknowledged(40, {...within, what: 'after it woke'})
-      check.that('another leads while it sleeps', deposed !== undefined, {
-        expected: 'a leader in a higher term within 5 s',
+      await load.acknowledged(40, {...within, what: 'after it resumed'})
+      check.that('a new leader is elected during the pause', deposed !== undefined, {
+        expected: `a leader in a higher term within ${cluster.failoverTimeoutMs / 1_000} s`,
         seen: deposed ? `n${deposed.node} leads term ${deposed.term}` : 'none',
       })
       await check(
@@ -86,7 +88,7 @@ export default lab(
       )
     })
 
-    await step('whoever stands for election killed too', async () => {
+    await step('leader killed, then the first candidate', async () => {
       const first = await cluster.leader()
       const killed = await cluster.act({do: 'kill', who: {nodes: [first.id]}, patienceMs: 0})
       const second = await cluster.seen(stands(killed.atMs, first.id), within)
@@ -95,7 +97,7 @@ export default lab(
       for (const id of dead) await cluster.node(id).disk()
       await cluster.start({nodes: dead})
       for (const id of dead) await cluster.seen(cluster.node(id).caughtUp, within)
-      await load.acknowledged(40, {...within, what: 'after both came back'})
+      await load.acknowledged(40, {...within, what: 'after both restarted'})
       await check(
         'fault-happened',
         'leader-elected',
@@ -108,10 +110,10 @@ export default lab(
         'hard-state-recovered',
         'entries-recovered',
       )
-      note(`n${dead.join(' n')} killed, the second as ${second?.role ?? 'nothing'} at term ${second?.term ?? '?'}`)
+      note(`n${first.id} killed${second ? `, then n${second.node} as ${second.role} in term ${second.term}` : ''}`)
     })
 
-    await step('all killed: one log on all disks', async () => {
+    await step('all nodes killed, logs compared', async () => {
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await check('fault-happened', ...DISK_CHECKS)
@@ -134,7 +136,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.crowdChecks)
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       note(history.summary)
     })
   },

@@ -1,22 +1,23 @@
 // What an acknowledgement promises: acks=all, 1 and 0 side by side, a leader without followers, a follower that was
 // away, and nodes that die as soon as they have acknowledged something.
-import {DEEDS, HISTORY_CHECKS, lab} from 'chronik/lab'
+import {HISTORY_CHECKS, lab} from 'chronik/lab'
 
 export default lab(
   {
     name: 'replication',
     phase: 3,
     steps: 5,
+    withinMs: 600_000,
     cluster: {nodesMin: 3},
     proves:
-      'acks=all means a majority and acks=1 the leader’s disk; a minority acknowledges nothing; followers hold the leader’s log; no client is told a lower high watermark.',
+      'acks=all writes reach a quorum and acks=1 writes the leader; a minority acknowledges nothing; followers converge on the leader’s log.',
   },
   async ({cluster, load, check, step, note}) => {
-    const within = {withinMs: cluster.patienceMs}
-    await load.start({acks: 'mixed', crowd: true})
+    const within = {withinMs: cluster.failoverTimeoutMs}
+    await load.start({acks: cluster.has('kafka-protocol') ? 'mixed' : 'all', background: true})
 
-    await step('acks=all, 1 and 0, then all killed', async () => {
-      await load.acknowledged(90, {withinMs: 10_000, what: 'before any fault'})
+    await step('acks=all, 1 and 0, then all nodes killed', async () => {
+      await load.acknowledged(90, {withinMs: 2 * cluster.failoverTimeoutMs, what: 'before any fault'})
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await check(
@@ -55,13 +56,13 @@ export default lab(
         'commit-never-falls',
         'leader-has-committed',
       )
-      note(`${tried} writes tried`)
+      note(`${tried} writes attempted`)
     })
 
-    await step('a follower that was away holds the same log in the end', async () => {
+    await step('follower catches up, then leader killed', async () => {
       const away = await cluster.follower()
       await away.kill()
-      await load.acknowledged(60, {...within, what: 'without it'})
+      await load.acknowledged(60, {...within, what: 'without the follower'})
       await away.disk()
       await away.start()
       await cluster.seen(away.caughtUp, within)
@@ -84,13 +85,13 @@ export default lab(
       )
     })
 
-    await step('whoever has just acknowledged dies', async () => {
-      if (load.whyNoCrowd !== undefined) {
-        check.notApplicable('what a node acknowledged outlives it', load.whyNoCrowd)
+    await step('nodes killed right after they acknowledge', async () => {
+      if (load.whyNoBackground !== undefined) {
+        check.notApplicable('acknowledged operations survive a crash', load.whyNoBackground)
         return
       }
       let isForgotten = false
-      for (const deed of DEEDS) {
+      for (const type of load.operationTypes) {
         if (isForgotten) break
         const dies = async (id: number): Promise<void> => {
           const node = cluster.node(id)
@@ -103,22 +104,25 @@ export default lab(
           const [{result}] = await check('topics-as-ordered')
           isForgotten = result === 'fail'
         }
-        const died = await load.after(deed, dies, {withinMs: 2 * cluster.patienceMs})
-        check.that(`a node died that had acknowledged: ${deed}`, died || undefined)
+        const died = await load.after(type, dies, {withinMs: 2 * cluster.failoverTimeoutMs})
+        check.that(`node killed after it acknowledged: ${type}`, died || undefined)
       }
       await check('fault-happened', 'hard-state-recovered', 'entries-recovered', 'one-leader-a-term', 'same-state')
     })
 
-    await step('every acknowledged write, one log', async () => {
+    await step('every acknowledged write, logs compared', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.crowdChecks)
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      const hashes = new Set<string>()
-      for (const n of cluster.nodes) hashes.add(await n.logHash())
-      check.that('the same committed log on every node', hashes.size === 1, {
-        expected: 'one hash over all logs of topics',
-        seen: hashes.size === 1 ? 'one' : `${hashes.size} different ones`,
-      })
+      // The hash covers Raft groups only. `logs-match` compares other partitions below.
+      if (cluster.has('partition-raft') && cluster.has('disk-records')) {
+        const hashes = new Set<string>()
+        for (const n of cluster.nodes) hashes.add(await n.logHash())
+        check.that('the same committed log on every node', hashes.size === 1, {
+          expected: 'the same hash on every node',
+          seen: hashes.size === 1 ? 'one' : `${hashes.size} different hashes`,
+        })
+      }
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await check(

@@ -2,23 +2,29 @@
 // compacted, and nodes that die in the middle of either.
 import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab, type NodeHandle} from 'chronik/lab'
 
-const METADATA = '__raft_metadata/0'
 /** After how many entries the metadata group takes a snapshot. */
 const INTERVAL = 8
 /** How many entries can be written in a moment. */
 const ENTRIES_SOON = 100
+/** A broker may delete only closed segments of its metadata log. */
+const SEGMENT_MS = 5_000
+/** How long that may take, in units of `failoverTimeoutMs`. Apache Kafka checks once a minute, and may need two checks. */
+const TRUNCATION_PATIENCE = 7
 
 export default lab(
   {
     name: 'snapshots',
     phase: 5,
     steps: 5,
-    cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': INTERVAL}},
+    withinMs: 600_000,
+    cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': INTERVAL, 'segment.ms': SEGMENT_MS}},
     proves:
-      'Compaction, restarts from a snapshot and snapshots sent to followers lose nothing, also when nodes die in the middle of them.',
+      'Taking a snapshot, restarting from one and sending one to a follower lose nothing, even if nodes crash meanwhile.',
   },
-  async ({cluster, load, topics, check, step, note, seed}) => {
-    const within = {withinMs: 2 * cluster.patienceMs}
+  async ({cluster, load, logs, topics, check, step, note, seed}) => {
+    const within = {withinMs: 2 * cluster.failoverTimeoutMs}
+    const untilTruncated = {withinMs: TRUNCATION_PATIENCE * cluster.failoverTimeoutMs}
+    const metadata = cluster.snapshot().group
     let made = 0
     /** Writes at least so many entries to the metadata group, by creating and deleting topics. */
     const churn = async (entries: number, through: readonly NodeHandle[]): Promise<void> => {
@@ -29,10 +35,10 @@ export default lab(
       }
     }
     const metadataOf = ({readings}: ClusterState, node: number) =>
-      readings.find(r => r.node === node)?.live?.groups.find(g => g.group === METADATA)
-    /** Do the logs of these nodes begin after `index`? */
+      readings.find(r => r.node === node)?.live?.groups.find(g => g.group === metadata)
+    /** Do the logs of these nodes begin after `index`? A node that does not report that has its disk read. */
     const compacted = (nodes: readonly NodeHandle[], index: number) => (s: ClusterState) => {
-      const firsts = nodes.map(n => metadataOf(s, n.id)?.firstIndex ?? 0)
+      const firsts = nodes.map(n => metadataOf(s, n.id)?.firstIndex || (logs.extent(n.id, metadata)?.firstIndex ?? 0))
       return firsts.every(first => first > index + 1) && firsts
     }
     const isEverywhere = (s: ClusterState): boolean => {
@@ -49,28 +55,30 @@ export default lab(
     const every = cluster.snapshot().settings['snapshot.interval.entries']
     const rare =
       every > ENTRIES_SOON
-        ? `a snapshot is made every ${every} entries here; cluster up --set snapshot.interval.entries=${INTERVAL}`
+        ? `a snapshot is taken only every ${every} entries; use cluster up --set snapshot.interval.entries=${INTERVAL}`
         : undefined
 
-    await load.start({acks: 'all', crowd: true})
+    await load.start({acks: 'all', background: true})
     await load.acknowledged(40, {...within, what: 'before any fault'})
 
-    await step('logs are compacted under load', async () => {
+    await step('snapshots taken under load', async () => {
       if (rare !== undefined) {
-        check.notApplicable('every log of the metadata group begins after a snapshot', rare)
+        check.notApplicable('every node truncates its metadata log after a snapshot', rare)
         return
       }
       await churn(2 * INTERVAL, cluster.nodes)
-      const firsts = await cluster.seen(compacted(cluster.nodes, 0), within)
-      check.that('every log of the metadata group begins after a snapshot', firsts !== undefined, {
+      const firsts = await cluster.seen(compacted(cluster.nodes, 0), untilTruncated)
+      check.that('every node truncates its metadata log after a snapshot', firsts !== undefined, {
         expected: 'a first index above 1 on every node',
-        seen: firsts ? `first indexes ${firsts.join(', ')}` : 'not on all nodes within 10 s',
+        seen: firsts
+          ? `first indexes ${firsts.join(', ')}`
+          : `not on all nodes within ${untilTruncated.withinMs / 1_000} s`,
       })
       await look()
       await check('same-state', 'same-topics', 'commit-never-falls')
     })
 
-    await step('all killed, started from their snapshots', async () => {
+    await step('all nodes restarted from snapshots', async () => {
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await check('fault-happened', ...DISK_CHECKS, 'snapshots-sound')
@@ -89,24 +97,24 @@ export default lab(
       )
     })
 
-    await step('a follower that lacks compacted entries', async () => {
+    await step('lagging follower installs a snapshot', async () => {
       if (rare !== undefined) {
-        check.notApplicable('it was sent a snapshot', rare)
+        check.notApplicable('the follower installs a snapshot', rare)
         return
       }
       const away = await cluster.follower()
       await away.kill()
       const {groups} = await away.disk()
-      const last = groups.find(g => g.group === METADATA)?.lastIndex ?? 0
+      const last = groups.find(g => g.group === metadata)?.lastIndex ?? 0
       await churn(3 * INTERVAL, others(away))
-      const beyond = await cluster.seen(compacted(others(away), last), within)
+      const beyond = await cluster.seen(compacted(others(away), last), untilTruncated)
       await away.start()
       await cluster.seen(away.caughtUp, within)
       const itself = await cluster.seen(compacted([away], last), within)
       await load.acknowledged(40, {...within, what: 'after the restart'})
-      check.that('it was sent a snapshot', beyond !== undefined && itself !== undefined, {
-        expected: `its log begins after index ${last}, where it ended, as those of the others did`,
-        seen: `others ${beyond?.join(', ') ?? 'still held it'}; itself ${itself?.join() ?? 'still holds older entries'}`,
+      check.that('the follower installs a snapshot', beyond !== undefined && itself !== undefined, {
+        expected: `all logs start after index ${last}, where the follower’s log ended`,
+        seen: `others ${beyond?.join(', ') ?? 'not truncated'}; follower ${itself?.join() ?? 'not truncated'}`,
       })
       await look()
       await check(
@@ -118,10 +126,10 @@ export default lab(
         'same-state',
         'same-topics',
       )
-      note(`log ended at ${last}, begins at ${itself?.join() ?? '?'}`)
+      note(`log ended at ${last}, now starts at ${itself?.join() ?? '?'}`)
     })
 
-    await step('killed in the middle of snapshots', async () => {
+    await step('nodes killed while snapshots are taken', async () => {
       for (let round = 0; round < 3; round++) {
         const leads = round % 2 === 1
         const victim = leads ? await cluster.leader() : await cluster.follower()
@@ -144,7 +152,7 @@ export default lab(
         await victim.start()
         await cluster.seen(victim.caughtUp, within)
       }
-      await load.acknowledged(40, {...within, what: 'after the last of them'})
+      await load.acknowledged(40, {...within, what: 'after the last restart'})
       await look()
       await check(
         'fault-happened',
@@ -163,7 +171,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.crowdChecks)
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       note(history.summary)
     })
   },

@@ -1,6 +1,14 @@
 // What disks do to data: power lost at any moment, flipped bits, ranges that read as zeros, missing files. Nothing may
 // be lost silently.
-import {type ClusterState, DISK_CHECKS, type DiskReading, HISTORY_CHECKS, lab, type NodeHandle} from 'chronik/lab'
+import {
+  type ClusterState,
+  DamageTest,
+  DISK_CHECKS,
+  type DiskReading,
+  HISTORY_CHECKS,
+  lab,
+  type NodeHandle,
+} from 'chronik/lab'
 
 /** How many power losses of each kind there are. */
 const LOSSES = 3
@@ -8,15 +16,15 @@ const LOSSES = 3
 const SETTINGS = {'segment.bytes': 8_192, 'snapshot.interval.entries': 8}
 
 /** A file, by its purpose. */
-type Kind = 'metadata log' | 'log of a topic' | 'snapshot' | 'list of groups' | 'name of a topic'
+type Kind = 'metadata log' | 'partition log' | 'snapshot' | 'list of groups' | 'topic id file'
 const KINDS: ReadonlyArray<[kind: Kind, path: RegExp]> = [
   ['metadata log', /^wal\/__meta\/__raft_metadata\/0\/wal_0_\d+\.log$/],
   ['snapshot', /\.snap$/],
-  ['log of a topic', /^wal\/verify-[^/]+\/\d+\/wal_\d+_\d+\.log$/],
+  ['partition log', /^wal\/verify-[^/]+\/\d+\/wal_\d+_\d+\.log$/],
   ['list of groups', /^groups\.log$/],
 ]
 /** Not for single bits: with a flipped bit it may have another valid id, which only the metadata can notice. */
-const NAME: (typeof KINDS)[number] = ['name of a topic', /^wal\/verify-[^/]+\/topic\.json$/]
+const NAME: (typeof KINDS)[number] = ['topic id file', /^wal\/verify-[^/]+\/topic\.json$/]
 
 /** Random numbers from the lab's seed (Knuth's MMIX LCG). */
 function drawer(seed: number): (below: number) => number {
@@ -28,44 +36,51 @@ function drawer(seed: number): (below: number) => number {
 }
 
 /** Files that a node only has if it is a replica of the load's topic. */
-const OF_TOPICS: ReadonlySet<Kind> = new Set(['log of a topic', 'name of a topic'])
+const OF_TOPICS: ReadonlySet<Kind> = new Set(['partition log', 'topic id file'])
 
 type Damage = 'flip' | 'zero' | 'drop-file'
 type Logs = DiskReading['groups']
+
+const READ_AFTER = [
+  ['read after a bit flip in an old record', 'flip'],
+  ['read after a log file is truncated', 'truncate'],
+  ['read after a log file is deleted', 'delete'],
+] as const
 
 const DELETED = 'a client has deleted the damaged topic'
 
 export default lab(
   {
     name: 'storage',
-    steps: 7,
-    withinMs: 600_000,
+    withinMs: 900_000,
     proves:
-      'After a power loss all that was acknowledged is there; a damaged or lost file is refused by name, never taken for whole, and repaired from the others.',
+      'Power loss loses no more than the engine permits, and a node with a damaged or missing file never serves wrong or incomplete data.',
     cluster: {nodesMin: 3, disk: 'lossy', settings: SETTINGS},
     damages: true,
   },
-  async ({cluster, load, topics, check, step, note, seed}) => {
-    const within = {withinMs: 3 * cluster.patienceMs}
+  async context => {
+    const {cluster, load, topics, check, step, note, seed} = context
+    const within = {withinMs: 3 * cluster.failoverTimeoutMs}
     const draw = drawer(seed)
     const caughtUp = async (nodes: readonly NodeHandle[]): Promise<void> => {
       const seen = await Promise.all(nodes.map(n => cluster.seen(n.caughtUp, within)))
-      check.that('back, and caught up', seen.every(Boolean), {
-        expected: `${nodes.map(n => `n${n.id}`).join(' ')} hold all that was committed, within ${within.withinMs / 1_000} s`,
+      check.that('restarted nodes catch up', seen.every(Boolean), {
+        expected: `${nodes.map(n => `n${n.id}`).join(' ')} have all committed entries within ${within.withinMs / 1_000} s`,
         seen: `caught up: ${nodes.flatMap((n, i) => (seen[i] ? [`n${n.id}`] : [])).join(' ') || 'none'}`,
       })
     }
 
-    await load.start({acks: 'all', producers: 2, rate: 200, crowd: true})
+    await load.start({acks: 'all', producers: 2, rate: 200, background: true})
     await load.acknowledged(60, {...within, what: 'before any fault'})
     // These entries make the metadata group take snapshots, which can then be damaged.
-    for (let n = 0; n < SETTINGS['snapshot.interval.entries']; n++) {
-      const name = `storage-${seed.toString(36)}-${n}`
-      await topics.create(name, cluster.nodes[n % cluster.nodes.length])
-      await topics.remove(name, cluster.nodes[n % cluster.nodes.length])
-    }
+    if (cluster.has('delete-topics'))
+      for (let n = 0; n < SETTINGS['snapshot.interval.entries']; n++) {
+        const name = `storage-${seed.toString(36)}-${n}`
+        await topics.create(name, cluster.nodes[n % cluster.nodes.length])
+        await topics.remove(name, cluster.nodes[n % cluster.nodes.length])
+      }
 
-    await step('the power of one node is lost at any moment', async () => {
+    await step({title: 'power loss on one node', needs: ['power-loss']}, async () => {
       for (let n = 0; n < LOSSES; n++) {
         await load.tried(1 + draw(40), within)
         const node = n % 2 === 0 ? await cluster.leader() : await cluster.follower()
@@ -87,7 +102,7 @@ export default lab(
       )
     })
 
-    await step('the power of all nodes is lost at any moment', async () => {
+    await step({title: 'power loss on all nodes', needs: ['power-loss']}, async () => {
       for (let n = 0; n < LOSSES; n++) {
         await load.tried(1 + draw(40), within)
         await cluster.kill({role: 'all'})
@@ -95,7 +110,7 @@ export default lab(
         await check('acknowledged-on-quorum')
         await cluster.start({role: 'all'})
         await caughtUp(cluster.nodes)
-        await load.acknowledged(20, {...within, what: 'after the power came back'})
+        await load.acknowledged(20, {...within, what: 'after the power loss'})
       }
       await check(
         'fault-happened',
@@ -126,7 +141,7 @@ export default lab(
 
     /** Repairs a node that has these damaged logs, and says what came of it. */
     const repair = async (node: NodeHandle, kind: Kind, logs: Logs): Promise<string> => {
-      const what = `${kind}: repaired from the others`
+      const what = `${kind}: repaired from the other replicas`
       const {did, lines} = await cluster.act({do: 'repair', who: {nodes: [node.id]}})
       if (did.every(d => d.effect === 'nothing to repair') && (await cluster.seen(s => areDeleted(logs, s), within))) {
         check.notApplicable(what, DELETED)
@@ -134,7 +149,7 @@ export default lab(
       }
       const isRepaired = did.every(d => d.effect === 'repaired')
       check.that(what, isRepaired, {
-        expected: 'what is damaged is moved aside, and rebuilt from the other replicas',
+        expected: 'the damaged log is moved aside and rebuilt from the other replicas',
         seen: lines.join('; '),
       })
       return isRepaired ? 'refused, repaired' : 'not repaired'
@@ -148,7 +163,7 @@ export default lab(
       if (files.length === 0) {
         await node.start()
         await caughtUp([node])
-        return `${kind}: none there`
+        return `${kind}: no such file`
       }
       const {file, bytes} = files[draw(files.length)]
       const at = draw(bytes)
@@ -187,30 +202,31 @@ export default lab(
       }
       check.that(what, told ? harmless === (where.length === 0) : undefined, {
         expected: harmless
-          ? 'no byte that counts was hit: the log is recovered as it lies there'
-          : `refused, as the second reader finds it damaged: ${found[0].group} ${found[0].damage[0].file}@${found[0].damage[0].at}`,
+          ? 'only unused bytes changed, so the log is recovered'
+          : `refused, because the independent reader finds damage: ${found[0].group} ${found[0].damage[0].file}@${found[0].damage[0].at}`,
         seen:
           where.length > 0
             ? `refused at ${where.join(', ')}`
-            : (unstarted ?? (live ? 'nothing was refused' : 'nothing was told')),
+            : (unstarted ?? (live ? 'nothing was refused' : 'no response')),
       })
-      const outcome = harmless ? 'not hit' : await repair(node, kind, found)
+      const outcome = harmless ? 'harmless' : await repair(node, kind, found)
       await cluster.until(node.caughtUp, within)
       return `${kind}: ${outcome}`
     }
 
-    for (const [title, how] of [
-      ['a bit that turns over, anywhere', 'flip'],
-      ['a range that reads as zeros, anywhere', 'zero'],
-      ['a file that is lost, anywhere', 'drop-file'],
-    ] as const)
-      await step(title, async () => {
-        const outcomes: string[] = []
-        for (const [kind, path] of how === 'flip' ? KINDS : [...KINDS, NAME])
-          outcomes.push(await damaged(how, kind, path))
-        await check('fault-happened', 'writes-go-on', 'one-leader-a-term', 'term-never-falls', 'commit-never-falls')
-        note(outcomes.join('; '))
-      })
+    if (cluster.has('internals'))
+      for (const [title, how] of [
+        ['bit flip in each kind of file', 'flip'],
+        ['range of zeros in each kind of file', 'zero'],
+        ['each kind of file deleted', 'drop-file'],
+      ] as const)
+        await step(title, async () => {
+          const outcomes: string[] = []
+          for (const [kind, path] of how === 'flip' ? KINDS : [...KINDS, NAME])
+            outcomes.push(await damaged(how, kind, path))
+          await check('fault-happened', 'writes-go-on', 'one-leader-a-term', 'term-never-falls', 'commit-never-falls')
+          note(outcomes.join('; '))
+        })
 
     await step('all killed, all restarted', async () => {
       await cluster.kill({role: 'all'})
@@ -223,9 +239,26 @@ export default lab(
       await check('hard-state-recovered', 'entries-recovered', 'leader-elected', 'writes-go-on', 'same-topics')
     })
 
+    // These steps write their own records. They follow the disk checks, because a broker may leave the damage in place.
+    await load.stopSteady()
+    const damage = new DamageTest(context)
+    for (const [title, how] of READ_AFTER)
+      await step({title, needs: ['damage']}, () => damage.run({how, where: 'old record', after: 'stop'}))
+
+    const patterns = damage.untestedPatterns
+    if (patterns.length > 0)
+      await step('read after damage to other files', async () => {
+        for (const pattern of patterns) {
+          const [, how] = READ_AFTER[draw(READ_AFTER.length)]
+          await damage.run({how, where: {pattern}, after: 'stop'})
+          await cluster.topics()
+        }
+        await check('same-topics', 'topics-as-ordered')
+      })
+
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.crowdChecks)
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       note(history.summary)
     })
   },

@@ -1,11 +1,9 @@
-// The log on the disk: segments written and rotated under load, a torn end, a flipped bit. A second reader checks each
-// of them before the node reads it.
-import {DISK_CHECKS, type FileRecord, HISTORY_CHECKS, lab} from 'chronik/lab'
+// The write-ahead log: segments roll under load, the last write is torn, and a bit is flipped. Where nodes report
+// damage, their reports are compared with an independent reader. Otherwise clients check what the damaged node serves.
+import {DamageTest, DISK_CHECKS, type FileRecord, HISTORY_CHECKS, lab} from 'chronik/lab'
 
-/** The number of segments of the log that has most of them; 0: there is none. */
-function mostSegments(records: readonly FileRecord[]): number {
-  return Math.max(0, ...records.map(r => r.segment + 1))
-}
+/** With more segments than this, their numbers no longer sort correctly as text. */
+const SEGMENTS = 10
 
 /** How many batches have entries, and how many have two or more: those writes shared a sync. */
 function shared(records: readonly FileRecord[]): {batches: number; shared: number} {
@@ -28,35 +26,51 @@ export default lab(
     name: 'wal',
     phase: 1,
     steps: 4,
+    withinMs: 600_000,
     proves:
-      'What is acknowledged lies on the disks, framed and checksummed, over many segments; a torn end is cut and said, a damaged log is refused.',
+      'Acknowledged records survive a crash across many segments, and a torn or corrupt log is repaired or refused.',
     cluster: {nodesMin: 3, settings: {'segment.bytes': 4_096}},
     damages: true,
   },
-  async ({cluster, load, check, step, note}) => {
-    const within = {withinMs: cluster.patienceMs}
-    await load.start({acks: 'all', partitions: 2, producers: 4, crowd: true})
+  async context => {
+    const {cluster, load, logs, check, step, note} = context
+    const damage = new DamageTest(context)
+    const within = {withinMs: cluster.failoverTimeoutMs}
+    await load.start({acks: 'all', partitions: 2, producers: 4, background: true})
 
     const isOfTheLoad = (r: FileRecord): boolean => r.group === load.group(0) || r.group === load.group(1)
 
-    await step('many segments, then all killed', async () => {
-      await load.acknowledged(400, {withinMs: 15_000, what: 'before any fault'})
-      await cluster.kill({role: 'all'})
-      const records = cluster.nodes.map(n => n.files.records().filter(isOfTheLoad))
-      await cluster.disks()
-      await check('fault-happened', ...DISK_CHECKS)
-      const segments = Math.min(...records.map(mostSegments).filter(most => most > 0))
-      check.that('logs of more than ten segments', segments > 10 || undefined, {
-        expected:
-          'on every node that has logs of the load, one of eleven segments or more: their numbers do not sort as text',
-        seen: `${segments} segments`,
-      })
-      const together = records.map(shared)
-      const most = Math.max(...together.map(t => t.shared))
-      check.that('writes that come together share a sync', most > 0 || undefined, {
-        expected: 'batches that hold more than one entry',
+    /** The number of segments in the longest log of the workload, on the replica that has the fewest. */
+    const segmentCount = (): number => {
+      const counts = cluster.nodes
+        .map(n => Math.max(...[0, 1].map(p => logs.extent(n.id, load.group(p))?.segments ?? 0)))
+        .filter(count => count > 0)
+      return counts.length > 0 ? Math.min(...counts) : 0
+    }
+
+    const checkGroupCommit = (): void => {
+      const together = cluster.nodes.map(n => shared(n.files.records().filter(isOfTheLoad)))
+      check.that('concurrent writes share an fsync', together.some(t => t.shared > 0) || undefined, {
+        expected: 'batches with more than one entry',
         seen: together.map((t, i) => `n${cluster.nodes[i].id} ${t.shared} of ${t.batches} batches`).join(', '),
       })
+    }
+
+    await step('segments roll, then all killed', async () => {
+      await load.acknowledged(400, {withinMs: 3 * cluster.failoverTimeoutMs, what: 'before any fault'})
+      if (cluster.has('disk-records')) await cluster.seen(() => segmentCount() > SEGMENTS, within)
+      await cluster.kill({role: 'all'})
+      await cluster.disks()
+      await check('fault-happened', ...DISK_CHECKS)
+      if (cluster.has('disk-records')) {
+        const segments = segmentCount()
+        check.that('logs have more than ten segments', segments > SEGMENTS || undefined, {
+          expected: `a log with more than ${SEGMENTS} segments on every replica`,
+          seen: `${segments} segments`,
+        })
+        note(`${segments} segments`)
+      }
+      if (cluster.has('internals')) checkGroupCommit()
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       await load.acknowledged(40, {...within, what: 'after the full restart'})
@@ -69,10 +83,10 @@ export default lab(
         'commit-never-falls',
         'nobody-died-alone',
       )
-      note(`${segments} segments`)
     })
 
-    await step('a torn end is cut', async () => {
+    await step({title: 'torn write at the end of a log', needs: ['damage']}, async () => {
+      if (!cluster.has('internals')) return damage.run({how: 'truncate', where: 'last record', after: 'kill'})
       const follower = await cluster.follower(load.group())
       await follower.kill()
       const groups = new Set(follower.files.records().flatMap(r => (isOfTheLoad(r) ? [r.group] : [])))
@@ -107,7 +121,8 @@ export default lab(
       )
     })
 
-    await step('a bit that turned over is refused', async () => {
+    await step({title: 'bit flip in a log', needs: ['damage']}, async () => {
+      if (!cluster.has('internals')) return damage.run({how: 'flip', where: 'last record', after: 'kill'})
       const follower = await cluster.follower(load.group())
       await follower.kill()
       const records = follower.files.records()
@@ -119,7 +134,7 @@ export default lab(
       await follower.disk()
       await follower.start()
       await cluster.seen(follower.opened, within)
-      await load.acknowledged(40, {...within, what: 'while it is refused'})
+      await load.acknowledged(40, {...within, what: 'while the log is refused'})
       await check('fault-happened', 'damage-refused', 'hard-state-recovered', 'entries-recovered', 'writes-go-on')
       await follower.kill()
       await turn()
@@ -131,7 +146,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.crowdChecks)
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       note(history.summary)
     })
   },

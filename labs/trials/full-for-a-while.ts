@@ -8,7 +8,11 @@ const ROOM_BYTES = 1_024
 const WRITES_A_SECOND = 200
 
 export default lab(
-  {name: 'full-for-a-while', proves: 'A log on a full disk stays intact, and writes resume when space is available.', cluster: {nodesMin: 3}},
+  {
+    name: 'full-for-a-while',
+    proves: 'A log on a full disk stays intact, and writes resume when space is available.',
+    cluster: {nodesMin: 3},
+  },
   async trial => {
     const {cluster, load, check} = trial
     /** Checks that a node other than this one comes to lead the partition, and gives that node. */

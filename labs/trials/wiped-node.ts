@@ -9,7 +9,8 @@ const ALONE_MS = 3_000
 export default lab(
   {
     name: 'wiped-node',
-    proves: 'A node that restarts with an empty disk cannot vote, so no leader is elected that lacks acknowledged writes.',
+    proves:
+      'A node that restarts with an empty disk cannot vote, so no leader is elected that lacks acknowledged writes.',
     cluster: {nodesMin: 3},
     damages: true,
   },

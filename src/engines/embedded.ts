@@ -39,6 +39,7 @@ export const embedded: Engine = {
     cannot: {},
     bundled: true,
     maxNodes: NODES_MAX,
+    damage: ['wal/**/wal_*.log'],
   },
   ports: {kafka: 9_092, raftOffset: 100, step: 1, more: []},
   async availability() {

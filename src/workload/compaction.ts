@@ -1,6 +1,7 @@
 import type {Producer} from 'kafkajs'
 import type {GroupName} from '../base/ids.ts'
 import type {Random} from '../base/random.ts'
+import type {Access} from '../io/node/client-ports.ts'
 import {begun} from './begun.ts'
 import {classifyFailure} from './clients/classify.ts'
 import type {KafkaDriver} from './clients/kafka-driver.ts'
@@ -12,9 +13,12 @@ const EVERY_MS = 8
 /** One of so many writes removes its key. */
 const REMOVES_EVERY = 10
 /** Whatever can be cleaned is cleaned at once. */
-const CONFIGS = {'cleanup.policy': 'compact', 'segment.bytes': '4096', 'min.cleanable.dirty.ratio': '0.01'}
+const CONFIGS = {'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'}
+/** Only closed segments are cleaned. Apache Kafka rejects a segment size below 1 MiB. */
+const SEGMENTS = {embedded: {'segment.bytes': '4096'}, foreign: {'segment.ms': '500'}}
 
 interface TableWorld extends DrainWorld<KafkaDriver> {
+  access: Access
   keys: number
   random: Random
   tag: string
@@ -36,8 +40,9 @@ export class CompactionWorkload implements Workload {
   }
 
   async setup(): Promise<void> {
-    const {clients, replicas, topic} = this.#world
-    await begun(() => clients.createTopic(topic, 1, replicas, CONFIGS))
+    const {access, clients, replicas, topic} = this.#world
+    const configs = {...CONFIGS, ...SEGMENTS[access.foreign ? 'foreign' : 'embedded']}
+    await begun(() => clients.createTopic(topic, 1, replicas, configs))
     this.#producer = await begun(() => clients.producer('table', true))
   }
 

@@ -14,6 +14,7 @@ export type WorkloadFeature =
   | 'delete-topics'
   | 'create-partitions'
   | 'delete-records'
+  | 'leader-transfer'
   | 'background'
 
 /** The features that cannot be used, each with the reason. */
@@ -72,6 +73,7 @@ const NEEDS: Record<WorkloadFeature, Needs> = {
   'delete-topics': {DeleteTopics: [20, 0, 5]},
   'delete-records': {DeleteRecords: [21, 0, 2]},
   'create-partitions': {CreatePartitions: [37, 0, 3]},
+  'leader-transfer': {ElectLeaders: [43, 0, 2], AlterPartitionReassignments: [45, 0, 1]},
 }
 
 export const FULL_SUPPORT: Support = {unsupported: {}, kafkajs: true, platformatic: true}

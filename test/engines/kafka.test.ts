@@ -126,6 +126,16 @@ describe('how a Kafka node is prepared', () => {
     expect(propertiesOf(config(), '/home/müller', {})).toContain('log.dirs=/home/m\\u00fcller/data\n')
   })
 
+  it('maps the log settings of a lab to properties that Kafka accepts, and otherwise keeps its defaults', () => {
+    const under = (settings: object): string =>
+      propertiesOf(config({settings: {...DEFAULT_SETTINGS, ...settings}}), '/d', {})
+    expect(under({})).not.toMatch(/^(log\.roll|metadata\.|log\.cleaner\.backoff)/m)
+    expect(under({'segment.bytes': 4_096})).toContain('log.segment.bytes=1048576\nlog.roll.ms=512\n')
+    expect(under({'snapshot.interval.entries': 8})).toContain('between.snapshots=1024\n')
+    expect(under({'snapshot.interval.entries': 8, 'segment.ms': 5_000})).toContain('metadata.max.retention.bytes=0\n')
+    expect(under({'log.retention.check.interval.ms': 100})).toContain('log.cleaner.backoff.ms=100\n')
+  })
+
   /** Prepares a node with a Kafka whose storage tool is this script, and gives its log directory. */
   const prepared = async (name: string, tool: string): Promise<string> => {
     const node = config({dataDir: join(dir, name)})

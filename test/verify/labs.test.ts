@@ -59,7 +59,9 @@ describe('suites whose leader changed between the question for it and what was d
   })
 
   it('raft: another led already when it was paused', async () => {
-    expect(await judged(raft, 'a leader paused, deposed, resumed')).toEqual({'another leads while it sleeps': true})
+    expect(await judged(raft, 'leader paused, replaced, resumed')).toEqual({
+      'a new leader is elected during the pause': true,
+    })
   })
 })
 
@@ -86,7 +88,7 @@ describe('metadata, made anew under its name', () => {
         return ++made === 1 || o.isMadeAnew
       },
       remove: async () => o.isMadeAnew,
-      shorten: async () => true,
+      writeAndTrim: async () => true,
     }
     const state = () => {
       const partitions = [{topic: name, partition: 0, leader: 1, replicas: ids, highWatermark: o.highWatermark}]
@@ -96,7 +98,7 @@ describe('metadata, made anew under its name', () => {
     let found: boolean | undefined
     const trial = {
       cluster: {
-        patienceMs: 1,
+        has: () => true,
         nodes,
         leader: async () => nodes[0],
         replicas: async () => nodes,
@@ -110,8 +112,8 @@ describe('metadata, made anew under its name', () => {
           found = holds
         },
       }),
-      step: async (title: string, step: () => Promise<unknown>) => {
-        if (title.startsWith('made anew')) await step()
+      step: async ({title}: {title?: string}, step: () => Promise<unknown>) => {
+        if (title?.startsWith('topic recreated')) await step()
       },
     }
     await metadata.run(trial as unknown as Trial)

@@ -44,11 +44,11 @@ async function judged({deleted, unasked, opens, refuses, repair}: Story): Promis
   const that = (what: string, holds: unknown) => what.startsWith('list of groups') && results.push(holds)
   const trial = {
     seed: 1,
-    cluster: {patienceMs: 1, nodes: [node], follower: async () => node, seen, until: seen, act},
-    load: {start: nothing, acknowledged: nothing, group: nothing},
+    cluster: {failoverTimeoutMs: 1, has: () => true, nodes: [node], follower: async () => node, seen, until: seen, act},
+    load: {start: nothing, stopSteady: nothing, acknowledged: nothing, group: nothing},
     topics: {create: nothing, remove: nothing, wasAskedToRemove: (name: string) => name === 't' && !unasked},
     check: Object.assign(async () => [], {that, notApplicable: (what: string) => that(what, 'n/a')}),
-    step: async (title: string, step: () => Promise<unknown>) => title.includes('zeros') && step(),
+    step: async (title: unknown, step: () => Promise<unknown>) => String(title).includes('zeros') && step(),
     note: nothing,
   }
   await storage.run(trial as unknown as Trial)

@@ -8,7 +8,12 @@ describe('a suite', () => {
     const on = (engine: string) =>
       SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
-    expect(on('kafka')).toEqual(['recovery', 'transactions', 'power-loss', 'network', 'chaos'])
+    expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual([
+      'answers',
+      'crash-points',
+      'cut-points',
+      'trials',
+    ])
     expect(on('chronik-server')).toEqual(['recovery', 'network', 'chaos'])
   })
 
@@ -25,7 +30,7 @@ it('trials are every lab in their folder, each with the word that runs it again'
 it('a trial that asks for --power-loss gets it among all trials, and by itself runs on the disks that it is given', () => {
   for (const {lab, powerLoss = false} of findRuns('trials')) {
     const source = readFileSync(`labs/${lab.typed}.ts`, 'utf8')
-    expect(powerLoss, lab.typed).toBe(/with --power-loss\.'/i.test(source))
+    expect(powerLoss, lab.typed).toBe(/(with|needs) --power-loss\.'/i.test(source))
     expect(source).not.toContain("disk: 'lossy'")
     expect(findRuns(lab.typed)).toEqual([{lab}])
   }

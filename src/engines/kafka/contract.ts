@@ -32,4 +32,6 @@ export const contract: EngineContract = {
     plants: JVM,
     members: "Kafka's own kafka-metadata-quorum.sh adds and removes controllers; chronik does not drive it",
   },
+  // Partition logs, the metadata log, and its snapshots.
+  damage: ['data/[!_]*/*.log', 'data/__cluster_metadata-0/*.log', 'data/__cluster_metadata-0/*.checkpoint'],
 }

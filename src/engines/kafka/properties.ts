@@ -1,5 +1,5 @@
 import {Buffer} from 'node:buffer'
-import type {Addresses, EngineNode} from '../api.ts'
+import type {Addresses, EngineNode, NodeSettings} from '../api.ts'
 
 /** An id as Kafka writes it: 16 bytes in base64url. `hex` has 32 digits. */
 export function kafkaUuid(hex: string): string {
@@ -71,7 +71,7 @@ export function serverProperties(node: EngineNode): string {
     'num.partitions': String(settings['num.partitions']),
     'auto.create.topics.enable': String(settings['auto.create.topics.enable']),
     'message.max.bytes': String(settings['message.max.bytes']),
-    'log.segment.bytes': String(settings['segment.bytes']),
+    ...logProperties(settings),
     'replica.lag.time.max.ms': String(settings['replica.lag.time.max.ms']),
     'connections.max.reauth.ms': String(settings['connections.max.reauth.ms'] ?? 0),
     ...(settings.timing === 'calm' ? {} : QUICK),
@@ -81,6 +81,43 @@ export function serverProperties(node: EngineNode): string {
   return Object.entries(all)
     .map(([key, value]) => `${OF_BROKER[key] ?? key}=${escaped(value)}\n`)
     .join('')
+}
+
+/** From these values up, Kafka keeps its own defaults. */
+const ORDINARY = {
+  'segment.ms': 1_800_000,
+  'snapshot.interval.entries': 1_000,
+  'log.retention.check.interval.ms': 30_000,
+}
+const SEGMENT_BYTES_MIN = 1 << 20
+/** Roughly what a lab's workload appends to one partition. */
+const BYTES_PER_MS = 8
+/** Roughly the size of one batch in the metadata log. */
+const METADATA_ENTRY_BYTES = 128
+
+/** Kafka's equivalents of the settings with which labs get many segments, snapshots and cleaner runs in little time. */
+function logProperties(settings: NodeSettings): Record<string, string> {
+  const isLow = (name: keyof typeof ORDINARY): boolean => settings[name] < ORDINARY[name]
+  const bytes = settings['segment.bytes']
+  const properties: Record<string, number> = {'log.segment.bytes': Math.max(bytes, SEGMENT_BYTES_MIN)}
+  if (isLow('segment.ms')) {
+    properties['log.roll.ms'] = settings['segment.ms']
+    properties['metadata.log.segment.ms'] = settings['segment.ms']
+  }
+  // Kafka rejects smaller segments, so they roll by time instead.
+  if (bytes < SEGMENT_BYTES_MIN)
+    properties['log.roll.ms'] = Math.min(settings['segment.ms'], Math.ceil(bytes / BYTES_PER_MS))
+  if (isLow('snapshot.interval.entries')) {
+    properties['metadata.log.max.record.bytes.between.snapshots'] =
+      settings['snapshot.interval.entries'] * METADATA_ENTRY_BYTES
+    // Deletes the closed segments that the newest snapshot covers. KafkaRaftClient does so once a minute.
+    if (isLow('segment.ms')) properties['metadata.max.retention.bytes'] = 0
+  }
+  if (isLow('log.retention.check.interval.ms')) {
+    properties['log.retention.check.interval.ms'] = settings['log.retention.check.interval.ms']
+    properties['log.cleaner.backoff.ms'] = settings['log.retention.check.interval.ms']
+  }
+  return Object.fromEntries(Object.entries(properties).map(([name, value]) => [name, String(value)]))
 }
 
 /** As a Java properties file wants it, which is read as Latin-1. */

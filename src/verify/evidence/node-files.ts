@@ -2,17 +2,21 @@ import {
   closeSync,
   constants,
   cpSync,
+  mkdirSync,
   mkdtempSync,
   openSync,
   readdirSync,
+  readFileSync,
   readSync,
   rmSync,
   statSync,
   truncateSync,
   unlinkSync,
+  writeFileSync,
   writeSync,
 } from 'node:fs'
-import {join, relative, resolve, sep} from 'node:path'
+import {dirname, join, relative, resolve, sep} from 'node:path'
+import picomatch from 'picomatch'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {FileWindow} from '../../inspect/file-window.ts'
@@ -20,7 +24,7 @@ import type {GroupPlace} from '../../inspect/group.ts'
 import {groupPlaces} from '../../inspect/node.ts'
 import {walk} from '../../inspect/walk.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
-import type {FileRecord, NodeFiles} from '../lab/api.ts'
+import type {DamageableFile, FileRecord, NodeFiles} from '../lab/api.ts'
 
 /** Blocks are shared where the file system can do that. */
 const CLONE = {recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE}
@@ -35,12 +39,20 @@ export class DeadNodeFiles implements NodeFiles {
   readonly #node: NodeId
   readonly #dataDir: () => string
   readonly #may: boolean
+  readonly #patterns: readonly string[]
   readonly #damaged: (what: string, why: string) => void
 
-  constructor(o: {node: NodeId; dataDir(): string; may: boolean; damaged(what: string, why: string): void}) {
+  constructor(o: {
+    node: NodeId
+    dataDir(): string
+    may: boolean
+    patterns?: readonly string[]
+    damaged(what: string, why: string): void
+  }) {
     this.#node = o.node
     this.#dataDir = o.dataDir
     this.#may = o.may
+    this.#patterns = o.patterns ?? []
     this.#damaged = o.damaged
   }
 
@@ -66,6 +78,31 @@ export class DeadNodeFiles implements NodeFiles {
       .filter(path => !ASIDE.test(path.slice(dataDir.length)))
       .sort()
       .map(path => ({file: path.slice(dataDir.length + 1), bytes: statSync(path).size}))
+  }
+
+  damageable(): DamageableFile[] {
+    const matchers = this.#patterns.map(pattern => ({pattern, matches: picomatch(pattern, {dot: true, posix: true})}))
+    return this.all().flatMap(({bytes, file}) => {
+      const pattern = matchers.find(m => m.matches(file))?.pattern
+      // node.json is chronik's own record of the node's identity.
+      if (pattern === undefined || bytes === 0 || file === 'node.json') return []
+      return {file, bytes, pattern, modifiedMs: statSync(join(this.#dataDir(), file)).mtimeMs}
+    })
+  }
+
+  indexOf(file: string, text: string): number {
+    return readFileSync(this.#path(file, 0)).indexOf(text)
+  }
+
+  async saveFile(file: string): Promise<{restore(): Promise<void>}> {
+    const content = readFileSync(this.#path(file, 0))
+    return {
+      restore: async () => {
+        const path = resolve(this.#dataDir(), file)
+        mkdirSync(dirname(path), {recursive: true})
+        writeFileSync(path, content)
+      },
+    }
   }
 
   records(): FileRecord[] {
@@ -153,7 +190,7 @@ export class DeadNodeFiles implements NodeFiles {
       throw new ChronikError(
         'CHRONIK_LAB',
         EXIT.usage,
-        'files are damaged only in a cluster of the lab’s own, without -c',
+        'files can be damaged only in a scratch cluster; run the lab without -c',
       )
   }
 

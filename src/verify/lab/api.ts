@@ -17,18 +17,22 @@ import type {Verdict} from '../../judge/verdict.ts'
 import type {NemesisFault} from '../../supervisor/nemesis.ts'
 import {OPERATION_TYPES, type OperationType} from '../../workload/background/operation-types.ts'
 import type {TransactionCall, TransactionHeld} from '../../workload/transactions/calls.ts'
+import type {DamageableFile, LogExtent, Logs} from './logs-api.ts'
 
 export type {
   Action,
   ActionResult,
   CheckName,
   ClusterSnapshot,
+  DamageableFile,
   DiskReading,
   GroupName,
   GroupState,
   Index,
   LinkShape,
   LinkView,
+  LogExtent,
+  Logs,
   Need,
   NemesisFault,
   NodeId,
@@ -206,6 +210,12 @@ export interface NodeFiles {
   save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}>
   /** Lists every file that recovery reads or lists. */
   all(): Array<{file: string; bytes: number}>
+  /** Lists the non-empty files that match the engine's `damage` patterns. */
+  damageable(): DamageableFile[]
+  /** The byte position of the first occurrence of a text in a file, or -1. */
+  indexOf(file: string, text: string): number
+  /** Saves one file. `restore` writes it back, and leaves all other files as they are. */
+  saveFile(file: string): Promise<{restore(): Promise<void>}>
   /** Lists every valid log record, by group and in file order. */
   records(): FileRecord[]
   /** Truncates the file to `at` bytes. This can remove fsynced, acknowledged data. */
@@ -564,6 +574,7 @@ export interface LabContext {
   conformance: ConformanceClient
   /** @deprecated Use `conformance`. */
   visitor: ConformanceClient
+  logs: Logs
   load: Load
   check: Check
   /**

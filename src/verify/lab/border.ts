@@ -26,6 +26,7 @@ const GIVEN: ReadonlyArray<{has: string; kind: Kind}> = [
 const PARTS: Partial<Record<string, Kind>> = {
   cluster: 'cluster',
   load: 'load',
+  logs: 'logs',
   topics: 'topics',
   conformance: 'conformance',
   visitor: 'conformance',
@@ -65,9 +66,9 @@ export class LabBorder {
 
   /** A trial's own fields, with its methods, which labs take apart. */
   #methodsOf(trial: Trial): Trial {
-    const {cluster, app, load, topics, conformance, visitor, check, seed, signal} = trial
+    const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = trial
     const {step, note, time, now} = trial
-    return {cluster, app, load, topics, conformance, visitor, check, seed, signal, step, note, time, now}
+    return {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal, step, note, time, now}
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {

@@ -384,6 +384,7 @@ export class LabCluster implements Cluster {
           return view.dataDir
         },
         may: this.isScratch,
+        patterns: contractOf(this.#snapshot).damage,
         damaged: (what, why) => this.#book.damaged(what, id, why),
       }),
       logHash: () => this.nodeDisks.logHash(id),

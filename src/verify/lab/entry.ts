@@ -2,3 +2,4 @@
 
 export * from './api.ts'
 export {judgeClients, startWithBackground, startWithCrowd} from './background.ts'
+export {type Damage, DamageTest} from './damage/damage-test.ts'

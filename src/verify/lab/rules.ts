@@ -10,6 +10,7 @@ import type {
   Cluster,
   ConformanceClient,
   Load,
+  Logs,
   NodeFiles,
   NodeHandle,
   NodeReader,
@@ -145,6 +146,9 @@ const node: Rules<NodeHandle> = {
 const files: Rules<NodeFiles> = {
   save: {groups: z.array(text, 'must be an array of groups').optional()},
   all: {},
+  damageable: {},
+  indexOf: {file: text, text},
+  saveFile: {file: text},
   records: {},
   cut: {file: text, at: count},
   tear: {group: text, bytes: some},
@@ -213,6 +217,13 @@ const topics: Rules<Topics> = {
   toldBy: {node: handle, name: text},
 }
 
+const partition = text.regex(/^.+\/\d+$/, 'must be TOPIC/PARTITION')
+const logs: Rules<Logs> = {
+  extent: {node: nodeId, group: text},
+  compacted: {group: partition, o: within.extend({after: count})},
+  transferLeadership: {group: partition, node: nodeId, o: within},
+}
+
 const app: Rules<App> = {
   start: {},
   judge: {run: call},
@@ -251,6 +262,7 @@ export const RULES = {
   node,
   files,
   load,
+  logs,
   topics,
   app,
   trial,

@@ -21,7 +21,7 @@ import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
 import type {HostLine, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
-import type {App, Check, Cluster, Load, Topics, Trial, Visitor} from './api.ts'
+import type {App, Check, Cluster, Load, Logs, Topics, Trial, Visitor} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './going-on.ts'
 import {historyVerdict} from './history-verdict.ts'
@@ -78,6 +78,7 @@ export class TrialRun implements Trial {
   readonly load: Load
   readonly topics: Topics
   readonly conformance: Visitor
+  readonly logs: Logs
   readonly visitor: Visitor
   readonly seed: number
   readonly signal: AbortSignal
@@ -119,6 +120,7 @@ export class TrialRun implements Trial {
     app: App
     load: Load
     topics: Topics
+    logs: Logs
     visitor: Visitor
     seed: number
     signal: AbortSignal
@@ -143,6 +145,7 @@ export class TrialRun implements Trial {
     this.load = o.load
     this.topics = o.topics
     this.conformance = o.visitor
+    this.logs = o.logs
     this.visitor = o.visitor
     this.seed = o.seed
     this.signal = o.signal

@@ -33,6 +33,7 @@ import {LabBorder, misfit} from '../lab/border.ts'
 import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
 import {LabLoad} from '../lab/load.ts'
+import {LabLogs} from '../lab/logs.ts'
 import {MadeTopics} from '../lab/made-topics.ts'
 import {messageInPlace, showPlaces} from '../lab/place.ts'
 import {ABOUT} from '../lab/rules.ts'
@@ -181,6 +182,7 @@ async function onCluster(
     cluster: labCluster,
     app,
     load,
+    logs: new LabLogs({cluster: labCluster, access, unsupported: clients.unsupported, now, signal}),
     topics,
     visitor,
     seed,
