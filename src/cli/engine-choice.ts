@@ -18,7 +18,7 @@ export const engineFlags = {
   engine: Flags.string({
     char: 'e',
     helpValue: 'ENGINE',
-    summary: `broker to run: ${ENGINE_NAMES.join(', ')} or an engine file (${DEFAULT_ENGINE})`,
+    summary: `broker to run: ${ENGINE_NAMES.join(', ')} or an engine file (default: ${DEFAULT_ENGINE})`,
   }),
   binary: Flags.string({
     helpValue: 'PATH',

@@ -32,7 +32,7 @@ interface Source {
 }
 
 export default class Consume extends KafkaCommand {
-  static override summary = 'Read records, one a line, until Ctrl-C or --max.'
+  static override summary = 'Print records, one per line, until Ctrl-C or --max.'
   static override usage = 'TOPIC [--from-beginning] [--group G] [--max N]'
   static override examples = ['chronik consume orders --from-beginning --max 10']
   static override args = {topic: Args.string({required: true})}
@@ -42,7 +42,7 @@ export default class Consume extends KafkaCommand {
       helpValue: 'G',
       summary: 'read as a member of this consumer group, from its committed offsets',
     }),
-    max: whole({helpValue: 'N', min: 1, summary: 'end after N records, or when none came for --timeout'}),
+    max: whole({helpValue: 'N', min: 1, summary: 'exit after N records, or when none arrives within --timeout'}),
   }
 
   #max = Number.POSITIVE_INFINITY
@@ -177,7 +177,7 @@ export default class Consume extends KafkaCommand {
   #passOver(topic: string, {partition, firstOffset, lastOffset, why}: Unreadable): void {
     this.#lastMs = performance.now()
     const offsets = firstOffset === lastOffset ? `offset ${firstOffset}` : `offsets ${firstOffset} to ${lastOffset}`
-    const text = `The record batch at ${topic}/${partition}, ${offsets}, is passed over: ${why}`
+    const text = `Skipped the record batch at ${topic}/${partition}, ${offsets}: ${why}`
     this.#unreadable.push(text)
     if (!this.asJson) process.stderr.write(`${text}\n`)
   }
@@ -198,7 +198,7 @@ export default class Consume extends KafkaCommand {
     throw new ChronikError(
       'CHRONIK_TIMEOUT',
       EXIT.unknown,
-      `${formatCount(this.#read)}${all ? '' : ` of ${formatCount(this.#max)}`} records came, and no other for ${formatDuration(this.timeoutMs)}${why}.`,
+      `Received ${formatCount(this.#read)}${all ? '' : ` of ${formatCount(this.#max)}`} records, then nothing for ${formatDuration(this.timeoutMs)}${why}.`,
     )
   }
 }

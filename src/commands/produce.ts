@@ -39,7 +39,7 @@ interface Sink {
 }
 
 export default class Produce extends KafkaCommand {
-  static override summary = 'Write each line of standard input as a record, as soon as it comes.'
+  static override summary = 'Write each line of standard input as a record.'
   static override usage = 'TOPIC [--partition P] [--key K] [--acks 0|1|all]'
   static override examples = ['echo hello | chronik produce orders', 'tail -f app.log | chronik produce logs']
   static override args = {topic: Args.string({required: true})}
@@ -106,7 +106,7 @@ export default class Produce extends KafkaCommand {
       throw new ChronikError(
         'CHRONIK_KAFKA',
         EXIT.labState,
-        `Line ${formatCount(tooLong.number)} has ${tooLong.whole ? '' : 'more than '}${formatCount(tooLong.bytes)} bytes; a record batch of ${topic} may have ${formatCount(batchBytesMax)} (max.message.bytes). Written before it: ${formatCount(records)}; nothing behind it.`,
+        `Line ${formatCount(tooLong.number)} has ${tooLong.whole ? '' : 'more than '}${formatCount(tooLong.bytes)} bytes; record batches of ${topic} are limited to ${formatCount(batchBytesMax)} (max.message.bytes). Written before it: ${formatCount(records)}; later lines were not sent.`,
       )
     if (interrupted && input.unsent + writer.unanswered > 0)
       throw new ChronikError('CHRONIK_INTERRUPTED', EXIT.interrupted, `Interrupted: ${account(writer, input.unsent)}.`)
@@ -139,7 +139,7 @@ async function ownSink(own: OwnClient, topic: string, flags: ProduceFlags): Prom
 /** What became of the lines: `20 lines are written, 3 are not`. */
 function account(writer: BatchWriter, unsent: number): string {
   const {written, unanswered} = writer
-  const open = unanswered > 0 ? `, ${formatCount(unanswered)} may be or not` : ''
+  const open = unanswered > 0 ? `, ${formatCount(unanswered)} indeterminate` : ''
   return `${formatCount(written)} line${written === 1 ? ' is' : 's are'} written${open}, ${formatCount(unsent)} ${unsent === 1 ? 'is' : 'are'} not`
 }
 

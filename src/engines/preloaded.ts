@@ -60,7 +60,7 @@ export async function compileLibrary(into: string): Promise<void> {
 }
 
 function none(why: string): ChronikError {
-  const message = `Power cannot be cut here: ${why}, and what the program has not synced is only known by one.`
+  const message = `Cannot simulate power loss, which needs a preloaded library to track unsynced writes: ${why}.`
   return new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.environment, message, {
     next: 'chronik cluster up --disk plain',
   })

@@ -119,7 +119,7 @@ describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
     const short = await home.run(['consume', 'orders', '--max', '1', '--timeout', '1s'])
     expect([short.code, short.stderr]).toEqual([
       3,
-      expect.stringMatching(/^0 of 1 records came, and no other for 1.0 s/),
+      expect.stringMatching(/^Received 0 of 1 records, then nothing for 1.0 s/),
     ])
     expect((await home.ok('consume', 'orders', '--from-beginning', '--timeout', '1s')).stdout).toMatch(/^a$/m)
   })

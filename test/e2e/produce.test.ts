@@ -42,7 +42,9 @@ describe('produce: no line is lost or changed on its way in', {timeout: 60_000},
     const input = `a\nb\n${'x'.repeat(2_000_000)}\nc\n`
     const {code, stdout, stderr} = await home.run(['produce', 'short'], {input})
     expect([code, stdout]).toEqual([5, ''])
-    expect(stderr).toMatch(/^Line 3 has 2,000,000 bytes; a record batch of short may have [\d,]+ \(max.message.bytes\)/)
+    expect(stderr).toMatch(
+      /^Line 3 has 2,000,000 bytes; record batches of short are limited to [\d,]+ \(max.message.bytes\)/,
+    )
     expect(stderr).toContain('Written before it: 2;')
     expect(await read('short', 2)).toEqual(['a', 'b'])
   })

@@ -57,7 +57,7 @@ describe('report', () => {
   it('check: a stored run is judged again, to the same verdicts', async () => {
     const good = await home.run(['report', 'check', first])
     expect(good.stdout).toMatch(
-      /3 checks re-evaluated, 1 carried over \(the lab compared it itself\); 0 differ\n4 passed, 0 failed, 0 unknown/,
+      /3 checks re-evaluated, 1 carried over \(asserted by the lab\); 0 differ\n4 passed, 0 failed, 0 unknown/,
     )
     expect(good.code).toBe(0)
     const bad = await home.run(['report', 'check', second, '--json'])
@@ -106,7 +106,7 @@ describe('report', () => {
       appendFileSync(file, 'garbage\n')
       const broken = await other.run(['report', 'check', second])
       expect(broken.code).toBe(3)
-      expect(broken.stderr).toMatch(/cannot be read: .*no line of a history/)
+      expect(broken.stderr).toMatch(/cannot be read: .*invalid history line/)
     } finally {
       await other.remove()
     }

@@ -46,7 +46,7 @@ describe('commands for nodes that the lab did not start', () => {
       expect(isHost(name), name).toBe(true)
     for (const name of HOSTILE) {
       expect(isHost(name), name).toBe(false)
-      expect(() => commandFor('ssh {host} x', {node: 1, host: name, port: 9092}), name).toThrow(/no name of a host/)
+      expect(() => commandFor('ssh {host} x', {node: 1, host: name, port: 9092}), name).toThrow(/not a valid host name/)
     }
   })
 
@@ -61,11 +61,11 @@ describe('commands for nodes that the lab did not start', () => {
   it('a command that cannot tell one node from another, or has a verb that is none, is refused', () => {
     expect(parseExec("kill=ssh {host} 'pkill java'", 3)).toEqual(['kill', "ssh {host} 'pkill java'"])
     expect(parseExec('kill=./kill-it', 1)).toEqual(['kill', './kill-it'])
-    expect(() => parseExec('kill=./kill-it', 3)).toThrow(/which node\?/)
+    expect(() => parseExec('kill=./kill-it', 3)).toThrow(/must identify the node/)
     expect(() => parseExec('kil=x {node}', 3)).toThrow(/verbs are kill, stop, start/)
     expect(() => parseExec('kill', 3)).toThrow(/VERB='CMD'/)
     expect(() => parseExec('fetch=scp {host}:data .', 3)).toThrow(/\{dir\}/)
-    expect(() => parseExec('kill=rm -r {dir} {node}', 3)).toThrow(/for fetch alone/)
+    expect(() => parseExec('kill=rm -r {dir} {node}', 3)).toThrow(/only to fetch/)
   })
 
   it('how it ended is told: exit code, both streams, a program that is not there', async () => {
@@ -134,7 +134,7 @@ describe('what the brokers of a cluster say of it', () => {
     const found = await asked([0, 1].map(nodeId => ({nodeId, host: `kafka-${nodeId}`, port: 9_092})))
     const resolve = (host: string) => (host === 'kafka-0' ? Promise.reject(new Error('ENOTFOUND')) : Promise.resolve())
     expect(await unresolvable(found, resolve)).toEqual([
-      'Broker 0 calls itself kafka-0:9092, which this machine cannot resolve (advertised.listeners).',
+      'Broker 0 advertises kafka-0:9092, which this machine cannot resolve (advertised.listeners).',
     ])
   })
 
@@ -180,10 +180,10 @@ describe('what the brokers of a cluster say of it', () => {
 
   it('a broker with a hostile name, a number or a port that cannot be is refused in words', async () => {
     for (const host of HOSTILE)
-      await expect(asked([{nodeId: 1, host, port: 9_092}]), host).rejects.toThrow(/no name of a host/)
-    await expect(asked([{nodeId: -2, host: 'k', port: 9_092}])).rejects.toThrow(/Broker -2 has a number/)
+      await expect(asked([{nodeId: 1, host, port: 9_092}]), host).rejects.toThrow(/not a valid host name/)
+    await expect(asked([{nodeId: -2, host: 'k', port: 9_092}])).rejects.toThrow(/Broker id -2 is outside/)
     await expect(asked([{nodeId: 1, host: 'k', port: -1}])).rejects.toThrow(/its port is -1/)
-    await expect(asked([])).rejects.toThrow(/knows of no broker/)
+    await expect(asked([])).rejects.toThrow(/lists no brokers/)
   })
 
   it('the next address is asked when one is silent; when all are, each is told', async () => {
@@ -192,7 +192,7 @@ describe('what the brokers of a cluster say of it', () => {
     dead.close()
     expect((await discover([dead.at, broker.at], 5_000)).nodes).toHaveLength(1)
     broker.close()
-    await expect(discover([dead.at], 5_000)).rejects.toThrow(/No broker answers: 127\.0\.0\.1:\d+ .*ECONNREFUSED/)
+    await expect(discover([dead.at], 5_000)).rejects.toThrow(/No broker responds: 127\.0\.0\.1:\d+ .*ECONNREFUSED/)
   })
 })
 

@@ -131,7 +131,7 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
     expect(verdict(report, 'D8').seen).toMatch(/no log was given \(--log 1=PATH\)/)
     const silent = join(dir, 'silent.log')
     writeFileSync(silent, 'hello\n')
-    expect(verdict(judged([[1, silent]]), 'D8').seen).toMatch(/n1: its log tells of no recovery/)
+    expect(verdict(judged([[1, silent]]), 'D8').seen).toMatch(/n1: its log shows no recovery/)
   })
 })
 

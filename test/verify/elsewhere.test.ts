@@ -164,9 +164,9 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
     [
       'two nodes in one file',
       'node1-1 | 2026-11-23 up\nnode2-1 | 2026-11-23 up\n',
-      /lines of 2 containers \(node1-1, node2-1\)/,
+      /output of 2 containers \(node1-1, node2-1\)/,
     ],
-    ['gzip', Buffer.from([0x1f, 0x8b, 8, 0]), /it is compressed; unpack it first/],
+    ['gzip', Buffer.from([0x1f, 0x8b, 8, 0]), /it is compressed; decompress it first/],
   ])('a log that tells nothing as it is (%s) is refused with its cause', (_, bytes, why) => {
     const path = join(dir, 'odd.log')
     writeFileSync(path, bytes)
@@ -181,7 +181,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
     writeFileSync(silent, 'hello\n')
     expect(verdict(judged({logs: [[1, silent], soundLog(2), soundLog(3)]}), 'D8')).toMatchObject({
       result: 'unknown',
-      seen: 'n1: its log tells of no recovery',
+      seen: 'n1: its log shows no recovery',
     })
   })
 
@@ -204,10 +204,10 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
 
   it('says what it needs', () => {
     expect(() => judged({before: join(dir, 'none')})).toThrow(/BEFORE: no folder/)
-    expect(() => judged({after: dir})).toThrow(/AFTER: .* holds no folder node1, node2/)
-    expect(() => judged({logs: [[4, join(fixture, 'after/node1/recovery.log')]]})).toThrow(/holds no node4/)
+    expect(() => judged({after: dir})).toThrow(/AFTER: .* contains no folder node1, node2/)
+    expect(() => judged({logs: [[4, join(fixture, 'after/node1/recovery.log')]]})).toThrow(/contains no node4/)
     expect(() => judged({logs: [[1, join(dir, 'none')]]})).toThrow(/no such file/)
     expect(parseLog('n2=a=b')).toEqual([2, 'a=b'])
-    expect(() => parseLog('x')).toThrow(/a node and its log/)
+    expect(() => parseLog('x')).toThrow(/expected N=PATH/)
   })
 })

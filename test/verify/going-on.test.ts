@@ -75,7 +75,7 @@ describe('a lab that goes on', () => {
     })
     expect(trial.verdicts).toMatchObject([
       {check: 'P5', result: 'fail', seen: expect.stringContaining('n1 CRASHED (exit 70)')},
-      {result: 'fail', because: 'what had to become true did not'},
+      {result: 'fail', because: 'the wait timed out'},
     ])
   })
 

@@ -125,7 +125,7 @@ describe('the border between a lab and chronik', () => {
     ],
     ['a promise', t => t.check.that('x', t.cluster.leader()), 'await it'],
     ['a function', t => t.check.that('x', () => false), 'call it'],
-    ['a list', t => t.check.that('nothing is missing', ['a record']), 'say what has to hold of it'],
+    ['a list', t => t.check.that('nothing is missing', ['a record']), 'pass a boolean condition'],
     ['undefined twice', t => t.check.equal('x', undefined, undefined), 'nothing was compared'],
     ['lists of undefined', t => t.check.equal('x', [undefined], [undefined]), 'nothing was compared'],
   ])('a check that is given %s is unknown, never passed', async (_, check, why) => {
@@ -167,7 +167,7 @@ describe('the border between a lab and chronik', () => {
       t.step('one', () => new Promise(() => undefined))
       await t.step('two', async () => undefined)
     })
-    expect(verdicts[0].seen).toContain('step "two" was begun while "one" is not over: await each step')
+    expect(verdicts[0].seen).toContain('step "two" was started while "one" is still running: await each step')
   })
 
   it('orders that are waited for together or later are fine, and a node is the same each time', async () => {
@@ -243,7 +243,7 @@ describe('the border between a lab and chronik', () => {
       })
       expect(verdicts.map(v => [v.result, v.title])).toEqual([
         ['fail', 'writes are acknowledged in the window'],
-        ['fail', 'the lab goes on'],
+        ['fail', 'the lab runs to its end'],
       ])
     })
 

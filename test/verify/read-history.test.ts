@@ -58,7 +58,7 @@ describe('a stored history', () => {
   })
 
   it.each([
-    ['not json\n', /no line of a history/],
+    ['not json\n', /invalid history line/],
     ['{"op":9,"at":1,"process":"p","do":"send","topic":"t","partition":0}\n', /operation 9 where 10 should begin/],
     ['{"op":1,"at":1,"ok":{}}\n', /operation 1 ends and is not open/],
     ['{"op":77,"at":1,"ok":{}}\n', /operation 77 ends and is not open/],

@@ -91,7 +91,7 @@ describe('stored evidence', () => {
     writeFileSync(join(dir, EVIDENCE_FILE), 'no gzip')
     expect(() => readEvidence(dir)).toThrow()
     writeFileSync(join(dir, EVIDENCE_FILE), gzipSync('{"of no kind":1}\n'))
-    expect(() => readEvidence(dir)).toThrow(/a line of no known kind/)
+    expect(() => readEvidence(dir)).toThrow(/unknown line type/)
   })
 
   it('a verdict is judged again on what was there at its time, and on no more', () => {
@@ -116,8 +116,8 @@ describe('stored evidence', () => {
     const r = report([was, {check: 'E', result: 'pass', seen: 'a'}, {check: 'L1', result: 'pass', seen: 'x'}])
     expect(rejudge(r, stored).map(x => [x.same, x.now?.result, x.why])).toEqual([
       [true, 'pass', undefined],
-      [true, undefined, 'the lab compared it itself'],
-      [true, undefined, 'what it was judged on was not kept'],
+      [true, undefined, 'asserted by the lab'],
+      [true, undefined, 'its evidence was not stored'],
     ])
     const sameAs = (seen: string) => rejudge(report([{...was, seen}]), stored)[0].same
     expect(sameAs(was.seen.replace('acknowledged', 'worded by another release'))).toBe(true)

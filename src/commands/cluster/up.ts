@@ -25,41 +25,46 @@ export default class ClusterUp extends BaseCommand {
     '[-n N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
   static override examples = ['chronik cluster up', 'chronik cluster up -c five -n 5 --set timing=calm']
   static override flags = {
-    nodes: whole({char: 'n', min: 1, max: NODES_MAX, summary: 'number of nodes (3); of more than 9, five vote'}),
+    nodes: whole({
+      char: 'n',
+      min: 1,
+      max: NODES_MAX,
+      summary: 'number of nodes (default: 3); above 9, only five are voters',
+    }),
     ...engineFlags,
     'base-port': whole({
       helpValue: 'P',
       min: 1_024,
       max: 65_000,
-      summary: 'Kafka ports from P, Raft ports from P + 100 (9092)',
+      summary: 'first Kafka port; Raft ports start at P + 100 (default: 9092)',
     }),
     'new-ports': Flags.boolean({
-      summary: 'use any free ports; a stored cluster does if its own are taken',
+      summary: 'use any free ports (for a stored cluster: if its own are in use)',
       exclusive: ['base-port'],
     }),
     set: Flags.string({
       helpValue: 'K=V',
       multiple: true,
       multipleNonGreedy: true,
-      summary: 'setting of the engine, or default of its topics: timing=calm, wal.profile=medium',
+      summary: 'engine setting or topic default, such as timing=calm or wal.profile=medium',
     }),
     seed: Flags.string({helpValue: 'S', summary: 'random seed'}),
     disk: Flags.option({
       options: ['plain', 'lossy'] as const,
-      summary: 'lossy: lets you cut the power (kill --power-loss)',
+      summary: 'lossy: track unsynced writes, to enable kill --power-loss',
     })(),
     security: Flags.option({
       options: SECURITY_LEVELS,
-      summary: 'guard the Kafka ports, and print what clients have to set: docs/security.md',
+      summary: 'secure the Kafka ports and print the client settings (see docs/security.md)',
     })(),
-    'no-tls': Flags.boolean({summary: 'with --security sasl or acl: logins without encryption (SASL_PLAINTEXT)'}),
+    'no-tls': Flags.boolean({summary: 'with --security sasl or acl: authenticate without encryption (SASL_PLAINTEXT)'}),
     plant: Flags.string({helpValue: 'NAME', summary: 'run brokers with this planted bug (verify ls --plants)'}),
     scratch: Flags.boolean({
-      summary: 'a cluster for whoever calls: it runs until the caller ends, and leaves nothing behind',
+      summary: 'create a temporary cluster that is removed when the calling process exits',
       exclusive: ['dry-run', 'no-wait'],
     }),
-    'dry-run': Flags.boolean({summary: 'show what would be created, and create nothing'}),
-    'no-wait': Flags.boolean({summary: 'return as soon as the processes run'}),
+    'dry-run': Flags.boolean({summary: 'print the plan without creating anything'}),
+    'no-wait': Flags.boolean({summary: 'return as soon as the processes have started'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterUp.flags>): Promise<ExitCode> {
@@ -144,7 +149,7 @@ export default class ClusterUp extends BaseCommand {
 
   /** A cluster that is nobody's but the caller's: Python, Java and Go start it so for their tests. */
   async #forCaller(request: Omit<UpRequest, 'place'>): Promise<ExitCode> {
-    if (this.placeTyped) throw new UsageError('--scratch makes a cluster of its own: it takes neither -c nor --dir')
+    if (this.placeTyped) throw new UsageError('--scratch creates a temporary cluster and does not accept -c or --dir')
     const caller = new Caller()
     const up = await scratch(request, this.asker)
     if (this.asJson) this.json(inJson({...up, created: true, alreadyUp: false}))

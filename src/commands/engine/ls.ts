@@ -4,7 +4,7 @@ import {columns} from '../../cli/terminal.ts'
 import {builtInAvailability, ENGINES} from '../../engines/index.ts'
 
 export default class EngineLs extends BaseCommand {
-  static override summary = 'List the brokers that a node can run, and how to get those that are missing.'
+  static override summary = 'List the engines, and how to install those that are missing.'
   static override usage = ''
   static override examples = ['chronik engine ls']
 

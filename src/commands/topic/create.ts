@@ -11,17 +11,17 @@ export default class TopicCreate extends KafkaCommand {
   static override examples = ['chronik topic create orders --partitions 6']
   static override args = {name: Args.string({required: true})}
   static override flags = {
-    partitions: whole({min: 1, max: PARTITIONS_MAX, summary: 'number of partitions (3)'}),
+    partitions: whole({min: 1, max: PARTITIONS_MAX, summary: 'number of partitions (default: 3)'}),
     'replication-factor': whole({
       min: 1,
       max: 9,
-      summary: 'replicas of each partition (3, or as many as there are nodes)',
+      summary: 'replicas per partition (default: 3, or the number of nodes if lower)',
     }),
     config: Flags.string({
       helpValue: 'K=V',
       multiple: true,
       multipleNonGreedy: true,
-      summary: 'configuration of the topic: min.insync.replicas=1',
+      summary: 'topic setting, such as min.insync.replicas=1',
     }),
   }
 
@@ -33,7 +33,7 @@ export default class TopicCreate extends KafkaCommand {
     if (problem) throw new UsageError(problem)
     const configs = (flags.config ?? []).map(text => {
       const at = text.indexOf('=')
-      if (at < 1) throw new UsageError(`--config ${text}: it is K=V`)
+      if (at < 1) throw new UsageError(`--config ${text}: expected KEY=VALUE`)
       return {name: text.slice(0, at), value: text.slice(at + 1)}
     })
     const {name} = args

@@ -6,7 +6,7 @@ import {nameOf} from '../../client/producer.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 
 export default class TopicDelete extends KafkaCommand {
-  static override summary = 'Delete a topic. Every node puts its files aside.'
+  static override summary = 'Delete a topic. Each node keeps its files as a backup.'
   static override usage = 'NAME'
   static override examples = ['chronik topic delete orders']
   static override args = {name: Args.string({required: true})}

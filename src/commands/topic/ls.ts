@@ -12,7 +12,7 @@ export default class TopicLs extends KafkaCommand {
       .map(t => ({name: t.name, partitions: t.partitions.length, replicas: t.partitions[0]?.replicas.length ?? 0}))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     if (this.asJson) for (const row of rows) this.json(row)
-    else if (rows.length === 0) this.note('There is no topic yet.')
+    else if (rows.length === 0) this.note('No topics yet.')
     else
       this.out(
         columns(

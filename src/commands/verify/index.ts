@@ -60,7 +60,7 @@ export default class Verify extends BaseCommand {
     repeat: whole({min: 1, max: 1_000, summary: 'number of runs'}),
     jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
     shard: Flags.string({helpValue: 'I/N', summary: 'run only part I of N; report merge combines the --out folders'}),
-    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (600/s)'}),
+    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 600/s)'}),
     'self-test': Flags.boolean({
       summary: 'test that the checks catch every planted bug and report no false positives',
     }),

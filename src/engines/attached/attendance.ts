@@ -131,7 +131,7 @@ export class ForeignAttendance implements AttachedAttendance {
     this.#cluster.close()
     this.#quorums.close()
     this.#settleReady(undefined)
-    this.#settleGone('it is not watched any more')
+    this.#settleGone('it is no longer monitored')
   }
 
   async #lookNow(): Promise<void> {
@@ -181,13 +181,13 @@ export class ForeignAttendance implements AttachedAttendance {
     try {
       await this.#askBroker(again)
     } catch {
-      if (again.lost !== undefined) this.#reportGone(`its connection was lost (${lost}), and no other is taken`)
+      if (again.lost !== undefined) this.#reportGone(`its connection was lost (${lost}), and it accepts no new one`)
       else this.#silent()
     }
   }
 
   #silent(): void {
-    if (this.#life.held?.() !== true) this.#reportGone(`no answer for ${SILENT_MS / 1_000} s`)
+    if (this.#life.held?.() !== true) this.#reportGone(`no response for ${SILENT_MS / 1_000} s`)
   }
 
   #began(): void {

@@ -48,20 +48,22 @@ export function parseExec(text: string, nodes: number): [ExecVerb, string] {
   const verb = EXEC_VERBS.find(v => v === text.slice(0, Math.max(cut, 0)))
   const command = text.slice(cut + 1).trim()
   if (!verb || command === '')
-    throw new UsageError(`--exec ${oneLine(text).slice(0, 60)}: write VERB='CMD'; verbs are ${EXEC_VERBS.join(', ')}`)
+    throw new UsageError(
+      `--exec ${oneLine(text).slice(0, 60)}: expected VERB='CMD'; verbs are ${EXEC_VERBS.join(', ')}`,
+    )
   const places = new Set([...command.matchAll(PLACE)].map(m => m[1]))
   if (verb === 'fetch' && !places.has('dir'))
-    throw new UsageError('--exec fetch: its command has to say {dir}, where the files go')
-  if (verb !== 'fetch' && places.has('dir')) throw new UsageError(`--exec ${verb}: {dir} is for fetch alone`)
-  if (verb !== 'start' && places.has('lossy')) throw new UsageError(`--exec ${verb}: {lossy} is for start alone`)
+    throw new UsageError('--exec fetch: the command must contain {dir}, the destination directory')
+  if (verb !== 'fetch' && places.has('dir')) throw new UsageError(`--exec ${verb}: {dir} applies only to fetch`)
+  if (verb !== 'start' && places.has('lossy')) throw new UsageError(`--exec ${verb}: {lossy} applies only to start`)
   if (nodes > 1 && !['node', 'host', 'port'].some(p => places.has(p)))
-    throw new UsageError(`--exec ${verb}: which node? Its command says none of {node}, {host}, {port}`)
+    throw new UsageError(`--exec ${verb}: the command must identify the node with {node}, {host} or {port}`)
   return [verb, command]
 }
 
 /** The command for one node. `{dir}` and `{lossy}` are quoted where they need it, so they must not be inside quotes. */
 export function commandFor(template: string, target: Target): string {
-  if (!isHost(target.host)) throw new UsageError(`"${oneLine(target.host)}" is no name of a host.`)
+  if (!isHost(target.host)) throw new UsageError(`"${oneLine(target.host)}" is not a valid host name.`)
   return template.replace(PLACE, (_, place: keyof Target) => {
     if (place === 'lossy') return (target.lossy ?? []).map(shellWord).join(' ')
     return place === 'dir' ? shellWord(target.dir ?? '') : String(target[place])

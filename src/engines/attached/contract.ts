@@ -2,7 +2,7 @@ import type {EngineContract, EngineName} from '../../contracts/engine.ts'
 import {ENGINES, kafka} from '../built-in.ts'
 import {DEFAULT_RULES} from '../defined/contract.ts'
 
-export const NOT_OURS = 'the lab did not start these nodes: this is done to clusters of its own'
+export const NOT_OURS = 'chronik did not start these nodes, and can do this only to its own clusters'
 
 /** The lab does not know how its nodes start, and how long that takes. */
 const LEADER_WITHIN_MS = 30_000
@@ -15,7 +15,7 @@ export function attachedContract(runs: EngineName | undefined): EngineContract {
   const known = ENGINES.find(e => e.name === runs)?.contract
   return {
     metadataGroup: (known ?? kafka.contract).metadataGroup,
-    acknowledged: known ? known.acknowledged : 'not known; held to: synced to the disks of a majority',
+    acknowledged: known ? known.acknowledged : 'unknown; assumed to be fsynced on a majority',
     rules: {
       ...(known?.rules ?? DEFAULT_RULES),
       // The Kafka protocol only reports the quorum of the metadata.

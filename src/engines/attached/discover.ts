@@ -45,7 +45,7 @@ export async function discover(bootstrap: readonly Address[], withinMs: number):
   throw new ChronikError(
     'CHRONIK_NO_BROKER',
     EXIT.environment,
-    `No broker answers: ${silent.map(s => oneLine(s)).join('; ')}.`,
+    `No broker responds: ${silent.map(s => oneLine(s)).join('; ')}.`,
   )
 }
 
@@ -60,7 +60,7 @@ export async function unresolvable(
   const found = await Promise.allSettled(nodes.map(({host}) => resolve(host)))
   return nodes
     .filter((_, i) => found[i].status === 'rejected')
-    .map(({node, host, port}) => `Broker ${node - (shift ?? 0)} calls itself ${host}:${port}`)
+    .map(({node, host, port}) => `Broker ${node - (shift ?? 0)} advertises ${host}:${port}`)
     .map(who => `${who}, which this machine cannot resolve (advertised.listeners).`)
 }
 
@@ -73,17 +73,15 @@ function runsOf(apis: ReadonlyMap<number, unknown>, clusterId: string | undefine
 
 function nodesOf(brokers: ReadonlyMap<number, Address>): Pick<Discovered, 'nodes' | 'shift'> {
   const refuse = (message: string): ChronikError => new ChronikError('CHRONIK_NOT_ATTACHED', EXIT.environment, message)
-  if (brokers.size === 0) throw refuse('The broker that answered knows of no broker.')
+  if (brokers.size === 0) throw refuse('The Metadata response lists no brokers.')
   const shift = brokers.has(0) ? 1 : undefined
   const nodes = [...brokers]
     .map(([broker, {host, port}]) => {
       if (!isHost(host))
-        throw refuse(
-          `Broker ${broker} says that clients reach it at "${oneLine(host).slice(0, 80)}": that is no name of a host.`,
-        )
+        throw refuse(`Broker ${broker} advertises "${oneLine(host).slice(0, 80)}", which is not a valid host name.`)
       if (broker < 0 || broker > BROKER_MAX)
-        throw refuse(`Broker ${broker} has a number that chronik gives no node: 0 to ${BROKER_MAX} are known to it.`)
-      if (port < 1 || port > 65_535) throw refuse(`Broker ${broker} says that its port is ${port}.`)
+        throw refuse(`Broker id ${broker} is outside the supported range, 0 to ${BROKER_MAX}.`)
+      if (port < 1 || port > 65_535) throw refuse(`Broker ${broker} advertises the invalid port ${port}.`)
       return {node: nodeOfBroker(broker, shift), host, port}
     })
     .sort((a, b) => a.node - b.node)

@@ -36,7 +36,7 @@ export const attached: AttachedEngine = {
 /** Why a verb is not possible, and what it would need; undefined when it is. */
 export function whyNot(verb: ExecVerb, options: EngineOptions): string | undefined {
   if (optionsOf(options).exec[verb] !== undefined) return undefined
-  return `the lab did not start these nodes, and was given no command for ${verb} (cluster attach --exec ${verb}='CMD')`
+  return `chronik did not start these nodes, and was given no command for ${verb} (cluster attach --exec ${verb}='CMD')`
 }
 
 /** The end of a command, for people: `exit 255 after 12 ms: ssh: connect to host …` */

@@ -39,7 +39,11 @@ export async function newPorts(
   if (request.basePort !== undefined) {
     const wanted = block(request.basePort)
     if (Math.max(...all(wanted)) > 65_535)
-      throw new ChronikError('CHRONIK_PORT', EXIT.usage, `Ports from ${request.basePort} on end above 65535.`)
+      throw new ChronikError(
+        'CHRONIK_PORT',
+        EXIT.usage,
+        `The port range starting at ${request.basePort} exceeds 65535.`,
+      )
     for (const [i, port] of [...wanted.kafka, ...wanted.raft].entries())
       await needPort(port, `n${(i % count) + 1}, ${i < count ? 'kafka' : 'raft'}`)
     return wanted

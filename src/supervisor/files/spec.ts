@@ -75,7 +75,7 @@ function readAt(path: string): ClusterSpec | undefined {
   let text: string
   try {
     const stat = lstatSync(path)
-    if (!stat.isFile() || stat.size > BYTES_MAX) throw refuse(path, 'is no file of ours')
+    if (!stat.isFile() || stat.size > BYTES_MAX) throw refuse(path, 'is not a chronik file')
     text = readFileSync(path, 'utf8')
   } catch (error) {
     if (error instanceof ChronikError) throw error

@@ -189,7 +189,7 @@ export class ProcessHandle extends NodeHandle {
       if (this.running && this.id) {
         this.#send(this.id, 'SIGKILL')
         await this.#exited
-        const message = 'it did not say that it is ready'
+        const message = 'it did not report being ready'
         return {failed: {code: 'CHRONIK_NODE_SILENT', message, exitCode: EXIT.environment}}
       }
       await this.#exited
@@ -331,14 +331,14 @@ export class ProcessHandle extends NodeHandle {
       throw new ChronikError(
         'CHRONIK_NOT_RUNNING',
         EXIT.labState,
-        `n${node} is ${this.state}: only a node that runs can be told that.`,
+        `n${node} is ${this.state}: this requires a running node.`,
         {next: this.paused ? 'chronik resume' : 'chronik start'},
       )
     if (!attendance.inject)
       throw new ChronikError(
         'CHRONIK_NOT_APPLICABLE',
         EXIT.labState,
-        `n/a here: chronik cannot reach into ${this.#engine.name}.`,
+        `Not supported: chronik cannot inject faults inside ${this.#engine.name}.`,
       )
     return attendance.inject(order, INJECT_MS + (order.call === 'disk' ? (order.trouble.syncDelayMs ?? 0) : 0))
   }
@@ -354,7 +354,7 @@ export class ProcessHandle extends NodeHandle {
     await this.#signalled
     const {id} = this
     if (id) await given.until(() => isStopped(id), {withinMs: STOPPED_MS, everyMs: 2})
-    return id && isStopped(id) ? `the system holds pid ${id.pid} still` : undefined
+    return id && isStopped(id) ? `pid ${id.pid} is in the stopped state` : undefined
   }
 
   async resume(): Promise<boolean> {

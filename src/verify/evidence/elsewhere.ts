@@ -52,7 +52,7 @@ export function judgeElsewhere(o: Elsewhere, began: (dir: string) => void, tell:
   const before = nodeFolders(o.before, 'BEFORE')
   const after = nodeFolders(o.after, 'AFTER')
   for (const [node, path] of o.logs) {
-    if (!before.has(node)) throw new UsageError(`--log ${node}=…: ${oneLine(o.before)} holds no node${node}`)
+    if (!before.has(node)) throw new UsageError(`--log ${node}=…: ${oneLine(o.before)} contains no node${node}`)
     const bytes = statSync(path, {throwIfNoEntry: false})
     if (!bytes?.isFile()) throw new UsageError(`--log ${node}=${oneLine(path)}: there is no such file`)
     if (bytes.size > LOG_BYTES_MAX)
@@ -74,11 +74,11 @@ export function judgeElsewhere(o: Elsewhere, began: (dir: string) => void, tell:
 
 /** Why nothing can be told from a log; undefined when it can be tried. */
 function unfitLog(log: Uint8Array): string | undefined {
-  if (log[0] === 0x1f && log[1] === 0x8b) return 'it is compressed; unpack it first (gunzip)'
+  if (log[0] === 0x1f && log[1] === 0x8b) return 'it is compressed; decompress it first (gunzip)'
   const containers = containersIn(log)
   if (containers.length < 2) return undefined
   const named = containers.slice(0, 5).map(oneLine).join(', ')
-  return `it holds the lines of ${containers.length} containers (${named}); save those of each node in a file of their own`
+  return `it mixes the output of ${containers.length} containers (${named}); save each node's log in a separate file`
 }
 
 function nodeFolders(dir: string, what: string): Map<NodeId, string> {
@@ -88,7 +88,7 @@ function nodeFolders(dir: string, what: string): Map<NodeId, string> {
     const node = Number(/^n(?:ode)?(\d{1,9})$/.exec(name)?.[1] ?? 0)
     if (node > 0 && statSync(join(dir, name)).isDirectory()) found.set(node, join(dir, name))
   }
-  if (found.size === 0) throw new UsageError(`${what}: ${oneLine(dir)} holds no folder node1, node2, …`)
+  if (found.size === 0) throw new UsageError(`${what}: ${oneLine(dir)} contains no folder node1, node2, …`)
   return new Map([...found].sort(([a], [b]) => a - b))
 }
 
@@ -136,7 +136,7 @@ class DirectoryTrial {
     const step = (title: string, from: Partial<Record<'disks', number>>, ids: string[], note: string): void => {
       this.#step({title, from, ids, note, about, again}, tell)
     }
-    step('what lay on the disks', {}, ['D1', 'D2', 'D3', 'D4', 'D5'], sumOf(evidence, metadata))
+    step('disk contents', {}, ['D1', 'D2', 'D3', 'D4', 'D5'], sumOf(evidence, metadata))
     for (const node of nodes) this.#log(dir, node, o.logs.get(node), readLog)
     step('what the nodes recovered', {}, ['D8', 'D8e'], '')
     const first = evidence.disks.length
@@ -172,7 +172,7 @@ class DirectoryTrial {
     const monotonicMs = this.#book.now()
     this.#book.started({node, incarnation, previous: lifeBefore(node), orderedAtMs: monotonicMs})
     const wallMs = told?.began.wallMs ?? this.#startedWallMs
-    const why = path === undefined ? `no log was given (--log ${node}=PATH)` : 'its log tells of no recovery'
+    const why = path === undefined ? `no log was given (--log ${node}=PATH)` : 'its log shows no recovery'
     const said = told ? {told} : {why}
     this.#book.readings([{node, source: 'log', pushed: false, incarnation, monotonicMs, wallMs, ...said}])
   }
@@ -234,7 +234,7 @@ class DirectoryTrial {
       run: basename(dir),
       suite: 'recovery',
       ...(suite?.phase === undefined ? {} : {phase: suite.phase}),
-      proves: 'Nodes that were started again on these disks recovered what lay there, and nothing of it is gone.',
+      proves: 'The restarted nodes recovered the state on these disks, and nothing was lost.',
       startedAt: new Date(this.#startedWallMs).toISOString(),
       tookMs,
       result: worst(verdicts.map(v => v.result)),
@@ -277,7 +277,6 @@ function againWords(o: Elsewhere): string {
 /** `1=PATH`, `n1=PATH` or `node1=PATH`. */
 export function parseLog(text: string): [NodeId, string] {
   const match = /^(?:n(?:ode)?)?(\d{1,9})=(.+)$/s.exec(text)
-  if (!match || Number(match[1]) < 1)
-    throw new UsageError(`--log ${oneLine(text)}: a node and its log, such as 1=n1.log`)
+  if (!match || Number(match[1]) < 1) throw new UsageError(`--log ${oneLine(text)}: expected N=PATH, such as 1=n1.log`)
   return [Number(match[1]), match[2]]
 }

@@ -42,7 +42,7 @@ export function* unpackedMembers(path: string): Generator<Uint8Array> {
       const bytes = member.subarray(0, readSync(fd, member, 0, member.length, at))
       const text = gunzipSync(bytes, {maxOutputLength: at === 0 && bytes.length === size ? 2 ** 30 : MEMBER_BYTES_MAX})
       unpacked += text.length
-      if (unpacked > TEXT_BYTES_MAX) throw new Error(`${path} unpacks to more than ${TEXT_BYTES_MAX >> 20} MB`)
+      if (unpacked > TEXT_BYTES_MAX) throw new Error(`${path} decompresses to more than ${TEXT_BYTES_MAX >> 20} MB`)
       yield text
       at += member.length
     }

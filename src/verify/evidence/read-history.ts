@@ -84,5 +84,5 @@ function parsed(line: string, path: string, number: number): Line {
   } catch {
     // Said below.
   }
-  throw new HistoryDamaged(`${path}:${number}: no line of a history: ${line.slice(0, 80)}`)
+  throw new HistoryDamaged(`${path}:${number}: invalid history line: ${line.slice(0, 80)}`)
 }

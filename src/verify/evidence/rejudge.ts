@@ -22,11 +22,11 @@ export interface Rejudged {
  */
 export function rejudge(report: Report, stored: StoredEvidence): Rejudged[] {
   return verdictsOf(report).map((was): Rejudged => {
-    if (was.check === 'E') return {was, why: 'the lab compared it itself', same: true}
+    if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
     if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}
     const judged = stored.judged.find(j => j.number === was.number)
     const check = CHECKS.get(was.check)
-    if (!judged || (!check && was.check !== 'H')) return {was, why: 'what it was judged on was not kept', same: true}
+    if (!judged || (!check && was.check !== 'H')) return {was, why: 'its evidence was not stored', same: true}
     const evidence = asJudged(stored, judged)
     const now =
       was.check === 'H' || !check

@@ -201,7 +201,7 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
     else if (value.piece) pieces.push({name: '', items: value.piece as unknown[]})
     else {
       const kind = KINDS.find(k => value[k] !== undefined)
-      if (!kind) throw new Error(`${path}: a line of no known kind`)
+      if (!kind) throw new Error(`${path}: unknown line type`)
       if (kind === 'readings') parts.share(value.readings as NodeReading)
       if (kind === 'disks') fromPieces(value.disks as DiskReading, lists ? pieces : undefined)
       const elements = stored.evidence[kind] as unknown[]

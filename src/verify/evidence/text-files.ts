@@ -15,7 +15,7 @@ export function* linesIn(pieces: Iterable<Uint8Array>, path: string): Generator<
   for (const piece of pieces) {
     const lines = (rest + text.write(Buffer.from(piece.buffer, piece.byteOffset, piece.length))).split('\n')
     rest = lines.pop() as string
-    if (rest.length > LINE_CHARS_MAX) throw new Error(`${path}: a line without an end`)
+    if (rest.length > LINE_CHARS_MAX) throw new Error(`${path}: unterminated line`)
     yield* lines
   }
 }

@@ -182,8 +182,8 @@ export class TrialRun implements Trial {
     const {title, needs = [], needsLeader = true} = typeof named === 'string' ? {title: named} : named
     if (this.#open?.betweenSteps) this.#finish(this.#open)
     if (!this.#open) return this.#run(title, run, needs, needsLeader)
-    const open = `"${this.#open.title}" is not over`
-    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `step "${title}" was begun while ${open}: await each step`)
+    const open = `"${this.#open.title}" is still running`
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `step "${title}" was started while ${open}: await each step`)
   }
 
   async #run(title: string, run: () => Promise<unknown>, needs: readonly Need[], needsLeader: boolean): Promise<void> {
@@ -191,11 +191,11 @@ export class TrialRun implements Trial {
     if (this.#only && !this.#only.includes(title)) return
     const unmet = unmetNeed(this.#about().lacks, needs)
     if (unmet) return this.skip(title, unmet)
-    if (this.#limits?.isStalled && needsLeader) return this.#leaveOut(title, 'the step was left out', STALLED)
+    if (this.#limits?.isStalled && needsLeader) return this.#leaveOut(title, 'the step was skipped', STALLED)
     const failed =
       this.#goesOn && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled) ? this.#lastRun : undefined
     if (failed && !(await this.#mayFollow(failed, needsLeader)))
-      return this.#leaveOut(title, `no leader since step ${failed.number}`, 'the step was left out')
+      return this.#leaveOut(title, `no leader since step ${failed.number}`, 'the step was skipped')
     const step = this.#begin(title)
     try {
       await run()
@@ -231,7 +231,7 @@ export class TrialRun implements Trial {
 
   #leaveOut(title: string, seen: string, because: string): void {
     const step = this.#begin(title)
-    const judgement = unknown({expected: 'a leader to begin with', seen, because})
+    const judgement = unknown({expected: 'a leader at the start of the step', seen, because})
     this.#add({...this.#own(title), ...judgement, onAnyMachine: true})
     this.#finish(step)
   }
@@ -263,13 +263,18 @@ export class TrialRun implements Trial {
     const {noMajority} = this.#book
     const judgement =
       thrown instanceof NotSeen
-        ? fail({expected: 'what the lab waits for there', seen, because: 'what had to become true did not'})
+        ? fail({expected: 'the awaited condition is met', seen, because: 'the wait timed out'})
         : thrown instanceof LoadNotBegun && noMajority !== undefined && this.#book.wasDisturbed
-          ? fail({expected: 'a load that begins', seen: `${seen}; ${noMajority}`, because: noMajority})
-          : unknown({expected: 'the lab runs to its end', seen, because: 'the lab could not go on'})
+          ? fail({expected: 'the workload starts', seen: `${seen}; ${noMajority}`, because: noMajority})
+          : unknown({expected: 'the lab runs to its end', seen, because: 'the lab could not continue'})
     this.#add({
       check: 'E',
-      title: thrown instanceof NotSeen ? SEEN_IN_TIME : this.#goesOn ? 'the step runs to its end' : 'the lab goes on',
+      title:
+        thrown instanceof NotSeen
+          ? SEEN_IN_TIME
+          : this.#goesOn
+            ? 'the step runs to its end'
+            : 'the lab runs to its end',
       again: this.#again,
       ...judgement,
       onAnyMachine: isMistakeOfLab(thrown),
@@ -286,7 +291,7 @@ export class TrialRun implements Trial {
     if (this.#lacks('disk-reader') && this.#lacks('raft-state')) return
     const since = this.#steps.slice(this.#failedStep).flatMap(s => s.checks)
     if (since.some(c => c.check === CHECK_IDS['records-sound'])) return
-    await this.step({title: 'could not go on: all killed, every disk read', needsLeader: false}, async () => {
+    await this.step({title: 'disks checked after the lab was aborted', needsLeader: false}, async () => {
       await this.cluster.kill({role: 'all'})
       await this.cluster.disks()
       const wasLoaded = this.#book.evidence.history.some(o => o.do === 'send' && o.result === 'ok')
@@ -330,11 +335,11 @@ export class TrialRun implements Trial {
   forgot(orders: readonly string[]): void {
     if (orders.length === 0) return
     this.#add({
-      ...this.#own('every order of the lab was waited for'),
+      ...this.#own('every action of the lab was awaited'),
       ...unknown({
         expected: 'an await for each',
         seen: orders.join(', '),
-        because: 'what came of it is not known: await it',
+        because: 'its outcome is unknown: await it',
       }),
       onAnyMachine: true,
     })
@@ -379,7 +384,7 @@ export class TrialRun implements Trial {
           throw new ChronikError(
             'CHRONIK_LAB',
             EXIT.usage,
-            `no check ${id}; there are ${Object.keys(CHECK_IDS).join(' ')}`,
+            `unknown check ${id}; available: ${Object.keys(CHECK_IDS).join(' ')}`,
           )
         const verdict = runCheck(check, evidence, about, this.#again)
         verdicts.push(this.#judged(this.#add(verdict), about))
@@ -399,7 +404,7 @@ export class TrialRun implements Trial {
         const seen = shown(o?.seen ?? holds)
         // As a number of its own: that it is back after 0.4 s says nothing of 0 writes.
         this.#waitJudged(n => new RegExp(`(?<!\\w|\\d[.,])${n}(?!\\w|[.,]\\d)`).test(seen))
-        const unfit = Array.isArray(holds) ? 'was given a list: say what has to hold of it' : notAValue(holds)
+        const unfit = Array.isArray(holds) ? 'was given an array: pass a boolean condition' : notAValue(holds)
         const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? NOT_OBSERVED : ''
         const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
         return this.#add({...this.#own(title), result, expected, seen, because, onAnyMachine: unfit !== undefined})
@@ -445,7 +450,7 @@ export class TrialRun implements Trial {
           ? unknown({
               expected: `${wait.wanted} acknowledged`,
               seen: got,
-              because: 'load.acknowledged waited for them, and the lab went on without',
+              because: 'load.acknowledged timed out, and the lab ignored the result',
             })
           : fail({expected: `${wait.wanted}`, seen: `${got} (${hopeless})`, because: hopeless})),
       })

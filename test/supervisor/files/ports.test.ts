@@ -85,7 +85,7 @@ describe('ports', () => {
   it('hardening 18: those that end above 65535, and a specification that gives one twice or 0, are refused', async () => {
     await expect(newSpec({name: 'x', basePort: 65_500})).rejects.toMatchObject({
       exitCode: 2,
-      message: 'Ports from 65500 on end above 65535.',
+      message: 'The port range starting at 65500 exceeds 65535.',
     })
     const dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-ports-')))
     try {

@@ -70,9 +70,9 @@ describe("a node's process", () => {
 
   it('hardening 17: a first word that never ends, or is no word, is a failed start', async () => {
     const endless = running(`fs.writeSync(3, 'x'.repeat(66000)); setInterval(() => undefined, 1000)`)
-    expect(await endless.start()).toMatchObject({failed: {message: 'it did not say that it is ready'}})
+    expect(await endless.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
     const binary = running(`fs.writeSync(3, Buffer.from([0xff, 0xfe, 0, 10])); setInterval(() => undefined, 1000)`)
-    expect(await binary.start()).toMatchObject({failed: {message: 'it did not say that it is ready'}})
+    expect(await binary.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
     expect(binary.state).toBe('CRASHED')
   })
 
@@ -90,7 +90,7 @@ describe("a node's process", () => {
 
   it('one that lives and never says that it is ready keeps nobody waiting for ever', async () => {
     const silent = running('setInterval(() => undefined, 1000)', {readyMs: 100})
-    expect(await silent.start()).toMatchObject({failed: {message: 'it did not say that it is ready'}})
+    expect(await silent.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
     expect(silent.running).toBe(false)
   })
 
