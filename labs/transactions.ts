@@ -1,11 +1,11 @@
-// Programs that read, write and commit their offsets in one transaction, while whoever coordinates it or holds its
-// partitions is killed between two of its calls. In the end each transaction is there as a whole, or not at all.
+// Consume-transform-produce transactions, while coordinators and partition leaders are killed between their calls.
+// Each transaction must be visible completely or not at all.
 import {HISTORY_CHECKS, lab, TRANSACTION_CHECKS, type TransactionCall, type TransactionHeld} from 'chronik/lab'
 
 const CALLS: readonly TransactionCall[] = ['begin', 'send', 'sendOffsets', 'commit', 'abort']
 /** Committed before the next fault. */
 const SOME = 5
-/** In so many commits somebody dies. */
+/** The number of commits during which a node is killed. */
 const COMMITS = 3
 
 export default lab(
@@ -22,23 +22,23 @@ export default lab(
       check.notApplicable('transactions are atomic', why)
       return
     }
-    const within = {withinMs: cluster.patienceMs}
+    const within = {withinMs: cluster.failoverTimeoutMs}
     const goesOn = async (what: string): Promise<void> => {
       const committed = await load.committed(SOME, within)
       check.that(`transactions are committed ${what}`, committed >= SOME, {
-        expected: `${SOME} within ${cluster.patienceMs / 1_000} s`,
+        expected: `${SOME} within ${cluster.failoverTimeoutMs / 1_000} s`,
         seen: `${committed}`,
       })
     }
-    await load.start({acks: cluster.acks, rate: 150, idempotent: true, transactions: 3, crowd: true})
+    await load.start({acks: cluster.acks, rate: 150, idempotent: true, transactions: 3, background: true})
     const first = await load.committed(SOME, within)
     check.that('transactions are committed before any fault', first >= SOME || undefined, {
-      expected: `${SOME} within ${cluster.patienceMs / 1_000} s`,
+      expected: `${SOME} within ${cluster.failoverTimeoutMs / 1_000} s`,
       seen: first >= SOME ? `${first}` : `${first}: the cluster does not serve transactions, so no fault was injected`,
     })
     if (first < SOME) return
 
-    /** Before each call of a transaction one of those dies that have to do with it. */
+    /** Kills a node that is involved in the transaction before each of its calls. */
     const killed = async (who: (at: TransactionHeld) => Promise<number>): Promise<void> => {
       const dead: string[] = []
       for (const call of CALLS) {
@@ -78,7 +78,7 @@ export default lab(
           async at => {
             const place = at.writesTo[n % at.writesTo.length]
             const node = n === COMMITS - 1 ? cluster.node(at.coordinator) : await cluster.leader(place)
-            // The commit is asked for while the order is on its way.
+            // The commit request races with the kill.
             killed = node.kill()
             dead.push(`n${node.id}`)
           },
@@ -98,7 +98,7 @@ export default lab(
       const told = await load.fence(within)
       check.that('the fenced producer cannot commit', told === undefined ? undefined : told !== 'committed', {
         expected: 'its commit is refused',
-        seen: told ?? 'none was about to commit',
+        seen: told ?? 'no producer was about to commit',
       })
       if (told !== undefined) note(told)
       await goesOn('after that')
@@ -115,7 +115,7 @@ export default lab(
 
     await step('every transaction', async () => {
       const history = await load.stop()
-      await check(...new Set([...HISTORY_CHECKS, ...TRANSACTION_CHECKS, ...history.crowdChecks]))
+      await check(...new Set([...HISTORY_CHECKS, ...TRANSACTION_CHECKS, ...history.backgroundChecks]))
     })
   },
 )

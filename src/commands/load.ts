@@ -28,11 +28,11 @@ const STOP_MS = 5_000
 
 export default class Load extends KafkaCommand {
   static override summary =
-    'Write steadily, read everything back, and report what is missing. Ends after --for or with Ctrl-C.'
+    'Write at a steady rate, read everything back, and report lost records. Stops after --for or on Ctrl-C.'
   static override usage = '[--rate 50/s] [--acks 0|1|all] [--topics N] [--for DUR]'
   static override examples = ['chronik load', 'chronik load --rate 500/s --for 10s']
   static override flags = {
-    rate: rateFlag({default: 50, summary: 'records a second, over all topics (50/s)'}),
+    rate: rateFlag({default: 50, summary: 'records per second, over all topics (50/s)'}),
     acks: Flags.option({
       options: ['0', '1', 'all'] as const,
       default: 'all',
@@ -46,7 +46,7 @@ export default class Load extends KafkaCommand {
   protected async execute(flags: Interfaces.InferredFlags<typeof Load.flags>): Promise<ExitCode> {
     const client = await this.supervisor()
     const snapshot = await this.within(client.snapshot(), 'the supervisor')
-    const {engine} = snapshot
+    const own = await this.ownClient(snapshot)
     let interrupted = false
     let gone = false
     const over = new Promise<void>(end => {
@@ -62,8 +62,7 @@ export default class Load extends KafkaCommand {
       if (flags.for !== undefined) setTimeout(end, flags.for)
       if (flags['with-creator']) process.stdin.once('close', end).once('end', end).once('error', end).resume()
     })
-    const acks = this.typed.has('acks') ? flags.acks : contractOf({engine}).rules.loadAcks
-    const own = await this.ownClient(snapshot)
+    const acks = this.typed.has('acks') ? flags.acks : contractOf(snapshot).rules.loadAcks
     if (own && acks !== 'all') throw needsKafka(`--acks ${acks}`)
     const names = Array.from({length: flags.topics}, (_, n) => (n === 0 ? 'load' : `load-${n + 1}`))
     const load = new CountedLoad({

@@ -3,6 +3,7 @@ import {APP_STEPS} from '../../app/steps.ts'
 import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
 import {duration, whole} from '../base.ts'
 import {engineFlags} from '../engine-choice.ts'
+import {rateFlag} from '../rate.ts'
 
 /** `final` is not chosen: it runs whenever the service has an aggregate. */
 export const STEP_NAMES = Object.keys(APP_STEPS).filter(name => name !== 'final')
@@ -33,7 +34,7 @@ export const appFlags = {
   env: repeatable('NAME=TEXT', 'variable for the service, with {bootstrap}, {instance}, {port} or {dir}'),
   port: whole({min: 1, max: 65_535, summary: 'also serve the brokers at localhost:N, for a hard-coded address'}),
   instances: whole({min: 1, max: 9, summary: 'number of instances (2; 1 with --port)'}),
-  rate: whole({helpValue: 'R', min: 1, max: 10_000, summary: 'inputs per second (200; 50 with --feed)'}),
+  rate: rateFlag({helpValue: 'R', whole: true, max: 10_000, summary: 'inputs per second (200; 50 with --feed)'}),
   duplicates: Flags.string({
     helpValue: 'WORD',
     options: ['allowed', 'refused'],

@@ -628,5 +628,8 @@ export type Visitor = ConformanceClient
 /** @deprecated Use `OperationType`. */
 export type Deed = OperationType
 
-/** @deprecated Use `OPERATION_TYPES`. */
+/**
+ * @deprecated Use `OPERATION_TYPES`.
+ * @alias
+ */
 export const DEEDS = OPERATION_TYPES

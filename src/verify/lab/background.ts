@@ -5,13 +5,16 @@ import type {LabContext, LoadSpec, OperationType} from './api.ts'
 /** For a lab that needs no writes of its own. */
 const LIGHT_LOAD: LoadSpec = {partitions: 1, idempotent: true, rate: 10}
 
-/** Starts the load with the background workload, and waits for its first offset commit, which a short lab would miss. */
+/** Starts the load with the background workload, and waits for its first offset commit. */
 export async function startWithBackground(context: LabContext, spec: LoadSpec = LIGHT_LOAD): Promise<void> {
   await context.load.start({...spec, background: true})
   await waitFor(context, 'offset')
 }
 
-/** @deprecated Use `startWithBackground`. */
+/**
+ * @deprecated Use `startWithBackground`.
+ * @alias
+ */
 export const startWithCrowd = startWithBackground
 
 /** Heals all faults, starts all nodes, stops the load, and checks the client history. */
