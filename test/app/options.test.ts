@@ -61,13 +61,14 @@ describe('options of verify app', () => {
   it('reads a config file, and lets flags win', async () => {
     const config = file(
       'a.ts',
-      `export default {command: ['x'], output: 'o', rate: 5 as number, outage: '2s', env: {A: '-{dir}'}, feed() {}}`,
+      `export default {command: ['x'], output: 'o', rate: 5 as number, port: 9092, outage: '2s', env: {A: '-{dir}'}, feed() {}}`,
     )
     const spec = appSpecOf(await withConfigFile({config, command: [], rate: 9}))
     expect(spec).toMatchObject({
       command: ['x'],
       outputs: ['o'],
       rate: 9,
+      instances: 1,
       outageMs: 2_000,
       extraEnv: {A: '-{dir}'},
       kinds: [{topic: ''}],

@@ -4,7 +4,7 @@ import {loadConfig} from '../../app/load-config.ts'
 import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {explained} from '../errors.ts'
-import {type AppFlags, appFlags} from './flags.ts'
+import {type AppFlags, appFlags, withoutDefaults} from './flags.ts'
 
 export interface AppOptions extends AppFlags {
   command: string[]
@@ -24,7 +24,8 @@ export async function withConfigFile(typed: AppOptions): Promise<AppOptions> {
     if ([encode, decode].some(one => one !== undefined && typeof one !== 'function'))
       throw new UsageError('encode and decode must be functions')
     const argv = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : asFlag(name, value)))
-    const {flags} = await Parser.parse(argv, {flags: appFlags})
+    const parsed = await Parser.parse(argv, {flags: appFlags})
+    const flags = withoutDefaults(parsed.flags, name => !parsed.metadata.flags[name]?.setFromDefault)
     return {...flags, ...typed, config, hasFeedFunction, command: typed.command.length > 0 ? typed.command : command}
   } catch (error) {
     throw new UsageError(oneLine(`${typed.config}: ${explained(error as Error, [], 'verify app').message}`))

@@ -10,9 +10,11 @@ export const STEP_NAMES = Object.keys(APP_STEPS).filter(name => name !== 'final'
 
 const text = (helpValue: string, summary: string) => Flags.string({helpValue, summary})
 const repeatable = (helpValue: string, summary: string) =>
-  Flags.string({helpValue, summary: `${summary}; repeatable`, multiple: true, multipleNonGreedy: true})
+  Flags.string({helpValue, summary, multiple: true, multipleNonGreedy: true})
 
-/** The flags of `verify app`. None has a default here, because a config file may supply the value. */
+export const INSTANCES = 2
+export const RATE = 200
+
 export const appFlags = {
   config: text('FILE', 'TypeScript or JavaScript file with these options, and functions to encode, decode and feed'),
   input: repeatable('TOPIC', 'topic that the service reads'),
@@ -24,7 +26,7 @@ export const appFlags = {
   reset: text('CMD', 'command that clears external state before the service starts from scratch'),
   value: repeatable('TEXT', 'template of an input, with {id}, {uuid} or {int}'),
   values: repeatable('FILE', 'file with one such template per line'),
-  key: repeatable('TEXT', 'template of the key (key-{key})'),
+  key: repeatable('TEXT', 'template of the key (default: key-{key})'),
   header: repeatable('NAME=TEXT', 'template of a header'),
   ignore: repeatable('FIELD', 'JSON field to leave out when outputs are compared'),
   'ignore-topic': repeatable('TOPIC', 'topic that the service writes and that may lose records'),
@@ -33,27 +35,40 @@ export const appFlags = {
   registry: text('URL', 'schema registry that assigns the schema ids'),
   env: repeatable('NAME=TEXT', 'variable for the service, with {bootstrap}, {instance}, {port} or {dir}'),
   port: whole({min: 1, max: 65_535, summary: 'also serve the brokers at localhost:N, for a hard-coded address'}),
-  instances: whole({min: 1, max: 9, summary: 'number of instances (2; 1 with --port)'}),
-  rate: rateFlag({helpValue: 'R', whole: true, max: 10_000, summary: 'inputs per second (200; 50 with --feed)'}),
+  instances: whole({min: 1, max: 9, default: INSTANCES, summary: 'number of instances (default: 2; 1 with --port)'}),
+  rate: rateFlag({
+    helpValue: 'R',
+    whole: true,
+    max: 10_000,
+    default: RATE,
+    summary: 'inputs per second (default: 200; 50 with --feed)',
+  }),
   duplicates: Flags.string({
     helpValue: 'WORD',
     options: ['allowed', 'refused'],
-    summary: 'allowed: at-least-once delivery is intended (refused)',
+    default: 'refused',
+    summary: 'allowed: at-least-once delivery is intended (default: refused)',
   }),
   order: Flags.string({
     helpValue: 'WORD',
     options: ['key', 'any'],
-    summary: 'any: outputs need not be ordered per key (key)',
+    summary: 'any: outputs need not be ordered per key (default: key)',
   }),
   steps: text('LIST', `comma-separated steps to run: ${STEP_NAMES.join(', ')}`),
   outage: duration({summary: 'length of the outage in the steps all, cut and refuse'}),
-  within: duration({summary: 'how long the service may make no progress while inputs are pending (1m)'}),
+  within: duration({summary: 'how long the service may make no progress while inputs are pending (default: 1m)'}),
   faults: text('LIST', `comma-separated kinds of random faults: ${NEMESIS_FAULTS.join(', ')}`),
-  for: duration({summary: 'how long to inject random faults (30s)'}),
+  for: duration({summary: 'how long to inject random faults (default: 30s)'}),
   ...engineFlags,
-  nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of brokers (3)'}),
+  nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of brokers (default: 3)'}),
   seed: text('S', 'random seed: 1 to 16 hex digits'),
   out: text('DIR', "folder for the reports and the service's logs"),
 }
 
 export type AppFlags = Partial<Interfaces.InferredFlags<typeof appFlags>>
+
+/** Removes the defaults that the parser filled in, which a config file, `--port` or `--feed` may replace. */
+export function withoutDefaults(flags: AppFlags, isGiven: (name: string) => boolean): AppFlags {
+  const filled = Object.entries(appFlags).flatMap(([name, flag]) => (flag.default === undefined ? [] : [name]))
+  return Object.fromEntries(Object.entries(flags).filter(([name]) => !filled.includes(name) || isGiven(name)))
+}

@@ -9,8 +9,8 @@ import {flagValue} from '../errors.ts'
 import {topicProblem} from '../kafka.ts'
 import {readUserText} from '../user-file.ts'
 import type {AppOptions} from './config-file.ts'
+import {INSTANCES, RATE} from './flags.ts'
 
-const RATE = 200
 const FEED_RATE = 50
 /** Clients wait up to half as long before they retry. */
 const STANDS_MS = 60_000
@@ -48,7 +48,7 @@ export function appSpecOf(o: AppOptions): AppSpec {
     schemas: schemasOf(o, inputs, outputs),
     registry,
     port,
-    instances: o.instances ?? (port === undefined ? 2 : 1),
+    instances: o.instances ?? (port === undefined ? INSTANCES : 1),
     rate: o.rate ?? (isFed ? FEED_RATE : RATE),
     duplicatesAllowed: o.duplicates === 'allowed',
     anyOrder: o.order === 'any',

@@ -3,7 +3,7 @@ import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {withConfigFile} from '../../cli/app/config-file.ts'
-import {type AppFlags, appFlags, STEP_NAMES} from '../../cli/app/flags.ts'
+import {type AppFlags, appFlags, STEP_NAMES, withoutDefaults} from '../../cli/app/flags.ts'
 import {appSpecOf, EXAMPLE} from '../../cli/app/spec.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {chosenEngines, engineFlags} from '../../cli/engine-choice.ts'
@@ -24,12 +24,13 @@ export default class VerifyApp extends BaseCommand {
   static override strict = false
   static override flags = appFlags
 
-  protected async execute(given: AppFlags): Promise<ExitCode> {
+  protected async execute(parsed: AppFlags): Promise<ExitCode> {
     this.goOnUnread()
     if (this.placeTyped)
       throw new UsageError(
         'verify app starts its own cluster, so it takes neither -c nor --dir. Choose the broker with --engine',
       )
+    const given = withoutDefaults(parsed, name => this.typed.has(name))
     const flags = await withConfigFile({...given, command: this.#command()})
     const {seed = drawSeed()} = flags
     if (!/^[0-9a-f]{1,16}$/.test(seed)) throw new UsageError(`--seed ${oneLine(seed)}: use 1 to 16 of 0-9 a-f`)

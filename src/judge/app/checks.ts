@@ -164,7 +164,7 @@ export const staysUp: AppCheck = ({seen, fromMs}) => {
   return fail({expected, seen: `${ended.length} ended`, lines})
 }
 
-export function tracksIds({baseline}: AppEvidence): boolean {
+function tracksIds({baseline}: AppEvidence): boolean {
   return baseline?.yields.some(own => own.length > 0) ?? false
 }
 

@@ -29,10 +29,10 @@ export function risksOf(seen: AppEvidence): string[] {
 /** What the run could not observe, and a PASS therefore does not cover. */
 export function blindSpotsOf(
   seen: AppEvidence,
-  o: {discovered: readonly string[]; withoutIds: readonly string[]; hasSent: boolean},
+  o: {discovered: readonly string[]; withoutIds: readonly string[]; ignored?: readonly string[]; hasSent: boolean},
 ): string[] {
   const {baseline, outputTopics, source} = seen
-  const spots: string[] = []
+  const spots = (o.ignored ?? []).map(topic => `${topic} (--ignore-topic)`)
   if (source === 'none' && !o.hasSent)
     spots.push('records that the service dropped before they reached a broker (use --sent or --feed)')
   if (baseline) {

@@ -110,6 +110,7 @@ export class LabApp implements App {
     const {seen, spec, discovered, outputs} = this.#session
     const blind = blindSpotsOf(seen, {
       discovered,
+      ignored: spec.ignoredTopics,
       withoutIds: [...outputs.withoutIds],
       hasSent: spec.sent !== undefined,
     })
@@ -233,7 +234,8 @@ export class LabApp implements App {
   #summarize({seen, first}: AppCase, faultMs: number): void {
     const {note, time} = this.#world
     const outputs = seen.outputs.filter(o => o.number >= first)
-    note(`${formatCount(seen.inputs.length - first)} in`)
+    if (seen.source !== 'none')
+      note(`${formatCount(seen.inputs.slice(first).filter(input => input.result === 'ok').length)} in`)
     if (this.aggregates.length > 0) note('values are compared at the end')
     if (outputs.length === 0) return
     note(`${formatCount(outputs.length)} out`)

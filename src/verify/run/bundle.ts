@@ -29,7 +29,7 @@ const TAKEN = new Set([
   'service',
 ])
 /** Texts by their place: a segment of a WAL is called .log too. */
-const TEXT = /^[^/]+\.(json|jsonl|md|xml|html)$|^nodes\/n\d+\.log$|\.json$/
+const TEXT = /^[^/]+\.(json|jsonl|md|xml|html)$|^nodes\/n\d+\.log$|^service\/|\.json$/
 
 class BundleError extends ChronikError {
   constructor(message: string, next?: string) {
