@@ -122,7 +122,8 @@ function onlyUnderstood(answer: ResponseOf<18>): boolean {
 function withoutRecords(frame: Uint8Array, bodyAt: number, request: RequestOf<0>, version: number): Uint8Array {
   const topicData = request.topicData.map(topic => ({
     ...topic,
-    partitionData: topic.partitionData.map(({index}) => ({index, records: null})),
+    // Empty, not null: Apache Kafka never responds to a request with null records.
+    partitionData: topic.partitionData.map(({index}) => ({index, records: new Uint8Array(0)})),
   }))
   const w = new WireWriter(256)
   w.raw(frame.subarray(0, bodyAt))

@@ -74,7 +74,7 @@ describe('a conversation between a program and a broker', () => {
     const r = new WireReader(sent, 8)
     expect(r.nullableString(false)).toBe('a client')
     r.tagged()
-    expect(APIS[0].request(r, 9).topicData[0].partitionData).toEqual([{index: 1, records: null}])
+    expect(APIS[0].request(r, 9).topicData[0].partitionData.map(p => [p.index, p.records?.length])).toEqual([[1, 0]])
     const responses = [{name: 'invoices', partitionResponses: [{index: 1, errorCode: 2, baseOffset: 0}]}]
     const given = answer(9, w => APIS[0].write(w, {responses} as never, 9), 9)
     const [{partitionResponses}] = bodyOf(0, 9, conversation.answer(given)).responses

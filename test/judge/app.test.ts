@@ -113,6 +113,8 @@ describe('checks of a service with inputs', () => {
     expect(why()).toBe('it has not resumed since its group was rebalanced')
     seen.outputs.push(anOutput(2, {offset: 2, atMs: 9_000}))
     expect(why()).toBeUndefined()
+    seen.assignments.push({instance: 1, group: 'g', partitions: [1], atMs: 60_000})
+    expect(why()).toBeUndefined()
   })
 
   it('a long trial is judged like a short one', () => {

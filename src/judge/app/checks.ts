@@ -119,9 +119,9 @@ const goesOn: AppCheck = about => {
     return fail({expected, seen: `${wait}, and no instance runs`, lines: [...lines, cause(ALL_ENDED)]})
   const last = lastMovedMs(seen, new Set(waiting.map(a => partitionName(a.input))))
   if (last > 0) lines.push({label: 'last', text: `output or commit for their partitions at ${timeIn(seen, last)}`})
-  const assigned = seen.assignments.findLast(a => a.atMs >= fromMs)
+  const assigned = seen.assignments.find(a => a.atMs >= fromMs && a.atMs > last - IN_FLIGHT_MS)
   if (assigned) lines.push({label: 'group', text: `rebalanced at ${timeIn(seen, assigned.atMs)}`})
-  if (assigned && last < assigned.atMs + IN_FLIGHT_MS)
+  if (assigned && assigned.atMs < last + REBALANCE_MS)
     lines.push(cause('it has not resumed since its group was rebalanced'))
   return fail({expected, seen: `${wait}, with no progress for ${Math.round((stoodMs ?? 0) / 1_000)} s`, lines})
 }
@@ -137,6 +137,8 @@ function pendingIn(about: AppCase): Account[] {
 
 /** Work that was in flight during a rebalance may be seen this much later. */
 const IN_FLIGHT_MS = 1_000
+/** Work that stopped longer than this before a new assignment did not stop for that rebalance. */
+const REBALANCE_MS = 10_000
 
 /** The time of the last output or commit for these input partitions; 0 if there was none. */
 function lastMovedMs({commits, inputs, outputs}: AppEvidence, partitions: ReadonlySet<string>): number {
