@@ -35,8 +35,11 @@ export abstract class FaultCommand extends BaseCommand {
         command,
         Math.max(this.timeoutMs, this.patienceMs + ANSWER_MS) + lastsMs,
       )
+      // A terminal has already shown the progress lines.
+      const shown = process.stdout.isTTY && process.stderr.isTTY && !this.quiet ? sofar : []
+      const rest = done.lines.filter(line => !shown.includes(line))
       if (this.asJson) this.json({command, did: done.did, lines: done.lines})
-      else if (done.lines.length > 0) this.out(done.lines.join('\n'))
+      else if (rest.length > 0) this.out(rest.join('\n'))
       this.next(...done.next)
       if (action.do !== 'start' && action.do !== 'restart') return EXIT.ok
       const refused = refusals(

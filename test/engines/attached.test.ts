@@ -182,7 +182,7 @@ describe('what the brokers of a cluster say of it', () => {
     for (const host of HOSTILE)
       await expect(asked([{nodeId: 1, host, port: 9_092}]), host).rejects.toThrow(/not a valid host name/)
     await expect(asked([{nodeId: -2, host: 'k', port: 9_092}])).rejects.toThrow(/Broker id -2 is outside/)
-    await expect(asked([{nodeId: 1, host: 'k', port: -1}])).rejects.toThrow(/its port is -1/)
+    await expect(asked([{nodeId: 1, host: 'k', port: -1}])).rejects.toThrow(/invalid port -1/)
     await expect(asked([])).rejects.toThrow(/lists no brokers/)
   })
 

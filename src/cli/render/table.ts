@@ -5,7 +5,7 @@ export type Row = readonly string[] | string
 
 const GAP = '  '
 /** Text that is wrapped into a narrower column is hard to read. */
-const WRAPPED_MIN = 20
+const WRAPPED_MIN = 12
 
 interface Column {
   index: number
