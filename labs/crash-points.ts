@@ -31,7 +31,7 @@ export default lab(
     damages: true,
   },
   async ({cluster, load, topics, check, step, note, seed, now}) => {
-    const within = {withinMs: 2 * cluster.patienceMs}
+    const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     let made = 0
     /** Topics that were kept, or whose deletion met a dead node. The oldest comes first. */
     const leftOver: string[] = []

@@ -20,7 +20,7 @@ export default lab(
         s.changes.find(
           c => c.group === s.snapshot.group && c.role === 'leader' && c.atMs > cut.atMs && c.node !== old.id,
         ),
-      {withinMs: cluster.patienceMs},
+      {withinMs: cluster.failoverTimeoutMs},
     )
     await check('fault-happened', 'leader-elected', 'one-leader-a-term')
     await judgeClients(trial)

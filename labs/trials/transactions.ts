@@ -9,7 +9,7 @@ export default lab(
   {name: 'transactions', proves: 'Transactions are atomic and complete in time.', cluster: {nodesMin: 3}},
   async trial => {
     const {cluster, load, check} = trial
-    const within = {withinMs: 2 * cluster.patienceMs}
+    const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     await startWithCrowd(trial, {rate: 60, idempotent: true, transactions: 2})
     await load.committed(2, within)
     await load.before('abort', () => load.acknowledged(LOOKS, within), within)

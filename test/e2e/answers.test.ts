@@ -27,7 +27,7 @@ describe('verify answers', {timeout: 600_000}, () => {
   it('leaves a cluster of your own alone', async () => {
     await home.ok('cluster', 'up')
     const {code, stdout} = await home.run(['verify', 'answers', '-c', 'default', '--yes'])
-    expect(stdout).toMatch(/n\/a .*it needs a cluster of its own/)
+    expect(stdout).toMatch(/n\/a .*they need a temporary cluster/)
     expect(code).toBe(3)
   })
 })

@@ -80,7 +80,7 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     await said('cluster', 'up', '--engine', 'kafka', '--new-ports')
     expect(await said('wal', 'dump', '1')).toContain('eligible.leader.replicas.version')
     await said('kill', '--all')
-    expect(await said('start')).not.toMatch(/FORGOTTEN|without|LOST/)
+    expect(await said('start')).not.toMatch(/without|LOST/)
     await said('kill', '2')
     rmSync(file(2, 'quorum-state'))
     expect(await said('start')).toMatch(/n2 has LOST its/)

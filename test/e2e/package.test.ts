@@ -186,7 +186,7 @@ describe.each(Object.entries(ways))('installed %s', {timeout: 180_000}, (way, in
     )
     const help = chronik('help')
     expect(help.code).toBe(0)
-    expect(help.stdout).toContain('Nothing runs yet. Start here:  chronik cluster up')
+    expect(help.stdout).toContain('No clusters yet. Start here:  chronik cluster up')
     const kill = chronik('kill', '-h')
     expect(kill.code).toBe(0)
     expect(kill.stdout).toContain('--leader')

@@ -255,7 +255,7 @@ describe('what verify refuses', () => {
   it('a cluster that is not up: exit 5; none is made', async () => {
     const done = await home.run(['verify', 'recovery', '-c', 'nowhere', '--yes'])
     expect(done.code).toBe(5)
-    expect(done.stderr).toMatch(/No cluster nowhere is up/)
+    expect(done.stderr).toMatch(/Cluster nowhere is not running/)
   })
 
   it('verify trials refuses a cluster that is not theirs', async () => {
