@@ -126,7 +126,7 @@ export class AppWorkload implements Workload {
     return about
   }
 
-  /** Stops the service, and runs it again without faults on the same inputs. A difference is confirmed by a second run. */
+  /** Stops the service, and runs it again without faults on the same inputs. A second run confirms a difference. */
   async rerun(): Promise<FinalValuesCase> {
     const {outputs, seen} = this.session
     const {baseline = {yields: [], aggregates: []}} = seen

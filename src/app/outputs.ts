@@ -64,7 +64,7 @@ export class Outputs {
     for (const number of numbers) this.#add({number, topic, key, digest, partition, offset: record.offset, atMs: now()})
   }
 
-  /** Takes all rows that `--done` prints now. They are a multiset: their order means nothing, and rows may disappear. */
+  /** Takes all rows that `--done` prints now, as a multiset from which rows may also disappear. */
   rows(lines: readonly string[]): void {
     const {now, progress, serde, spec, templates} = this.#o
     const before = this.#rows

@@ -4,7 +4,7 @@ import type {Schema} from './schema.ts'
 const SUBJECT_NOT_FOUND = 40401
 const TIMEOUT_MS = 15_000
 
-/** The id of a schema under the subject `TOPIC-value`. It creates a missing subject, and never changes an existing one. */
+/** The id of a schema under the subject `TOPIC-value`. Creates a missing subject, but changes no existing one. */
 export async function registeredId(
   registry: string,
   topic: string,

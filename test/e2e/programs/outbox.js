@@ -1,4 +1,4 @@
-// Responds to each POST once it is in the outbox file, and publishes it later. A restart publishes the whole file again.
+// Responds to each POST once it is in the outbox file, and publishes it later. A restart republishes the file.
 import {appendFileSync, readFileSync} from 'node:fs'
 import {createServer} from 'node:http'
 import {text} from 'node:stream/consumers'
