@@ -115,6 +115,27 @@ describe('tidy', () => {
     expect(broken).toEqual([])
   })
 
+  it('only src/engines knows a particular engine', () => {
+    const name = `'(embedded|kafka|chronik-server|attached)'`
+    const engine = '(engine|runs)(\\.name)?'
+    const branch = new RegExp(
+      `\\b${engine}\\)? ([!=]==|\\?\\?|=) ${name}|\\bengine: ${name}|[!=]== '(embedded|chronik-server)'`,
+    )
+    const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/)/
+    const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => roomOf(file) !== 'engines')
+    expect(outside.filter(file => imports.get(file)?.some(target => particular.test(target)))).toEqual([])
+    const code = (file: string) => readFileSync(join(root, file), 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '')
+    expect(outside.filter(file => branch.test(code(file)))).toEqual([])
+  })
+
+  it.each(['kafka', 'chronik-server'])('the engine %s reaches the supervisor through chronik/engine alone', name => {
+    // base, client and io are libraries, as a user's engine would have its own.
+    const allowed = new RegExp(`^src/(engines/(api\\.ts|${name}/)|base/|client/|io/)`)
+    const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
+    expect(used).toContain('src/engines/api.ts')
+    expect(used.filter(target => target.startsWith('src/') && !allowed.test(target))).toEqual([])
+  })
+
   it('modules form no cycle', () => {
     expect(cycles(imports)).toEqual([])
   })

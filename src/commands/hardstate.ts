@@ -1,6 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
-import {InspectCommand, logFlags} from '../cli/wal/inspect-command.ts'
+import {InspectCommand, logFlags, readerFlag} from '../cli/wal/inspect-command.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {readCluster} from '../supervisor/registry.ts'
 
@@ -11,6 +11,7 @@ export default class HardState extends InspectCommand {
   static override strict = false
   static override flags = {
     ...logFlags,
+    engine: readerFlag,
     history: Flags.boolean({summary: 'print every HardState record of the WAL, in file order'}),
   }
 

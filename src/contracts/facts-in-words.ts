@@ -246,10 +246,11 @@ function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[]
     if (is.now === 'gone') return `${up}, then ${is.state} (${is.why ?? ''})`
     if (is.now === 'another disk') return `${up} with a different disk: its peers reject it`
     if (is.now === 'refused') return `n${node} refuses to open ${is.why ?? 'a group'}`
+    if (is.role === undefined && is.caughtUp) return up
     const progress = is.caughtUp
       ? `caught up (0 behind) after ${is.afterMs} ms`
       : `not caught up yet${is.noQuorum ? ': too few nodes are running for a quorum' : ''}`
-    return `${up}, ${is.role ?? 'unknown'} at term ${is.term ?? '?'}, ${progress}`
+    return `${up}, ${is.role ? `${is.role} at term ${is.term ?? '?'}, ` : ''}${progress}`
   }
 }
 

@@ -10,15 +10,15 @@ export interface DecodedDisk {
   entries: Iterable<DiskEntry & Required<FilePosition>>
 }
 
-/** Reads the directory that chronik keeps for a node, or a copy of it. Throws if it cannot be decoded. */
-export type DiskReader = (nodeDir: string) => DecodedDisk
+/** Reads a node's directory or a copy, with the broker's files in `folder`. Throws if they cannot be decoded. */
+export type DiskReader = (nodeDir: string, folder?: string) => DecodedDisk
 
 /** Undefined if the engine supplies no reader. */
 export function diskReaderOf({definition}: Engine): DiskReader | undefined {
   if (!definition?.disk) return undefined
   const {disk} = definition
-  return nodeDir => {
-    const dir = join(nodeDir, DATA)
+  return (nodeDir, folder = DATA) => {
+    const dir = join(nodeDir, folder)
     const {hardState: state, entries = []} = disk(dir)
     const place = ({file, at = 0, bytes = 0}: FilePosition): Required<FilePosition> => ({
       file: relative(nodeDir, resolve(dir, file)),

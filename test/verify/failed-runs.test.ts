@@ -19,6 +19,12 @@ function stored(hour: number, report: Partial<Report>): void {
 }
 
 describe('--rerun-failed', () => {
+  it('repeats a run on its engine, even after the suite has passed on another', () => {
+    stored(1, {result: 'fail', again: "chronik verify recovery --engine '/my dir/mine.ts' --binary /b --seed aa"})
+    stored(2, {result: 'pass', again: 'chronik verify recovery --seed bb'})
+    expect(failedRuns(root)).toMatchObject([{engineFlags: {engine: '/my dir/mine.ts', binary: '/b'}}])
+  })
+
   it('takes the newest run of each suite and file, where it did not pass, as it was run', () => {
     stored(1, {result: 'fail', again: 'chronik verify recovery --seed aa', seed: 'aa'})
     stored(2, {result: 'pass', again: 'chronik verify recovery --seed bb', seed: 'bb'})

@@ -1,7 +1,10 @@
+import {Flags} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
+import {type EngineRef, resolveEngine} from '../../engines/index.ts'
 import {type DiskFormat, formatOf, formatOfNode} from '../../inspect/format.ts'
 import {PROBE_BYTES} from '../../inspect/scan.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
 import {BaseCommand} from '../base.ts'
 import {groupFlags, groupOf} from '../nodes.ts'
 import {sanitise} from '../render/sanitise.ts'
@@ -18,14 +21,31 @@ export const logFlags = {
   partition: groupFlags.partition,
 }
 
+export const readerFlag = Flags.string({
+  char: 'e',
+  helpValue: 'FILE',
+  summary: 'decode the directories with the `disk` function of this engine file',
+})
+
 /** A command that reads data directories. */
 export abstract class InspectCommand extends BaseCommand {
   /** Chooses the inspector by the format of the files that the arguments name. */
-  protected async inspect(flags: {topic?: string; partition?: number}): Promise<[Inspector, Inspection]> {
+  protected async inspect(flags: {
+    topic?: string
+    partition?: number
+    engine?: string
+  }): Promise<[Inspector, Inspection]> {
     const {name: cluster, dir} = this.place()
     const group = flags.topic === undefined && flags.partition === undefined ? undefined : groupOf(flags)
     const targets = targetsOf(this.words, {cluster, dir})
+    const inspection = {...this.screen, targets: this.words, cluster, dir, group}
     const formats = targets.map(formatOfTarget)
+    const stored = targets.every(({node}) => node !== undefined) ? readSpecFile(specPath(dir)) : undefined
+    const engine = flags.engine === undefined ? stored : await engineFile(flags.engine)
+    const contract = engine?.engineOptions?.file?.contract
+    // An engine file without a reader may still run a broker whose format is known.
+    if (engine && contract && !(contract.lacks?.['disk-reader'] && formats.some(Boolean)))
+      return [await (await import('./engine-inspector.ts')).engineInspector(engine, targets), inspection]
     // Where no format is recognised, the WAL reader explains what is missing.
     const format = formats.find(Boolean) ?? 'raft-wal'
     const other = formats.findIndex(f => f && f !== format)
@@ -33,8 +53,14 @@ export abstract class InspectCommand extends BaseCommand {
       const [a, b] = [targets[formats.indexOf(format)], targets[other]].map(({name}) => sanitise(name))
       throw new UsageError(`${a} and ${b} have different file formats. Inspect them separately.`)
     }
-    return [await INSPECTORS[format](), {...this.screen, targets: this.words, cluster, dir, group}]
+    return [await INSPECTORS[format](), inspection]
   }
+}
+
+async function engineFile(word: string): Promise<EngineRef> {
+  const {engine, options} = await resolveEngine(word)
+  if (!options.file) throw new UsageError('--engine takes an engine file here. Built-in formats are detected.')
+  return {engine: engine.name, engineOptions: options}
 }
 
 function formatOfTarget({node, path}: Target): DiskFormat | undefined {

@@ -1,10 +1,6 @@
-import {existsSync, writeFileSync} from 'node:fs'
-import {createRequire} from 'node:module'
-import {join, relative, resolve} from 'node:path'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
-import {oneLine} from '../../base/one-line.ts'
-import {packageRoot} from '../../base/package-root.ts'
 import {BaseCommand} from '../../cli/base.ts'
+import {scaffold} from '../../cli/scaffold.ts'
 
 export default class LabNew extends BaseCommand {
   static override summary =
@@ -16,50 +12,9 @@ export default class LabNew extends BaseCommand {
   protected async execute(): Promise<ExitCode> {
     if (this.words.length !== 1) throw new UsageError('Specify one lab name.', 'chronik lab new lost-follower')
     const [name] = this.words
-    if (!/^[a-z0-9][a-z0-9-]{0,62}$/.test(name))
-      throw new UsageError(
-        `Invalid lab name "${oneLine(name.slice(0, 80))}": use 1 to 63 lowercase letters, digits or hyphens; do not start with a hyphen.`,
-      )
-    const file = resolve(`${name}.ts`)
-    if (existsSync(file)) throw new UsageError(`${name}.ts already exists and was not changed.`)
-    writeFileSync(file, starter(name), {flag: 'wx'})
-    const config = resolve('tsconfig.json')
-    const fresh = !existsSync(config)
-    if (fresh) writeFileSync(config, `${JSON.stringify(tsconfig(), null, 2)}\n`, {flag: 'wx'})
-    if (this.asJson) this.json({file, tsconfig: fresh ? config : null})
-    else {
-      this.out(`${name}.ts`)
-      this.out(fresh ? 'tsconfig.json' : 'tsconfig.json already exists and was not changed')
-    }
+    scaffold('lab', name, starter(name), this.screen)
     this.next(`chronik verify ./${name}.ts`)
     return EXIT.ok
-  }
-}
-
-function tsconfig() {
-  return {
-    compilerOptions: {
-      target: 'es2022',
-      module: 'esnext',
-      moduleResolution: 'bundler',
-      strict: true,
-      noEmit: true,
-      skipLibCheck: true,
-      ...pathsFromHere(),
-    },
-    include: ['*.ts'],
-  }
-}
-
-/** Where the types of `chronik/lab` lie, unless chronik is installed beside the lab, where every tool finds them. */
-function pathsFromHere(): {paths?: Record<string, string[]>} {
-  try {
-    createRequire(resolve('x.js')).resolve('chronik/lab')
-    return {}
-  } catch {
-    const types = join(packageRoot(), 'dist', 'lab.d.ts')
-    const near = relative(process.cwd(), types)
-    return {paths: {'chronik/lab': [near.startsWith('..') ? types : `./${near}`]}}
   }
 }
 

@@ -300,7 +300,8 @@ export default class Verify extends BaseCommand {
 }
 
 type Engines = Awaited<ReturnType<typeof chosenEngines>>
-type Job = Pick<RunRequest, 'lab'> & Partial<Pick<RunRequest, 'seed' | 'nodes' | 'plant' | 'powerLoss'>>
+type Job = Pick<RunRequest, 'lab'> &
+  Partial<Pick<RunRequest, 'seed' | 'nodes' | 'plant' | 'powerLoss' | 'engine' | 'engineOptions'>>
 
 /**
  * Which labs are meant. `all` is every suite that exists; without any the suites are listed. Trials bring their own
@@ -354,7 +355,8 @@ async function rerun(words: readonly string[], flags: Record<string, unknown>): 
       },
     )
   return Promise.all(
-    failed.map(async ({typed, plant, ...as}) => ({
+    failed.map(async ({typed, plant, engineFlags: stored, ...as}) => ({
+      ...(stored && flags.engine === undefined ? (await chosenEngines(stored))[0] : {}),
       lab: findLab(typed),
       ...as,
       ...(plant === undefined ? {} : {plant: await plantNamed(plant)}),

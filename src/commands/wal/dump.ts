@@ -2,7 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
 import {whole} from '../../cli/base.ts'
-import {InspectCommand, logFlags} from '../../cli/wal/inspect-command.ts'
+import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-command.ts'
 import {kindsOf, rangeOf, type Selection} from '../../cli/wal/selection.ts'
 
 const TAIL_MAX = 1_000_000
@@ -21,6 +21,7 @@ export default class WalDump extends InspectCommand {
   static override strict = false
   static override flags = {
     ...logFlags,
+    engine: readerFlag,
     kind: Flags.string({
       helpValue: 'LIST',
       summary: 'WAL record types to print: entry, hardstate, confstate, snapshot, mark, opaque, all',

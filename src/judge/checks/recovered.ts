@@ -29,6 +29,8 @@ interface Pair {
   reading: NodeReading
   /** Fields that were not reported are absent: logs say less than a node that is asked. */
   report?: Partial<RecoveryReport>
+  /** The report is the node's first polled state, which may be ahead of what it recovered. */
+  isPolled: boolean
   log?: LogTold
   refused?: RefusedGroup
   /** The next process was seen to run completely, so a group that it has not opened by then will not be opened. */
@@ -99,7 +101,9 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
         silent.push({node: disk.node, why: `it did not report ${onDisk.group} after the restart`})
       const log = reading.told?.group === onDisk.group ? reading.told : undefined
       const group = reading.live?.groups.find(g => g.group === onDisk.group)
-      const report = log ? reportOf(log) : group?.recovery
+      const report = log ? reportOf(log) : (group?.recovery ?? group?.firstObserved)
+      if (group?.firstObserved && !onDisk.hardState)
+        silent.push({node: disk.node, why: "the engine's disk reader found no HardState"})
       if (group && !report)
         silent.push({node: disk.node, why: `it did not report what it recovered for ${onDisk.group}`})
       found.push({
@@ -108,6 +112,7 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
         reading,
         log,
         report,
+        isPolled: report !== undefined && report === group?.firstObserved,
         refused: reading.live?.refused.find(r => r.group === onDisk.group),
         settled: settled && !group,
       })
@@ -211,7 +216,8 @@ function verdict(
 
 function linesOf(d: Difference, all: readonly Difference[]): VerdictLine[] {
   const {disk, onDisk} = d.pair
-  const where = d.place ? `   ${placeWords(d.place)} (${d.place.bytes} bytes, crc ok)` : ''
+  const checked = d.pair.isPolled ? '' : ` (${d.place?.bytes} bytes, crc ok)`
+  const where = d.place ? `   ${placeWords(d.place)}${checked}` : ''
   const node = distinct(all.map(other => other.pair.disk.node)).length > 1 ? `n${disk.node}  ` : ''
   const who = `${node}${isMetadata(onDisk.group) ? '' : `${onDisk.group}  `}`
   const lines: VerdictLine[] = [
@@ -219,7 +225,7 @@ function linesOf(d: Difference, all: readonly Difference[]): VerdictLine[] {
     {label: 'node', text: `${who}${d.node}   reported after the restart`},
   ]
   if (d.cause) lines.push({label: 'cause', text: d.cause})
-  if (d.place) lines.push({label: 'see', text: seeCommand(disk.dir, d.place)})
+  if (d.place && !d.pair.isPolled) lines.push({label: 'see', text: seeCommand(disk.dir, d.place)})
   return lines
 }
 
@@ -276,7 +282,8 @@ export const hardStateRecovered: Check = {
         const differs = (['term', 'vote', 'commit'] as const).some(
           field => told[field] !== undefined && disk[field] !== undefined && told[field] !== disk[field],
         )
-        if (!differs) return undefined
+        if (!differs || (p.isPolled && (term > (disk.term ?? 0) || (term === disk.term && disk.vote === 0))))
+          return undefined
         return {
           pair: p,
           disk: inWords(onDisk),
@@ -285,7 +292,8 @@ export const hardStateRecovered: Check = {
           place: onDisk.hardState,
         }
       },
-      all => `${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}: disk and node agree`,
+      all =>
+        `${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}: ${all.some(p => p.isPolled) ? 'the first polled state is not behind the disk' : 'disk and node agree'}`,
       {
         missing: log => (log.hardState ? undefined : 'it did not log which HardState it recovered'),
         lines: hardStateLines,

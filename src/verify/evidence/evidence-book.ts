@@ -21,6 +21,18 @@ import {EqualParts} from './equal-parts.ts'
 /** How many elements of each kind there were: what came after belongs to the step that is running. */
 export type Mark = Record<keyof EvidenceSet, number>
 
+/** The faults that change a node's files. */
+export const DAMAGE_FAULTS: ReadonlySet<string> = new Set([
+  'damage',
+  'cut',
+  'tear',
+  'wipe',
+  'lost file',
+  'flip',
+  'replace',
+  'repair',
+])
+
 const DEAD = ['killed', 'stopped', 'CRASHED']
 const STILL: ReadonlySet<string> = new Set([...DEAD, 'paused'])
 
@@ -297,9 +309,9 @@ export class EvidenceBook {
       const found = disk.groups.find(g => g.group === metadata)?.hardState
       const next = this.evidence.starts.find(s => s.node === node && s.previous === disk.after)?.incarnation
       const life = this.evidence.readings.filter(r => (r.live?.incarnation ?? (r.told && r.incarnation)) === next)
-      const report =
-        life.find(r => r.told)?.told?.hardState ??
-        life.find(r => r.live)?.live?.groups.find(g => g.group === metadata)?.recovery
+      const group = life.find(r => r.live)?.live?.groups.find(g => g.group === metadata)
+      const report: {term: number; vote?: NodeId; commit?: number} | undefined =
+        life.find(r => r.told)?.told?.hardState ?? group?.recovery ?? group?.firstObserved
       return [
         {
           node,

@@ -71,23 +71,11 @@ export class DeadNodeFiles implements NodeFiles {
   }
 
   all(): Array<{file: string; bytes: number}> {
-    const dataDir = this.#dataDir()
-    return readdirSync(dataDir, {recursive: true, withFileTypes: true})
-      .filter(entry => entry.isFile())
-      .map(entry => join(entry.parentPath, entry.name))
-      .filter(path => !ASIDE.test(path.slice(dataDir.length)))
-      .sort()
-      .map(path => ({file: path.slice(dataDir.length + 1), bytes: statSync(path).size}))
+    return filesIn(this.#dataDir())
   }
 
   damageable(): DamageableFile[] {
-    const matchers = this.#patterns.map(pattern => ({pattern, matches: picomatch(pattern, {dot: true, posix: true})}))
-    return this.all().flatMap(({bytes, file}) => {
-      const pattern = matchers.find(m => m.matches(file))?.pattern
-      // node.json is chronik's own record of the node's identity.
-      if (pattern === undefined || bytes === 0 || file === 'node.json') return []
-      return {file, bytes, pattern, modifiedMs: statSync(join(this.#dataDir(), file)).mtimeMs}
-    })
+    return damageableFiles(this.#dataDir(), this.#patterns)
   }
 
   indexOf(file: string, text: string): number {
@@ -206,4 +194,23 @@ export class DeadNodeFiles implements NodeFiles {
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `${file} has ${size} bytes: there is no byte ${at}`)
     return path
   }
+}
+
+function filesIn(dataDir: string): Array<{file: string; bytes: number}> {
+  return readdirSync(dataDir, {recursive: true, withFileTypes: true})
+    .filter(entry => entry.isFile())
+    .map(entry => join(entry.parentPath, entry.name))
+    .filter(path => !ASIDE.test(path.slice(dataDir.length)))
+    .sort()
+    .map(path => ({file: path.slice(dataDir.length + 1), bytes: statSync(path).size}))
+}
+
+export function damageableFiles(dataDir: string, patterns: readonly string[]): DamageableFile[] {
+  const matchers = patterns.map(pattern => ({pattern, matches: picomatch(pattern, {dot: true, posix: true})}))
+  return filesIn(dataDir).flatMap(({bytes, file}) => {
+    const pattern = matchers.find(m => m.matches(file))?.pattern
+    // node.json is chronik's own record of the node's identity.
+    if (pattern === undefined || bytes === 0 || file === 'node.json') return []
+    return {file, bytes, pattern, modifiedMs: statSync(join(dataDir, file)).mtimeMs}
+  })
 }

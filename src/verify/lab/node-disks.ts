@@ -1,7 +1,10 @@
-import {ChronikError, EXIT} from '../../base/errors.ts'
+import {join} from 'node:path'
+import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {Need} from '../../contracts/capabilities.ts'
 import type {NodeView} from '../../contracts/supervisor-protocol.ts'
+import type {DiskReader} from '../../engines/disk-reader.ts'
+import {ownDiskReader} from '../../engines/index.ts'
 import type {Codecs} from '../../formats/kafka/codecs.ts'
 import {recordsByLog} from '../../inspect/client-records.ts'
 import {readNode} from '../../inspect/node.ts'
@@ -10,8 +13,10 @@ import type {DiskReading} from '../../judge/evidence.ts'
 import {collectDisk} from '../evidence/collect.ts'
 import {Copies} from '../evidence/copies.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
+import {DAMAGE_FAULTS} from '../evidence/evidence-book.ts'
 import {lacks, whyUnreadable} from '../evidence/lacking.ts'
 import {LogsBefore} from '../evidence/logs-before.ts'
+import {ownReading} from '../evidence/own-disk.ts'
 import {type DiskLogs, SharedLogs} from '../evidence/shared-log.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
 
@@ -21,6 +26,9 @@ const DEAD: ReadonlySet<string> = new Set(['killed', 'stopped', 'CRASHED'])
 export class NodeDisks {
   /** A directory of an attached node held no log that chronik can decode. */
   hasUnknownFiles = false
+  /** The first error of the engine's own reader on a disk that no step has damaged. */
+  readerError: string | undefined
+  #ownReader: DiskReader | undefined
   readonly #observer: ClusterObserver
   readonly #book: EvidenceBook
   readonly #runDir: string
@@ -53,6 +61,7 @@ export class NodeDisks {
 
   /** Notes where the logs end now: earlier entries do not belong to this run. */
   async markStart(): Promise<void> {
+    this.#ownReader = await ownDiskReader(this.#observer.snapshot)
     const readings = await this.#observer.ask(this.#observer.snapshot.nodes.map(n => n.id))
     this.#before = new LogsBefore(readings, this.#opaqueTopics)
   }
@@ -71,6 +80,7 @@ export class NodeDisks {
 
   /** Copies every disk as it is now, so that a verdict can say where a lost record still is. */
   search(): void {
+    if (this.#ownReader) return
     for (const view of this.#observer.snapshot.nodes) {
       if (this.#whyUnreadable(view) !== undefined) continue
       const after = DEAD.has(view.state) ? (view.incarnation ?? '') : ''
@@ -84,7 +94,24 @@ export class NodeDisks {
     return noReader ?? whyUnreadable(this.#observer.snapshot, view)
   }
 
+  #copyWith(read: DiskReader, {id: node, dataDir}: NodeView, after: string): DiskReading {
+    const dir = this.#copies.take(node, dataDir)
+    const undecoded = [{why: "the engine's disk reader does not decode records"}]
+    const reading: DiskReading = {node, dir, after, copiedAtMs: this.#book.now(), groups: [], records: [], undecoded}
+    const {disks, faults} = this.#book.evidence
+    const wasDamaged = faults.some(f => DAMAGE_FAULTS.has(f.what) && f.nodes.includes(node))
+    const votes = wasDamaged ? [] : disks.findLast(d => d.node === node)?.groups[0].votes
+    try {
+      reading.groups = [ownReading(read, join(this.#runDir, dir), this.#observer.snapshot.group, votes)]
+      this.#book.disk(reading)
+    } catch (error) {
+      if (!wasDamaged) this.readerError ??= `n${node}: ${messageOf(error)}`
+    }
+    return reading
+  }
+
   #copy(view: NodeView, after: string): DiskReading {
+    if (this.#ownReader) return this.#copyWith(this.#ownReader, view, after)
     const written = new Set(this.#opaqueTopics ? this.#book.evidence.history.map(o => o.topic) : [])
     const reading = collectDisk({
       node: view.id,

@@ -17,7 +17,7 @@ import {
   worstLoss,
   worstOfStep,
 } from '../../judge/verdict.ts'
-import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
+import {DAMAGE_FAULTS, type EvidenceBook, type Mark} from '../evidence/evidence-book.ts'
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
 import type {HostLine, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
@@ -69,7 +69,6 @@ const DISKS_HOLD: readonly CheckName[] = [
 ]
 /** Checks that fail when something has not happened yet. */
 const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
-const DAMAGE: ReadonlySet<string> = new Set(['damage', 'cut', 'tear', 'wipe', 'lost file', 'flip', 'replace', 'repair'])
 
 /** Steps, checks, figures: what a lab says about what it did. Everything is told on at once. */
 export class TrialRun implements Trial {
@@ -317,7 +316,7 @@ export class TrialRun implements Trial {
   }
 
   #wasDamaged(): boolean {
-    return this.#book.evidence.faults.some(f => DAMAGE.has(f.what))
+    return this.#book.evidence.faults.some(f => DAMAGE_FAULTS.has(f.what))
   }
 
   /** Makes these checks, and tells only those that fail. */

@@ -10,23 +10,28 @@ export interface Again {
   powerLoss?: true
   promise?: PromiseName
   nodes?: number
+  /** The flags that chose its engine. */
+  engineFlags?: {engine: string; binary?: string; 'kafka-home'?: string}
 }
 
 /**
- * Of every suite and file its newest stored run, where that did not pass. Runs on clusters of somebody's own, and of
+ * Of every suite and engine its newest stored run, where that did not pass. Runs on clusters of somebody's own, and of
  * programs on trial, are left out.
  */
 export function failedRuns(root?: string): Again[] {
   const seen = new Set<string>()
   const found: Again[] = []
   for (const {report} of listRuns(root)) {
-    const typed = report && typedIn(report.again)
-    if (!report || typed === undefined || seen.has(typed) || report.cluster?.program) continue
-    seen.add(typed)
+    const after = (words: string): string | undefined => report && wordAfter(words, report.again)
+    const [typed, engine] = [after('^chronik verify'), after(' --engine')]
+    const key = `${typed} ${engine}`
+    if (!report || typed === undefined || seen.has(key) || report.cluster?.program) continue
+    seen.add(key)
     if ((report.result === 'pass' && !report.interrupted) || report.cluster?.scratch === false) continue
     found.push({
       typed,
       seed: report.seed,
+      ...(engine ? {engineFlags: {engine, binary: after(' --binary'), 'kafka-home': after(' --kafka-home')}} : {}),
       ...(report.plant ? {plant: report.plant} : {}),
       ...(report.powerLoss ? {powerLoss: true} : {}),
       ...(report.promise ? {promise: report.promise} : {}),
@@ -36,8 +41,8 @@ export function failedRuns(root?: string): Again[] {
   return found
 }
 
-/** `chronik verify './my lab.ts' --seed 7f` → `./my lab.ts` */
-function typedIn(again: string): string | undefined {
-  const word = /^chronik verify ('(?:[^']|'\\'')*'|\S+)/.exec(again)?.[1]
+/** The word that follows `pattern` in a command, without its quotes. */
+function wordAfter(pattern: string, command: string): string | undefined {
+  const word = new RegExp(String.raw`${pattern} ('(?:[^']|'\\'')*'|\S+)`).exec(command)?.[1]
   return word?.startsWith("'") ? word.slice(1, -1).replaceAll("'\\''", "'") : word
 }

@@ -5,7 +5,6 @@ import {basename, extname, join} from 'node:path'
 import {performance} from 'node:perf_hooks'
 import {pathToFileURL} from 'node:url'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
-import {packageRoot} from '../../base/package-root.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {busyWords} from '../../base/units.ts'
@@ -14,10 +13,11 @@ import type {NodeSettings} from '../../contracts/node-config.ts'
 import {contractOf, maxNodesOf} from '../../engines/index.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import {given} from '../../io/node/given-time.ts'
+import {importUserModule} from '../../io/node/user-module.ts'
 import type {About} from '../../judge/evidence.ts'
 import {lostRecords} from '../../judge/promise/assess.ts'
 import {recordCounts} from '../../judge/record-counts.ts'
-import {type Judgement, notApplicable, notOffered, worst} from '../../judge/verdict.ts'
+import {type Judgement, notApplicable, notOffered, unknown, worst} from '../../judge/verdict.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
 import {connect} from '../../supervisor/registry.ts'
 import {startLimitMs} from '../../supervisor/start-limit.ts'
@@ -253,6 +253,9 @@ async function onCluster(
   }
   const violation = clients.violation()
   if (violation) trial.found('the log client returns valid results', violation)
+  const {readerError: seen} = labCluster.nodeDisks
+  if (seen)
+    trial.found("the engine's disk reader decodes every disk", unknown({expected: 'no error', seen, because: seen}))
   trial.close()
   const records = history.operations.length > 0 ? recordCounts(history.operations) : undefined
   const loss = lostRecords(book.evidence, about())
@@ -427,21 +430,10 @@ function plan(request: HostRequest, cluster: LabCluster) {
 
 /** A built-in lab, or one of a user: code that runs because it was named. TypeScript is taken as it is. */
 async function loadLab(module: string): Promise<Lab> {
-  let loaded: {default?: unknown}
   showPlaces()
-  if (/\.mjs$/.test(module) && findsPackage(module)) loaded = await import(pathToFileURL(module).href)
-  else {
-    // By name, so that the bundler leaves it where it is installed.
-    const name = 'jiti'
-    const {createJiti} = (await import(name)) as typeof import('jiti')
-    const jiti = createJiti(pathToFileURL(module).href, {
-      alias: {'chronik/lab': join(packageRoot(), 'dist', 'lab.mjs')},
-      fsCache: false,
-      moduleCache: true,
-    })
-    loaded = (await jiti.import(module)) as {default?: unknown}
-  }
-  const lab = loaded.default as Partial<Lab> | undefined
+  const isNative = /\.mjs$/.test(module) && findsPackage(module)
+  const loaded: unknown = isNative ? (await import(pathToFileURL(module).href)).default : await importUserModule(module)
+  const lab = loaded as Partial<Lab> | undefined
   if (lab?.chronikLab !== 1 || typeof lab.run !== 'function')
     throw new ChronikError(
       'CHRONIK_NO_LAB',

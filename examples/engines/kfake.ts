@@ -1,0 +1,26 @@
+// kfake, the Kafka broker of the franz-go project. Its installer needs Go.
+//   chronik engine install examples/engines/kfake.ts
+//   chronik verify recovery --engine examples/engines/kfake.ts
+import {execFileSync} from 'node:child_process'
+import {fileURLToPath} from 'node:url'
+import {defineEngine} from 'chronik/engine'
+
+export default defineEngine({
+  command: ({dir, listen, advertise}) => [
+    './kfake/kfake',
+    '-dir',
+    dir,
+    '-listen',
+    listen.client,
+    '-advertise',
+    advertise.client,
+  ],
+  acknowledged: 'fsynced',
+  maxNodes: 1,
+  nodeId: number => number - 1,
+  install() {
+    const home = fileURLToPath(new URL('kfake', import.meta.url))
+    execFileSync('go', ['build', '-o', 'kfake', '.'], {cwd: home})
+    return {home}
+  },
+})
