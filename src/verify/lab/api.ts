@@ -67,7 +67,7 @@ export interface LabOptions {
   proves: string
   /** The lab corrupts node files, so it cannot run on an existing cluster (`-c`). */
   damages?: boolean
-  /** The capabilities and faults that the whole lab needs. If one is missing, it is reported as n/a and does not run. */
+  /** The capabilities and faults that the whole lab needs. If one is missing, the lab is skipped as n/a. */
   needs?: readonly Need[]
   /**
    * Continue with the next step after a timeout or a failed node start. Use it when the steps are independent. Faults
