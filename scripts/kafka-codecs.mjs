@@ -82,7 +82,7 @@ function generate(schema) {
   }
 
   /** What a field is in versions that do not have it, and what is written when it is not given. */
-  function fallback(field) {
+  function fallback(field, noUuid = 'NO_UUID') {
     const item = itemOf(field)
     if (field.default === 'null') return 'null'
     if (isArray(field)) return '[]'
@@ -90,12 +90,12 @@ function generate(schema) {
       if (isNullable(field)) return 'null'
       return `{${structs
         .get(item)
-        .map(f => `${lower(f.name)}: ${fallback(f)}`)
+        .map(f => `${lower(f.name)}: ${fallback(f, noUuid)}`)
         .join(', ')}}`
     }
     if (item === 'bool') return String(field.default ?? false)
     if (item === 'string') return `'${field.default ?? ''}'`
-    if (item === 'uuid') return 'NO_UUID'
+    if (item === 'uuid') return noUuid
     if (item === 'bytes' || item === 'records') return isNullable(field) ? 'null' : 'EMPTY'
     const number = Number(field.default ?? 0)
     return Number.isSafeInteger(number) || item === 'float64' ? String(number) : 'Number.MAX_SAFE_INTEGER'
@@ -136,8 +136,9 @@ function generate(schema) {
   function reader(struct, plain, tagged) {
     const lines = [...plain, ...tagged].map(field => {
       const condition = field.tag === undefined ? when(range(field.versions), valid) : 'false'
-      const value = condition === 'false' ? fallback(field) : read(field, 'r')
-      return `    ${lower(field.name)}: ${condition && condition !== 'false' ? `${condition} ? ${value} : ${fallback(field)}` : value},`
+      const absent = fallback(field, 'r.noUuid()')
+      const value = condition === 'false' ? absent : read(field, 'r')
+      return `    ${lower(field.name)}: ${condition && condition !== 'false' ? `${condition} ? ${value} : ${absent}` : value},`
     })
     const tags = tagged.map(field => {
       const condition = when(range(field.taggedVersions ?? field.versions), valid)

@@ -1,6 +1,7 @@
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home, projectRoot} from '../helpers/chronik.ts'
+import {SegmentBuilder} from '../inspect/fixtures.ts'
 import {fileName, orders, Volume} from '../kafka-volume/volume.ts'
 
 const home = new Home()
@@ -55,6 +56,14 @@ describe('the volumes of several brokers', () => {
     const id = /topic_id: (\S+)/.exec(a.read('orders-0/partition.metadata').toString())?.[1]
     expect(stdout).toContain(`TopicRecord {"name":"orders","topicId":"${id}"}`)
     expect(stdout).not.toMatch(/"[0-9a-f]{32}"/)
+  })
+
+  it('wal dump decodes the same records in a WAL', async () => {
+    const log = a.read(`__consumer_offsets-0/${fileName(0)}`)
+    const data = log.subarray(0, 12 + log.readInt32BE(8))
+    const wal = new SegmentBuilder('__consumer_offsets').head().entry(1, {data, tag: 1})
+    const {stdout} = await home.ok('wal', 'dump', a.path(a.write('../../../wal_0_0.log', wal.bytes())))
+    expect(stdout).toContain('OffsetCommit {"group":"billing"')
   })
 
   it('wal dump lists open transactions', async () => {

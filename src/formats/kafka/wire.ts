@@ -119,6 +119,11 @@ export class WireReader {
     return toHex(this.#bytes.subarray(at, at + 16))
   }
 
+  /** The value of a UUID field that the message does not have. */
+  noUuid(): string {
+    return NO_UUID
+  }
+
   varint(): number {
     let value = 0
     for (let n = 0; n < 5; n++) {

@@ -7,7 +7,7 @@ export type IndexEntry = Record<string, number>
 
 interface Layout {
   bytes: number
-  /** The fields that never decrease from one entry to the next. */
+  /** The fields that never decrease from one entry to the next. The first of them always increases. */
   sorted: readonly string[]
   read(view: DataView, at: number, baseOffset: number): IndexEntry
 }
@@ -72,7 +72,7 @@ export class IndexFile {
       chunks.push(chunk)
       for (let at = 0; at < end && !why; at += layout.bytes) {
         const entry = layout.read(view, at, this.#baseOffset)
-        const field = layout.sorted.find(name => entry[name] < (previous?.[name] ?? 0))
+        const field = layout.sorted.find((name, i) => entry[name] < (previous ? previous[name] + (i === 0 ? 1 : 0) : 0))
         if (field) why = `entry ${length} is out of order: ${field} ${entry[field]} after ${previous?.[field] ?? 0}`
         else length++
         previous = entry

@@ -6,6 +6,10 @@ export class FieldReader extends WireReader {
     return Buffer.from(super.uuid(), 'hex').toString('base64url')
   }
 
+  override noUuid(): string {
+    return Buffer.alloc(16).toString('base64url')
+  }
+
   /** A value beyond 2^53, such as a hash, is returned as a decimal string. */
   override int64(): number {
     const [high, low] = [this.int32(), this.uint32()]

@@ -1,10 +1,8 @@
-import {sanitise, shortened} from '../../render/sanitise.ts'
+import {sanitise} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
 import type {WalSource} from '../sources.ts'
 
-const LABEL_MAX = 40
-
-/** `n2`, or the path that was typed. */
+/** `n2`, or the whole path: any part of it may be what identifies the node. */
 export function labelOf({node, root}: WalSource): string {
-  return node === undefined ? shortened(sanitise(tildePath(root)), LABEL_MAX) : `n${node}`
+  return node === undefined ? sanitise(tildePath(root)) : `n${node}`
 }

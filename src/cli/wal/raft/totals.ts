@@ -31,7 +31,7 @@ export class Totals {
     if (seen.said.ambiguous) this.#ambiguous++
   }
 
-  /** `46 records, 24 entries, 3,398 bytes, every CRC right, no torn tail` */
+  /** `46 records, 24 entries, 3,398 bytes, all CRCs ok, no torn tail` */
   line(o: {marksShown: boolean; reading?: GroupReading}): string {
     const parts = [count(this.#records, 'record'), count(this.#entries, 'entry', 'entries')]
     if (this.#marks > 0)
