@@ -61,7 +61,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: 'compaction',
     proves: 'the latest value of each key survives leader crashes during compaction',
-    requires: ['idempotence'],
+    requires: ['compaction'],
   },
   {
     name: 'metadata',
