@@ -224,7 +224,7 @@ describe('repair of a damaged groups.log', () => {
     expect(logs()).toEqual([`+ 0102030405060708 ${GROUP}`, '+ 0102030405060708 orders/0'])
     expect(done.effect).toMatchObject({node: 2, effect: 'repaired'})
     expect(done.lines[0]).toMatch(
-      /^n2 groups\.log@\d+ a line that lists no group, .*: rewritten with 2 groups, 0 of them lost$/,
+      /^n2 groups\.log@\d+ malformed line before the end of the file: rewritten with 2 groups, 0 of them lost$/,
     )
     expect(w.calls).toEqual(['start false'])
     const [kept] = readdirSync(folder.path('aside'))
