@@ -41,3 +41,10 @@ it.each([
   expect(stdout).toMatch(/^FAIL .*LOST [\d,]+ of/m)
   expect(code).toBe(1)
 })
+
+it('a broker that serves from a damaged file fails storage with lost records', {tags: 'long'}, async () => {
+  const {code, stdout} = await verify('damaged', 'storage --rate 50/s')
+  expect(stdout).toMatch(/^PASS +\d+ +all killed, all restarted/m)
+  expect(stdout).toMatch(/^FAIL .*LOST [\d,]+ of/m)
+  expect(code).toBe(1)
+})

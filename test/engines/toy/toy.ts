@@ -1,7 +1,7 @@
 import {defineEngine} from 'chronik/engine'
 
 /** The smallest kind of engine: a command and a promise. */
-export function toy(mode: 'sound' | 'forget' | 'nosync') {
+export function toy(mode: 'sound' | 'forget' | 'nosync', damage?: string[]) {
   return defineEngine({
     command: ({id, listen, members}) => [
       'python3',
@@ -12,5 +12,6 @@ export function toy(mode: 'sound' | 'forget' | 'nosync') {
       ...members.map(m => m.advertise.client.port),
     ],
     acknowledged: 'fsynced',
+    damage,
   })
 }
