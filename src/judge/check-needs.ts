@@ -20,7 +20,8 @@ export const CHECK_NEEDS: Readonly<Record<CheckName, CheckNeeds>> = {
   'log-without-holes': disks('disk-entries'),
   'hard-state-fits-log': disks('disk-entries'),
   'one-vote-a-term': disks(),
-  'snapshots-sound': disks('disk-entries'),
+  // Of other snapshots, a disk reading has only the index and term.
+  'snapshots-sound': disks('disk-entries', 'internals'),
   'acknowledged-on-quorum': disks('disk-records'),
   'acknowledged-by-leader-on-disk': disks('disk-records'),
   'hard-state-recovered': disks('recovered-state'),
