@@ -116,3 +116,14 @@ export function lacksOfSize(nodes: number): Lacks {
   if (nodes >= 3) return {}
   return nodes === 2 ? {failover: 'a failover needs 3 nodes; there are 2'} : {peers: 'the cluster has only one node'}
 }
+
+/** The parts of Kafka's protocol that an engine may declare unsupported. */
+export const KAFKA_FEATURES = [
+  'idempotence',
+  'groups',
+  'transactions',
+  'compaction',
+  'delete-topics',
+  'create-partitions',
+  'delete-records',
+] as const

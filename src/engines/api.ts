@@ -2,7 +2,9 @@
  * `chronik/engine`: describes a broker to chronik. An engine file is a module whose default export is made by
  * `defineEngine`; `chronik verify recovery --engine ./mine.ts` tests that broker.
  */
+
 import type {TopicSeen} from '../client/agreed-topics.ts'
+import type {KAFKA_FEATURES} from '../contracts/capabilities.ts'
 import type {EngineContract, EngineOptions, EngineRules} from '../contracts/engine.ts'
 import type {LogClientFactory} from '../contracts/log-client.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
@@ -93,6 +95,8 @@ export interface DiskState {
   entries?: Iterable<DiskEntry>
 }
 
+export type KafkaFeature = (typeof KAFKA_FEATURES)[number]
+
 type Awaitable<T> = T | Promise<T>
 
 export interface EngineDefinition<Port extends string = never> {
@@ -137,6 +141,8 @@ export interface EngineDefinition<Port extends string = never> {
   damage?: readonly string[]
   /** A client for a protocol other than Kafka's. */
   client?: LogClientFactory
+  /** Features that suites must not use although ApiVersions lists them, each with the reason for the report. */
+  unsupported?: Partial<Record<KafkaFeature, string>>
 
   /** The flags that fill `node.options`: `--binary`, `--kafka-home`, and `--set` for `properties`. */
   accepts?: ReadonlyArray<'binary' | 'kafkaHome' | 'properties'>

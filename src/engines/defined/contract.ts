@@ -45,11 +45,12 @@ export function contractFor(definition: Definition): EngineContract {
   }
 }
 
-function lackedBy({state, monitor, disk, damage, client}: Definition): EngineContract['lacks'] {
+function lackedBy({state, monitor, disk, damage, client, unsupported}: Definition): EngineContract['lacks'] {
   const noState = state || monitor ? undefined : 'no live Raft state'
   const noDisk = disk ? undefined : 'no disk reader'
   const hardStateOnly = noDisk ?? 'only the HardState is checked on disk'
   const all: EngineContract['lacks'] = {
+    ...unsupported,
     'raft-state': noState,
     'partition-raft': noState ?? 'no Raft state of partitions',
     'recovered-state': noState,

@@ -1,7 +1,9 @@
 // Engine files are not type-checked, so the definition and everything that its functions return is validated here.
+
 import {inspect} from 'node:util'
 import * as z from 'zod/mini'
 import {nearest} from '../../base/nearest.ts'
+import {KAFKA_FEATURES} from '../../contracts/capabilities.ts'
 import type {EngineRules} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import type {BrokerId, DiskEntry, DiskState} from '../api.ts'
@@ -66,6 +68,7 @@ const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-pag
   disk: func,
   damage: list(text.check(z.regex(/^(?!\/|.*\.\.)./, 'a pattern inside the data directory'))),
   client: func,
+  unsupported: object({}, Object.fromEntries(KAFKA_FEATURES.map(feature => [feature, text]))),
   accepts: list(oneOf('binary', 'kafkaHome', 'properties')),
   defaults: func,
   locate: func,

@@ -1,6 +1,7 @@
 import type {NodeId} from '../../base/ids.ts'
+import {KAFKA_FEATURES, unmetNeed} from '../../contracts/capabilities.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
-import {logClientOf} from '../../engines/index.ts'
+import {contractOf, logClientOf} from '../../engines/index.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import type {Address} from '../../io/ports.ts'
 import type {Operation} from '../../judge/evidence.ts'
@@ -56,7 +57,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     kafkajs: support.kafkajs,
     // An engine that is limited to acks=1 implements too little of the protocol for a second library.
     platformatic: support.kafkajs && support.platformatic && cluster.acks === 'all',
-    unsupported: background === undefined ? support.unsupported : {...support.unsupported, background},
+    unsupported: {...declaredUnsupported(snapshot), ...support.unsupported, ...(background && {background})},
     access,
     bootstrap,
     addressOf,
@@ -80,6 +81,12 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
       return [...malformed.findings, ...(source ? failedFinalRead(history) : [])]
     },
   }
+}
+
+function declaredUnsupported(snapshot: ClusterSnapshot): Support['unsupported'] {
+  const {lacks} = contractOf(snapshot)
+  const reasons = KAFKA_FEATURES.map(feature => [feature, unmetNeed(lacks, [feature])?.reason])
+  return Object.fromEntries(reasons.filter(([, reason]) => reason !== undefined))
 }
 
 /** If no node responds, everything is attempted, and the workloads report the errors. */
