@@ -48,6 +48,8 @@ export class GroupOffsets {
       )
       const one = answer.topics[0]?.partitions[0]
       const code = answer.errorCode !== 0 ? answer.errorCode : (one?.errorCode ?? -1)
+      // Kafka returns -1 for an unknown group. As an error, this would hide a group that another broker has lost.
+      if (nameOf(code) === 'GROUP_ID_NOT_FOUND') return {offset: -1}
       return code === 0 && one ? {offset: one.committedOffset} : {error: nameOf(code)}
     })
   }

@@ -56,7 +56,7 @@ export async function compileLibrary(into: string): Promise<void> {
   const done = await execa('cc', [...flags, '-o', into, ...sources], {reject: false, timeout: COMPILE_MS})
   if (done.exitCode === 0) return
   const why = done.stderr?.split('\n')[0] || done.shortMessage
-  throw none(`there is no library for ${process.arch}, and cc makes none (${oneLine(why ?? '')})`)
+  throw none(`there is no library for ${process.arch}, and cc could not build one (${oneLine(why ?? '')})`)
 }
 
 function none(why: string): ChronikError {

@@ -61,7 +61,13 @@ export class GroupAsker {
       }
       return true
     } catch (thrown) {
-      for (const o of asked) if (o.result === 'open') history.ended(o, 'info', classifyFailure(thrown).error)
+      const {error} = classifyFailure(thrown)
+      // A group that does not exist has no committed offsets.
+      if (error === 'GROUP_ID_NOT_FOUND') {
+        for (const o of asked) history.acknowledged(o, undefined)
+        return true
+      }
+      for (const o of asked) if (o.result === 'open') history.ended(o, 'info', error)
       // It asks the coordinator that it knows; another client asks anew who that is.
       if (this.#admin) void clients.drop(this.#admin)
       this.#admin = undefined

@@ -369,17 +369,17 @@ for n in range(20000): os.write(log, b'y' * 100)
       alive: () => {
         expect(ask()).toBeUndefined()
         writeFileSync(join(m.root, 'past'), 'it')
-        expect(ask()).toBe('past was changed past the library that keeps what is not synced')
+        expect(ask()).toBe('past was changed by a call that the preloaded library cannot see')
         rmSync(join(m.root, 'past'))
         writeFileSync(join(m.root, 'f'), 'past it')
-        expect(ask()).toBe('f was changed past the library that keeps what is not synced')
+        expect(ask()).toBe('f was changed by a call that the preloaded library cannot see')
       },
     })
     expect(ask()).toMatch(/is not loaded into pid \d+/)
     await m.life(`os.pwrite(rw('f'), b'new', 0); print(libc.syscall(425, 8, ctypes.create_string_buffer(120)))`, {
       // Many machines have it switched off.
       alive: pid => {
-        if (usesUring(pid)) expect(ask()).toMatch(/writes by io_uring/)
+        if (usesUring(pid)) expect(ask()).toMatch(/uses io_uring/)
       },
     })
     await m.life(`

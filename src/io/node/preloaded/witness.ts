@@ -20,17 +20,17 @@ export function whyUnwitnessed(root: string, side: string, o: {isAlive: boolean}
   // Its power was cut, and no process has begun since.
   if (!o.isAlive && beganMs === 0) return undefined
   if (pid === 0)
-    return 'the library that keeps what is not synced has seen no change: the program is static, or calls the system past the C library'
+    return 'the preloaded library has seen no change: the program is static, or makes system calls directly, as Go does'
   if (!o.isAlive) return undefined
-  if (!hasMapped(pid, side)) return `the library that keeps what is not synced is not loaded into pid ${pid}`
+  if (!hasMapped(pid, side)) return `the preloaded library is not loaded into pid ${pid}`
   if (filesOfProcess(pid).includes('anon_inode:[io_uring]'))
-    return `pid ${pid} writes by io_uring, which no library sees`
+    return `pid ${pid} uses io_uring, which the preloaded library cannot see`
   const unseen = changed.find(({ino, mtimeMs}) => {
     const file = files.get(ino)
     if (mtimeMs <= beganMs || mtimeMs < Date.now() - AGED * 1_000) return false
     return !file || (!file.changing && !file.mapped && mtimeMs > file.seenMs + TICK_MS)
   })
-  return unseen && `${unseen.path} was changed past the library that keeps what is not synced`
+  return unseen && `${unseen.path} was changed by a call that the preloaded library cannot see`
 }
 
 function hasMapped(pid: number, side: string): boolean {
