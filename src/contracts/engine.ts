@@ -1,6 +1,5 @@
 import type {GroupName} from '../base/ids.ts'
 import type {AttachedOptions} from './attached.ts'
-import type {Capability} from './capabilities.ts'
 import type {Doors} from './node-config.ts'
 
 /** The name of a built-in engine or of an engine file. */
@@ -18,6 +17,47 @@ export type EngineFault =
   | 'crash-points'
   | 'plants'
   | 'members'
+
+/** What an engine or a cluster may offer besides faults. */
+export type Capability =
+  /** Role and term of each node in the metadata group, while it runs. */
+  | 'raft-state'
+  /** Each node reports that state itself, rather than the leader for all of them. */
+  | 'per-node-state'
+  /** Every partition is a Raft group whose state the nodes report. */
+  | 'partition-raft'
+  /** Whether a node has caught up, from its Raft state or from the ISR. */
+  | 'replica-state'
+  /** Term and vote that a node has after a restart. */
+  | 'recovered-state'
+  /** Term and vote, read from a data directory. */
+  | 'disk-reader'
+  /** The entries of the Raft logs, read from a data directory. */
+  | 'disk-entries'
+  /** The records of clients, read from a data directory. */
+  | 'disk-records'
+  /** A list of the files that may be damaged. */
+  | 'damage'
+  /** Clients speak Kafka's protocol. */
+  | 'kafka-protocol'
+  /** Writes with acks=all. */
+  | 'acks-all'
+  /** Idempotent producers. */
+  | 'idempotence'
+  /** Consumer groups and their committed offsets. */
+  | 'groups'
+  | 'transactions'
+  | 'compaction'
+  | 'create-topics'
+  | 'delete-topics'
+  | 'create-partitions'
+  | 'delete-records'
+  /** The nodes run chronik's own broker, so its settings, limits, file layout and state hashes are known. */
+  | 'internals'
+  /** At least two nodes. */
+  | 'peers'
+  /** At least three nodes, so that a majority remains when one fails. */
+  | 'failover'
 
 /** What an engine promises, and how its state may change. Checks and displays use it. */
 export interface EngineContract {
