@@ -28,7 +28,7 @@ const home = new Home()
 try {
   await screenshot(await dashboardPage(), 'docs/dashboard.png', {width: 928, height: 456})
   await home.ok('cluster', 'down')
-  await screenshot(await failingReport(), 'docs/report.png', {width: 1100, height: 900})
+  await screenshot(await failingReport(), 'docs/report.png', {width: 1100, height: 742})
 } finally {
   await home.remove()
 }
