@@ -195,12 +195,24 @@ export async function portsOfOneMore(spec: ClusterSpec): Promise<{kafkaPort: num
  * ever sent there.
  */
 export function claimPorts(spec: ClusterSpec): void {
+  const left = leftToBroker(spec)
   for (const {port} of portsOf(spec))
-    if (!claims.has(port))
+    if (left.includes(port)) {
+      claims.get(port)?.close()
+      claims.delete(port)
+    } else if (!claims.has(port))
       claims.set(
         port,
         claim(port, () => claims.delete(port)),
       )
+}
+
+/** A user's broker may bind UDP as well on the ports that it listens on, as gossip protocols do. */
+function leftToBroker({engineOptions, nodes, settings}: ClusterSpec): number[] {
+  const ports = engineOptions?.file?.ports
+  if (!ports?.doors) return []
+  const above = settings.links === 'relay' ? ports.doors.listensAbove : 0
+  return [0, ports.raftOffset, ...ports.doors.more].flatMap(offset => nodes.map(n => n.kafkaPort + offset + above))
 }
 
 const claims = new Map<number, Socket>()

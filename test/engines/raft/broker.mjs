@@ -1,4 +1,5 @@
 // A mock broker with one Raft node and an HTTP interface. It starts a new term, and elects itself, at every start.
+import {createSocket} from 'node:dgram'
 import {appendFileSync, existsSync, readFileSync, renameSync, writeFileSync} from 'node:fs'
 import {createServer} from 'node:http'
 
@@ -20,6 +21,8 @@ function serve(port, respond) {
   ).listen(port, '127.0.0.1')
 }
 
+// As a gossip protocol does.
+createSocket('udp4').bind(status, '127.0.0.1')
 serve(status, () => ({role: 'leader', term, vote: id, commit: lastIndex, lastIndex}))
 serve(client, ({pathname: log, searchParams}) => {
   const values = valuesOf(log)
