@@ -23,8 +23,8 @@ export function install() {
 
 function installPackages() {
   const [major, minor] = process.versions.node.split('.').map(Number)
-  if (major < 20 || (major === 20 && minor < 19) || major === 21) {
-    say(`chronik needs Node.js 20.19 or newer (20, 22 and 24 are tested); this is ${process.versions.node}.`)
+  if (major < 20 || (major === 20 && minor < 19) || major === 21 || (major === 22 && minor < 3)) {
+    say(`chronik needs Node.js 20.19+, 22.3+ or a later major version; this is ${process.versions.node}.`)
     say('Install one from your system, or with a version manager, and run this again.')
     return 4
   }

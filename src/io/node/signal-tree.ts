@@ -1,19 +1,19 @@
 import treeKill from 'tree-kill'
 import {onPath} from './on-path.ts'
-
-/** The program that tree-kill uses to list the children of a process. */
-const LISTER = process.platform === 'darwin' ? 'pgrep' : 'ps'
+import {childrenByProc, processTree} from './process-tree.ts'
 
 /**
  * Signals a child of this process and everything that it has started, such as a launcher script and its program.
  * Settles when all were signalled. The caller makes sure that `pid` is still the process that is meant.
  */
 export async function signalTree(pid: number, signal: NodeJS.Signals): Promise<void> {
-  if (onPath(LISTER)) {
-    await new Promise<void>(done => treeKill(pid, signal, () => done()))
-    return
-  }
-  // Small images have no `ps`: then only the process itself can be signalled.
+  // On Linux tree-kill needs the `ps` of procps. Small images have BusyBox's, or none.
+  if (process.platform === 'linux') for (const member of processTree(pid, childrenByProc())) send(member, signal)
+  else if (onPath('pgrep')) await new Promise<void>(done => treeKill(pid, signal, () => done()))
+  else send(pid, signal)
+}
+
+function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal)
   } catch {

@@ -1,10 +1,20 @@
-import {lstatSync, readdirSync, realpathSync, rmdirSync, rmSync, statSync, writeFileSync} from 'node:fs'
+import {
+  accessSync,
+  constants,
+  lstatSync,
+  readdirSync,
+  realpathSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import {homedir, tmpdir} from 'node:os'
 import {basename, dirname, join, parse, sep} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {makeFolder, makeTemporaryFolder} from '../../io/node/make-folder.ts'
 
-/** Socket paths are cut off by the system above this. */
+/** Bytes. `sun_path` holds 108 on Linux and 104 on macOS, and a longer path is truncated. */
 const SOCKET_PATH_MAX = 100
 const SOCKET_FOLDER = 'chronik-'
 
@@ -27,9 +37,25 @@ export function ownFolder(dir: string): string {
  * in a folder of their own.
  */
 export function socketFolder(dir: string): string {
-  if (join(dir, 'supervisor.sock').length <= SOCKET_PATH_MAX && isPrivate(dir)) return dir
-  const runtime = process.env.XDG_RUNTIME_DIR
-  return makeTemporaryFolder(SOCKET_FOLDER, runtime?.startsWith('/') && runtime.length < 50 ? runtime : tmpdir())
+  if (fitsSockets(dir) && isPrivate(dir)) return dir
+  const root = [process.env.XDG_RUNTIME_DIR, tmpdir()].find(
+    path => path?.startsWith('/') && fitsSockets(join(path, `${SOCKET_FOLDER}XXXXXX`)) && isWritable(path),
+  )
+  return makeTemporaryFolder(SOCKET_FOLDER, root ?? '/tmp')
+}
+
+function fitsSockets(dir: string): boolean {
+  return Buffer.byteLength(join(dir, 'supervisor.sock')) <= SOCKET_PATH_MAX
+}
+
+/** After `su`, and in containers, XDG_RUNTIME_DIR often names a directory that is missing or another user's. */
+function isWritable(dir: string): boolean {
+  try {
+    accessSync(dir, constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
 }
 
 /** Was a folder of this name made for the sockets of one cluster alone? */

@@ -1,4 +1,5 @@
 import {setTimeout as pause} from 'node:timers/promises'
+import {messageOf} from '../../base/errors.ts'
 import type {Connection} from '../processes/port-owner.ts'
 import type {Dialler} from './door.ts'
 
@@ -14,14 +15,15 @@ type Look = (connections: readonly Connection[]) => Promise<Dialler[]>
  */
 export class Diallers {
   readonly #look: Look
-  readonly #waiting: Array<{connection: Connection; tell(who: Dialler): void}> = []
+  readonly #waiting: Array<{connection: Connection; tell(who: Dialler | undefined): void}> = []
   #isLooking = false
 
   constructor(look: Look) {
     this.#look = look
   }
 
-  of(connection: Connection): Promise<Dialler> {
+  /** Undefined: the lookup failed. To guess "a client" would let a node through a network partition. */
+  of(connection: Connection): Promise<Dialler | undefined> {
     return new Promise(tell => {
       this.#waiting.push({connection, tell})
       if (!this.#isLooking) void this.#answerAll()
@@ -33,7 +35,10 @@ export class Diallers {
     while (this.#waiting.length > 0) {
       const asked = this.#waiting.splice(0)
       const begunMs = performance.now()
-      const found = await this.#look(asked.map(a => a.connection))
+      const found = await this.#look(asked.map(a => a.connection)).catch((error: unknown) => {
+        process.stderr.write(`Cannot identify the source of a connection, so it is reset: ${messageOf(error)}\n`)
+        return []
+      })
       for (const [at, {tell}] of asked.entries()) tell(found[at])
       await pause(Math.min(performance.now() - begunMs, REST_MS_MAX))
     }

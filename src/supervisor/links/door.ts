@@ -11,14 +11,14 @@ export type Dialler = NodeId | 'lab' | 'clients'
  */
 export class Door {
   readonly #address: OwnAddress
-  readonly #whoDials: (from: number) => Promise<Dialler>
+  readonly #whoDials: (from: number) => Promise<Dialler | undefined>
   readonly #entrances = new Map<Dialler, (socket: net.Socket) => void>()
   /** Connections of the lab that stand for those of somebody else, by their own port. */
   readonly #onBehalfOf = new Map<number, Dialler>()
   readonly #dialling = new Set<Promise<void>>()
 
   /** `whoDials` tells whose connection it is that comes from this port. */
-  constructor(at: Place, whoDials: (from: number) => Promise<Dialler>) {
+  constructor(at: Place, whoDials: (from: number) => Promise<Dialler | undefined>) {
     this.#address = new OwnAddress(at)
     this.#whoDials = whoDials
   }
@@ -43,8 +43,10 @@ export class Door {
     socket.on('error', () => undefined)
     const from = socket.remotePort ?? 0
     await Promise.all(this.#dialling)
-    const who = this.#onBehalfOf.get(from) ?? (await this.#whoDials(from))
-    const take = this.#entrances.get(who)
+    // A port of another host, or of a container, says nothing about the local process that has the same one.
+    const isLocal = socket.remoteAddress?.startsWith('127.') || socket.remoteAddress === socket.localAddress
+    const who = isLocal ? (this.#onBehalfOf.get(from) ?? (await this.#whoDials(from))) : 'clients'
+    const take = who === undefined ? undefined : this.#entrances.get(who)
     if (socket.destroyed) return
     if (take) take(socket)
     else socket.resetAndDestroy()

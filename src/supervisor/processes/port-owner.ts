@@ -9,6 +9,7 @@ export interface PortOwner {
 }
 
 const LSOF = {stdin: 'ignore', timeout: 3_000} as const
+const DIALLERS_MS = 30_000
 
 /** Who listens on a TCP port of this machine, as far as this user may see that. */
 export function portOwner(port: number): PortOwner | undefined {
@@ -29,13 +30,15 @@ export interface Connection {
   to: number
 }
 
-/** For each connection, which of these processes has dialled; undefined: none of them, as far as this user may see. */
+/**
+ * For each connection, which of these processes has dialled; undefined: none of them, as far as this user may see.
+ * Rejects if the system cannot be asked.
+ */
 export async function whoDialled(
   connections: readonly Connection[],
   pids: readonly number[],
 ): Promise<Array<number | undefined>> {
-  if (process.platform !== 'linux')
-    return Promise.all(connections.map(({from, to}) => diallerByLsof(from, to, pids).catch(() => undefined)))
+  if (process.platform !== 'linux') return diallersByLsof(connections, pids)
   const owners = new Map(pids.flatMap(pid => filesOfProcess(pid).map(name => [name, pid] as const)))
   const owned = tcpSockets().filter(({name}) => owners.has(name))
   return connections.map(({from, to}) => {
@@ -85,12 +88,20 @@ function listenerByLsof(port: number): PortOwner | undefined {
   return pid === undefined ? undefined : {pid: Number(pid), command: /^c(.*)$/m.exec(text)?.[1] ?? ''}
 }
 
-async function diallerByLsof(from: number, to: number, pids: readonly number[]): Promise<number | undefined> {
-  const {stdout} = await execa('lsof', ['-nP', '-a', '-p', pids.join(','), `-iTCP:${from}`, '-Fpn'], LSOF)
-  let pid: number | undefined
-  for (const line of stdout.split('\n')) {
+async function diallersByLsof(
+  connections: readonly Connection[],
+  pids: readonly number[],
+): Promise<Array<number | undefined>> {
+  const args = ['-nPw', '-a', '-p', pids.join(','), '-iTCP', '-Fpn']
+  const result = await execa('lsof', args, {...LSOF, timeout: DIALLERS_MS, reject: false})
+  // A silent exit 1 means that one of the processes has ended or has no connection.
+  if (result.failed && (result.exitCode !== 1 || result.stderr !== '')) throw result
+  const owners = new Map<string, number>()
+  let pid = 0
+  for (const line of result.stdout.split('\n')) {
     if (line.startsWith('p')) pid = Number(line.slice(1))
-    else if (line.includes(`:${from}->`) && line.endsWith(`:${to}`)) return pid
+    const ports = /^n.*:(\d+)->.*:(\d+)$/.exec(line)
+    if (ports) owners.set(`${ports[1]} ${ports[2]}`, pid)
   }
-  return undefined
+  return connections.map(({from, to}) => owners.get(`${from} ${to}`))
 }

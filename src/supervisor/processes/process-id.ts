@@ -1,4 +1,4 @@
-import {execFileSync} from 'node:child_process'
+import {spawnSync} from 'node:child_process'
 import {readFileSync} from 'node:fs'
 
 /** A process, told apart from a later one with the same number by its start time. */
@@ -6,6 +6,11 @@ export interface ProcessId {
   pid: number
   startTime: string
 }
+
+/** `ps` prints times in the caller's time zone and locale, which can differ from one command to the next. */
+const FIXED_FORMAT = {TZ: 'UTC0', LC_ALL: 'C'}
+/** Marks a start time in that format. Earlier releases stored local time. */
+const UTC = ' UTC'
 
 /** When a process began, in the system's own words; undefined when there is none (a zombie counts as none). */
 export function startTimeOf(pid: number): string | undefined {
@@ -19,12 +24,14 @@ export function startTimeOf(pid: number): string | undefined {
       return undefined
     }
   }
-  try {
-    const text = askPs('stat=,lstart=', pid)
-    return text.trim() === '' || text.startsWith('Z') ? undefined : text.trim().replace(/^\S+\s+/, '')
-  } catch {
-    return undefined
-  }
+  const time = startTimeByPs(pid, FIXED_FORMAT)
+  return time ? time + UTC : undefined
+}
+
+/** Empty: no such process. Undefined: `ps` failed. */
+function startTimeByPs(pid: number, env: NodeJS.ProcessEnv): string | undefined {
+  const text = askPs(['stat', 'lstart'], pid, env)
+  return text?.startsWith('Z') ? '' : text?.replace(/^\S+\s+/, '')
 }
 
 /** Does the system hold this process still (SIGSTOP)? */
@@ -34,26 +41,41 @@ export function isStopped({pid}: ProcessId): boolean {
       const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
       return stat.slice(stat.lastIndexOf(')') + 2).startsWith('T')
     }
-    return askPs('stat=', pid).startsWith('T')
+    return askPs(['stat'], pid)?.startsWith('T') ?? false
   } catch {
     return false
   }
 }
 
 /** Where there is no /proc. Without execa, because every command loads this file, and most start no process. */
-function askPs(fields: string, pid: number): string {
-  return execFileSync('ps', ['-o', fields, '-p', String(pid)], {encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore']})
+function askPs(fields: readonly string[], pid: number, env: NodeJS.ProcessEnv = {}): string | undefined {
+  const args = [...fields.flatMap(field => ['-o', `${field}=`]), '-p', String(pid)]
+  const {status, stdout, stderr} = spawnSync('ps', args, {encoding: 'utf8', env: {...process.env, ...env}})
+  // A silent exit 1 means that no process matched.
+  return status === 0 || (status === 1 && stderr === '') ? stdout.trim() : undefined
 }
 
+/** Whether the pid still belongs to this process. Undefined: that cannot be determined. */
+function matches({pid, startTime}: ProcessId): boolean | undefined {
+  if (process.platform === 'linux') return startTimeOf(pid) === startTime
+  const isUtc = String(startTime).endsWith(UTC)
+  const time = startTimeByPs(pid, isUtc ? FIXED_FORMAT : {})
+  return time === undefined ? undefined : time !== '' && startTime === (isUtc ? time + UTC : time)
+}
+
+/** In doubt, a pid that exists counts as alive: callers take over the locks and delete the data of dead processes. */
 export function isAlive(id: ProcessId): boolean {
-  return startTimeOf(id.pid) === id.startTime
+  return matches(id) ?? (id.pid > 0 && send(id.pid, 0))
 }
 
 /** Sends a signal only to the very process that is meant. False: it is gone. */
 export function signalProcess(id: ProcessId, signal: NodeJS.Signals): boolean {
-  if (!isAlive(id)) return false
+  return matches(id) === true && send(id.pid, signal)
+}
+
+function send(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
-    process.kill(id.pid, signal)
+    process.kill(pid, signal)
     return true
   } catch {
     return false

@@ -61,6 +61,16 @@ describe("a cluster's folder", () => {
     expect(dirname(socketFolder(deep))).toBe(join(root, 'run'))
   })
 
+  it('socket paths fit in bytes, with a non-ASCII directory, a long TMPDIR and a missing runtime directory', () => {
+    const dir = join(root, 'я'.repeat(40))
+    mkdirSync(dir, {mode: 0o700})
+    vi.stubEnv('TMPDIR', dir)
+    vi.stubEnv('XDG_RUNTIME_DIR', join(root, 'missing'))
+    const socket = join(socketFolder(dir), 'supervisor.sock')
+    removeSockets(socket, dir)
+    expect(Buffer.byteLength(socket)).toBeLessThan(104)
+  })
+
   it('hardening 12: what is removed with the sockets is sockets', async () => {
     vi.stubEnv('XDG_RUNTIME_DIR', root)
     const open = join(root, 'open')
