@@ -15,6 +15,7 @@ import {withSourceLines} from '../base/source-lines.ts'
 import {withCommand} from '../base/wrap.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {runsRoot} from '../supervisor/registry.ts'
+import {sanitiseLines} from './render/sanitise.ts'
 import {withInvocation} from './spelling.ts'
 import {terminalColumns} from './terminal.ts'
 
@@ -108,7 +109,7 @@ function printable(error: ChronikError, json: boolean): string {
   const next = shape.next === undefined ? undefined : withInvocation(shape.next)
   if (json) return `${JSON.stringify({error: {...shape, next}})}\n`
   const text = next === undefined ? message : beforeTry(message)
-  return `${withCommand(text, next, terminalColumns(process.stderr))}\n`
+  return `${withCommand(sanitiseLines(text), next && sanitiseLines(next), terminalColumns(process.stderr))}\n`
 }
 
 /** Keeps the stack of a failure of our own where it can be sent from. */

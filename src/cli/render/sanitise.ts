@@ -12,6 +12,11 @@ export function sanitise(text: string): string {
   })
 }
 
+/** Like `sanitise`, but keeps line feeds and tabs. */
+export function sanitiseLines(text: string): string {
+  return text.replace(/[^\n\t]+/g, sanitise)
+}
+
 const UNFIT =
   /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u115f\u1160\u180e\u200b-\u200f\u2028-\u202e\u2060-\u206f\u3164\ufeff\uffa0\ufff9-\ufffb]|[\u{e0000}-\u{e007f}]|\p{Cs}/gu
 

@@ -1,7 +1,7 @@
-import {oneLine} from '../../base/one-line.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
+import {codeBlock, codeCell, codeSpan, labelledCommand, text} from './markdown-text.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
 import {subjectOf} from './service-name.ts'
@@ -20,9 +20,9 @@ export function markdownReport(report: Report): string {
   if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [
     cluster ? `${text(whereWords(cluster))}, ${count(cluster.nodes, 'node')}, ${text(cluster.engine)}` : 'no cluster',
-    ...(cluster?.directories ? [] : [`seed \`${code(report.seed)}\``]),
+    ...(cluster?.directories ? [] : [`seed ${codeSpan(report.seed)}`]),
     ...(report.powerLoss ? ['power loss on every kill'] : []),
-    ...(report.plant ? [`planted bug \`${code(report.plant)}\``] : []),
+    ...(report.plant ? [`planted bug ${codeSpan(report.plant)}`] : []),
     `chronik ${text(report.chronik)}, ${text(machineWords(report))}`,
     report.startedAt,
   ]
@@ -36,11 +36,7 @@ export function markdownReport(report: Report): string {
     out.push(`## ${WORD[outcomeOf(v)]} ${v.number} ${text(v.title)}${nodes}`, '')
     out.push(`- expected: ${text(v.expected)}`, `- seen: ${text(v.seen)}`)
     if (v.because) out.push(`- because: ${text(v.because)}`)
-    if (v.lines.length > 0) {
-      out.push('', '```')
-      for (const l of v.lines) out.push(fenced(`${l.label.padEnd(6)} ${atRun(l.text, '.')}`))
-      out.push('```')
-    }
+    if (v.lines.length > 0) out.push('', codeBlock(v.lines.map(l => `${l.label.padEnd(6)} ${atRun(l.text, '.')}`)))
     out.push('')
   }
 
@@ -54,7 +50,7 @@ export function markdownReport(report: Report): string {
   if (report.table.length > 0) {
     out.push('| node | before (disk) | where | after (node) |', '|---|---|---|---|')
     for (const {node, before, after} of report.table) {
-      const where = before ? `\`${code(before.file)}@${before.at}\`` : ''
+      const where = before ? codeCell(`${before.file}@${before.at}`) : ''
       out.push(
         `| n${node} | ${before ? hardStateWords(before) : 'none'} | ${where} | ${after ? hardStateWords(after) : 'not queried'} |`,
       )
@@ -80,7 +76,7 @@ export function markdownReport(report: Report): string {
   const idOf = ({check}: {check: string}): string => (check === 'E' || check === 'H' ? '' : `${text(check)}: `)
   for (const v of verdictsOf(report))
     out.push(`| ${IN_TABLE[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
-  out.push('', '</details>', '', `Rerun: \`${code(report.again)}\``, '')
+  out.push('', '</details>', '', labelledCommand('Again:', report.again), '')
   return out.join('\n')
 }
 
@@ -94,7 +90,7 @@ export function markdownSummary(summary: SummaryReport): string {
   ]
   for (const r of summary.runs)
     out.push(
-      `| ${IN_TABLE[outcomeOf(r)]} | [${text(r.dir)}](${encodeURI(r.dir)}/report.md) ${text(r.suite)} | \`${code(r.seed)}\` | ${text(resultLine(r))} | ${seconds(r.tookMs)} |`,
+      `| ${IN_TABLE[outcomeOf(r)]} | [${text(r.dir)}](${encodeURI(r.dir)}/report.md) ${text(r.suite)} | ${codeCell(r.seed)} | ${text(resultLine(r))} | ${seconds(r.tookMs)} |`,
     )
   for (const run of summary.missing ?? []) out.push(`| ${IN_TABLE.unknown} | ${text(run)} | | no report | |`)
   out.push('')
@@ -104,17 +100,4 @@ export function markdownSummary(summary: SummaryReport): string {
     out.push('')
   }
   return out.join('\n')
-}
-
-/** Text in running words or a cell: nothing of it is read as Markdown or HTML. */
-function text(value: string): string {
-  return oneLine(value).replace(/[\\`*_{}[\]<>|#~]/g, c => (c === '<' ? '&lt;' : c === '>' ? '&gt;' : `\\${c}`))
-}
-
-function code(value: string): string {
-  return oneLine(value).replaceAll('`', "'").replaceAll('|', '\\|')
-}
-
-function fenced(value: string): string {
-  return oneLine(value).replaceAll('```', "'''")
 }
