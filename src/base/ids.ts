@@ -22,6 +22,13 @@ export const TRANSACTIONS_TOPIC = '__transaction_state'
 /** Of one topic. */
 export const PARTITIONS_MAX = 5_000
 
+const INTERNAL_TOPICS = new Set([OFFSETS_TOPIC, TRANSACTIONS_TOPIC, '__share_group_state'])
+
+/** Kafka's internal topics. Other names that start with `__`, such as Debezium's heartbeat topics, are ordinary. */
+export function isInternalTopic(topic: string): boolean {
+  return INTERNAL_TOPICS.has(topic)
+}
+
 /** Topics of the coordinators: the newest record of each key is kept, and their logs are compacted by snapshots. */
 export function keepsValues(topic: string): boolean {
   return topic === OFFSETS_TOPIC || topic === TRANSACTIONS_TOPIC

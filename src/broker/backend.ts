@@ -9,7 +9,7 @@ import type {Quota, QuotaChange} from '../formats/quota.ts'
 import type {BatchRefusal} from '../formats/record-batch.ts'
 import type {ScramCredential, ScramMechanism} from '../formats/scram.ts'
 import type {Io} from '../io/ports.ts'
-import type {Permit} from './partition/producers.ts'
+import type {Permit, PermitRequest} from './partition/producers.ts'
 
 /**
  * What the Kafka side of a node (`broker/kafka`) may use of the rest. The Kafka side knows nothing of Raft, WALs or
@@ -280,7 +280,7 @@ export interface Partition {
    */
   append(batch: Uint8Array, acks: -1 | 0 | 1, options?: AppendOptions): Promise<AppendResult | PartitionRefusal>
   /** To be taken before the producer's coordinator is asked. Undefined: the producer's transaction is open here. */
-  permit(producerId: number): Permit | undefined
+  permit(request: PermitRequest): Permit | undefined
   /** Everybody who has written with a producer id. */
   producers(): ProducerView[]
   /**

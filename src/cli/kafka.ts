@@ -1,5 +1,5 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
-import {isTopicName} from '../base/ids.ts'
+import {isInternalTopic, isTopicName} from '../base/ids.ts'
 import {nearest} from '../base/nearest.ts'
 import {formatDuration} from '../base/units.ts'
 import {CREATE_TOPICS, makeTopic, type TopicToMake} from '../client/admin.ts'
@@ -125,7 +125,7 @@ export abstract class KafkaCommand extends BaseCommand {
     const [found] = await this.topics(cluster, [name], withinMs)
     if (found) return found
     const all = await this.topics(cluster, undefined)
-    const own = all.map(topic => topic.name).filter(other => !other.startsWith('__'))
+    const own = all.map(topic => topic.name).filter(other => !isInternalTopic(other))
     const like = nearest(name, own)
     throw new ChronikError(
       'CHRONIK_NO_TOPIC',

@@ -1,4 +1,5 @@
 import {randomBytes} from 'node:crypto'
+import {isInternalTopic} from '../base/ids.ts'
 import type {TopicSeen} from '../client/metadata.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {GroupChange, GroupState, NodeLive} from '../contracts/node-state.ts'
@@ -95,7 +96,7 @@ export class LifeReporter {
         })),
       ),
       topics: topics
-        .filter(t => !t.name.startsWith('__'))
+        .filter(t => !isInternalTopic(t.name))
         .map(t => ({name: t.name, id: t.id, partitions: t.partitions.length})),
       topicsUnknown: reported ? undefined : true,
       connections: 0,

@@ -25,7 +25,7 @@ import {AclList} from '../../src/broker/metadata/acl-list.ts'
 import {DynamicConfigs} from '../../src/broker/metadata/dynamic-configs.ts'
 import {QuotaList} from '../../src/broker/metadata/quota-list.ts'
 import {DecidedRecords} from '../../src/broker/partition/decided-records.ts'
-import {type Permit, Producers} from '../../src/broker/partition/producers.ts'
+import {type Permit, type PermitRequest, Producers} from '../../src/broker/partition/producers.ts'
 import {Transactions} from '../../src/broker/partition/transactions.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../../src/contracts/node-config.ts'
 import type {Acl} from '../../src/formats/acl.ts'
@@ -100,8 +100,8 @@ class FakePartition implements Partition {
     return this.#transactions.openFrom ?? this.#end
   }
 
-  permit(producerId: number): Permit | undefined {
-    return this.#overlay.permit(producerId)
+  permit(request: PermitRequest): Permit | undefined {
+    return this.#overlay.permit(request)
   }
 
   producers(): ProducerView[] {

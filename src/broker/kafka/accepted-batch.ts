@@ -20,6 +20,9 @@ const GROWS_MAX = 32
 /** So that an answer stays small, however many records were packed into a batch. */
 const CULPRITS_MAX = 10_000
 
+/** Kafka's minimum. Smaller segments exist only here, to force frequent rolls, and do not limit the batch size. */
+const KAFKA_SEGMENT_BYTES_MIN = 1024 * 1024
+
 interface Refused extends BatchRefusal {
   /** The places in the batch of the records for which it is refused (KIP-467). */
   culprits?: number[]
@@ -28,6 +31,8 @@ interface Refused extends BatchRefusal {
 /** What a topic wants of the batches that it takes. */
 export interface BatchPolicy {
   bytesMax: number
+  /** A batch must also fit into a segment. */
+  segmentBytes: number
   /** How its records are to be packed; undefined: as the producer did. */
   compression: Compression | undefined
   level: number | undefined
@@ -46,8 +51,10 @@ export function batchPolicy(configs: Readonly<Record<string, string>>, settings:
   const before = configs['message.timestamp.before.max.ms']
   const after = configs['message.timestamp.after.max.ms']
   const appendTime = configs['message.timestamp.type'] === 'LogAppendTime'
+  const segmentBytes = Number(configs['segment.bytes'] ?? settings['segment.bytes'])
   return {
     bytesMax: maxMessageBytes(configs, settings),
+    segmentBytes: segmentBytes < KAFKA_SEGMENT_BYTES_MIN ? Number.POSITIVE_INFINITY : segmentBytes,
     compression,
     level: level === undefined ? undefined : Number(level),
     appendTime,

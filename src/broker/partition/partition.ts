@@ -21,7 +21,7 @@ import {beginning} from './compact-log.ts'
 import {Compacting, type CompactingHost} from './compacting.ts'
 import type {CompactionPolicy} from './compaction-rule.ts'
 import {Gate} from './gate.ts'
-import {type Permit, type ProducersOverlay, producerBatchOf} from './producers.ts'
+import {type Permit, type PermitRequest, type ProducersOverlay, producerBatchOf} from './producers.ts'
 import {type RetentionPolicy, wantedLogStart} from './retention-rule.ts'
 import {type Acks, defaultPartitionRules, type PartitionRules} from './rules.ts'
 import {newestTimestamp, offsetForTimestamp} from './time-search.ts'
@@ -329,8 +329,8 @@ export class PartitionReplica implements Partition, StateMachine {
     return this.#gate.enter(() => this.#append(batch, acks, options))
   }
 
-  permit(producerId: number): Permit | undefined {
-    return this.#overlay?.permit(producerId)
+  permit(request: PermitRequest): Permit | undefined {
+    return this.#overlay?.permit(request)
   }
 
   producers(): ProducerView[] {

@@ -44,7 +44,16 @@ interface Producer {
  * would begin one that nobody ends (KIP-890).
  */
 export interface Permit {
-  readonly producerId: number
+  readonly producerEpoch: number
+  /** The lowest sequence that asked for it. If that batch was rejected, a later one must not overtake its retry. */
+  firstSequence: number
+}
+
+export interface PermitRequest {
+  producerId: number
+  producerEpoch: number
+  /** Absent for offset commits, which have no sequence. */
+  firstSequence?: number
 }
 
 /** `fresh`: append it. A known batch is in the log at this offset. Otherwise the error code. */
@@ -103,7 +112,11 @@ export class ProducersOverlay {
   check(batch: ProducerBatch): SequenceCheck {
     if (isAnonymous(batch)) return 'fresh'
     const known = this.get(batch.producerId)
-    if (!known) return 'fresh'
+    if (!known) {
+      const permit = this.#permits.get(batch.producerId)
+      const overtakes = permit !== undefined && batch.baseSequence > permit.firstSequence
+      return overtakes ? {error: KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER} : 'fresh'
+    }
     if (batch.producerEpoch < known.epoch) return {error: KafkaError.INVALID_PRODUCER_EPOCH}
     // An epoch begins when the transaction of the one before has ended here: its marker would be refused otherwise.
     if (known.openFrom !== undefined && (!batch.transactional || batch.producerEpoch > known.epoch))
@@ -120,10 +133,13 @@ export class ProducersOverlay {
     return {error: KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER}
   }
 
-  /** Undefined: its transaction is open, and goes on without one. */
-  permit(producerId: number): Permit | undefined {
-    if (this.get(producerId)?.openFrom !== undefined) return undefined
-    const permit = this.#permits.get(producerId) ?? {producerId}
+  /** Undefined: its transaction is open, and goes on without one. A newer epoch starts the next transaction. */
+  permit({producerId, producerEpoch, firstSequence = 0}: PermitRequest): Permit | undefined {
+    const known = this.get(producerId)
+    if (known?.openFrom !== undefined && producerEpoch <= known.epoch) return undefined
+    const earlier = this.#permits.get(producerId)
+    const permit = earlier && earlier.producerEpoch >= producerEpoch ? earlier : {producerEpoch, firstSequence}
+    if (permit.producerEpoch === producerEpoch) permit.firstSequence = Math.min(permit.firstSequence, firstSequence)
     this.#permits.set(producerId, permit)
     return permit
   }

@@ -1,3 +1,4 @@
+import {changesMetadata, readBarrier, writeBarrier} from './metadata-barrier.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
 import type {Coordinator} from '../../client/coordinator.ts'
@@ -33,6 +34,8 @@ export interface Asked {
   /** How many of them hold a partition of the visitor's topics. */
   replicas: number
   address(node: NodeId): Address
+  /** The brokers behave like Apache Kafka where docs/kafka.md lists a difference from the embedded broker. */
+  foreign?: boolean
   /** Absent: none. */
   leeway?: Leeway
   /** Is shown every request and response. */
@@ -44,6 +47,7 @@ export class Asker {
   readonly kafka: KafkaCluster
   readonly nodes: readonly NodeId[]
   readonly replicas: number
+  readonly foreign: boolean
   /** The same with connections of its own, for what waits there: a broker answers each connection in order. */
   readonly beside: Asker
   /** The coordinators that FindCoordinator has named so far. They do not change while no node dies. */
@@ -59,6 +63,7 @@ export class Asker {
     this.kafka = kafka
     this.nodes = asked.nodes
     this.replicas = asked.replicas
+    this.foreign = asked.foreign ?? false
     this.#asked = asked
     this.beside = others.length > 0 ? new Asker(others, asked) : this
   }
@@ -95,10 +100,28 @@ export class Asker {
       const sentMs = clock.wallMs()
       const response = await to.ask(call, request, this.limit(withinMs))
       this.#asked.sessions?.responded(request, response, {sentMs, nowMs: clock.wallMs()})
+      if (this.foreign && changesMetadata(call.name, request)) await this.#awaitMetadata(to)
       return response
     } catch (error) {
       if (error instanceof Unanswered) throw new Wrong(`${call.name} after ${this.#last}: ${error.message}`)
       throw error
+    }
+  }
+
+  /** Waits until every broker has applied the changes that were acknowledged so far. */
+  async #awaitMetadata(to: KafkaConnection): Promise<void> {
+    const withinMs = this.limit(PROMPT_MS)
+    const last = await readBarrier(to, withinMs)
+    // Twice, because a broker shows a batch of changes before its replicas and coordinators have processed it.
+    for (const value of [last + 1, last + 2]) {
+      const error = await writeBarrier(to, value, withinMs)
+      if (error) throw new Wrong(`AlterClientQuotas: ${inWords(error)}`)
+      const isOver = this.deadline(SOON_MS)
+      for (const node of this.nodes)
+        while ((await readBarrier(this.to(node), withinMs)) < value) {
+          if (isOver()) throw new Wrong(`n${node} does not apply a metadata change`)
+          await this.kafka.pause(10)
+        }
     }
   }
 

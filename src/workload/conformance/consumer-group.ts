@@ -48,8 +48,8 @@ export class VisitedGroup implements KnownGroup {
     asker.same('the session timeout of a group is set', responses[0]?.errorCode, 0)
     const group = new VisitedGroup(asker, groupId, assignor, await coordinatorOf(asker, 'group', groupId))
     const found = await asker.ask(CALLS.Metadata, {topics: topics.map(name => ({name}))})
-    for (const [n, {partitions, topicId}] of found.topics.entries())
-      group.topics.set(topics[n], {id: topicId, partitions: partitions.length})
+    for (const name of topics)
+      for (const {partitions, topicId} of found.topics.filter(topic => topic.name === name)) group.topics.set(name, {id: topicId, partitions: partitions.length})
     return group
   }
 

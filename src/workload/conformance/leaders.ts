@@ -62,7 +62,7 @@ export async function movePartition(asker: Asker, {topic}: Visited): Promise<voi
     const seen = async (): Promise<unknown> => {
       const moving = await asker.ask(CALLS.ListPartitionReassignments, {topics: null, timeoutMs: MOVED_MS})
       const {topics} = await asker.ask(CALLS.Metadata, {topics: [{name: topic}]}, asker.any(), withinMs)
-      const [{isrNodes, leaderId, replicaNodes}] = topics[0].partitions
+      const [{isrNodes, leaderId, replicaNodes}] = topics[0].partitions.filter(p => p.partitionIndex === 0)
       const read = to.includes(leaderId) && (await log.read(0, {to: asker.to(leaderId)}))
       return {moving: moving.topics.length, replicas: replicaNodes, inSync: isrNodes.length, batches: read}
     }

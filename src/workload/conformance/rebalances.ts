@@ -257,7 +257,7 @@ async function hang(group: VisitedGroup, member: Consumer, other: Consumer): Pro
   throw new Wrong(`${member.id} hangs for twice its rebalance timeout, and is still a member`)
 }
 
-/** Only a member's present epoch will do. */
+/** An older epoch is valid only for a partition that the member has owned since then (KIP-1251). */
 async function commit(group: VisitedGroup, member: Consumer): Promise<void> {
   const {asker, groupId} = group
   const [name] = member.topics
@@ -268,7 +268,9 @@ async function commit(group: VisitedGroup, member: Consumer): Promise<void> {
   }
   const stale = member instanceof NewConsumer ? KafkaError.STALE_MEMBER_EPOCH : KafkaError.ILLEGAL_GENERATION
   asker.same(`a commit of ${member.id}`, await committed(member.epoch, member.epoch), 0)
-  asker.same(`a commit of ${member.id} with the epoch before`, await committed(member.epoch - 1, 99), stale)
+  asker.same(`a commit of ${member.id} with a future epoch`, await committed(member.epoch + 1, 99), stale)
+  if (!member.reads.has(`${name}/0`))
+    asker.same(`a commit of ${member.id} with the epoch before`, await committed(member.epoch - 1, 99), stale)
   const {topics} = await askCoordinator(group, CALLS.OffsetFetch, {groupId, topics: [{name, partitionIndexes: [0]}]})
   asker.same(`what ${member.id} has committed`, `at ${topics[0].partitions[0].committedOffset}`, `at ${member.epoch}`)
 }

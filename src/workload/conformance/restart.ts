@@ -71,7 +71,7 @@ async function storeTopic(asker: Asker, {topic}: Visited): Promise<Stored> {
   asker.same('configurations of a topic and of a group', [responses[0]?.errorCode, responses[1]?.errorCode], [0, 0])
   const partitions = async (): Promise<unknown> => {
     const [{partitions, topicId}] = (await asker.ask(CALLS.Metadata, {topics: [{name: topic}]})).topics
-    return [topicId, ...partitions.map(p => p.replicaNodes)]
+    return [topicId, ...partitions.sort((a, b) => a.partitionIndex - b.partitionIndex).map(p => p.replicaNodes)]
   }
   const configurations = async (): Promise<unknown> => {
     const asked = resources.map(({configs, ...which}) => ({...which, configurationKeys: [configs[0].name]}))

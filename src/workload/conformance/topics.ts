@@ -27,9 +27,12 @@ export async function createTopic(
   const [{errorCode, numPartitions, replicationFactor, topicId}] = made.topics
   asker.same(`creation of ${topic}`, [errorCode, numPartitions, replicationFactor], [0, 3, replicas])
   for (const node of nodes) {
-    const asked = {topics: [{name: topic}, {name: null, topicId}, {name: null, topicId: UNKNOWN_ID}]}
-    const seen = await asker.ask(CALLS.Metadata, asked, asker.to(node))
-    const [named, byId, nobody] = seen.topics
+    const seen = await asker.ask(CALLS.Metadata, {topics: [{name: topic}]}, asker.to(node))
+    const [named] = seen.topics
+    // Kafka ignores the names in a request that has ids, and responds in any order.
+    const withId = async (id: string) =>
+      (await asker.ask(CALLS.Metadata, {topics: [{name: null, topicId: id}]}, asker.to(node))).topics[0]
+    const [byId, nobody] = [await withId(topicId), await withId(UNKNOWN_ID)]
     asker.same(`brokers by n${node}`, seen.brokers.map(b => b.nodeId).sort(), [...nodes].sort())
     asker.same(`a topic without a name by n${node}`, nobody.errorCode, KafkaError.UNKNOWN_TOPIC_ID)
     for (const one of [named, byId]) {
@@ -48,13 +51,13 @@ export async function createWrongly(asker: Asker, existing: string): Promise<voi
   const one = {name: topic, numPartitions: 1, replicationFactor: replicas}
   const assigned = (...brokerIds: number[][]) =>
     brokerIds.map((ids, partitionIndex) => ({partitionIndex, brokerIds: ids}))
+  const lag = (bound: string, ms: number) => ({name: `${bound}.compaction.lag.ms`, value: `${ms}`})
   const byHand = {name: topic, numPartitions: -1, replicationFactor: -1}
   const wrong: Array<[topic: object, right: number]> = [
     [{...one, name: 'a b'}, KafkaError.INVALID_TOPIC],
-    [{...one, name: '__own'}, KafkaError.INVALID_TOPIC],
+    [{...one, name: '__own'}, 0],
     [{...one, name: existing}, KafkaError.TOPIC_ALREADY_EXISTS],
     [{...one, numPartitions: 0}, KafkaError.INVALID_PARTITIONS],
-    [{...one, numPartitions: 5_001}, KafkaError.INVALID_PARTITIONS],
     [{...one, replicationFactor: 0}, KafkaError.INVALID_REPLICATION_FACTOR],
     [{...one, replicationFactor: 99}, KafkaError.INVALID_REPLICATION_FACTOR],
     [{...one, replicationFactor: 1}, 0],
@@ -66,6 +69,9 @@ export async function createWrongly(asker: Asker, existing: string): Promise<voi
     [{...byHand, assignments: assigned([nodes[0]], [nodes[0]])}, 0],
     [byHand, 0],
     [{...one, numPartitions: 5_000}, 0],
+    [{...one, numPartitions: 5_001}, asker.foreign ? 0 : KafkaError.INVALID_PARTITIONS],
+    [{...one, configs: [{name: 'preallocate', value: 'False'}]}, 0],
+    [{...one, configs: [lag('min', 2), lag('max', 1)]}, KafkaError.INVALID_CONFIG],
   ]
   for (const [about, right] of wrong) {
     const {topics} = await asker.ask(CALLS.CreateTopics, {
@@ -98,7 +104,8 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
   asker.same('as many partitions as there are', await add(topic, 3), KafkaError.INVALID_PARTITIONS)
   asker.same('fewer partitions', await add(topic, 2), KafkaError.INVALID_PARTITIONS)
   asker.same('partitions of no topic', await add('nowhere', 4), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
-  asker.same('partitions of an internal topic', await add('__consumer_offsets', 9), KafkaError.INVALID_TOPIC)
+  // Kafka would carry this out.
+  if (!asker.foreign) asker.same('partitions of an internal topic', await add('__consumer_offsets', 9), KafkaError.INVALID_TOPIC)
   const assignments = [{brokerIds: [asker.nodes[0]]}, {brokerIds: [asker.nodes[0]]}]
   const tooMany = await add(topic, 4, {assignments})
   asker.same('two assignments for one partition', tooMany, KafkaError.INVALID_REPLICA_ASSIGNMENT)
@@ -106,12 +113,13 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
   for (const what of ['a partition that is only validated', 'the same once more'])
     asker.same(what, await add(topic, 4, {}, isTried), 0)
   asker.same('as many partitions as there may be', await add(topic, 5_000, {}, isTried), 0)
-  asker.same('one more', await add(topic, 5_001, {}, isTried), KafkaError.INVALID_PARTITIONS)
+  asker.same('one more', await add(topic, 5_001, {}, isTried), asker.foreign ? 0 : KafkaError.INVALID_PARTITIONS)
   asker.same('a fourth partition', await add(topic, 4), 0)
   const {leader, replicas} = await asker.partition(topic, 3)
   asker.same('the leader of the fourth partition', `n${leader}`, `n${replicas[0]}`)
   const third = await asker.partition(topic, 2)
-  if (asker.nodes.length > 1) asker.same('a leader of two partitions in a row', leader === third.leader, false)
+  // Kafka starts each placement at a random broker.
+  if (asker.nodes.length > 1 && !asker.foreign) asker.same('a leader of two partitions in a row', leader === third.leader, false)
   await changeLeader(asker, topic)
 }
 
@@ -155,7 +163,8 @@ export async function deleteTopic(asker: Asker, topic: string): Promise<void> {
     const request = {topicNames: [name], timeoutMs: asker.limit(500)}
     return (await asker.ask(CALLS.DeleteTopics, request, asker.any(), CREATED_MS)).responses[0]?.errorCode
   }
-  asker.same('deletion of an internal topic', await remove('__consumer_offsets'), KafkaError.INVALID_TOPIC)
+  // Kafka would carry this out.
+  if (!asker.foreign) asker.same('deletion of an internal topic', await remove('__consumer_offsets'), KafkaError.INVALID_TOPIC)
   asker.same(`deletion of ${topic}`, await remove(topic), 0)
   for (const node of asker.nodes) {
     const seen = await asker.ask(

@@ -1,5 +1,6 @@
 import type {KafkaConnection} from '../../client/connection.ts'
 import {TransactionSession} from '../../client/transaction-session.ts'
+import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {Asker} from './asker.ts'
 import {CALLS, listed} from './calls.ts'
 import {coordinatorOf} from './coordinator.ts'
@@ -7,6 +8,7 @@ import {batchOf, Log} from './records.ts'
 
 /** Several commits, one after the other. */
 const ENDED_MS = 1_000
+const AGAIN_MS = 20
 const SLOW_APIS: readonly number[] = [CALLS.InitProducerId.key, CALLS.TxnOffsetCommit.key, CALLS.EndTxn.key]
 /** No test case lets it run out. */
 const TIMEOUT_MS = 600_000
@@ -21,7 +23,17 @@ export class TransactionFixture extends TransactionSession {
   constructor(asker: Asker, topic: string, id = `writer-of-${topic}`) {
     super(id, TIMEOUT_MS, (kind, key) => async (call, request) => {
       const {connection} = await coordinatorOf(asker, kind, key)
-      return asker.ask(listed(call), request, connection, SLOW_APIS.includes(call.key) ? ENDED_MS : undefined)
+      const isOver = asker.deadline(ENDED_MS)
+      for (; ; await asker.kafka.pause(AGAIN_MS)) {
+        const response = await asker.ask(
+          listed(call),
+          request,
+          connection,
+          SLOW_APIS.includes(call.key) ? ENDED_MS : undefined,
+        )
+        if ((response as {errorCode?: number}).errorCode !== KafkaError.CONCURRENT_TRANSACTIONS || isOver())
+          return response
+      }
     })
     this.#asker = asker
     this.#topic = topic
@@ -43,6 +55,14 @@ export class TransactionFixture extends TransactionSession {
     const answer = await this.#asker.ask(CALLS.DescribeTransactions, request, await this.coordinator())
     const [{topics, transactionState}] = answer.transactionStates
     return [transactionState, ...topics.map(t => `${t.topic}/${t.partitions}`)]
+  }
+
+  /** Also waits for the markers, which brokers write after they have responded. */
+  override async end(committed: boolean): Promise<number> {
+    const error = await super.end(committed)
+    const complete = [committed ? 'CompleteCommit' : 'CompleteAbort']
+    if (!error) await this.#asker.soon('the state after EndTxn', () => this.state(), complete, ENDED_MS)
+    return error
   }
 
   addPartition(epoch?: number): Promise<number> {

@@ -69,6 +69,25 @@ describe('configurations of topics', () => {
     expect(backend.created).toEqual([])
   })
 
+  it('values are parsed as in Kafka', async () => {
+    await create({preallocate: 'True', 'retention.ms': ' +5', 'compression.type': 'gzip '})
+    const shown = await describeConfigs()
+    expect(['preallocate', 'retention.ms', 'compression.type'].map(name => shown.get(name)?.value)).toEqual([
+      'true',
+      '5',
+      'gzip',
+    ])
+  })
+
+  it('the minimum compaction lag cannot exceed the maximum', async () => {
+    const lags = (max: string) => ({'min.compaction.lag.ms': '10', 'max.compaction.lag.ms': max})
+    expect([(await create(lags('9'))).errorCode, (await create(lags('10'))).errorCode]).toEqual([E.INVALID_CONFIG, 0])
+    const resources = [
+      {resourceType: TOPIC, resourceName: 'orders', configs: [{name: 'max.compaction.lag.ms', value: '9'}]},
+    ]
+    expect((await client.ask('IncrementalAlterConfigs', {resources})).responses[0].errorCode).toBe(E.INVALID_CONFIG)
+  })
+
   it('types, documentation and synonyms are shown, the last two to those who ask for them', async () => {
     await create({'retention.ms': '5'})
     const plain = await describeConfigs()
@@ -104,6 +123,15 @@ describe('configurations of topics', () => {
       return {...answer.responses[0].partitionResponses[0], stored: backend.replica('orders').batches[0]}
     }
     const at = (...timestamps: number[]) => encodeBatch({records: timestamps.map(timestamp => ({timestamp}))})
+
+    it.each([
+      ['1048576', E.RECORD_LIST_TOO_LARGE],
+      ['2000000', 0],
+      ['1024', 0],
+    ])('a batch of over 1 MiB with segment.bytes=%s gets error %i', async (bytes, error) => {
+      const batch = encodeBatch({records: [{timestamp: 1, value: new Uint8Array(1 << 20)}]})
+      expect((await produce({'segment.bytes': bytes, 'max.message.bytes': '5000000'}, batch)).errorCode).toBe(error)
+    })
 
     it('LogAppendTime: all records get the time of their leader, and the answer says which', async () => {
       const now = Math.round(backend.clock.wallMs())

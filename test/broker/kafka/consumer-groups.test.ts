@@ -278,6 +278,31 @@ describe('groups with the consumer protocol', () => {
     expect(refused.topics[0].partitions[0].errorCode).toBe(E.ILLEGAL_GENERATION)
   })
 
+  it('an older epoch commits for partitions that the member has kept since, also after a failover', async () => {
+    const [a, b] = [new Member(client, 'a'), new Member(client, 'b')]
+    await settle(a, b)
+    const [[kept], [moved]] = [a.partitions, b.partitions]
+    const commitAt = (generationIdOrMemberEpoch: number, ...indexes: number[]) => {
+      const partitions = indexes.map(partitionIndex => ({partitionIndex, committedOffset: 1}))
+      return commit({memberId: 'a', generationIdOrMemberEpoch, topics: [{name: 'orders', partitions}]})
+    }
+    expect([a.epoch, await commitAt(1, kept), await commitAt(1, moved)]).toEqual([2, 0, E.STALE_MEMBER_EPOCH])
+    await b.beat({memberEpoch: -1})
+    await settle(a)
+    await changeCoordinator()
+    expect([await commitAt(1, kept), await commitAt(3, moved)]).toEqual([0, 0])
+    expect(await commitAt(2, kept, moved)).toBe(E.STALE_MEMBER_EPOCH)
+  })
+
+  it('a transaction commits offsets with the group id alone', async () => {
+    backend.topic('__transaction_state', 3)
+    await settle(new Member(client, 'a'))
+    const producer = await client.ask('InitProducerId', {transactionalId: 't', transactionTimeoutMs: 1_000})
+    const topics = [{name: 'orders', partitions: [{partitionIndex: 0, committedOffset: 8}]}]
+    const response = await client.ask('TxnOffsetCommit', {transactionalId: 't', groupId: 'g', ...producer, topics}, 5)
+    expect(response.topics[0].partitions[0].errorCode).toBe(0)
+  })
+
   it('a group without members changes its protocol, and keeps its offsets', async () => {
     const joining: RequestOf<'JoinGroup'> = {
       groupId: 'g',

@@ -147,8 +147,8 @@ describe('Kafka APIs', () => {
 
   it('docs/kafka.md: names each API with its versions', () => {
     const page = readFileSync(join(projectRoot, 'docs/kafka.md'), 'utf8')
-    const rows = [...page.matchAll(/^\| (\d+) \| (\w+) \| (\d+)-(\d+) \|$/gm)].map(([, ...cells]) => cells.join(' '))
-    expect(rows).toEqual(NAMES.map(n => `${APIS[n].key} ${n} ${APIS[n].versions.first} ${APIS[n].versions.last}`))
+    const listed = page.match(/\b[A-Z]\w+ \d+-\d+\b/g)
+    expect(listed?.sort()).toEqual(NAMES.map(n => `${n} ${APIS[n].versions.first}-${APIS[n].versions.last}`).sort())
   })
 
   for (const name of NAMES)

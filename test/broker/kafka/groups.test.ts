@@ -432,9 +432,11 @@ describe('consumer groups', () => {
     expect(await commit(43, {memberId: a.memberId, generationIdOrMemberEpoch: 1})).toBe(0)
     const again = await client.ask('SyncGroup', {groupId: 'g', memberId: a.memberId, generationId: 1})
     expect([again.errorCode, ...again.assignment]).toEqual([0, 0])
-    // Whoever died with the last coordinator is soon out.
+    // A member has its whole session under the next coordinator, and no more.
     for (const leads of [false, true]) for (let p = 0; p < 3; p++) backend.leads(OFFSETS, p, leads, 7)
     await backend.clock.advance(SESSION_MS - 1)
+    expect((await client.ask('DescribeGroups', {groups: ['g']})).groups[0].members).toHaveLength(1)
+    await backend.clock.advance(1)
     expect(await beat(a.memberId, 1)).toBe(E.UNKNOWN_MEMBER_ID)
     const [b] = await stable([joining()])
     expect(b.generationId).toBeGreaterThan(1)

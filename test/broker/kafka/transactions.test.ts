@@ -60,8 +60,14 @@ describe('transactions', () => {
     return answer.responses[0].partitionResponses[0].errorCode
   }
 
+  /** Also waits for the markers. */
+  async function endTxn(producer: Producer, committed: boolean, version: number) {
+    const response = await client.ask('EndTxn', {transactionalId: 't', committed, ...producer}, version)
+    await client.settled()
+    return response
+  }
   const end = async (producer: Producer, committed = true, version = 4) =>
-    (await client.ask('EndTxn', {transactionalId: 't', committed, ...producer}, version)).errorCode
+    (await endTxn(producer, committed, version)).errorCode
 
   /** What a consumer sees: the values below the last stable offset, without those of aborted transactions. */
   async function committed(index = 0): Promise<string[]> {
@@ -318,8 +324,7 @@ describe('transactions', () => {
       produceVersion = 12
     })
 
-    const next = (producer: Producer, committed = true) =>
-      client.ask('EndTxn', {transactionalId: 't', committed, ...producer}, 5)
+    const next = (producer: Producer, committed = true) => endTxn(producer, committed, 5)
 
     it('writes add their partitions, and what comes late of one transaction does nothing to the next', async () => {
       const first = await begin()
@@ -331,6 +336,20 @@ describe('transactions', () => {
       expect((await next(first)).errorCode).toBe(E.PRODUCER_FENCED)
       expect((await next(second, false)).producerEpoch).toBe(2)
       expect([await committed(0), await committed(1)]).toEqual([['a'], ['b']])
+    })
+
+    it('a commit is acknowledged before its markers, and the next write waits for them', async () => {
+      const first = await begin()
+      await write(first, 'a')
+      backend.replica('orders').refuses = {error: E.NOT_LEADER_OR_FOLLOWER}
+      const ending = client.begin('EndTxn', {transactionalId: 't', committed: true, ...first}, 5)
+      await client.settled()
+      expect(ending.answer?.errorCode).toBe(0)
+      backend.replica('orders').refuses = undefined
+      expect(await committed()).toEqual([])
+      const written = write(ending.answer as Producer, 'b')
+      await backend.clock.advance(200)
+      expect([await written, await committed()]).toEqual([0, ['a']])
     })
 
     it('an end that is asked for again has the same answer, from the next coordinator too', async () => {

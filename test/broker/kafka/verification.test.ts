@@ -13,7 +13,8 @@ it('transactions: a batch does not overtake one for which the coordinator has to
     {node: 1, io: {clock}} as unknown as Backend,
     coordinator as unknown as TransactionCoordinator,
   )
-  const partition = {topic: 'orders', partition: 0, permit: (producerId: number) => ({producerId})} as Partition
+  const permit = {producerEpoch: 0, firstSequence: 0}
+  const partition = {topic: 'orders', partition: 0, permit: () => permit} as unknown as Partition
   const producer = {transactionalId: 'one', producerId: 7, producerEpoch: 0, verifyOnly: true}
   const appended: number[] = []
   const writes = [1, 2].map(batch => verification.whenKnown(partition, producer, () => appended.push(batch)))

@@ -85,3 +85,11 @@ describe('producer table', () => {
     expect(second.check(batch(1))).toBe('fresh')
   })
 })
+
+it('the second batch of a new transactional producer cannot overtake its rejected first', () => {
+  const ahead = new Producers().overlay()
+  const producer = {producerId: 7, producerEpoch: 0, count: 1, transactional: true}
+  for (const firstSequence of [4, 5]) ahead.permit({...producer, firstSequence})
+  expect(ahead.check({...producer, baseSequence: 5})).toEqual({error: E.OUT_OF_ORDER_SEQUENCE_NUMBER})
+  expect(ahead.check({...producer, baseSequence: 4})).toBe('fresh')
+})

@@ -19,8 +19,21 @@ export type Definitions = Readonly<Record<string, Definition>>
 
 /** Why a configuration cannot have this value, or undefined. One without a definition takes every text. */
 export function valueError(definitions: Definitions, name: string, value: string | null): string | undefined {
-  if (value !== null && (!Object.hasOwn(definitions, name) || definitions[name].accepts(value))) return undefined
+  if (
+    value !== null &&
+    (!Object.hasOwn(definitions, name) || definitions[name].accepts(canonical(definitions, name, value)))
+  )
+    return undefined
   return `${name.slice(0, 100)} cannot be ${value === null ? 'null' : `"${value.slice(0, 100)}"`}`
+}
+
+/** The value as Kafka's ConfigDef parses it: trimmed, booleans in any case, numbers with an optional plus sign. */
+export function canonical(definitions: Definitions, name: string, value: string): string {
+  if (!Object.hasOwn(definitions, name)) return value
+  const {type} = definitions[name]
+  const text = value.trim()
+  if (type === ConfigType.BOOLEAN) return text.toLowerCase()
+  return type === ConfigType.STRING || type === ConfigType.LIST ? text : text.replace(/^\+(?=\d)/, '')
 }
 
 export const LONGEST = '9223372036854775807'

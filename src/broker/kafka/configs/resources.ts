@@ -5,7 +5,7 @@ import {BROKER_CONFIGS, brokerConfigs, isFixed} from './broker-configs.ts'
 import {type Definitions, TOPIC_CONFIGS} from './definitions.ts'
 import {GROUP_CONFIGS, groupConfigs, groupConflict} from './group-configs.ts'
 import type {ShownConfig} from './shown.ts'
-import {topicConfigs} from './topic-configs.ts'
+import {topicConfigs, topicConflict} from './topic-configs.ts'
 
 /** A broker keeps names that it does not know, and all of them are in every snapshot of the metadata. */
 const BROKER_LETTERS_MAX = 65_536
@@ -45,6 +45,7 @@ function topicResource(backend: Backend, name: string): Resource | Refusal {
     own: topic.configs,
     shown: () => topicConfigs(backend, topic),
     refuses: config => unknown('topic', config),
+    conflict: topicConflict,
     configure: change => backend.configureTopic(name, change),
   }
 }

@@ -11,6 +11,12 @@ export function topicConfigError(name: string, value: string | null): string | u
   return valueError(TOPIC_CONFIGS, name, value)
 }
 
+/** Why a topic cannot have these values together, or undefined. */
+export function topicConflict(configs: Configs): string | undefined {
+  const {'min.compaction.lag.ms': min, 'max.compaction.lag.ms': max} = configs
+  return Number(min) > Number(max) ? `min.compaction.lag.ms (${min}) exceeds max.compaction.lag.ms (${max})` : undefined
+}
+
 /** How many bytes a record batch of the topic may have. */
 export function maxMessageBytes(configs: Configs, settings: NodeSettings): number {
   return Number(configs['max.message.bytes'] ?? settings['message.max.bytes'])

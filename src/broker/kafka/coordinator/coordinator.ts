@@ -4,7 +4,7 @@ import {encodeBatch} from '../../../formats/record-batch.ts'
 import type {AppendOptions, Backend} from '../../backend.ts'
 import type {Permit} from '../../partition/producers.ts'
 import {TopicPatterns} from './consumer/topic-pattern.ts'
-import {type Append, Group} from './group.ts'
+import {type Append, type CommittedPartition, type Committer, Group} from './group.ts'
 import {GroupShard} from './group-shard.ts'
 import {type KeyAndValue, tombstone} from './key-and-value.ts'
 import {type CommittedOffset, offsetRecord} from './records.ts'
@@ -134,6 +134,19 @@ export class GroupCoordinator {
   undecided(groupId: string): ReadonlySet<string> {
     const shard = this.#shards.at(partitionOf(groupId))
     return typeof shard === 'number' ? new Set() : shard.undecided(groupId)
+  }
+
+  /** May the sender of this request commit? Returns the error, or 0. */
+  async mayCommit(
+    request: Committer & {groupId: string},
+    partitions: readonly CommittedPartition[],
+    inTransaction = false,
+  ): Promise<number> {
+    const group = await this.current(request.groupId, 'known')
+    if (typeof group === 'number') return group
+    if (group) return group.mayCommit(request, partitions, inTransaction)
+    // Nobody ever joined the group: offsets without a group protocol.
+    return request.generationIdOrMemberEpoch < 0 ? 0 : KafkaError.ILLEGAL_GENERATION
   }
 
   /**

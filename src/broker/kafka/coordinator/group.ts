@@ -7,7 +7,9 @@ import {ClassicGroup} from './classic/group.ts'
 import {type Joined, type JoinRequest, notJoined, type Synced, type SyncRequest} from './classic/member.ts'
 import type {Surroundings} from './consumer/decisions.ts'
 import {ConsumerGroup} from './consumer/group.ts'
+import {placeOf} from './consumer/places.ts'
 import {type ConsumerRecord, consumerRecord, memberTombstones} from './consumer/records.ts'
+import {ownsSince} from './consumer/standing.ts'
 import {type KeyAndValue, tombstone} from './key-and-value.ts'
 import {ClassicMembers} from './mixed/classic-members.ts'
 import {downgraded, upgrade} from './mixed/conversion.ts'
@@ -15,6 +17,19 @@ import {type CommittedOffset, groupRecord} from './records.ts'
 
 /** Writes all or nothing. Returns 0, or the error when this node no longer coordinates the group. */
 export type Append = (records: readonly KeyAndValue[]) => Promise<number>
+
+/** The sender of an OffsetCommit or TxnOffsetCommit request. */
+export interface Committer {
+  memberId: string
+  groupInstanceId: string | null
+  generationIdOrMemberEpoch: number
+}
+
+export interface CommittedPartition {
+  /** Undefined: the request has an unknown topic id. */
+  topic: string | undefined
+  partition: number
+}
 
 /** The records of a group without members. */
 const OF_EMPTY: readonly ConsumerRecord[] = [
@@ -175,14 +190,27 @@ export class Group {
     return this.type === 'consumer' ? this.consumer.state.subscribed() : this.classic.subscribed()
   }
 
-  /** May this member commit offsets? Returns the error, or 0. */
-  mayCommit(memberId: string, instanceId: string | null, generation: number, inTransaction = false): number {
+  /** May this member commit offsets for these partitions? Returns the error, or 0. */
+  mayCommit(committer: Committer, partitions: readonly CommittedPartition[], inTransaction = false): number {
+    const {memberId, groupInstanceId: instanceId, generationIdOrMemberEpoch: generation} = committer
     if (this.type === 'classic') return this.classic.mayCommit(memberId, instanceId, generation, inTransaction)
-    // Who has no epoch chooses its partitions itself.
-    const error = generation < 0 && !this.consumer.isUsed ? 0 : this.#memberError(memberId, generation)
+    // No epoch: a consumer with a manual assignment, or a producer that was given only the group id.
+    const isAnonymous = inTransaction && memberId === '' && instanceId === null
+    if (generation < 0 && (isAnonymous || !this.consumer.isUsed)) return 0
+    const error = this.#memberError(memberId, generation)
+    if (error === KafkaError.STALE_MEMBER_EPOCH && this.#ownsAllSince(memberId, generation, partitions)) return 0
     // Producers and classic members know the codes of the classic protocol alone.
     const isClassic = inTransaction || this.consumer.state.members.get(memberId)?.classic !== undefined
     return isClassic && error === KafkaError.STALE_MEMBER_EPOCH ? KafkaError.ILLEGAL_GENERATION : error
+  }
+
+  /** An older epoch is valid for partitions that the member has kept since then (KIP-1251). */
+  #ownsAllSince(memberId: string, epoch: number, partitions: readonly CommittedPartition[]): boolean {
+    const standing = this.consumer.state.standing(memberId)
+    return partitions.every(({topic = '', partition}) => {
+      const id = this.#metadata.topic(topic)?.id
+      return id !== undefined && ownsSince(standing, placeOf(id, partition), epoch)
+    })
   }
 
   /** May a member with this epoch read offsets? Without both, it is no member. */

@@ -5,7 +5,7 @@ import * as stepRequests from '../../../formats/kafka/generated/incremental-alte
 import * as stepResponses from '../../../formats/kafka/generated/incremental-alter-configs-response.ts'
 import type {Backend, Configs, Refusal} from '../../backend.ts'
 import {api} from '../api.ts'
-import {ConfigType, valueError} from '../configs/definitions.ts'
+import {ConfigType, canonical, valueError} from '../configs/definitions.ts'
 import {type Resource, resourceOf} from '../configs/resources.ts'
 
 /** The operations of IncrementalAlterConfigs (KIP-339). */
@@ -107,7 +107,7 @@ function changed(resource: Resource, now: Configs, steps: readonly Step[]): Conf
       configs[name] = present(name)
         .filter(w => !given.includes(w))
         .join()
-    else configs[name] = value ?? ''
+    else configs[name] = canonical(resource.definitions, name, value ?? '')
   }
   return configs
 }

@@ -193,7 +193,6 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     read: commitRequests.readOffsetCommitRequest,
     write: commitResponses.writeOffsetCommitResponse,
     async answer(request, {version, backend}) {
-      const wrong = await mayCommit(coordinator, request)
       const nameOf = (t: commitRequests.OffsetCommitRequestTopic): string | undefined =>
         version >= BY_ID ? backend.metadata.topicById(t.topicId)?.name : t.name
       const offsets = request.topics.flatMap(t =>
@@ -205,6 +204,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
           metadata: p.committedMetadata ?? '',
         })),
       )
+      const wrong = await coordinator.mayCommit(request, offsets)
       const errors = wrong ? offsets.map(() => wrong) : await coordinator.commit(request.groupId, offsets)
       let next = 0
       return {
@@ -259,16 +259,6 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     ...groupReads(coordinator),
     ...consumerGroupApis(coordinator),
   ]
-}
-
-/** May the sender of this request commit? Returns the error, or 0. */
-async function mayCommit(coordinator: GroupCoordinator, request: commitRequests.OffsetCommitRequest): Promise<number> {
-  const {memberId, groupInstanceId, generationIdOrMemberEpoch: generation} = request
-  const group = await coordinator.current(request.groupId, 'known')
-  if (typeof group === 'number') return group
-  if (group) return group.mayCommit(memberId, groupInstanceId, generation)
-  // Nobody ever joined the group: offsets without a group protocol.
-  return generation < 0 ? 0 : KafkaError.ILLEGAL_GENERATION
 }
 
 /**

@@ -1,10 +1,11 @@
+import {isInternalTopic} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import * as requests from '../../../formats/kafka/generated/metadata-request.ts'
 import * as responses from '../../../formats/kafka/generated/metadata-response.ts'
 import type {Backend, TopicView} from '../../backend.ts'
 import {api} from '../api.ts'
 import {operationsOf} from '../guards/operations.ts'
-import {topicNameError} from '../names.ts'
+import {isReservedTopic, topicNameError} from '../names.ts'
 
 const NO_ID = '0'.repeat(32)
 
@@ -65,7 +66,7 @@ async function find(
   })
   const bad = topicNameError(name)
   if (bad) return refuse(KafkaError.INVALID_TOPIC)
-  if (!mayCreate || !backend.settings['auto.create.topics.enable'] || name.startsWith('__'))
+  if (!mayCreate || !backend.settings['auto.create.topics.enable'] || isReservedTopic(name))
     return refuse(KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   const made = await backend.createTopic({name, partitions: -1, replicationFactor: -1, configs: {}})
   await backend.metadata.led(name)
@@ -81,7 +82,7 @@ export function shownTopic(backend: Backend, topic: TopicView): responses.Metada
     errorCode: 0,
     name: topic.name,
     topicId: topic.id,
-    isInternal: topic.name.startsWith('__'),
+    isInternal: isInternalTopic(topic.name),
     // A leader that is not among the brokers cannot be asked; its successor is being elected.
     partitions: topic.partitions.map(p => ({
       errorCode: alive.has(p.leader) ? 0 : KafkaError.LEADER_NOT_AVAILABLE,

@@ -1,3 +1,4 @@
+import {isInternalTopic} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import * as alterRequests from '../../../formats/kafka/generated/alter-partition-reassignments-request.ts'
 import * as alterResponses from '../../../formats/kafka/generated/alter-partition-reassignments-response.ts'
@@ -24,7 +25,7 @@ export const createPartitions = api<
     const one = async ({assignments, count, name}: createRequests.CreatePartitionsTopic): Promise<Refusal> => {
       if (topics.filter(t => t.name === name).length > 1)
         return {error: KafkaError.INVALID_REQUEST, message: 'a topic is named twice in the request'}
-      if (name.startsWith('__')) return {error: KafkaError.INVALID_TOPIC, message: `${name} is internal`}
+      if (isInternalTopic(name)) return {error: KafkaError.INVALID_TOPIC, message: `${name} is internal`}
       const byHand = assignments?.map(a => a.brokerIds)
       const done = await backend.addPartitions(name, count, byHand, validateOnly)
       // Some clients give up when they see a partition without a leader.

@@ -1,3 +1,4 @@
+import {isInternalTopic} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import * as requests from '../../../formats/kafka/generated/produce-request.ts'
 import * as responses from '../../../formats/kafka/generated/produce-response.ts'
@@ -76,8 +77,8 @@ function append(
   const refuse = (code: number, message?: string): Answered => refusal(index, code, message)
   if (acks !== -1 && acks !== 0 && acks !== 1) return refuse(KafkaError.INVALID_REQUIRED_ACKS)
   if (!topic) return refuse(byId ? KafkaError.UNKNOWN_TOPIC_ID : KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
-  if (topic.name.startsWith('__'))
-    return refuse(KafkaError.INVALID_TOPIC, 'topics that begin with __ are not written by clients')
+  if (isInternalTopic(topic.name))
+    return refuse(KafkaError.INVALID_TOPIC, `cannot append to internal topic ${topic.name}`)
   const partition = backend.partition(topic.name, index)
   if (!partition) {
     const known = topic.partitions.some(p => p.partition === index)
@@ -97,6 +98,8 @@ function append(
         const recordErrors = accepted.culprits?.map(batchIndex => ({batchIndex}))
         return {...refuse(accepted.error, accepted.message), recordErrors}
       }
+      if (accepted.length > policy.segmentBytes)
+        return refuse(KafkaError.RECORD_LIST_TOO_LARGE, `${accepted.length} bytes exceed segment.bytes`)
       const appendedMs = policy.appendTime ? Math.round(backend.io.clock.wallMs()) : -1
       if (policy.appendTime) stampAppendTime(accepted, appendedMs)
       return partition.append(accepted, acks, options).then(done =>
@@ -113,9 +116,12 @@ function append(
     })
   const {transactionalId} = request
   if (transactionalId === null) return take()
-  const {producerEpoch, producerId, transactional} = readBatchHeader(records)
+  const {baseSequence, producerEpoch, producerId, transactional} = readBatchHeader(records)
   const verifyOnly = version < ADDS_ITSELF || !transactional
-  return verification.whenKnown(partition, {transactionalId, producerId, producerEpoch, verifyOnly}, known => {
+  // With an epoch per transaction, every transaction starts at sequence 0.
+  const firstSequence = verifyOnly ? baseSequence : 0
+  const producer = {transactionalId, producerId, producerEpoch, verifyOnly, firstSequence}
+  return verification.whenKnown(partition, producer, known => {
     if (!('error' in known)) return take(known)
     // Producers know this one from the time before transactions.
     const fenced = known.error === KafkaError.PRODUCER_FENCED

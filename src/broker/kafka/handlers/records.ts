@@ -1,3 +1,4 @@
+import {isInternalTopic} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import * as requests from '../../../formats/kafka/generated/delete-records-request.ts'
 import * as responses from '../../../formats/kafka/generated/delete-records-response.ts'
@@ -42,7 +43,7 @@ async function deleteBefore(backend: Backend, topic: string, index: number, offs
   const view = backend.metadata.topic(topic)
   if (!view?.partitions.some(p => p.partition === index)) return refusal(index, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   // As in Kafka, clients cannot delete records of internal topics, nor of topics that are only compacted.
-  if (topic.startsWith('__')) return refusal(index, KafkaError.INVALID_TOPIC)
+  if (isInternalTopic(topic)) return refusal(index, KafkaError.INVALID_TOPIC)
   if (!deletesOld(backend.configs.ofTopic(view, backend.node))) return refusal(index, KafkaError.POLICY_VIOLATION)
   const partition = backend.partition(topic, index)
   if (!partition) return refusal(index, KafkaError.NOT_LEADER_OR_FOLLOWER)

@@ -1,11 +1,13 @@
+import {isInternalTopic} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import * as createRequests from '../../../formats/kafka/generated/create-topics-request.ts'
 import * as createResponses from '../../../formats/kafka/generated/create-topics-response.ts'
 import * as deleteRequests from '../../../formats/kafka/generated/delete-topics-request.ts'
 import * as deleteResponses from '../../../formats/kafka/generated/delete-topics-response.ts'
 import {api} from '../api.ts'
-import {topicConfigError, topicConfigs} from '../configs/topic-configs.ts'
-import {topicNameError} from '../names.ts'
+import {canonical, TOPIC_CONFIGS} from '../configs/definitions.ts'
+import {topicConfigError, topicConfigs, topicConflict} from '../configs/topic-configs.ts'
+import {isReservedTopic, topicNameError} from '../names.ts'
 
 export const createTopics = api<createRequests.CreateTopicsRequest, createResponses.CreateTopicsResponseInit>({
   key: 19,
@@ -25,12 +27,16 @@ export const createTopics = api<createRequests.CreateTopicsRequest, createRespon
           return refuse(KafkaError.INVALID_REQUEST, 'a topic is named twice in the request')
         const bad = topicNameError(name)
         if (bad) return refuse(KafkaError.INVALID_TOPIC, bad)
-        if (name.startsWith('__')) return refuse(KafkaError.INVALID_TOPIC, 'topics that begin with __ are internal')
+        if (isReservedTopic(name)) return refuse(KafkaError.INVALID_TOPIC, `${name} is reserved for an internal topic`)
         for (const {name: config, value} of t.configs) {
           const wrong = topicConfigError(config, value)
           if (wrong) return refuse(KafkaError.INVALID_CONFIG, wrong)
         }
-        const configs = Object.fromEntries(t.configs.map(c => [c.name, c.value ?? '']))
+        const configs = Object.fromEntries(
+          t.configs.map(c => [c.name, canonical(TOPIC_CONFIGS, c.name, c.value ?? '')]),
+        )
+        const conflict = topicConflict(configs)
+        if (conflict) return refuse(KafkaError.INVALID_CONFIG, conflict)
         const byHand = t.assignments.length > 0
         if (byHand && (t.numPartitions !== -1 || t.replicationFactor !== -1))
           return refuse(KafkaError.INVALID_REQUEST, 'assignments leave no choice of partitions and replication factor')
@@ -85,7 +91,7 @@ export const deleteTopics = api<deleteRequests.DeleteTopicsRequest, deleteRespon
     const answered = await Promise.all(
       asked.map(async ({name, topicId}) => {
         if (name === undefined) return {name: null, topicId, errorCode: KafkaError.UNKNOWN_TOPIC_ID, errorMessage: null}
-        if (name.startsWith('__'))
+        if (isInternalTopic(name))
           return {name, topicId, errorCode: KafkaError.INVALID_TOPIC, errorMessage: `${name} is internal`}
         const id = backend.metadata.topic(name)?.id
         const done = await backend.deleteTopic(name)

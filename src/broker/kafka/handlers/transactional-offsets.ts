@@ -33,7 +33,7 @@ export function txnOffsetCommit(groups: GroupCoordinator, verification: Verifica
         })),
       )
       const all = (error: number): number[] => offsets.map(() => error)
-      const wrong = await mayCommit(groups, request)
+      const wrong = await groups.mayCommit(request, offsets, true)
       const log = backend.partition(OFFSETS_TOPIC, partitionOf(groupId))
       const producer = {transactionalId, producerId, producerEpoch, verifyOnly: version < ADDS_ITSELF}
       const errors =
@@ -55,13 +55,4 @@ export function txnOffsetCommit(groups: GroupCoordinator, verification: Verifica
       }
     },
   })
-}
-
-/** May the sender of this request commit for the group? Returns the error, or 0. */
-async function mayCommit(groups: GroupCoordinator, request: requests.TxnOffsetCommitRequest): Promise<number> {
-  const {groupId, groupInstanceId, memberId, generationIdOrMemberEpoch: generation} = request
-  const group = await groups.current(groupId, 'known')
-  if (typeof group === 'number') return group
-  if (group) return group.mayCommit(memberId, groupInstanceId, generation, true)
-  return generation < 0 ? 0 : KafkaError.ILLEGAL_GENERATION
 }

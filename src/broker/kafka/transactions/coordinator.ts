@@ -129,7 +129,7 @@ export class TransactionCoordinator {
     return state === 'Ongoing' && places.every(place => own.includes(place)) ? 0 : KafkaError.INVALID_TXN_STATE
   }
 
-  /** Settles when the outcome is decided; usually also when all partitions know it. */
+  /** Settles when the outcome is durable. As in Kafka, the markers follow, so consumers see it a moment later. */
   async end(id: string, producer: Identity, committed: boolean): Promise<number> {
     const found = await this.#of(id, producer)
     if (typeof found === 'number') return found
@@ -137,15 +137,10 @@ export class TransactionCoordinator {
     // A request that is repeated, because its answer was lost.
     if (transaction.state === (committed ? 'CompleteCommit' : 'CompleteAbort')) return 0
     if (transaction.state !== 'Ongoing') return KafkaError.INVALID_TXN_STATE
-    const error = await this.#store(shard, id, entry, transaction, ending(transaction, committed, false))
-    if (!error) await this.#idle(id, this.#untilMs())
-    return error
+    return this.#store(shard, id, entry, transaction, ending(transaction, committed, false))
   }
 
-  /**
-   * Ends a transaction and its epoch, and gives the producer the next one (KIP-890). Not before all partitions have
-   * their markers: the producer writes to them next, without asking here.
-   */
+  /** Like `end`, but also ends the producer's epoch and returns the next one (KIP-890). */
   async endWithEpoch(id: string, producer: Identity, committed: boolean): Promise<Identity | number> {
     const found = await this.#idle(id, this.#untilMs())
     if (typeof found === 'number') return found
@@ -155,8 +150,8 @@ export class TransactionCoordinator {
     let next = endingWithEpoch(before, producer, committed)
     if (typeof next === 'number') return next
     if (next !== before) {
-      const over = (await this.#store(shard, id, entry, before, next)) || (await this.#idle(id, this.#untilMs()))
-      if (typeof over === 'number') return over
+      const error = await this.#store(shard, id, entry, before, next)
+      if (error) return error
       if (isUsedUp(next)) return this.endWithEpoch(id, producer, committed)
     } else if (isUsedUp(before)) {
       const allocated = await this.#backend.allocateProducerId()

@@ -8,10 +8,9 @@ import {
 import {readAddPartitionsToTxnResponse} from '../../../formats/kafka/generated/add-partitions-to-txn-response.ts'
 import {pause} from '../../../io/pause.ts'
 import type {Backend, Partition, PartitionRefusal} from '../../backend.ts'
-import type {Permit} from '../../partition/producers.ts'
+import type {Permit, PermitRequest} from '../../partition/producers.ts'
 import {askBroker} from '../forwarding.ts'
 import type {TransactionCoordinator} from './coordinator.ts'
-import type {Identity} from './transaction.ts'
 
 const ADD_PARTITIONS = {
   key: 24,
@@ -31,7 +30,7 @@ const PASSING: ReadonlySet<number> = new Set([
 ])
 
 /** A transactional producer, with its transactional id. */
-export interface TransactionalProducer extends Identity {
+export interface TransactionalProducer extends PermitRequest {
   transactionalId: string
   /** It has added the partition to its transaction itself. Otherwise its first write there does that. */
   verifyOnly: boolean
@@ -74,8 +73,13 @@ export class Verification {
     append: (known: {permit: Permit | undefined} | PartitionRefusal) => T | Promise<T>,
   ): Promise<{answer: T | Promise<T>}> {
     await before
-    const permit = partition.permit(producer.producerId)
-    const error = permit ? await this.#ask(producer, partition) : 0
+    let permit = partition.permit(producer)
+    let error = permit ? await this.#ask(producer, partition) : 0
+    // The marker of the producer's previous transaction may have arrived meanwhile, and voided the permit.
+    if (permit && !error && partition.permit(producer) !== permit) {
+      permit = partition.permit(producer)
+      error = await this.#ask(producer, partition)
+    }
     return {answer: append(error ? {error} : {permit})}
   }
 

@@ -25,11 +25,6 @@ import {
  * lab.
  */
 const FIRST_JOIN_MS = 50
-/**
- * How long members may be silent at first after another node coordinated them: two heartbeats. In Kafka it is a whole
- * session, for which everybody waits who joins after a member has died with its coordinator.
- */
-const RESUMED_MS = 6_000
 /** Members of one group, including those that were given an id and have not joined with it yet. */
 const MEMBERS_MAX = 1_000
 
@@ -162,18 +157,15 @@ export class ClassicGroup {
     this.protocolType = ''
   }
 
-  /** Members that were restored know nothing of another coordinator yet. A static one may be away for its session. */
+  /** After a coordinator failover every member gets a full session timeout, as in Kafka. */
   resume(): void {
-    for (const member of this.#members.values()) {
-      const {instanceId, sessionTimeoutMs} = member
-      this.#alive(member, instanceId === null ? Math.min(RESUMED_MS, sessionTimeoutMs) : sessionTimeoutMs)
-    }
+    for (const member of this.#members.values()) this.#alive(member)
   }
 
   /** Takes its members back from the consumer protocol. They rebalance, so that one of them knows that it leads. */
   takeBack(generation: number, stand: Generation): void {
     this.restore(generation, CONSUMER_TYPE, stand)
-    for (const member of this.#members.values()) this.#alive(member)
+    this.resume()
     this.#prepare()
   }
 
@@ -383,9 +375,9 @@ export class ClassicGroup {
   // Living
 
   /** The member was heard from: its session begins anew. */
-  #alive(member: Member, withinMs = member.sessionTimeoutMs): void {
+  #alive(member: Member): void {
     member.expiry?.cancel()
-    member.expiry = this.#clock.after(withinMs, () => this.#remove(member))
+    member.expiry = this.#clock.after(member.sessionTimeoutMs, () => this.#remove(member))
   }
 
   #forget(member: Member): void {

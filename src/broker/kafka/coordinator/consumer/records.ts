@@ -13,8 +13,8 @@ import * as epochValues from '../../../../formats/kafka/generated/consumer-group
 import {WireReader, WireWriter} from '../../../../formats/kafka/wire.ts'
 import type {Offer} from '../classic/member.ts'
 import type {KeyAndValue} from '../key-and-value.ts'
-import {byTopic, type Places, placesOf} from './places.ts'
-import type {Standing} from './standing.ts'
+import {byTopic, type Places, placeOf, placesOf} from './places.ts'
+import {assignmentEpoch, type Standing} from './standing.ts'
 
 /** What a member wants, and who it is. */
 export interface StoredMember {
@@ -105,12 +105,19 @@ function writeValue(w: WireWriter, record: ConsumerRecord): void {
         memberEpoch: value.epoch,
         previousMemberEpoch: value.previousEpoch,
         state: value.state,
-        assignedPartitions: byTopic(value.assigned),
-        partitionsPendingRevocation: byTopic(value.revoking),
+        assignedPartitions: withEpochs(value, value.assigned),
+        partitionsPendingRevocation: withEpochs(value, value.revoking),
       },
       VALUE,
     )
   else expressionValues.writeConsumerGroupRegularExpressionValue(w, {topics: value}, VALUE)
+}
+
+function withEpochs(standing: Standing, places: Places): currentValues.TopicPartitions[] {
+  return byTopic(places).map(topic => ({
+    ...topic,
+    assignmentEpochs: topic.partitions.map(partition => assignmentEpoch(standing, placeOf(topic.topicId, partition))),
+  }))
 }
 
 /** Undefined: a record of something else. `k`: the key behind its version. */
@@ -163,7 +170,11 @@ function readMember(r: WireReader): StoredMember {
 
 function readStanding(r: WireReader): Standing {
   const v = currentValues.readConsumerGroupCurrentMemberAssignmentValue(r, VALUE)
+  const epochs = [...v.assignedPartitions, ...v.partitionsPendingRevocation].flatMap(
+    t => t.assignmentEpochs?.map((epoch, at) => [placeOf(t.topicId, t.partitions[at]), epoch] as const) ?? [],
+  )
   return {
+    assignmentEpochs: new Map(epochs),
     epoch: v.memberEpoch,
     previousEpoch: v.previousMemberEpoch,
     state: v.state,

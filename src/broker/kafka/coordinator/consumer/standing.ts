@@ -13,6 +13,8 @@ export interface Standing {
   assigned: Places
   /** What it has to give up, and may still read. */
   revoking: Places
+  /** The member epoch in which it got each assigned or revoking partition (KIP-1251). Read with `assignmentEpoch`. */
+  assignmentEpochs?: ReadonlyMap<string, number>
 }
 
 /** The epoch with which a static member leaves for a while. */
@@ -72,7 +74,21 @@ function moved(was: Standing, epoch: number, now: Pick<Standing, 'state' | 'assi
     now.state === was.state &&
     samePlaces(now.assigned, was.assigned) &&
     samePlaces(now.revoking, was.revoking)
-  return isSame ? was : {...now, epoch, previousEpoch: epoch === was.epoch ? was.previousEpoch : was.epoch}
+  if (isSame) return was
+  const owned = [...now.assigned, ...now.revoking]
+  const assignmentEpochs = new Map(owned.map(p => [p, was.assigned.has(p) ? assignmentEpoch(was, p) : epoch]))
+  return {...now, assignmentEpochs, epoch, previousEpoch: epoch === was.epoch ? was.previousEpoch : was.epoch}
+}
+
+/** Where none was recorded, the member's current epoch counts; 0 for a static member that is away. */
+export function assignmentEpoch(standing: Standing, place: string): number {
+  return standing.assignmentEpochs?.get(place) ?? Math.max(standing.epoch, 0)
+}
+
+/** Whether the member has owned the partition without interruption since this epoch. */
+export function ownsSince(standing: Standing, place: string, epoch: number): boolean {
+  const isOwner = standing.assigned.has(place) || standing.revoking.has(place)
+  return isOwner && assignmentEpoch(standing, place) <= epoch && epoch <= standing.epoch
 }
 
 function ownsSomeOf(places: Places, owned: Places | undefined): boolean {
