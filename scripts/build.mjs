@@ -111,6 +111,7 @@ if (only.length === 0 || only.includes('cli')) {
       ),
     },
   })
+  await buildCommonJsLibrary()
   const labs = filesUnder('labs')
   if (labs.length > 0)
     await build({...common, entryPoints: labs, outdir: 'dist/labs', external: [...external, 'chronik/lab']})
@@ -149,6 +150,19 @@ async function buildWithLauncher(name, options) {
   await build({...common, format: 'cjs', outExtension: {'.js': '.cjs'}, banner: {}, entryPoints})
   // A supervisor that outlives an upgrade starts its nodes by this name.
   if (name.startsWith('node')) writeFileSync(`dist/${name}.mjs`, `import './${name}.cjs'\n`)
+}
+
+// `require('chronik')`, for loaders without ES modules, such as Jest's. They have no import() either.
+async function buildCommonJsLibrary() {
+  await build({
+    ...common,
+    format: 'cjs',
+    entryPoints: {index: 'src/library/index.ts'},
+    outExtension: {'.js': '.cjs'},
+    supported: {'dynamic-import': false},
+    define: {...common.define, 'import.meta.url': '__url'},
+    banner: {js: '"use strict";const __url=require("node:url").pathToFileURL(__filename).href;'},
+  })
 }
 
 // What report.html carries inside: one script and one style sheet, as text.
@@ -215,7 +229,10 @@ function writeTypes() {
   }
   writeFileSync('dist/lab.d.ts', "export * from './types/verify/lab/entry.js'\n")
   writeFileSync('dist/engine.d.ts', "export * from './types/engines/api.js'\n")
-  writeFileSync('dist/index.d.ts', "export * from './types/library/index.js'\n")
+  // Both module systems can import CommonJS declarations.
+  writeFileSync('dist/types/package.json', '{"type": "commonjs"}\n')
+  for (const file of ['dist/index.d.ts', 'dist/index.d.cts'])
+    writeFileSync(file, "export * from './types/library/index.js'\n")
 }
 
 // The licences of what the bundles contain. Packages that are installed beside them bring their own.

@@ -28,7 +28,7 @@ const ROOMS: Record<string, readonly string[]> = {
   engines: ['client', 'contracts', 'io'],
   supervisor: ['engines', 'inspect', 'contracts', 'io'],
   verify: ['app', 'workload', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],
-  library: ['supervisor', 'client', 'contracts', 'io'],
+  library: ['supervisor', 'engines', 'client', 'contracts', 'io'],
   tui: ['supervisor', 'verify', 'judge', 'contracts'],
   cli: COMMAND_LINE,
   commands: ['cli', ...COMMAND_LINE],

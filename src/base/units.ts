@@ -68,3 +68,12 @@ export function clockTime(wallMs: number): string {
 export function formatRate(perSecond: number): string {
   return Number.isInteger(perSecond) ? `${perSecond}/s` : `${Math.round(perSecond * 60)}/m`
 }
+
+export function wholeNumber(text: string, min: number, max: number): number {
+  const value = /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN
+  if (!Number.isSafeInteger(value) || value < min || value > max)
+    throw new UsageError(
+      `"${text}" is not a whole number from ${min} ${max === Number.MAX_SAFE_INTEGER ? 'up' : `to ${max}`}`,
+    )
+  return value
+}

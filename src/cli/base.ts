@@ -2,7 +2,7 @@ import {createInterface} from 'node:readline'
 import {Command, Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, systemCode, UsageError} from '../base/errors.ts'
 import {shellWord} from '../base/shell-word.ts'
-import {formatDuration, parseDuration} from '../base/units.ts'
+import {formatDuration, parseDuration, wholeNumber} from '../base/units.ts'
 import {withCommand, wrapText} from '../base/wrap.ts'
 import type {Asker} from '../contracts/action.ts'
 import {given} from '../io/node/given-time.ts'
@@ -28,15 +28,6 @@ export const whole = Flags.custom<number, {min?: number; max?: number}>({
   parse: async (text, _context, {min = 0, max = Number.MAX_SAFE_INTEGER, name}) =>
     flagValue(name, () => wholeNumber(text, min, max)),
 })
-
-export function wholeNumber(text: string, min: number, max: number): number {
-  const value = /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN
-  if (!Number.isSafeInteger(value) || value < min || value > max)
-    throw new UsageError(
-      `"${text}" is not a whole number from ${min} ${max === Number.MAX_SAFE_INTEGER ? 'up' : `to ${max}`}`,
-    )
-  return value
-}
 
 /** Flags that every command of the lab takes. */
 const COMMON = {

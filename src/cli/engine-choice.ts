@@ -1,7 +1,5 @@
 import {Flags} from '@oclif/core'
 import {UsageError} from '../base/errors.ts'
-import type {EngineName, EngineOptions} from '../contracts/engine.ts'
-import type {NodeSettings} from '../contracts/node-config.ts'
 import {
   accepts,
   chooseEngine,
@@ -11,7 +9,7 @@ import {
   resolveEngine,
   type UserOptions,
 } from '../engines/index.ts'
-import {settingsOf, unknownSettings} from './settings.ts'
+import {configuredEngine, type EngineChoice} from '../engines/settings.ts'
 
 /** Flags of commands that begin a cluster: what its nodes run, and where the user has it. */
 export const engineFlags = {
@@ -30,12 +28,6 @@ export const engineFlags = {
   }),
 } as const
 
-export interface EngineChoice {
-  engine?: EngineName
-  engineOptions?: EngineOptions
-  settings: Partial<NodeSettings>
-}
-
 interface EngineFlags {
   engine?: string
   binary?: string
@@ -47,14 +39,8 @@ export function optionsOf(flags: EngineFlags): UserOptions {
 }
 
 /** The engine that the flags select. Throws if it is not installed. */
-export async function chosenEngine(flags: EngineFlags & {set?: string[]}): Promise<EngineChoice> {
-  const pairs = flags.set ?? []
-  const {engine} = await resolveEngine(flags.engine, optionsOf(flags))
-  const own = accepts(engine, 'properties') ? unknownSettings(pairs) : {}
-  const settings = settingsOf(pairs.filter(pair => !Object.hasOwn(own, pair.slice(0, pair.indexOf('=')))))
-  if (flags.engine === undefined) return {settings}
-  const properties = Object.keys(own).length > 0 ? own : undefined
-  return {...(await chooseEngine(flags.engine, {...optionsOf(flags), properties})), settings}
+export function chosenEngine(flags: EngineFlags & {set?: string[]}): Promise<EngineChoice> {
+  return configuredEngine(flags.engine, optionsOf(flags), flags.set ?? [])
 }
 
 /** The engines of a list such as `embedded,kafka`, each with the options that it accepts. */

@@ -2,6 +2,9 @@ import type {NodeId} from '../base/ids.ts'
 import type {FirstMembers} from './first-members.ts'
 import type {ClusterSecurity} from './security.ts'
 
+/** Every port listens here, unless the user opens the client ports with `--host`. */
+export const LOOPBACK = '127.0.0.1'
+
 /**
  * How a node is started: a JSON file (mode 0600) whose path is the program's only argument. The lab writes it before
  * each start; the node never does.
@@ -18,6 +21,8 @@ export interface NodeConfig extends FirstMembers {
   unsyncedDir?: string
   /** The address that Kafka clients are told. */
   kafka: {host: string; port: number}
+  /** The address on which the proxy of `kafka` listens. Absent: `kafka.host`. */
+  listenHost?: string
   /** Where the node listens for Kafka clients when there is a relay at `kafka`. Absent: at `kafka` itself. */
   kafkaListen?: {path: string}
   raft: {host: string; port: number}

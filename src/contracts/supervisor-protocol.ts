@@ -153,6 +153,8 @@ export interface ClusterSnapshot {
   faults?: FaultView[]
   settings: NodeSettings
   bootstrap: string[]
+  /** The address on which the client ports listen. Absent: 127.0.0.1. */
+  listenHost?: string
   /** The newest journal event that this snapshot includes. */
   eventNumber: number
   heldBy?: string

@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import type {NodeId} from '../base/ids.ts'
+import {isInternalTopic, type NodeId} from '../base/ids.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import {type Action, type ActionResult, faultNames, type LinkShape, type Selector} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
@@ -10,10 +10,11 @@ import {given} from '../io/node/given-time.ts'
 import {accessTo} from '../supervisor/access.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {takeDown} from '../supervisor/take-down.ts'
+import {parseTopic} from './options.ts'
 import {createTopic, deleteTopic, type TopicOptions} from './topics.ts'
 
-/** Nodes by their numbers, or by what they are: the words of the command line. */
-export type Who =
+/** Selects nodes by id or by role, like the flags of the command line. */
+export type NodeSelector =
   | number
   | readonly number[]
   | 'leader'
@@ -24,20 +25,30 @@ export type Who =
   | 'majority'
   | 'all'
 
-export interface How {
-  /** Whose leader and followers are meant: a partition, `orders/0`. Absent: the cluster's metadata. */
+export interface SelectorOptions {
+  /** The partition that roles refer to, such as `orders/0`. Default: the metadata quorum. */
   of?: string
 }
 
+/** @deprecated Use {@link NodeSelector}. */
+export type Who = NodeSelector
+/** @deprecated Use {@link SelectorOptions}. */
+export type How = SelectorOptions
+
+/** An active fault. */
 export interface Undoable extends ActionResult {
+  /** Removes this fault and leaves the others active. */
   undo(): Promise<ActionResult>
 }
 
-/** What is known of the cluster at one moment. */
+/** A snapshot of the cluster. */
 export interface ClusterState {
-  /** What the supervisor knows of each node. */
+  /** The id, addresses and process state of each node. */
   nodes: ClusterSnapshot['nodes']
-  /** What a node says of a partition (`orders/0`), or of the metadata; undefined: it says nothing, or has none. */
+  /**
+   * A node's Raft state for a partition (`orders/0`), by default for the metadata quorum. Undefined if the node does
+   * not respond or has no such replica.
+   */
   of(node: number, group?: string): GroupState | undefined
 }
 
@@ -45,7 +56,7 @@ const WITHIN_MS = 30_000
 const ANSWER_MS = 3_000
 const LOOK_MS = 30
 
-/** A running cluster of this process. */
+/** A running cluster, owned by this process. */
 export class Cluster implements AsyncDisposable {
   readonly #client: SupervisorClient
   readonly #kafka: KafkaCluster
@@ -53,7 +64,7 @@ export class Cluster implements AsyncDisposable {
   readonly #metadata: string
   #snapshot: ClusterSnapshot
   #ended: Promise<void> | undefined
-  /** All that has happened to it, in the order of time. */
+  /** Faults, elections and other events, oldest first. */
   readonly events: JournalEvent[] = []
 
   constructor(client: SupervisorClient, snapshot: ClusterSnapshot, topics: Readonly<Record<string, TopicOptions>>) {
@@ -65,7 +76,7 @@ export class Cluster implements AsyncDisposable {
     this.#kafka = new KafkaCluster(clientPorts(accessTo(snapshot)), addresses, 'chronik', {asksAll: true})
   }
 
-  /** Follows what happens, and creates the topics that were asked for. */
+  /** Subscribes to events and creates the initial topics. `startCluster` calls this for you. */
   async open(): Promise<void> {
     await this.#client.subscribe({
       event: event => this.events.push(event),
@@ -76,55 +87,61 @@ export class Cluster implements AsyncDisposable {
     for (const [name, options] of Object.entries(this.#topics)) await this.createTopic(name, options)
   }
 
-  /** Where clients find it: `['127.0.0.1:40001', …]`. */
+  /** The bootstrap servers: `['127.0.0.1:40001', …]`. */
   get brokers(): string[] {
     return this.#snapshot.nodes.map(({kafka}) => `${kafka.host}:${kafka.port}`)
   }
 
-  /** SIGKILL. `powerLoss`: what was not synced is lost, too, on disks that are `lossy`. */
-  kill(who: Who, how: How & {powerLoss?: boolean} = {}): Promise<ActionResult> {
-    return this.act({do: 'kill', who: selector(who, how), ...(how.powerLoss ? {powerLoss: true} : {})})
+  /** Sends SIGKILL. `powerLoss` also discards writes that were not fsynced; it needs `disk: 'lossy'`. */
+  kill(nodes: NodeSelector, options: SelectorOptions & {powerLoss?: boolean} = {}): Promise<ActionResult> {
+    return this.act({do: 'kill', who: selector(nodes, options), ...(options.powerLoss ? {powerLoss: true} : {})})
   }
 
-  /** SIGTERM, grace, SIGKILL. */
-  stop(who: Who, how?: How): Promise<ActionResult> {
-    return this.act({do: 'stop', who: selector(who, how)})
+  /** Sends SIGTERM, then SIGKILL after a grace period. */
+  stop(nodes: NodeSelector, options?: SelectorOptions): Promise<ActionResult> {
+    return this.act({do: 'stop', who: selector(nodes, options)})
   }
 
-  /** Starts those that are down. Returns when they have caught up. */
-  start(who: Who = 'all'): Promise<ActionResult> {
-    return this.act({do: 'start', who: selector(who)})
+  /** Starts the selected nodes that are down, and waits until they have caught up. */
+  start(nodes: NodeSelector = 'all'): Promise<ActionResult> {
+    return this.act({do: 'start', who: selector(nodes)})
   }
 
-  restart(who: Who, how: How & {rolling?: boolean} = {}): Promise<ActionResult> {
-    return this.act({do: 'restart', who: selector(who, how), ...(how.rolling ? {rolling: true} : {})})
+  /** Restarts nodes; with `rolling`, one at a time. */
+  restart(nodes: NodeSelector, options: SelectorOptions & {rolling?: boolean} = {}): Promise<ActionResult> {
+    return this.act({do: 'restart', who: selector(nodes, options), ...(options.rolling ? {rolling: true} : {})})
   }
 
-  pause(who: Who, how?: How): Promise<Undoable> {
-    return this.#undoable({do: 'pause', who: selector(who, how)})
+  /** Suspends nodes with SIGSTOP. */
+  pause(nodes: NodeSelector, options?: SelectorOptions): Promise<Undoable> {
+    return this.#undoable({do: 'pause', who: selector(nodes, options)})
   }
 
-  resume(who: Who = 'all'): Promise<ActionResult> {
-    return this.act({do: 'resume', who: selector(who)})
+  /** Resumes paused nodes with SIGCONT. */
+  resume(nodes: NodeSelector = 'all'): Promise<ActionResult> {
+    return this.act({do: 'resume', who: selector(nodes)})
   }
 
-  /** Cuts nodes off from the others; with `clients` from their clients, too. */
-  partition(who: Who, how: How & {oneWay?: 'in' | 'out'; clients?: boolean} = {}): Promise<Undoable> {
-    const {of, ...cut} = how
-    return this.#undoable({do: 'partition', who: selector(who, {of}), ...cut})
+  /** Isolates nodes from the other nodes; with `clients`, also from clients. `oneWay` blocks only one direction. */
+  partition(
+    nodes: NodeSelector,
+    options: SelectorOptions & {oneWay?: 'in' | 'out'; clients?: boolean} = {},
+  ): Promise<Undoable> {
+    const {of, ...cut} = options
+    return this.#undoable({do: 'partition', who: selector(nodes, {of}), ...cut})
   }
 
-  /** Makes every link of these nodes slow, lossy or narrow. */
-  link(who: Who, shape: LinkShape, how?: How): Promise<Undoable> {
-    return this.#undoable({do: 'link', who: selector(who, how), shape})
+  /** Adds latency, packet loss or a bandwidth limit to every link of these nodes. */
+  link(nodes: NodeSelector, shape: LinkShape, options?: SelectorOptions): Promise<Undoable> {
+    return this.#undoable({do: 'link', who: selector(nodes, options), shape})
   }
 
-  /** Undoes every fault; nodes that are down stay down. */
+  /** Removes all faults. Nodes that are down stay down. */
   heal(): Promise<ActionResult> {
     return this.act({do: 'heal'})
   }
 
-  /** Every order of the command line, as `chronik/lab` gives it. */
+  /** Runs any fault command, in the format of `chronik/lab`. */
   act(action: Action): Promise<ActionResult> {
     return this.#client.act(action)
   }
@@ -134,16 +151,17 @@ export class Cluster implements AsyncDisposable {
     return {...done, undo: () => this.act({do: 'heal', faults: faultNames(done)})}
   }
 
-  createTopic(name: string, options?: TopicOptions): Promise<void> {
-    return createTopic(this.#kafka, name, options)
+  /** Creates a topic and waits until every partition has a leader. */
+  async createTopic(name: string, options: TopicOptions = {}): Promise<void> {
+    await createTopic(this.#kafka, name, parseTopic(name, options))
   }
 
   deleteTopic(name: string): Promise<void> {
     return deleteTopic(this.#kafka, name)
   }
 
-  /** The number of the node that leads, once there is one. */
-  leader({of}: How = {}): Promise<number> {
+  /** Waits for a leader and returns its node id. */
+  leader({of}: SelectorOptions = {}): Promise<number> {
     return this.until(state => {
       const leaders = state.nodes.filter(n => state.of(n.id, of)?.role === 'leader' && state.of(n.id, of)?.serving)
       const term = (id: NodeId): number => state.of(id, of)?.term ?? 0
@@ -151,12 +169,16 @@ export class Cluster implements AsyncDisposable {
     })
   }
 
-  /** Waits for a fact: anything but undefined and false. Rejects when it is not seen within 30 s. */
-  async until<T>(fact: (state: ClusterState) => T | undefined | false, {withinMs = WITHIN_MS} = {}): Promise<T> {
-    const found = await given.until(async () => fact(await this.#look()), {withinMs, everyMs: LOOK_MS})
+  /** Polls until `condition` returns neither undefined nor false, and returns that value. Default timeout: 30 s. */
+  async until<T>(condition: (state: ClusterState) => T | undefined | false, {withinMs = WITHIN_MS} = {}): Promise<T> {
+    const found = await given.until(async () => condition(await this.#look()), {withinMs, everyMs: LOOK_MS})
     if (found !== undefined) return found
     const last = this.#snapshot.nodes.map(n => `n${n.id} ${n.state}`).join(', ')
-    throw new ChronikError('CHRONIK_NOT_SEEN', EXIT.unknown, `not seen within ${withinMs} ms; last seen: ${last}`)
+    throw new ChronikError(
+      'CHRONIK_NOT_SEEN',
+      EXIT.unknown,
+      `Condition not met within ${withinMs} ms. Last state: ${last}`,
+    )
   }
 
   async #look(): Promise<ClusterState> {
@@ -169,15 +191,15 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** As it was in the beginning: no fault, every node up, and no topic but those that it was started with, empty. */
+  /** Removes all faults, starts all nodes, deletes all topics and creates the initial topics again. */
   async reset(): Promise<void> {
     await this.act({do: 'heal', start: true})
     const topics = await this.#kafka.consult(undefined, ANSWER_MS)
-    for (const {name} of topics) if (!name.startsWith('__')) await this.deleteTopic(name)
+    for (const {name} of topics) if (!isInternalTopic(name)) await this.deleteTopic(name)
     for (const [name, options] of Object.entries(this.#topics)) await this.createTopic(name, options)
   }
 
-  /** Ends every node, and removes the folder. Told again, it settles with the first time. */
+  /** Kills all nodes and deletes their data. Safe to call more than once. */
   end(): Promise<void> {
     this.#ended ??= this.#end()
     return this.#ended
@@ -193,8 +215,8 @@ export class Cluster implements AsyncDisposable {
   }
 }
 
-function selector(who: Who, {of}: How = {}): Selector {
+function selector(nodes: NodeSelector, {of}: SelectorOptions = {}): Selector {
   const group = of === undefined ? {} : {group: of}
-  if (typeof who === 'string') return {role: who, ...group}
-  return {nodes: typeof who === 'number' ? [who] : [...who], ...group}
+  if (typeof nodes === 'string') return {role: nodes, ...group}
+  return {nodes: typeof nodes === 'number' ? [nodes] : [...nodes], ...group}
 }

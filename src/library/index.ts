@@ -1,35 +1,27 @@
-/** `chronik` as a library: clusters for tests, which are gone with the process that started them. */
-import type {EngineName} from '../contracts/engine.ts'
-import type {NodeSettings} from '../contracts/node-config.ts'
+/** Temporary clusters with fault injection, for tests. */
+
+import {configuredEngine} from '../engines/settings.ts'
+import {exposureWarning} from '../supervisor/files/client-host.ts'
 import {scratch} from '../supervisor/up.ts'
 import {Cluster} from './cluster.ts'
-import type {TopicOptions} from './topics.ts'
+import {type ClusterOptions, parseOptions} from './options.ts'
 
 export type {ActionResult, LinkShape, NodeEffect} from '../contracts/action.ts'
 export type {JournalEvent} from '../contracts/journal.ts'
-export type {Cluster, ClusterState, How, Undoable, Who} from './cluster.ts'
+export type {Cluster, ClusterState, How, NodeSelector, SelectorOptions, Undoable, Who} from './cluster.ts'
+export type {ClusterOptions} from './options.ts'
 export type {TopicOptions} from './topics.ts'
 
-export interface ClusterOptions {
-  /** How many (3). */
-  nodes?: number
-  /** They are there when the cluster is: `{orders: {partitions: 3}}`. */
-  topics?: Record<string, TopicOptions>
-  /** What the nodes run (`embedded`). */
-  engine?: EngineName
-  /** `lossy`: power can be cut. */
-  disk?: 'plain' | 'lossy'
-  /** Of the broker, as with `cluster up --set`. */
-  settings?: Partial<NodeSettings>
-}
-
 /**
- * Starts a cluster on free ports, in a temporary folder. It ends, and its folder goes, with `end`, at the end of the
- * block of an `await using`, and with this process, however that ends.
+ * Starts a cluster on free ports, in a temporary directory. The cluster and its data are removed by `end()`, at the
+ * end of an `await using` block, or when this process exits for any reason. Rejects invalid options before it starts.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  const {topics = {}, ...asked} = options
-  const {client, snapshot} = await scratch({...asked, wait: true}, {name: 'chronik library', pid: process.pid})
+  const {topics, set, engine, ...rest} = parseOptions(options)
+  const request = {...rest, ...(await configuredEngine(engine, {}, set, 'setting')), wait: true}
+  const {client, snapshot} = await scratch(request, {name: 'chronik library', pid: process.pid})
+  const warning = exposureWarning(snapshot)
+  if (warning) process.emitWarning(warning, {code: 'CHRONIK_UNAUTHENTICATED'})
   const cluster = new Cluster(client, snapshot, topics)
   try {
     await cluster.open()

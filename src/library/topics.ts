@@ -5,11 +5,12 @@ import {nameOf} from '../client/producer.ts'
 import {given} from '../io/node/given-time.ts'
 
 export interface TopicOptions {
+  /** Default: 1. */
   partitions?: number
-  /** On how many nodes each partition lies; as many as there are, three at most, when not given. */
+  /** The replication factor. Default: the number of nodes, at most 3. */
   replicas?: number
-  /** Kafka's configuration of the topic: `{'retention.ms': '1000'}`. */
-  configs?: Record<string, string>
+  /** Topic configs, such as `{'retention.ms': '1000'}`. */
+  configs?: Record<string, string | number | boolean>
 }
 
 const WITHIN_MS = 30_000
@@ -19,7 +20,7 @@ const AGAIN_MS = 20
 /** Creates the topic, and waits until each of its partitions has a leader. */
 export async function createTopic(cluster: KafkaCluster, name: string, o: TopicOptions = {}): Promise<void> {
   const {partitions = 1, replicas = -1} = o
-  const configs = Object.entries(o.configs ?? {}).map(([key, value]) => ({name: key, value}))
+  const configs = Object.entries(o.configs ?? {}).map(([key, value]) => ({name: key, value: String(value)}))
   const wanted = {name, numPartitions: partitions, replicationFactor: replicas, configs}
   const {errorCode, errorMessage} = await makeTopic(cluster, wanted, WITHIN_MS)
   if (errorCode !== 0) throw refused(name, errorMessage ?? nameOf(errorCode))
@@ -30,7 +31,7 @@ export async function createTopic(cluster: KafkaCluster, name: string, o: TopicO
     },
     {withinMs: WITHIN_MS, everyMs: AGAIN_MS},
   )
-  if (!led) throw refused(name, 'not every partition has a leader')
+  if (!led) throw refused(name, 'timed out waiting for partition leaders')
 }
 
 export async function deleteTopic(cluster: KafkaCluster, name: string): Promise<void> {

@@ -16,6 +16,7 @@ import {attachedConfigs} from './attached/attached.ts'
 import {Controller} from './controller.ts'
 import {forgetLeftFaults, leftFaults} from './faults/list.ts'
 import {writeClientFiles} from './files/client-files.ts'
+import {checkClientHost, withRequestedHost} from './files/client-host.ts'
 import {withCurrentEngineFile} from './files/engine-file.ts'
 import {freeReserve, keepReserve, ownFolder, removeSockets, socketFolder} from './files/folder.ts'
 import {folderId} from './files/folder-id.ts'
@@ -224,7 +225,10 @@ class Supervising {
   /** A stored cluster keeps its ports, which its clients know, unless they are taken and new ones are allowed. */
   async #reopen(stored: ClusterSpec, patienceMs: number): Promise<ClusterSpec> {
     if (stored.engineOptions?.attached) return stored
-    const spec = await withCurrentEngineFile(this.#dir, stored, this.#order.request.engineOptions?.file)
+    const current = await withCurrentEngineFile(this.#dir, stored, this.#order.request.engineOptions?.file)
+    const spec = withRequestedHost(current, this.#order.request)
+    await checkClientHost(spec)
+    if (spec !== current) writeSpec(this.#dir, spec)
     checkFolders(this.#dir, spec)
     if (!this.#order.request.newPorts) await needPorts(spec, patienceMs)
     else if (!(await takePorts(spec, patienceMs))) {
@@ -238,6 +242,7 @@ class Supervising {
 
   async #create(): Promise<ClusterSpec> {
     const made = await newSpec(this.#order.request)
+    await checkClientHost(made.spec)
     for (const note of made.notes) this.#say({note})
     create(this.#dir, made.spec)
     this.#created = true

@@ -133,6 +133,7 @@ export function picture(
     faults: faults.map(({undo: _undo, event: _event, ...shown}) => shown),
     settings: c.spec.settings,
     bootstrap: served(c, leader?.node).map(n => `${n.config.kafka.host}:${n.config.kafka.port}`),
+    listenHost: c.spec.clientHost?.listen,
     eventNumber: c.journal.number,
     ...(c.heldBy ? {heldBy: c.heldBy.why} : {}),
   }

@@ -11,6 +11,7 @@ import {openChildLog} from '../io/node/child-log.ts'
 import {given} from '../io/node/given-time.ts'
 import {makeFolder, makeTemporaryFolder} from '../io/node/make-folder.ts'
 import {SupervisorClient} from './client.ts'
+import {changesHost, clientHostOf, withRequestedHost} from './files/client-host.ts'
 import {lockHolder} from './files/lock.ts'
 import {newSpec, type SpecRequest} from './files/plan.ts'
 import type {ClusterSpec} from './files/spec.ts'
@@ -74,12 +75,12 @@ export interface UpResult {
 export async function dryRun(r: UpRequest): Promise<string[]> {
   const {spec} = readCluster(r.place)
   if (spec) checkAsked(r, spec)
-  const plan = spec ?? (await newSpec({name: r.place.name, ...r})).spec
+  const plan = spec ? withRequestedHost(spec, r) : (await newSpec({name: r.place.name, ...r})).spec
   return [
     `${spec ? 'start again' : 'create'} ${plan.name} in ${r.place.dir}`,
     ...plan.nodes.map(
       n =>
-        `n${n.id}  kafka 127.0.0.1:${n.kafkaPort}  raft 127.0.0.1:${n.raftPort}  ${join(r.place.dir, `node${n.id}`)}`,
+        `n${n.id}  kafka ${clientHostOf(plan).advertised}:${n.kafkaPort}  raft 127.0.0.1:${n.raftPort}  ${join(r.place.dir, `node${n.id}`)}`,
     ),
     ...Object.entries(plan.settings).map(([k, v]) => `set ${k}=${String(v)}`),
   ]
@@ -95,6 +96,13 @@ async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
   const entry = readCluster(r.place)
   if (entry.spec) checkAsked(r, entry.spec)
   if (entry.state === 'up' && entry.supervisor) {
+    if (entry.spec && changesHost(entry.spec, r))
+      throw new ChronikError(
+        'CHRONIK_OTHER_SETTINGS',
+        EXIT.labState,
+        `Stop ${entry.name} before you change its host.`,
+        {next: 'chronik cluster down'},
+      )
     const client = await connect(r.place, who)
     const since = new Date(entry.supervisor.startedWallMs).toTimeString().slice(0, 5)
     return {
@@ -153,6 +161,8 @@ function orderOf(r: UpRequest, dir: string): SupervisorOrder {
       seed,
       basePort,
       newPorts,
+      host: r.host,
+      advertisedHost: r.advertisedHost,
       settings,
     },
   }

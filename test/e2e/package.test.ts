@@ -81,7 +81,7 @@ describe('package', () => {
           .replace(/^dist\/commands\/.*\.mjs$/, 'dist/commands/*.mjs')
           .replace(/^dist\/labs\/.*\.mjs$/, 'dist/labs/*.mjs')
           .replace(/^dist\/hooks\/.*\.mjs$/, 'dist/hooks/*.mjs')
-          .replace(/^dist\/types\/.*\.d\.ts$/, 'dist/types/**'),
+          .replace(/^dist\/types\/(.*\.d\.ts|package\.json)$/, 'dist/types/**'),
       ),
     )
     expect([...kinds].sort()).toEqual(
@@ -97,6 +97,8 @@ describe('package', () => {
         'dist/cli.mjs',
         'dist/commands/*.mjs',
         'dist/hooks/*.mjs',
+        'dist/index.cjs',
+        'dist/index.d.cts',
         'dist/index.d.ts',
         'dist/index.mjs',
         'dist/lab.d.ts',
@@ -213,6 +215,18 @@ describe.each(Object.entries(ways))('installed %s', {timeout: 180_000}, (way, in
     const verified = chronik('verify', './first.ts')
     expect(verified.stdout).toContain('2 passed, 0 failed, 0 unknown')
     expect(verified.code, verified.stderr).toBe(0)
+  })
+
+  it('the library loads without ES modules, as in Jest, and has CommonJS types', () => {
+    const source = "import {startCluster} from 'chronik'\nstartCluster({nodes: 1, topics: ['a']}).then(c => c.end())\n"
+    writeFileSync(join(installed, 'library.cts'), source)
+    const node = (...args: string[]) => spawnSync(process.execPath, args, {cwd: installed, encoding: 'utf8'})
+    const tsc = join(projectRoot, 'node_modules/typescript-native/bin/tsc')
+    expect(node(tsc, '--ignoreConfig', '--module', 'node16', '--strict', '--skipLibCheck', 'library.cts').stdout).toBe(
+      '',
+    )
+    expect(node('--no-experimental-require-module', 'library.cjs')).toMatchObject({status: 0, stderr: ''})
+    expect(readFileSync(join(projectRoot, 'dist/index.cjs'), 'utf8').match(/(?<![.\w$])import\(.{40}/g)).toBeNull()
   })
 
   it('it completes its commands in a shell', () => {

@@ -10,7 +10,7 @@ afterAll(() => home.remove(), 60_000)
 /** How an example is run, by the end of its name, and what it prints when it went well. */
 const RUN: Record<string, {command: (file: string) => string[]; says: RegExp}> = {
   '.test.ts': {command: file => ['node_modules/.bin/vitest', 'run', file], says: /1 passed/},
-  '.test.mjs': {command: file => [process.execPath, '--test', file], says: /pass 1\b/},
+  '.test.cjs': {command: file => [process.execPath, '--test', file], says: /pass 1\b/},
   '.py': {command: file => ['python3', file], says: /SIGKILL to pid/},
   '.java': {command: file => ['java', file], says: /SIGKILL to pid/},
   '.go': {command: file => ['go', 'run', file], says: /SIGKILL to pid/},

@@ -12,6 +12,7 @@ import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {contractOf} from '../../engines/index.ts'
+import {exposureWarning} from '../../supervisor/files/client-host.ts'
 import {readCluster} from '../../supervisor/registry.ts'
 import {FIRST_START_MS} from '../../supervisor/start-limit.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
@@ -22,7 +23,7 @@ export default class ClusterUp extends BaseCommand {
   static override summary =
     'Create a cluster, or start one that `down` stopped. Returns when every partition has a leader.'
   static override usage =
-    '[-n N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
+    '[-n N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--host IP] [--advertised-host NAME] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
   static override examples = ['chronik cluster up', 'chronik cluster up -c five -n 5 --set timing=calm']
   static override flags = {
     nodes: whole({
@@ -42,6 +43,8 @@ export default class ClusterUp extends BaseCommand {
       summary: 'use any free ports (for a stored cluster: if its own are in use)',
       exclusive: ['base-port'],
     }),
+    host: Flags.string({helpValue: 'IP', summary: 'IPv4 address on which the client ports listen (127.0.0.1)'}),
+    'advertised-host': Flags.string({helpValue: 'NAME', summary: 'host that brokers advertise to clients (--host)'}),
     set: Flags.string({
       helpValue: 'K=V',
       multiple: true,
@@ -102,6 +105,8 @@ export default class ClusterUp extends BaseCommand {
       seed: flags.seed,
       basePort: flags['base-port'],
       newPorts: flags['new-ports'],
+      host: flags.host,
+      advertisedHost: flags['advertised-host'],
       settings,
       wait: !flags['no-wait'],
       onProgress: (line: string) => progress.add(line),
@@ -129,6 +134,7 @@ export default class ClusterUp extends BaseCommand {
       })
       progress.end(result.alreadyUp ? undefined : formatDuration(result.tookMs))
       for (const line of result.notes) if (!this.quiet && !this.asJson) this.err(line)
+      warnIfExposed(result.snapshot)
       if (this.asJson) this.json(inJson(result))
       else this.#print(result.snapshot)
       this.next('chronik kill --leader', 'chronik verify recovery')
@@ -152,6 +158,7 @@ export default class ClusterUp extends BaseCommand {
     if (this.placeTyped) throw new UsageError('--scratch creates a temporary cluster and does not accept -c or --dir')
     const caller = new Caller()
     const up = await scratch(request, this.asker)
+    warnIfExposed(up.snapshot)
     if (this.asJson) this.json(inJson({...up, created: true, alreadyUp: false}))
     else this.#print(up.snapshot)
     this.next(`chronik kill --leader --dir ${shellWord(up.dir)}`)
@@ -160,6 +167,12 @@ export default class ClusterUp extends BaseCommand {
     await takeDown(up.client, 'kill', this.timeoutMs)
     return EXIT.ok
   }
+}
+
+/** Also with --quiet and --json. */
+function warnIfExposed(snapshot: ClusterSnapshot): void {
+  const warning = exposureWarning(snapshot)
+  if (warning) process.stderr.write(`Warning: ${warning}\n`)
 }
 
 function inJson({

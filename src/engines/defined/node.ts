@@ -5,7 +5,7 @@ import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
 import type {EnginePorts} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
-import type {NodeConfig, NodeIdentity} from '../../contracts/node-config.ts'
+import {LOOPBACK, type NodeConfig, type NodeIdentity} from '../../contracts/node-config.ts'
 import type {Address, Addresses, BrokerId, EngineDefinition, EngineNode, Member, PortLayout} from '../api.ts'
 import type {EngineCluster} from '../engine.ts'
 
@@ -54,7 +54,7 @@ export function nodeOf(definition: Definition, config: Configured, {dir, options
     Object.fromEntries(
       Object.entries({client: 0, ...offsets}).map(([name, offset]) => [
         name,
-        address(host, port + offset + (direct.includes(name) ? 0 : above)),
+        address(name === 'client' ? host : LOOPBACK, port + offset + (direct.includes(name) ? 0 : above)),
       ]),
     )
   const member = ({node, kafka}: Pick<NodeConfig, 'node' | 'kafka'>): Member<string> => ({
@@ -65,7 +65,7 @@ export function nodeOf(definition: Definition, config: Configured, {dir, options
   const configFile = join(dir, `node${config.node}.conf`)
   return {
     ...member(config),
-    listen: addresses(config.kafka, config.doors?.listensAbove ?? 0),
+    listen: addresses({...config.kafka, host: LOOPBACK}, config.doors?.listensAbove ?? 0),
     dir: join(config.dataDir, DATA),
     configFile,
     configDir: `${configFile}.d`,

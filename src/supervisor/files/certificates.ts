@@ -1,4 +1,5 @@
 import {webcrypto} from 'node:crypto'
+import {isIP} from 'node:net'
 import type {ClusterSecurity} from '../../contracts/security.ts'
 
 const {subtle} = webcrypto
@@ -17,7 +18,10 @@ const NAMES = [
  * A certificate for clients to trust, and one that it has signed, for all nodes of the cluster. They hold from the day
  * before, because clocks differ.
  */
-export async function makeCertificates(clusterId: string): Promise<Omit<ClusterSecurity, 'level'>> {
+export async function makeCertificates(
+  clusterId: string,
+  advertisedHost?: string,
+): Promise<Omit<ClusterSecurity, 'level'>> {
   // Loaded by the few starts that need it. Its injector asks for the polyfill.
   await import('reflect-metadata')
   const x509 = await import('@peculiar/x509')
@@ -28,6 +32,7 @@ export async function makeCertificates(clusterId: string): Promise<Omit<ClusterS
     notAfter: new Date(Date.now() + VALID_MS),
     signingAlgorithm: ALGORITHM,
   }
+  const advertised = advertisedHost ? [{type: isIP(advertisedHost) ? 'ip' : 'dns', value: advertisedHost} as const] : []
   const {keyCertSign, digitalSignature} = x509.KeyUsageFlags
   const ca = await x509.X509CertificateGenerator.createSelfSigned({
     ...common,
@@ -51,7 +56,7 @@ export async function makeCertificates(clusterId: string): Promise<Omit<ClusterS
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(digitalSignature, true),
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
-      new x509.SubjectAlternativeNameExtension([...NAMES]),
+      new x509.SubjectAlternativeNameExtension([...NAMES, ...advertised]),
       await x509.AuthorityKeyIdentifierExtension.create(ca),
     ],
   })

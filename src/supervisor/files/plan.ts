@@ -5,17 +5,24 @@ import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
 import {firstMembers} from '../../contracts/first-members.ts'
-import {DEFAULT_SETTINGS, type NodeConfig, type NodeIdentity, type NodeSettings} from '../../contracts/node-config.ts'
+import {
+  DEFAULT_SETTINGS,
+  LOOPBACK,
+  type NodeConfig,
+  type NodeIdentity,
+  type NodeSettings,
+} from '../../contracts/node-config.ts'
 import {type ClusterSecurity, PLAIN_USER, type SecurityLevel, SUPER_USER} from '../../contracts/security.ts'
 import {contractOf, DEFAULT_ENGINE, enginePorts, maxNodesOf} from '../../engines/index.ts'
 import {attachedSpec} from '../attached/attached.ts'
 import {makeCertificates} from './certificates.ts'
-import {HOST, newPorts} from './ports.ts'
+import {clientHostOf, type HostRequest, requestedHost} from './client-host.ts'
+import {newPorts} from './ports.ts'
 import {clusterOf} from './remove.ts'
 import {type ClusterSpec, readSpecFile, type SpecNode, specPath} from './spec.ts'
 
 /** What `cluster up` was asked for; plain data, handed to the supervisor program. */
-export interface SpecRequest {
+export interface SpecRequest extends HostRequest {
   name: string
   nodes?: number
   engine?: EngineName
@@ -41,6 +48,7 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
   const first = firstMembers(Array.from({length: count}, (_, i) => i + 1))
   if (count > most)
     throw new UsageError(`A new cluster of --engine ${engine} has at most ${most} ${most === 1 ? 'node' : 'nodes'}.`)
+  const clientHost = requestedHost(request)
   const {kafka, raft} = await newPorts(count, request, enginePorts(request), notes)
   const hex = (bytes: number): string => randomBytes(bytes).toString('hex')
   const clusterId = hex(16)
@@ -57,7 +65,15 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
       ...(request.disk === 'lossy' ? {disk: 'lossy'} : {}),
       seed: request.seed ?? hex(3),
       secret: hex(32),
-      ...(level ? {security: {...(await newSecurity(level, clusterId)), ...(request.noTls && {tls: false})}} : {}),
+      ...(level
+        ? {
+            security: {
+              ...(await newSecurity(level, clusterId, clientHost?.advertised)),
+              ...(request.noTls && {tls: false}),
+            },
+          }
+        : {}),
+      clientHost,
       createdWallMs: Date.now(),
       nodes: Array.from({length: count}, (_, i) => ({
         id: i + 1,
@@ -81,8 +97,8 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
 const FIRST_USERS = [SUPER_USER, PLAIN_USER]
 const PASSWORD_BYTES = 18
 
-async function newSecurity(level: SecurityLevel, clusterId: string): Promise<ClusterSecurity> {
-  const keys = {level, ...(await makeCertificates(clusterId))}
+async function newSecurity(level: SecurityLevel, clusterId: string, host?: string): Promise<ClusterSecurity> {
+  const keys = {level, ...(await makeCertificates(clusterId, host))}
   if (level === 'tls') return keys
   const password = (): string => randomBytes(PASSWORD_BYTES).toString('base64url')
   return {...keys, users: FIRST_USERS.map(username => ({username, password: password()}))}
@@ -166,7 +182,8 @@ const relayPath = (socketDir: string, from: NodeId, to: NodeId): string => join(
 
 /** How each node is started: made anew from the specification at every start. */
 export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): NodeConfig[] {
-  const at = (port: number): {host: string; port: number} => ({host: HOST, port})
+  const at = (port: number): {host: string; port: number} => ({host: LOOPBACK, port})
+  const host = clientHostOf(spec).advertised
   const [contract, ports] = [contractOf(spec), enginePorts(spec)]
   const relayed = spec.settings.links === 'relay' && contract.cannot.links === undefined
   const doors = relayed ? ports.doors : undefined
@@ -179,7 +196,8 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
     dataDir: join(dir, `node${id}`),
     directoryId,
     ...(spec.disk === 'lossy' ? {unsyncedDir: join(dir, `node${id}.unsynced`)} : {}),
-    kafka: at(kafkaPort),
+    kafka: {host, port: kafkaPort},
+    listenHost: spec.clientHost?.listen,
     ...(byAddresses ? {kafkaListen: {path: kafkaPath(socketDir, id)}} : {}),
     raft: at(raftPort),
     ...(doors ? {doors} : {}),
@@ -191,7 +209,7 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
       .map(n => ({
         node: n.id,
         raft: byAddresses ? {path: relayPath(socketDir, id, n.id)} : at(n.raftPort),
-        kafka: at(n.kafkaPort),
+        kafka: {host, port: n.kafkaPort},
         directoryId: n.directoryId,
       })),
     voters: spec.voters ?? spec.nodes.map(n => n.id),

@@ -4,6 +4,7 @@ import net from 'node:net'
 import {ChronikError, EXIT, systemCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import type {EnginePorts} from '../../contracts/engine.ts'
+import {LOOPBACK} from '../../contracts/node-config.ts'
 import {enginePorts} from '../../engines/index.ts'
 import {given} from '../../io/node/given-time.ts'
 import {portOwner} from '../processes/port-owner.ts'
@@ -17,7 +18,6 @@ const FREE_FROM = 20_000
 const FREE_TO = 32_768
 /** So many are drawn at most; then whatever the system gives. */
 const FREE_TRIES = 1_000
-export const HOST = '127.0.0.1'
 
 /** The ports of a new cluster, its Raft ports by node as its Kafka ports. */
 export async function newPorts(
@@ -141,7 +141,7 @@ function whyNotFree(port: number): Promise<string | undefined> {
   return new Promise(resolve => {
     const server = refusing()
     server.once('error', error => resolve(systemCode(error) ?? error.message))
-    server.listen(port, HOST, () => server.close(() => resolve(undefined)))
+    server.listen(port, LOOPBACK, () => server.close(() => resolve(undefined)))
   })
 }
 
@@ -174,7 +174,7 @@ function listening(port: number): Promise<net.Server | undefined> {
   return new Promise((resolve, reject) => {
     const server = refusing()
     server.once('error', error => (port === 0 ? reject(error) : resolve(undefined)))
-    server.listen(port, HOST, () => resolve(server))
+    server.listen(port, LOOPBACK, () => resolve(server))
   })
 }
 
@@ -245,7 +245,7 @@ function claim(port: number, failed: () => void): Socket {
   const socket = createSocket('udp4').unref()
   // Another program's, or another cluster's that was given the same ports by hand: there is nothing to claim.
   socket.on('error', failed)
-  socket.bind({port, address: HOST, exclusive: true})
+  socket.bind({port, address: LOOPBACK, exclusive: true})
   return socket
 }
 

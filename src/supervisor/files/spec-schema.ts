@@ -22,6 +22,7 @@ const common = {
   name: text,
   clusterId: hexId,
   disk: z.optional(z.literal('lossy')),
+  clientHost: z.optional(z.object({listen: text.check(z.refine(isHost)), advertised: text.check(z.refine(isHost))})),
   security: z.optional(security),
   nodes: z.array(z.object({id: z.int(), directoryId: hexId, kafkaPort: port, raftPort: port})).check(z.minLength(1)),
 }

@@ -20,6 +20,12 @@ export interface SpecNode {
   replacing?: GroupName[]
 }
 
+/** Where the client ports listen, and the host that clients are given. */
+export interface ClientHost {
+  listen: string
+  advertised: string
+}
+
 /** `cluster.json`: what a cluster is, remembered from one start to the next. */
 export interface ClusterSpec {
   formatVersion: 1
@@ -35,6 +41,8 @@ export interface ClusterSpec {
   secret: string
   /** How the Kafka ports are guarded, with the keys. Absent: they are open to anybody. */
   security?: ClusterSecurity
+  /** Absent: 127.0.0.1. */
+  clientHost?: ClientHost
   createdWallMs: number
   nodes: SpecNode[]
   /** Voters of the metadata group at its birth, once they are not simply all nodes. */

@@ -2,9 +2,10 @@ import type {NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {LinkShape} from '../../contracts/action.ts'
 import type {LinkView} from '../../contracts/faults.ts'
-import type {Doors, NodeConfig} from '../../contracts/node-config.ts'
+import {type Doors, LOOPBACK, type NodeConfig} from '../../contracts/node-config.ts'
 import {tlsOf} from '../../contracts/security.ts'
 import {childrenOf} from '../../io/node/cpu-time.ts'
+import {childrenByPs, processTree} from '../../io/node/process-tree.ts'
 import {type Connection, connectionsTo, whoDialled} from '../processes/port-owner.ts'
 import {Diallers} from './diallers.ts'
 import {type Dialler, Door} from './door.ts'
@@ -106,20 +107,21 @@ export class Links {
     if (!this.#links.has(name)) this.#links.set(name, {from, to, relays: relays(), hasAnswers})
   }
 
-  #byAddresses({node, kafka, kafkaListen, raft, peers}: NodeConfig): void {
+  #byAddresses({node, kafka, kafkaListen, listenHost = kafka.host, raft, peers}: NodeConfig): void {
     const relays = (at: Place, to: Place): Relay[] => [new Relay(new OwnAddress(at), to, this.#random)]
-    this.#link('clients', node, () => relays(kafka, kafkaListen ?? kafka))
+    this.#link('clients', node, () => relays({...kafka, host: listenHost}, kafkaListen ?? kafka))
     for (const {node: from} of peers) {
       const at = this.#configs.get(from)?.peers.find(p => p.node === node)?.raft ?? raft
       this.#link(from, node, () => relays(at, raft), false)
     }
   }
 
-  #throughDoors({node, kafka, raft, peers}: NodeConfig, {listensAbove, more}: Doors): void {
+  #throughDoors({node, kafka, listenHost = kafka.host, raft, peers}: NodeConfig, {listensAbove, more}: Doors): void {
     if (this.#free.has(node)) return
-    const doors = [kafka, raft, ...more.map(above => ({...kafka, port: kafka.port + above}))].map(at => ({
+    const others = more.map(above => ({host: LOOPBACK, port: kafka.port + above}))
+    const doors = [{...kafka, host: listenHost}, raft, ...others].map(at => ({
       door: new Door(at, from => this.#diallers.of({from, to: at.port})),
-      to: {...at, port: at.port + listensAbove},
+      to: {host: LOOPBACK, port: at.port + listensAbove},
     }))
     const relays = (who: Dialler): Relay[] =>
       doors.map(({door, to}) => new Relay(door.for(who), to, this.#random, {isPatient: true}))
@@ -129,7 +131,10 @@ export class Links {
 
   async #whoDialled(connections: readonly Connection[]): Promise<Dialler[]> {
     // A launcher script may have started the program.
-    const nodes = [...this.#processes()].flatMap(([node, pid]) => withDescendants(pid).map(of => [node, of] as const))
+    const children = process.platform === 'linux' ? childrenOf : await childrenByPs()
+    const nodes = [...this.#processes()].flatMap(([node, pid]) =>
+      processTree(pid, children).map(of => [node, of] as const),
+    )
     const pids = await whoDialled(connections, [process.pid, ...nodes.map(([, pid]) => pid)])
     return pids.map(pid => (pid === process.pid ? 'lab' : (nodes.find(([, of]) => of === pid)?.[0] ?? 'clients')))
   }
@@ -244,10 +249,6 @@ function has(hold: LinkHold, from: Link['from'], to: Link['from']): boolean {
   if (from === 'clients') return hold.clientsIn.includes(to as NodeId)
   if (to === 'clients') return hold.clientsOut.includes(from)
   return hold.links.some(([a, b]) => a === from && b === to)
-}
-
-function withDescendants(pid: number): number[] {
-  return [pid, ...childrenOf(pid).flatMap(withDescendants)]
 }
 
 /** What clients send and what they get is one link. */
