@@ -10,7 +10,7 @@ export default lab(
     name: 'answers',
     steps: 18,
     continueOnFailure: true,
-    withinMs: 600_000,
+    withinMs: 1_200_000,
     // The metadata comes back from a snapshot then.
     cluster: {nodesMin: 3, disk: 'lossy', settings: {acls: 'kept', 'snapshot.interval.entries': 20}},
     proves: 'Valid and invalid requests get the expected responses, also after a coordinator crashes.',
@@ -41,7 +41,7 @@ export default lab(
       })
     }
 
-    await step('idle groups quiesce', async () => {
+    await step({title: 'idle groups quiesce', needs: ['internals']}, async () => {
       await load.stopSteady()
       await checkAsleep('groups without clients quiesce', group => !BACKGROUND_GROUPS.test(group))
       const leader = await cluster.leader(load.group())
@@ -72,7 +72,7 @@ export default lab(
     await step('background workload history', async () => {
       await begun
       await judgeClients(trial)
-      await checkAsleep('a cluster without clients quiesces', () => true)
+      if (cluster.has('internals')) await checkAsleep('a cluster without clients quiesces', () => true)
     })
   },
 )

@@ -35,6 +35,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'create-partitions': {absent: 'no CreatePartitions', requires: ['kafka-protocol']},
   'delete-records': {absent: 'no DeleteRecords', requires: ['kafka-protocol']},
   internals: {absent: 'no broker internals'},
+  conformance: {absent: 'no exact responses', requires: ['kafka-protocol']},
   peers: {absent: 'single node'},
   failover: {absent: 'no failover', requires: ['peers']},
   links: {absent: 'no network faults'},
@@ -67,6 +68,7 @@ export function lacksOfEngine({cannot, lacks: listed, rules}: EngineContract): L
   if (rules.loadAcks !== 'all') lacks['acks-all'] ??= 'this engine is tested with acks=1 only'
   // Bugs can be planted only in a broker that chronik builds itself.
   if (cannot.plants !== undefined) lacks.internals ??= 'needs the internals of the embedded broker'
+  if (lacks.internals && !rules.conformsWith) lacks.conformance ??= "this engine does not promise Kafka's exact responses"
   const showsIsr = rules.catchesUpByIsr && lacks['kafka-protocol'] === undefined
   if (lacks['raft-state'] !== undefined && !showsIsr) lacks['replica-state'] ??= lacks['raft-state']
   return lacks

@@ -54,6 +54,8 @@ export type Capability =
   | 'delete-records'
   /** The nodes run chronik's own broker, so its settings, limits, file layout and state hashes are known. */
   | 'internals'
+  /** The exact response to every request is known: that of Apache Kafka. */
+  | 'conformance'
   /** At least two nodes. */
   | 'peers'
   /** At least three nodes, so that a majority remains when one fails. */
@@ -123,6 +125,11 @@ export interface EngineRules {
   acksFromIsr?: boolean
   /** A node has caught up only when it is in the ISR of all its partitions. */
   catchesUpByIsr?: boolean
+  /**
+   * The broker promises Apache Kafka's exact responses, so `verify answers` applies. That suite starts it with these
+   * properties, which must allow short sessions and store ACLs.
+   */
+  conformsWith?: Record<string, string>
   /** The acks that labs use for their own load. */
   loadAcks: '1' | 'all'
   /** How soon (ms) there has to be a leader after a kill, or after the start of all nodes, even on a busy machine. */

@@ -41,6 +41,7 @@ const RULES = {
   brokersStandAlone: flag,
   catchesUpByIsr: flag,
   commitOnDisk: flag,
+  conformsWith: z.record(text, text),
   cutOffNodesMislead: flag,
   cutsAndFetchesAgain: flag,
   highWatermarkMayLag: flag,

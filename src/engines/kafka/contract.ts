@@ -4,6 +4,25 @@ export const CLUSTER_METADATA = '__cluster_metadata/0'
 
 const JVM = 'only the embedded broker has this fault'
 
+const CONFORMANCE = {
+  // The test cases wait for sessions and transactions to expire.
+  'group.min.session.timeout.ms': '100',
+  'group.consumer.min.session.timeout.ms': '100',
+  'group.consumer.min.heartbeat.interval.ms': '10',
+  'group.consumer.heartbeat.interval.ms': '1000',
+  'group.consumer.assignment.interval.ms': '0',
+  'group.initial.rebalance.delay.ms': '500',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
+  // They expect leaders and ISRs to change only when they cause it.
+  'auto.leader.rebalance.enable': 'false',
+  'broker.session.timeout.ms': '6000',
+  'controller.quorum.fetch.timeout.ms': '4000',
+  'replica.lag.time.max.ms': '30000',
+  // ACLs are stored and deny nothing.
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+}
+
 /** What Kafka promises in KRaft mode, and how its state may change (KIP-595, KIP-966). */
 export const contract: EngineContract = {
   metadataGroup: CLUSTER_METADATA,
@@ -21,6 +40,7 @@ export const contract: EngineContract = {
     syncsOnlyWith: {name: 'flush.messages', brokerName: 'log.flush.interval.messages', value: '1'},
     acksFromIsr: true,
     catchesUpByIsr: true,
+    conformsWith: CONFORMANCE,
     loadAcks: 'all',
     leaderWithinMs: 20_000,
   },

@@ -1,3 +1,5 @@
+import {contractOf} from '../../engines/index.ts'
+import {readSpec} from '../../supervisor/files/spec.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
@@ -21,6 +23,8 @@ const REPLICAS = 3
 /** The right answers are those of brokers with the defaults of these settings. */
 const ASSUMED = ['retention.ms', 'retention.bytes', 'message.max.bytes', 'min.insync.replicas'] as const
 
+/** A JVM that has just started can take seconds over a request, and sessions must outlast that. */
+const FOREIGN_TIMEOUT_FACTOR = 3
 const REPORTED_MS = 300
 
 /** Limits count the time that the machine gives. */
@@ -56,11 +60,14 @@ export class LabVisitor implements ConformanceClient {
 
   get whyNot(): string | undefined {
     const {cluster} = this.#world
-    const {settings} = cluster.snapshot()
-    if (!cluster.has('internals')) return 'the expected responses are those of the embedded broker'
+    const {dir, settings} = cluster.snapshot()
+    if (!cluster.has('conformance')) return cluster.whyNot('conformance')
     if (!cluster.isScratch)
       return 'the conformance tests leave groups and transactions behind, so they need a temporary cluster'
     if (cluster.nodes.length < REPLICAS) return `the conformance tests need ${REPLICAS} nodes`
+    const properties = readSpec(dir)?.engineOptions?.properties
+    for (const [name, value] of Object.entries(contractOf(cluster.snapshot()).rules.conformsWith ?? {}))
+      if (properties?.[name] !== value) return `the expected responses assume ${name}=${value}; declare needs: ['conformance']`
     const other = ASSUMED.find(name => settings[name] !== DEFAULT_SETTINGS[name])
     return other && `the expected responses assume ${other}=${DEFAULT_SETTINGS[other]}`
   }
@@ -93,16 +100,17 @@ export class LabVisitor implements ConformanceClient {
     const nodes = cluster.nodes.map(({id}) => id)
     const ports = {...clientPorts(access), clock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
-    const leeway = {graceMs: (timeoutFactor * cluster.patienceMs) / 2, timeoutFactor}
+    const foreign = !cluster.has('internals')
+    const leeway = {graceMs: (timeoutFactor * cluster.patienceMs) / 2, timeoutFactor: timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1)}
     const sessions = new Sessions()
-    const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway, sessions})
+    const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway, sessions, foreign})
     const topic = `visited-${++this.#visits}`
     const beganMs = given.now()
     try {
       const wrong = await visit(asker, scene, {
         topic,
         nodes: nodesOf(cluster),
-        keepsAcls: cluster.snapshot().settings.acls === 'kept',
+        keepsAcls: foreign || cluster.snapshot().settings.acls === 'kept',
         clocksAgree: true,
         // A visit that is repeated draws the same.
         random: new SeededRandom(`${seed} ${scene.name}`),

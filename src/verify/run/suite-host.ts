@@ -1,3 +1,4 @@
+import type {EngineOptions} from '../../contracts/engine.ts'
 import {mkdirSync, writeFileSync, writeSync} from 'node:fs'
 import {copyFile} from 'node:fs/promises'
 import {createRequire} from 'node:module'
@@ -291,6 +292,12 @@ async function onCluster(
   }
 }
 
+function engineOptionsOf(request: HostRequest, lab: Lab): EngineOptions {
+  const {engineOptions = {}} = request
+  if (!needsOf(request, lab).includes('conformance')) return engineOptions
+  return {...engineOptions, properties: {...contractOf(request).rules.conformsWith, ...engineOptions.properties}}
+}
+
 function needsOf(request: HostRequest, lab: Lab): Need[] {
   return [...(request.requires ?? []), ...(lab.about.needs ?? [])]
 }
@@ -343,7 +350,7 @@ async function cluster(request: HostRequest, lab: Lab, signal: AbortSignal) {
     {
       nodes,
       withinMs: startLimitMs({...request, nodes, typedMs: request.withinMs}),
-      ...(request.engine ? {engine: request.engine, engineOptions: request.engineOptions ?? {}} : {}),
+      ...(request.engine ? {engine: request.engine, engineOptions: engineOptionsOf(request, lab)} : {}),
       ...(request.plant ? {plant: request.plant} : {}),
       ...(request.powerLoss ? {disk: 'lossy' as const} : {}),
       settings: {...lab.about.cluster?.settings, ...(request.settings as Partial<NodeSettings>)},

@@ -50,7 +50,7 @@ export const SUITES: readonly Suite[] = [
     name: 'answers',
     proves: 'a new user gets the right answer to each request, also to wrong ones, and after a coordinator died',
     needs: 'a cluster of its own: it leaves groups and transactions behind',
-    requires: ['internals'],
+    requires: ['conformance'],
   },
   {
     name: 'snapshots',
