@@ -68,7 +68,8 @@ export function lacksOfEngine({cannot, lacks: listed, rules}: EngineContract): L
   if (rules.loadAcks !== 'all') lacks['acks-all'] ??= 'this engine is tested with acks=1 only'
   // Bugs can be planted only in a broker that chronik builds itself.
   if (cannot.plants !== undefined) lacks.internals ??= 'needs the internals of the embedded broker'
-  if (lacks.internals && !rules.conformsWith) lacks.conformance ??= "this engine does not promise Kafka's exact responses"
+  if (lacks.internals && !rules.conformsWith)
+    lacks.conformance ??= "this engine does not promise Kafka's exact responses"
   const showsIsr = rules.catchesUpByIsr && lacks['kafka-protocol'] === undefined
   if (lacks['raft-state'] !== undefined && !showsIsr) lacks['replica-state'] ??= lacks['raft-state']
   return lacks

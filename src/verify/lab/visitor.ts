@@ -1,9 +1,8 @@
-import {contractOf} from '../../engines/index.ts'
-import {readSpec} from '../../supervisor/files/spec.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
 import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
+import {contractOf} from '../../engines/index.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {given} from '../../io/node/given-time.ts'
@@ -11,6 +10,7 @@ import type {Address, Clock} from '../../io/ports.ts'
 import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from '../../judge/conformance.ts'
 import type {Evidence} from '../../judge/evidence.ts'
 import {type Judgement, notApplicable} from '../../judge/verdict.ts'
+import {readSpec} from '../../supervisor/files/spec.ts'
 import {Asker} from '../../workload/conformance/asker.ts'
 import {Sessions} from '../../workload/conformance/sessions.ts'
 import {SCENES, type Scene, sceneNamed, visit} from '../../workload/conformance/visit.ts'
@@ -67,7 +67,8 @@ export class LabVisitor implements ConformanceClient {
     if (cluster.nodes.length < REPLICAS) return `the conformance tests need ${REPLICAS} nodes`
     const properties = readSpec(dir)?.engineOptions?.properties
     for (const [name, value] of Object.entries(contractOf(cluster.snapshot()).rules.conformsWith ?? {}))
-      if (properties?.[name] !== value) return `the expected responses assume ${name}=${value}; declare needs: ['conformance']`
+      if (properties?.[name] !== value)
+        return `the expected responses assume ${name}=${value}; declare needs: ['conformance']`
     const other = ASSUMED.find(name => settings[name] !== DEFAULT_SETTINGS[name])
     return other && `the expected responses assume ${other}=${DEFAULT_SETTINGS[other]}`
   }
@@ -101,7 +102,10 @@ export class LabVisitor implements ConformanceClient {
     const ports = {...clientPorts(access), clock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
     const foreign = !cluster.has('internals')
-    const leeway = {graceMs: (timeoutFactor * cluster.patienceMs) / 2, timeoutFactor: timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1)}
+    const leeway = {
+      graceMs: (timeoutFactor * cluster.patienceMs) / 2,
+      timeoutFactor: timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1),
+    }
     const sessions = new Sessions()
     const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway, sessions, foreign})
     const topic = `visited-${++this.#visits}`

@@ -1,4 +1,3 @@
-import {changesMetadata, readBarrier, writeBarrier} from './metadata-barrier.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
 import type {Coordinator} from '../../client/coordinator.ts'
@@ -6,6 +5,7 @@ import type {KafkaCluster} from '../../client/metadata.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {Address} from '../../io/ports.ts'
 import {CALLS, type Named} from './calls.ts'
+import {changesMetadata, readBarrier, writeBarrier} from './metadata-barrier.ts'
 import type {Sessions} from './sessions.ts'
 
 /**

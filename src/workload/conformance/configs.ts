@@ -21,11 +21,12 @@ export async function changeConfigs(asker: Asker, topic: string): Promise<void> 
   const wrong: Array<[step: [string, number, string | null], right: number]> = [
     [['colour', SET, 'red'], KafkaError.INVALID_CONFIG],
     [['cleanup.policy', SET, 'burn'], KafkaError.INVALID_CONFIG],
-    [['cleanup.policy', SET, null], KafkaError.INVALID_CONFIG],
+    [['cleanup.policy', SET, null], KafkaError.INVALID_REQUEST],
     [['retention.ms', APPEND, '1'], KafkaError.INVALID_CONFIG],
-    [['retention.ms', 4, '1'], KafkaError.INVALID_REQUEST],
-    [['retention.ms', -1, '1'], KafkaError.INVALID_REQUEST],
   ]
+  // Kafka fails on an unknown operation with an internal error.
+  if (!asker.foreign)
+    for (const operation of [4, -1]) wrong.push([['retention.ms', operation, '1'], KafkaError.INVALID_REQUEST])
   for (const [step, right] of wrong) asker.same(`configuration ${step}`, await alter(step), right)
   const twice = await alter(['retention.ms', SET, '1'], ['retention.ms', SET, '2'])
   asker.same('a configuration named twice', twice, KafkaError.INVALID_REQUEST)

@@ -19,6 +19,8 @@ import type {Nodes} from './visited.ts'
 const POLL_EVERY_MS = 20
 /** A rebalance is a few rounds of heartbeats, and each of them may be a write. */
 const BALANCED_MS = 2_000
+/** Kafka resolves regular expressions at most this often. */
+const REGEX_REFRESH_MS = 10_000
 
 /**
  * A consumer group of the visitor's own, of whose members it knows what each one reads. Two things have to hold
@@ -49,7 +51,8 @@ export class VisitedGroup implements KnownGroup {
     const group = new VisitedGroup(asker, groupId, assignor, await coordinatorOf(asker, 'group', groupId))
     const found = await asker.ask(CALLS.Metadata, {topics: topics.map(name => ({name}))})
     for (const name of topics)
-      for (const {partitions, topicId} of found.topics.filter(topic => topic.name === name)) group.topics.set(name, {id: topicId, partitions: partitions.length})
+      for (const {partitions, topicId} of found.topics.filter(topic => topic.name === name))
+        group.topics.set(name, {id: topicId, partitions: partitions.length})
     return group
   }
 
@@ -92,7 +95,7 @@ export class VisitedGroup implements KnownGroup {
 
   /** Members go on until each has its share, and the coordinator says the same. `moreMs`: a timeout has to pass. */
   async balance(after: string, moreMs = 0): Promise<void> {
-    const isOver = this.asker.deadline(BALANCED_MS + moreMs)
+    const isOver = this.asker.deadline(BALANCED_MS + moreMs + (this.asker.foreign ? REGEX_REFRESH_MS : 0))
     for (;;) {
       const wrong = (await this.round()) ? 'the members do not come to rest' : await this.#whyUnbalanced()
       if (wrong === undefined) return

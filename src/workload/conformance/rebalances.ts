@@ -218,8 +218,8 @@ async function joinWrongly(stranger: NewConsumer, asker: Asker): Promise<void> {
     [{subscribedTopicNames: null}, INVALID_REQUEST],
     [{serverAssignor: 'dice'}, KafkaError.UNSUPPORTED_ASSIGNOR],
     [{subscribedTopicRegex: '('}, KafkaError.INVALID_REGULAR_EXPRESSION],
-    [{memberEpoch: 1}, KafkaError.UNKNOWN_MEMBER_ID],
-    [{memberEpoch: -1}, KafkaError.UNKNOWN_MEMBER_ID],
+    [{memberEpoch: 1}, KafkaError.GROUP_ID_NOT_FOUND],
+    [{memberEpoch: -1}, KafkaError.GROUP_ID_NOT_FOUND],
   ]
   for (const [differs, right] of wrong)
     asker.same(`a first heartbeat with ${JSON.stringify(differs)}`, (await stranger.beat(differs)).errorCode, right)
@@ -250,7 +250,9 @@ async function hang(group: VisitedGroup, member: Consumer, other: Consumer): Pro
     await group.round()
     if (n === 0) asker.same('a group in a rebalance', (await group.describe()).groupState, 'Reconciling')
     const errorCode = member instanceof NewConsumer ? (await member.beat()).errorCode : await member.beat()
-    if (errorCode === KafkaError.UNKNOWN_MEMBER_ID) return group.balance(`${member.id} was removed`)
+    // Without its last KIP-848 member, the group may already be a classic one.
+    const isDowngraded = member instanceof NewConsumer && errorCode === KafkaError.GROUP_ID_NOT_FOUND
+    if (errorCode === KafkaError.UNKNOWN_MEMBER_ID || isDowngraded) return group.balance(`${member.id} was removed`)
     group.readsAlone(member)
     await asker.kafka.pause(100)
   }

@@ -145,7 +145,8 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
     ['batches after the end', log.read(7), KafkaError.OFFSET_OUT_OF_RANGE],
     ['batches of this epoch', log.read(5, {epoch}), '5'],
     ['batches of a later epoch', log.read(5, {epoch: epoch + 1}), KafkaError.UNKNOWN_LEADER_EPOCH],
-    ['batches of an earlier epoch', log.read(5, {epoch: epoch - 1}), KafkaError.FENCED_LEADER_EPOCH],
+    // Kafka's first epoch is 0, and -1 disables the check.
+    ['batches of an earlier epoch', log.read(5, {epoch: epoch - 1}), epoch > 0 ? KafkaError.FENCED_LEADER_EPOCH : '5'],
     ['the end', log.offsetOf(-1), 'at 6'],
     ['the beginning', log.offsetOf(-2), 'at 0'],
     ['the newest record', log.offsetOf(-3), 'at 4'],
@@ -153,7 +154,7 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
     ['the first record after a time', log.offsetOf(now + 21), 'at 3'],
     ['no record after the newest', log.offsetOf(now + 41), 'at -1'],
     ['the first record of all times', log.offsetOf(0), 'at 0'],
-    ['a time that means nothing', log.offsetOf(-9), 'at -1'],
+    ['a time that means nothing', log.offsetOf(-9), KafkaError.UNSUPPORTED_VERSION],
     ['the end for a later epoch', log.offsetOf(-1, {epoch: epoch + 1}), KafkaError.UNKNOWN_LEADER_EPOCH],
     ['the end of this epoch', log.endOfEpoch(epoch), `0: ${epoch} ends at 6`],
     ['the end of a later epoch', log.endOfEpoch(epoch + 1), '0: -1 ends at -1'],
@@ -173,7 +174,9 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
   asker.same('batches from before and after a deletion', await log.read(5), '5,6')
   asker.same('deletion of all records', await log.deleteBefore(7), 'at 7')
   asker.same('what is left then', await log.read(7), '')
-  await asker.soon('the log takes less room then', async () => (await log.bytes()) < bytesBefore, true)
+  // Kafka deletes segments at its next retention check.
+  if (!asker.foreign)
+    await asker.soon('the log takes less room then', async () => (await log.bytes()) < bytesBefore, true)
 }
 
 /** How many writes are timed. */

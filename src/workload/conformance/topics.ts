@@ -83,7 +83,7 @@ export async function createWrongly(asker: Asker, existing: string): Promise<voi
   }
   const twice = await asker.ask(CALLS.CreateTopics, {topics: [one, one], timeoutMs: asker.limit(500)})
   const both = twice.topics.map(t => t.errorCode)
-  asker.same('creation of a topic named twice', both, [KafkaError.INVALID_REQUEST, KafkaError.INVALID_REQUEST])
+  asker.same('creation of a topic named twice', both, [KafkaError.INVALID_REQUEST])
   const unknown = await asker.ask(CALLS.Metadata, {topics: [{name: topic}], allowAutoTopicCreation: false})
   asker.same('a topic that was never made', unknown.topics[0]?.errorCode, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
 }
@@ -105,7 +105,8 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
   asker.same('fewer partitions', await add(topic, 2), KafkaError.INVALID_PARTITIONS)
   asker.same('partitions of no topic', await add('nowhere', 4), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   // Kafka would carry this out.
-  if (!asker.foreign) asker.same('partitions of an internal topic', await add('__consumer_offsets', 9), KafkaError.INVALID_TOPIC)
+  if (!asker.foreign)
+    asker.same('partitions of an internal topic', await add('__consumer_offsets', 9), KafkaError.INVALID_TOPIC)
   const assignments = [{brokerIds: [asker.nodes[0]]}, {brokerIds: [asker.nodes[0]]}]
   const tooMany = await add(topic, 4, {assignments})
   asker.same('two assignments for one partition', tooMany, KafkaError.INVALID_REPLICA_ASSIGNMENT)
@@ -119,7 +120,8 @@ export async function changeTopic(asker: Asker, topic: string): Promise<void> {
   asker.same('the leader of the fourth partition', `n${leader}`, `n${replicas[0]}`)
   const third = await asker.partition(topic, 2)
   // Kafka starts each placement at a random broker.
-  if (asker.nodes.length > 1 && !asker.foreign) asker.same('a leader of two partitions in a row', leader === third.leader, false)
+  if (asker.nodes.length > 1 && !asker.foreign)
+    asker.same('a leader of two partitions in a row', leader === third.leader, false)
   await changeLeader(asker, topic)
 }
 
@@ -164,7 +166,8 @@ export async function deleteTopic(asker: Asker, topic: string): Promise<void> {
     return (await asker.ask(CALLS.DeleteTopics, request, asker.any(), CREATED_MS)).responses[0]?.errorCode
   }
   // Kafka would carry this out.
-  if (!asker.foreign) asker.same('deletion of an internal topic', await remove('__consumer_offsets'), KafkaError.INVALID_TOPIC)
+  if (!asker.foreign)
+    asker.same('deletion of an internal topic', await remove('__consumer_offsets'), KafkaError.INVALID_TOPIC)
   asker.same(`deletion of ${topic}`, await remove(topic), 0)
   for (const node of asker.nodes) {
     const seen = await asker.ask(

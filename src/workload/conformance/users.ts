@@ -51,7 +51,7 @@ export class User {
   async passwords(times = 1): Promise<number | number[][]> {
     const users = Array.from({length: times}, () => ({name: this.name}))
     const [{credentialInfos, errorCode}] = (await this.#asker.ask(CALLS.DescribeUserScramCredentials, {users})).results
-    return errorCode || credentialInfos.map(({iterations, mechanism}) => [mechanism, iterations])
+    return errorCode || credentialInfos.map(({iterations, mechanism}) => [mechanism, iterations]).sort()
   }
 
   /** It may read the visitor's topic, or what differs from that. */
@@ -104,10 +104,11 @@ async function changeQuotas(asker: Asker, user: User): Promise<void> {
     [rate, 1.5, [own]],
     [rate, 1, []],
     [rate, 1, [['planet', 'mars']]],
-    [rate, 1, [own, own]],
     [rate, 1, [['user', '']]],
     [rate, 1, [own, ['ip', '127.0.0.1']]],
   ]
+  // Kafka accepts a repeated entity type, an empty salt and an empty ACL host.
+  if (!asker.foreign) wrong.push([rate, 1, [own, own]])
   for (const [key, value, of] of wrong)
     asker.same(
       `the quota ${key}=${value} of ${JSON.stringify(of)}`,
@@ -143,9 +144,9 @@ async function changePasswords(asker: Asker, user: User): Promise<void> {
     [{name: ''}, UNACCEPTABLE_CREDENTIAL],
     [{iterations: 4_095}, UNACCEPTABLE_CREDENTIAL],
     [{iterations: 16_385}, UNACCEPTABLE_CREDENTIAL],
-    [{salt: new Uint8Array(0)}, UNACCEPTABLE_CREDENTIAL],
     [{mechanism: 3}, UNSUPPORTED_SASL_MECHANISM],
   ]
+  if (!asker.foreign) wrong.push([{salt: new Uint8Array(0)}, UNACCEPTABLE_CREDENTIAL])
   for (const [differs, right] of wrong)
     asker.same(`a password with ${JSON.stringify(differs)}`, await user.setPassword(differs), right)
   asker.same('two passwords for one mechanism', await user.setPassword({}, {}), DUPLICATE_RESOURCE)
@@ -174,7 +175,7 @@ async function changeAcls(asker: Asker, user: User, topic: string): Promise<void
     {permissionType: PERMISSION.ANY},
     {operation: OPERATION.ANY},
     {principal: 'nobody'},
-    {host: ''},
+    ...(asker.foreign ? [] : [{host: ''}]),
   ]
   for (const differs of wrong)
     asker.same(`an ACL with ${JSON.stringify(differs)}`, await user.allow(differs), KafkaError.INVALID_REQUEST)

@@ -110,7 +110,8 @@ async function look(asker: Asker, topic: string): Promise<void> {
     asker.same(`the cluster by n${node}`, [cluster.errorCode, brokers], [0, [...asker.nodes].sort()])
     controllers.add(cluster.controllerId)
   }
-  asker.same('brokers that are named as the controller', [controllers.size], [1])
+  // In KRaft mode Kafka names a random broker.
+  if (!asker.foreign) asker.same('brokers that are named as the controller', [controllers.size], [1])
   const {leader, replicas} = await asker.partition(topic, 0)
   for (const node of replicas) {
     const asked = {topics: [{topic, partitions: [0]}]}

@@ -54,7 +54,7 @@ describe('administration of topics', () => {
     ).toBe(E.INVALID_CONFIG)
     expect(await alter([['no.such', SET, '1']])).toBe(E.INVALID_CONFIG)
     expect(await alter([['retention.ms', APPEND, '1']])).toBe(E.INVALID_CONFIG)
-    expect(await alter([['retention.ms', SET, null]])).toBe(E.INVALID_CONFIG)
+    expect(await alter([['retention.ms', SET, null]])).toBe(E.INVALID_REQUEST)
     expect(await alter([['cleanup.policy', APPEND, 'forget']])).toBe(E.INVALID_CONFIG)
     expect(await alter([['retention.ms', 9, '1']])).toBe(E.INVALID_REQUEST)
     expect(

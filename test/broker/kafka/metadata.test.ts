@@ -158,7 +158,7 @@ describe('metadata', () => {
       const twice = await client.ask('CreateTopics', {
         topics: [{name: 'a'}, {name: 'a'}, {name: 'b', numPartitions: 1, replicationFactor: 1}],
       })
-      expect(twice.topics.map(t => t.errorCode)).toEqual([E.INVALID_REQUEST, E.INVALID_REQUEST, 0])
+      expect(twice.topics.map(t => t.errorCode)).toEqual([E.INVALID_REQUEST, 0])
     })
 
     it('refuses configurations that are unknown or that nothing can be made of', async () => {

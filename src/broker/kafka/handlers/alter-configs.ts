@@ -85,7 +85,8 @@ function wrongIn(resource: Resource, steps: readonly Step[], anew: boolean): Ref
       return {error: KafkaError.INVALID_REQUEST, message: `operation ${operation} is unknown`}
     if (operation >= APPEND && definitions[name]?.type !== ConfigType.LIST)
       return invalid(`${name.slice(0, 100)} is no list`)
-    if (operation !== DELETE && value === null) return invalid(valueError(definitions, name, value))
+    if (operation !== DELETE && value === null)
+      return {error: KafkaError.INVALID_REQUEST, message: valueError(definitions, name, value)}
   }
   const then = changed(resource, anew ? {} : resource.own, steps)
   for (const {name} of steps) {

@@ -12,6 +12,8 @@ const LATEST = -1
 const EARLIEST = -2
 const MAX_TIMESTAMP = -3
 const EARLIEST_LOCAL = -4
+/** The last special timestamp that Kafka defines. */
+const EARLIEST_PENDING_UPLOAD = -6
 
 export const listOffsets = api<listRequests.ListOffsetsRequest, listResponses.ListOffsetsResponseInit>({
   key: 2,
@@ -39,6 +41,7 @@ async function list(
   committed: boolean,
 ): Promise<listResponses.ListOffsetsPartitionResponseInit> {
   const {partitionIndex, timestamp} = asked
+  if (timestamp < EARLIEST_PENDING_UPLOAD) return {partitionIndex, errorCode: KafkaError.UNSUPPORTED_VERSION}
   const found = replicaOf(backend, topic, partitionIndex, asked.currentLeaderEpoch)
   if (typeof found === 'number') return {partitionIndex, errorCode: found}
   // Another node may lead by now, and have committed more.

@@ -20,7 +20,8 @@ export const createTopics = api<createRequests.CreateTopicsRequest, createRespon
     const {clock} = backend.io
     const deadlineMs = clock.monotonicMs() + request.timeoutMs
     const topics = await Promise.all(
-      request.topics.map(async t => {
+      // One result per name, even if the request repeats it.
+      [...new Map(request.topics.map(t => [t.name, t])).values()].map(async t => {
         const {name} = t
         const refuse = (errorCode: number, errorMessage: string) => ({name, errorCode, errorMessage})
         if (request.topics.some(other => other !== t && other.name === name))

@@ -5,6 +5,8 @@ import type {ConsumerRecord} from './records.ts'
 import {MEMBER_STATE, type Standing} from './standing.ts'
 import {Draft, GroupState} from './state.ts'
 
+const NO_GROUP: Refused = {error: KafkaError.GROUP_ID_NOT_FOUND, message: 'no such consumer group'}
+
 /** When what could not be written is tried again. */
 const AGAIN_MS = 1_000
 
@@ -101,8 +103,7 @@ export class ConsumerGroup {
     try {
       return await this.#change(draft => {
         const isClassic = this.#host.isClassic()
-        if (!joins && !isClassic && !draft.state.exists)
-          return {error: KafkaError.GROUP_ID_NOT_FOUND, message: 'no such group'}
+        if (!joins && !draft.state.exists) return NO_GROUP
         return (joins && isClassic ? this.#host.upgrade(draft) : undefined) ?? beaten(draft, beat, this.#host)
       })
     } finally {
@@ -111,7 +112,7 @@ export class ConsumerGroup {
   }
 
   async leave(beat: Beat): Promise<Refused | undefined> {
-    return this.#change(draft => left(draft, beat, this.#host))
+    return this.#change(draft => (draft.state.exists ? left(draft, beat, this.#host) : NO_GROUP))
   }
 
   #change<T>(decide: (draft: Draft) => Refused | T): Promise<Refused | T> {
