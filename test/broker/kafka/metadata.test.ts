@@ -76,7 +76,7 @@ describe('metadata', () => {
     })
     expect(await ask('new', true)).toMatchObject({errorCode: 0, name: 'new'})
     expect(backend.created).toMatchObject([{name: 'new', partitions: -1, replicationFactor: -1}])
-    expect((await ask('__mine', true)).errorCode).toBe(E.UNKNOWN_TOPIC_OR_PARTITION)
+    expect((await ask('__transaction_state', true)).errorCode).toBe(E.UNKNOWN_TOPIC_OR_PARTITION)
     backend.settings['auto.create.topics.enable'] = false
     expect((await ask('other', true)).errorCode).toBe(E.UNKNOWN_TOPIC_OR_PARTITION)
     expect(backend.created).toHaveLength(1)
@@ -152,7 +152,7 @@ describe('metadata', () => {
 
     it('refuses: exists, internal, partitions, replication factor, the same name twice', async () => {
       expect((await create({name: 'orders'})).errorCode).toBe(E.TOPIC_ALREADY_EXISTS)
-      expect((await create({name: '__x'})).errorCode).toBe(E.INVALID_TOPIC)
+      expect((await create({name: '__consumer_offsets'})).errorCode).toBe(E.INVALID_TOPIC)
       expect((await create({numPartitions: 0})).errorCode).toBe(E.INVALID_PARTITIONS)
       expect((await create({replicationFactor: 4})).errorCode).toBe(E.INVALID_REPLICATION_FACTOR)
       const twice = await client.ask('CreateTopics', {
