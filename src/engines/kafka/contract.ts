@@ -18,6 +18,8 @@ const CONFORMANCE = {
   'broker.session.timeout.ms': '6000',
   'controller.quorum.fetch.timeout.ms': '4000',
   'replica.lag.time.max.ms': '30000',
+  // Every kill is a power loss.
+  'flush.messages': '1',
   // ACLs are stored and deny nothing.
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',

@@ -102,10 +102,8 @@ export class LabVisitor implements ConformanceClient {
     const ports = {...clientPorts(access), clock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
     const foreign = !cluster.has('internals')
-    const leeway = {
-      graceMs: (timeoutFactor * cluster.patienceMs) / 2,
-      timeoutFactor: timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1),
-    }
+    const factor = timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1)
+    const leeway = {graceMs: (factor * cluster.patienceMs) / 2, timeoutFactor: factor}
     const sessions = new Sessions()
     const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway, sessions, foreign})
     const topic = `visited-${++this.#visits}`

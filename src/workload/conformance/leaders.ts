@@ -46,7 +46,8 @@ export async function stopLeader(asker: Asker, {nodes, topic}: Visited): Promise
     const answers = await Promise.all(others.map(node => log.read(0, {to: asker.to(node), epoch: epoch + 1})))
     return answers.filter(answer => typeof answer === 'string')
   }
-  await asker.soon('the records of the leader of the next epoch', served, ['0'])
+  // On Kafka the follower serves them too.
+  await asker.soon('the records of the leader of the next epoch', served, asker.foreign ? ['0', '0'] : ['0'])
   await nodes.start(leader)
 }
 

@@ -8,6 +8,8 @@ import {VisitedGroup} from './consumer-group.ts'
 import {addPartitions, createTopic} from './topics.ts'
 import type {Visited} from './visited.ts'
 
+/** Kafka requires this version of KIP-848 members. */
+const OFFSET_COMMIT = {...CALLS.OffsetCommit, version: 9}
 const MOVES = 14
 const MEMBERS_MAX = 5
 
@@ -229,7 +231,8 @@ async function beatWrongly(asker: Asker, newcomer: NewConsumer, classic: Classic
   const {FENCED_MEMBER_EPOCH, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID} = KafkaError
   const ofNew = async (differs: object): Promise<number> => (await newcomer.beat(differs)).errorCode
   asker.same('an epoch that is yet to come', await ofNew({memberEpoch: newcomer.epoch + 1}), FENCED_MEMBER_EPOCH)
-  asker.same('the id of a classic member', await ofNew({memberId: classic.id}), UNKNOWN_MEMBER_ID)
+  // Kafka would convert that member to the new protocol.
+  if (!asker.foreign) asker.same('the id of a classic member', await ofNew({memberId: classic.id}), UNKNOWN_MEMBER_ID)
   const asNew = {memberId: newcomer.id, groupInstanceId: null}
   asker.same('a classic heartbeat of the other protocol', await classic.beat(asNew), UNKNOWN_MEMBER_ID)
   asker.same('a generation to come', await classic.beat({generationId: classic.epoch + 1}), ILLEGAL_GENERATION)
@@ -266,7 +269,7 @@ async function commit(group: VisitedGroup, member: Consumer): Promise<void> {
   const committed = async (epoch: number, committedOffset: number): Promise<number> => {
     const who = {groupId, memberId: member.id, groupInstanceId: member.instanceId, generationIdOrMemberEpoch: epoch}
     const topics = [{name, partitions: [{partitionIndex: 0, committedOffset}]}]
-    return (await askCoordinator(group, CALLS.OffsetCommit, {...who, topics})).topics[0].partitions[0].errorCode
+    return (await askCoordinator(group, OFFSET_COMMIT, {...who, topics})).topics[0].partitions[0].errorCode
   }
   const stale = member instanceof NewConsumer ? KafkaError.STALE_MEMBER_EPOCH : KafkaError.ILLEGAL_GENERATION
   asker.same(`a commit of ${member.id}`, await committed(member.epoch, member.epoch), 0)

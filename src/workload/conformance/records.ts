@@ -134,7 +134,8 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
   for (const other of others.slice(0, 1)) {
     const to = asker.to(other)
     asker.same('a batch for a follower', await log.write(batchOf([now]), {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
-    asker.same('records of a follower', await log.read(0, {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
+    // Kafka serves consumers from followers too (KIP-392).
+    if (!asker.foreign) asker.same('records of a follower', await log.read(0, {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
   }
   const reads: Array<[what: string, seen: Promise<number | string>, right: number | string]> = [
     ['all batches', log.read(0), '0,3,5'],
@@ -260,13 +261,22 @@ export async function writeUnfit(asker: Asker, topic: string): Promise<void> {
   await refuses('cleanup.policy', 'compact', batchOf([now]), KafkaError.INVALID_RECORD)
 }
 
+/** An idempotent producer. A broker that has yet to fetch a block of producer ids asks the client to retry. */
+export async function newProducer(asker: Asker): Promise<{producerId: number; producerEpoch: number}> {
+  const isOver = asker.deadline(0)
+  for (; ; await asker.kafka.pause(10)) {
+    const response = await asker.ask(CALLS.InitProducerId, {transactionalId: null, transactionTimeoutMs: 1_000})
+    if (response.errorCode === KafkaError.COORDINATOR_LOAD_IN_PROGRESS && !isOver()) continue
+    asker.same('a producer id', response.errorCode, 0)
+    return response
+  }
+}
+
 /** A producer with sequence numbers: what it repeats is there once. */
 export async function repeat(asker: Asker, topic: string): Promise<void> {
   const log = new Log(asker, topic, 2)
   const now = asker.kafka.clock.wallMs()
-  const begin = {transactionalId: null, transactionTimeoutMs: 1_000}
-  const {errorCode, producerEpoch, producerId} = await asker.ask(CALLS.InitProducerId, begin)
-  asker.same('a producer id', errorCode, 0)
+  const {producerEpoch, producerId} = await newProducer(asker)
   const batch = (baseSequence: number, times = [now, now]): Uint8Array =>
     batchOf(times, {producerId, producerEpoch, baseSequence})
   asker.same('the first batch of a producer', await log.write(batch(0)), 'at 0')

@@ -5,7 +5,7 @@ import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
 import {coordinatorOf} from './coordinator.ts'
 import {committedOffset, GroupCalls} from './groups.ts'
-import {batchOf, Log} from './records.ts'
+import {batchOf, Log, newProducer} from './records.ts'
 import {addPartitions} from './topics.ts'
 import {PARTITION, TransactionFixture} from './transaction-fixture.ts'
 import {User} from './users.ts'
@@ -35,7 +35,11 @@ export async function outliveAll(asker: Asker, visited: Visited): Promise<void> 
   await visited.nodes.restartAll()
   asker.coordinators.clear()
   await untilAllLead(asker)
-  for (const [what, ask, before] of said) asker.same(`${what} after the restart`, await ask(), before)
+  for (const [what, ask, before] of said) {
+    // Kafka's high watermark is behind until the followers have fetched.
+    if (asker.foreign) await asker.soon(`${what} after the restart`, ask, before)
+    else asker.same(`${what} after the restart`, await ask(), before)
+  }
   for (const {goOn} of stored) await goOn?.()
 }
 
@@ -85,21 +89,21 @@ async function storeTopic(asker: Asker, {topic}: Visited): Promise<Stored> {
 async function storeRecords(asker: Asker, {topic}: Visited): Promise<Stored> {
   const log = new Log(asker, topic, 0)
   const now = asker.kafka.clock.wallMs()
-  const newProducer = () => asker.ask(CALLS.InitProducerId, {transactionalId: null, transactionTimeoutMs: 1_000})
-  const {producerEpoch, producerId} = await newProducer()
+  const {producerEpoch, producerId} = await newProducer(asker)
   const write = (n: number) => log.write(batchOf([now + n], {producerId, producerEpoch, baseSequence: n}))
   for (const n of [0, 1, 2]) asker.same('a record', await write(n), `at ${n}`)
   asker.same('the deletion of a record', await log.deleteBefore(1), 'at 1')
   return {
     ask: {
-      'the start of the log': () => log.offsetOf(-2),
+      // Kafka checkpoints the log start offset only once a minute.
+      ...(!asker.foreign && {'the start of the log': () => log.offsetOf(-2)}),
       'its records': () => log.read(1),
       'a record by its time': () => log.offsetOf(now + 2),
     },
     goOn: async () => {
       asker.same('a batch from before the restart, once more', await write(2), 'at 2')
       asker.same('the next batch of its producer', await write(3), 'at 3')
-      asker.same('a new producer has an id of its own', (await newProducer()).producerId !== producerId, true)
+      asker.same('a new producer has an id of its own', (await newProducer(asker)).producerId !== producerId, true)
     },
   }
 }

@@ -9,6 +9,7 @@ import {batchOf, Log} from './records.ts'
 /** Several commits, one after the other. */
 const ENDED_MS = 1_000
 const AGAIN_MS = 20
+const RETRIED: readonly unknown[] = [KafkaError.CONCURRENT_TRANSACTIONS, KafkaError.COORDINATOR_LOAD_IN_PROGRESS]
 const SLOW_APIS: readonly number[] = [CALLS.InitProducerId.key, CALLS.TxnOffsetCommit.key, CALLS.EndTxn.key]
 /** No test case lets it run out. */
 const TIMEOUT_MS = 600_000
@@ -31,7 +32,7 @@ export class TransactionFixture extends TransactionSession {
           connection,
           SLOW_APIS.includes(call.key) ? ENDED_MS : undefined,
         )
-        if ((response as {errorCode?: number}).errorCode !== KafkaError.CONCURRENT_TRANSACTIONS || isOver())
+        if (!RETRIED.includes((response as {errorCode?: number}).errorCode) || isOver())
           return response
       }
     })

@@ -129,7 +129,7 @@ async function changeQuotas(asker: Asker, user: User): Promise<void> {
   asker.same('those with any client', await user.quotas(true, ['client-id', ANY]), [`${rate}=7`])
   asker.same('those with the default client', await user.quotas(true, ['client-id', DEFAULT]), [])
   asker.same('quotas of a type that is named twice', await user.quotas(true, ['user', ANY]), INVALID_REQUEST)
-  asker.same('quotas of no type', await user.quotas(true, ['planet', ANY]), INVALID_REQUEST)
+  asker.same('quotas of no type', await user.quotas(true, ['planet', ANY]), KafkaError.UNSUPPORTED_VERSION)
   asker.same(
     'quotas are taken away',
     [await user.setQuota(rate, null), await user.setQuota(rate, null, withClient)],
@@ -167,16 +167,16 @@ async function changePasswords(asker: Asker, user: User): Promise<void> {
 
 async function changeAcls(asker: Asker, user: User, topic: string): Promise<void> {
   const {READ, WRITE} = OPERATION
-  const wrong = [
-    {resourceType: RESOURCE_TYPE.ANY},
-    {resourceType: RESOURCE_TYPE.CLUSTER},
-    {resourceName: ''},
-    {resourcePatternType: PATTERN_TYPE.MATCH},
-    {permissionType: PERMISSION.ANY},
-    {operation: OPERATION.ANY},
-    {principal: 'nobody'},
-    ...(asker.foreign ? [] : [{host: ''}]),
-  ]
+  const wrong: object[] = [{resourceType: RESOURCE_TYPE.CLUSTER}, {resourceName: ''}, {principal: 'nobody'}]
+  // Kafka fails with an internal error on values that only a filter may have.
+  if (!asker.foreign)
+    wrong.push(
+      {resourceType: RESOURCE_TYPE.ANY},
+      {resourcePatternType: PATTERN_TYPE.MATCH},
+      {permissionType: PERMISSION.ANY},
+      {operation: OPERATION.ANY},
+      {host: ''},
+    )
   for (const differs of wrong)
     asker.same(`an ACL with ${JSON.stringify(differs)}`, await user.allow(differs), KafkaError.INVALID_REQUEST)
   const byPrefix = {operation: WRITE, resourcePatternType: PATTERN_TYPE.PREFIXED, resourceName: topic.slice(0, 3)}

@@ -119,7 +119,8 @@ async function look(asker: Asker, topic: string): Promise<void> {
     const logs = results[0].topics.flatMap(t =>
       t.partitions.map(p => [p.partitionIndex, p.partitionSize > 0, p.offsetLag]),
     )
-    asker.same(`the log of ${topic}/0 on n${node}, led by n${leader}`, logs, [[0, true, 0]])
+    // The partition has no records, but a Raft log is never empty.
+    asker.same(`the log of ${topic}/0 on n${node}, led by n${leader}`, logs, [[0, !asker.foreign, 0]])
   }
   const {topics} = await asker.ask(CALLS.ListPartitionReassignments, {topics: null, timeoutMs: 100})
   asker.same('reassignments', topics, [])

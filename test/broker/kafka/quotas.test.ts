@@ -65,7 +65,7 @@ describe('quotas', () => {
     expect(await set({user: 'u'}, 'connection_creation_rate', 1)).toBe(E.INVALID_REQUEST)
     for (const value of [0.5, -1, Number.NaN]) expect(await set({user: 'u'}, 'producer_byte_rate', value)).toBe(42)
     const unknown = await client.ask('DescribeClientQuotas', {components: [{entityType: 'planet', matchType: 2}]})
-    expect(unknown.errorCode).toBe(E.INVALID_REQUEST)
+    expect(unknown.errorCode).toBe(E.UNSUPPORTED_VERSION)
   })
 
   it('are in the metadata: the same bytes whatever came first, and back from them', () => {

@@ -41,7 +41,9 @@ const describeQuotas = api<
       : new Set(types).size < types.length
         ? 'a type of entities is asked for twice'
         : null
-    if (errorMessage !== null) return {errorCode: KafkaError.INVALID_REQUEST, errorMessage, entries: null}
+    const areKnown = types.every(type => Object.hasOwn(KEYS, type))
+    const errorCode = areKnown ? KafkaError.INVALID_REQUEST : KafkaError.UNSUPPORTED_VERSION
+    if (errorMessage !== null) return {errorCode, errorMessage, entries: null}
     await backend.metadata.caughtUp()
     const isMeant = (entity: QuotaEntity): boolean =>
       (!strict || entity.length === components.length) &&
