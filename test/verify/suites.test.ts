@@ -9,7 +9,6 @@ describe('a suite', () => {
       SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
     expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual([
-      'answers',
       'crash-points',
       'cut-points',
       'trials',

@@ -1,5 +1,6 @@
 import {join} from 'node:path'
 import {pathToFileURL} from 'node:url'
+import {messageOf} from '../../base/errors.ts'
 import {packageRoot} from '../../base/package-root.ts'
 
 /**
@@ -12,6 +13,10 @@ export async function importUserModule(path: string): Promise<unknown> {
   const {createJiti} = (await import(name)) as typeof import('jiti')
   const entries = ['lab', 'engine'].map(entry => [`chronik/${entry}`, join(packageRoot(), 'dist', `${entry}.mjs`)])
   const jiti = createJiti(pathToFileURL(path).href, {alias: Object.fromEntries(entries), fsCache: false})
-  const loaded = await jiti.import<{default?: unknown}>(path)
+  const loaded = await jiti.import<{default?: unknown}>(path).catch((error: unknown) => {
+    // Jest's sandbox has no import(). The synchronous loader lacks only top-level await.
+    if (messageOf(error).includes('dynamic import callback')) return jiti(path) as {default?: unknown}
+    throw error
+  })
   return 'default' in loaded ? loaded.default : undefined
 }

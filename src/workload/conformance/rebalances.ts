@@ -39,7 +39,8 @@ export async function comeAndGo(asker: Asker, visited: Visited, assignor: 'unifo
   await moves.restartStatic()
   await group.balance('all that has happened')
   await commit(group, first)
-  for (const member of group.members) await member.leave()
+  // `first` leaves last, or Kafka would downgrade the group.
+  for (const member of group.members.toReversed()) await member.leave()
   const {groupState, members} = await group.describe()
   asker.same('the group that all have left', [groupState, members], ['Empty', []])
   await remove(group)
