@@ -157,7 +157,9 @@ describe('Markdown', () => {
   it('no text becomes HTML, a table cell or a fence', () => {
     const text = markdownReport(nasty())
     // What stands in code is shown as it is.
-    expect(text.replace(/^(`{3,})$[\s\S]*?^\1$/gm, '').replace(/(?<![`\\])(`+)(?!`).*?(?<!`)\1(?!`)/g, '')).not.toContain('<img')
+    expect(
+      text.replace(/^(`{3,})$[\s\S]*?^\1$/gm, '').replace(/(?<![`\\])(`+)(?!`).*?(?<!`)\1(?!`)/g, ''),
+    ).not.toContain('<img')
     for (const line of text.split('\n').filter(l => l.startsWith('| PASS') || l.startsWith('| **FAIL')))
       expect(line.replaceAll('\\|', '').split('|').length - 2, line).toSatisfy((n: number) => n === 4 || n === 5)
   })

@@ -8,11 +8,7 @@ describe('a suite', () => {
     const on = (engine: string) =>
       SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
-    expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual([
-      'crash-points',
-      'cut-points',
-      'trials',
-    ])
+    expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual(['crash-points', 'cut-points', 'trials'])
     expect(on('chronik-server')).toEqual(['recovery', 'network', 'chaos'])
   })
 

@@ -15,8 +15,12 @@ const CONFORMANCE = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
   // They expect leaders and ISRs to change only when they cause it.
   'auto.leader.rebalance.enable': 'false',
-  'broker.session.timeout.ms': '6000',
-  'controller.quorum.fetch.timeout.ms': '4000',
+  'broker.heartbeat.interval.ms': '2000',
+  'broker.session.timeout.ms': '9000',
+  'controller.quorum.election.timeout.ms': '3000',
+  'controller.quorum.fetch.timeout.ms': '6000',
+  'controller.quorum.request.timeout.ms': '5000',
+  'controller.socket.timeout.ms': '30000',
   'replica.lag.time.max.ms': '30000',
   // Every kill is a power loss.
   'flush.messages': '1',

@@ -32,8 +32,7 @@ export class TransactionFixture extends TransactionSession {
           connection,
           SLOW_APIS.includes(call.key) ? ENDED_MS : undefined,
         )
-        if (!RETRIED.includes((response as {errorCode?: number}).errorCode) || isOver())
-          return response
+        if (!RETRIED.includes((response as {errorCode?: number}).errorCode) || isOver()) return response
       }
     })
     this.#asker = asker
