@@ -287,8 +287,8 @@ export interface Cluster {
   whyNot(need: Need): string | undefined
   node(id: NodeId): NodeHandle
   /**
-   * Waits for a serving leader of a group (default: `__raft_metadata/0`) that is not in `except`. If the engine does not
-   * report it, returns the node that leads most partitions; among equals, the one longest without a fault.
+   * Waits for a serving leader of a group (default: `__raft_metadata/0`) that is not in `except`. If the engine does
+   * not report it, returns the node that leads most partitions; among equals, the one longest without a fault.
    */
   leader(group?: GroupName, except?: readonly NodeHandle[]): Promise<NodeHandle>
   /** Picks a follower using the seed. If clients have only one bootstrap node, that node is not picked. */
