@@ -51,6 +51,22 @@ const unborn = onDisk({
 })
 /** As long as the others, but its last entries are of an older term. */
 const olderTail = onDisk({terms: [{from: 1, term: 1}]})
+/** A snapshot of term 3 in a log that reaches that term at index 21. */
+const withSnapshotAt = (index: number) => ({
+  disks: [
+    disk(1, {
+      groups: [
+        onDisk({
+          snapshot: {index, term: 3},
+          terms: [
+            {from: 1, term: 1},
+            {from: 21, term: 3},
+          ],
+        }),
+      ],
+    }),
+  ],
+})
 const place = (at: number) => ({file: 'wal/__meta/__raft_metadata/0/wal_0_0.log', at, bytes: 63})
 /** The disk of a node with these terms and votes, in the order in which they were written. */
 const voted = (node: number, ...states: Array<[term: number, vote: number]>) =>
@@ -174,8 +190,9 @@ const TRIALS: Record<string, Trial> = {
     },
   },
   D3: {
-    accepts: {'every index once': {disks: [disk(1)]}},
+    accepts: {'every index once': {disks: [disk(1)]}, 'older terms before the snapshot': withSnapshotAt(21)},
     rejects: {
+      'an older term at the snapshot': {evidence: withSnapshotAt(20), seen: /from 3 to 1/},
       'a hole': {
         evidence: {disks: [disk(1, {groups: [onDisk({entries: 29, holes: [{from: 5, to: 6}]})]})]},
         seen: /index 5 to 6 is missing/,

@@ -164,8 +164,11 @@ export const logWhole: Check = {
         for (const {file, at, bytes, why, chain} of group.damage)
           if (chain)
             found.push({node: disk.node, group: group.group, dir: disk.dir, place: {file, at, bytes}, words: why})
-        let term: Term = group.snapshot.term
-        for (const run of group.terms) {
+        let term: Term = 0
+        for (const [at, run] of group.terms.entries()) {
+          // Kafka keeps entries that a snapshot covers, and those may have older terms.
+          const reachesSnapshot = (group.terms[at + 1]?.from ?? Infinity) > group.snapshot.index
+          if (reachesSnapshot) term = Math.max(term, group.snapshot.term)
           if (run.term < term)
             found.push({
               node: disk.node,
