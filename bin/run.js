@@ -8,7 +8,9 @@ const [major, minor] = process.versions.node.split('.').map(Number)
 const [first] = process.argv.slice(2)
 
 if (major < 20 || (major === 20 && minor < 19) || major === 21 || (major === 22 && minor < 3)) {
-  process.stderr.write(`chronik needs Node.js 20.19+, 22.3+ or a later major version; this is ${process.versions.node}.\n`)
+  process.stderr.write(
+    `chronik needs Node.js 20.19+, 22.3+ or a later major version; this is ${process.versions.node}.\n`,
+  )
   process.exitCode = 4
 } else if (process.platform === 'win32') {
   process.stderr.write('chronik runs on Linux and macOS; on Windows use WSL 2.\n')

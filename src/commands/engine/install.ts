@@ -1,5 +1,5 @@
-import type {Interfaces} from '@oclif/core'
-import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {Args, type Interfaces} from '@oclif/core'
+import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {BaseCommand} from '../../cli/base.ts'
@@ -13,11 +13,10 @@ export default class EngineInstall extends BaseCommand {
   static override summary = "Run an engine's installer. Apache Kafka is downloaded with Maven (44 MB) into the cache."
   static override usage = 'ENGINE [--kafka-home DIR]'
   static override examples = ['chronik engine install kafka', 'chronik engine install ./mine.ts']
-  static override strict = false
+  static override args = {engine: Args.string({required: true, description: 'kafka, or an engine file'})}
   static override flags = {'kafka-home': engineFlags['kafka-home']}
 
   protected async execute(flags: Interfaces.InferredFlags<typeof EngineInstall.flags>): Promise<ExitCode> {
-    if (this.words.length !== 1) throw new UsageError('Name one engine to install.', 'chronik engine install kafka')
     const [word] = this.words
     const {engine, options} = await resolveEngine(word, optionsOf(flags))
     const installed = await installEngine(engine, {

@@ -29,7 +29,7 @@ describe('members', () => {
         {type: ConfChangeType.RemoveNode, nodeId: 3},
       ],
     })
-    expect(membersInWords(learning)).toBe('1 2 3, learning 4')
+    expect(membersInWords(learning)).toBe('1 2 3, learners 4')
   })
 
   it('members: a joint configuration is left before anything follows; nothing is done when all is as wanted', () => {
