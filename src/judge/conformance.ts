@@ -16,7 +16,7 @@ export interface Visit {
 }
 
 export function judgeVisits(visits: readonly Visit[]): Judgement {
-  const expected = 'the expected response to each request'
+  const expected = "Apache Kafka's response to each request"
   const lines = visits.flatMap(({explained, wrong}, n) =>
     wrong === undefined ? [] : {label: `try ${n + 1}`, text: explained ? `${wrong} (${explained})` : wrong},
   )

@@ -19,7 +19,7 @@ describe('verify answers', {timeout: 600_000}, () => {
   it('fails one that appends a repeated batch again, and says which answer was wrong', async () => {
     const {code, stdout} = await home.run(['verify', 'answers', '--plant', 'K12', '--fail-fast'])
     expect(stdout).toMatch(
-      /^FAIL {2}4\.1 {2}every response is as expected +the first one again: "at 4"; right is "at 0"/m,
+      /^FAIL {2}4\.1 {2}every response is as expected +the first one again: "at 4" instead of "at 0"/m,
     )
     expect(code).toBe(1)
   })

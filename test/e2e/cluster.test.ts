@@ -105,7 +105,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
       return leader > 0 && leader !== before.leader && leaderTerm > before.leaderTerm ? leader : undefined
     }
     const next = await until(led, {what: 'another leader', withinMs: 10_000})
-    const healed = async () => ((await home.ok('fault', 'ls')).stdout === 'no fault\n' ? true : undefined)
+    const healed = async () => ((await home.ok('fault', 'ls')).stdout === 'No active faults.\n' ? true : undefined)
     await until(healed, {what: 'the end of the partition', withinMs: 10_000})
     const follows = async () => ((await status()).nodes[before.leader - 1].term > before.leaderTerm ? true : undefined)
     await until(follows, {what: 'the old leader in the new term', withinMs: 10_000})
@@ -150,7 +150,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
     expect(done.code).toBe(0)
     expect(done.stdout.match(/^ +\d\.\d s {2}chronik (pause|link set) /gm)).toHaveLength(3)
     expect(done.stdout).toMatch(/3 faults, seed 7f; rerun: .*chronik nemesis .*--seed 7f\n$/)
-    expect((await home.ok('fault', 'ls')).stdout).toBe('no fault\n')
+    expect((await home.ok('fault', 'ls')).stdout).toBe('No active faults.\n')
   })
 
   it('a majority killed: no quorum, said so', async () => {
@@ -176,7 +176,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
 
   it('which node? nothing harmed without a target; wrong words get the nearest right ones', async () => {
     const nobody = await home.run(['kill'])
-    expect([nobody.code, nobody.stderr]).toEqual([2, expect.stringContaining('Which node?')])
+    expect([nobody.code, nobody.stderr]).toEqual([2, expect.stringContaining('Specify nodes')])
     const nine = await home.run(['kill', '9'])
     expect(nine.code).toBe(2)
     const flag = await home.run(['kill', '--lader'])

@@ -38,7 +38,7 @@ describe('a cluster at rest', () => {
     const scenes = [sceneNamed('batches are repeated')]
     const {violations} = await runSchedule({schedule, scenes, parts: planted(plant)})
     expect(violations.map(v => `${v.check} ${v.text}`)).toEqual([
-      'L8 at rest: batches are repeated: the first one again: "at 4"; right is "at 0"',
+      'L8 at rest: batches are repeated: the first one again: "at 4" instead of "at 0"',
     ])
   }, 120_000)
 

@@ -200,7 +200,7 @@ export default class Verify extends BaseCommand {
       .join('\n')
     if (applies.length === 0)
       throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, why, {next: 'chronik verify ls'})
-    this.note(why)
+    if (!this.quiet && !this.asJson) this.err(why)
     return applies
   }
 

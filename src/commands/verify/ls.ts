@@ -43,7 +43,7 @@ export default class VerifyLs extends BaseCommand {
       this.out(columns([['SUITE', 'PHASE', 'VERIFIES'], ...rows]))
       for (const reason of new Set(SUITES.flatMap(s => whyNotFor(s, contract) ?? []))) {
         const names = SUITES.filter(s => whyNotFor(s, contract) === reason).map(s => s.name)
-        this.note(`n/a: ${names.join(', ')}: ${reason}.`)
+        if (!this.quiet) this.err(`n/a: ${names.join(', ')}: ${reason}.`)
       }
     }
     this.next(`chronik verify recovery${flags.engine ? ` --engine ${shellWord(flags.engine)}` : ''}`)

@@ -48,7 +48,7 @@ export const SUITES: readonly Suite[] = [
   },
   {
     name: 'answers',
-    proves: 'a new user gets the right answer to each request, also to wrong ones, and after a coordinator died',
+    proves: 'valid and invalid requests get the same responses as from Kafka, also after a failover',
     needs: 'a cluster of its own: it leaves groups and transactions behind',
     requires: ['conformance'],
   },

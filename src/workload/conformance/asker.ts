@@ -128,7 +128,7 @@ export class Asker {
   /** A number by itself is an error code of Kafka. Other numbers are given as text, or in a list. */
   same(what: string, seen: unknown, right: unknown): void {
     if (JSON.stringify(seen) !== JSON.stringify(right))
-      throw new Wrong(`${what}: ${inWords(seen)}; right is ${inWords(right)}`)
+      throw new Wrong(`${what}: ${inWords(seen)} instead of ${inWords(right)}`)
     this.#last = what
     this.right++
   }

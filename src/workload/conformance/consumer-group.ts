@@ -109,7 +109,7 @@ export class VisitedGroup implements KnownGroup {
     const wanted = partitionsOf(this, [...new Set(this.members.flatMap(member => member.topics))]).sort()
     if (read.join() !== wanted.join()) return `the members read ${read.join(' ')}, and want ${wanted.join(' ')}`
     const [said, right] = [await this.#described(), ['Stable', ...this.#known()]].map(all => all.join('; '))
-    if (said !== right) return `the coordinator knows ${said}; right is ${right}`
+    if (said !== right) return `the coordinator knows ${said} instead of ${right}`
     return this.members.flatMap(one => this.members.flatMap(other => this.#unfair(one, other) ?? []))[0]
   }
 
