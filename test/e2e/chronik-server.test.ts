@@ -61,6 +61,6 @@ describe('a stand-in for chronik-server', () => {
     expect((await home.ok('heal', '-c', 'cut')).stdout).toContain('reachable again')
     await hearsAgain(1)
     const refused = await home.run(['partition', '1', '--clients', '-c', 'cut'])
-    expect(refused).toMatchObject({code: 5, stderr: expect.stringContaining('they pass by the lab')})
+    expect(refused).toMatchObject({code: 5, stderr: expect.stringContaining('clients bypass the proxy')})
   })
 })
