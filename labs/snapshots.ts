@@ -75,7 +75,9 @@ export default lab(
           : `not on all nodes within ${untilTruncated.withinMs / 1_000} s`,
       })
       await look()
-      await check('same-state', 'same-topics', 'commit-never-falls')
+      await check('same-state', 'same-topics')
+      // Other brokers may report no change until the first election.
+      if (cluster.has('internals')) await check('commit-never-falls')
     })
 
     await step('all nodes restarted from snapshots', async () => {

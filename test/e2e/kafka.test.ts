@@ -38,7 +38,7 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     const out = join(home.dir, 'recovery')
     const run = await chronik('verify', 'recovery', '--engine', 'kafka', '--out', out)
     const others = verdictsOf(report(out)).filter(v => v.result !== 'pass')
-    expect(others.map(v => v.because)).toEqual(['this engine has no named points to die at'])
+    expect(others.map(v => v.lacks ?? v)).toEqual(['crash-points'])
     expect(run.code).toBe(0)
     expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
   })
