@@ -81,7 +81,7 @@ it('verify recovery compares the polled state with the disk', {tags: 'long'}, as
   const args = ['verify', 'recovery', '--engine', './full.ts', '--fail-fast']
   await home.ok(...args)
   const forgetful = await home.run(args, {env: {FORGETS_TERM: '1'}})
-  expect(forgetful).toMatchObject({code: 1, stdout: expect.stringContaining('term 5 vote 1')})
+  expect(forgetful).toMatchObject({code: 1, stdout: expect.stringMatching(/^FAIL .*the recovered HardState/m)})
 })
 
 it('the kfake example installs and passes verify recovery', {tags: 'long', timeout: 600_000}, async ({skip}) => {
