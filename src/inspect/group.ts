@@ -10,7 +10,7 @@ import {FileWindow} from './file-window.ts'
 import {Fold, type FoldListener} from './fold.ts'
 import {readForeign} from './foreign.ts'
 import {decide} from './kinds.ts'
-import type {GroupReading} from './reading.ts'
+import {emptyLog, type GroupReading} from './reading.ts'
 import {isMark, magicsAfter, scanAt} from './scan.ts'
 import {type Finding, judgeSegments, readSegment, type Segment, type SegmentFile} from './segments.ts'
 
@@ -79,15 +79,7 @@ function emptyReading(place: GroupPlace, name: (path: string) => string): GroupR
     dir: name(place.dir),
     records: 0,
     votes: [],
-    snapshot: {index: 0, term: 0},
-    firstIndex: 1,
-    lastIndex: 0,
-    entries: 0,
-    terms: [],
-    holes: [],
-    torn: [],
-    damage: [],
-    undecodable: [],
+    ...emptyLog(),
     files: place.segments.map(s => ({file: name(s.path), bytes: s.bytes})),
   }
 }

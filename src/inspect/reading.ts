@@ -67,6 +67,21 @@ export interface GroupReading {
   guessed?: GuessedReading
 }
 
+/** The part of a `GroupReading` that describes a log without entries. */
+export function emptyLog(): Omit<GroupReading, 'group' | 'dir' | 'records' | 'votes' | 'files'> {
+  return {
+    snapshot: {index: 0, term: 0},
+    firstIndex: 1,
+    lastIndex: 0,
+    entries: 0,
+    terms: [],
+    holes: [],
+    torn: [],
+    damage: [],
+    undecodable: [],
+  }
+}
+
 /** Checksums of the entries in a log, to compare two logs. */
 export interface LogSums {
   /** CRC-32 of each entry's record, for the newest entries, beginning with index `from`. */

@@ -3,7 +3,7 @@ import type {NodeId} from '../../base/ids.ts'
 import type {Codecs} from '../../formats/kafka/codecs.ts'
 import {readNodeAndRecords} from '../../inspect/client-records.ts'
 import {type AboveWhich, topicsPutAside} from '../../inspect/node.ts'
-import type {GroupReading} from '../../inspect/reading.ts'
+import {emptyLog, type GroupReading} from '../../inspect/reading.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import type {DiskReading, RecordFound} from '../../judge/evidence.ts'
 import type {Copies} from './copies.ts'
@@ -55,15 +55,7 @@ function emptied({dir, files, group, topicId}: GroupReading): GroupReading {
     dir,
     records: 0,
     votes: [],
-    snapshot: {index: 0, term: 0},
-    firstIndex: 1,
-    lastIndex: 0,
-    entries: 0,
-    terms: [],
-    holes: [],
-    torn: [],
-    damage: [],
-    undecodable: [],
+    ...emptyLog(),
     files,
   }
 }

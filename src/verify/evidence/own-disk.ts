@@ -1,6 +1,6 @@
 import type {GroupName} from '../../base/ids.ts'
 import type {DiskReader} from '../../engines/disk-reader.ts'
-import type {GroupReading, HardStateFound} from '../../inspect/reading.ts'
+import {emptyLog, type GroupReading, type HardStateFound} from '../../inspect/reading.ts'
 
 /**
  * The evidence that an engine's own reader gives. It returns only the current HardState, so the history of votes is
@@ -21,15 +21,7 @@ export function ownReading(
     records: hardState ? 1 : 0,
     hardState,
     votes: isNew ? [...earlier, hardState] : [...earlier],
-    snapshot: {index: 0, term: 0},
-    firstIndex: 1,
-    lastIndex: 0,
-    entries: 0,
-    terms: [],
-    holes: [],
-    torn: [],
-    damage: [],
-    undecodable: [],
+    ...emptyLog(),
     files: [],
   }
 }
