@@ -40,7 +40,7 @@ export default lab(
     await judged(STEPS.quiet, () => app.done(QUIET, WITHIN))
 
     await judged(STEPS.broker, async () => {
-      const node = await cluster.leader()
+      const node = cluster.snapshot().controllers ? cluster.brokers[0] : await cluster.leader()
       await node.kill()
       await meanwhile()
       await node.start()
@@ -80,7 +80,7 @@ export default lab(
           await meanwhile()
         }
       },
-      writesNothing || cluster.cannot.links || (cluster.nodes.length < 3 && 'needs 3 brokers'),
+      writesNothing || cluster.cannot.links || (cluster.brokers.length < 3 && 'needs 3 brokers'),
     )
 
     await judged(STEPS.rolling, async () => {

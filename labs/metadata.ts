@@ -90,18 +90,19 @@ export default lab(
 
     await step('topics created and deleted through each node', async () => {
       const names: string[] = []
-      for (const node of cluster.nodes) for (const partitions of [1, 3]) names.push(await create(node, partitions))
-      for (const [i, node] of cluster.nodes.entries()) await remove(names[2 * ((i + 1) % cluster.nodes.length)], node)
+      for (const node of cluster.brokers) for (const partitions of [1, 3]) names.push(await create(node, partitions))
+      for (const [i, node] of cluster.brokers.entries())
+        await remove(names[2 * ((i + 1) % cluster.brokers.length)], node)
       await cluster.topics()
       await check('same-topics', 'topics-as-ordered', 'same-state')
       note(`${living.size} topics`)
     })
 
     await step('topics changed while a node is down', async () => {
-      const [kept = await create(cluster.nodes[0])] = living
+      const [kept = await create(cluster.brokers[0])] = living
       const away = await cluster.follower()
       await away.kill()
-      const others = cluster.nodes.filter(n => n.id !== away.id)
+      const others = cluster.brokers.filter(n => n.id !== away.id)
       for (const node of others) await create(node, 2)
       await remove(kept, others[0])
       await away.disk()
@@ -120,7 +121,7 @@ export default lab(
     })
 
     await step({title: 'topic recreated while a node is isolated', needs: ['links']}, async () => {
-      const [through, ...more] = cluster.nodes
+      const [through, ...more] = cluster.brokers
       const name = await create(through)
       const group = `${name}/0`
       // The node that is cut off then has the log of the deleted topic, with later terms than the new topic has.
@@ -165,14 +166,15 @@ export default lab(
       const leader = await cluster.leader()
       const late = await cluster.follower()
       const others = cluster.nodes.filter(n => n.id !== late.id)
+      const through = cluster.brokers.includes(leader) ? leader : others[0]
       const slow = await Promise.all(others.map(n => cluster.link(n.id, late.id, {latencyMs: LATE_MS})))
       await cluster.seen(late.caughtUp, within)
       const answers: Array<{name: string; fresh: boolean}> = []
       for (let n = 0; n < LATE_TRIES; n++) {
         const fromMs = now()
-        const name = await create(leader)
+        const name = await create(through)
         const born = living.has(name) ? await topics.listedBy(late, name) : undefined
-        await remove(name, leader)
+        await remove(name, through)
         const gone = living.has(name) ? undefined : await topics.listedBy(late, name)
         // A node without a leader may answer with old metadata.
         const led = await cluster.seen(
@@ -203,11 +205,11 @@ export default lab(
       await check('same-topics', 'topics-as-ordered', 'same-state')
     })
 
-    await step('topics created during an election', async () => {
+    await step({title: 'topics created during an election', needs: ['failover']}, async () => {
       const old = await cluster.leader()
-      const others = cluster.nodes.filter(n => n.id !== old.id)
+      const others = cluster.brokers.filter(n => n.id !== old.id)
       // It dies as soon as it has acknowledged a topic, which the others have to know then.
-      await create(old)
+      await create(cluster.brokers.includes(old) ? old : others[0])
       const creations = others.map(node => create(node))
       await cluster.act({do: 'kill', who: {nodes: [old.id]}, patienceMs: 0})
       await Promise.all(creations)
@@ -233,8 +235,8 @@ export default lab(
 
     await step('all killed, all restarted', async () => {
       const [gone] = living
-      await create(cluster.nodes[0], 3)
-      await remove(gone, cluster.nodes[1 % cluster.nodes.length])
+      await create(cluster.brokers[0], 3)
+      await remove(gone, cluster.brokers[1 % cluster.brokers.length])
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await check(

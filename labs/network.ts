@@ -123,7 +123,10 @@ export default lab(
     await step('every node isolated', async () => {
       const cut = await cluster.partition(cluster.nodes.map(n => [n.id]))
       if (!hasRaftState) await cluster.seen(() => false, unobserved)
-      else if (cluster.checksQuorum) {
+      else if (cluster.controllers.length === 1) {
+        await cluster.seen(() => false, unobserved)
+        check.notApplicable(NO_LEADER, 'a single controller is a quorum by itself')
+      } else if (cluster.checksQuorum) {
         const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && nobodyLeads(s), within)
         check.that(NO_LEADER, led !== undefined, {
           expected: `within ${within.withinMs} ms no node serves as leader of the metadata`,

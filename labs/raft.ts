@@ -30,6 +30,7 @@ export default lab(
     steps: 5,
     withinMs: 600_000,
     cluster: {nodesMin: 3},
+    needs: ['failover'],
     proves:
       'Each term has at most one leader, logs match, elections lose no committed entry, and terms and votes are durable.',
   },

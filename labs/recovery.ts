@@ -127,7 +127,7 @@ export default lab(
     })
     await Promise.all([load.acknowledged(ENOUGH, {withinMs: 10_000, what: 'before any fault'}), committedOne()])
 
-    await step({title: 'follower killed, rejoins', needs: ['failover']}, async () => {
+    await step({title: 'follower killed, rejoins', needs: ['broker-failover']}, async () => {
       const follower = await cluster.follower()
       await follower.kill()
       await load.acknowledged(20, {...within, what: 'without the follower'})
@@ -176,15 +176,18 @@ export default lab(
 
     await step('repeated leader crashes', async () => {
       const bounced: number[] = []
-      for (let n = 0; n < BOUNCES; n++) {
-        const old = await cluster.leader()
+      // A separate controller leads no partition, so a partition's leader crashes in turn with it.
+      const groups = cluster.snapshot().controllers ? [undefined, load.group()] : [undefined]
+      const bounces = BOUNCES * groups.length
+      for (let n = 0; n < bounces; n++) {
+        const old = await cluster.leader(groups[n % groups.length])
         await old.kill()
         await old.disk()
         // Does not wait until it has caught up: the next leader dies as soon as there is one.
         await old.start()
         bounced.push(old.id)
         // Otherwise nothing shows that the next crash hits a node that has served writes again.
-        if (n < BOUNCES - 1 && !(hasFailover && cluster.has('raft-state')))
+        if (n < bounces - 1 && !(hasFailover && cluster.has('raft-state')))
           await load.acknowledged(20, {...within, what: `after crash ${n + 1}`})
       }
       await allBack()

@@ -14,6 +14,9 @@ export default lab(
   },
   async ({cluster, load, check, step, note}) => {
     const within = {withinMs: cluster.failoverTimeoutMs}
+    // A separate controller holds no records.
+    const isCombined = !cluster.snapshot().controllers
+    const leaderOfRecords = () => cluster.leader(isCombined ? undefined : load.group())
     await load.start({acks: cluster.has('kafka-protocol') ? 'mixed' : 'all', background: true})
 
     await step('acks=all, 1 and 0, then all nodes killed', async () => {
@@ -41,8 +44,8 @@ export default lab(
     })
 
     await step('a leader without followers acknowledges nothing', async () => {
-      const leader = await cluster.leader()
-      const others = cluster.nodes.filter(n => n.id !== leader.id).map(n => n.id)
+      const leader = await leaderOfRecords()
+      const others = cluster.brokers.filter(n => n.id !== leader.id).map(n => n.id)
       await cluster.act({do: 'kill', who: {nodes: others}, patienceMs: 0})
       const tried = await load.tried(12, within)
       await cluster.start({nodes: others})
@@ -66,7 +69,7 @@ export default lab(
       await away.disk()
       await away.start()
       await cluster.seen(away.caughtUp, within)
-      const old = await cluster.leader()
+      const old = await leaderOfRecords()
       await old.kill()
       await load.acknowledged(40, {...within, what: 'under the new leader'})
       await old.disk()
@@ -74,7 +77,7 @@ export default lab(
       await cluster.seen(old.caughtUp, within)
       await check(
         'fault-happened',
-        'leader-elected',
+        ...(isCombined ? (['leader-elected'] as const) : []),
         'writes-go-on',
         'rejoined-and-caught-up',
         'hard-state-recovered',

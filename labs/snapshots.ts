@@ -27,7 +27,8 @@ export default lab(
     const metadata = cluster.snapshot().group
     let made = 0
     /** Writes at least so many entries to the metadata group, by creating and deleting topics. */
-    const churn = async (entries: number, through: readonly NodeHandle[]): Promise<void> => {
+    const churn = async (entries: number, nodes: readonly NodeHandle[]): Promise<void> => {
+      const through = nodes.filter(node => cluster.brokers.includes(node))
       for (let n = 0; n < entries; n += 2) {
         const name = `verify-${seed.toString(36)}-${++made}`
         await topics.create(name, through[n % through.length], {partitions: 1})
@@ -133,7 +134,7 @@ export default lab(
 
     await step('nodes killed while snapshots are taken', async () => {
       for (let round = 0; round < 3; round++) {
-        const leads = round % 2 === 1
+        const leads = round % 2 === 1 && cluster.has('failover')
         const victim = leads ? await cluster.leader() : await cluster.follower()
         const churning = churn(2 * INTERVAL, others(victim))
         await cluster.act({do: 'kill', who: {nodes: [victim.id]}, patienceMs: 0})

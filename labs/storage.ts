@@ -76,8 +76,8 @@ export default lab(
     if (cluster.has('delete-topics'))
       for (let n = 0; n < SETTINGS['snapshot.interval.entries']; n++) {
         const name = `storage-${seed.toString(36)}-${n}`
-        await topics.create(name, cluster.nodes[n % cluster.nodes.length])
-        await topics.remove(name, cluster.nodes[n % cluster.nodes.length])
+        await topics.create(name, cluster.brokers[n % cluster.brokers.length])
+        await topics.remove(name, cluster.brokers[n % cluster.brokers.length])
       }
 
     await step({title: 'power loss on one node', needs: ['power-loss']}, async () => {

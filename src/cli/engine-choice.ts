@@ -1,5 +1,6 @@
 import {Flags} from '@oclif/core'
 import {UsageError} from '../base/errors.ts'
+import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import {
   accepts,
   chooseEngine,
@@ -10,6 +11,7 @@ import {
   type UserOptions,
 } from '../engines/index.ts'
 import {configuredEngine, type EngineChoice} from '../engines/settings.ts'
+import {whole} from './base.ts'
 
 /** Flags of commands that begin a cluster: what its nodes run, and where the user has it. */
 export const engineFlags = {
@@ -61,3 +63,9 @@ export async function chosenEngines(flags: EngineFlags): Promise<Array<Omit<Engi
     ),
   )
 }
+
+export const controllersFlag = whole({
+  min: 0,
+  max: ALL_VOTE_MAX - 1,
+  summary: 'number of separate controllers, in addition to the -n brokers (0: combined nodes)',
+})

@@ -3,10 +3,8 @@ import {UsageError} from '../base/errors.ts'
 import {groupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import {nearest} from '../base/nearest.ts'
 import type {Selector} from '../contracts/action.ts'
+import {SELECTOR_ROLES, type SelectorRole} from '../contracts/action.ts'
 import {whole} from './base.ts'
-
-const ROLES = ['leader', 'follower', 'followers', 'random', 'minority', 'majority', 'all'] as const
-type RoleSelector = (typeof ROLES)[number]
 
 /** -t T --partition P: whose leader and followers are meant. */
 export const groupFlags = {
@@ -26,18 +24,13 @@ export const nodeFlags = {
   random: Flags.boolean({summary: 'a random node'}),
   minority: Flags.boolean({summary: 'as many random nodes as can fail without losing quorum'}),
   majority: Flags.boolean({summary: 'enough random nodes to lose quorum'}),
+  brokers: Flags.boolean({summary: 'every broker'}),
+  controllers: Flags.boolean({summary: 'every controller'}),
   all: Flags.boolean({summary: 'every node'}),
   ...groupFlags,
 }
 
-export interface NodeChoice {
-  leader?: boolean
-  follower?: boolean
-  followers?: boolean
-  random?: boolean
-  minority?: boolean
-  majority?: boolean
-  all?: boolean
+export interface NodeChoice extends Partial<Record<SelectorRole, boolean>> {
   topic?: string
   partition?: number
 }
@@ -46,7 +39,7 @@ export interface NodeChoice {
 export function nodeOf(word: string, command: string): NodeId {
   const match = /^(?:node|n)?([1-9]\d{0,3})$/.exec(word)
   if (match) return Number(match[1])
-  const role = nearest(word.replace(/^-+/, ''), ROLES)
+  const role = nearest(word.replace(/^-+/, ''), SELECTOR_ROLES)
   throw new UsageError(
     role ? `Invalid node "${word}". Did you mean: ${command} --${role}` : `Invalid node "${word}".`,
     role ? undefined : 'chronik help selectors',
@@ -64,7 +57,7 @@ export function oneNode(words: readonly string[], command: string): NodeId {
 /** What NODES say, or undefined when nothing was said. */
 export function selectorOf(words: readonly string[], flags: NodeChoice, command: string): Selector | undefined {
   const group = groupOf(flags)
-  const roles = ROLES.filter(role => flags[role])
+  const roles = SELECTOR_ROLES.filter(role => flags[role])
   const nodes = [...new Set(words.map(word => nodeOf(word, command)))]
   if (roles.length > 1 || (roles.length > 0 && nodes.length > 0))
     throw new UsageError(
@@ -75,7 +68,7 @@ export function selectorOf(words: readonly string[], flags: NodeChoice, command:
     )
   const inGroup = group === METADATA_GROUP ? {} : {group}
   if (nodes.length > 0) return {nodes, ...inGroup}
-  const role: RoleSelector | undefined = roles[0]
+  const role: SelectorRole | undefined = roles[0]
   return role ? {role, ...inGroup} : undefined
 }
 

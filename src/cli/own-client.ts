@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {setTimeout as pause} from 'node:timers/promises'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import type {Sent} from '../client/producer.ts'
+import {brokersOf} from '../contracts/layout.ts'
 import type {LogAddress, LogClientFactory} from '../contracts/log-client.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {type CheckedClient, LogClientSource, TOPIC_MISSING} from '../workload/clients/checked-client.ts'
@@ -22,9 +23,10 @@ export class OwnClient {
   trouble: string | undefined
 
   /** `withinMs`: for how long a call is retried. */
-  constructor(factory: LogClientFactory, {dir, nodes}: ClusterSnapshot, withinMs: number) {
+  constructor(factory: LogClientFactory, snapshot: ClusterSnapshot, withinMs: number) {
+    const nodes = brokersOf(snapshot)
     this.#source = new LogClientSource(factory, () => nodes.map(({id, kafka}) => ({id, ...kafka})))
-    this.#topicsFile = join(dir, TOPICS_FILE)
+    this.#topicsFile = join(snapshot.dir, TOPICS_FILE)
     this.#nodes = nodes.length
     this.#withinMs = withinMs
   }

@@ -3,6 +3,7 @@ import {oneLine} from '../base/one-line.ts'
 import {formatAge, formatBytes, formatDuration} from '../base/units.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import {lossInWords} from '../contracts/facts-in-words.ts'
+import {type ProcessRole, rolesOf, sizeInWords} from '../contracts/layout.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {columns, painted} from './terminal.ts'
 
@@ -18,11 +19,10 @@ const DETAIL_MAX = 14
 export function upTable(snapshot: ClusterSnapshot): string {
   const rows = snapshot.nodes.map(n => [
     `n${n.id}`,
-    role(n),
+    role(n, snapshot),
     text(n.term),
     text(n.pid),
-    `${n.kafka.host}:${n.kafka.port}`,
-    raftOf(n) ?? '-',
+    ...listenerCells(snapshot, n),
   ])
   const table = columns([['NODE', 'ROLE', 'TERM', 'PID', 'KAFKA', 'RAFT'], ...rows], new Set([2, 3]))
   return `${table}\nbootstrap  ${snapshot.bootstrap.join(',')}\ndata       ${tildePath(snapshot.dir)}`
@@ -44,7 +44,7 @@ export function statusTable(
     const all = [
       `n${n.id}`,
       stateWords(n, o.wide ? Number.POSITIVE_INFINITY : DETAIL_MAX),
-      role(n),
+      role(n, snapshot),
       text(n.term),
       text(n.vote),
       text(n.commit),
@@ -54,7 +54,7 @@ export function statusTable(
       n.uptimeMs === undefined ? `${formatAge(now - n.sinceWallMs)} ago` : formatAge(n.uptimeMs),
       String(n.restarts),
     ]
-    if (o.wide) all.push(...commitWords(n), `${n.kafka.host}:${n.kafka.port}`, raftOf(n) ?? '-')
+    if (o.wide) all.push(...commitWords(n), ...listenerCells(snapshot, n))
     if (more.includes('FAULTS')) all.push((o.wide ? n.faults : otherFaults(n)).join(', ') || '-')
     return all.map(cell => tinted(cell, n, o.colour ?? false))
   })
@@ -85,7 +85,7 @@ function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
   const leader = s.leader === 0 ? none : `n${s.leader} leads, term ${s.leaderTerm}`
   const word = s.health === 'DEGRADED' && s.up < s.nodes.length ? `DEGRADED ${s.up} of ${s.nodes.length}` : s.health
   const parts = [
-    `${s.cluster} · ${s.engine} · ${s.nodes.length} ${s.nodes.length === 1 ? 'node' : 'nodes'} · up ${formatDuration(Math.max(0, now - s.startedWallMs))}`,
+    `${s.cluster} · ${s.engine} · ${sizeInWords(s.nodes.length, s.controllers?.length)} · up ${formatDuration(Math.max(0, now - s.startedWallMs))}`,
     painted(word, s.health === 'HEALTHY' ? 'good' : 'bad', colour),
     leader,
   ]
@@ -110,12 +110,24 @@ function otherFaults({faults, state, detail}: NodeView): string[] {
   return faults.filter(fault => fault !== state && fault !== detail)
 }
 
-/** Undefined: of nodes that the lab did not start it is not known. */
-function raftOf({raft}: NodeView): string | undefined {
-  return raft.port === 0 ? undefined : `${raft.host}:${raft.port}`
+/** null: the node has no such listener, or it is not known. `roles` is left out in combined mode. */
+export function listenersJson(
+  s: ClusterSnapshot,
+  n: NodeView,
+): {roles?: ProcessRole[]; kafka: string | null; raft: string | null} {
+  const roles = rolesOf(s, n.id)
+  const address = (role: ProcessRole, {host, port}: NodeView['kafka']): string | null =>
+    roles.includes(role) && port !== 0 ? `${host}:${port}` : null
+  return {roles: s.controllers && roles, kafka: address('broker', n.kafka), raft: address('controller', n.raft)}
 }
 
-function role(n: NodeView): string {
+function listenerCells(s: ClusterSnapshot, n: NodeView): string[] {
+  const {kafka, raft} = listenersJson(s, n)
+  return [kafka ?? '-', raft ?? '-']
+}
+
+function role(n: NodeView, {controllers}: ClusterSnapshot): string {
+  if (controllers && n.observer) return 'broker'
   if (n.role === undefined) return '-'
   if (n.observer) return 'observer'
   if (n.role === 'pre-candidate') return 'pre-vote'
@@ -152,8 +164,7 @@ export function statusJson(s: ClusterSnapshot): Record<string, unknown> {
       applied: n.applied ?? null,
       lag: n.lag ?? null,
       pid: n.pid ?? null,
-      kafka: `${n.kafka.host}:${n.kafka.port}`,
-      raft: raftOf(n) ?? null,
+      ...listenersJson(s, n),
       uptimeMs: n.uptimeMs === undefined ? null : Math.round(n.uptimeMs),
       restarts: n.restarts,
       faults: n.faults,

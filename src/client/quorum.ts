@@ -65,3 +65,8 @@ export async function describeQuorum(from: KafkaConnection, withinMs: number): P
     })),
   }
 }
+
+/** A voter or an observer. After a disk is replaced, the leader lists an observer once for each directory. */
+export function replicaOf({voters, observers}: Quorum, node: NodeId): QuorumReplica | undefined {
+  return [...voters, ...observers].filter(r => r.node === node).sort((a, b) => b.lastFetchMs - a.lastFetchMs)[0]
+}

@@ -2,11 +2,21 @@ import type {NodeId} from '../base/ids.ts'
 import type {DamageTarget, DamageWord} from './damage.ts'
 import type {DiskOrder} from './inside.ts'
 
+export const SELECTOR_ROLES = [
+  'leader',
+  'follower',
+  'followers',
+  'random',
+  'minority',
+  'majority',
+  'brokers',
+  'controllers',
+  'all',
+] as const
+export type SelectorRole = (typeof SELECTOR_ROLES)[number]
+
 /** The nodes that are meant. `group` (default `__raft_metadata/0`) says whose leader and followers. */
-export type Selector = (
-  | {nodes: NodeId[]}
-  | {role: 'leader' | 'follower' | 'followers' | 'random' | 'minority' | 'majority' | 'all'}
-) & {group?: string}
+export type Selector = ({nodes: NodeId[]} | {role: SelectorRole}) & {group?: string}
 
 /** What a link does to the bytes on it; `{}`: nothing. */
 export interface LinkShape {

@@ -37,6 +37,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   internals: {absent: 'no broker internals'},
   conformance: {absent: 'no exact responses', requires: ['kafka-protocol']},
   peers: {absent: 'single node'},
+  'broker-failover': {absent: 'no failover', requires: ['peers']},
   failover: {absent: 'no failover', requires: ['peers']},
   links: {absent: 'no network faults'},
   'client-links': {absent: 'no client network faults', requires: ['links']},
@@ -75,10 +76,16 @@ export function lacksOfEngine({cannot, lacks: listed, rules}: EngineContract): L
   return lacks
 }
 
-/** What a cluster of this size lacks. */
-export function lacksOfSize(nodes: number): Lacks {
-  if (nodes >= 3) return {}
-  return nodes === 2 ? {failover: 'a failover needs 3 nodes; there are 2'} : {peers: 'the cluster has only one node'}
+/** What a cluster of this size lacks. `controllers` counts the separate ones. */
+export function lacksOfSize(brokers: number, controllers = 0): Lacks {
+  const noun = controllers > 0 ? 'broker' : 'node'
+  if (brokers < 2) return {peers: `the cluster has only one ${noun}`}
+  if (brokers === 2) {
+    const reason = `a failover needs 3 ${noun}s; there are 2`
+    return {failover: reason, 'broker-failover': reason}
+  }
+  if (controllers === 0 || controllers >= 3) return {}
+  return {failover: `a controller failover needs 3 controllers; there ${controllers === 1 ? 'is 1' : 'are 2'}`}
 }
 
 /** The parts of Kafka's protocol that an engine may declare unsupported. */

@@ -56,9 +56,11 @@ export type Capability =
   | 'internals'
   /** The exact response to every request is known: that of Apache Kafka. */
   | 'conformance'
-  /** At least two nodes. */
+  /** At least two brokers. */
   | 'peers'
-  /** At least three nodes, so that a majority remains when one fails. */
+  /** At least three brokers, so that partitions stay writable when one fails. */
+  | 'broker-failover'
+  /** At least three brokers and three controllers, combined or not, so that any one node may fail. */
   | 'failover'
 
 /** What an engine promises, and how its state may change. Checks and displays use it. */
@@ -76,6 +78,8 @@ export interface EngineContract {
   damage?: readonly string[]
   /** The most nodes of a new cluster. Absent: 9. */
   maxNodes?: number
+  /** Brokers and controllers can run as separate nodes (`--controllers`). */
+  separateControllers?: boolean
   /**
    * The broker is part of chronik: it supports the client's API versions and `--security`, and tracks its own unsynced
    * writes.

@@ -1,5 +1,6 @@
 import type {NodeId} from '../base/ids.ts'
 import type {FirstMembers} from './first-members.ts'
+import type {Layout} from './layout.ts'
 import type {ClusterSecurity} from './security.ts'
 
 /** Every port listens here, unless the user opens the client ports with `--host`. */
@@ -9,7 +10,7 @@ export const LOOPBACK = '127.0.0.1'
  * How a node is started: a JSON file (mode 0600) whose path is the program's only argument. The lab writes it before
  * each start; the node never does.
  */
-export interface NodeConfig extends FirstMembers {
+export interface NodeConfig extends FirstMembers, Layout {
   formatVersion: 1
   clusterId: string
   clusterName: string

@@ -6,6 +6,7 @@ import type {EngineFile} from './engine.ts'
 import type {Fact, Loss, Outcome} from './fact.ts'
 import type {FaultView, LinkView} from './faults.ts'
 import type {JournalEvent} from './journal.ts'
+import type {Layout} from './layout.ts'
 import type {NodeSettings} from './node-config.ts'
 import type {GroupChange, LogTold, NodeLive, RoleWord} from './node-state.ts'
 import type {SecurityLevel} from './security.ts'
@@ -116,7 +117,7 @@ export const ANOTHER_DISK = 'another disk'
 /** The detail of `CRASHED` for a node that could not start, because another program listens on one of its ports. */
 export const PORT_TAKEN = 'a port is taken'
 
-export interface ClusterSnapshot {
+export interface ClusterSnapshot extends Layout {
   cluster: string
   clusterId: string
   engine: string

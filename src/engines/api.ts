@@ -6,12 +6,13 @@
 import type {TopicSeen} from '../client/agreed-topics.ts'
 import type {KAFKA_FEATURES} from '../contracts/capabilities.ts'
 import type {EngineContract, EngineOptions, EngineRules} from '../contracts/engine.ts'
+import type {ProcessRole} from '../contracts/layout.ts'
 import type {LogClientFactory} from '../contracts/log-client.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, LogLine, LogTold, RoleWord} from '../contracts/node-state.ts'
 
 export type * from '../contracts/log-client.ts'
-export type {EngineContract, EngineOptions, EngineRules, GroupState, LogLine, NodeSettings}
+export type {EngineContract, EngineOptions, EngineRules, GroupState, LogLine, NodeSettings, ProcessRole}
 export type Role = RoleWord
 export type TopicMetadata = TopicSeen
 /** What a node's output says about its recovery, with the position of each line. */
@@ -35,6 +36,8 @@ export interface Member<Port extends string = never> {
   readonly number: number
   /** The same as `number`, unless the engine defines `nodeId`. */
   readonly id: BrokerId
+  /** Both, unless the cluster has separate controllers. */
+  readonly roles: readonly ProcessRole[]
   /** The addresses that clients and other nodes must connect to. chronik's proxies listen there. */
   readonly advertise: Addresses<Port>
 }
@@ -113,6 +116,11 @@ export interface EngineDefinition<Port extends string = never> {
 
   /** The most nodes that a cluster can have (9). Use 1 for a broker that does not replicate. */
   maxNodes?: number
+  /**
+   * Enables `--controllers`, which gives each node one of its `roles`. A broker then listens on `client`, and reports
+   * its state as a follower without a vote. A controller listens on `peer`.
+   */
+  separateControllers?: boolean
   /** The broker's own id for node 1, 2, …, as it appears in votes and in Kafka's Metadata. */
   nodeId?(number: number): BrokerId
   /** The names of further ports, such as `['http']`. */
@@ -158,7 +166,9 @@ export interface EngineDefinition<Port extends string = never> {
   /** Replaces `ready` and `state`, for a broker whose state has to be followed in its output. */
   monitor?(node: EngineNode<Port>, process: NodeProcess): NodeMonitor
   /** Replaces what chronik derives from the other parts. `rules` are merged with the defaults. */
-  contract?: Partial<Omit<EngineContract, 'rules' | 'bundled' | 'maxNodes'>> & {rules?: Partial<EngineRules>}
+  contract?: Partial<Omit<EngineContract, 'rules' | 'bundled' | 'maxNodes' | 'separateControllers'>> & {
+    rules?: Partial<EngineRules>
+  }
 }
 
 export interface InstallContext {

@@ -2,6 +2,7 @@ import {type GroupName, METADATA_GROUP, type NodeId, type Offset} from '../base/
 import type {Lacks} from '../contracts/capabilities.ts'
 import type {EngineContract} from '../contracts/engine.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
+import type {Layout} from '../contracts/layout.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
 import type {GroupReading, HardStateFound, Place, RecordFound, Undecoded} from '../inspect/reading.ts'
@@ -253,7 +254,7 @@ export function emptyEvidence(): EvidenceSet {
 }
 
 /** What checks need to know of the engine and the cluster. */
-export interface About {
+export interface About extends Layout {
   /** Members of the cluster. */
   nodes: NodeId[]
   quorum: number

@@ -3,6 +3,7 @@ import {isInternalTopic, type NodeId} from '../base/ids.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import {type Action, type ActionResult, faultNames, type LinkShape, type Selector} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
+import {brokersOf} from '../contracts/layout.ts'
 import type {GroupState} from '../contracts/node-state.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {clientPorts} from '../io/node/client-ports.ts'
@@ -23,6 +24,8 @@ export type NodeSelector =
   | 'random'
   | 'minority'
   | 'majority'
+  | 'brokers'
+  | 'controllers'
   | 'all'
 
 export interface SelectorOptions {
@@ -72,7 +75,7 @@ export class Cluster implements AsyncDisposable {
     this.#snapshot = snapshot
     this.#topics = topics
     this.#metadata = snapshot.group
-    const addresses = snapshot.nodes.map(n => n.kafka)
+    const addresses = brokersOf(snapshot).map(n => n.kafka)
     this.#kafka = new KafkaCluster(clientPorts(accessTo(snapshot)), addresses, 'chronik', {asksAll: true})
   }
 
@@ -89,7 +92,7 @@ export class Cluster implements AsyncDisposable {
 
   /** The bootstrap servers: `['127.0.0.1:40001', …]`. */
   get brokers(): string[] {
-    return this.#snapshot.nodes.map(({kafka}) => `${kafka.host}:${kafka.port}`)
+    return brokersOf(this.#snapshot).map(({kafka}) => `${kafka.host}:${kafka.port}`)
   }
 
   /** Sends SIGKILL. `powerLoss` also discards writes that were not fsynced; it needs `disk: 'lossy'`. */

@@ -9,6 +9,8 @@ import type {TopicOptions} from './topics.ts'
 export interface ClusterOptions {
   /** The number of nodes. Default: 3. */
   nodes?: number
+  /** Separate controllers, numbered after the `nodes` brokers. The engine must support them, as `kafka` does. */
+  controllers?: number
   /** Topics to create: `['orders']`, or `{orders: {partitions: 3}}`. */
   topics?: readonly string[] | Record<string, TopicOptions>
   /** The name of a built-in engine, or the path of an engine file. Default: `embedded`. */
@@ -41,6 +43,7 @@ const TOPIC = options({
 
 const CLUSTER = options({
   nodes: range(1, NODES_MAX),
+  controllers: range(0, NODES_MAX),
   topics: z.union(
     [z.array(TEXT), z.record(TEXT, z.unknown())],
     'an array of names, or an object of topic options by name',

@@ -15,6 +15,7 @@ import type {AttachedEngine, Engine, EngineCluster} from '../engines/engine.ts'
 import {contractOf} from '../engines/index.ts'
 import {given} from '../io/node/given-time.ts'
 import {accounted} from './accounted.ts'
+import {shutdownOrder} from './brokers.ts'
 import {ElectionJournal} from './election-journal.ts'
 import {InsideFaults} from './faults/inside.ts'
 import {type Fault, FaultList} from './faults/list.ts'
@@ -22,7 +23,7 @@ import {NetworkFaults} from './faults/network.ts'
 import {nameEmptyDisk} from './files/node-folder.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {Journal} from './journal.ts'
-import {leaderByMetadata} from './leaders.ts'
+import {leaderByMetadata, replicasByMetadata} from './leaders.ts'
 import type {Links} from './links/links.ts'
 import {Losses} from './losses.ts'
 import {followSpec} from './members/follow-spec.ts'
@@ -340,7 +341,11 @@ export class Controller implements Cluster {
     const group = who.group ?? this.metadataGroup
     const picture = {
       nodes: this.nodes.map(n => n.config.node),
-      voters: (group === this.metadataGroup ? this.voters : this.nodes).map(n => n.config.node),
+      controllers: this.spec.controllers,
+      voters:
+        group === this.metadataGroup
+          ? this.voters.map(n => n.config.node)
+          : replicasByMetadata(this.spec, this.nodes, group),
       running: new Set(this.nodes.filter(n => n.running).map(n => n.config.node)),
       leader: this.#selectedLeader(group) ?? 0,
       group,
@@ -371,7 +376,10 @@ export class Controller implements Cluster {
   /** Everything down; `kill` leaves no grace. */
   async end(mode: 'stop' | 'kill', by: string): Promise<{stopped: NodeId[]; notes: string[]}> {
     this.isOver = true
-    const how = await Promise.all(this.nodes.map(async n => ({node: n.config.node, ...(await n.end(mode, by))})))
+    const end = (nodes: NodeHandle[]) =>
+      Promise.all(nodes.map(async n => ({node: n.config.node, ...(await n.end(mode, by))})))
+    const [brokers, controllers] = shutdownOrder(this.nodes)
+    const how = [...(await end(brokers)), ...(await end(controllers))]
     this.faults.end('the cluster was stopped')
     this.#links?.close()
     return {

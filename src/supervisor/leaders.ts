@@ -2,6 +2,7 @@
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import {contractOf} from '../engines/index.ts'
+import {brokersAmong} from './brokers.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
 
@@ -27,4 +28,11 @@ export function leaderByMetadata(
     return led.filter(p => `${p.topic}/${p.partition}` === group).sort((a, b) => b.epoch - a.epoch)[0]?.leader
   const count = (node: NodeId): number => led.filter(p => p.leader === node).length
   return running.map(n => n.config.node).sort((a, b) => count(b) - count(a))[0]
+}
+
+/** The replicas of a partition that is not a Raft group. Otherwise, or if no broker reports it: all brokers. */
+export function replicasByMetadata(spec: ClusterSpec, nodes: readonly NodeHandle[], group: GroupName): NodeId[] {
+  const reports = contractOf(spec).rules.opaqueTopics ? nodes.flatMap(n => (n.running && n.live?.partitions) || []) : []
+  const [newest] = reports.filter(p => `${p.topic}/${p.partition}` === group).sort((a, b) => b.epoch - a.epoch)
+  return newest?.replicas ?? brokersAmong(nodes).map(n => n.config.node)
 }

@@ -345,11 +345,15 @@ function shapeOf(error: unknown, dir: string): ErrorShape {
 }
 
 function noLeader(controller: Controller): ChronikError {
+  const waiting = controller.nodes.flatMap(n => (n.live?.topicsUnknown ? n.config.node : []))
+  if (controller.spec.controllers && controller.leader(controller.metadataGroup) && waiting.length > 0) {
+    const message = `The controllers have a leader, but ${nodeNames(waiting)} did not start to serve clients.`
+    return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, message)
+  }
   if (!showsLeader(controller.spec)) {
     const crashed = controller.nodes.find(n => !n.running)
     if (crashed) return diedStarting(crashed, {code: 'CHRONIK_NODE_DIED', message: crashed.detail ?? 'it exited'})
-    const silent = nodeNames(controller.nodes.flatMap(n => (n.live?.topicsUnknown ? n.config.node : [])))
-    const message = `No response from ${silent} to Kafka's Metadata request. An engine with another protocol needs a \`client\`.`
+    const message = `No response from ${nodeNames(waiting)} to Kafka's Metadata request. An engine with another protocol needs a \`client\`.`
     return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, message)
   }
   return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, `${controller.leaderless()}.`)

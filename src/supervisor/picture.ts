@@ -3,8 +3,10 @@ import {majorityOf} from '../base/majority.ts'
 import {packageVersion} from '../base/package-root.ts'
 import type {Loss} from '../contracts/fact.ts'
 import type {FaultKind} from '../contracts/faults.ts'
+import {brokersOf} from '../contracts/layout.ts'
 import type {ClusterHealth, ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {attachedView} from './attached/attached.ts'
+import {brokersAmong} from './brokers.ts'
 import type {Fault} from './faults/list.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {Journal} from './journal.ts'
@@ -24,9 +26,8 @@ const FAULT_WORDS: Record<FaultKind, string> = {
   disk: 'disk',
 }
 
-/** One word for the whole cluster. `up`: nodes that run and are not cut off. */
+/** One word for a cluster in which a broker runs. `up`: nodes that run and are not cut off. */
 function health(up: readonly NodeView[], quorum: number, nodes: readonly NodeView[], leader: boolean): ClusterHealth {
-  if (!nodes.some(n => n.state === 'up')) return 'DOWN'
   if (up.filter(n => !n.observer).length < quorum) return 'NO QUORUM'
   if (!leader) return 'NO LEADER'
   return up.length < nodes.length ? 'DEGRADED' : 'HEALTHY'
@@ -107,7 +108,9 @@ export function picture(
   })
   const up = nodes.filter(n => n.state === 'up' && n.detail !== CUT_OFF)
   const lost = c.losses.forGood
-  const word = health(up, quorum, nodes, leader !== undefined || !showsLeader(c.spec))
+  const {controllers} = c.spec
+  const hasBroker = brokersOf({nodes, controllers}).some(n => n.state === 'up')
+  const word = hasBroker ? health(up, quorum, nodes, leader !== undefined || !showsLeader(c.spec)) : 'DOWN'
   return {
     cluster: c.spec.name,
     clusterId: c.spec.clusterId,
@@ -118,6 +121,7 @@ export function picture(
     ...(c.spec.disk ? {disk: c.spec.disk} : {}),
     ...(c.spec.security ? {security: c.spec.security.level} : {}),
     ...(voters.length < nodes.length ? {voters: voters.length} : {}),
+    ...(controllers && {controllers}),
     dir: c.dir,
     version: packageVersion(),
     supervisorPid: process.pid,
@@ -143,7 +147,7 @@ export function picture(
 function served({brokersStandAlone, nodes}: Pictured, leader: NodeHandle | undefined): readonly NodeHandle[] {
   const areAlone = brokersStandAlone && nodes.every(n => (n.live?.brokersNamed ?? 1) <= 1)
   const follower = areAlone ? nodes.find(n => n.running && !n.paused && n !== leader) : undefined
-  return follower ? [follower] : nodes
+  return follower ? [follower] : brokersAmong(nodes)
 }
 
 /** `n1 candidate at term 9, n2 n3 killed` */

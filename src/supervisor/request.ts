@@ -1,12 +1,12 @@
 import * as z from 'zod/mini'
 import type {Action} from '../contracts/action.ts'
+import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {DAMAGES} from '../contracts/damage.ts'
 import type {SupervisorRequest} from '../contracts/supervisor-protocol.ts'
 
 const TEXT_MAX = 2_000
 const NODES_MAX = 10_000
 const MS_MAX = 2_147_483_647
-const ROLES = ['leader', 'follower', 'followers', 'random', 'minority', 'majority', 'all'] as const
 
 const whole = (min: number, max = Number.MAX_SAFE_INTEGER): z.ZodMiniNumber => z.int().check(z.gte(min), z.lte(max))
 const matching = (pattern: RegExp): z.ZodMiniString => z.string().check(z.regex(pattern))
@@ -20,7 +20,7 @@ const nodes = z.array(node).check(z.maxLength(NODES_MAX))
 const anyObject = z.looseObject({})
 const who = z.union([
   z.strictObject({nodes, group: maybeText}),
-  z.strictObject({role: z.enum(ROLES), group: maybeText}),
+  z.strictObject({role: z.enum(SELECTOR_ROLES), group: maybeText}),
 ])
 const maybeWho = z.optional(who)
 

@@ -4,9 +4,10 @@ import {majorityOf} from '../base/majority.ts'
 import {nodeNames} from '../base/node-names.ts'
 import type {Random} from '../base/random.ts'
 import type {Selector} from '../contracts/action.ts'
+import {brokersOf, controllersOf, type Layout} from '../contracts/layout.ts'
 
 /** What is known of the nodes when a selector is looked at. */
-export interface Picture {
+export interface Picture extends Layout {
   nodes: NodeId[]
   /** Those from which followers, a majority or a minority are taken: observers are left out. */
   voters: NodeId[]
@@ -39,6 +40,10 @@ export function select(who: Selector, picture: Picture, random: Random): NodeId[
     const left = [...from]
     return Array.from({length: Math.min(count, left.length)}, () => left.splice(random.below(left.length), 1)[0])
   }
+  if (picture.controllers && voters.length === 1 && ['follower', 'followers', 'minority'].includes(who.role))
+    throw new UsageError(
+      `--${who.role} selects no node: n${voters[0]} is the only member of ${picture.group}. Select brokers by id, with --brokers, or with -t TOPIC.`,
+    )
   switch (who.role) {
     case 'leader':
       return [needLeader()]
@@ -57,6 +62,10 @@ export function select(who: Selector, picture: Picture, random: Random): NodeId[
       return draw(voting, voters.length - quorum).sort((a, b) => a - b)
     case 'majority':
       return draw(voting, quorum).sort((a, b) => a - b)
+    case 'brokers':
+      return brokersOf(picture)
+    case 'controllers':
+      return controllersOf(picture)
     case 'all':
       return nodes
   }

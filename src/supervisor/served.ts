@@ -19,8 +19,10 @@ type Waiting = Pick<Cluster, 'faults' | 'leader' | 'metadataGroup' | 'nodes' | '
 export async function getsLeader(cluster: Waiting, withinMs: number): Promise<boolean> {
   const speaksKafka = !contractOf(cluster.spec).lacks?.['kafka-protocol']
   const responds = (n: NodeHandle): boolean => n.state === 'up' && !(speaksKafka && n.live?.topicsUnknown)
+  // A separate controller leads long before the brokers have registered.
+  const hasBrokers = (): boolean => !cluster.spec.controllers || cluster.nodes.every(n => !n.running || responds(n))
   const isLed = (): boolean =>
-    showsLeader(cluster.spec) ? isServed(cluster, cluster.metadataGroup) : cluster.nodes.every(responds)
+    showsLeader(cluster.spec) ? isServed(cluster, cluster.metadataGroup) && hasBrokers() : cluster.nodes.every(responds)
   await cluster.until(() => isLed() || areAllDead(cluster) || undefined, withinMs)
   return isLed()
 }
@@ -83,7 +85,7 @@ async function unservedByAnswers(cluster: Waiting, withinMs: number): Promise<Gr
   let left: GroupName[] = []
   const isOver = async (): Promise<true | undefined> => {
     if (areAllDead(cluster)) return true
-    const reading = await (showsLeader(cluster.spec)
+    const reading = await (showsLeader(cluster.spec) && !cluster.spec.controllers
       ? cluster.leader(cluster.metadataGroup)?.node
       : cluster.nodes[0]
     )?.ask()

@@ -5,8 +5,10 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import {programArgs} from '../base/package-root.ts'
 import {NO_TUNING} from '../base/tuning/switch.ts'
 import type {Asker} from '../contracts/action.ts'
+import {brokersOf, rolesOf, sizeInWords} from '../contracts/layout.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {plannedSize} from '../engines/layout.ts'
 import {openChildLog} from '../io/node/child-log.ts'
 import {given} from '../io/node/given-time.ts'
 import {makeFolder, makeTemporaryFolder} from '../io/node/make-folder.ts'
@@ -78,10 +80,12 @@ export async function dryRun(r: UpRequest): Promise<string[]> {
   const plan = spec ? withRequestedHost(spec, r) : (await newSpec({name: r.place.name, ...r})).spec
   return [
     `${spec ? 'start again' : 'create'} ${plan.name} in ${r.place.dir}`,
-    ...plan.nodes.map(
-      n =>
-        `n${n.id}  kafka ${clientHostOf(plan).advertised}:${n.kafkaPort}  raft 127.0.0.1:${n.raftPort}  ${join(r.place.dir, `node${n.id}`)}`,
-    ),
+    ...plan.nodes.map(n => {
+      const listeners = rolesOf(plan, n.id).map(role =>
+        role === 'broker' ? `kafka ${clientHostOf(plan).advertised}:${n.kafkaPort}` : `raft 127.0.0.1:${n.raftPort}`,
+      )
+      return [`n${n.id}`, ...listeners, join(r.place.dir, `node${n.id}`)].join('  ')
+    }),
     ...Object.entries(plan.settings).map(([k, v]) => `set ${k}=${String(v)}`),
   ]
 }
@@ -95,6 +99,7 @@ async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
   const begun = performance.now()
   const entry = readCluster(r.place)
   if (entry.spec) checkAsked(r, entry.spec)
+  else if (r.controllers) plannedSize(r)
   if (entry.state === 'up' && entry.supervisor) {
     if (entry.spec && changesHost(entry.spec, r))
       throw new ChronikError(
@@ -135,6 +140,7 @@ export async function scratch(
 ): Promise<{client: SupervisorClient; snapshot: ClusterSnapshot; dir: string; tookMs: number}> {
   const begun = performance.now()
   r.signal?.throwIfAborted()
+  if (r.controllers) plannedSize(r)
   const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
   const order = {...orderOf(request, dir), ownerPid: process.pid}
@@ -152,6 +158,7 @@ function orderOf(r: UpRequest, dir: string): SupervisorOrder {
     request: {
       name: r.place.name,
       nodes,
+      controllers: r.controllers,
       engine,
       engineOptions,
       plant,
@@ -172,7 +179,13 @@ function checkAsked(r: UpRequest, spec: ClusterSpec): void {
   const other = (message: string, next?: string): ChronikError =>
     new ChronikError('CHRONIK_OTHER_SETTINGS', EXIT.labState, message, {next})
   const {name} = r.place
-  if (r.nodes !== undefined && r.nodes !== spec.nodes.length)
+  const [brokers, controllers] = [brokersOf(spec).length, spec.controllers?.length ?? 0]
+  const asked = {brokers: r.nodes ?? brokers, controllers: r.controllers ?? controllers}
+  if (asked.controllers !== controllers || (controllers > 0 && asked.brokers !== brokers))
+    throw other(
+      `${name} has ${sizeInWords(spec.nodes.length, controllers)}; you asked for ${sizeInWords(asked.brokers + asked.controllers, asked.controllers)}. The layout cannot be changed: create another cluster with -c.`,
+    )
+  if (r.nodes !== undefined && r.nodes !== brokers)
     throw other(
       `${name} has ${spec.nodes.length} nodes; you asked for ${r.nodes}.${r.nodes > spec.nodes.length ? ' Grow it with "cluster add", or create another cluster.' : ''}`,
       `chronik cluster up -c ${NUMBERS[r.nodes] ?? 'other'} -n ${r.nodes}`,

@@ -1,3 +1,4 @@
+import {sizeInWords} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
 import {cells, fitted, type Line, type Span, span} from './lines.ts'
@@ -60,7 +61,7 @@ function between(spans: readonly Span[], gap: string): Line {
 }
 
 function nodeCount(s: ClusterSnapshot): string {
-  return `${s.nodes.length} ${s.nodes.length === 1 ? 'node' : 'nodes'}`
+  return sizeInWords(s.nodes.length, s.controllers?.length)
 }
 
 function healthSpan(model: Model, s: ClusterSnapshot, wide: boolean): Span {

@@ -18,7 +18,12 @@ const number = (n: number | undefined): string => (n === undefined ? '-' : Strin
 function columnsOf(wide: boolean): Column[] {
   return [
     {title: 'STATE', gap: 2, width: wide ? 14 : 12, text: n => shortState(n, wide ? 14 : 13)},
-    {title: 'ROLE', gap: 1, width: wide ? 9 : 10, text: roleWord},
+    {
+      title: 'ROLE',
+      gap: 1,
+      width: wide ? 9 : 10,
+      text: (n, m) => (m.snapshot?.controllers && n.observer ? 'broker' : roleWord(n)),
+    },
     {title: 'TERM', gap: 1, width: 4, right: true, text: n => number(n.term)},
     {title: 'VOTE', gap: 1, width: 4, right: true, text: n => number(n.vote)},
     {title: 'COMMIT', gap: 1, width: 6, right: true, text: n => number(n.commit)},

@@ -2,7 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {APP_STEPS} from '../../app/steps.ts'
 import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
 import {duration, whole} from '../base.ts'
-import {engineFlags} from '../engine-choice.ts'
+import {controllersFlag, engineFlags} from '../engine-choice.ts'
 import {rateFlag} from '../rate.ts'
 
 /** `final` is not chosen: it runs whenever the service has an aggregate. */
@@ -61,6 +61,7 @@ export const appFlags = {
   for: duration({summary: 'how long to inject random faults (default: 30s)'}),
   ...engineFlags,
   nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of brokers (default: 3)'}),
+  controllers: controllersFlag,
   seed: text('S', 'random seed: 1 to 16 hex digits'),
   out: text('DIR', "folder for the reports and the service's logs"),
 }

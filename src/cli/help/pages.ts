@@ -11,6 +11,8 @@ export const HELP_PAGES: Record<string, () => string> = {
   --random      a random node
   --minority    as many random nodes as can fail without losing quorum
   --majority    enough random nodes to lose quorum
+  --brokers     every broker
+  --controllers every controller
   --all         every node
 
   -t, --topic T --partition P   use that partition's leader and followers
@@ -18,6 +20,9 @@ export const HELP_PAGES: Record<string, () => string> = {
 kill, stop, restart, pause and disk require NODES. start, resume and heal
 default to all affected nodes. Roles are resolved when the command runs, and
 the output shows why each node was selected.
+
+With cluster up --controllers, the leader is the active controller, and
+followers, minority and majority are controllers too, unless -t is given.
 `,
   'exit-codes': () => `Exit codes
 

@@ -5,9 +5,9 @@ import {formatDuration} from '../../base/units.ts'
 import {BaseCommand, whole} from '../../cli/base.ts'
 import {Caller} from '../../cli/caller.ts'
 import {clientLines, clientSettings} from '../../cli/client-settings.ts'
-import {chosenEngine, engineFlags} from '../../cli/engine-choice.ts'
+import {chosenEngine, controllersFlag, engineFlags} from '../../cli/engine-choice.ts'
 import {refusals} from '../../cli/refusals.ts'
-import {upTable} from '../../cli/status-table.ts'
+import {listenersJson, upTable} from '../../cli/status-table.ts'
 import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
@@ -23,7 +23,7 @@ export default class ClusterUp extends BaseCommand {
   static override summary =
     'Create a cluster, or start one that `down` stopped. Returns when every partition has a leader.'
   static override usage =
-    '[-n N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--host IP] [--advertised-host NAME] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
+    '[-n N] [--controllers N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--host IP] [--advertised-host NAME] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
   static override examples = ['chronik cluster up', 'chronik cluster up -c five -n 5 --set timing=calm']
   static override flags = {
     nodes: whole({
@@ -32,6 +32,7 @@ export default class ClusterUp extends BaseCommand {
       max: NODES_MAX,
       summary: 'number of nodes (default: 3); above 9, only five are voters',
     }),
+    controllers: controllersFlag,
     ...engineFlags,
     'base-port': whole({
       helpValue: 'P',
@@ -96,6 +97,7 @@ export default class ClusterUp extends BaseCommand {
     const request = {
       place: this.place(),
       nodes: flags.nodes,
+      controllers: flags.controllers,
       engine,
       engineOptions,
       plant,
@@ -194,8 +196,7 @@ function inJson({
     nodes: nodes.map(n => ({
       id: n.id,
       pid: n.pid ?? null,
-      kafka: `${n.kafka.host}:${n.kafka.port}`,
-      raft: `${n.raft.host}:${n.raft.port}`,
+      ...listenersJson(snapshot, n),
     })),
   }
 }

@@ -46,6 +46,7 @@ export default class VerifyApp extends BaseCommand {
       ...engine,
       ...(only ? {only: [...only.map(name => APP_STEPS[name]), APP_STEPS.final]} : {}),
       ...(flags.nodes === undefined ? {} : {nodes: flags.nodes}),
+      controllers: flags.controllers,
       ...(flags.out === undefined ? {} : {out: flags.out}),
       ...(this.typed.has('timeout') ? {withinMs: this.timeoutMs} : {}),
       who: this.asker,
@@ -96,7 +97,7 @@ function nemesisOf(flags: Pick<AppFlags, 'faults' | 'for' | 'steps'>): NemesisSp
 
 /** The flags that repeat the run, except those that every run adds by itself. Passwords in URLs are left out. */
 function typed(flags: AppFlags): string {
-  const skipped = new Set([...Object.keys(engineFlags), 'nodes', 'seed', 'out'])
+  const skipped = new Set([...Object.keys(engineFlags), 'nodes', 'controllers', 'seed', 'out'])
   const names = Object.keys(appFlags).filter(name => !skipped.has(name)) as Array<keyof typeof appFlags>
   const words = names.flatMap(name => {
     const unit = appFlags[name].helpValue === 'DUR' ? 'ms' : ''

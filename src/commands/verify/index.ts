@@ -3,13 +3,14 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand, whole} from '../../cli/base.ts'
-import {chosenEngines, engineFlags} from '../../cli/engine-choice.ts'
+import {chosenEngines, controllersFlag, engineFlags} from '../../cli/engine-choice.ts'
 import {clearLine, LiveRun} from '../../cli/live-run.ts'
 import {rateFlag} from '../../cli/rate.ts'
 import {interruptedText, selfTestText} from '../../cli/render/self-test.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {columns} from '../../cli/terminal.ts'
 import {contractOf, DEFAULT_ENGINE, ENGINE_NAMES} from '../../engines/index.ts'
+import {plannedSize} from '../../engines/layout.ts'
 import {notUp, readCluster} from '../../supervisor/registry.ts'
 import {writeManifest} from '../../verify/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../verify/batch/schedule.ts'
@@ -28,7 +29,7 @@ export default class Verify extends BaseCommand {
   static override summary =
     'Run test suites that inject faults and check for data loss. Uses a temporary cluster unless -c NAME is given.'
   static override usage =
-    'SUITE|FILE... [-n N] [-e ENGINE] [--seed S] [--plant NAME] [--power-loss] [--repeat N] [-j N] [--shard I/N] [--rate R/s] [--fail-fast] [--rerun-failed] [--keep failed|always] [--out DIR] | --self-test'
+    'SUITE|FILE... [-n N] [--controllers N] [-e ENGINE] [--seed S] [--plant NAME] [--power-loss] [--repeat N] [-j N] [--shard I/N] [--rate R/s] [--fail-fast] [--rerun-failed] [--keep failed|always] [--out DIR] | --self-test'
   static override examples = [
     'chronik verify recovery',
     'chronik verify recovery --plant guess-payload-kind',
@@ -39,6 +40,7 @@ export default class Verify extends BaseCommand {
   static override strict = false
   static override flags = {
     nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes in the temporary cluster (default: 3)'}),
+    controllers: controllersFlag,
     ...engineFlags,
     engine: Flags.string({
       char: 'e',
@@ -107,6 +109,10 @@ export default class Verify extends BaseCommand {
     const repeat = flags.repeat ?? 1
     const engines = await chosenEngines(flags)
     const many = shard !== undefined || jobs.length * repeat * engines.length > 1
+    const {controllers} = flags
+    if (controllers !== undefined && this.placeTyped)
+      throw new UsageError('--controllers applies only to temporary clusters, not to a named one')
+    if (controllers) for (const engine of engines) plannedSize({...engine, nodes: flags.nodes, controllers})
     const cluster = await this.#named({plant, nodes: flags.nodes, engine: flags.engine})
     if (isOfEngine(flags.promise) && !(cluster && readCluster(cluster).spec?.engineOptions?.attached))
       throw new UsageError(
@@ -143,6 +149,7 @@ export default class Verify extends BaseCommand {
         seed: seed ?? drawSeed(),
         ...(cluster ? {cluster, here: this.here} : {}),
         ...(flags.nodes === undefined ? {} : {nodes: flags.nodes}),
+        controllers,
         ...(engine ? {engine, engineOptions} : {}),
         ...(plant ? {plant} : {}),
         ...(flags['power-loss'] ? {powerLoss: true} : {}),
@@ -209,6 +216,7 @@ export default class Verify extends BaseCommand {
     const [suite, after, ...more] = this.words
     const other = [
       'nodes',
+      'controllers',
       'engine',
       'phase',
       'plant',
@@ -301,7 +309,7 @@ export default class Verify extends BaseCommand {
 
 type Engines = Awaited<ReturnType<typeof chosenEngines>>
 type Job = Pick<RunRequest, 'lab'> &
-  Partial<Pick<RunRequest, 'seed' | 'nodes' | 'plant' | 'powerLoss' | 'engine' | 'engineOptions'>>
+  Partial<Pick<RunRequest, 'seed' | 'nodes' | 'controllers' | 'plant' | 'powerLoss' | 'engine' | 'engineOptions'>>
 
 /**
  * Which labs are meant. `all` is every suite that exists; without any the suites are listed. Trials bring their own
@@ -337,7 +345,7 @@ function chosen(words: readonly string[], phase: number | undefined, clusterFlag
 
 /** What did not pass when it was last run. Everything about it is as it was then. */
 async function rerun(words: readonly string[], flags: Record<string, unknown>): Promise<Job[]> {
-  const other = ['phase', 'seed', 'plant', 'power-loss', 'nodes'].find(name => flags[name] !== undefined)
+  const other = ['phase', 'seed', 'plant', 'power-loss', 'nodes', 'controllers'].find(name => flags[name] !== undefined)
   if (words.length > 0 || other !== undefined)
     throw new UsageError(
       '--rerun-failed reuses the suites, seeds, nodes and planted bugs of the failed runs; do not specify any',

@@ -32,6 +32,7 @@ export function contractFor(definition: Definition): EngineContract {
     lacks: lackedBy(definition),
     damage: damage?.map(pattern => `${DATA}/${pattern.replace(/^\.\//, '')}`),
     maxNodes,
+    separateControllers: definition.separateControllers,
     ...own,
     rules: {
       ...DEFAULT_RULES,

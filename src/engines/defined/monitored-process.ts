@@ -96,7 +96,8 @@ export class MonitoredProcess implements Attendance {
     return status && {...this.#reporter.live(status.group, status.topics), brokersNamed: status.brokers}
   }
 
-  async #metadata({members, listen, advertise}: EngineNode<string>): ReturnType<NodeProcess['metadata']> {
+  async #metadata({members, roles, listen, advertise}: EngineNode<string>): ReturnType<NodeProcess['metadata']> {
+    if (!roles.includes('broker')) return {topics: [], brokers: 0}
     const topics = await this.#broker.refresh(undefined, RESPONSE_MS).catch(() => undefined)
     if (!topics) return undefined
     // The port identifies a broker even if its id is not the one that the definition gives it.

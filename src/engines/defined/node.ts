@@ -5,6 +5,7 @@ import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
 import type {EnginePorts} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
+import {rolesOf} from '../../contracts/layout.ts'
 import {LOOPBACK, type NodeConfig, type NodeIdentity} from '../../contracts/node-config.ts'
 import type {Address, Addresses, BrokerId, EngineDefinition, EngineNode, Member, PortLayout} from '../api.ts'
 import type {EngineCluster} from '../engine.ts'
@@ -46,7 +47,10 @@ export function numberOf(definition: Definition, id: BrokerId): NodeId | undefin
   return undefined
 }
 
-type Configured = Pick<NodeConfig, 'node' | 'kafka' | 'doors' | 'peers' | 'dataDir' | 'clusterId' | 'settings'>
+type Configured = Pick<
+  NodeConfig,
+  'node' | 'kafka' | 'doors' | 'peers' | 'dataDir' | 'clusterId' | 'settings' | 'controllers'
+>
 
 export function nodeOf(definition: Definition, config: Configured, {dir, options}: EngineCluster): EngineNode<string> {
   const {offsets, direct = []} = layoutOf(definition)
@@ -60,6 +64,7 @@ export function nodeOf(definition: Definition, config: Configured, {dir, options
   const member = ({node, kafka}: Pick<NodeConfig, 'node' | 'kafka'>): Member<string> => ({
     number: node,
     id: idOf(definition, node),
+    roles: rolesOf(config, node),
     advertise: addresses(kafka, 0),
   })
   const configFile = join(dir, `node${config.node}.conf`)

@@ -92,7 +92,7 @@ export class PollingMonitor implements NodeMonitor {
 
   async #probe(): Promise<void> {
     const {ready} = this.#definition
-    if (!ready) return connect(this.#node.listen.client)
+    if (!ready) return connect(this.#node.listen[this.#node.roles.includes('broker') ? 'client' : 'peer'])
     if (!(await this.#call('ready', ready))) throw new Error('ready() returned false')
   }
 
@@ -148,7 +148,7 @@ export class PollingMonitor implements NodeMonitor {
       firstIndex: 1,
       lastIndex,
       synced: lastIndex,
-      voters: this.#node.members.map(member => member.number),
+      voters: this.#node.members.filter(member => member.roles.includes('controller')).map(member => member.number),
       serving: role === 'leader',
       firstObserved: this.#first,
     }

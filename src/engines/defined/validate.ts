@@ -56,6 +56,7 @@ const RULES = {
 
 const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-page-cache')}, {
   maxNodes: count.check(z.refine(n => n >= 1 && n <= ALL_VOTE_MAX, `between 1 and ${ALL_VOTE_MAX}`)),
+  separateControllers: flag,
   nodeId: func,
   ports: list(text.check(z.regex(/^(?!(client|peer)$)./, 'a name other than client and peer'))).check(
     z.maxLength(8, 'at most 8 names'),

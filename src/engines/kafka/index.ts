@@ -6,10 +6,11 @@ import {javaArgs, LOG4J2_FILE} from './jvm.ts'
 import {KafkaMonitor} from './monitor.ts'
 import {LOG4J2, serverProperties} from './properties.ts'
 
-/** Apache Kafka in KRaft mode: each node is broker and controller in one Java process. */
+/** Apache Kafka in KRaft mode: each node is one Java process. */
 export const kafkaDefinition = defineEngine({
   acknowledged: 'in-page-cache',
   contract,
+  separateControllers: true,
   portLayout: {first: 29_092, step: 20, offsets: {peer: 1}, listenOffset: 2, peerProtocol: 'kafka'},
   accepts: ['kafkaHome', 'properties'],
   defaults: env => ({kafkaHome: env.KAFKA_HOME, jvmOptions: env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g) ?? undefined}),

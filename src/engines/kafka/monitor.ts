@@ -1,6 +1,6 @@
 import {sharedCall} from '../../base/shared-call.ts'
 import {KafkaConnection} from '../../client/connection.ts'
-import {describeQuorum, type Quorum} from '../../client/quorum.ts'
+import {describeQuorum, type Quorum, replicaOf} from '../../client/quorum.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
 import type {
@@ -149,7 +149,7 @@ export class KafkaMonitor implements NodeMonitor {
       if (typeof seen === 'number' || seen.epoch !== this.#state?.epoch) return
       const fell = this.#quorum?.epoch === seen.epoch && seen.highWatermark < this.#quorum.highWatermark
       this.#quorum = seen
-      const own = seen.voters.find(v => v.node === this.#node.number)
+      const own = replicaOf(seen, this.#node.number)
       const leads = seen.leader === this.#node.number
       // The leader may still have the position of the process before this one.
       if (own && (leads || own.lastFetchMs >= this.#bornWallMs)) this.#end = own.logEndOffset - 1
@@ -182,7 +182,7 @@ export class KafkaMonitor implements NodeMonitor {
       firstIndex: 0,
       lastIndex: Math.max(this.#end, 0),
       synced: Math.max(this.#end, 0),
-      voters: this.#node.members.map(m => m.number),
+      voters: this.#node.members.filter(m => m.roles.includes('controller')).map(m => m.number),
       match: leads && seen ? Object.fromEntries(seen.voters.map(v => [v.node, v.logEndOffset - 1])) : undefined,
       serving: leads && this.#started && (seen?.highWatermark ?? -1) >= 0,
     }

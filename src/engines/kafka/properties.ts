@@ -45,18 +45,22 @@ const OF_BROKER: Readonly<Record<string, string>> = {
  */
 export function serverProperties(node: EngineNode): string {
   const {settings, members} = node
-  const listeners = ({client, peer}: Addresses): string => `PLAINTEXT://${client},CONTROLLER://${peer}`
+  const listeners = ({client, peer}: Addresses): string =>
+    node.roles.map(role => (role === 'broker' ? `PLAINTEXT://${client}` : `CONTROLLER://${peer}`)).join(',')
   const replicas = String(settings['default.replication.factor'])
   const inSync = String(settings['min.insync.replicas'])
   const all: Record<string, string> = {
-    'process.roles': 'broker,controller',
+    'process.roles': node.roles.join(','),
     'node.id': String(node.id),
     listeners: listeners(node.listen),
     'advertised.listeners': listeners(node.advertise),
     'controller.listener.names': 'CONTROLLER',
     'inter.broker.listener.name': 'PLAINTEXT',
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
-    'controller.quorum.voters': members.map(m => `${m.id}@${m.advertise.peer}`).join(','),
+    'controller.quorum.voters': members
+      .filter(m => m.roles.includes('controller'))
+      .map(m => `${m.id}@${m.advertise.peer}`)
+      .join(','),
     'log.dirs': node.dir,
     // By default a node ends itself that has found no quorum for a minute: while the others are down, or on a machine
     // that gives them no time.

@@ -2,6 +2,7 @@ import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {membersInWords} from '../../base/members-in-words.ts'
 import {formatCount} from '../../base/units.ts'
+import {brokersOf} from '../../contracts/layout.ts'
 import type {MembersInForce} from '../../contracts/node-state.ts'
 import type {Check} from '../check.ts'
 import type {About, DiskReading, Evidence, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
@@ -195,7 +196,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     if (known) return known
     // When no node says which nodes have the partition, any of them may.
     const replicas = replicasOf(readings, group)
-    const of = {wanted: quorumOf(replicas?.length ?? about.replicas), replicas: replicas ?? about.nodes}
+    const of = {wanted: quorumOf(replicas?.length ?? about.replicas), replicas: replicas ?? brokersOf(about)}
     partitions.set(group, of)
     return of
   }

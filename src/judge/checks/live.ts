@@ -1,4 +1,6 @@
 import type {GroupName, NodeId, Term} from '../../base/ids.ts'
+import {majorityOf} from '../../base/majority.ts'
+import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import type {Check} from '../check.ts'
 import {type About, type EvidenceSet, type FaultRecord, metadataGroupOf, type PushedChange} from '../evidence.ts'
@@ -193,10 +195,10 @@ function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgemen
   const isLeft = (c: PushedChange): boolean => !kill.ended?.includes(c.incarnation) && !kill.cutOff?.includes(c.node)
   const after = of.filter(c => c.atMs > kill.atMs && isLeft(c))
   const elected = after.find(c => c.role === 'leader' && c.term > before)
-  const all = kill.nodes.length >= about.nodes.length
+  const all = controllersOf(about).every(node => kill.nodes.includes(node))
   // An order may wait before it acts.
   const landedMs = kill.landedAtMs ?? kill.atMs
-  const again = quorumAgain(deathsOf(e), about.nodes, about.quorum, landedMs)
+  const again = quorumAgain(deathsOf(e), controllersOf(about), about.quorum, landedMs)
   const fromMs = Math.min(again?.orderedMs ?? landedMs, elected?.atMs ?? Number.POSITIVE_INFINITY)
   if (elected && elected.atMs - (again?.backMs ?? landedMs) <= about.leaderWithinMs)
     return pass({
@@ -261,7 +263,9 @@ export const writesGoOn: Check = {
     const seen = short.map(w => `${got(w)} ${w.what} in ${Math.round(w.toMs - w.fromMs)} ms`).join(', ')
     if (!earlier) return unknown({expected, seen, because: 'no write was acknowledged earlier either: no workload ran'})
     if (short.every(w => w.shortened)) return unknown({expected, seen, because: STALLED})
-    const none = withoutQuorum(deathsOf(e), about.nodes, about.quorum)
+    const none = [brokersOf(about), controllersOf(about)].flatMap(nodes =>
+      withoutQuorum(deathsOf(e), nodes, majorityOf(nodes.length)),
+    )
     const dead = none.find(({fromMs, toMs}) => fromMs <= first.fromMs && first.toMs <= toMs)?.dead
     if (dead) {
       const because = `${nodeWords(dead)} were killed or stopped, and the remaining nodes are not a majority`

@@ -1,6 +1,7 @@
 import {BLOCK, blockSum} from '../../base/block-sum.ts'
 import {type GroupName, type Index, METADATA_GROUP, type NodeId, type Term} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
+import {brokersOf} from '../../contracts/layout.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import type {LogSums} from '../../inspect/reading.ts'
 import type {Check} from '../check.ts'
@@ -294,13 +295,13 @@ export const minorityCannotCommit: Check = {
     const windowsOf = (partition: GroupName): ReturnType<typeof withoutQuorum> => {
       const replicas = replicasOf(readings, partition)
       // The replicas are not known, but so few nodes were alive that they cannot have been a quorum.
-      if (!replicas) return withoutQuorum(deaths, about.nodes, quorum)
+      if (!replicas) return withoutQuorum(deaths, brokersOf(about), quorum)
       return withoutQuorum(deaths, replicas, majorityOf(replicas.length))
     }
     const writes = history.filter(o => o.do === 'send' && (o.acks ?? -1) === -1)
     const windows = new Map(distinct(writes.map(partitionOf)).map(partition => [partition, windowsOf(partition)]))
     const without = [...windows.values()].flat()
-    if (without.length === 0 && withoutQuorum(deaths, about.nodes, quorum).length === 0)
+    if (without.length === 0 && withoutQuorum(deaths, brokersOf(about), quorum).length === 0)
       return unknown({expected, seen: 'quorum was never lost', because: 'the fault did not happen'})
     const then = (o: Operation): ReturnType<typeof withoutQuorum> =>
       (windows.get(partitionOf(o)) ?? []).filter(w => o.invokedAtMs >= w.fromMs && o.invokedAtMs < w.toMs)

@@ -1,3 +1,4 @@
+import {brokersOf} from '../../contracts/layout.ts'
 import type {Check} from '../check.ts'
 import {
   disagreements,
@@ -17,8 +18,8 @@ export const metadataEqual: Check = {
   title: 'all nodes have the same topics',
   needs: ['metadata'],
   judge: ({metadata, topicOrders}, about) => {
-    const expected = `the same topics with the same ids and partitions on ${nodeWords(about.nodes)}`
-    const asked = newestMetadata(metadata, about.nodes, expected)
+    const expected = `the same topics with the same ids and partitions on ${nodeWords(brokersOf(about))}`
+    const asked = newestMetadata(metadata, brokersOf(about), expected)
     if ('missing' in asked) return asked.missing
     const answers = [...asked.newest.values()]
     const names = unchangedTopics(topicOrders, answers)
@@ -36,8 +37,8 @@ export const topicsAsOrdered: Check = {
   title: 'topic creations and deletions reach every node',
   needs: ['metadata', 'topicOrders'],
   judge: ({metadata, topicOrders}, about) => {
-    const expected = `each topic whose creation was acknowledged exists on ${nodeWords(about.nodes)} with all its partitions, and no deleted topic exists`
-    const asked = newestMetadata(metadata, about.nodes, expected)
+    const expected = `each topic whose creation was acknowledged exists on ${nodeWords(brokersOf(about))} with all its partitions, and no deleted topic exists`
+    const asked = newestMetadata(metadata, brokersOf(about), expected)
     if ('missing' in asked) return asked.missing
     const answers = [...asked.newest.values()]
     const sure = lastAcknowledged(topicOrders, answers)

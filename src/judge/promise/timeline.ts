@@ -1,4 +1,5 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
+import {brokersOf} from '../../contracts/layout.ts'
 import type {PartitionState} from '../../contracts/node-state.ts'
 import type {About, Evidence, FaultRecord} from '../evidence.ts'
 import {replicasOf} from '../replicas.ts'
@@ -35,7 +36,7 @@ export class PartitionTimeline {
   readonly #outsideIsr = new Map<NodeId, Period[]>()
 
   constructor(partition: GroupName, e: Evidence, about: About) {
-    this.replicas = replicasOf(e.readings, partition) ?? about.nodes
+    this.replicas = replicasOf(e.readings, partition) ?? brokersOf(about)
     this.faults = (e.runFaults ?? e.faults).filter(f => f.landed && f.nodes.some(n => this.replicas.includes(n)))
     const last = new Map<string, PartitionState>()
     for (const {node, live, monotonicMs: atMs} of e.readings) {

@@ -1,9 +1,8 @@
 import {randomBytes} from 'node:crypto'
 import {existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
-import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
 import {firstMembers} from '../../contracts/first-members.ts'
 import {
   DEFAULT_SETTINGS,
@@ -13,7 +12,8 @@ import {
   type NodeSettings,
 } from '../../contracts/node-config.ts'
 import {type ClusterSecurity, PLAIN_USER, type SecurityLevel, SUPER_USER} from '../../contracts/security.ts'
-import {contractOf, DEFAULT_ENGINE, enginePorts, maxNodesOf} from '../../engines/index.ts'
+import {contractOf, DEFAULT_ENGINE, enginePorts} from '../../engines/index.ts'
+import {type LayoutRequest, plannedSize} from '../../engines/layout.ts'
 import {attachedSpec} from '../attached/attached.ts'
 import {makeCertificates} from './certificates.ts'
 import {clientHostOf, type HostRequest, requestedHost} from './client-host.ts'
@@ -22,11 +22,8 @@ import {clusterOf} from './remove.ts'
 import {type ClusterSpec, readSpecFile, type SpecNode, specPath} from './spec.ts'
 
 /** What `cluster up` was asked for; plain data, handed to the supervisor program. */
-export interface SpecRequest extends HostRequest {
+export interface SpecRequest extends HostRequest, LayoutRequest {
   name: string
-  nodes?: number
-  engine?: EngineName
-  engineOptions?: EngineOptions
   plant?: string
   disk?: 'plain' | 'lossy'
   security?: SecurityLevel
@@ -41,13 +38,13 @@ export interface SpecRequest extends HostRequest {
 export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec; notes: string[]}> {
   const foreign = request.engineOptions?.attached
   if (foreign) return {spec: attachedSpec(request.name, foreign, request.disk === 'lossy'), notes: []}
-  const most = maxNodesOf(request)
-  const count = request.nodes ?? Math.min(3, most)
+  const {brokers, controllers} = plannedSize(request)
+  const count = brokers + controllers
   const notes: string[] = []
   const engine = request.engine ?? DEFAULT_ENGINE
-  const first = firstMembers(Array.from({length: count}, (_, i) => i + 1))
-  if (count > most)
-    throw new UsageError(`A new cluster of --engine ${engine} has at most ${most} ${most === 1 ? 'node' : 'nodes'}.`)
+  const ids = Array.from({length: count}, (_, i) => i + 1)
+  const first = firstMembers(ids)
+  const separate = {controllers: ids.slice(brokers), voters: ids.slice(brokers), observers: ids.slice(0, brokers)}
   const clientHost = requestedHost(request)
   const {kafka, raft} = await newPorts(count, request, enginePorts(request), notes)
   const hex = (bytes: number): string => randomBytes(bytes).toString('hex')
@@ -82,12 +79,13 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
         raftPort: raft[i],
       })),
       ...(first.observers && first),
+      ...(controllers > 0 && separate),
       settings: {
         ...DEFAULT_SETTINGS,
         // The timers and heartbeats of so many processes would keep a laptop busy by themselves.
         ...(first.observers && {timing: 'calm'}),
-        'min.insync.replicas': count < 3 ? 1 : DEFAULT_SETTINGS['min.insync.replicas'],
-        'default.replication.factor': Math.min(3, count),
+        'min.insync.replicas': brokers < 3 ? 1 : DEFAULT_SETTINGS['min.insync.replicas'],
+        'default.replication.factor': Math.min(3, brokers),
         ...request.settings,
       },
     },
@@ -214,6 +212,7 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
       })),
     voters: spec.voters ?? spec.nodes.map(n => n.id),
     observers: spec.observers,
+    controllers: spec.controllers,
     readyFd: 3,
     exitOnStdinEnd: true,
     settings: spec.settings,

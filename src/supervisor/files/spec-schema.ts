@@ -24,6 +24,7 @@ const common = {
   disk: z.optional(z.literal('lossy')),
   clientHost: z.optional(z.object({listen: text.check(z.refine(isHost)), advertised: text.check(z.refine(isHost))})),
   security: z.optional(security),
+  controllers: z.optional(z.array(z.int()).check(z.minLength(1))),
   nodes: z.array(z.object({id: z.int(), directoryId: hexId, kafkaPort: port, raftPort: port})).check(z.minLength(1)),
 }
 

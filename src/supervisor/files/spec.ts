@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
+import type {Layout} from '../../contracts/layout.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../../contracts/node-config.ts'
 import type {ClusterSecurity} from '../../contracts/security.ts'
 import {invalidField} from './spec-schema.ts'
@@ -27,7 +28,7 @@ export interface ClientHost {
 }
 
 /** `cluster.json`: what a cluster is, remembered from one start to the next. */
-export interface ClusterSpec {
+export interface ClusterSpec extends Layout {
   formatVersion: 1
   name: string
   clusterId: string

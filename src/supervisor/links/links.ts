@@ -2,6 +2,7 @@ import type {NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {LinkShape} from '../../contracts/action.ts'
 import type {LinkView} from '../../contracts/faults.ts'
+import {rolesOf} from '../../contracts/layout.ts'
 import {type Doors, LOOPBACK, type NodeConfig} from '../../contracts/node-config.ts'
 import {tlsOf} from '../../contracts/security.ts'
 import {childrenOf} from '../../io/node/cpu-time.ts'
@@ -238,11 +239,13 @@ function probes({relays: [first, toRaft], to, hasAnswers}: Link, config: NodeCon
   if (!hasAnswers) return [probePeer(first, config, to, patience(first))]
   const {doors} = config
   const keys = tlsOf(config.security)
-  const ofKafka = doors?.opaqueClients
-    ? probeProxy(first, patience(first))
-    : probeKafka(first, (keys ? TLS_TRIPS : 1) * patience(first), keys?.ca)
-  if (!doors) return [ofKafka]
-  return [ofKafka, (doors.peerProtocol ? PEER_PROBES[doors.peerProtocol] : probeProxy)(toRaft, patience(toRaft))]
+  const ofKafka = (): Promise<Probed> =>
+    doors?.opaqueClients
+      ? probeProxy(first, patience(first))
+      : probeKafka(first, (keys ? TLS_TRIPS : 1) * patience(first), keys?.ca)
+  if (!doors) return [ofKafka()]
+  const ofPeers = doors.peerProtocol ? PEER_PROBES[doors.peerProtocol] : probeProxy
+  return rolesOf(config, to).map(role => (role === 'broker' ? ofKafka() : ofPeers(toRaft, patience(toRaft))))
 }
 
 function has(hold: LinkHold, from: Link['from'], to: Link['from']): boolean {

@@ -1,4 +1,6 @@
 import {type Asker, inOneWord} from '../../contracts/action.ts'
+import type {Outcome} from '../../contracts/fact.ts'
+import {shutdownOrder} from '../brokers.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {startAgainAfter} from './start-again.ts'
 import {alreadyThere, type Cluster, type Effect, onEach, type Verb} from './verb.ts'
@@ -8,7 +10,9 @@ export const stop: Verb<'stop'> = {
   async run({who: selector, forMs}, cluster, {by}) {
     const who = await cluster.chosen(selector)
     startAgainAfter(forMs, 'stop', who, cluster, by)
-    return onEach(who, n => stopOne(n, cluster, by))
+    const done: Outcome[] = []
+    for (const nodes of shutdownOrder(who)) done.push(await onEach(nodes, n => stopOne(n, cluster, by)))
+    return {did: done.flatMap(d => d.did), facts: done.flatMap(d => d.facts)}
   },
 }
 

@@ -84,7 +84,12 @@ export interface LabOptions {
   /** The cluster to create. Command-line flags take precedence. */
   cluster?: {
     nodes?: number
-    /** The minimum cluster size. On a smaller cluster the lab does not run. */
+    /**
+     * Separate controllers, numbered after the `nodes` brokers. An engine without separate controllers runs `nodes`
+     * combined nodes instead.
+     */
+    controllers?: number
+    /** The minimum number of brokers. On a smaller cluster the lab does not run. */
     nodesMin?: number
     settings?: Partial<NodeSettings>
     /** Makes every kill a simulated power loss, like `--power-loss`. */
@@ -251,6 +256,10 @@ export interface NemesisResult {
 
 export interface Cluster {
   readonly nodes: readonly NodeHandle[]
+  /** The nodes that hold partitions and serve clients. In combined mode: all. */
+  readonly brokers: readonly NodeHandle[]
+  /** The voters of the metadata quorum. In combined mode: all. */
+  readonly controllers: readonly NodeHandle[]
   /** True if the cluster was created for this run. A lab must leave an existing cluster (`-c`) as it found it. */
   readonly isScratch: boolean
   /** How long to allow for an operation that needs an election. Depends on the engine: 5 s for the embedded broker. */
@@ -291,7 +300,10 @@ export interface Cluster {
    * not report it, returns the node that leads most partitions; among equals, the one longest without a fault.
    */
   leader(group?: GroupName, except?: readonly NodeHandle[]): Promise<NodeHandle>
-  /** Picks a follower using the seed. If clients have only one bootstrap node, that node is not picked. */
+  /**
+   * Picks a broker that follows, using the seed; never a separate controller. If clients have only one bootstrap node,
+   * that node is not picked.
+   */
   follower(group?: GroupName): Promise<NodeHandle>
   /**
    * The nodes that replicate a group. The default group, `__raft_metadata/0`, is on every node. A topic partition has

@@ -10,6 +10,7 @@ import {Templates} from '../../app/templates.ts'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {formatCount} from '../../base/units.ts'
 import type {EngineContract} from '../../contracts/engine.ts'
+import {brokersOf} from '../../contracts/layout.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import {given} from '../../io/node/given-time.ts'
@@ -144,7 +145,7 @@ export class LabApp implements App {
       serde: await Serde.load(spec, functions),
       codecs: await allCodecs(),
       brokers: {
-        nodes: snapshot().nodes.map(n => n.id),
+        nodes: brokersOf(snapshot()).map(n => n.id),
         addressOf: id => nodeOf(id)?.kafka ?? {host: '127.0.0.1', port: 0},
         isUp: id => nodeOf(id)?.state === 'up',
       },

@@ -1,5 +1,7 @@
+import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {KAFKA_FEATURES, unmetNeed} from '../../contracts/capabilities.ts'
+import {brokersOf, isBroker} from '../../contracts/layout.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {contractOf, logClientOf} from '../../engines/index.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
@@ -42,7 +44,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
   const access = accessTo(snapshot, {malformed: malformed.add})
   const own = await logClientOf(snapshot)
   const support = own ? OWN_CLIENT_SUPPORT : await probe(snapshot, access, malformed)
-  const brokers = () => cluster.snapshot().nodes.map(({id, kafka}) => ({id, ...kafka}))
+  const brokers = () => brokersOf(cluster.snapshot()).map(({id, kafka}) => ({id, ...kafka}))
   const source = support.kafkajs ? undefined : new LogClientSource(own ?? kafkaLogClient(access), brokers)
   // A paused node accepts a connection and never responds, and kafkajs would not try another.
   const bootstrap = (): string[] => {
@@ -50,8 +52,15 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     const paused = nodes.flatMap(n => (n.state === 'paused' ? [`${n.kafka.host}:${n.kafka.port}`] : []))
     return served.filter(address => !paused.includes(address))
   }
-  const addressOf = (node: NodeId): Address =>
-    cluster.snapshot().nodes.find(n => n.id === node)?.kafka ?? {host: '127.0.0.1', port: 0}
+  const addressOf = (node: NodeId): Address => {
+    if (!isBroker(snapshot, node))
+      throw new ChronikError(
+        'CHRONIK_LAB',
+        EXIT.usage,
+        `n${node} is a controller and serves no clients: use cluster.brokers`,
+      )
+    return cluster.snapshot().nodes.find(n => n.id === node)?.kafka ?? {host: '127.0.0.1', port: 0}
+  }
   const background = support.unsupported.background ?? whyNoBackground(cluster)
   return {
     kafkajs: support.kafkajs,
@@ -90,8 +99,8 @@ function declaredUnsupported(snapshot: ClusterSnapshot): Support['unsupported'] 
 }
 
 /** If no node responds, everything is attempted, and the workloads report the errors. */
-async function probe({nodes}: ClusterSnapshot, access: Access, malformed: MalformedAnswers): Promise<Support> {
-  for (const node of access.foreign ? nodes.filter(n => n.state === 'up') : []) {
+async function probe(snapshot: ClusterSnapshot, access: Access, malformed: MalformedAnswers): Promise<Support> {
+  for (const node of access.foreign ? brokersOf(snapshot).filter(n => n.state === 'up') : []) {
     const support = await malformed.tryApiVersions(clientPorts(access), node.kafka)
     if (support) return support
   }
@@ -107,7 +116,7 @@ function whyNoBackground({acks, isScratch, syncsOnlyWith}: LabCluster): string |
 
 function isServing({nodes, quorum}: ClusterSnapshot): boolean {
   const up = nodes.filter(n => n.state === 'up')
-  return up.length >= quorum && up.every(n => n.faults.length === 0)
+  return up.filter(n => !n.observer).length >= quorum && up.every(n => n.faults.length === 0)
 }
 
 function failedFinalRead(history: readonly Operation[]): string[] {

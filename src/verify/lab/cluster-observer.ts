@@ -1,5 +1,6 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {brokersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../../contracts/supervisor-protocol.ts'
 import type {MetadataReading} from '../../judge/evidence.ts'
@@ -85,10 +86,10 @@ export class ClusterObserver {
 
   /** Does a working cluster deny that this topic exists, although the lab has not asked to delete it? */
   async isTopicMissing(topic: string): Promise<boolean> {
-    const {health, nodes} = this.#snapshot
+    const {health} = this.#snapshot
     if (health !== 'HEALTHY' && health !== 'DEGRADED') return false
     if (wasDeleted(`${topic}/0`, this.#book.evidence.topicOrders)) return false
-    const readings = await this.ask(nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])))
+    const readings = await this.ask(brokersOf(this.#snapshot).flatMap(n => (n.state === 'up' ? [n.id] : [])))
     return readings.every(({live}) => live && !live.topicsUnknown && !live.topics.some(t => t.name === topic))
   }
 
@@ -135,7 +136,7 @@ export class ClusterObserver {
     const {topicOrders: orders} = this.#book.evidence
     const ask = async (limitMs: number): Promise<boolean> => {
       for (;;) {
-        const readings = await this.ask(this.#snapshot.nodes.map(n => n.id))
+        const readings = await this.ask(brokersOf(this.#snapshot).map(n => n.id))
         const answers = topicsIn(readings, askedAtMs)
         const differences = notCarriedOut(orders, answers).length + disagreements(orders, answers).length
         const isSettled = differences === 0 && !readings.some(r => r.live?.topicsUnknown)

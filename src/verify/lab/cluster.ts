@@ -11,6 +11,7 @@ import {
 } from '../../contracts/action.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../../contracts/capabilities.ts'
 import type {LinkView} from '../../contracts/faults.ts'
+import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {contractOf} from '../../engines/index.ts'
@@ -112,9 +113,13 @@ export class LabCluster implements Cluster {
 
   /** What the cluster does not offer now. A lab may add and remove nodes. */
   get lacks(): Lacks {
-    const {attached, nodes} = this.#snapshot
+    const {attached, controllers} = this.#snapshot
     const onlyUnknownFiles = this.nodeDisks.hasUnknownFiles && this.#book.evidence.disks.length === 0
-    return {...this.#brokerLacks, ...lacksOfAttached(attached, onlyUnknownFiles), ...lacksOfSize(nodes.length)}
+    return {
+      ...this.#brokerLacks,
+      ...lacksOfAttached(attached, onlyUnknownFiles),
+      ...lacksOfSize(this.brokers.length, controllers?.length),
+    }
   }
 
   /** Adds what the brokers turn out not to support, from their ApiVersions response. */
@@ -145,6 +150,14 @@ export class LabCluster implements Cluster {
       this.#handles.set(id, handle)
       return handle
     })
+  }
+
+  get brokers(): readonly NodeHandle[] {
+    return brokersOf(this.#snapshot).map(({id}) => this.node(id))
+  }
+
+  get controllers(): readonly NodeHandle[] {
+    return controllersOf(this.#snapshot).map(({id}) => this.node(id))
   }
 
   /** Starts to record evidence. */
@@ -187,7 +200,7 @@ export class LabCluster implements Cluster {
 
   async follower(group: GroupName = this.#snapshot.group): Promise<NodeHandle> {
     const leader = await this.leader(group)
-    const up = new Set(this.#snapshot.nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])))
+    const up = new Set(brokersOf(this.#snapshot).flatMap(n => (n.state === 'up' ? [n.id] : [])))
     const others = (await this.replicas(group)).filter(n => n !== leader && up.has(n.id))
     if (others.length === 0) throw new ChronikError('CHRONIK_LAB', EXIT.unknown, `no follower of ${group} is up`)
     // Without the only node that clients know, writes would stop for a reason that is not the broker's.
@@ -204,7 +217,7 @@ export class LabCluster implements Cluster {
   async replicas(group: GroupName = this.#snapshot.group): Promise<NodeHandle[]> {
     const isReported =
       group === this.#snapshot.group ? this.has('raft-state') : this.has('partition-raft') || this.has('kafka-protocol')
-    if (!isReported) return [...this.nodes]
+    if (!isReported) return [...(group === this.#snapshot.group ? this.nodes : this.brokers)]
     const {members, readings} = await this.until(
       s => {
         const members = replicasOf(s.readings, group)

@@ -4,7 +4,7 @@ import type {FaultRecord} from '../../judge/evidence.ts'
 
 /** Have so many nodes crashed that the others can elect nobody? */
 export function majorityCrashed({nodes, quorum}: ClusterSnapshot): boolean {
-  return nodes.filter(n => n.state !== 'CRASHED').length < quorum
+  return nodes.filter(n => !n.observer && n.state !== 'CRASHED').length < quorum
 }
 
 /** Who serves as leader of a group, by its own answer; the one of the highest term. */

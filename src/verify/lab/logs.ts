@@ -4,6 +4,7 @@ import {Unanswered} from '../../client/connection.ts'
 import {endOf, fetchFrom} from '../../client/consumer.ts'
 import {electPreferredLeader} from '../../client/elect-leader.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
+import {brokersOf} from '../../contracts/layout.ts'
 import {readNode} from '../../inspect/node.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
@@ -70,7 +71,7 @@ export class LabLogs implements Logs {
   /** Repeats an attempt until it returns a value. */
   async #retry<T>(withinMs: number, attempt: (client: KafkaCluster) => Promise<T | undefined>): Promise<T | undefined> {
     const {access, cluster, now, signal} = this.#context
-    const addresses = cluster.snapshot().nodes.flatMap(n => (n.state === 'up' ? [n.kafka] : []))
+    const addresses = brokersOf(cluster.snapshot()).flatMap(n => (n.state === 'up' ? [n.kafka] : []))
     if (addresses.length === 0) return undefined
     const client = new KafkaCluster(clientPorts(access), addresses, 'chronik-verify')
     const untilMs = now() + withinMs

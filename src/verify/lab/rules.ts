@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import {SELECTOR_ROLES} from '../../contracts/action.ts'
 import {NEED_NAMES} from '../../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
 import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
@@ -43,7 +44,7 @@ const who = z.union(
   [
     z.strictObject({nodes: z.array(nodeId), group: text.optional()}),
     z.strictObject({
-      role: z.enum(['leader', 'follower', 'followers', 'random', 'minority', 'majority', 'all']),
+      role: z.enum(SELECTOR_ROLES),
       group: text.optional(),
     }),
   ],
@@ -73,6 +74,7 @@ export const ABOUT = z.strictObject({
         .min(1, 'must be between 1 and 9')
         .max(9, 'must be between 1 and 9')
         .optional(),
+      controllers: count.optional(),
       nodesMin: some.optional(),
       settings: z.partialRecord(z.enum(Object.keys(DEFAULT_SETTINGS)), z.unknown()).optional(),
       disk: z.literal('lossy', 'must be "lossy"').optional(),

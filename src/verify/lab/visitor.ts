@@ -64,7 +64,7 @@ export class LabVisitor implements ConformanceClient {
     if (!cluster.has('conformance')) return cluster.whyNot('conformance')
     if (!cluster.isScratch)
       return 'the conformance tests leave groups and transactions behind, so they need a temporary cluster'
-    if (cluster.nodes.length < REPLICAS) return `the conformance tests need ${REPLICAS} nodes`
+    if (cluster.brokers.length < REPLICAS) return `the conformance tests need ${REPLICAS} nodes`
     const properties = readSpec(dir)?.engineOptions?.properties
     for (const [name, value] of Object.entries(contractOf(cluster.snapshot()).rules.conformsWith ?? {}))
       if (properties?.[name] !== value)
@@ -98,7 +98,7 @@ export class LabVisitor implements ConformanceClient {
   /** `timeoutFactor`: how many times as long as in the simulator its sessions are. */
   async #visitOnce(scene: Scene, timeoutFactor: number): Promise<Visit> {
     const {access, addressOf, cluster, evidence, seed} = this.#world
-    const nodes = cluster.nodes.map(({id}) => id)
+    const nodes = cluster.brokers.map(({id}) => id)
     const ports = {...clientPorts(access), clock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
     const foreign = !cluster.has('internals')

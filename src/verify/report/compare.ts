@@ -1,3 +1,4 @@
+import {sizeInWords} from '../../contracts/layout.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 export interface Comparison {
@@ -67,7 +68,9 @@ function keyed(report: Report) {
 function unlike(a: Report, b: Report): string[] {
   const facts = (r: Report): Record<string, string> => ({
     suite: r.suite,
-    nodes: String(r.cluster?.nodes ?? 'none'),
+    nodes: r.cluster?.controllers
+      ? sizeInWords(r.cluster.nodes, r.cluster.controllers)
+      : String(r.cluster?.nodes ?? 'none'),
     engine: r.cluster?.engine ?? 'none',
     plant: r.plant ?? 'none',
     kills: r.powerLoss ? 'power losses' : 'plain',

@@ -1,6 +1,7 @@
+import {sizeInWords} from '../../contracts/layout.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
-import {count, hardStateWords} from '../../judge/words.ts'
+import {hardStateWords} from '../../judge/words.ts'
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from './markdown-text.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
@@ -19,7 +20,9 @@ export function markdownReport(report: Report): string {
   const {records} = report
   if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [
-    cluster ? `${text(whereWords(cluster))}, ${count(cluster.nodes, 'node')}, ${text(cluster.engine)}` : 'no cluster',
+    cluster
+      ? `${text(whereWords(cluster))}, ${sizeInWords(cluster.nodes, cluster.controllers)}, ${text(cluster.engine)}`
+      : 'no cluster',
     ...(cluster?.directories ? [] : [`seed ${codeSpan(report.seed)}`]),
     ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(report.plant ? [`planted bug ${codeSpan(report.plant)}`] : []),

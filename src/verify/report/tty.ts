@@ -1,6 +1,7 @@
 import {beforeTry} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../../base/wrap.ts'
+import {sizeInWords} from '../../contracts/layout.ts'
 import {WOULD_NEED} from '../../judge/check.ts'
 import {CHECK_IDS} from '../../judge/check-ids.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
@@ -48,7 +49,9 @@ export function headLine(o: {
 }): string {
   const {cluster} = o
   if (cluster.directories)
-    return oneLine(`${o.suite} on ${whereWords(cluster)}: ${count(cluster.nodes, 'node')}, ${cluster.engine}`)
+    return oneLine(
+      `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${cluster.engine}`,
+    )
   const planted = o.plant ? `, planted ${o.plant}` : ''
   const {program} = cluster
   const programs = program
@@ -56,7 +59,7 @@ export function headLine(o: {
     : ''
   const untouched = cluster.scratch ? ' (default is not touched)' : ''
   return oneLine(
-    `${o.suite} on ${whereWords(cluster)}: ${count(cluster.nodes, 'node')}, ${cluster.engine}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
+    `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${cluster.engine}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
   )
 }
 

@@ -10,6 +10,7 @@ export interface Again {
   powerLoss?: true
   promise?: PromiseName
   nodes?: number
+  controllers?: number
   /** The flags that chose its engine. */
   engineFlags?: {engine: string; binary?: string; 'kafka-home'?: string}
 }
@@ -35,7 +36,9 @@ export function failedRuns(root?: string): Again[] {
       ...(report.plant ? {plant: report.plant} : {}),
       ...(report.powerLoss ? {powerLoss: true} : {}),
       ...(report.promise ? {promise: report.promise} : {}),
-      ...(report.cluster ? {nodes: report.cluster.nodes} : {}),
+      ...(report.cluster
+        ? {nodes: report.cluster.nodes - (report.cluster.controllers ?? 0), controllers: report.cluster.controllers}
+        : {}),
     })
   }
   return found

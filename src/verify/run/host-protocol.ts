@@ -25,6 +25,7 @@ export interface HostRequest {
   /** Undefined: a scratch cluster. */
   cluster?: ClusterPlace
   nodes?: number
+  controllers?: number
   engine?: EngineName
   engineOptions?: EngineOptions
   plant?: string
@@ -89,6 +90,8 @@ export interface ClusterReport {
   scratch: boolean
   name: string
   nodes: number
+  /** How many of the nodes are separate controllers. */
+  controllers?: number
   engine: string
   /** The program that was on trial: as it was typed, and how often it ran. */
   program?: {command: string; instances: number; inputs?: string[]; outputs?: string[]}

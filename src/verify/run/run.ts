@@ -45,6 +45,7 @@ export interface RunRequest {
   /** How that cluster was named on the command line: ` -c five`. */
   here?: string
   nodes?: number
+  controllers?: number
   /** What the nodes of a scratch cluster run; undefined: the embedded broker. */
   engine?: EngineName
   engineOptions?: EngineOptions
@@ -97,6 +98,7 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
     seed: request.seed,
     ...(request.cluster ? {cluster: request.cluster} : {}),
     ...(request.nodes === undefined ? {} : {nodes: request.nodes}),
+    controllers: request.controllers,
     ...(request.engine ? {engine: request.engine, engineOptions: request.engineOptions ?? {}} : {}),
     ...(request.plant ? {plant: request.plant} : {}),
     ...(request.powerLoss ? {powerLoss: true} : {}),
@@ -333,6 +335,7 @@ function againCommand(r: RunRequest): string {
   const words = ['chronik verify', quoted(r.lab.typed)]
   if (r.cluster) words.push(r.here?.trim() || `-c ${r.cluster.name}`)
   if (r.nodes !== undefined) words.push(`-n ${r.nodes}`)
+  if (r.controllers !== undefined) words.push(`--controllers ${r.controllers}`)
   if (r.engine) words.push(`--engine ${quoted(r.engineOptions?.file?.path ?? r.engine)}`)
   if (r.engineOptions?.binary) words.push(`--binary ${quoted(r.engineOptions.binary)}`)
   if (r.engineOptions?.kafkaHome) words.push(`--kafka-home ${quoted(r.engineOptions.kafkaHome)}`)

@@ -10,6 +10,7 @@ import {shellWord} from '../../base/shell-word.ts'
 import {busyWords} from '../../base/units.ts'
 import {lacksOfSize, type Need, unmetNeed} from '../../contracts/capabilities.ts'
 import type {EngineOptions} from '../../contracts/engine.ts'
+import {brokersOf} from '../../contracts/layout.ts'
 import type {NodeSettings} from '../../contracts/node-config.ts'
 import {contractOf, maxNodesOf} from '../../engines/index.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
@@ -60,10 +61,10 @@ export async function runSuite(request: HostRequest, signal: AbortSignal): Promi
     say({say: 'lab', ...lab.about})
     if (request.cluster && lab.about.damages)
       throw new UsageError(`${lab.about.name} damages files, so it needs a temporary cluster: omit -c`)
-    const nodes = await nodesOf(request, lab)
+    const {nodes, controllers} = await sizeOf(request, lab)
     const {nodesMin = 1} = lab.about.cluster ?? {}
-    const tooFew = `needs ${nodesMin} nodes; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
-    const unmet = unmetNeed(lacksOfSize(nodes), needsOf(request, lab))
+    const tooFew = `needs ${nodesMin} ${controllers ? 'brokers' : 'nodes'}; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
+    const unmet = unmetNeed(lacksOfSize(nodes, controllers), needsOf(request, lab))
     if (nodes < nodesMin) sayTooFew(lab.about.name, notApplicable(tooFew))
     else if (unmet) sayTooFew(lab.about.name, notOffered(unmet))
     else end = await onCluster(request, lab, signal, times)
@@ -111,7 +112,7 @@ async function onCluster(
   const creates = (topic: string): void => made?.creates(topic)
   const topics: LabTopics = new LabTopics({
     clients,
-    nodes: () => labCluster.snapshot().nodes.flatMap(n => (n.state === 'up' ? [n.id] : [])),
+    nodes: () => brokersOf(labCluster.snapshot()).flatMap(n => (n.state === 'up' ? [n.id] : [])),
     replicas: () => load.replicas,
     now,
     creates,
@@ -132,7 +133,7 @@ async function onCluster(
     signal,
     background: {
       topics,
-      addresses: () => labCluster.snapshot().nodes.map(n => n.kafka),
+      addresses: () => brokersOf(labCluster.snapshot()).map(n => n.kafka),
       askTopics: () => labCluster.topics(),
     },
     window: w => book.window(w),
@@ -164,6 +165,7 @@ async function onCluster(
   // The members that there are now: a lab may add and remove some.
   const about = (): About => ({
     nodes: labCluster.snapshot().nodes.map(n => n.id),
+    controllers: snapshot.controllers,
     quorum: labCluster.snapshot().quorum,
     replicas: load.replicas,
     leaderWithinMs: labCluster.patienceMs,
@@ -233,7 +235,8 @@ async function onCluster(
     }
     const {command, instances = 0, inputs, outputs} = request.app ?? {}
     const program = command && {program: {command: command.map(shellWord).join(' '), instances, inputs, outputs}}
-    say({say: 'cluster', cluster: {scratch: scratchy, name, nodes, engine, ...program}})
+    const controllers = snapshot.controllers?.length ?? request.controllers
+    say({say: 'cluster', cluster: {scratch: scratchy, name, nodes, controllers, engine, ...program}})
     if (request.cluster) {
       await client.hold(`verify ${lab.about.name}`)
       const seeds = [request.seed, seed.toString(36)]
@@ -302,17 +305,23 @@ function needsOf(request: HostRequest, lab: Lab): Need[] {
   return [...(request.requires ?? []), ...(lab.about.needs ?? [])]
 }
 
-function nodesOfScratch(request: HostRequest, lab: Lab): number {
-  return request.nodes ?? Math.min(lab.about.cluster?.nodes ?? 3, maxNodesOf(request))
+/** The number of brokers, and of separate controllers. */
+type Size = {nodes: number; controllers: number}
+
+function sizeOfScratch(request: HostRequest, lab: Lab): Size {
+  const {nodes = 3, controllers: wanted = 0} = lab.about.cluster ?? {}
+  const controllers = request.controllers ?? (contractOf(request).separateControllers ? wanted : 0)
+  return {nodes: request.nodes ?? Math.min(nodes, Math.max(1, maxNodesOf(request) - controllers)), controllers}
 }
 
-async function nodesOf(request: HostRequest, lab: Lab): Promise<number> {
-  if (!request.cluster) return nodesOfScratch(request, lab)
+async function sizeOf(request: HostRequest, lab: Lab): Promise<Size> {
+  if (!request.cluster) return sizeOfScratch(request, lab)
   const client = await connect(request.cluster, request.who)
   try {
-    const {cluster, nodes} = await client.snapshot()
+    const {cluster, nodes, controllers} = await client.snapshot()
     const observers = nodes.filter(n => n.observer).length
-    if (observers === 0) return nodes.length
+    if (controllers) return {nodes: nodes.length - controllers.length, controllers: controllers.length}
+    if (observers === 0) return {nodes: nodes.length, controllers: 0}
     throw new UsageError(`Suites require every node to be a voter; ${cluster} has ${observers} observers.`)
   } finally {
     client.close()
@@ -345,11 +354,12 @@ async function cluster(request: HostRequest, lab: Lab, signal: AbortSignal) {
     const client = await connect(request.cluster, request.who)
     return {client, snapshot: await client.snapshot()}
   }
-  const nodes = nodesOfScratch(request, lab)
+  const {nodes, controllers} = sizeOfScratch(request, lab)
   return scratch(
     {
       nodes,
-      withinMs: startLimitMs({...request, nodes, typedMs: request.withinMs}),
+      controllers,
+      withinMs: startLimitMs({...request, nodes: nodes + controllers, typedMs: request.withinMs}),
       ...(request.engine ? {engine: request.engine, engineOptions: engineOptionsOf(request, lab)} : {}),
       ...(request.plant ? {plant: request.plant} : {}),
       ...(request.powerLoss ? {disk: 'lossy' as const} : {}),

@@ -47,7 +47,7 @@ export class DamageTest {
   async run(damage: Damage): Promise<void> {
     const {check, cluster, note, seed} = this.#context
     // Brokers without elections tend to fail over to the next id, so one failover reaches the second node.
-    const node = cluster.nodes[1] ?? cluster.nodes[0]
+    const node = cluster.brokers[1] ?? cluster.brokers[0]
     const topic = `damage-${++this.#runs}-${seed.toString(36)}`
     const values = await this.#fill(topic, node)
     if (!values) return this.#unknown('the records to damage are written', `${topic} was not replicated in time`)
@@ -122,7 +122,7 @@ export class DamageTest {
     if (!showsLeader) {
       check.notApplicable(title, 'the engine reports no partition leaders; read with each other node down instead')
       await read()
-      for (const other of cluster.nodes)
+      for (const other of cluster.brokers)
         if (other.id !== node.id && !(await refusal())) await without(this.#context, other, read)
       return refusal()
     }

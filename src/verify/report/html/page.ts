@@ -1,9 +1,10 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageRoot} from '../../../base/package-root.ts'
+import {sizeInWords} from '../../../contracts/layout.ts'
 import {recordCountsLine} from '../../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../../judge/verdict.ts'
-import {count, hardStateWords} from '../../../judge/words.ts'
+import {hardStateWords} from '../../../judge/words.ts'
 import type {NumberedVerdict, StepReport} from '../../run/host-protocol.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
@@ -139,7 +140,7 @@ function factsOf(report: Report): string[] {
   const {cluster} = report
   return [
     cluster
-      ? `${text(whereWords(cluster))}, ${text(count(cluster.nodes, 'node'))}, ${text(cluster.engine)}`
+      ? `${text(whereWords(cluster))}, ${text(sizeInWords(cluster.nodes, cluster.controllers))}, ${text(cluster.engine)}`
       : 'no cluster was started',
     ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(cluster?.directories ? [] : [`seed <code>${text(report.seed)}</code>`]),

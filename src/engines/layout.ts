@@ -1,0 +1,25 @@
+import {UsageError} from '../base/errors.ts'
+import {contractOf, DEFAULT_ENGINE, ENGINES, type EngineRef, maxNodesOf} from './index.ts'
+
+/** `nodes` counts the brokers, and `controllers` the separate controllers; 0 is combined mode. */
+export interface LayoutRequest extends EngineRef {
+  nodes?: number
+  controllers?: number
+}
+
+/** The size of a new cluster. Throws if its engine cannot run it. */
+export function plannedSize(request: LayoutRequest): {brokers: number; controllers: number} {
+  const most = maxNodesOf(request)
+  const {engine = DEFAULT_ENGINE, nodes: brokers = Math.min(3, most), controllers = 0} = request
+  if (controllers > 0 && !contractOf(request).separateControllers) {
+    const able = ENGINES.filter(e => e.contract.separateControllers).map(e => e.name)
+    throw new UsageError(
+      `The engine ${engine} has no separate controllers. Use --engine ${able.join(', ')}, or an engine file that sets separateControllers.`,
+    )
+  }
+  if (brokers + controllers > most) {
+    const limit = `${most} ${most === 1 ? 'node' : 'nodes'}${controllers > 0 ? ', including its controllers' : ''}`
+    throw new UsageError(`A new cluster of --engine ${engine} has at most ${limit}.`)
+  }
+  return {brokers, controllers}
+}
