@@ -18,7 +18,7 @@ export const engineFlags = {
   engine: Flags.string({
     char: 'e',
     helpValue: 'ENGINE',
-    summary: `broker to run: ${ENGINE_NAMES.join(', ')} or an engine file (default: ${DEFAULT_ENGINE})`,
+    summary: `broker to run: ${ENGINE_NAMES.join(', ')}, NAME@VERSION or an engine file (default: ${DEFAULT_ENGINE})`,
   }),
   binary: Flags.string({
     helpValue: 'PATH',
@@ -49,7 +49,7 @@ export function chosenEngine(flags: EngineFlags & {set?: string[]}): Promise<Eng
 export async function chosenEngines(flags: EngineFlags): Promise<Array<Omit<EngineChoice, 'settings'>>> {
   const words = [...new Set((flags.engine ?? DEFAULT_ENGINE).split(','))]
   const engines = await Promise.all(words.map(async word => (await resolveEngine(word)).engine))
-  const twice = engines.find(({name}, at) => engines.findIndex(other => other.name === name) !== at)
+  const twice = engines.find(engine => engines.some(other => other !== engine && other.name === engine.name))
   if (twice) throw new UsageError(`Two engine files are named ${twice.name}. Rename one of them.`)
   const given = Object.entries(optionsOf(flags)) as Array<[keyof UserOptions, string | undefined]>
   for (const [option, value] of given)

@@ -142,6 +142,8 @@ export interface EngineRules {
 
 /** What the user configured for an engine that is not part of chronik; stored with the cluster. */
 export interface EngineOptions {
+  /** The version in `--engine NAME@VERSION`. */
+  release?: string
   /** The path given with `--binary`. */
   binary?: string
   /** kafka: a distribution, or a folder of jars. */

@@ -12,6 +12,7 @@ import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, LogLine, LogTold, RoleWord} from '../contracts/node-state.ts'
 
 export type * from '../contracts/log-client.ts'
+export {cacheDir} from './releases.ts'
 export type {EngineContract, EngineOptions, EngineRules, GroupState, LogLine, NodeSettings, ProcessRole}
 export type Role = RoleWord
 export type TopicMetadata = TopicSeen
@@ -152,8 +153,12 @@ export interface EngineDefinition<Port extends string = never> {
   /** Features that suites must not use although ApiVersions lists them, each with the reason for the report. */
   unsupported?: Partial<Record<KafkaFeature, string>>
 
-  /** The flags that fill `node.options`: `--binary`, `--kafka-home`, and `--set` for `properties`. */
-  accepts?: ReadonlyArray<'binary' | 'kafkaHome' | 'properties'>
+  /** What fills `node.options`: `--binary`, `--kafka-home`, `--set` for `properties`, `NAME@VERSION` for `release`. */
+  accepts?: ReadonlyArray<'binary' | 'kafkaHome' | 'properties' | 'release'>
+  /** The release that `install` fetches by default. `verify durability` tries it if an older one loses data. */
+  latestRelease?: string
+  /** The release that these options select, for reports. Default: `options.release`. */
+  release?(options: EngineOptions): Awaitable<string>
   /** Options that apply where no flag is given. They are stored with a new cluster. */
   defaults?(env: Readonly<Record<string, string | undefined>>): EngineOptions
   /** Returns the version and location of the broker, or throws an error that says what is missing. */

@@ -80,7 +80,7 @@ export async function ownDiskReader(ref: EngineRef): Promise<DiskReader | undefi
 export const OPTION_FLAGS = {binary: '--binary', kafkaHome: '--kafka-home', properties: '--set'} as const
 export type UserOptions = Pick<EngineOptions, keyof typeof OPTION_FLAGS>
 
-export function accepts({definition}: Engine, option: keyof UserOptions): boolean {
+export function accepts({definition}: Engine, option: keyof UserOptions | 'release'): boolean {
   return definition?.accepts?.includes(option) ?? false
 }
 
@@ -90,19 +90,50 @@ export function notAccepted(option: keyof UserOptions): UsageError {
   return new UsageError(`${flag} is for --engine ${names.join(', ')}, or an engine file that accepts '${option}'.`)
 }
 
-/** The engine for a name or the path of an engine file, with the options to store. It need not be installed. */
+const ENGINE_FILE = /\.(ts|mts|js|mjs)$/
+
+/** Splits `kafka@3.9.1`. The path of an engine file may contain an @ of its own. */
+function splitRelease(typed: string): {word: string; release?: string} {
+  const at = typed.lastIndexOf('@')
+  if (at <= 0 || ENGINE_FILE.test(typed)) return {word: typed}
+  const release = /^v?(\d[\w.+-]{0,60})$/.exec(typed.slice(at + 1))?.[1]
+  if (!release) throw new UsageError(`${oneLine(typed)}: expected a version after the @, as in kafka@3.9.1.`)
+  return {word: typed.slice(0, at), release}
+}
+
+/** The value of `--engine` that selects this engine and release. */
+export function engineWord({engine = DEFAULT_ENGINE, engineOptions}: EngineRef): string {
+  return withRelease(engineOptions?.file?.path ?? engine, engineOptions?.release)
+}
+
+export function withRelease(name: string, release: string | undefined): string {
+  return release ? `${name}@${release}` : name
+}
+
+/** The release that a cluster runs, if its engine can tell. */
+export async function releaseOf(ref: EngineRef): Promise<string | undefined> {
+  if (ref.engine === ATTACHED || !ref.engineOptions) return undefined
+  return (await (await engineOf(ref)).definition?.release?.(ref.engineOptions)) ?? ref.engineOptions.release
+}
+
+/** The engine for `NAME[@VERSION]` or an engine file, with the options to store. It need not be installed. */
 export async function resolveEngine(
-  word: string = DEFAULT_ENGINE,
+  typed: string = DEFAULT_ENGINE,
   given: UserOptions = {},
 ): Promise<{engine: Engine; options: EngineOptions}> {
-  const isFile = /\.(ts|mts|js|mjs)$/.test(word)
+  const {word, release} = splitRelease(typed)
+  const isFile = ENGINE_FILE.test(word)
   const path = isFile && existsSync(word) ? realpathSync(word) : resolve(word)
   const engine = isFile ? await load(path) : builtIn(word)
   const options: EngineOptions = {...engine.definition?.defaults?.(process.env)}
   for (const option of Object.keys(OPTION_FLAGS) as Array<keyof UserOptions>)
     if (given[option] !== undefined && !accepts(engine, option)) throw notAccepted(option)
+  if (release && !accepts(engine, 'release')) throw new UsageError(`${engine.name} has no releases: omit @${release}.`)
+  if (release) options.release = release
   for (const option of ['binary', 'kafkaHome'] as const) {
-    const value = given[option] ?? options[option]
+    if (release && given[option]) throw new UsageError(`Use either @${release} or ${OPTION_FLAGS[option]}.`)
+    // A release replaces a location from the environment.
+    const value = release ? undefined : (given[option] ?? options[option])
     options[option] = value ? resolve(value) : undefined
   }
   if (given.properties) options.properties = {...options.properties, ...given.properties}

@@ -31,7 +31,7 @@ function transitions(file: string): Transition[] {
 }
 
 function propertiesOf(node: NodeConfig, dataDir: string, properties: Record<string, string>): string {
-  return serverProperties(nodeOf(kafka.definition!, {...node, dataDir}, {dir, options: {properties}}))
+  return serverProperties(nodeOf(kafka.definition!, {...node, dataDir}, {dir, options: {properties}}), '4.3.1')
 }
 
 function config(change: Partial<NodeConfig> = {}): NodeConfig {

@@ -4,7 +4,7 @@ import {execa} from 'execa'
 import {Kafka, logLevel} from 'kafkajs'
 import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
 import {PORT_TAKEN} from '../../src/engines/kafka/log.ts'
-import {LOG4J2} from '../../src/engines/kafka/properties.ts'
+import {LOG4J2} from '../../src/engines/kafka/logging.ts'
 import {freePorts} from '../../src/supervisor/files/ports.ts'
 
 const JVM = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData']

@@ -5,14 +5,18 @@ import {shellWord} from '../../base/shell-word.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {engineFlags, optionsOf} from '../../cli/engine-choice.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {resolveEngine} from '../../engines/index.ts'
+import {resolveEngine, withRelease} from '../../engines/index.ts'
 import {installEngine} from '../../engines/install.ts'
 import {newPorts} from '../../supervisor/files/ports.ts'
 
 export default class EngineInstall extends BaseCommand {
   static override summary = "Run an engine's installer. Apache Kafka is downloaded with Maven (44 MB) into the cache."
-  static override usage = 'ENGINE [--kafka-home DIR]'
-  static override examples = ['chronik engine install kafka', 'chronik engine install ./mine.ts']
+  static override usage = 'ENGINE[@VERSION] [--kafka-home DIR]'
+  static override examples = [
+    'chronik engine install kafka',
+    'chronik engine install kafka@3.9.1',
+    'chronik engine install ./mine.ts',
+  ]
   static override args = {engine: Args.string({required: true, description: 'kafka, or an engine file'})}
   static override flags = {'kafka-home': engineFlags['kafka-home']}
 
@@ -25,7 +29,7 @@ export default class EngineInstall extends BaseCommand {
       freePort: async () => (await newPorts(1, {newPorts: true}, engine.ports, [])).kafka[0],
     })
     if (this.asJson) this.json({engine: engine.name, ...installed})
-    else this.out(`${engine.name} is installed in ${oneLine(tildePath(installed.home))}`)
+    else this.out(`${withRelease(engine.name, options.release)} is installed in ${oneLine(tildePath(installed.home))}`)
     this.next(`chronik cluster up --engine ${shellWord(word)}`)
     return EXIT.ok
   }

@@ -71,7 +71,9 @@ const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-pag
   damage: list(text.check(z.regex(/^(?!\/|.*\.\.)./, 'a pattern inside the data directory'))),
   client: func,
   unsupported: object({}, Object.fromEntries(KAFKA_FEATURES.map(feature => [feature, text]))),
-  accepts: list(oneOf('binary', 'kafkaHome', 'properties')),
+  accepts: list(oneOf('binary', 'kafkaHome', 'properties', 'release')),
+  latestRelease: text,
+  release: func,
   defaults: func,
   locate: func,
   install: func,
@@ -102,6 +104,7 @@ const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'state',
   'client',
   'locate',
+  'release',
   'install',
 ])
 
@@ -132,8 +135,9 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
       },
     ),
     client: z.object({create: func, append: func, read: func, close: func}, 'an object'),
-    defaults: object({}, {binary: text, kafkaHome: text, jvmOptions: list(text), properties: reasons}),
+    defaults: object({}, {release: text, binary: text, kafkaHome: text, jvmOptions: list(text), properties: reasons}),
     locate: text,
+    release: text,
     install: z.object({home: text}, 'an object'),
     monitor: z.object({source: text, status: func, close: func}, 'an object'),
   }

@@ -1,20 +1,31 @@
 import {createHash} from 'node:crypto'
 import {existsSync, readdirSync, statSync} from 'node:fs'
-import {homedir} from 'node:os'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {isProgram, onPath} from '../../io/node/on-path.ts'
 import type {EngineOptions} from '../api.ts'
+import {cacheDir, isOlder} from '../releases.ts'
 
 /** The version that `engine install kafka` fetches. */
 export const KAFKA_VERSION = '4.3.1'
 
-export function cacheDir(): string {
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'chronik')
+const OLDEST = '3.5'
+
+export function installedHome(release = KAFKA_VERSION): string {
+  return join(cacheDir(), `kafka-${release}`)
 }
 
-export function installedHome(): string {
-  return join(cacheDir(), `kafka-${KAFKA_VERSION}`)
+export function installedReleases(): string[] {
+  const names = existsSync(cacheDir()) ? readdirSync(cacheDir()) : []
+  return names.flatMap(name => /^kafka-(\d+\.\d+\.\d+)$/.exec(name)?.[1] ?? [])
+}
+
+export function checkSupported(release: string): void {
+  const hint = {next: `chronik engine install kafka@${KAFKA_VERSION}`}
+  const refuse = (why: string): Error =>
+    new ChronikError('CHRONIK_KAFKA_RELEASE', EXIT.environment, `Kafka ${release} is not supported: ${why}.`, hint)
+  if (isOlder(release, OLDEST)) throw refuse(`chronik runs Kafka ${OLDEST} or later, in KRaft mode`)
+  if (!/^\d+\.\d+\.\d+$/.test(release)) throw refuse('a release has three numbers')
 }
 
 export function findJava(): string | undefined {
@@ -53,6 +64,8 @@ export interface KafkaInstall {
  * missing.
  */
 export function findKafka(options: EngineOptions): KafkaInstall {
+  const {release} = options
+  if (release) checkSupported(release)
   const java = findJava()
   if (!java)
     throw new ChronikError(
@@ -61,8 +74,12 @@ export function findKafka(options: EngineOptions): KafkaInstall {
       'Kafka needs Java 17; none on PATH or in JAVA_HOME. Only --engine kafka needs it.',
       {next: 'chronik doctor'},
     )
-  const home = options.kafkaHome ?? (process.env.KAFKA_HOME || installedHome())
+  const home = options.kafkaHome ?? ((!release && process.env.KAFKA_HOME) || installedHome(release))
   const jars = jarsIn(home)
+  if (!jars && release)
+    throw new ChronikError('CHRONIK_NO_KAFKA', EXIT.environment, `Kafka ${release} is not installed.`, {
+      next: `chronik engine install kafka@${release}`,
+    })
   if (!jars)
     throw new ChronikError(
       'CHRONIK_NO_KAFKA',
@@ -70,12 +87,14 @@ export function findKafka(options: EngineOptions): KafkaInstall {
       `No Kafka in ${home}: pass a distribution or a directory of jars with --kafka-home DIR or KAFKA_HOME.`,
       {next: 'chronik engine install kafka'},
     )
+  const version = versionIn(jars)
+  checkSupported(version)
   const cached = join(cacheDir(), `kafka-${archiveName(java, jars)}`)
   const archive = `${cached}.jsa`
   return {
     java,
     jars,
-    version: versionIn(jars),
+    version,
     archive,
     hasArchive: existsSync(archive),
     formatted: `${cached}.formatted`,

@@ -1,10 +1,11 @@
 import {defineEngine} from '../api.ts'
 import {contract} from './contract.ts'
-import {findKafka} from './find.ts'
+import {findKafka, installedReleases, KAFKA_VERSION} from './find.ts'
 import {format} from './format.ts'
-import {javaArgs, LOG4J2_FILE} from './jvm.ts'
+import {javaArgs} from './jvm.ts'
+import {LOGGING_FILES} from './logging.ts'
 import {KafkaMonitor} from './monitor.ts'
-import {LOG4J2, serverProperties} from './properties.ts'
+import {serverProperties} from './properties.ts'
 
 /** Apache Kafka in KRaft mode: each node is one Java process. */
 export const kafkaDefinition = defineEngine({
@@ -12,17 +13,20 @@ export const kafkaDefinition = defineEngine({
   contract,
   separateControllers: true,
   portLayout: {first: 29_092, step: 20, offsets: {peer: 1}, listenOffset: 2, peerProtocol: 'kafka'},
-  accepts: ['kafkaHome', 'properties'],
+  accepts: ['kafkaHome', 'properties', 'release'],
+  latestRelease: KAFKA_VERSION,
+  release: options => findKafka(options).version,
   defaults: env => ({kafkaHome: env.KAFKA_HOME, jvmOptions: env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g) ?? undefined}),
   locate(options) {
     const {java, jars, version, hasArchive} = findKafka(options)
     const archive = hasArchive ? '' : ', no class archive yet (starts take twice as long)'
-    return `Kafka ${version} in ${jars}, ${java}${archive}`
+    const others = installedReleases().filter(release => release !== version)
+    return `Kafka ${version} in ${jars}, ${java}${archive}${others.length > 0 ? `; also ${others.join(', ')}` : ''}`
   },
   install: async context => (await import('./install.ts')).install(context),
   format: node => format(node, findKafka(node.options)),
-  config: serverProperties,
-  files: () => ({[LOG4J2_FILE]: LOG4J2}),
+  config: node => serverProperties(node, findKafka(node.options).version),
+  files: () => LOGGING_FILES,
   // Java opens a non-ASCII path only in a locale that defines its encoding.
   env: ({configDir}): Record<string, string> =>
     /[^\u0020-\u007e]/.test(configDir) && process.platform === 'linux' ? {LC_ALL: 'C.UTF-8'} : {},

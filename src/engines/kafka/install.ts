@@ -4,11 +4,13 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import {makeFolder, makeTemporaryFolder} from '../../io/node/make-folder.ts'
 import {onPath} from '../../io/node/on-path.ts'
 import type {EngineNode, InstallContext} from '../api.ts'
-import {cacheDir, findJava, findKafka, installedHome, jarsIn, KAFKA_VERSION, type KafkaInstall} from './find.ts'
+import {cacheDir, isOlder} from '../releases.ts'
+import {checkSupported, findJava, findKafka, installedHome, jarsIn, KAFKA_VERSION, type KafkaInstall} from './find.ts'
 import {format} from './format.ts'
-import {javaArgs, LOG4J2_FILE} from './jvm.ts'
+import {javaArgs} from './jvm.ts'
 import {STARTED} from './log.ts'
-import {LOG4J2, serverProperties} from './properties.ts'
+import {LOGGING_FILES} from './logging.ts'
+import {serverProperties} from './properties.ts'
 
 const FETCH_MS = 300_000
 const ARCHIVE_MS = 60_000
@@ -16,18 +18,23 @@ const ARCHIVE_MS = 60_000
 const TOOL = {stdin: 'ignore', all: true, lines: true, reject: false} as const
 const LOG4J_VERSION = '2.25.3'
 
-const POM = `<project xmlns="http://maven.apache.org/POM/4.0.0">
+function pom(release: string): string {
+  const dependency = (group: string, artifact: string, version: string): string =>
+    `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`
+  // The logging library that the release ships with.
+  const logging = isOlder(release, '4')
+    ? dependency('org.slf4j', 'slf4j-reload4j', '1.7.36')
+    : dependency('org.apache.logging.log4j', 'log4j-slf4j-impl', LOG4J_VERSION)
+  return `<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>chronik</groupId><artifactId>kafka-home</artifactId><version>1</version><packaging>pom</packaging>
-  <dependencies>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${KAFKA_VERSION}</version></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>${LOG4J_VERSION}</version></dependency>
-  </dependencies>
+  <dependencies>${dependency('org.apache.kafka', 'kafka_2.13', release)}${logging}</dependencies>
 </project>
 `
+}
 
 export async function install(context: InstallContext): Promise<{home: string; archiveMade: boolean}> {
-  const home = context.options.kafkaHome ?? (await installKafka(context.log))
+  const home = context.options.kafkaHome ?? (await installKafka(context.log, context.options.release))
   const found = findKafka({kafkaHome: home})
   if (!found.hasArchive) {
     context.log('Starting and stopping one node to create the class archive …')
@@ -37,12 +44,13 @@ export async function install(context: InstallContext): Promise<{home: string; a
 }
 
 /** Fetches Kafka's jars with Maven into the user's cache (about 44 MB), unless they are there. Returns the folder. */
-export async function installKafka(say: (line: string) => void): Promise<string> {
-  const home = installedHome()
+export async function installKafka(say: (line: string) => void, release = KAFKA_VERSION): Promise<string> {
+  checkSupported(release)
+  const home = installedHome(release)
   if (!findJava())
     throw new ChronikError('CHRONIK_NO_JAVA', EXIT.environment, 'Kafka needs Java 17; none on PATH or in JAVA_HOME.')
   if (jarsIn(home)) {
-    say(`Kafka ${KAFKA_VERSION} is in ${home} already`)
+    say(`Kafka ${release} is in ${home} already`)
     return home
   }
   const maven = onPath('mvn')
@@ -55,8 +63,8 @@ export async function installKafka(say: (line: string) => void): Promise<string>
   makeFolder(cacheDir())
   const work = makeTemporaryFolder('kafka-fetch-', cacheDir())
   try {
-    writeFileSync(join(work, 'pom.xml'), POM)
-    say(`fetching Kafka ${KAFKA_VERSION} with ${maven} …`)
+    writeFileSync(join(work, 'pom.xml'), pom(release))
+    say(`fetching Kafka ${release} with ${maven} …`)
     const words = [
       '-q',
       '-B',
@@ -71,7 +79,7 @@ export async function installKafka(say: (line: string) => void): Promise<string>
       throw new ChronikError(
         'CHRONIK_FETCH',
         EXIT.environment,
-        `Maven did not fetch Kafka (${howEnded(done)}): ${done.all.find(line => /ERROR/.test(line)) ?? 'it printed nothing'}`,
+        `Maven did not fetch Kafka ${release} (${howEnded(done)}): ${done.all.find(line => /ERROR/.test(line)) ?? 'it printed nothing'}`,
       )
     putInPlace(work, home)
     return home
@@ -102,8 +110,8 @@ async function makeArchive(install: KafkaInstall, node: EngineNode): Promise<voi
   const dir = node.configDir
   for (const folder of [cacheDir(), dir]) makeFolder(folder)
   await format(node, install)
-  writeFileSync(join(dir, LOG4J2_FILE), LOG4J2)
-  writeFileSync(node.configFile, serverProperties(node))
+  for (const [name, text] of Object.entries(LOGGING_FILES)) writeFileSync(join(dir, name), text)
+  writeFileSync(node.configFile, serverProperties(node, install.version))
   const draft = join(dir, 'classes.jsa')
   const args = [`-XX:ArchiveClassesAtExit=${draft}`, ...javaArgs(install, {...node, options: {}})]
   const {execa} = await import('execa')

@@ -1,9 +1,8 @@
+import {readdirSync} from 'node:fs'
 import {join} from 'node:path'
-import {pathToFileURL} from 'node:url'
 import type {EngineNode} from '../api.ts'
 import type {KafkaInstall} from './find.ts'
-
-export const LOG4J2_FILE = 'log4j2.xml'
+import {loggingOptions} from './logging.ts'
 
 /** A small heap and no optimising compiler, for a quick start. */
 const JVM_OPTIONS = [
@@ -20,7 +19,7 @@ export function javaArgs(install: KafkaInstall, {configDir, configFile, options}
   return [
     ...(options.jvmOptions ?? JVM_OPTIONS),
     ...(install.hasArchive ? [`-XX:SharedArchiveFile=${install.archive}`] : []),
-    `-Dlog4j2.configurationFile=${pathToFileURL(join(configDir, LOG4J2_FILE)).href}`,
+    ...loggingOptions(configDir, readdirSync(install.jars)),
     '-cp',
     join(install.jars, '*'),
     'kafka.Kafka',

@@ -19,6 +19,8 @@ export interface Transition {
 }
 
 const TRANSITION = /\[RaftManager id=(\d+)\] Completed transition to (\w+)\((.*)$/
+/** `leader=2` from 3.9, `leader=HOST:PORT (id: 2 …)` in 3.8, `leaderId=2` before. */
+const LEADER = /leader(?:=\S+ \(id: |Id=OptionalInt\[|Id=|=)(\d+)/
 const ROLES: Record<string, Role> = {
   ProspectiveState: 'pre-candidate',
   CandidateState: 'candidate',
@@ -34,10 +36,10 @@ export function transitionIn(text: string): Transition | undefined {
   const cut = /\) from (null|\w+\()/.exec(rest)
   const said = cut ? rest.slice(0, cut.index) : rest
   const before = cut ? rest.slice(cut.index) : ''
-  const epoch = /[( ]epoch=(\d+)/.exec(`(${said}`)?.[1]
+  const epoch = /[(, ]epoch=(\d+)/.exec(`(${said}`)?.[1]
   if (epoch === undefined) return undefined
   const role = ROLES[state] ?? 'follower'
-  const leader = /leader=(\d+)/.exec(said)?.[1] ?? /leaderId=OptionalInt\[(\d+)\]/.exec(said)?.[1]
+  const leader = LEADER.exec(said)?.[1]
   const highWatermark = /highWatermark=Optional\[LogOffsetMetadata\(offset=(\d+)/.exec(said)?.[1]
   return {
     state,
@@ -55,13 +57,15 @@ export function transitionIn(text: string): Transition | undefined {
 function voteIn(state: string, said: string, own: NodeId): NodeId | undefined {
   if (state === 'CandidateState') return own
   if (state.startsWith('Leader')) return 0
-  const voted = /votedKey=Optional\[ReplicaKey\(id=(\d+)/.exec(said)?.[1] ?? /votedId=(\d+)/.exec(said)?.[1]
+  const voted = /votedKey=(?:Optional\[)?ReplicaKey\(id=(\d+)/.exec(said)?.[1] ?? /votedId=(\d+)/.exec(said)?.[1]
   if (voted !== undefined) return Number(voted)
-  return /votedKey=Optional\.empty/.test(said) ? 0 : undefined
+  return state === 'Unattached' || /votedKey=Optional\.empty/.test(said) ? 0 : undefined
 }
 
-function granted(text: string): NodeId[] {
-  return [...text.matchAll(/(\d+)=VoterState\(replicaKey=ReplicaKey\([^)]*\), state=GRANTED\)/g)].map(m => Number(m[1]))
+/** Undefined: the line does not show the votes, as in 3.9. */
+function granted(text: string): NodeId[] | undefined {
+  const votes = [...text.matchAll(/(\d+)=(?:VoterState\(replicaKey=ReplicaKey\([^)]*\), state=)?GRANTED/g)]
+  return votes.length > 0 ? votes.map(match => Number(match[1])) : undefined
 }
 
 /** The end of the metadata log, from the line that says that it is loaded. */

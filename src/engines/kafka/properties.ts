@@ -1,5 +1,6 @@
 import {Buffer} from 'node:buffer'
 import type {Addresses, EngineNode, NodeSettings} from '../api.ts'
+import {isOlder} from '../releases.ts'
 
 /** An id as Kafka writes it: 16 bytes in base64url. `hex` has 32 digits. */
 export function kafkaUuid(hex: string): string {
@@ -43,7 +44,7 @@ const OF_BROKER: Readonly<Record<string, string>> = {
  * `server.properties` of one node. Later lines win: its identity and peers, then quick and small defaults, then the
  * user's settings.
  */
-export function serverProperties(node: EngineNode): string {
+export function serverProperties(node: EngineNode, release: string): string {
   const {settings, members} = node
   const listeners = ({client, peer}: Addresses): string =>
     node.roles.map(role => (role === 'broker' ? `PLAINTEXT://${client}` : `CONTROLLER://${peer}`)).join(',')
@@ -81,6 +82,11 @@ export function serverProperties(node: EngineNode): string {
     ...(settings.timing === 'calm' ? {} : QUICK),
     ...SMALL,
     ...node.options.properties,
+  }
+  // Older releases refuse to advertise a controller. They find it through the voters.
+  if (isOlder(release, '3.9')) {
+    all['advertised.listeners'] = (all['advertised.listeners'] ?? '').replace(/,?CONTROLLER:[^,]*/, '')
+    if (all['advertised.listeners'] === '') delete all['advertised.listeners']
   }
   return Object.entries(all)
     .map(([key, value]) => `${OF_BROKER[key] ?? key}=${escaped(value)}\n`)
@@ -136,19 +142,3 @@ function escaped(value: string): string {
 export function metaProperties(o: EngineNode): string {
   return `version=1\ncluster.id=${kafkaUuid(o.clusterId)}\nnode.id=${o.id}\ndirectory.id=${kafkaUuid(o.directoryId)}\n`
 }
-
-/** Logging with a time in front of each line. In XML, because other formats need another parser. */
-export const LOG4J2 = `<?xml version="1.0" encoding="UTF-8"?>
-<Configuration status="OFF">
-  <Appenders>
-    <Console name="out">
-      <PatternLayout pattern="%d{yyyy-MM-dd'T'HH:mm:ss.SSS}{UTC}Z %p %m (%c{1})%n%throwable"/>
-    </Console>
-  </Appenders>
-  <Loggers>
-    <Root level="WARN"><AppenderRef ref="out"/></Root>
-    <Logger name="kafka" level="INFO"/>
-    <Logger name="org.apache.kafka" level="INFO"/>
-  </Loggers>
-</Configuration>
-`

@@ -12,6 +12,7 @@ import {shellWord} from '../../base/shell-word.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
 import {formatRate} from '../../base/units.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
+import {engineWord} from '../../engines/index.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
 import {given} from '../../io/node/given-time.ts'
 import {worstLoss, worstOfRun} from '../../judge/verdict.ts'
@@ -336,7 +337,7 @@ function againCommand(r: RunRequest): string {
   if (r.cluster) words.push(r.here?.trim() || `-c ${r.cluster.name}`)
   if (r.nodes !== undefined) words.push(`-n ${r.nodes}`)
   if (r.controllers !== undefined) words.push(`--controllers ${r.controllers}`)
-  if (r.engine) words.push(`--engine ${quoted(r.engineOptions?.file?.path ?? r.engine)}`)
+  if (r.engine) words.push(`--engine ${quoted(engineWord(r))}`)
   if (r.engineOptions?.binary) words.push(`--binary ${quoted(r.engineOptions.binary)}`)
   if (r.engineOptions?.kafkaHome) words.push(`--kafka-home ${quoted(r.engineOptions.kafkaHome)}`)
   if (r.plant) words.push(`--plant ${r.plant}`)
