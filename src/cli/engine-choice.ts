@@ -1,16 +1,8 @@
 import {Flags} from '@oclif/core'
 import {UsageError} from '../base/errors.ts'
 import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
-import {
-  accepts,
-  chooseEngine,
-  DEFAULT_ENGINE,
-  ENGINE_NAMES,
-  notAccepted,
-  resolveEngine,
-  type UserOptions,
-} from '../engines/index.ts'
-import {configuredEngine, type EngineChoice} from '../engines/settings.ts'
+import {accepts, DEFAULT_ENGINE, ENGINE_NAMES, notAccepted, resolveEngine, type UserOptions} from '../engines/index.ts'
+import {configuredEngine, type EngineChoice, type TypedSettings} from '../engines/settings.ts'
 import {whole} from './base.ts'
 
 /** Flags of commands that begin a cluster: what its nodes run, and where the user has it. */
@@ -30,7 +22,18 @@ export const engineFlags = {
   }),
 } as const
 
-interface EngineFlags {
+/** Flags that configure the brokers of a new cluster. */
+export const settingFlags = {
+  set: Flags.string({
+    helpValue: 'K=V',
+    multiple: true,
+    multipleNonGreedy: true,
+    summary: 'broker setting or topic default, such as min.insync.replicas=1 or timing=calm',
+  }),
+  config: Flags.string({helpValue: 'FILE', summary: "Kafka's server.properties; --set overrides it"}),
+} as const
+
+interface EngineFlags extends TypedSettings {
   engine?: string
   binary?: string
   'kafka-home'?: string
@@ -41,12 +44,12 @@ export function optionsOf(flags: EngineFlags): UserOptions {
 }
 
 /** The engine that the flags select. Throws if it is not installed. */
-export function chosenEngine(flags: EngineFlags & {set?: string[]}): Promise<EngineChoice> {
-  return configuredEngine(flags.engine, optionsOf(flags), flags.set ?? [])
+export function chosenEngine(flags: EngineFlags): Promise<EngineChoice> {
+  return configuredEngine(flags.engine, optionsOf(flags), flags)
 }
 
 /** The engines of a list such as `embedded,kafka`, each with the options that it accepts. */
-export async function chosenEngines(flags: EngineFlags): Promise<Array<Omit<EngineChoice, 'settings'>>> {
+export async function chosenEngines(flags: EngineFlags): Promise<Array<EngineChoice & {typedSettings: TypedSettings}>> {
   const words = [...new Set((flags.engine ?? DEFAULT_ENGINE).split(','))]
   const engines = await Promise.all(words.map(async word => (await resolveEngine(word)).engine))
   const twice = engines.find(engine => engines.some(other => other !== engine && other.name === engine.name))
@@ -55,12 +58,12 @@ export async function chosenEngines(flags: EngineFlags): Promise<Array<Omit<Engi
   for (const [option, value] of given)
     if (value !== undefined && !engines.some(engine => accepts(engine, option))) throw notAccepted(option)
   return Promise.all(
-    words.map((word, at) =>
+    words.map(async (word, at) => {
+      const options = Object.fromEntries(given.filter(([option]) => accepts(engines[at], option)))
+      const typedSettings = {set: flags.set, config: flags.config}
       // The default is left out of the command that repeats a run.
-      word === DEFAULT_ENGINE
-        ? {}
-        : chooseEngine(word, Object.fromEntries(given.filter(([option]) => accepts(engines[at], option)))),
-    ),
+      return {...(await configuredEngine(word === DEFAULT_ENGINE ? undefined : word, options, flags)), typedSettings}
+    }),
   )
 }
 

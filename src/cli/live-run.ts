@@ -11,6 +11,7 @@ import {
   type Look,
   lastLine,
   reportWords,
+  settingLines,
   stepLines,
 } from '../verify/report/tty.ts'
 import type {HostLine} from '../verify/run/host-protocol.ts'
@@ -54,7 +55,10 @@ export class LiveRun {
   tell(line: HostLine): void {
     const name = this.#beside ? `${this.#request.suite}  ` : ''
     if (line.say === 'cluster')
-      this.#during(wrapWords(headLine({...this.#request, cluster: line.cluster}), terminalColumns()))
+      this.#during([
+        ...wrapWords(headLine({...this.#request, cluster: line.cluster}), terminalColumns()),
+        ...settingLines(line.cluster, this.#look),
+      ])
     else if (line.say === 'stepDone') this.#during(stepLines(line.step, this.#look))
     else if (line.say === 'step') this.#running(`${name}${line.number}  ${oneLine(line.title)}`)
     else if (line.say === 'progress') this.#running(`${name}${oneLine(line.text)}`)

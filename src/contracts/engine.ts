@@ -123,6 +123,10 @@ export interface EngineRules {
    * What is acknowledged lies in page caches, and is synced first only with this setting. Undefined: it always is.
    */
   syncsOnlyWith?: {name: string; brokerName?: string; value: string}
+  /** DescribeConfigs returns every setting of a broker, so chronik reads them back. */
+  describesConfigs?: boolean
+  /** Suites warn when one of these has another value, and `verify durability` tries the safe one after a loss. */
+  safeSettings?: readonly SafeSetting[]
   /** Records are acknowledged before they are fsynced, unless `syncsOnlyWith` is set and in force. */
   acksBeforeFsync?: boolean
   /** acks=all waits for every in-sync replica, of which there are min.insync.replicas or more, not for a majority. */
@@ -140,6 +144,16 @@ export interface EngineRules {
   leaderWithinMs: number
 }
 
+export interface SafeSetting {
+  name: string
+  /** The safe value. A number is a minimum count of replicas. */
+  safe: string | number
+  /** What another value endangers. `last-replica`: records, but only once the ISR has shrunk. */
+  protects: 'records' | 'last-replica' | 'offsets' | 'transactions'
+  /** What can happen with another value. */
+  risk: string
+}
+
 /** What the user configured for an engine that is not part of chronik; stored with the cluster. */
 export interface EngineOptions {
   /** The version in `--engine NAME@VERSION`. */
@@ -150,8 +164,10 @@ export interface EngineOptions {
   kafkaHome?: string
   /** kafka: JVM options that replace the lab's, from CHRONIK_KAFKA_JVM_OPTS. */
   jvmOptions?: string[]
-  /** The broker's own settings, from `--set`. */
+  /** The broker's own settings, from `--set` and `--config`. */
   properties?: Record<string, string>
+  /** The names given with `--set`, the path given with `--config`, and the engine's notes on them. */
+  origin?: {set: string[]; file?: string; notes: string[]}
   /** attached: where its nodes are, and what may be done to them. */
   attached?: AttachedOptions
   file?: EngineFile

@@ -159,6 +159,11 @@ export interface EngineDefinition<Port extends string = never> {
   latestRelease?: string
   /** The release that these options select, for reports. Default: `options.release`. */
   release?(options: EngineOptions): Awaitable<string>
+  /**
+   * Turns `--set` and `--config` into `options.properties`, and throws for a setting that it cannot apply. Without it,
+   * `--config` is refused, and every name that is not one of chronik's settings becomes a property.
+   */
+  configure?(given: UserSettings): Configuration
   /** Options that apply where no flag is given. They are stored with a new cluster. */
   defaults?(env: Readonly<Record<string, string | undefined>>): EngineOptions
   /** Returns the version and location of the broker, or throws an error that says what is missing. */
@@ -174,6 +179,19 @@ export interface EngineDefinition<Port extends string = never> {
   contract?: Partial<Omit<EngineContract, 'rules' | 'bundled' | 'maxNodes' | 'separateControllers'>> & {
     rules?: Partial<EngineRules>
   }
+}
+
+export interface UserSettings {
+  set: Readonly<Record<string, string>>
+  file?: {path: string; bytes: Uint8Array}
+}
+
+export interface Configuration {
+  properties: Record<string, string>
+  /** chronik's own settings, such as `timing`. */
+  settings?: Record<string, string>
+  /** Shown to the user, for example the keys of the file that are not used. */
+  notes?: string[]
 }
 
 export interface InstallContext {

@@ -3,7 +3,11 @@ import {nearest} from '../base/nearest.ts'
 import {wholeNumber} from '../base/units.ts'
 import type {EngineName, EngineOptions} from '../contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../contracts/node-config.ts'
+import {readUserBytes} from '../io/node/user-bytes.ts'
+import type {Configuration} from './api.ts'
 import {accepts, chooseEngine, resolveEngine, type UserOptions} from './index.ts'
+
+const CONFIG_MEGABYTES_MAX = 1
 
 /** Where -1 is no bound. */
 const UNBOUNDED = new Set(['retention.ms', 'retention.bytes'])
@@ -24,40 +28,63 @@ export interface EngineChoice {
   settings: Partial<NodeSettings>
 }
 
+/** `--set` and `--config`, as they were typed. */
+export interface TypedSettings {
+  set?: readonly string[]
+  config?: string
+}
+
 /**
- * An engine with the user's NAME=VALUE pairs, split into chronik's settings and the broker's own properties. Throws if
- * it is not installed. `label` introduces a pair in error messages.
+ * An engine with the user's settings, split into chronik's settings and the broker's own properties. Throws if it is
+ * not installed. `label` introduces a pair in error messages.
  */
 export async function configuredEngine(
   word: string | undefined,
   options: UserOptions,
-  pairs: readonly string[],
+  {set: pairs = [], config}: TypedSettings,
   label = '--set',
 ): Promise<EngineChoice> {
   const {engine} = await resolveEngine(word, options)
-  const own = accepts(engine, 'properties') ? unknownSettings(pairs) : {}
-  const settings = settingsOf(
-    pairs.filter(pair => !Object.hasOwn(own, pair.slice(0, pair.indexOf('=')))),
-    label,
+  const configure = engine.definition?.configure
+  if (config !== undefined && !configure)
+    throw new UsageError(`The engine ${engine.name} reads no configuration file. Use --engine kafka, or --set.`)
+  const set = parsePairs(pairs, label)
+  const file = config === undefined ? undefined : {path: config, bytes: readUserBytes(config, CONFIG_MEGABYTES_MAX)}
+  const {
+    properties,
+    settings: own = {},
+    notes = [],
+  } = configure?.({set, file}) ?? split(set, accepts(engine, 'properties'))
+  const settings: Partial<NodeSettings> = Object.fromEntries(
+    Object.entries(own).map(([name, value]) => [name, typed(name, value, name in set ? label : `${config}:`)]),
   )
   if (word === undefined) return {settings}
-  const properties = Object.keys(own).length > 0 ? own : undefined
-  return {...(await chooseEngine(word, {...options, properties})), settings}
+  const chosen = await chooseEngine(word, {
+    ...options,
+    properties: Object.keys(properties).length > 0 ? properties : undefined,
+  })
+  if (chosen.engineOptions && configure && (file || pairs.length > 0))
+    chosen.engineOptions.origin = {set: Object.keys(set), file: config, notes}
+  return {...chosen, settings}
 }
 
-/**
- * `--set K=V`…: defaults of the engine and of topics. Unknown names and values are refused before anything is created.
- */
-function settingsOf(pairs: readonly string[], label: string): Partial<NodeSettings> {
-  const settings = new Map<string, unknown>()
+function parsePairs(pairs: readonly string[], label: string): Record<string, string> {
+  const values = new Map<string, string>()
   for (const pair of pairs) {
-    const cut = pair.indexOf('=')
-    if (cut <= 0) throw new UsageError(`${label} ${pair}: expected NAME=VALUE`)
-    const name = pair.slice(0, cut)
-    if (settings.has(name)) throw new UsageError(`${label} ${name} is given twice`)
-    settings.set(name, typed(name, pair.slice(cut + 1), label))
+    const name = /^([A-Za-z][\w.-]{0,200})=/.exec(pair)?.[1]
+    if (name === undefined) throw new UsageError(`${label} ${pair}: expected NAME=VALUE`)
+    if (values.has(name)) throw new UsageError(`${label} ${name} is given twice`)
+    values.set(name, pair.slice(name.length + 1))
   }
-  return Object.fromEntries(settings) as Partial<NodeSettings>
+  return Object.fromEntries(values)
+}
+
+function split(set: Record<string, string>, hasProperties: boolean): Configuration {
+  const properties: Record<string, string> = {}
+  const settings: Record<string, string> = {}
+  for (const [name, value] of Object.entries(set))
+    (hasProperties && !Object.hasOwn(DEFAULT_SETTINGS, name) ? properties : settings)[name] = value
+  return {properties, settings}
 }
 
 function typed(name: string, value: string, label: string): unknown {
@@ -86,16 +113,4 @@ function typed(name: string, value: string, label: string): unknown {
   } catch (error) {
     throw new UsageError(`${label} ${name}: ${(error as Error).message}`)
   }
-}
-
-/** Those of the pairs that are no setting of chronik, by their names: an engine may have them. */
-function unknownSettings(pairs: readonly string[]): Record<string, string> {
-  const found: Record<string, string> = {}
-  for (const pair of pairs) {
-    const cut = pair.indexOf('=')
-    const name = pair.slice(0, Math.max(cut, 0))
-    if (cut > 0 && !Object.hasOwn(DEFAULT_SETTINGS, name) && /^[a-z][\w.]{1,100}$/.test(name))
-      found[name] = pair.slice(cut + 1)
-  }
-  return found
 }

@@ -31,6 +31,8 @@ export interface GroupReading {
   records: number
   /** The last HardState in a sound batch; undefined when there is none. */
   hardState?: HardStateFound
+  /** The leader of the HardState's term, if the disk stores it (Kafka's `quorum-state`). */
+  termLeader?: NodeId
   /** Every vote in the order of the file, once for each change of (term, vote), without torn batches. */
   votes: HardStateFound[]
   /** The snapshot after which the log begins; with the hash of its state (SHA-256, hex) if its file is sound. */

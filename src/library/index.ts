@@ -17,9 +17,10 @@ export type {TopicOptions} from './topics.ts'
  * end of an `await using` block, or when this process exits for any reason. Rejects invalid options before it starts.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  const {topics, set, engine, ...rest} = parseOptions(options)
-  const request = {...rest, ...(await configuredEngine(engine, {}, set, 'setting')), wait: true}
-  const {client, snapshot} = await scratch(request, {name: 'chronik library', pid: process.pid})
+  const {topics, set, config, engine, ...rest} = parseOptions(options)
+  const request = {...rest, ...(await configuredEngine(engine, {}, {set, config}, 'setting')), wait: true}
+  const {client, snapshot, notes} = await scratch(request, {name: 'chronik library', pid: process.pid})
+  if (config) for (const note of notes) process.emitWarning(note, {code: 'CHRONIK_CONFIG'})
   const warning = exposureWarning(snapshot)
   if (warning) process.emitWarning(warning, {code: 'CHRONIK_UNAUTHENTICATED'})
   const cluster = new Cluster(client, snapshot, topics)

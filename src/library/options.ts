@@ -13,7 +13,7 @@ export interface ClusterOptions {
   controllers?: number
   /** Topics to create: `['orders']`, or `{orders: {partitions: 3}}`. */
   topics?: readonly string[] | Record<string, TopicOptions>
-  /** The name of a built-in engine, or the path of an engine file. Default: `embedded`. */
+  /** The name of a built-in engine, such as `kafka@3.9.1`, or the path of an engine file. Default: `embedded`. */
   engine?: string
   /** `lossy` enables `kill(nodes, {powerLoss: true})`. */
   disk?: 'plain' | 'lossy'
@@ -23,6 +23,8 @@ export interface ClusterOptions {
   advertisedHost?: string
   /** Broker settings, as for `chronik cluster up --set`. */
   settings?: Partial<NodeSettings> | Record<string, string | number | boolean>
+  /** The path of a Kafka `server.properties`. `settings` override it. */
+  config?: string
 }
 
 const range = (min: number, max: number) => {
@@ -49,6 +51,7 @@ const CLUSTER = options({
     'an array of names, or an object of topic options by name',
   ),
   engine: TEXT,
+  config: TEXT,
   host: TEXT,
   advertisedHost: TEXT,
   disk: z.enum(['plain', 'lossy'], "'plain' or 'lossy'"),

@@ -10,9 +10,10 @@ import type {Asker} from '../contracts/action.ts'
 import type {Fact} from '../contracts/fact.ts'
 import {inWords, withoutLeader} from '../contracts/facts-in-words.ts'
 import {attached} from '../engines/attached/index.ts'
-import {engineOf} from '../engines/index.ts'
+import {contractOf, engineOf} from '../engines/index.ts'
 import {accounted} from './accounted.ts'
 import {attachedConfigs} from './attached/attached.ts'
+import {readBrokerSettings, requireKnown, settingNotes} from './broker-settings.ts'
 import {Controller} from './controller.ts'
 import {forgetLeftFaults, leftFaults} from './faults/list.ts'
 import {writeClientFiles} from './files/client-files.ts'
@@ -185,10 +186,20 @@ class Supervising {
       if (without.length > 0) this.#say({note: withoutLeader(without)})
     }
     if (this.#ending) return
+    await this.#checkSettings(controller)
     this.#record({})
     this.#ready = true
     keepReserve(this.#dir)
     this.#say({ready: {socket: this.#socket, created: this.#created}})
+  }
+
+  async #checkSettings(controller: Controller): Promise<void> {
+    const {engineOptions: options} = controller.spec
+    if (!this.#created || !options?.origin) return
+    const canRead = this.#order.wait && contractOf(controller.spec).rules.describesConfigs
+    const configs = canRead ? await readBrokerSettings(controller.snapshot()) : undefined
+    requireKnown(configs ?? [], options)
+    for (const note of settingNotes(configs, options)) this.#say({note})
   }
 
   /**

@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {programArgs} from '../base/package-root.ts'
+import {redacted} from '../base/secrets.ts'
 import {NO_TUNING} from '../base/tuning/switch.ts'
 import type {Asker} from '../contracts/action.ts'
 import {brokersOf, rolesOf, sizeInWords} from '../contracts/layout.ts'
@@ -17,6 +18,7 @@ import {changesHost, clientHostOf, withRequestedHost} from './files/client-host.
 import {lockHolder} from './files/lock.ts'
 import {newSpec, type SpecRequest} from './files/plan.ts'
 import type {ClusterSpec} from './files/spec.ts'
+import {otherOption} from './files/stored-options.ts'
 import {startingNodes} from './last-heard.ts'
 import type {SupervisorOrder, SupervisorSays} from './main.ts'
 import {type ClusterEntry, type ClusterPlace, connect, readCluster} from './registry.ts'
@@ -76,7 +78,7 @@ export interface UpResult {
 /** What `up` would do, a line each; creates nothing. */
 export async function dryRun(r: UpRequest): Promise<string[]> {
   const {spec} = readCluster(r.place)
-  if (spec) checkAsked(r, spec)
+  if (spec) await checkAsked(r, spec)
   const plan = spec ? withRequestedHost(spec, r) : (await newSpec({name: r.place.name, ...r})).spec
   return [
     `${spec ? 'start again' : 'create'} ${plan.name} in ${r.place.dir}`,
@@ -86,7 +88,10 @@ export async function dryRun(r: UpRequest): Promise<string[]> {
       )
       return [`n${n.id}`, ...listeners, join(r.place.dir, `node${n.id}`)].join('  ')
     }),
-    ...Object.entries(plan.settings).map(([k, v]) => `set ${k}=${String(v)}`),
+    ...Object.entries({...plan.settings, ...plan.engineOptions?.properties}).map(
+      ([k, v]) => `set ${k}=${redacted(k, String(v))}`,
+    ),
+    ...(plan.engineOptions?.origin?.notes ?? []),
   ]
 }
 
@@ -98,7 +103,7 @@ export function up(r: UpRequest, who: Asker): Promise<UpResult> {
 async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
   const begun = performance.now()
   const entry = readCluster(r.place)
-  if (entry.spec) checkAsked(r, entry.spec)
+  if (entry.spec) await checkAsked(r, entry.spec)
   else if (r.controllers) plannedSize(r)
   if (entry.state === 'up' && entry.supervisor) {
     if (entry.spec && changesHost(entry.spec, r))
@@ -137,17 +142,18 @@ async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
 export async function scratch(
   r: Omit<UpRequest, 'place'> & {dir?: string; name?: string},
   who: Asker,
-): Promise<{client: SupervisorClient; snapshot: ClusterSnapshot; dir: string; tookMs: number}> {
+): Promise<{client: SupervisorClient; snapshot: ClusterSnapshot; dir: string; tookMs: number; notes: string[]}> {
   const begun = performance.now()
   r.signal?.throwIfAborted()
   if (r.controllers) plannedSize(r)
   const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
   const order = {...orderOf(request, dir), ownerPid: process.pid}
-  const said = await withStartLimit(request, who, signal => startSupervisor(order, {...request, signal}, []))
+  const notes: string[] = []
+  const said = await withStartLimit(request, who, signal => startSupervisor(order, {...request, signal}, notes))
   if ('busy' in said) throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `${dir} is in use by pid ${said.busy.pid}.`)
   const client = await SupervisorClient.connect(said.ready.socket, {...who, pid: process.pid})
-  return {client, snapshot: await client.snapshot(), dir, tookMs: performance.now() - begun}
+  return {client, snapshot: await client.snapshot(), dir, notes, tookMs: performance.now() - begun}
 }
 
 function orderOf(r: UpRequest, dir: string): SupervisorOrder {
@@ -175,7 +181,7 @@ function orderOf(r: UpRequest, dir: string): SupervisorOrder {
   }
 }
 
-function checkAsked(r: UpRequest, spec: ClusterSpec): void {
+async function checkAsked(r: UpRequest, spec: ClusterSpec): Promise<void> {
   const other = (message: string, next?: string): ChronikError =>
     new ChronikError('CHRONIK_OTHER_SETTINGS', EXIT.labState, message, {next})
   const {name} = r.place
@@ -212,6 +218,8 @@ function checkAsked(r: UpRequest, spec: ClusterSpec): void {
     )
   if (r.basePort !== undefined && r.basePort !== spec.nodes[0]?.kafkaPort)
     throw other(`${name} has Kafka ports from ${spec.nodes[0]?.kafkaPort}; you asked for ${r.basePort}.`)
+  const option = await otherOption(spec, r.engineOptions)
+  if (option) throw other(`${name} ${option}. That is fixed at creation: purge the cluster, or create another with -c.`)
   for (const [key, value] of Object.entries(r.settings ?? {})) {
     const known = spec.settings[key as keyof NodeSettings]
     if (value !== undefined && known !== value)

@@ -92,7 +92,7 @@ it.each([
   ['in-page-cache', 'an fsync'],
 ])('stores the promise %s with the cluster', async (promise, lacked) => {
   const stored = JSON.parse(JSON.stringify(await chooseEngine(file(COMMAND, `acknowledged: '${promise}'`))))
-  expect(lackedForSync(contractOf(stored).rules, {dir})).toBe(lacked)
+  expect(lackedForSync(contractOf(stored).rules, {})).toBe(lacked)
 })
 
 it('refuses an option that the engine would ignore', async () => {

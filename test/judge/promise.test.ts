@@ -15,7 +15,7 @@ const lost = (incident: Incident, of = KAFKA) => outcomeOf(incident.final(9_000,
 function attached(name?: 'kafka' | 'synced', runs?: 'kafka') {
   const contract = attachedContract(runs)
   const rules = rulesUnder(name, contract.rules)
-  const lacked = lackedForSync(rules, {dir: '/nonexistent'})
+  const lacked = lackedForSync(rules, {})
   return {
     ...about,
     engine: {...contract, rules},

@@ -9,7 +9,7 @@ it('accepts topics as a list, and settings as strings', async () => {
     settings: {'auto.create.topics.enable': 'false', 'num.partitions': 2},
   })
   expect(topics).toEqual({orders: {}})
-  expect(await configuredEngine(undefined, {}, set)).toEqual({
+  expect(await configuredEngine(undefined, {}, {set})).toEqual({
     settings: {'auto.create.topics.enable': false, 'num.partitions': 2},
   })
 })

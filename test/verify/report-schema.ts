@@ -92,6 +92,10 @@ export const reportSchema = z.strictObject({
       name: z.string(),
       nodes: count,
       engine: z.string(),
+      release: z.string().optional(),
+      settings: z.record(z.string(), z.string()).optional(),
+      warnings: z.array(z.string()).optional(),
+      notes: z.array(z.string()).optional(),
       program: z.strictObject({command: z.string(), instances: count}).optional(),
       directories: z.strictObject({before: z.string(), after: z.string()}).optional(),
     })

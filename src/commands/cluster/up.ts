@@ -5,13 +5,13 @@ import {formatDuration} from '../../base/units.ts'
 import {BaseCommand, whole} from '../../cli/base.ts'
 import {Caller} from '../../cli/caller.ts'
 import {clientLines, clientSettings} from '../../cli/client-settings.ts'
-import {chosenEngine, controllersFlag, engineFlags} from '../../cli/engine-choice.ts'
+import {chosenEngine, controllersFlag, engineFlags, settingFlags} from '../../cli/engine-choice.ts'
 import {refusals} from '../../cli/refusals.ts'
 import {listenersJson, upTable} from '../../cli/status-table.ts'
 import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
-import {contractOf} from '../../engines/index.ts'
+import {contractOf, engineWord} from '../../engines/index.ts'
 import {exposureWarning} from '../../supervisor/files/client-host.ts'
 import {readCluster} from '../../supervisor/registry.ts'
 import {FIRST_START_MS} from '../../supervisor/start-limit.ts'
@@ -23,7 +23,7 @@ export default class ClusterUp extends BaseCommand {
   static override summary =
     'Create a cluster, or start one that `down` stopped. Returns when every partition has a leader.'
   static override usage =
-    '[-n N] [--controllers N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--host IP] [--advertised-host NAME] [--set K=V]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
+    '[-n N] [--controllers N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--host IP] [--advertised-host NAME] [--set K=V]... [--config FILE] [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
   static override examples = ['chronik cluster up', 'chronik cluster up -c five -n 5 --set timing=calm']
   static override flags = {
     nodes: whole({
@@ -46,12 +46,7 @@ export default class ClusterUp extends BaseCommand {
     }),
     host: Flags.string({helpValue: 'IP', summary: 'IPv4 address on which the client ports listen (127.0.0.1)'}),
     'advertised-host': Flags.string({helpValue: 'NAME', summary: 'host that brokers advertise to clients (--host)'}),
-    set: Flags.string({
-      helpValue: 'K=V',
-      multiple: true,
-      multipleNonGreedy: true,
-      summary: 'engine setting or topic default, such as timing=calm or wal.profile=medium',
-    }),
+    ...settingFlags,
     seed: Flags.string({helpValue: 'S', summary: 'random seed'}),
     disk: Flags.option({
       options: ['plain', 'lossy'] as const,
@@ -74,7 +69,7 @@ export default class ClusterUp extends BaseCommand {
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterUp.flags>): Promise<ExitCode> {
     if (flags.seed !== undefined && !/^[0-9a-f]{1,16}$/.test(flags.seed))
       throw new UsageError(`--seed ${flags.seed}: 1 to 16 of 0-9 a-f`)
-    const {engine, engineOptions, settings} = await chosenEngine(flags)
+    const {engine, engineOptions, settings} = await chosenEngine({...this.#storedEngine(flags), ...flags})
     if (flags.security !== undefined && !contractOf({engine, engineOptions}).bundled)
       throw new UsageError('--security is for --engine embedded')
     if (flags['no-tls'] && flags.security !== 'sasl' && flags.security !== 'acl')
@@ -149,6 +144,15 @@ export default class ClusterUp extends BaseCommand {
     }
   }
 
+  /** Settings for a stored cluster are those of its engine, even without --engine. */
+  #storedEngine(flags: Interfaces.InferredFlags<typeof ClusterUp.flags>): Partial<typeof flags> {
+    const spec =
+      flags.engine || flags.scratch || !(flags.set ?? flags.config) ? undefined : readCluster(this.place()).spec
+    const options = spec?.engineOptions
+    if (!options || options.attached) return {}
+    return {engine: engineWord(spec), binary: options.binary, 'kafka-home': options.kafkaHome}
+  }
+
   #print(snapshot: ClusterSnapshot): void {
     this.out(upTable(snapshot))
     const settings = clientSettings(snapshot)
@@ -160,6 +164,7 @@ export default class ClusterUp extends BaseCommand {
     if (this.placeTyped) throw new UsageError('--scratch creates a temporary cluster and does not accept -c or --dir')
     const caller = new Caller()
     const up = await scratch(request, this.asker)
+    for (const line of up.notes) if (!this.quiet && !this.asJson) this.err(line)
     warnIfExposed(up.snapshot)
     if (this.asJson) this.json(inJson({...up, created: true, alreadyUp: false}))
     else this.#print(up.snapshot)
@@ -182,7 +187,8 @@ function inJson({
   created,
   alreadyUp,
   tookMs,
-}: Pick<UpResult, 'snapshot' | 'created' | 'alreadyUp' | 'tookMs'>) {
+  notes,
+}: Pick<UpResult, 'notes' | 'snapshot' | 'created' | 'alreadyUp' | 'tookMs'>) {
   const {cluster, bootstrap, dir, nodes} = snapshot
   const security = clientSettings(snapshot)
   return {
@@ -193,6 +199,7 @@ function inJson({
     bootstrap,
     ...(security ? {security} : {}),
     dir,
+    ...(notes.length > 0 ? {notes} : {}),
     nodes: nodes.map(n => ({
       id: n.id,
       pid: n.pid ?? null,

@@ -36,7 +36,7 @@ export default class VerifyApp extends BaseCommand {
     if (!/^[0-9a-f]{1,16}$/.test(seed)) throw new UsageError(`--seed ${oneLine(seed)}: use 1 to 16 of 0-9 a-f`)
     const app = {...appSpecOf(flags), nemesis: nemesisOf(flags), flags: typed(given)}
     const only = stepsOf(flags)
-    const [engine, second] = await chosenEngines(flags)
+    const [engine, second] = await chosenEngines({...flags, config: undefined})
     if (second) throw new UsageError('verify app takes one engine')
     const lab = appLab()
     const request: RunRequest = {

@@ -3,7 +3,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand, whole} from '../../cli/base.ts'
-import {chosenEngines, controllersFlag, engineFlags} from '../../cli/engine-choice.ts'
+import {chosenEngines, controllersFlag, engineFlags, settingFlags} from '../../cli/engine-choice.ts'
 import {clearLine, LiveRun} from '../../cli/live-run.ts'
 import {rateFlag} from '../../cli/rate.ts'
 import {interruptedText, selfTestText} from '../../cli/render/self-test.ts'
@@ -29,7 +29,7 @@ export default class Verify extends BaseCommand {
   static override summary =
     'Run test suites that inject faults and check for data loss. Uses a temporary cluster unless -c NAME is given.'
   static override usage =
-    'SUITE|FILE... [-n N] [--controllers N] [-e ENGINE] [--seed S] [--plant NAME] [--power-loss] [--repeat N] [-j N] [--shard I/N] [--rate R/s] [--fail-fast] [--rerun-failed] [--keep failed|always] [--out DIR] | --self-test'
+    'SUITE|FILE... [-n N] [--controllers N] [-e ENGINE] [--set K=V]... [--config FILE] [--seed S] [--plant NAME] [--power-loss] [--repeat N] [-j N] [--shard I/N] [--rate R/s] [--fail-fast] [--rerun-failed] [--keep failed|always] [--out DIR] | --self-test'
   static override examples = [
     'chronik verify recovery',
     'chronik verify recovery --plant guess-payload-kind',
@@ -42,6 +42,7 @@ export default class Verify extends BaseCommand {
     nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes in the temporary cluster (default: 3)'}),
     controllers: controllersFlag,
     ...engineFlags,
+    ...settingFlags,
     engine: Flags.string({
       char: 'e',
       helpValue: 'LIST',
@@ -107,6 +108,8 @@ export default class Verify extends BaseCommand {
     if (this.placeTyped && (flags.jobs ?? 1) > 1)
       throw new UsageError('--jobs needs temporary clusters: a named cluster takes one run at a time.')
     const repeat = flags.repeat ?? 1
+    if (this.placeTyped && (flags.set ?? flags.config))
+      throw new UsageError('--set and --config apply only to temporary clusters; a named one has its own settings')
     const engines = await chosenEngines(flags)
     const many = shard !== undefined || jobs.length * repeat * engines.length > 1
     const {controllers} = flags
@@ -190,13 +193,14 @@ export default class Verify extends BaseCommand {
   #clusterFlag(flags: Interfaces.InferredFlags<typeof Verify.flags>): string | undefined {
     if (this.placeTyped) return '-c'
     if (flags.nodes !== undefined) return '--nodes'
+    if (flags.set) return '--set'
     if (flags['power-loss']) return '--power-loss'
     return (flags.engine ?? DEFAULT_ENGINE) === DEFAULT_ENGINE ? undefined : '--engine'
   }
 
   /** Every suite on every engine to which it applies; the others are named at once, and not begun. */
   #applicable(jobs: readonly Job[], engines: Engines): Array<Job & Engines[number]> {
-    const all = jobs.flatMap(job => engines.map(e => ({...job, ...e})))
+    const all = jobs.flatMap(job => engines.map(e => ({...e, ...job})))
     const reasons = all.map(t => whyNotFor(t.lab, contractOf(t)))
     const applies = all.filter((_, i) => reasons[i] === undefined)
     if (applies.length === all.length) return all
@@ -218,6 +222,8 @@ export default class Verify extends BaseCommand {
       'nodes',
       'controllers',
       'engine',
+      'set',
+      'config',
       'phase',
       'plant',
       'power-loss',
@@ -309,7 +315,12 @@ export default class Verify extends BaseCommand {
 
 type Engines = Awaited<ReturnType<typeof chosenEngines>>
 type Job = Pick<RunRequest, 'lab'> &
-  Partial<Pick<RunRequest, 'seed' | 'nodes' | 'controllers' | 'plant' | 'powerLoss' | 'engine' | 'engineOptions'>>
+  Partial<
+    Pick<
+      RunRequest,
+      'seed' | 'nodes' | 'controllers' | 'plant' | 'powerLoss' | 'engine' | 'engineOptions' | 'typedSettings'
+    >
+  >
 
 /**
  * Which labs are meant. `all` is every suite that exists; without any the suites are listed. Trials bring their own
@@ -345,7 +356,9 @@ function chosen(words: readonly string[], phase: number | undefined, clusterFlag
 
 /** What did not pass when it was last run. Everything about it is as it was then. */
 async function rerun(words: readonly string[], flags: Record<string, unknown>): Promise<Job[]> {
-  const other = ['phase', 'seed', 'plant', 'power-loss', 'nodes', 'controllers'].find(name => flags[name] !== undefined)
+  const other = ['phase', 'seed', 'plant', 'power-loss', 'nodes', 'controllers', 'set', 'config'].find(
+    name => flags[name] !== undefined,
+  )
   if (words.length > 0 || other !== undefined)
     throw new UsageError(
       '--rerun-failed reuses the suites, seeds, nodes and planted bugs of the failed runs; do not specify any',

@@ -1,4 +1,4 @@
-import type {EngineContract} from '../api.ts'
+import type {EngineContract, EngineRules} from '../api.ts'
 
 export const CLUSTER_METADATA = '__cluster_metadata/0'
 
@@ -29,6 +29,34 @@ const CONFORMANCE = {
   'super.users': 'User:ANONYMOUS',
 }
 
+const SAFE_SETTINGS: EngineRules['safeSettings'] = [
+  {
+    name: 'unclean.leader.election.enable',
+    safe: 'false',
+    protects: 'last-replica',
+    risk: 'a stale replica can become leader and discard records',
+  },
+  {name: 'min.insync.replicas', safe: 2, protects: 'last-replica', risk: 'acks=all can mean a single copy'},
+  {
+    name: 'offsets.topic.replication.factor',
+    safe: 3,
+    protects: 'offsets',
+    risk: 'one failed node can block or lose committed offsets',
+  },
+  {
+    name: 'transaction.state.log.replication.factor',
+    safe: 3,
+    protects: 'transactions',
+    risk: 'one failed node can block or lose transactions',
+  },
+  {
+    name: 'transaction.partition.verification.enable',
+    safe: 'true',
+    protects: 'transactions',
+    risk: 'a late write can block read_committed consumers',
+  },
+]
+
 /** What Kafka promises in KRaft mode, and how its state may change (KIP-595, KIP-966). */
 export const contract: EngineContract = {
   metadataGroup: CLUSTER_METADATA,
@@ -44,6 +72,8 @@ export const contract: EngineContract = {
     cutOffNodesMislead: true,
     leadsWithoutQuorum: false,
     syncsOnlyWith: {name: 'flush.messages', brokerName: 'log.flush.interval.messages', value: '1'},
+    describesConfigs: true,
+    safeSettings: SAFE_SETTINGS,
     acksFromIsr: true,
     catchesUpByIsr: true,
     conformsWith: CONFORMANCE,

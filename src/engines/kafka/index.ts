@@ -1,4 +1,5 @@
 import {defineEngine} from '../api.ts'
+import {configure} from './configure.ts'
 import {contract} from './contract.ts'
 import {findKafka, installedReleases, KAFKA_VERSION} from './find.ts'
 import {format} from './format.ts'
@@ -14,6 +15,7 @@ export const kafkaDefinition = defineEngine({
   separateControllers: true,
   portLayout: {first: 29_092, step: 20, offsets: {peer: 1}, listenOffset: 2, peerProtocol: 'kafka'},
   accepts: ['kafkaHome', 'properties', 'release'],
+  configure,
   latestRelease: KAFKA_VERSION,
   release: options => findKafka(options).version,
   defaults: env => ({kafkaHome: env.KAFKA_HOME, jvmOptions: env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g) ?? undefined}),

@@ -1,4 +1,5 @@
 import {Buffer} from 'node:buffer'
+import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
 import type {Addresses, EngineNode, NodeSettings} from '../api.ts'
 import {isOlder} from '../releases.ts'
 
@@ -38,6 +39,22 @@ const SMALL: Record<string, string> = {
 const OF_BROKER: Readonly<Record<string, string>> = {
   'flush.messages': 'log.flush.interval.messages',
   'flush.ms': 'log.flush.interval.ms',
+  'retention.ms': 'log.retention.ms',
+  'retention.bytes': 'log.retention.bytes',
+  'segment.bytes': 'log.segment.bytes',
+  'segment.ms': 'log.roll.ms',
+  'cleanup.policy': 'log.cleanup.policy',
+  'max.message.bytes': 'message.max.bytes',
+}
+
+export function brokerName(name: string): string {
+  return Object.hasOwn(OF_BROKER, name) ? OF_BROKER[name] : name
+}
+
+/** A short session would expire between the user's heartbeats. */
+function quickTiming(properties: Record<string, string>): Record<string, string> {
+  const {'broker.session.timeout.ms': _, ...withoutSession} = QUICK
+  return 'broker.heartbeat.interval.ms' in properties ? withoutSession : QUICK
 }
 
 /**
@@ -50,6 +67,12 @@ export function serverProperties(node: EngineNode, release: string): string {
     node.roles.map(role => (role === 'broker' ? `PLAINTEXT://${client}` : `CONTROLLER://${peer}`)).join(',')
   const replicas = String(settings['default.replication.factor'])
   const inSync = String(settings['min.insync.replicas'])
+  const {properties = {}, origin} = node.options
+  // With the user's file, Kafka's own topics have its defaults, as far as there are brokers for them.
+  const brokers = members.filter(m => m.roles.includes('broker')).length
+  const internal = origin?.file
+    ? {replicas: String(Math.min(3, brokers)), inSync: brokers < 3 ? '1' : '2'}
+    : {replicas, inSync}
   const all: Record<string, string> = {
     'process.roles': node.roles.join(','),
     'node.id': String(node.id),
@@ -67,39 +90,33 @@ export function serverProperties(node: EngineNode, release: string): string {
     // that gives them no time.
     'initial.broker.registration.timeout.ms': '3600000',
     'default.replication.factor': replicas,
-    'offsets.topic.replication.factor': replicas,
-    'transaction.state.log.replication.factor': replicas,
-    'share.coordinator.state.topic.replication.factor': replicas,
+    'offsets.topic.replication.factor': internal.replicas,
+    'transaction.state.log.replication.factor': internal.replicas,
+    'share.coordinator.state.topic.replication.factor': internal.replicas,
     'min.insync.replicas': inSync,
-    'transaction.state.log.min.isr': inSync,
-    'share.coordinator.state.topic.min.isr': inSync,
+    'transaction.state.log.min.isr': internal.inSync,
+    'share.coordinator.state.topic.min.isr': internal.inSync,
     'num.partitions': String(settings['num.partitions']),
     'auto.create.topics.enable': String(settings['auto.create.topics.enable']),
     'message.max.bytes': String(settings['message.max.bytes']),
     ...logProperties(settings),
     'replica.lag.time.max.ms': String(settings['replica.lag.time.max.ms']),
     'connections.max.reauth.ms': String(settings['connections.max.reauth.ms'] ?? 0),
-    ...(settings.timing === 'calm' ? {} : QUICK),
+    ...(settings.timing === 'calm' ? {} : quickTiming(properties)),
     ...SMALL,
-    ...node.options.properties,
   }
+  for (const [name, value] of Object.entries(properties)) all[brokerName(name)] = value
   // Older releases refuse to advertise a controller. They find it through the voters.
   if (isOlder(release, '3.9')) {
     all['advertised.listeners'] = (all['advertised.listeners'] ?? '').replace(/,?CONTROLLER:[^,]*/, '')
     if (all['advertised.listeners'] === '') delete all['advertised.listeners']
   }
   return Object.entries(all)
-    .map(([key, value]) => `${OF_BROKER[key] ?? key}=${escaped(value)}\n`)
+    .map(([key, value]) => `${key}=${escaped(value)}\n`)
     .join('')
 }
 
-/** From these values up, Kafka keeps its own defaults. */
-const ORDINARY = {
-  'segment.ms': 1_800_000,
-  'snapshot.interval.entries': 1_000,
-  'log.retention.check.interval.ms': 30_000,
-}
-const SEGMENT_BYTES_MIN = 1 << 20
+export const SEGMENT_BYTES_MIN = 1 << 20
 /** Roughly what a lab's workload appends to one partition. */
 const BYTES_PER_MS = 8
 /** Roughly the size of one batch in the metadata log. */
@@ -107,23 +124,24 @@ const METADATA_ENTRY_BYTES = 128
 
 /** Kafka's equivalents of the settings with which labs get many segments, snapshots and cleaner runs in little time. */
 function logProperties(settings: NodeSettings): Record<string, string> {
-  const isLow = (name: keyof typeof ORDINARY): boolean => settings[name] < ORDINARY[name]
+  // At chronik's defaults, Kafka keeps its own.
+  const isSet = (name: keyof NodeSettings): boolean => settings[name] !== DEFAULT_SETTINGS[name]
+  const isLow = (name: 'segment.ms'): boolean => settings[name] < DEFAULT_SETTINGS[name]
   const bytes = settings['segment.bytes']
   const properties: Record<string, number> = {'log.segment.bytes': Math.max(bytes, SEGMENT_BYTES_MIN)}
-  if (isLow('segment.ms')) {
-    properties['log.roll.ms'] = settings['segment.ms']
-    properties['metadata.log.segment.ms'] = settings['segment.ms']
-  }
+  for (const name of ['segment.ms', 'retention.ms', 'retention.bytes'] as const)
+    if (isSet(name)) properties[brokerName(name)] = settings[name]
+  if (isLow('segment.ms')) properties['metadata.log.segment.ms'] = settings['segment.ms']
   // Kafka rejects smaller segments, so they roll by time instead.
   if (bytes < SEGMENT_BYTES_MIN)
     properties['log.roll.ms'] = Math.min(settings['segment.ms'], Math.ceil(bytes / BYTES_PER_MS))
-  if (isLow('snapshot.interval.entries')) {
+  if (isSet('snapshot.interval.entries')) {
     properties['metadata.log.max.record.bytes.between.snapshots'] =
       settings['snapshot.interval.entries'] * METADATA_ENTRY_BYTES
     // Deletes the closed segments that the newest snapshot covers. KafkaRaftClient does so once a minute.
     if (isLow('segment.ms')) properties['metadata.max.retention.bytes'] = 0
   }
-  if (isLow('log.retention.check.interval.ms')) {
+  if (isSet('log.retention.check.interval.ms')) {
     properties['log.retention.check.interval.ms'] = settings['log.retention.check.interval.ms']
     properties['log.cleaner.backoff.ms'] = settings['log.retention.check.interval.ms']
   }

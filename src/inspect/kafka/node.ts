@@ -207,6 +207,7 @@ function quorumState(files: ReadOnlyFiles, path: string, reading: GroupReading, 
   const found: HardStateFound = {...place, term: state.leaderEpoch, vote: Math.max(state.votedId, 0)}
   reading.hardState = found
   reading.votes = [found]
+  if (state.leaderId > 0) reading.termLeader = state.leaderId
 }
 
 /** The records that clients wrote, as they are in the segments. */

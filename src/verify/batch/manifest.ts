@@ -1,6 +1,7 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageVersion} from '../../base/package-root.ts'
+import {redactedPair} from '../../base/secrets.ts'
 import {SHARD_FILE} from '../run/runs.ts'
 import type {Shard} from './schedule.ts'
 
@@ -33,12 +34,19 @@ const LOCAL_FLAGS: ReadonlySet<string> = new Set([
 ])
 
 /** Call it before the first run: then the finished runs of a shard that is killed can still be merged. */
-export function writeManifest(dir: string, shard: Shard, runs: ShardManifest['runs'], flags: object): void {
+export function writeManifest(
+  dir: string,
+  shard: Shard,
+  runs: ShardManifest['runs'],
+  {set, ...flags}: {set?: string[]},
+): void {
   const manifest: ShardManifest = {
     schema: 1,
     chronik: packageVersion(),
     ...shard,
-    flags: Object.fromEntries(Object.entries(flags).filter(([name]) => !LOCAL_FLAGS.has(name))),
+    flags: Object.fromEntries(
+      Object.entries({...flags, set: set?.map(redactedPair)}).filter(([name]) => !LOCAL_FLAGS.has(name)),
+    ),
     runs: runs.map(({id, shard}) => ({id, shard})),
   }
   writeFileSync(join(dir, SHARD_FILE), `${JSON.stringify(manifest, null, 2)}\n`, {mode: 0o600})

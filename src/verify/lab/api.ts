@@ -379,7 +379,7 @@ export interface LoadSpec {
   transactionOpenMs?: number
   /** Use only idempotent producers, which retry until they get a response. Without broker support they are plain. */
   idempotent?: true
-  /** Replication factor, limited to the number of nodes. Default: 3. */
+  /** Replication factor, limited to the number of nodes. Default: the cluster's, usually 3. */
   replicas?: number
   /**
    * Also run the background workload. It creates, extends and deletes topics, joins a group and commits offsets, writes

@@ -43,6 +43,8 @@ export interface LoadWorld {
   /** Appears in every value, so that values of two runs never meet. */
   tag: string
   rate: number | undefined
+  /** The cluster's replication factor for new topics. */
+  defaultReplicas: number
   seed: number
   /** A new leader may take so long, ms. */
   patienceMs: number
@@ -86,7 +88,7 @@ export class LabLoad implements Load {
   readonly #driver: LogDriver
   readonly #workloads = new Workloads()
   #topic = ''
-  #replicas = 3
+  #replicas: number | undefined
   #stopping = false
   #basic: BasicWorkload | undefined
   #groups: GroupWorkload[] = []
@@ -110,7 +112,7 @@ export class LabLoad implements Load {
   }
 
   get replicas(): number {
-    return Math.min(this.#replicas, this.#world.replicas())
+    return Math.min(this.#replicas ?? this.#world.defaultReplicas, this.#world.replicas())
   }
 
   get #acknowledgedOn(): readonly number[] {
@@ -121,7 +123,7 @@ export class LabLoad implements Load {
     if (this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
     const {clients, rate, tag} = this.#world
     this.#topic = spec.topic ?? `verify-${tag}`
-    this.#replicas = spec.replicas ?? 3
+    this.#replicas = spec.replicas
     this.#basic = new BasicWorkload(this.#worldWith(this.#driver), {
       topic: this.#topic,
       // A topic that is created automatically may have only one.

@@ -6,7 +6,18 @@ import {codeBlock, codeCell, codeSpan, labelledCommand, text} from './markdown-t
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
 import {subjectOf} from './service-name.ts'
-import {atRun, machineWords, notPassed, resultLine, runOutcome, seconds, TIME_WORDS, WORD, whereWords} from './text.ts'
+import {
+  atRun,
+  engineWords,
+  machineWords,
+  notPassed,
+  resultLine,
+  runOutcome,
+  seconds,
+  TIME_WORDS,
+  WORD,
+  whereWords,
+} from './text.ts'
 
 const IN_TABLE = {...WORD, fail: '**FAIL**', lost: '**LOST**'} as const
 
@@ -21,7 +32,7 @@ export function markdownReport(report: Report): string {
   if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [
     cluster
-      ? `${text(whereWords(cluster))}, ${sizeInWords(cluster.nodes, cluster.controllers)}, ${text(cluster.engine)}`
+      ? `${text(whereWords(cluster))}, ${sizeInWords(cluster.nodes, cluster.controllers)}, ${text(engineWords(cluster))}`
       : 'no cluster',
     ...(cluster?.directories ? [] : [`seed ${codeSpan(report.seed)}`]),
     ...(report.powerLoss ? ['power loss on every kill'] : []),
@@ -30,6 +41,7 @@ export function markdownReport(report: Report): string {
     report.startedAt,
   ]
   out.push(facts.join(' · '), '')
+  for (const warning of cluster?.warnings ?? []) out.push(`**Unsafe setting:** ${text(warning)}`, '')
   for (const finding of report.findings ?? []) out.push(text(finding), '')
   if (report.error) out.push(`The run ended early: ${text(report.error.message)}`, '')
 
@@ -73,6 +85,14 @@ export function markdownReport(report: Report): string {
       `Workload: ${l.sent} writes sent (${l.rate}/s target${l.sentPerSecond === undefined ? '' : `, ${l.sentPerSecond}/s measured`}), ${l.acknowledged} acknowledged, ${l.failed} rejected, ${l.undecided} indeterminate, ${l.readBack} read back.`,
       '',
     )
+  }
+  if (cluster?.settings) {
+    out.push(
+      '<details><summary>Settings in force</summary>',
+      '',
+      ...(cluster.notes ?? []).flatMap(note => [text(note), '']),
+    )
+    out.push(codeBlock(Object.entries(cluster.settings).map(pair => pair.join('='))), '', '</details>', '')
   }
   out.push('<details><summary>All checks</summary>', '', '| | check | | seen |', '|---|---|---|---|')
   // What a lab compares itself has no check of chronik's behind it.

@@ -1,4 +1,4 @@
-import {DEFAULT_ENGINE} from '../../engines/index.ts'
+import {DEFAULT_ENGINE, withRelease} from '../../engines/index.ts'
 import {outcomeOf, worst} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
 import type {NumberedVerdict} from '../run/host-protocol.ts'
@@ -38,7 +38,9 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
 
 /** A run whose cluster never came up names its engine only in the command that repeats it. */
 function engineOf({cluster, again}: Report): string {
-  return cluster?.engine ?? /--engine (\S+)/.exec(again)?.[1] ?? DEFAULT_ENGINE
+  const typed = /--engine (\S+)/.exec(again)?.[1]
+  if (cluster?.release && typed?.includes('@')) return withRelease(cluster.engine, cluster.release)
+  return cluster?.engine ?? typed ?? DEFAULT_ENGINE
 }
 
 function timeWords(ms: number): string {

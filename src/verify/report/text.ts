@@ -83,3 +83,8 @@ export function sameState(before: StateSaid | undefined, after: StateSaid | unde
     field => before[field] === undefined || after[field] === undefined || before[field] === after[field],
   )
 }
+
+/** `kafka 4.3.1` */
+export function engineWords({engine, release}: {engine: string; release?: string}): string {
+  return release ? `${engine} ${release}` : engine
+}

@@ -11,7 +11,7 @@ import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../r
 import {causeOf, type Finding, failuresIn, notOfferedIn, unknownsIn} from './findings.ts'
 import {type Report, verdictsOf} from './report.ts'
 import {topicsOfService} from './service-name.ts'
-import {atRun, resultLine, sameState, seconds, whereWords} from './text.ts'
+import {atRun, engineWords, resultLine, sameState, seconds, whereWords} from './text.ts'
 
 /** Letters of what was found, in the line of a check after the first that failed. */
 const SHORT = 100
@@ -50,7 +50,7 @@ export function headLine(o: {
   const {cluster} = o
   if (cluster.directories)
     return oneLine(
-      `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${cluster.engine}`,
+      `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${engineWords(cluster)}`,
     )
   const planted = o.plant ? `, planted ${o.plant}` : ''
   const {program} = cluster
@@ -59,8 +59,15 @@ export function headLine(o: {
     : ''
   const untouched = cluster.scratch ? ' (default is not touched)' : ''
   return oneLine(
-    `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${cluster.engine}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
+    `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${engineWords(cluster)}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
   )
+}
+
+/** What the user should know about the cluster's settings before the first step. */
+export function settingLines({notes = [], warnings = []}: ClusterReport, look: Look): string[] {
+  const lines = (word: string, texts: string[]): string[] =>
+    texts.flatMap(text => hanging(`${word}  `, oneLine(text), look.columns))
+  return [...lines(look.paint('NOTE', 'dim'), notes), ...lines(look.paint('WARN', 'warn'), warnings)]
 }
 
 /** One line for a step, when it ends. What its checks found follows the last step, each finding once. */
@@ -270,6 +277,7 @@ export function interruptedLine(report: Report, look: Look): string {
 export function reportLines(report: Report, look: Look): string[] {
   const lines: string[] = []
   if (report.cluster) lines.push(...wrapWords(headLine({...report, cluster: report.cluster}), look.columns))
+  if (report.cluster) lines.push(...settingLines(report.cluster, look))
   for (const step of report.steps) lines.push(...stepLines(step, look))
   lines.push(...afterSteps(report, look))
   if (report.error) lines.push(errorLine(report.error, look))

@@ -11,8 +11,8 @@ export interface Again {
   promise?: PromiseName
   nodes?: number
   controllers?: number
-  /** The flags that chose its engine. */
-  engineFlags?: {engine: string; binary?: string; 'kafka-home'?: string}
+  /** The flags that chose and configured its engine. */
+  engineFlags?: {engine?: string; binary?: string; 'kafka-home'?: string; set?: string[]; config?: string}
 }
 
 /**
@@ -23,16 +23,24 @@ export function failedRuns(root?: string): Again[] {
   const seen = new Set<string>()
   const found: Again[] = []
   for (const {report} of listRuns(root)) {
-    const after = (words: string): string | undefined => report && wordAfter(words, report.again)
+    const after = (words: string): string | undefined => report && wordsAfter(words, report.again)[0]
     const [typed, engine] = [after('^chronik verify'), after(' --engine')]
     const key = `${typed} ${engine}`
     if (!report || typed === undefined || seen.has(key) || report.cluster?.program) continue
     seen.add(key)
     if ((report.result === 'pass' && !report.interrupted) || report.cluster?.scratch === false) continue
+    const set = wordsAfter(' --set', report.again)
+    const engineFlags = {
+      engine,
+      binary: after(' --binary'),
+      'kafka-home': after(' --kafka-home'),
+      set,
+      config: after(' --config'),
+    }
     found.push({
       typed,
       seed: report.seed,
-      ...(engine ? {engineFlags: {engine, binary: after(' --binary'), 'kafka-home': after(' --kafka-home')}} : {}),
+      ...(engine || set.length > 0 ? {engineFlags} : {}),
       ...(report.plant ? {plant: report.plant} : {}),
       ...(report.powerLoss ? {powerLoss: true} : {}),
       ...(report.promise ? {promise: report.promise} : {}),
@@ -44,8 +52,8 @@ export function failedRuns(root?: string): Again[] {
   return found
 }
 
-/** The word that follows `pattern` in a command, without its quotes. */
-function wordAfter(pattern: string, command: string): string | undefined {
-  const word = new RegExp(String.raw`${pattern} ('(?:[^']|'\\'')*'|\S+)`).exec(command)?.[1]
-  return word?.startsWith("'") ? word.slice(1, -1).replaceAll("'\\''", "'") : word
+/** The words that follow `pattern` in a command, without their quotes. */
+function wordsAfter(pattern: string, command: string): string[] {
+  const matches = command.matchAll(new RegExp(String.raw`${pattern} ('(?:[^']|'\\'')*'|\S+)`, 'g'))
+  return [...matches].map(([, word]) => (word.startsWith("'") ? word.slice(1, -1).replaceAll("'\\''", "'") : word))
 }

@@ -37,7 +37,7 @@ export interface HostRequest {
   /** Only these steps, by title; the others are passed over. */
   only?: string[]
   /** Engine and topic defaults of a scratch cluster; they win over the lab's. */
-  settings?: Record<string, number | string>
+  settings?: Record<string, number | string | boolean>
   /** The program that is put on trial. */
   app?: AppSpec & {nemesis?: NemesisSpec}
   /** The user's limit for the whole run, which replaces the one for the start of a scratch cluster. */
@@ -93,6 +93,13 @@ export interface ClusterReport {
   /** How many of the nodes are separate controllers. */
   controllers?: number
   engine: string
+  release?: string
+  /** The settings in force that are not defaults, or that affect durability. Secrets are redacted. */
+  settings?: Record<string, string>
+  /** One sentence for each setting that is known to be unsafe. */
+  warnings?: string[]
+  /** What became of the user's settings. */
+  notes?: string[]
   /** The program that was on trial: as it was typed, and how often it ran. */
   program?: {command: string; instances: number; inputs?: string[]; outputs?: string[]}
   /** No cluster at all: directories of a run made elsewhere were judged. */

@@ -1,9 +1,7 @@
 // The promise that a run holds its cluster to: the engine's own, or the one named by `--promise`.
 import type {EngineRules} from '../../contracts/engine.ts'
-import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {contractOf} from '../../engines/index.ts'
 import type {DurabilityPromise, TopicOrder} from '../../judge/evidence.ts'
-import {readSpec} from '../../supervisor/files/spec.ts'
 
 export const PROMISES = ['synced', 'kafka'] as const
 export type PromiseName = (typeof PROMISES)[number]
@@ -21,12 +19,11 @@ export function rulesUnder(name: PromiseName | undefined, rules: EngineRules): E
 /** The setting that this cluster lacks to fsync before it acknowledges; undefined: it does fsync first. */
 export function lackedForSync(
   {syncsOnlyWith, acksBeforeFsync}: EngineRules,
-  {dir}: Pick<ClusterSnapshot, 'dir'>,
+  settings: Readonly<Record<string, string>>,
 ): string | undefined {
   if (!syncsOnlyWith) return acksBeforeFsync ? 'an fsync' : undefined
   const {name, brokerName = name, value} = syncsOnlyWith
-  const properties = readSpec(dir)?.engineOptions?.properties ?? {}
-  return [name, brokerName].some(key => properties[key] === value) ? undefined : `${name}=${value}`
+  return [name, brokerName].some(key => settings[key] === value) ? undefined : `${name}=${value}`
 }
 
 export function promiseOf(o: {

@@ -8,11 +8,13 @@ import {execa} from 'execa'
 import {ChronikError, EXIT, environmentError, isDiskFull} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {packageVersion, programArgs} from '../../base/package-root.ts'
+import {redactedPair} from '../../base/secrets.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
 import {formatRate} from '../../base/units.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
 import {engineWord} from '../../engines/index.ts'
+import type {TypedSettings} from '../../engines/settings.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
 import {given} from '../../io/node/given-time.ts'
 import {worstLoss, worstOfRun} from '../../judge/verdict.ts'
@@ -57,7 +59,9 @@ export interface RunRequest {
   rate?: number
   /** Only these steps of the lab, by title. */
   only?: string[]
-  settings?: Record<string, number | string>
+  settings?: HostRequest['settings']
+  /** For the command that repeats the run. */
+  typedSettings?: TypedSettings
   /** The program that is put on trial, and the flags that say how, as they are typed. */
   app?: NonNullable<HostRequest['app']> & {flags: string}
   failFast?: boolean
@@ -340,6 +344,8 @@ function againCommand(r: RunRequest): string {
   if (r.engine) words.push(`--engine ${quoted(engineWord(r))}`)
   if (r.engineOptions?.binary) words.push(`--binary ${quoted(r.engineOptions.binary)}`)
   if (r.engineOptions?.kafkaHome) words.push(`--kafka-home ${quoted(r.engineOptions.kafkaHome)}`)
+  if (r.typedSettings?.config) words.push(`--config ${quoted(r.typedSettings.config)}`)
+  for (const pair of r.typedSettings?.set ?? []) words.push(`--set ${quoted(redactedPair(pair))}`)
   if (r.plant) words.push(`--plant ${r.plant}`)
   if (r.powerLoss) words.push('--power-loss')
   if (r.promise) words.push(`--promise ${r.promise}`)

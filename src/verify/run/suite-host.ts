@@ -45,6 +45,7 @@ import {LabStopped, TrialRun} from '../lab/trial.ts'
 import {LabVisitor} from '../lab/visitor.ts'
 import type {HostLine, HostRequest, NumberedVerdict} from './host-protocol.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
+import {settingsInForce, settingsReport} from './settings-in-force.ts'
 
 /** Every time and every limit of a run is of this clock: what a busy machine withholds accuses nobody. */
 const now = (): number => given.now()
@@ -89,7 +90,8 @@ async function onCluster(
   const contract = contractOf(snapshot)
   const seed = new SeededRandom(request.seed).u32()
   const rules = rulesUnder(request.promise, contract.rules)
-  const lacked = lackedForSync(rules, snapshot)
+  const inForce = await settingsInForce(snapshot, rules)
+  const lacked = lackedForSync(rules, inForce.values)
   const book = new EvidenceBook(now)
   const history = new HistoryFile(join(request.runDir, 'history.jsonl'), now)
   const labCluster = new LabCluster({
@@ -124,6 +126,7 @@ async function onCluster(
     history,
     tag: `${request.seed}-${Math.floor(Date.now() / 1_000).toString(36)}`,
     rate: request.rate,
+    defaultReplicas: inForce.replicas,
     seed,
     patienceMs: labCluster.patienceMs,
     now,
@@ -174,7 +177,7 @@ async function onCluster(
       name: request.promise,
       rules,
       lacked,
-      inSyncMin: snapshot.settings['min.insync.replicas'],
+      inSyncMin: inForce.inSyncMin,
       topicOrders: book.evidence.topicOrders,
     }),
     lacks: labCluster.lacks,
@@ -236,7 +239,10 @@ async function onCluster(
     const {command, instances = 0, inputs, outputs} = request.app ?? {}
     const program = command && {program: {command: command.map(shellWord).join(' '), instances, inputs, outputs}}
     const controllers = snapshot.controllers?.length ?? request.controllers
-    say({say: 'cluster', cluster: {scratch: scratchy, name, nodes, controllers, engine, ...program}})
+    say({
+      say: 'cluster',
+      cluster: {scratch: scratchy, name, nodes, controllers, engine, ...program, ...settingsReport(inForce)},
+    })
     if (request.cluster) {
       await client.hold(`verify ${lab.about.name}`)
       const seeds = [request.seed, seed.toString(36)]

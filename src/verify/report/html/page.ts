@@ -4,13 +4,14 @@ import {packageRoot} from '../../../base/package-root.ts'
 import {sizeInWords} from '../../../contracts/layout.ts'
 import {recordCountsLine} from '../../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../../judge/verdict.ts'
-import {hardStateWords} from '../../../judge/words.ts'
+import {count, hardStateWords} from '../../../judge/words.ts'
 import type {NumberedVerdict, StepReport} from '../../run/host-protocol.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
 import {subjectOf} from '../service-name.ts'
 import {
   countsLine,
+  engineWords,
   machineWords,
   resultLine,
   runOutcome,
@@ -50,7 +51,7 @@ ${timeline.roles.length + timeline.events.length + timeline.sends.total === 0 ? 
 </section>
 <section id="steps" aria-labelledby="steps-h"><h2 id="steps-h">Step by step</h2>${report.steps.map(s => stepSection(s, facts)).join('')}${report.steps.length === 0 ? '<p>No step was started.</p>' : ''}</section>
 ${beforeAfter(report)}
-${figures(report)}
+${figures(report)}${settings(report)}
 <section id="again" aria-labelledby="again-h"><h2 id="again-h">Run it again</h2>
 <p><code>${text(report.again)}</code></p><p>Recheck the stored evidence: <code>chronik report check ${text(report.run)}</code></p></section>
 </main>
@@ -140,7 +141,7 @@ function factsOf(report: Report): string[] {
   const {cluster} = report
   return [
     cluster
-      ? `${text(whereWords(cluster))}, ${text(sizeInWords(cluster.nodes, cluster.controllers))}, ${text(cluster.engine)}`
+      ? `${text(whereWords(cluster))}, ${text(sizeInWords(cluster.nodes, cluster.controllers))}, ${text(engineWords(cluster))}`
       : 'no cluster was started',
     ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(cluster?.directories ? [] : [`seed <code>${text(report.seed)}</code>`]),
@@ -155,6 +156,8 @@ function why(report: Report, facts: PageFacts): string {
   const failed = of('fail')
   const unknown = of('unknown')
   const out: string[] = []
+  for (const warning of report.cluster?.warnings ?? [])
+    out.push(`<p><strong>Unsafe setting:</strong> ${text(warning)}</p>`)
   for (const finding of report.findings ?? []) out.push(`<p class="hint">${text(finding)}</p>`)
   if (report.error) out.push(`<p class="error">The run ended early: ${text(report.error.message)}</p>`)
   if (failed.length > 0) {
@@ -212,6 +215,15 @@ function beforeAfter(report: Report): string {
   return `<section id="table" aria-labelledby="table-h"><h2 id="table-h">Before and after</h2>
 <p class="hint">HardState of the metadata group: on disk while the node was down, and as the node reported it after recovery (in its log file, with --from).</p>
 <div class="scroll"><table><thead><tr><th>node</th><th>before (disk)</th><th>after (node)</th><th></th><th>where</th></tr></thead><tbody>${rows.join('')}</tbody></table></div></section>`
+}
+
+function settings({cluster}: Report): string {
+  if (!cluster?.settings) return ''
+  const rows = Object.entries(cluster.settings)
+  const notes = (cluster.notes ?? []).map(note => `<p class="hint">${text(note)}</p>`).join('')
+  return `
+<section id="settings" aria-labelledby="settings-h"><h2 id="settings-h">Settings in force</h2>${notes}
+<details><summary>${count(rows.length, 'setting')}</summary>${beside({columns: ['value'], rows})}</details></section>`
 }
 
 function figures(report: Report): string {
