@@ -68,10 +68,20 @@ await build({
   entryPoints: Object.entries(SELDOM).map(([name, out]) => ({in: name, out})),
 })
 
+// The NATS client and its packages, likewise.
+const natsClientApart = {
+  name: 'NATS client apart',
+  setup: bundler =>
+    bundler.onResolve({filter: /^\.\/client\.ts$/}, ({resolveDir}) =>
+      resolveDir.endsWith('src/engines/nats') ? {path: './nats-client.mjs', external: true} : undefined,
+    ),
+}
+await build({...common, entryPoints: {'nats-client': 'src/engines/nats/client.ts'}})
+
 // Each long-running program is one file: it starts by itself, without the rest of the package.
 const alone = programs.filter(name => name !== 'cli' && wanted(name))
 // Under virtual time nothing may wait for a real file.
-const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart])
+const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart, natsClientApart])
 const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host']
 await Promise.all(
   alone.map(name => {

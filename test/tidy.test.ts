@@ -116,19 +116,23 @@ describe('tidy', () => {
   })
 
   it('only src/engines knows a particular engine', () => {
-    const name = `'(embedded|kafka|chronik-server|attached)'`
+    const name = `'(embedded|kafka|chronik-server|nats|attached)'`
     const engine = '(engine|runs)(\\.name)?'
     const branch = new RegExp(
       `\\b${engine}\\)? ([!=]==|\\?\\?|=) ${name}|\\bengine: ${name}|[!=]== '(embedded|chronik-server)'`,
     )
-    const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/)/
+    const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/|nats\/)/
     const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => roomOf(file) !== 'engines')
     expect(outside.filter(file => imports.get(file)?.some(target => particular.test(target)))).toEqual([])
     const code = (file: string) => readFileSync(join(root, file), 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '')
     expect(outside.filter(file => branch.test(code(file)))).toEqual([])
   })
 
-  it.each(['kafka', 'chronik-server'])('the engine %s reaches the supervisor through chronik/engine alone', name => {
+  it.each([
+    'kafka',
+    'chronik-server',
+    'nats',
+  ])('the engine %s reaches the supervisor through chronik/engine alone', name => {
     // base, client and io are libraries, as a user's engine would have its own.
     const allowed = new RegExp(`^src/(engines/(api\\.ts|${name}/)|base/|client/|io/)`)
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
@@ -189,7 +193,12 @@ describe('tidy', () => {
       packages: Record<string, {engines?: {node?: string}; hasInstallScript?: boolean; dev?: boolean}>
     }
     // They say more than they need: @platformatic/kafka, whose they are, runs on 20.19.4, and so do they.
-    const runsAllTheSame = ['node_modules/@platformatic/dynamic-buffer', 'node_modules/@platformatic/wasm-utils']
+    // The NATS client's id generator uses only Web Crypto.
+    const runsAllTheSame = [
+      'node_modules/@platformatic/dynamic-buffer',
+      'node_modules/@platformatic/wasm-utils',
+      'node_modules/@nats-io/nuid',
+    ]
     const tooNew = Object.entries(lock.packages).filter(([name, p]) => {
       if (runsAllTheSame.includes(name)) return false
       const range = p.engines?.node ?? ''

@@ -5,7 +5,10 @@ import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import type {Sent} from '../client/producer.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import type {LogAddress, LogClientFactory} from '../contracts/log-client.ts'
+import type {PartitionState} from '../contracts/node-state.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {contractOf} from '../engines/index.ts'
+import {partitionsOf} from '../tui/partitions.ts'
 import {type CheckedClient, LogClientSource, TOPIC_MISSING} from '../workload/clients/checked-client.ts'
 
 /** In a cluster's directory, a line `NAME PARTITIONS` for each topic that a command has created. */
@@ -17,6 +20,8 @@ export class OwnClient {
   readonly #source: LogClientSource
   readonly #topicsFile: string
   readonly #nodes: number
+  /** Undefined if the engine does not report its partitions. */
+  readonly #reported: PartitionState[] | undefined
   readonly #withinMs: number
   readonly #opened: CheckedClient[] = []
   /** The last error of `follow`. */
@@ -29,6 +34,7 @@ export class OwnClient {
     this.#topicsFile = join(snapshot.dir, TOPICS_FILE)
     this.#nodes = nodes.length
     this.#withinMs = withinMs
+    this.#reported = contractOf(snapshot).lacks?.['partition-leaders'] ? undefined : partitionsOf(snapshot)
   }
 
   open(): CheckedClient {
@@ -37,11 +43,41 @@ export class OwnClient {
     return client
   }
 
-  /** A log client cannot describe a topic. Undefined if no command has created this one. */
+  /** The partitions on running nodes: all of them, or those of a topic that must exist. */
+  reported(topic?: string): PartitionState[] {
+    if (!this.#reported)
+      throw new UsageError("This command needs Kafka's protocol, or an engine with a `partitions` function.")
+    const found = this.#reported.filter(p => topic === undefined || p.topic === topic)
+    if (topic !== undefined && found.length === 0) throw noTopic(topic)
+    return found
+  }
+
+  /** Undefined if no node reports this topic and no command has created it. */
   knownPartitions(topic: string): number[] | undefined {
     const lines = existsSync(this.#topicsFile) ? readFileSync(this.#topicsFile, 'utf8').split('\n') : []
-    const length = Number(lines.findLast(line => line.startsWith(`${topic} `))?.split(' ')[1])
+    const created = Number(lines.findLast(line => line.startsWith(`${topic} `))?.split(' ')[1]) || 0
+    const length = Math.max(created, (this.#reported?.findLast(p => p.topic === topic)?.partition ?? -1) + 1)
     return length > 0 ? Array.from({length}, (_, partition) => partition) : undefined
+  }
+
+  /** A topic that a command has created may have been lost since, or deleted by another client. */
+  exists(topic: string): boolean {
+    return this.#reported?.some(p => p.topic === topic) ?? this.knownPartitions(topic) !== undefined
+  }
+
+  async delete(topic: string): Promise<void> {
+    const partitions = this.knownPartitions(topic)
+    if (!partitions) throw noTopic(topic)
+    const deleted = await this.open().delete(topic, partitions.length)
+    if (deleted === false)
+      throw new UsageError("This command needs Kafka's protocol, or a client with a `delete` method.")
+    if (deleted !== true) throw clientFailed(`Cannot delete topic ${topic}: ${deleted.error}.`)
+    this.forget(topic)
+  }
+
+  /** Forgets how many partitions a topic of this name had. */
+  forget(topic: string): void {
+    if (this.knownPartitions(topic)) appendFileSync(this.#topicsFile, `${topic} 0\n`, {mode: 0o600})
   }
 
   /** Creates the topic unless it exists, and returns its partitions. */
@@ -86,8 +122,7 @@ export class OwnClient {
       const before = from
       if ('error' in fetched) {
         this.trouble = fetched.error
-        if (fetched.error === TOPIC_MISSING && ++missing >= this.#nodes)
-          throw new ChronikError('CHRONIK_NO_TOPIC', EXIT.labState, `No topic ${log.topic}.`)
+        if (fetched.error === TOPIC_MISSING && ++missing >= this.#nodes) throw noTopic(log.topic)
       } else {
         missing = 0
         if (from !== undefined) fetched.records.forEach(take)
@@ -106,6 +141,10 @@ export class OwnClient {
   async close(): Promise<void> {
     await Promise.all(this.#opened.map(client => client.close()))
   }
+}
+
+function noTopic(topic: string): ChronikError {
+  return new ChronikError('CHRONIK_NO_TOPIC', EXIT.labState, `No topic ${topic}.`)
 }
 
 export function clientFailed(message: string): ChronikError {

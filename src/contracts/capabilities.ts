@@ -18,6 +18,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'raft-state': {absent: 'no Raft state'},
   'per-node-state': {absent: 'no per-node Raft state', requires: ['raft-state']},
   'partition-raft': {absent: 'no Raft state of partitions', requires: ['raft-state']},
+  'partition-leaders': {absent: 'no partition leaders'},
   'replica-state': {absent: 'no replica state'},
   'recovered-state': {absent: 'no recovered state'},
   'disk-reader': {absent: 'no disk reader'},
@@ -71,7 +72,7 @@ export function lacksOfEngine({cannot, lacks: listed, rules}: EngineContract): L
   if (cannot.plants !== undefined) lacks.internals ??= 'needs the internals of the embedded broker'
   if (lacks.internals && !rules.conformsWith)
     lacks.conformance ??= "this engine does not promise Kafka's exact responses"
-  const showsIsr = rules.catchesUpByIsr && lacks['kafka-protocol'] === undefined
+  const showsIsr = rules.catchesUpByIsr && lacks['partition-leaders'] === undefined
   if (lacks['raft-state'] !== undefined && !showsIsr) lacks['replica-state'] ??= lacks['raft-state']
   return lacks
 }

@@ -26,6 +26,8 @@ export type Capability =
   | 'per-node-state'
   /** Every partition is a Raft group whose state the nodes report. */
   | 'partition-raft'
+  /** Leader, replicas and ISR of each partition. */
+  | 'partition-leaders'
   /** Whether a node has caught up, from its Raft state or from the ISR. */
   | 'replica-state'
   /** Term and vote that a node has after a restart. */
@@ -78,6 +80,7 @@ export interface EngineContract {
   damage?: readonly string[]
   /** The most nodes of a new cluster. Absent: 9. */
   maxNodes?: number
+  minNodes?: number
   /** Brokers and controllers can run as separate nodes (`--controllers`). */
   separateControllers?: boolean
   /**
@@ -129,6 +132,8 @@ export interface EngineRules {
   safeSettings?: readonly SafeSetting[]
   /** Records are acknowledged before they are fsynced, unless `syncsOnlyWith` is set and in force. */
   acksBeforeFsync?: boolean
+  /** The same holds for the creation of a topic, so a power loss may remove whole topics. */
+  createsBeforeFsync?: boolean
   /** acks=all waits for every in-sync replica, of which there are min.insync.replicas or more, not for a majority. */
   acksFromIsr?: boolean
   /** A node has caught up only when it is in the ISR of all its partitions. */

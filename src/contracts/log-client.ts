@@ -13,6 +13,10 @@ export interface LogClient {
   append(log: LogAddress, value: string, options: {signal: AbortSignal}): Promise<AppendResult>
   /** Reads committed records in order, from the first whose offset is at least `from`. */
   read(log: LogAddress, from: number, options: {signal: AbortSignal}): Promise<ReadResult>
+  /** Deletes a topic, for `topic delete`. Succeeds if it does not exist. */
+  delete?(topic: string, options: {partitions: number; signal: AbortSignal}): Promise<void>
+  /** Asks the partition's leader to hand over to any other replica. Without it, suites kill leaders to move them. */
+  stepDown?(log: LogAddress, options: {signal: AbortSignal}): Promise<void>
   close(): void | Promise<void>
 }
 
@@ -26,8 +30,8 @@ export interface LogAddress {
 export type AppendResult = {offset: number} | {rejected: string}
 
 /**
- * `end` is the offset after the last committed record, so it is above every offset in `records`.
- * `records` may stop before `end`, but is empty only if the broker
+ * `end` is the offset after the last committed record, so it is above every offset in `records`. It may lag around a
+ * leader change. `records` may stop before `end`, but is empty only if the broker
  * has no record between `from` and `end`. `missing`: the broker reports that the topic does not exist.
  */
 export type ReadResult = {records: Array<{offset: number; value: string}>; end: number} | {missing: true}

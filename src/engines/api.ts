@@ -7,12 +7,12 @@ import type {TopicSeen} from '../client/agreed-topics.ts'
 import type {KAFKA_FEATURES} from '../contracts/capabilities.ts'
 import type {EngineContract, EngineOptions, EngineRules} from '../contracts/engine.ts'
 import type {ProcessRole} from '../contracts/layout.ts'
-import type {LogClientFactory} from '../contracts/log-client.ts'
+import type {LogAddress, LogClientFactory} from '../contracts/log-client.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
-import type {GroupState, LogLine, LogTold, RoleWord} from '../contracts/node-state.ts'
+import type {GroupState, LogLine, LogTold, PartitionState, RoleWord} from '../contracts/node-state.ts'
 
 export type * from '../contracts/log-client.ts'
-export {cacheDir} from './releases.ts'
+export {cacheDir, isOlder} from './releases.ts'
 export type {EngineContract, EngineOptions, EngineRules, GroupState, LogLine, NodeSettings, ProcessRole}
 export type Role = RoleWord
 export type TopicMetadata = TopicSeen
@@ -65,16 +65,30 @@ export interface EngineNode<Port extends string = never> extends Member<Port> {
   readonly options: EngineOptions
 }
 
-/** A node's state in the Raft group that holds the cluster's metadata. */
+/** A node's state in a Raft group. */
 export interface RaftState {
   role: Role
   /** The persisted term. A term that is lower after a restart fails a check. */
   term: number
   commit: number
+  /** Default: `commit`. */
+  applied?: number
   lastIndex: number
   /** `null`: it has not voted in this term. Leave it out if the broker does not report votes. */
   vote?: BrokerId | null
   leader?: BrokerId | null
+}
+
+/** A partition that a node holds, as that node sees it. */
+export interface PartitionReplica extends LogAddress {
+  leader: BrokerId | null
+  replicas: readonly BrokerId[]
+  /** The replicas that keep up with the leader. A follower need only list itself: the leader's report adds the rest. */
+  inSync: readonly BrokerId[]
+  /** The offset after the last committed record on this node. */
+  end?: number
+  /** If the partition is a Raft group. The checks of terms, votes and commit indexes then cover it. */
+  raft?: RaftState
 }
 
 /** A position in a file, whose path is relative to the data directory. */
@@ -84,19 +98,44 @@ export interface FilePosition {
   bytes?: number
 }
 
-export interface DiskEntry extends FilePosition {
-  index: number
-  term: number
+interface DiskItem extends FilePosition {
   /** The text that `wal dump` shows. */
   summary?: string
+  /** What `wal diff` compares between replicas. Default: `summary`. */
+  content?: Uint8Array | string
 }
 
-/** What a data directory holds of the Raft group of the cluster's metadata. */
-export interface DiskState {
+/** An entry of a Raft log, or a snapshot with the index and term of its last entry. */
+export interface DiskEntry extends DiskItem {
+  index: number
+  term: number
+}
+
+/** A client's record, where the broker stores records apart from its Raft log. */
+export interface DiskRecord extends DiskItem {
+  offset: number
+  /** This item marks the record at `offset` as deleted. */
+  deleted?: boolean
+}
+
+/** Bytes that are no valid item. `torn`: an incomplete last write. `undecoded`: the reader cannot tell. */
+export interface DiskProblem extends FilePosition {
+  problem: 'corrupt' | 'torn' | 'undecoded'
+  why: string
+}
+
+/** The lists are in file order. Only the `wal` commands iterate over them, once, so they can be generators. */
+export interface DiskLog {
   /** Absent: none has been written yet. */
   hardState?: FilePosition & {term: number; vote: BrokerId | null; commit?: number}
-  /** Only `wal dump` iterates over them, so a generator avoids reading the log for other commands. */
-  entries?: Iterable<DiskEntry>
+  snapshots?: Iterable<DiskEntry | DiskProblem>
+  entries?: Iterable<DiskEntry | DiskProblem>
+  records?: Iterable<DiskRecord | DiskProblem>
+}
+
+/** What a data directory holds: the log of the cluster's metadata, and those of partitions. */
+export interface DiskState extends DiskLog {
+  partitions?: ReadonlyArray<LogAddress & DiskLog>
 }
 
 export type KafkaFeature = (typeof KAFKA_FEATURES)[number]
@@ -117,6 +156,8 @@ export interface EngineDefinition<Port extends string = never> {
 
   /** The most nodes that a cluster can have (9). Use 1 for a broker that does not replicate. */
   maxNodes?: number
+  /** The fewest (1). */
+  minNodes?: number
   /**
    * Enables `--controllers`, which gives each node one of its `roles`. A broker then listens on `client`, and reports
    * its state as a follower without a vote. A controller listens on `peer`.
@@ -139,11 +180,16 @@ export interface EngineDefinition<Port extends string = never> {
    * Default: the client port accepts connections.
    */
   ready?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<boolean>
-  /** Polled while the node runs; an exception counts as no response. Adds the checks of elections and terms. */
+  /**
+   * The node's state in the Raft group of the cluster's metadata. Polled while the node runs; an exception counts as no
+   * response. Adds the checks of elections and terms.
+   */
   state?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<RaftState>
+  /** Polled in place of Kafka's Metadata, for an engine with its own `client`. Adds partition leaders and ISRs. */
+  partitions?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<readonly PartitionReplica[]>
   /**
    * Reads a data directory or a copy of one, synchronously, and throws if it cannot be decoded. Adds `hardstate`,
-   * `wal dump` and the HardState checks.
+   * the `wal` commands and the HardState checks.
    */
   disk?(dir: string): DiskState
   /** Glob patterns, relative to `node.dir`, of the files that suites may truncate, corrupt or delete. */
@@ -176,7 +222,7 @@ export interface EngineDefinition<Port extends string = never> {
   /** Replaces `ready` and `state`, for a broker whose state has to be followed in its output. */
   monitor?(node: EngineNode<Port>, process: NodeProcess): NodeMonitor
   /** Replaces what chronik derives from the other parts. `rules` are merged with the defaults. */
-  contract?: Partial<Omit<EngineContract, 'rules' | 'bundled' | 'maxNodes' | 'separateControllers'>> & {
+  contract?: Partial<Omit<EngineContract, 'rules' | 'bundled' | 'maxNodes' | 'minNodes' | 'separateControllers'>> & {
     rules?: Partial<EngineRules>
   }
 }
@@ -242,6 +288,8 @@ export interface NodeStatus {
   group?: GroupState
   /** Absent: unknown. */
   topics?: readonly TopicMetadata[]
+  /** In place of `topics`: the partitions that the node holds, and its state in those that are Raft groups. */
+  replicas?: {partitions: PartitionState[]; groups: GroupState[]}
   /** How many brokers it names to clients. */
   brokers?: number
 }

@@ -3,9 +3,11 @@ import {engineFrom} from './defined/engine.ts'
 import {embedded} from './embedded.ts'
 import type {Engine} from './engine.ts'
 import {kafkaDefinition} from './kafka/index.ts'
+import {natsDefinition} from './nats/index.ts'
 
 export const kafka: Engine = engineFrom('kafka', kafkaDefinition)
 export const chronikServer: Engine = engineFrom('chronik-server', chronikServerDefinition)
+export const nats: Engine = engineFrom('nats', natsDefinition)
 
 /** In the order in which they are listed. */
-export const ENGINES: readonly Engine[] = [embedded, kafka, chronikServer]
+export const ENGINES: readonly Engine[] = [embedded, kafka, chronikServer, nats]

@@ -8,7 +8,7 @@ import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import type {LogClientFactory} from '../contracts/log-client.ts'
 import {attachedContract} from './attached/contract.ts'
 import {ENGINES} from './built-in.ts'
-import {type DiskReader, diskReaderOf} from './disk-reader.ts'
+import {type DiskReader, diskReaderOf, findsLogs} from './disk-reader.ts'
 import {embedded} from './embedded.ts'
 import type {Availability, Engine} from './engine.ts'
 
@@ -74,7 +74,14 @@ export async function logClientOf(ref: EngineRef): Promise<LogClientFactory | un
 
 /** The engine's own disk reader; undefined if it has none, or chronik knows its files. */
 export async function ownDiskReader(ref: EngineRef): Promise<DiskReader | undefined> {
-  return fileOf(ref) && !contractOf(ref).lacks?.['disk-reader'] ? diskReaderOf(await engineOf(ref)) : undefined
+  if (ref.engine === ATTACHED || contractOf(ref).lacks?.['disk-reader']) return undefined
+  return diskReaderOf(await engineOf(ref))
+}
+
+/** The built-in engine whose own reader finds a log at this path. */
+export function engineOfFiles(path: string): EngineRef | undefined {
+  const found = ENGINES.find(engine => findsLogs(engine, path))
+  return found && {engine: found.name}
 }
 
 export const OPTION_FLAGS = {binary: '--binary', kafkaHome: '--kafka-home', properties: '--set'} as const

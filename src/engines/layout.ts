@@ -11,6 +11,7 @@ export interface LayoutRequest extends EngineRef {
 export function plannedSize(request: LayoutRequest): {brokers: number; controllers: number} {
   const most = maxNodesOf(request)
   const {engine = DEFAULT_ENGINE, nodes: brokers = Math.min(3, most), controllers = 0} = request
+  const {minNodes = 1} = contractOf(request)
   if (controllers > 0 && !contractOf(request).separateControllers) {
     const able = ENGINES.filter(e => e.contract.separateControllers).map(e => e.name)
     throw new UsageError(
@@ -21,5 +22,6 @@ export function plannedSize(request: LayoutRequest): {brokers: number; controlle
     const limit = `${most} ${most === 1 ? 'node' : 'nodes'}${controllers > 0 ? ', including its controllers' : ''}`
     throw new UsageError(`A new cluster of --engine ${engine} has at most ${limit}.`)
   }
+  if (brokers < minNodes) throw new UsageError(`A cluster of --engine ${engine} needs at least ${minNodes} nodes.`)
   return {brokers, controllers}
 }

@@ -1,6 +1,6 @@
 import {Flags} from '@oclif/core'
-import {UsageError} from '../../base/errors.ts'
-import {type EngineRef, resolveEngine} from '../../engines/index.ts'
+import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import {type EngineRef, engineOfFiles, ownDiskReader, resolveEngine} from '../../engines/index.ts'
 import {type DiskFormat, formatOf, formatOfNode} from '../../inspect/format.ts'
 import {PROBE_BYTES} from '../../inspect/scan.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
@@ -23,8 +23,8 @@ export const logFlags = {
 
 export const readerFlag = Flags.string({
   char: 'e',
-  helpValue: 'FILE',
-  summary: 'decode the directories with the `disk` function of this engine file',
+  helpValue: 'ENGINE',
+  summary: 'decode the directories with the `disk` function of this engine or engine file',
 })
 
 /** A command that reads data directories. */
@@ -39,13 +39,16 @@ export abstract class InspectCommand extends BaseCommand {
     const group = flags.topic === undefined && flags.partition === undefined ? undefined : groupOf(flags)
     const targets = targetsOf(this.words, {cluster, dir})
     const inspection = {...this.screen, targets: this.words, cluster, dir, group}
-    const formats = targets.map(formatOfTarget)
     const stored = targets.every(({node}) => node !== undefined) ? readSpecFile(specPath(dir)) : undefined
-    const engine = flags.engine === undefined ? stored : await engineFile(flags.engine)
-    const contract = engine?.engineOptions?.file?.contract
+    const engine = flags.engine === undefined ? (stored ?? engineOfFiles(targets[0].path)) : await named(flags.engine)
+    const read = engine && (await ownDiskReader(engine))
+    if (read) return [(await import('./engine/index.ts')).engineInspector(read, targets), inspection]
+    const formats = targets.map(formatOfTarget)
     // An engine file without a reader may still run a broker whose format is known.
-    if (engine && contract && !(contract.lacks?.['disk-reader'] && formats.some(Boolean)))
-      return [await (await import('./engine-inspector.ts')).engineInspector(engine, targets), inspection]
+    if (engine?.engineOptions?.file && !formats.some(Boolean)) {
+      const message = `chronik cannot decode these files: ${engine.engine} has no \`disk\` function.`
+      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
+    }
     // Where no format is recognised, the WAL reader explains what is missing.
     const format = formats.find(Boolean) ?? 'raft-wal'
     const other = formats.findIndex(f => f && f !== format)
@@ -57,9 +60,10 @@ export abstract class InspectCommand extends BaseCommand {
   }
 }
 
-async function engineFile(word: string): Promise<EngineRef> {
+async function named(word: string): Promise<EngineRef> {
   const {engine, options} = await resolveEngine(word)
-  if (!options.file) throw new UsageError('--engine takes an engine file here. Built-in formats are detected.')
+  if (!options.file && !engine.definition?.disk)
+    throw new UsageError('--engine takes an engine file here. Built-in formats are detected.')
   return {engine: engine.name, engineOptions: options}
 }
 

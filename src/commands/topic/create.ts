@@ -43,7 +43,8 @@ export default class TopicCreate extends KafkaCommand {
     let partitions: number
     if (own) {
       if (configs.length > 0) throw needsKafka('--config')
-      if (own.knownPartitions(name)) throw new UsageError(`Topic ${name} exists already.`)
+      if (own.exists(name)) throw new UsageError(`Topic ${name} exists already.`)
+      own.forget(name)
       partitions = (await own.create(name, flags.partitions ?? 3, replicas)).length
     } else {
       const topic = {name, numPartitions: flags.partitions ?? -1, replicationFactor: replicas ?? -1, configs}

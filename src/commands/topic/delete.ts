@@ -6,7 +6,7 @@ import {nameOf} from '../../client/producer.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 
 export default class TopicDelete extends KafkaCommand {
-  static override summary = 'Delete a topic. Each node keeps its files as a backup.'
+  static override summary = 'Delete a topic. The embedded broker keeps its files as a backup.'
   static override usage = 'NAME'
   static override examples = ['chronik topic delete orders']
   static override args = {name: Args.string({required: true})}
@@ -14,15 +14,21 @@ export default class TopicDelete extends KafkaCommand {
   protected async execute(_flags: unknown, args: Interfaces.InferredArgs<typeof TopicDelete.args>): Promise<void> {
     const problem = topicProblem(args.name)
     if (problem) throw new UsageError(problem)
-    await this.withClient(await this.cluster(), async cluster => {
-      await this.topic(cluster, args.name)
-      if (!(await this.supports(cluster, DELETE_TOPICS))) throw unsupportedApi('DeleteTopics')
-      const {errorCode, errorMessage, repeated} = await removeTopic(cluster, args.name, this.timeoutMs).catch(error => {
-        throw unreachable(messageOf(error))
+    const snapshot = await this.anyCluster()
+    const own = await this.ownClient(snapshot)
+    if (own) await own.delete(args.name)
+    else
+      await this.withClient(snapshot, async cluster => {
+        await this.topic(cluster, args.name)
+        if (!(await this.supports(cluster, DELETE_TOPICS))) throw unsupportedApi('DeleteTopics')
+        const {errorCode, errorMessage, repeated} = await removeTopic(cluster, args.name, this.timeoutMs).catch(
+          error => {
+            throw unreachable(messageOf(error))
+          },
+        )
+        const gone = repeated && errorCode === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
+        if (errorCode !== 0 && !gone) throw refused(nameOf(errorCode), errorMessage)
       })
-      const gone = repeated && errorCode === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
-      if (errorCode !== 0 && !gone) throw refused(nameOf(errorCode), errorMessage)
-    })
     if (this.asJson) this.json({topic: args.name, deleted: true})
     else this.out(`deleted ${args.name}`)
   }

@@ -5,6 +5,7 @@ import {KafkaCommand, topicProblem} from '../../cli/kafka.ts'
 import {columns} from '../../cli/terminal.ts'
 import {highWatermarks} from '../../client/consumer.ts'
 import {nodeOfBroker} from '../../contracts/attached.ts'
+import type {PartitionState} from '../../contracts/node-state.ts'
 
 /** A leader answers within this time. */
 const ANSWER_MS = 3_000
@@ -18,13 +19,16 @@ export default class TopicDescribe extends KafkaCommand {
   protected async execute(_flags: unknown, args: Interfaces.InferredArgs<typeof TopicDescribe.args>): Promise<void> {
     const problem = topicProblem(args.name)
     if (problem) throw new UsageError(problem)
-    const snapshot = await this.cluster()
+    const snapshot = await this.anyCluster()
+    const own = await this.ownClient(snapshot)
     const {attached} = snapshot
     const nodes = (brokers: readonly number[]): NodeId[] => brokers.map(b => nodeOfBroker(b, attached?.shift))
-    const {partitions, high} = await this.withClient(snapshot, async cluster => {
-      const topic = await this.topic(cluster, args.name)
-      return {...topic, high: await highWatermarks(cluster, topic, Math.min(ANSWER_MS, this.timeoutMs))}
-    })
+    const {partitions, high} = own
+      ? described(own.reported(args.name))
+      : await this.withClient(snapshot, async cluster => {
+          const topic = await this.topic(cluster, args.name)
+          return {...topic, high: await highWatermarks(cluster, topic, Math.min(ANSWER_MS, this.timeoutMs))}
+        })
     if (this.asJson)
       for (const p of partitions)
         this.json({
@@ -49,5 +53,16 @@ export default class TopicDescribe extends KafkaCommand {
       ])
       this.out(columns([['PARTITION', 'LEADER', 'HIGH WATERMARK', 'REPLICAS', 'IN SYNC'], ...rows], new Set([2])))
     }
+  }
+}
+
+/** In Kafka's terms, where -1 is no leader. */
+function described(reported: readonly PartitionState[]): {
+  partitions: PartitionState[]
+  high: Map<number, number | undefined>
+} {
+  return {
+    partitions: reported.map(p => ({...p, leader: p.leader || -1})),
+    high: new Map(reported.map(p => [p.partition, p.highWatermark])),
   }
 }

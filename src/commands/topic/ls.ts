@@ -7,7 +7,14 @@ export default class TopicLs extends KafkaCommand {
   static override examples = ['chronik topic ls']
 
   protected async execute(): Promise<void> {
-    const topics = await this.withClient(await this.cluster(), cluster => this.topics(cluster, undefined))
+    const snapshot = await this.anyCluster()
+    const reported = (await this.ownClient(snapshot))?.reported()
+    const topics = reported
+      ? [...new Set(reported.map(p => p.topic))].map(name => ({
+          name,
+          partitions: reported.filter(p => p.topic === name),
+        }))
+      : await this.withClient(snapshot, cluster => this.topics(cluster, undefined))
     const rows = topics
       .map(t => ({name: t.name, partitions: t.partitions.length, replicas: t.partitions[0]?.replicas.length ?? 0}))
       .sort((a, b) => (a.name < b.name ? -1 : 1))

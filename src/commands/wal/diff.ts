@@ -1,6 +1,6 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
-import {InspectCommand, logFlags} from '../../cli/wal/inspect-command.ts'
+import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-command.ts'
 
 export default class WalDiff extends InspectCommand {
   static override summary = 'Compare replicas and show where they first diverge. Read-only.'
@@ -12,7 +12,7 @@ export default class WalDiff extends InspectCommand {
     'chronik wal diff ./kafka1/orders-0 ./kafka2/orders-0',
   ]
   static override strict = false
-  static override flags = {...logFlags}
+  static override flags = {...logFlags, engine: readerFlag}
 
   protected async execute(flags: Interfaces.InferredFlags<typeof WalDiff.flags>): Promise<ExitCode> {
     const [inspector, inspection] = await this.inspect(flags)

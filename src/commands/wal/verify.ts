@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
 import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
-import {InspectCommand, logFlags} from '../../cli/wal/inspect-command.ts'
+import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-command.ts'
 
 export default class WalVerify extends InspectCommand {
   static override summary = 'Check a WAL or a Kafka data directory for damage. Read-only.'
@@ -10,6 +10,7 @@ export default class WalVerify extends InspectCommand {
   static override strict = false
   static override flags = {
     ...logFlags,
+    engine: readerFlag,
     strict: Flags.boolean({summary: 'also exit 1 for TORN, AMBIGUOUS and WARNING'}),
   }
 

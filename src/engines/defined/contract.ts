@@ -32,6 +32,7 @@ export function contractFor(definition: Definition): EngineContract {
     lacks: lackedBy(definition),
     damage: damage?.map(pattern => `${DATA}/${pattern.replace(/^\.\//, '')}`),
     maxNodes,
+    minNodes: definition.minNodes,
     separateControllers: definition.separateControllers,
     ...own,
     rules: {
@@ -39,21 +40,25 @@ export function contractFor(definition: Definition): EngineContract {
       // Raft requires neither that an isolated node stops naming old leaders nor that an isolated leader steps down.
       cutOffNodesMislead: true,
       leadsWithoutQuorum: true,
-      catchesUpByIsr: !client,
+      catchesUpByIsr: !client || definition.partitions !== undefined,
+      // `LogClient.read` need not ask a quorum, so a deposed or a new leader may report an old end.
+      highWatermarkMayLag: client !== undefined,
       acksBeforeFsync: !isFsynced,
       ...rules,
     },
   }
 }
 
-function lackedBy({state, monitor, disk, damage, client, unsupported}: Definition): EngineContract['lacks'] {
+function lackedBy(definition: Definition): EngineContract['lacks'] {
+  const {state, partitions, monitor, disk, damage, client, unsupported} = definition
   const noState = state || monitor ? undefined : 'no live Raft state'
   const noDisk = disk ? undefined : 'no disk reader'
   const hardStateOnly = noDisk ?? 'only the HardState is checked on disk'
   const all: EngineContract['lacks'] = {
     ...unsupported,
     'raft-state': noState,
-    'partition-raft': noState ?? 'no Raft state of partitions',
+    'partition-raft': noState ?? (partitions ? 'not every partition is a Raft group' : 'no Raft state of partitions'),
+    'partition-leaders': client && !partitions ? 'no partition leaders' : undefined,
     'recovered-state': noState,
     'disk-reader': noDisk,
     'disk-entries': hardStateOnly,

@@ -1,13 +1,14 @@
 // Implements the supervisor's `Engine` for a definition of `chronik/engine`.
 import {closeSync, existsSync, mkdirSync, openSync, readSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join, resolve} from 'node:path'
-import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
+import {ChronikError, EXIT, messageOf, UsageError} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {isProgram, onPath} from '../../io/node/on-path.ts'
 import type {EngineDefinition, EngineNode} from '../api.ts'
 import type {Engine, NodeLaunch} from '../engine.ts'
 import {keepsUnsynced} from '../preloaded.ts'
 import {contractFor} from './contract.ts'
+import {LeaderReports} from './leader-reports.ts'
 import {MonitoredProcess} from './monitored-process.ts'
 import {type Definition, nodeOf, portsOf} from './node.ts'
 
@@ -15,6 +16,7 @@ import {type Definition, nodeOf, portsOf} from './node.ts'
 export function engineFrom<Port extends string>(name: string, typed: EngineDefinition<Port>, file?: string): Engine {
   const definition = typed as Definition
   const contract = contractFor(definition)
+  const monitoring = {definition, metadataGroup: contract.metadataGroup, leaders: new LeaderReports()}
   return {
     name,
     definition,
@@ -24,6 +26,7 @@ export function engineFrom<Port extends string>(name: string, typed: EngineDefin
       try {
         return {name, available: true, found: (await definition.locate?.(options)) ?? file ?? name, missing: ''}
       } catch (error) {
+        if (error instanceof UsageError) throw error
         const next = error instanceof ChronikError ? error.next : undefined
         return {name, available: false, found: '', missing: messageOf(error), next: next ?? install(definition, file)}
       }
@@ -35,7 +38,7 @@ export function engineFrom<Port extends string>(name: string, typed: EngineDefin
       return keepsUnsynced(config, await launchOf(definition, node, file))
     },
     attend: (config, life, cluster) =>
-      new MonitoredProcess(definition, nodeOf(definition, config, cluster), config, life, contract.metadataGroup),
+      new MonitoredProcess(monitoring, nodeOf(definition, config, cluster), config, life),
   }
 }
 

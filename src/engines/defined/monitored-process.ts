@@ -1,5 +1,5 @@
 import {EXIT} from '../../base/errors.ts'
-import type {GroupName, NodeId} from '../../base/ids.ts'
+import type {NodeId} from '../../base/ids.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {LogTold, NodeLive} from '../../contracts/node-state.ts'
@@ -10,8 +10,7 @@ import type {Attendance, Life} from '../engine.ts'
 import {LifeReporter} from '../life-reporter.ts'
 import {LogTail} from '../log-tail.ts'
 import {within} from '../within.ts'
-import type {Definition} from './node.ts'
-import {PollingMonitor, RESPONSE_MS} from './polling-monitor.ts'
+import {type Monitoring, PollingMonitor, RESPONSE_MS} from './polling-monitor.ts'
 
 /** Connects the monitor of one process to its output and to the supervisor. */
 export class MonitoredProcess implements Attendance {
@@ -28,7 +27,7 @@ export class MonitoredProcess implements Attendance {
   #settleReady: (line: ReadyLine | undefined) => void = () => undefined
   #closed = false
 
-  constructor(definition: Definition, node: EngineNode<string>, config: NodeConfig, life: Life, group: GroupName) {
+  constructor(engine: Monitoring, node: EngineNode<string>, config: NodeConfig, life: Life) {
     this.#life = life
     this.#reporter = new LifeReporter(config, life)
     this.incarnation = this.#reporter.incarnation
@@ -51,7 +50,7 @@ export class MonitoredProcess implements Attendance {
       metadata: () => this.#metadata(node),
     }
     const monitor: NodeMonitor =
-      definition.monitor?.(node, process) ?? new PollingMonitor(definition, node, process, group, life.logFile)
+      engine.definition.monitor?.(node, process) ?? new PollingMonitor(engine, node, process, life.logFile)
     this.#monitor = monitor
     this.source = monitor.source
     this.#tail = monitor.output && new LogTail(life.logFile, life.logFrom, line => monitor.output?.(line))
@@ -93,7 +92,14 @@ export class MonitoredProcess implements Attendance {
 
   #live(): NodeLive | undefined {
     const status = this.#monitor.status()
-    return status && {...this.#reporter.live(status.group, status.topics), brokersNamed: status.brokers}
+    if (!status) return undefined
+    const live = {...this.#reporter.live(status.group, status.topics), brokersNamed: status.brokers}
+    if (!status.replicas) return live
+    const {groups, partitions} = status.replicas
+    const counts = new Map<string, number>()
+    for (const {topic, partition} of partitions) counts.set(topic, Math.max(partition + 1, counts.get(topic) ?? 0))
+    const topics = [...counts].map(([name, count]) => ({name, id: '', partitions: count}))
+    return {...live, groups: [...live.groups, ...groups], partitions, topics, topicsUnknown: undefined}
   }
 
   async #metadata({members, roles, listen, advertise}: EngineNode<string>): ReturnType<NodeProcess['metadata']> {

@@ -2,9 +2,9 @@ import {appendFile} from 'node:fs/promises'
 import net from 'node:net'
 import {setTimeout as delay} from 'node:timers/promises'
 import {messageOf} from '../../base/errors.ts'
-import type {GroupName, NodeId} from '../../base/ids.ts'
+import {type GroupName, groupName, type NodeId} from '../../base/ids.ts'
 import {sharedCall} from '../../base/shared-call.ts'
-import type {FirstObserved} from '../../contracts/node-state.ts'
+import type {PartitionState} from '../../contracts/node-state.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {
   Address,
@@ -14,11 +14,13 @@ import type {
   NodeMonitor,
   NodeProcess,
   NodeStatus,
+  PartitionReplica,
   RaftState,
 } from '../api.ts'
 import {within} from '../within.ts'
+import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'
-import {type Definition, numberOf} from './node.ts'
+import type {Definition} from './node.ts'
 
 export const RESPONSE_MS = 3_000
 const POLL_MS = 100
@@ -27,7 +29,14 @@ const READY_MS = 60_000
 /** A broker that is starting may briefly return a response that the engine file does not expect. */
 const MISTAKE_MS = 3_000
 
-/** The monitor of a definition that has none: it polls `ready`, `state` and Kafka's Metadata. */
+/** What the monitors of one engine share. */
+export interface Monitoring {
+  definition: Definition
+  metadataGroup: GroupName
+  leaders: LeaderReports
+}
+
+/** The monitor of a definition that has none: it polls `ready`, `state`, and `partitions` or Kafka's Metadata. */
 export class PollingMonitor implements NodeMonitor {
   readonly source: NodeMonitor['source']
   readonly #definition: Definition
@@ -38,18 +47,26 @@ export class PollingMonitor implements NodeMonitor {
   readonly #status: NodeStatus = {}
   readonly #pollState = sharedCall(() => this.#readState().catch(error => this.#stateFailed(error)))
   readonly #pollTopics = sharedCall(() => this.#readTopics())
-  #first: FirstObserved | undefined
+  readonly #leaders: LeaderReports
+  /** The last state of each group in this process. */
+  readonly #groups = new Map<GroupName, GroupState>()
   #timer: NodeJS.Timeout | undefined
   #responds = false
   #hasLoggedMistake = false
   #closed = false
 
-  constructor(definition: Definition, node: EngineNode<string>, process: NodeProcess, group: GroupName, log: string) {
+  constructor(
+    {definition, metadataGroup, leaders}: Monitoring,
+    node: EngineNode<string>,
+    process: NodeProcess,
+    log: string,
+  ) {
     this.source = definition.state || definition.client ? 'control' : 'kafka'
     this.#definition = definition
     this.#node = node
     this.#process = process
-    this.#groupName = group
+    this.#groupName = metadataGroup
+    this.#leaders = leaders
     this.#logFile = log
     void this.#awaitReady()
   }
@@ -109,49 +126,84 @@ export class PollingMonitor implements NodeMonitor {
 
   async #readState(): Promise<void> {
     const {state} = this.#definition
-    const before = this.#status.group
-    const now = state && this.#groupOf(await this.#call('state', state))
+    const now = state && (await this.#call('state', state))
     this.#responds = true
     if (!now) return
-    this.#status.group = now
-    const keys = ['role', 'term', 'vote', 'leader', 'commit'] as const
-    if (keys.some(key => before?.[key] !== now[key])) this.#process.changed(now)
+    const voters = this.#node.members.filter(member => member.roles.includes('controller'))
+    this.#status.group = this.#observe(
+      this.#groupName,
+      now,
+      voters.map(member => member.number),
+    )
     this.#process.publish()
   }
 
-  async #stateFailed(error: unknown): Promise<void> {
+  #stateFailed(error: unknown): Promise<void> {
     this.#responds = false
+    return this.#logMistake(error)
+  }
+
+  async #logMistake(error: unknown): Promise<void> {
     if (!isMistake(error) || this.#hasLoggedMistake) return
     this.#hasLoggedMistake = true
     await appendFile(this.#logFile, `chronik: ${messageOf(error)}\n`).catch(() => undefined)
   }
 
   async #readTopics(): Promise<void> {
-    if (this.#definition.client) return
-    const metadata = await this.#process.metadata()
-    Object.assign(this.#status, {topics: metadata?.topics, brokers: metadata?.brokers})
+    const {client, partitions} = this.#definition
+    if (partitions) {
+      const held = await this.#call('partitions', partitions).catch(error => this.#logMistake(error))
+      this.#status.replicas = held ? this.#replicasOf(held) : undefined
+    } else if (!client) {
+      const metadata = await this.#process.metadata()
+      Object.assign(this.#status, {topics: metadata?.topics, brokers: metadata?.brokers})
+    }
     this.#process.publish()
   }
 
-  #groupOf({role, term, commit, lastIndex, ...ids}: RaftState): GroupState {
-    const number = (id: BrokerId | null): NodeId => (id === null ? 0 : (numberOf(this.#definition, id) ?? 0))
-    const vote = ids.vote === undefined ? undefined : number(ids.vote)
-    this.#first ??= {term, vote}
-    return {
-      group: this.#groupName,
+  #replicasOf(held: readonly PartitionReplica[]): NodeStatus['replicas'] {
+    const numbers = (ids: readonly BrokerId[]): NodeId[] =>
+      ids.flatMap(id => this.#numberOf(id) || []).sort((a, b) => a - b)
+    const groups: GroupState[] = []
+    const partitions = held
+      .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+      .map(({topic, partition, raft, ...seen}): PartitionState => {
+        const replicas = numbers(seen.replicas)
+        if (raft) groups.push(this.#observe(groupName(topic, partition), raft, replicas))
+        const [leader, epoch, isr] = [this.#numberOf(seen.leader), raft?.term ?? 0, numbers(seen.inSync)]
+        return {topic, partition, leader, epoch, replicas, isr, highWatermark: seen.end}
+      })
+    return {groups, partitions: this.#leaders.complete(this.#node, partitions)}
+  }
+
+  /** Translates a state, and records it as evidence if it has changed. */
+  #observe(group: GroupName, state: RaftState, voters: NodeId[]): GroupState {
+    const {role, term, commit, applied = commit, lastIndex} = state
+    const vote = state.vote === undefined ? undefined : this.#numberOf(state.vote)
+    const before = this.#groups.get(group)
+    const now: GroupState = {
+      group,
       role,
-      leader: role === 'leader' ? this.#node.number : number(ids.leader ?? null),
+      leader: role === 'leader' ? this.#node.number : this.#numberOf(state.leader),
       term,
       vote,
       commit,
-      applied: commit,
+      applied,
       firstIndex: 1,
       lastIndex,
       synced: lastIndex,
-      voters: this.#node.members.filter(member => member.roles.includes('controller')).map(member => member.number),
+      voters,
       serving: role === 'leader',
-      firstObserved: this.#first,
+      firstObserved: before?.firstObserved ?? {term, vote},
     }
+    this.#groups.set(group, now)
+    const keys = ['role', 'term', 'vote', 'leader', 'commit'] as const
+    if (keys.some(key => before?.[key] !== now[key])) this.#process.changed(now)
+    return now
+  }
+
+  #numberOf(id: BrokerId | null | undefined): NodeId {
+    return this.#node.members.find(member => String(member.id) === String(id))?.number ?? 0
   }
 }
 

@@ -6,13 +6,14 @@ import {nearest} from '../../base/nearest.ts'
 import {KAFKA_FEATURES} from '../../contracts/capabilities.ts'
 import type {EngineRules} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
-import type {BrokerId, DiskEntry, DiskState} from '../api.ts'
+import type {BrokerId, DiskLog, DiskState} from '../api.ts'
 import {mistakeIn, thrownBy} from './mistakes.ts'
 import {type Definition, numberOf, portsOf} from './node.ts'
 
 const text = z.string('a string')
 const flag = z.boolean('true or false')
 const count = z.custom<number>(value => Number.isSafeInteger(value) && Number(value) >= 0, 'a whole number')
+const size = count.check(z.refine(n => n >= 1 && n <= ALL_VOTE_MAX, `between 1 and ${ALL_VOTE_MAX}`))
 const func = z.custom(value => typeof value === 'function', 'a function')
 const id = z.union([text, count], 'a string or a whole number')
 const word = z.union([text, z.number(), z.object({host: text, port: count})], 'a string, a number or an address')
@@ -42,6 +43,7 @@ const RULES = {
   catchesUpByIsr: flag,
   commitOnDisk: flag,
   conformsWith: z.record(text, text),
+  createsBeforeFsync: flag,
   cutOffNodesMislead: flag,
   cutsAndFetchesAgain: flag,
   describesConfigs: flag,
@@ -59,7 +61,8 @@ const RULES = {
 } satisfies Record<keyof EngineRules, z.ZodMiniType>
 
 const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-page-cache')}, {
-  maxNodes: count.check(z.refine(n => n >= 1 && n <= ALL_VOTE_MAX, `between 1 and ${ALL_VOTE_MAX}`)),
+  maxNodes: size,
+  minNodes: size,
   separateControllers: flag,
   nodeId: func,
   ports: list(text.check(z.regex(/^(?!(client|peer)$)./, 'a name other than client and peer'))).check(
@@ -71,6 +74,7 @@ const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-pag
   format: func,
   ready: func,
   state: func,
+  partitions: func,
   disk: func,
   damage: list(text.check(z.regex(/^(?!\/|.*\.\.)./, 'a pattern inside the data directory'))),
   client: func,
@@ -101,12 +105,18 @@ const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-pag
 } satisfies Record<Exclude<keyof Definition, 'command' | 'acknowledged'>, z.ZodMiniType>)
 
 const POSITION = {file: text, at: z.optional(count), bytes: z.optional(count)}
-const ENTRY = z.object({...POSITION, index: count, term: count, summary: z.optional(text)}, 'an object')
+const content = z.union([text, z.instanceof(Uint8Array)], 'a string or bytes')
+const ITEM = {...POSITION, summary: z.optional(text), content: z.optional(content)}
+const ENTRY = z.object({...ITEM, index: count, term: count}, 'an object')
+const RECORD = z.object({...ITEM, offset: count, deleted: z.optional(flag)}, 'an object')
+const PROBLEM = z.object({...POSITION, problem: oneOf('corrupt', 'torn', 'undecoded'), why: text})
+const ADDRESS = {topic: text, partition: count}
 const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'command',
   'format',
   'ready',
   'state',
+  'partitions',
   'client',
   'locate',
   'release',
@@ -119,6 +129,21 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     'null or the id of a node (see nodeId)',
   )
   const role = oneOf('leader', 'follower', 'candidate', 'pre-candidate')
+  const state = z.object(
+    {
+      role,
+      term: count,
+      commit: count,
+      applied: z.optional(count),
+      lastIndex: count,
+      vote: z.optional(node),
+      leader: z.optional(node),
+    },
+    'an object',
+  )
+  const items = z.custom(value => Symbol.iterator in Object(value), 'an array or another iterable')
+  const hardState = z.object({...POSITION, term: count, vote: node, commit: z.optional(count)}, 'an object')
+  const log = {hardState, snapshots: items, entries: items, records: items}
   const fileName = text.check(z.regex(/^(?!\.\.?$)[^/]+$/))
   return {
     command: list(word).check(z.minLength(1, 'a program and its arguments')),
@@ -128,18 +153,15 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     files: z.record(fileName, text, 'an object whose keys are file names without a slash'),
     format: z.unknown(),
     ready: flag,
-    state: z.object(
-      {role, term: count, commit: count, lastIndex: count, vote: z.optional(node), leader: z.optional(node)},
+    state,
+    partitions: list(
+      object({...ADDRESS, leader: node, replicas: list(node), inSync: list(node)}, {end: count, raft: state}),
+    ),
+    disk: object({}, {...log, partitions: list(object(ADDRESS, log))}),
+    client: z.object(
+      {create: func, append: func, read: func, close: func, delete: z.optional(func), stepDown: z.optional(func)},
       'an object',
     ),
-    disk: object(
-      {},
-      {
-        hardState: z.object({...POSITION, term: count, vote: node, commit: z.optional(count)}, 'an object'),
-        entries: z.custom(value => Symbol.iterator in Object(value), 'an array or another iterable'),
-      },
-    ),
-    client: z.object({create: func, append: func, read: func, close: func}, 'an object'),
     defaults: object({}, {release: text, binary: text, kafkaHome: text, jvmOptions: list(text), properties: reasons}),
     configure: object({properties: reasons}, {settings: reasons, notes: list(text)}),
     locate: text,
@@ -178,7 +200,9 @@ export function validated(exported: unknown, file: string): Definition {
     if (typeof call === 'function') Reflect.set(definition, part, checked(call.bind(exported), schema, file, part))
   }
   const {disk} = definition
-  if (disk) definition.disk = dir => withCheckedEntries(disk(dir), file)
+  if (disk) definition.disk = dir => withCheckedItems(disk(dir), file)
+  if (definition.partitions && (!definition.client || definition.monitor))
+    throw mistakeIn(file, 'partitions', 'partitions needs client, and cannot be combined with monitor.')
   checkPorts(definition, file)
   return definition
 }
@@ -208,21 +232,27 @@ function checked(call: Part, schema: z.ZodMiniType, file: string, part: string):
   }
 }
 
-function withCheckedEntries({hardState, entries}: DiskState, file: string): DiskState {
-  function* each(all: Iterable<DiskEntry>): Generator<DiskEntry> {
+function withCheckedItems(disk: DiskState, file: string): DiskState {
+  function* each<Item>(all: Iterable<Item>, schema: z.ZodMiniType, name: string): Generator<Item> {
     let problem: ReturnType<typeof problemOf>
     try {
-      for (const entry of all) {
-        problem = problemOf(ENTRY, entry, 'disk().entries[]')
+      for (const item of all) {
+        problem = problemOf('problem' in Object(item) ? PROBLEM : schema, item, `disk().${name}[]`)
         if (problem) break
-        yield entry
+        yield item
       }
     } catch (thrown) {
       throw thrownBy(file, 'disk', thrown)
     }
     if (problem) throw mistakeIn(file, 'disk', problem.message)
   }
-  return {hardState, entries: entries && each(entries)}
+  const checkedLog = <Log extends DiskLog>(log: Log): Log => ({
+    ...log,
+    snapshots: log.snapshots && each(log.snapshots, ENTRY, 'snapshots'),
+    entries: log.entries && each(log.entries, ENTRY, 'entries'),
+    records: log.records && each(log.records, RECORD, 'records'),
+  })
+  return {...checkedLog(disk), partitions: disk.partitions?.map(checkedLog)}
 }
 
 function checkPorts(definition: Definition, file: string): void {

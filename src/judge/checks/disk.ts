@@ -65,7 +65,8 @@ function judgeGroups(
 
 /** The logs that Raft writes. Of other logs, only the frames are known. */
 export function raftLogs(disks: readonly DiskReading[], about: About): DiskReading[] {
-  if (!about.engine?.rules.opaqueTopics) return [...disks]
+  // An engine's own reader, which gives no entries, lists Raft groups only.
+  if (!about.engine?.rules.opaqueTopics || about.lacks?.['disk-entries']) return [...disks]
   const metadata = metadataGroupOf(about)
   return disks.map(d => ({...d, groups: d.groups.filter(g => g.group === metadata)}))
 }

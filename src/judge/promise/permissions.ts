@@ -44,6 +44,7 @@ const DOCUMENTED = {
     'all in-sync replicas crashed before the log start offset was checkpointed (UnifiedLog.maybeIncrementLogStartOffset)',
   groupOffset: 'a new coordinator responds from its lagging high watermark (CoordinatorLoaderImpl)',
 } as const
+const OWN_CLIENT_LAG = 'the end of a log lags around a leader change, because reads do not ask a quorum'
 
 export class Permissions {
   readonly #evidence: Evidence
@@ -123,8 +124,7 @@ export class Permissions {
   }
 
   #lostRecord(partition: GroupName, lost: NonNullable<Anomaly['lost']>, operations: readonly Operation[]): Decision {
-    // Every engine promises to fsync its metadata.
-    if (lost.topicMissing) return VIOLATION
+    if (lost.topicMissing && !this.#about.engine?.rules.createsBeforeFsync) return VIOLATION
     const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: lost.goneAtMs}
     const why = this.whyCopiesAreGone(partition, period)
     if (why !== undefined) return {is: 'permitted loss', why}
@@ -159,7 +159,8 @@ export class Permissions {
         ? DOCUMENTED.logStart
         : undefined
     if (!rules?.highWatermarkMayLag) return undefined
-    if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later)) return DOCUMENTED.highWatermark
+    if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later))
+      return this.#about.lacks?.['kafka-protocol'] ? OWN_CLIENT_LAG : DOCUMENTED.highWatermark
     if (kind === 'stale-group-offset' && this.#mayLag(this.#offsetsPartition(later), earlier, later))
       return DOCUMENTED.groupOffset
     if (kind === 'read-above-high-watermark' && this.#wasCommittedMeanwhile(key, offset, later))

@@ -156,7 +156,7 @@ export abstract class NodeHandle {
     const parts = [
       'refused',
       'groups',
-      ...(live.groups.length <= 1 ? (['partitions', 'topicsUnknown'] as const) : []),
+      ...(live.groups.length <= 1 || live.groups[0].firstObserved ? (['partitions', 'topicsUnknown'] as const) : []),
     ] as const
     if (parts.some(part => !sameJson(before?.[part], live[part]))) this.events.changed()
   }

@@ -35,6 +35,7 @@ const PARTS: readonly Part[] = [
   {name: 'client', probe: p => p.appendAndRead()},
   {name: 'proxies', offers: ['links'], probe: p => p.proxies()},
   {name: 'state', offers: ['raft-state', 'recovered-state', 'replica-state'], probe: p => p.state()},
+  {name: 'partitions', offers: ['partition-leaders'], after: 'client', probe: p => p.partitions()},
   {name: 'pause', probe: p => p.pause()},
   {name: 'restart', after: 'client', probe: p => p.restart()},
   {name: 'power loss', offers: ['power-loss'], after: 'restart', probe: p => p.powerLoss()},

@@ -79,6 +79,17 @@ export class EngineProbes {
     return seen
   }
 
+  async partitions(): Promise<string> {
+    let seen = ''
+    await this.#retry('partitions', async () => {
+      const readings = await this.#supervisor.ask(this.#cluster.nodes.map(n => n.id))
+      const led = readings.flatMap(r => r.live?.partitions ?? []).find(p => p.topic === LOG.topic && p.leader > 0)
+      seen = `n${led?.leader} leads ${LOG.topic}/0`
+      return led ? undefined : `no node reports a leader of ${LOG.topic}/0`
+    })
+    return seen
+  }
+
   async pause(): Promise<string> {
     const who = {nodes: [this.#cluster.nodes.length]}
     await this.#supervisor.act({do: 'pause', who})
@@ -102,10 +113,12 @@ export class EngineProbes {
   async disk(): Promise<string> {
     await this.#supervisor.act({do: 'kill', who: ALL})
     const [{dataDir}] = this.#cluster.nodes
-    const own = (await ownDiskReader(this.#cluster))?.(dataDir)
+    const own = (await ownDiskReader(this.#cluster))?.(dataDir)[0]
     const {hardState} = own ?? readNode(nodeFiles, dataDir).find(g => g.group === this.#cluster.group) ?? {}
     if (!hardState) throw new Error('no HardState was found on the disk of n1')
-    const entries = own ? `, ${count([...own.entries].length, 'entry', 'entries')}` : ''
+    const entries = own
+      ? `, ${count([...own.items].filter(item => item.kind === 'Entry').length, 'entry', 'entries')}`
+      : ''
     return `n1: ${hardStateWords(hardState)} in ${hardState.file}${entries}`
   }
 

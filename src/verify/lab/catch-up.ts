@@ -86,7 +86,7 @@ export class CatchUp {
   }
 
   #isInIsr(live: NodeLive): boolean {
-    return !this.#catchesUpByIsr || !this.#has('kafka-protocol') || isInSync(live)
+    return !this.#catchesUpByIsr || !this.#has('partition-leaders') || isInSync(live)
   }
 }
 

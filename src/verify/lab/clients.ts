@@ -9,7 +9,7 @@ import type {Address} from '../../io/ports.ts'
 import type {Operation} from '../../judge/evidence.ts'
 import {type Judgement, unknown} from '../../judge/verdict.ts'
 import {accessTo} from '../../supervisor/access.ts'
-import {LogClientSource, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
+import {type CheckedClient, LogClientSource, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
 import type {LogDriver} from '../../workload/clients/driver.ts'
 import {KafkaDriver} from '../../workload/clients/kafka-driver.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
@@ -26,6 +26,8 @@ export interface LabClients extends Support {
   access: Access
   /** A new set of clients. It is a `KafkaDriver` if `kafkajs` is true. */
   driver(): LogDriver
+  /** Opens the engine's own client. Absent if it has none. */
+  openOwn?(): CheckedClient
   nodeFetcher(node: NodeId, name: string): NodeFetcher
   addressOf(node: NodeId): Address
   /** The addresses of the nodes that serve clients and are not paused. */
@@ -70,6 +72,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     access,
     bootstrap,
     addressOf,
+    openOwn: own && source && (() => source.open()),
     nodeFetcher: (node, name) => (own && source ? source.open(node) : kafkaNodeFetcher(access, addressOf(node), name)),
     driver: () =>
       source

@@ -190,11 +190,11 @@ export class LabCluster implements Cluster {
     }
   }
 
-  /** Uses the best source that the engine offers: Raft state, then Kafka metadata, then a guess. */
+  /** Uses the best source that the engine offers: Raft state, then partition metadata, then a guess. */
   #leaderFinder(group: GroupName): (readings: readonly NodeReading[]) => NodeId | undefined {
     const isPartition = group !== this.#snapshot.group
     if (this.has(isPartition ? 'partition-raft' : 'raft-state')) return readings => leaderOf(readings, group)
-    if (isPartition && this.has('kafka-protocol')) return readings => leaderOfPartition(readings, group)
+    if (isPartition && this.has('partition-leaders')) return readings => leaderOfPartition(readings, group)
     return readings => presumedLeader(readings, this.#book.evidence.faults)
   }
 
@@ -215,8 +215,7 @@ export class LabCluster implements Cluster {
   }
 
   async replicas(group: GroupName = this.#snapshot.group): Promise<NodeHandle[]> {
-    const isReported =
-      group === this.#snapshot.group ? this.has('raft-state') : this.has('partition-raft') || this.has('kafka-protocol')
+    const isReported = group === this.#snapshot.group ? this.has('raft-state') : this.has('partition-leaders')
     if (!isReported) return [...(group === this.#snapshot.group ? this.nodes : this.brokers)]
     const {members, readings} = await this.until(
       s => {

@@ -9,16 +9,21 @@ import {readNode} from '../../inspect/node.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {after} from '../../workload/after.ts'
+import type {CheckedClient} from '../../workload/clients/checked-client.ts'
 import type {Unsupported} from '../../workload/support.ts'
 import type {Cluster} from './api.ts'
+import {leaderOfPartition} from './leaders.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 
 const REQUEST_MS = 3_000
 const RETRY_MS = 100
+/** A leader may acknowledge the request before it steps down. */
+const STEP_DOWN_MS = 500
 const EXTENT_AGE_MS = 250
 
 interface Context {
-  cluster: Pick<Cluster, 'snapshot'>
+  cluster: Pick<Cluster, 'snapshot' | 'has' | 'seen'>
+  openOwn?(): CheckedClient
   access: Access
   unsupported: Unsupported
   now(): number
@@ -53,7 +58,9 @@ export class LabLogs implements Logs {
   }
 
   async transferLeadership(group: GroupName, node: NodeId, o: {withinMs: number}): Promise<boolean> {
-    if (this.#context.unsupported['leader-transfer']) return false
+    const {cluster, openOwn, unsupported} = this.#context
+    if (openOwn && cluster.has('partition-leaders')) return this.#stepDownUntil(openOwn(), group, node, o.withinMs)
+    if (unsupported['leader-transfer']) return false
     const at = splitGroupName(group)
     const leads = await this.#retry(o.withinMs, async client => {
       const [topic] = await client.refresh([at.topic], REQUEST_MS)
@@ -66,6 +73,21 @@ export class LabLogs implements Logs {
       return undefined
     })
     return leads === true
+  }
+
+  /** Asks one leader after the other to step down, until the node leads. */
+  async #stepDownUntil(client: CheckedClient, group: GroupName, node: NodeId, withinMs: number): Promise<boolean> {
+    const {cluster, now, signal} = this.#context
+    try {
+      for (const untilMs = now() + withinMs; now() < untilMs && !signal.aborted; await after(STEP_DOWN_MS, signal)) {
+        const leader = await cluster.seen(s => leaderOfPartition(s.readings, group), {withinMs: 0})
+        if (leader === node) return true
+        if (leader !== undefined && (await client.stepDown(splitGroupName(group))) === false) break
+      }
+      return false
+    } finally {
+      await client.close()
+    }
   }
 
   /** Repeats an attempt until it returns a value. */

@@ -16,7 +16,7 @@ import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import {DAMAGE_FAULTS} from '../evidence/evidence-book.ts'
 import {lacks, whyUnreadable} from '../evidence/lacking.ts'
 import {LogsBefore} from '../evidence/logs-before.ts'
-import {ownReading} from '../evidence/own-disk.ts'
+import {ownReadings} from '../evidence/own-disk.ts'
 import {type DiskLogs, SharedLogs} from '../evidence/shared-log.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
 
@@ -100,9 +100,9 @@ export class NodeDisks {
     const reading: DiskReading = {node, dir, after, copiedAtMs: this.#book.now(), groups: [], records: [], undecoded}
     const {disks, faults} = this.#book.evidence
     const wasDamaged = faults.some(f => DAMAGE_FAULTS.has(f.what) && f.nodes.includes(node))
-    const votes = wasDamaged ? [] : disks.findLast(d => d.node === node)?.groups[0].votes
+    const earlier = wasDamaged ? [] : disks.findLast(d => d.node === node)?.groups
     try {
-      reading.groups = [ownReading(read, join(this.#runDir, dir), this.#observer.snapshot.group, votes)]
+      reading.groups = ownReadings(read(join(this.#runDir, dir)), earlier)
       this.#book.disk(reading)
     } catch (error) {
       if (!wasDamaged) this.readerError ??= `n${node}: ${messageOf(error)}`

@@ -188,7 +188,7 @@ async function onCluster(
     cluster: labCluster,
     app,
     load,
-    logs: new LabLogs({cluster: labCluster, access, unsupported: clients.unsupported, now, signal}),
+    logs: new LabLogs({...clients, cluster: labCluster, now, signal}),
     topics,
     visitor,
     seed,

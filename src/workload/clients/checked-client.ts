@@ -14,7 +14,9 @@ const ERROR_CHARS_MAX = 200
 /** The error of a read for which the client returned `{missing: true}`. Histories use Kafka's name for it. */
 export const TOPIC_MISSING = 'UNKNOWN_TOPIC_OR_PARTITION'
 
-type Method = keyof LogClient
+type Method = keyof typeof DEADLINES_MS
+/** These get the deadline of `create`. */
+type OptionalMethod = Exclude<keyof LogClient, Method>
 type Broker = Parameters<LogClientFactory>[0][number]
 
 /** Where log clients come from, and whether any of them has broken the `LogClient` contract. */
@@ -96,6 +98,28 @@ export class CheckedClient {
     return 'error' in called ? called : called.value
   }
 
+  /** False: the client has no such method. */
+  delete(topic: string, partitions: number): Promise<boolean | {error: string}> {
+    return this.#callOptional('delete', (client, signal) => client.delete?.(topic, {partitions, signal}))
+  }
+
+  /** False: the client has no such method. */
+  stepDown(log: LogAddress): Promise<boolean | {error: string}> {
+    return this.#callOptional('stepDown', (client, signal) => client.stepDown?.(log, {signal}))
+  }
+
+  async #callOptional(
+    method: OptionalMethod,
+    run: (client: LogClient, signal: AbortSignal) => Promise<void> | undefined,
+  ): Promise<boolean | {error: string}> {
+    const call = async (client: LogClient, signal: AbortSignal): Promise<boolean> => {
+      await run(client, signal)
+      return client[method] !== undefined
+    }
+    const called = await this.#call(method, call)
+    return 'error' in called ? called : called.value
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true
     await this.#discard()
@@ -120,9 +144,9 @@ export class CheckedClient {
   }
 
   async #call<T>(
-    method: Method,
+    method: keyof LogClient,
     run: (client: LogClient, signal: AbortSignal) => Promise<T>,
-    limitMs = this.#source.deadlinesMs[method],
+    limitMs = this.#source.deadlinesMs[method === 'delete' || method === 'stepDown' ? 'create' : method],
   ): Promise<{value: T} | {error: string}> {
     if (this.#isClosed) return {error: 'the client is closed'}
     const deadline = new AbortController()

@@ -52,7 +52,7 @@ export class DamageTest {
     const values = await this.#fill(topic, node)
     if (!values) return this.#unknown('the records to damage are written', `${topic} was not replicated in time`)
     const showsLeader = await cluster.seen(s => leaderIn(s, `${topic}/0`), {
-      withinMs: cluster.has('kafka-protocol') ? cluster.failoverTimeoutMs : 0,
+      withinMs: cluster.has('partition-leaders') ? cluster.failoverTimeoutMs : 0,
     })
 
     await node[damage.after]()

@@ -1,0 +1,108 @@
+import {setTimeout as delay} from 'node:timers/promises'
+import {
+  JetStreamApiCodes,
+  JetStreamApiError,
+  type JetStreamClient,
+  type JetStreamManager,
+  jetstreamManager,
+} from '@nats-io/jetstream'
+import {connect, type NatsConnection, RequestError} from '@nats-io/transport-node'
+import pMap from 'p-map'
+import type {AppendResult, LogAddress, LogClient, LogClientFactory, ReadResult} from '../api.ts'
+import {streamOf} from './names.ts'
+import {readStream} from './read.ts'
+
+const CONNECT_MS = 5_000
+/** chronik enforces its own, shorter deadlines, and then closes the client. */
+const REQUEST_MS = 60_000
+const CONCURRENT_STREAMS = 8
+const STREAM_NAME_IN_USE = 10_058
+const NO_RESPONDERS = {attempts: 10, pauseMs: 100}
+
+export const connectClient: LogClientFactory = async brokers => {
+  const connection = await connect({
+    name: 'chronik',
+    servers: brokers.map(({host, port}) => `${host}:${port}`),
+    noRandomize: true,
+    ignoreClusterUpdates: true,
+    reconnect: false,
+    noAsyncTraces: true,
+    timeout: CONNECT_MS,
+  })
+  return new StreamClient(connection, await jetstreamManager(connection, {checkAPI: false, timeout: REQUEST_MS}))
+}
+
+class StreamClient implements LogClient {
+  readonly #connection: NatsConnection
+  readonly #streams: JetStreamManager['streams']
+  readonly #publisher: JetStreamClient
+
+  constructor(connection: NatsConnection, manager: JetStreamManager) {
+    this.#connection = connection
+    this.#streams = manager.streams
+    this.#publisher = manager.jetstream()
+  }
+
+  create(topic: string, {partitions, replicas}: {partitions: number; replicas: number}): Promise<void> {
+    return eachStream(topic, partitions, STREAM_NAME_IN_USE, name =>
+      this.#streams.add({name, subjects: [name], storage: 'file', num_replicas: replicas}),
+    )
+  }
+
+  delete(topic: string, {partitions}: {partitions: number}): Promise<void> {
+    return eachStream(topic, partitions, JetStreamApiCodes.StreamNotFound, name => this.#streams.delete(name))
+  }
+
+  /** "No responders" means that the server delivered the message to nobody, so it is safe to send it again. */
+  async append(log: LogAddress, value: string, {signal}: {signal: AbortSignal}): Promise<AppendResult> {
+    for (let attempt = 0; attempt < NO_RESPONDERS.attempts; attempt++) {
+      try {
+        return {offset: (await this.#publisher.publish(streamOf(log), value)).seq - 1}
+      } catch (error) {
+        const {cause} = error as Error
+        if (!(cause instanceof RequestError && cause.isNoResponders())) throw error
+      }
+      await delay(NO_RESPONDERS.pauseMs, undefined, {signal})
+    }
+    return {rejected: `no responders for the subject ${streamOf(log)}`}
+  }
+
+  async read(log: LogAddress, from: number): Promise<ReadResult> {
+    try {
+      return await readStream(this.#streams, streamOf(log), from)
+    } catch (error) {
+      if (hasCode(error, JetStreamApiCodes.StreamNotFound)) return {missing: true}
+      throw error
+    }
+  }
+
+  async stepDown(log: LogAddress): Promise<void> {
+    const subject = `$JS.API.STREAM.LEADER.STEPDOWN.${streamOf(log)}`
+    const response = await this.#connection.request(subject, '', {timeout: REQUEST_MS})
+    const {error} = response.json<{error?: {description: string}}>()
+    if (error) throw new Error(error.description)
+  }
+
+  close(): Promise<void> {
+    return this.#connection.close()
+  }
+}
+
+/** `alreadyDone`: the error code that counts as success. */
+async function eachStream(
+  topic: string,
+  partitions: number,
+  alreadyDone: number,
+  request: (stream: string) => Promise<unknown>,
+): Promise<void> {
+  const names = Array.from({length: partitions}, (_, partition) => streamOf({topic, partition}))
+  const send = (name: string): Promise<unknown> =>
+    request(name).catch((error: unknown) => {
+      if (!hasCode(error, alreadyDone)) throw error
+    })
+  await pMap(names, send, {concurrency: CONCURRENT_STREAMS})
+}
+
+function hasCode(error: unknown, code: number): boolean {
+  return error instanceof JetStreamApiError && error.code === code
+}

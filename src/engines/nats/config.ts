@@ -1,0 +1,82 @@
+import {UsageError} from '../../base/errors.ts'
+import type {EngineNode} from '../api.ts'
+
+/** Options of the `jetstream` block that may be set without its prefix. */
+const JETSTREAM_OPTION =
+  /^(sync(_interval)?|max_(mem|mem_store|memory_store|file|file_store|outstanding_catchup|buffered_\w+)|meta_compact\w*|request_queue_limit)$/
+
+const REFUSED: ReadonlyArray<[names: RegExp, why: string]> = [
+  [/^(jetstream|cluster)$/, 'set the options of this block one by one, as BLOCK.OPTION=VALUE'],
+  [/^jetstream\.sync$/, 'use its other name, sync_interval'],
+  [
+    /^(cluster\.)?(listen|host|net|port|routes|(client_|cluster_)?advertise)$|^(https?(_port|_base_path)?|(monitor|prof)_port)$/,
+    'chronik assigns the addresses',
+  ],
+  [/^(server_name|cluster\.name|(jetstream\.)?store(_?dir)?)$/, 'chronik assigns the names and directories'],
+  [/^(websocket|ws|mqtt|leaf|leafnodes|gateway|include)(\.|$)/, 'it could open a port that has no proxy'],
+]
+
+/** Numbers, sizes, booleans, lists and blocks. A duration must be quoted: a bare `2m` is two million. */
+const LITERAL = /^(-?\d+(\.\d+)?|\d+([KMGT]|[kmgtKMGT]i?[bB])|true|false|\[.*\]|\{.*\})$/
+
+/** The user's settings by their full names, with values in the syntax of NATS. Throws for one that cannot be used. */
+export function settingsOf(properties: Readonly<Record<string, string>> = {}): Map<string, string> {
+  const settings = new Map<string, string>()
+  for (const [given, value] of Object.entries(properties)) {
+    const name = JETSTREAM_OPTION.test(given) ? `jetstream.${given}` : given
+    const why = whyRefused(name, value, [...settings.keys()])
+    if (why !== undefined) throw new UsageError(`Cannot set ${given} for NATS: ${why}.`)
+    settings.set(name, LITERAL.test(value) ? value : JSON.stringify(value))
+  }
+  return settings
+}
+
+function whyRefused(name: string, value: string, earlier: readonly string[]): string | undefined {
+  if (!/^[a-z]\w*(\.\w+)*$/.test(name) || name !== name.toLowerCase()) return 'expected a lower-case option name'
+  if (earlier.some(other => `${other}.`.startsWith(`${name}.`) || name.startsWith(`${other}.`)))
+    return 'it is given twice'
+  // The promise that a run checks depends on this exact spelling.
+  if (name === 'jetstream.sync_interval' && !/^(always$|\d)/.test(value))
+    return 'expected always, or a duration such as 10s'
+  return REFUSED.find(([names]) => names.test(name))?.[1]
+}
+
+export function serverConfig({
+  advertise,
+  clusterId,
+  dir,
+  listen,
+  members,
+  number,
+  options,
+}: EngineNode<'http'>): string {
+  const assigned = {
+    server_name: `n${number}`,
+    listen: `${listen.client}`,
+    client_advertise: `${advertise.client}`,
+    http: `${listen.http}`,
+    'jetstream.store_dir': dir,
+    'cluster.name': `chronik-${clusterId.slice(0, 8)}`,
+    'cluster.listen': `${listen.peer}`,
+    // Servers tell each other this address, and open further routes to it.
+    'cluster.advertise': `${advertise.peer}`,
+    // The first election takes the size of the cluster from this list, so it includes the node itself.
+    'cluster.routes': members.map(member => `nats://${member.advertise.peer}`),
+  }
+  const own = Object.entries(assigned).map(([name, value]): Setting => [name, JSON.stringify(value)])
+  return block([...own, ...settingsOf(options.properties)], '')
+}
+
+type Setting = [name: string, value: string]
+
+function block(settings: readonly Setting[], indent: string): string {
+  let text = ''
+  const nested = new Map<string, Setting[]>()
+  for (const [name, value] of settings) {
+    const [first, ...rest] = name.split('.')
+    if (rest.length === 0) text += `${indent}${name}: ${value}\n`
+    else nested.set(first, [...(nested.get(first) ?? []), [rest.join('.'), value]])
+  }
+  for (const [name, inner] of nested) text += `${indent}${name} {\n${block(inner, `${indent}  `)}${indent}}\n`
+  return text
+}

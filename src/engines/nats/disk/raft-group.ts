@@ -1,0 +1,75 @@
+// The directory of a Raft group: `tav.idx`, the log in `msgs`, and `snapshots`.
+import {basename, join} from 'node:path'
+import type {DiskEntry, DiskLog, DiskProblem} from '../../api.ts'
+import {PEER_ID_BYTES} from '../names.ts'
+import {type FileFilter, type Message, messagesOf} from './blocks.ts'
+import {type Command, describeCommand} from './commands.ts'
+import {CHECKSUM_BYTES, checksumKey, contentOf, filesIn} from './files.ts'
+import {highwayHash} from './highway-hash.ts'
+
+const TERM_BYTES = 8
+/** Leader id, term, commit, previous term and previous index of 8 bytes each, then the number of commands. */
+const APPEND = {term: 8, previousIndex: 32, count: 40, commands: 42}
+/** Term u64, index u64, length of the peer state u32. */
+const SNAPSHOT_HEADER_BYTES = 20
+
+/** As in NATS, a file that is too short holds no term or no vote. It has no checksum and no commit index. */
+export function termAndVote(group: string, isWanted: FileFilter): DiskLog['hardState'] {
+  const file = join(group, 'tav.idx')
+  const bytes = isWanted(file) && filesIn(group).includes('tav.idx') ? contentOf(file) : undefined
+  if (!bytes) return undefined
+  const term = bytes.length < TERM_BYTES ? 0 : u64(bytes, 0)
+  const vote = bytes.length < TERM_BYTES + PEER_ID_BYTES ? null : bytes.toString('latin1', TERM_BYTES)
+  return {file, at: 0, bytes: bytes.length, term, vote}
+}
+
+type Entry = DiskEntry & {commands: Command[]}
+
+/** Each entry is a whole AppendEntries request, which may hold several commands. */
+export function* entriesOf(group: string, isWanted: FileFilter): Generator<Entry | DiskProblem> {
+  for (const message of messagesOf(group, isWanted))
+    if ('problem' in message) yield message
+    else if (!message.deleted) yield entryOf(message)
+}
+
+function entryOf({position, sequence: index, payload}: Message): Entry | DiskProblem {
+  const corrupt = (why: string): DiskProblem => ({...position, problem: 'corrupt', why: `entry ${index} ${why}`})
+  if (payload.length < APPEND.commands) return corrupt('is too short')
+  const previous = u64(payload, APPEND.previousIndex)
+  if (previous !== index - 1) return corrupt(`states that it follows entry ${previous}`)
+  const commands: Command[] = []
+  let at = APPEND.commands
+  for (let left = payload.readUInt16LE(APPEND.count); left > 0; left--) {
+    const length = at + 4 > payload.length ? 0 : payload.readUInt32LE(at)
+    if (length === 0 || at + 4 + length > payload.length) return corrupt('has an incomplete command')
+    commands.push({type: payload[at + 4], data: payload.subarray(at + 5, at + 4 + length)})
+    at += 4 + length
+  }
+  const summary = commands.map(describeCommand).join('; ')
+  const content = payload.subarray(APPEND.commands, at)
+  return {...position, index, term: u64(payload, APPEND.term), summary, content, commands}
+}
+
+export function* snapshotsOf(
+  group: string,
+  isWanted: FileFilter,
+): Generator<(DiskEntry & {content: Buffer}) | DiskProblem> {
+  for (const name of filesIn(join(group, 'snapshots'))) {
+    const file = join(group, 'snapshots', name)
+    const bytes = /^snap\.\d+\.\d+$/.test(name) && isWanted(file) ? contentOf(file) : undefined
+    if (!bytes) continue
+    const position = {file, at: 0, bytes: bytes.length}
+    const body = bytes.subarray(0, -CHECKSUM_BYTES)
+    if (body.length < SNAPSHOT_HEADER_BYTES) yield {...position, problem: 'corrupt', why: 'the snapshot is too short'}
+    else if (highwayHash(checksumKey(basename(group)), body) !== bytes.readBigUInt64LE(body.length))
+      yield {...position, problem: 'corrupt', why: 'checksum mismatch'}
+    else {
+      const content = body.subarray(SNAPSHOT_HEADER_BYTES + body.readUInt32LE(16))
+      yield {...position, term: u64(body, 0), index: u64(body, 8), content}
+    }
+  }
+}
+
+function u64(bytes: Buffer, at: number): number {
+  return Number(bytes.readBigUInt64LE(at))
+}

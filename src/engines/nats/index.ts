@@ -1,0 +1,44 @@
+import {defineEngine} from '../api.ts'
+import {serverConfig, settingsOf} from './config.ts'
+import {readStore} from './disk/index.ts'
+import {META_GROUP, peerId} from './names.ts'
+import {findServer, install, LATEST_RELEASE, releaseOfServer} from './program.ts'
+import {metaState, streamReplicas} from './state.ts'
+
+/** NATS JetStream. The metadata is one Raft group, and each replicated stream is another. */
+export const natsDefinition = defineEngine({
+  acknowledged: 'in-page-cache',
+  contract: {
+    metadataGroup: `${META_GROUP}/0`,
+    acknowledged: 'in the page caches of a majority of the replicas; with sync_interval=always fsynced there first',
+    rules: {
+      syncsOnlyWith: {name: 'sync_interval', brokerName: 'jetstream.sync_interval', value: 'always'},
+      // The metadata log is a file store with the same interval (setupMetaGroup in jetstream_cluster.go).
+      createsBeforeFsync: true,
+      // An election starts after 4 to 9 s. A leader checks every 10 s whether a quorum has responded within 10 s.
+      leaderWithinMs: 30_000,
+      leadsWithoutQuorum: false,
+    },
+  },
+  // A single server runs JetStream without Raft.
+  minNodes: 2,
+  nodeId: number => peerId(`n${number}`),
+  ports: ['http'],
+  portLayout: {first: 14_222, step: 10, offsets: {peer: 1, http: 2}, listenOffset: 3, direct: ['http']},
+  accepts: ['binary', 'properties', 'release'],
+  latestRelease: LATEST_RELEASE,
+  release: options => releaseOfServer(findServer(options)),
+  async locate(options) {
+    settingsOf(options.properties)
+    const program = findServer(options)
+    return `NATS ${await releaseOfServer(program)}, ${program}`
+  },
+  install,
+  config: serverConfig,
+  command: node => [findServer(node.options), '--config', node.configFile],
+  state: (node, {signal}) => metaState(node.listen.http, signal),
+  partitions: (node, {signal}) => streamReplicas(node.listen.http, `${node.id}`, signal),
+  disk: readStore,
+  damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
+  client: async brokers => (await import('./client.ts')).connectClient(brokers),
+})

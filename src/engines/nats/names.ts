@@ -1,0 +1,26 @@
+// How chronik's nodes and partitions are named in NATS.
+import {createHash} from 'node:crypto'
+import type {LogAddress} from '../api.ts'
+
+export const META_GROUP = '_meta_'
+/** The account of clients that do not authenticate. */
+export const ACCOUNT = '$G'
+export const PEER_ID_BYTES = 8
+const BASE62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
+
+/** The id of a server in Raft groups, which NATS derives from its name. */
+export function peerId(serverName: string): string {
+  const digest = createHash('sha256').update(serverName).digest()
+  return Array.from(digest.subarray(0, PEER_ID_BYTES), byte => BASE62[byte % BASE62.length]).join('')
+}
+
+/** Each partition is a stream: `orders`, `orders+1`, … A stream's name cannot contain a dot. */
+export function streamOf({topic, partition}: LogAddress): string {
+  return topic.replaceAll('.', '~') + (partition === 0 ? '' : `+${partition}`)
+}
+
+export function partitionOf(stream: string, account = ACCOUNT): LogAddress {
+  const [, name = stream, partition = 0] = /^(.+)\+([1-9]\d{0,8})$/.exec(stream) ?? []
+  const topic = name.replaceAll('~', '.')
+  return {topic: account === ACCOUNT ? topic : `${account}:${topic}`, partition: Number(partition)}
+}
