@@ -102,7 +102,7 @@ it('refuses an option that the engine would ignore', async () => {
 it('maps a vote to the number of its node, and refuses an unknown id', async () => {
   const disk = "disk: dir => ({hardState: {file: 'tav', term: 3, vote: dir.split('/')[1]}})"
   const read = diskReaderOf((await resolveEngine(file(PROMISE, COMMAND, disk, "nodeId: n => 's' + n"))).engine)!
-  expect(read('/s2').hardState).toMatchObject({file: 'data/tav', term: 3, vote: 2})
+  expect(read('/s2')[0].hardState).toMatchObject({file: 'data/tav', term: 3, vote: 2})
   expect(() => read('/other')).toThrow(
     "disk().hardState.vote must be null or the id of a node (see nodeId); got 'other'",
   )

@@ -1,19 +1,17 @@
 import {expect, it} from 'vitest'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {EvidenceSet} from '../../src/judge/evidence.ts'
-import {ownReading} from '../../src/verify/evidence/own-disk.ts'
+import type {EvidenceSet, GroupReading} from '../../src/judge/evidence.ts'
+import {ownReadings} from '../../src/verify/evidence/own-disk.ts'
 import {about, disk, evidence, group, METADATA, reading, start} from '../judge/evidence.ts'
 
 type State = {term: number; vote: number; commit?: number}
 
-const read = (state?: State, earlier?: State): ReturnType<typeof ownReading> =>
-  ownReading(
-    () => ({hardState: state && {...state, file: 'tav', at: 0, bytes: 0}, entries: []}),
-    '',
-    METADATA,
-    earlier && read(earlier).votes,
-  )
+const read = (state?: State, earlier?: State): GroupReading =>
+  ownReadings(
+    [{group: METADATA, hardState: state && {...state, file: 'tav', at: 0, bytes: 0}, items: []}],
+    earlier && [read(earlier)],
+  )[0]
 const result = (id: string, parts: Partial<EvidenceSet>) => runCheck(CHECKS.get(id)!, evidence(parts), about, '').result
 
 it.each([
