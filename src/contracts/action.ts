@@ -60,9 +60,9 @@ export type Action =
   | {do: 'stop'; who: Selector; forMs?: number}
   /**
    * Returns when each node has caught up, or `patienceMs` (30 s) after the order. What its recovery found is reported
-   * as soon as it is up.
+   * as soon as it is up. `upgrade`: from now on the nodes run the release of `verify upgrade --to`.
    */
-  | {do: 'start'; who?: Selector; patienceMs?: number}
+  | {do: 'start'; who?: Selector; patienceMs?: number; upgrade?: boolean}
   /** `patienceMs`: how long a node may take to catch up. Once one has not, the others are not waited for. */
   | {do: 'restart'; who: Selector; rolling?: boolean; patienceMs?: number}
   | {do: 'pause'; who: Selector; forMs?: number}

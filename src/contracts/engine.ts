@@ -173,6 +173,8 @@ export interface EngineOptions {
   properties?: Record<string, string>
   /** The names given with `--set`, the path given with `--config`, and the engine's notes on them. */
   origin?: {set: string[]; file?: string; notes: string[]}
+  /** From `verify upgrade --to`: what an upgraded node runs instead. */
+  upgrade?: Pick<EngineOptions, 'release' | 'binary' | 'kafkaHome'>
   /** attached: where its nodes are, and what may be done to them. */
   attached?: AttachedOptions
   file?: EngineFile

@@ -235,6 +235,8 @@ export interface DurabilityPromise {
   unsynced?: {setting: string; exceptTopics: string[]}
   /** acks=1 promises as much as acks=all. */
   coversAcks1?: true
+  /** No setting permits an acks=all record to be lost with one node's data, and acks=1 promises nothing. */
+  survivesOneNode?: true
 }
 
 export function emptyEvidence(): EvidenceSet {

@@ -55,7 +55,7 @@ const ACTIONS: ActionFields = {
     patienceMs: maybeMs,
   },
   stop: {who, forMs: maybeMs},
-  start: {who: maybeWho, patienceMs: maybeMs},
+  start: {who: maybeWho, patienceMs: maybeMs, upgrade: maybeFlag},
   restart: {who, rolling: maybeFlag, patienceMs: maybeMs},
   pause: {who, forMs: maybeMs},
   resume: {who: maybeWho},

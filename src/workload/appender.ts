@@ -13,12 +13,12 @@ export interface AppenderSpec extends LogAddress {
 /** Appends records to one partition, one at a time, and records each outcome. */
 export class Appender {
   readonly spec: AppenderSpec
-  readonly #driver: LogDriver
+  readonly #driver: Pick<LogDriver, 'appender'>
   readonly #history: Recorder
   #producer: LoadProducer | undefined
   #incarnation = 1
 
-  constructor(driver: LogDriver, history: Recorder, spec: AppenderSpec) {
+  constructor(driver: Pick<LogDriver, 'appender'>, history: Recorder, spec: AppenderSpec) {
     this.spec = spec
     this.#driver = driver
     this.#history = history

@@ -15,6 +15,7 @@ function topicsAt({at}: FakeBroker, own: Partial<ConstructorParameters<typeof La
     clients: {access: {}, unsupported: {}, addressOf: () => at, driver: () => undefined} as never,
     history: {} as never,
     signal: new AbortController().signal,
+    brokers: () => [],
     nodes: () => [1],
     replicas: () => 1,
     now: () => 0,

@@ -55,6 +55,22 @@ const step = z.strictObject({
   tookMs: ms,
   note: z.string(),
   checks: z.array(check),
+  impact: z
+    .strictObject({
+      acknowledged: count,
+      lost: count.optional(),
+      offsetLost: z.boolean().optional(),
+      unavailableMs: ms.optional(),
+    })
+    .optional(),
+  advice: z
+    .strictObject({
+      changes: z.array(z.string()),
+      result: z.enum(['prevented', 'not prevented', 'untested']),
+      detail: z.string(),
+      run: z.string().optional(),
+    })
+    .optional(),
   loss,
 })
 

@@ -8,6 +8,7 @@ import {clearLine, LiveRun} from '../../cli/live-run.ts'
 import {rateFlag} from '../../cli/rate.ts'
 import {interruptedText, selfTestText} from '../../cli/render/self-test.ts'
 import {tildePath} from '../../cli/status-table.ts'
+import {requireSuitesFor, type SuiteFlags, suiteFlags, suiteOptions} from '../../cli/suite-options.ts'
 import {columns} from '../../cli/terminal.ts'
 import {contractOf, DEFAULT_ENGINE, ENGINE_NAMES} from '../../engines/index.ts'
 import {plannedSize} from '../../engines/layout.ts'
@@ -23,7 +24,7 @@ import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../ve
 import {makeRunDir} from '../../verify/run/runs.ts'
 import {selfTest, selfTestFailed} from '../../verify/run/self-test.ts'
 import {several} from '../../verify/run/several.ts'
-import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, whyNotFor} from '../../verify/run/suites.ts'
+import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, UPGRADE, whyNotFor} from '../../verify/run/suites.ts'
 
 export default class Verify extends BaseCommand {
   static override summary =
@@ -34,6 +35,8 @@ export default class Verify extends BaseCommand {
     'chronik verify recovery',
     'chronik verify recovery --plant guess-payload-kind',
     'chronik verify recovery --from BEFORE AFTER --log 1=node1.log',
+    'chronik verify durability --engine kafka@3.9.1 --config server.properties',
+    'chronik verify upgrade --engine kafka@3.9.1 --to kafka@4.3.1',
     'chronik verify ./my-lab.ts',
     'chronik verify all --shard 1/4 --out shard-1',
   ]
@@ -48,6 +51,7 @@ export default class Verify extends BaseCommand {
       helpValue: 'LIST',
       summary: `broker to test: ${ENGINE_NAMES.join(', ')} or an engine file; several give a report with a column for each`,
     }),
+    ...suiteFlags,
     phase: whole({min: 1, max: 99, summary: 'run the suites of this phase'}),
     plant: Flags.string({
       helpValue: 'NAME',
@@ -98,7 +102,7 @@ export default class Verify extends BaseCommand {
     if (flags.log !== undefined) throw new UsageError('--log requires --from.')
     const jobs: Job[] = flags['rerun-failed']
       ? await rerun(this.words, flags)
-      : chosen(this.words, flags.phase, this.#clusterFlag(flags))
+      : chosen(this.words, flags, this.#clusterFlag(flags))
     const seed = flags.seed
     if (seed !== undefined && !/^[0-9a-f]{1,16}$/.test(seed))
       throw new UsageError(`--seed ${oneLine(seed)}: expected 1 to 16 hex digits (0-9 a-f)`)
@@ -121,7 +125,17 @@ export default class Verify extends BaseCommand {
       throw new UsageError(
         '--promise kafka is for an attached cluster (-c NAME) whose brokers chronik does not recognise',
       )
-    const all = Array.from({length: repeat}, () => this.#applicable(jobs, engines)).flat()
+    requireSuitesFor(
+      flags,
+      jobs.map(job => job.lab),
+    )
+    const applicable = await Promise.all(
+      this.#applicable(jobs, engines).map(async ({suiteFlags: stored, ...job}) => ({
+        ...job,
+        ...(await suiteOptions(job, {...stored, ...flags})),
+      })),
+    )
+    const all = Array.from({length: repeat}, () => applicable).flat()
     const shards = assignShards(all, shard?.count ?? 1)
     const plan = all.map((task, at) => ({id: `${at + 1}-${task.lab.name}`, lab: task.lab, shard: shards[at], task}))
     const tasks = plan.filter(run => run.shard === (shard?.index ?? 1))
@@ -224,6 +238,7 @@ export default class Verify extends BaseCommand {
       'engine',
       'set',
       'config',
+      ...Object.keys(suiteFlags),
       'phase',
       'plant',
       'power-loss',
@@ -314,8 +329,7 @@ export default class Verify extends BaseCommand {
 }
 
 type Engines = Awaited<ReturnType<typeof chosenEngines>>
-type Job = Pick<RunRequest, 'lab'> &
-  Partial<
+type Job = Pick<RunRequest, 'lab'> & {suiteFlags?: SuiteFlags} & Partial<
     Pick<
       RunRequest,
       'seed' | 'nodes' | 'controllers' | 'plant' | 'powerLoss' | 'engine' | 'engineOptions' | 'typedSettings'
@@ -326,7 +340,11 @@ type Job = Pick<RunRequest, 'lab'> &
  * Which labs are meant. `all` is every suite that exists; without any the suites are listed. Trials bring their own
  * clusters, so there are none with a `clusterFlag`.
  */
-function chosen(words: readonly string[], phase: number | undefined, clusterFlag: string | undefined): Job[] {
+function chosen(
+  words: readonly string[],
+  {phase, to}: {phase?: number; to?: string},
+  clusterFlag: string | undefined,
+): Job[] {
   const built = SUITES.filter(s => isBuiltIn(s.name)).map(s => s.name)
   if (words.length === 0 && phase === undefined)
     throw new UsageError(
@@ -338,7 +356,9 @@ function chosen(words: readonly string[], phase: number | undefined, clusterFlag
       `${clusterFlag} does not apply to trials: each scenario creates its own cluster.`,
       'chronik verify ls',
     )
-  const all = built.filter(name => name !== TRIALS || clusterFlag === undefined)
+  const all = built.filter(
+    name => (name !== TRIALS || clusterFlag === undefined) && (name !== UPGRADE || to !== undefined),
+  )
   const named = words.flatMap(word => (word === 'all' ? all : [word]))
   const ofPhase = phase === undefined ? [] : SUITES.filter(s => s.phase === phase).map(s => s.name)
   if (phase !== undefined && ofPhase.length === 0)

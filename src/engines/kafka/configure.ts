@@ -19,7 +19,7 @@ const OWNED =
 const LOCAL = [
   OWNED,
   /listener|^(advertised|zookeeper|remote\.log|rsm|rlmm|config\.providers)\b/,
-  /(^|\.)(urls?|uri|servers|host(\.?name)?|port|endpoint|dirs?|location|path|file)$/,
+  /(^|\.)(urls?|uri|servers|host(\.?name)?|port|endpoint|(?<!per\.data\.)dirs?|location|path|file)$/,
   // Authentication and authorization.
   /(^|\.)(ssl|sasl|security)\.|^(super\.users|allow\.everyone\.|delegation\.token\.)/,
   // Plugins, which may connect to other systems.

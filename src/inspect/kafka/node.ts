@@ -107,7 +107,7 @@ function readPartition(
 ): GroupReading {
   const own = kafkaFiles(files, dir)
   const segments = own.filter(f => f.kind === 'segment')
-  const snapshot = newestSnapshot(own)
+  const {file: snapshotFile, ...snapshot} = newestSnapshot(own)
   const reading: GroupReading = {
     group,
     dir: name(dir),
@@ -133,6 +133,8 @@ function readPartition(
     }),
   )
   if (sums && !read.some(segment => segment.isCompacted)) reading.sums = sums.found
+  const why = snapshotFile && whyIncomplete(files, snapshotFile)
+  if (snapshotFile && why) reading.damage.push({file: name(snapshotFile.path), at: 0, bytes: snapshotFile.bytes, why})
   if (isMetadata(group)) quorumState(files, `${dir}/quorum-state`, reading, name)
   return reading
 }
@@ -186,13 +188,26 @@ function readSegment(
   return {isCompacted}
 }
 
-function newestSnapshot(own: readonly KafkaFile[]): {index: number; term: number} {
-  let newest = {index: -1, term: 0}
-  for (const {kind, path} of own) {
+function newestSnapshot(own: readonly KafkaFile[]): {index: number; term: number; file?: KafkaFile} {
+  let newest: ReturnType<typeof newestSnapshot> = {index: -1, term: 0}
+  for (const file of own) {
+    const {kind, path} = file
     const match = kind === 'snapshot' ? /(\d{20})-(\d{10})\.checkpoint$/.exec(path) : null
-    if (match && Number(match[1]) - 1 > newest.index) newest = {index: Number(match[1]) - 1, term: Number(match[2])}
+    if (match && Number(match[1]) - 1 > newest.index)
+      newest = {index: Number(match[1]) - 1, term: Number(match[2]), file}
   }
   return newest
+}
+
+/** A snapshot begins and ends with a control batch: its header and its footer (KIP-630). */
+function whyIncomplete(files: ReadOnlyFiles, {path, bytes}: KafkaFile): string | undefined {
+  if (bytes === 0) return 'the snapshot is empty'
+  let hasFooter = false
+  for (const seen of walkKafka(new FileWindow(files, path, bytes))) {
+    if (seen.seen === 'unsound') return seen.why
+    hasFooter = seen.at > 0 && seen.header.control
+  }
+  return hasFooter ? undefined : 'the snapshot has no footer'
 }
 
 function quorumState(files: ReadOnlyFiles, path: string, reading: GroupReading, name: (path: string) => string): void {

@@ -191,7 +191,7 @@ function hardStateWentBack(g: GroupReading, now: GroupReading, node: NodeId, win
   if (is.term < was.term || (is.commit ?? 0) < (was.commit ?? 0))
     return [of(`${hardStateWords(was)} was rolled back to ${hardStateWords(is)}`, was, is)]
   // A follower in Kafka 3 stores the leader in place of its vote (FollowerState.election), and grants no further vote.
-  const isDecided = winner && (was.vote === node || now.termLeader !== undefined)
+  const isDecided = winner && (was.vote === node || (g.termLeader === undefined && now.termLeader !== undefined))
   if (is.term === was.term && was.vote !== 0 && is.vote === 0 && !isDecided)
     return [of(`the vote for ${was.vote} in term ${was.term} was lost`, was, is)]
   return []

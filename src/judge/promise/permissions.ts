@@ -117,6 +117,7 @@ export class Permissions {
         const untilThen = {fromMs: period.fromMs, toMs: endOf(fault)}
         const hit = timeline.withoutCopy(untilThen, destroys)
         if (hit.length < this.requiredCopies(replicas.length)) return false
+        if (this.#promise.survivesOneNode && hit.length < 2) return false
         // With an ISR, the acknowledgement promises a copy on each of its members, not only on the minimum.
         const hasIsr = this.#promise.inSyncMin !== undefined
         return !hasIsr || replicas.every(node => hit.includes(node) || timeline.wasOutsideIsr(node, untilThen))
@@ -136,6 +137,7 @@ export class Permissions {
   /** acks=1 promises the leader's copy only, which is dropped when another replica leads before it has fetched it. */
   #lostByLeader(partition: GroupName, send: Operation): Decision {
     const timeline = this.#timeline(partition)
+    if (this.#promise.survivesOneNode && !this.#promise.coversAcks1) return {is: 'permitted loss', why: 'acks=1'}
     if (this.#promise.coversAcks1 || timeline.replicas.length === 1) return VIOLATION
     if (this.#about.faultsUnrecorded) return {is: 'undecided', why: 'acks=1, and the faults were not recorded'}
     const {leaderWithinMs} = this.#about

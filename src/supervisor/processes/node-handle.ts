@@ -45,6 +45,8 @@ export abstract class NodeHandle {
   detail: string | undefined
   sinceWallMs = Date.now()
   restarts = 0
+  /** It runs `engineOptions.upgrade`. Only temporary clusters are upgraded, so this is not stored. */
+  isUpgraded = false
   /** Its process, where that is known. */
   id: ProcessId | undefined
   incarnation: string | undefined

@@ -66,7 +66,7 @@ function started(
 export class ProcessHandle extends NodeHandle {
   readonly #dir: string
   readonly #engine: Engine
-  readonly #cluster: EngineCluster
+  readonly #created: EngineCluster
   readonly #processes: ProcessList
   readonly #logBytesMax: number
   readonly #graceMs: number
@@ -103,7 +103,7 @@ export class ProcessHandle extends NodeHandle {
     this.#graceMs = o.graceMs ?? GRACE_MS
     this.#readyMs = o.readyMs ?? READY_MS
     this.#engine = engine
-    this.#cluster = cluster
+    this.#created = cluster
   }
 
   get running(): boolean {
@@ -116,6 +116,12 @@ export class ProcessHandle extends NodeHandle {
 
   get label(): string {
     return `pid ${this.id?.pid}`
+  }
+
+  get #cluster(): EngineCluster {
+    const {options} = this.#created
+    const {release, binary, kafkaHome} = (this.isUpgraded && options.upgrade) || options
+    return {...this.#created, options: {...options, release, binary, kafkaHome}}
   }
 
   refuses(): undefined {

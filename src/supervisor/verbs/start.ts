@@ -1,8 +1,9 @@
+import {UsageError} from '../../base/errors.ts'
 import type {Index} from '../../base/ids.ts'
 import type {Asker} from '../../contracts/action.ts'
 import type {Outcome} from '../../contracts/fact.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
-import {contractOf} from '../../engines/index.ts'
+import {contractOf, withRelease} from '../../engines/index.ts'
 import {readNode} from '../../inspect/node.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {showsLeader} from '../leaders.ts'
@@ -15,13 +16,20 @@ const CAUGHT_UP_MS = 30_000
 
 /** Starts what does not run, and waits until it has caught up. */
 export const start: Verb<'start'> = {
-  run: async ({who, patienceMs}, cluster, {by}) => {
-    const started = await onEach(
-      cluster.namedOr(who, n => !n.running),
-      n => startOne(n, cluster, by, patienceMs),
-    )
+  run: async ({who, patienceMs, upgrade}, cluster, {by}) => {
+    const nodes = cluster.namedOr(who, n => !n.running)
+    if (upgrade) for (const n of nodes) markUpgraded(n, cluster)
+    const started = await onEach(nodes, n => startOne(n, cluster, by, patienceMs))
     return served(started, cluster, patienceMs)
   },
+}
+
+function markUpgraded(n: NodeHandle, {spec, journal}: Cluster): void {
+  const {node} = n.config
+  const target = spec.engineOptions?.upgrade
+  if (!target || n.running) throw new UsageError(`n${node} can be upgraded only while it is down, in verify upgrade.`)
+  n.isUpgraded = true
+  journal.add('node', `n${node} is upgraded to ${withRelease(spec.engine, target.release)}`, {node})
 }
 
 /** The next thing may be a client of any partition. */

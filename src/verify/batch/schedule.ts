@@ -20,6 +20,7 @@ const SECONDS: ReadonlyMap<string, number> = new Map([
   ['crash-points', 120],
   ['cut-points', 50],
   ['chaos', 40],
+  ['durability', 30],
   ['answers', 30],
   ['storage', 22],
   ['metadata', 15],

@@ -17,7 +17,9 @@ import type {Verdict} from '../../judge/verdict.ts'
 import type {NemesisFault} from '../../supervisor/nemesis.ts'
 import {OPERATION_TYPES, type OperationType} from '../../workload/background/operation-types.ts'
 import type {TransactionCall, TransactionHeld} from '../../workload/transactions/calls.ts'
+import type {Impact} from '../durability/incidents.ts'
 import type {DamageableFile, LogExtent, Logs} from './logs-api.ts'
+import type {Writer} from './writer-api.ts'
 
 export type {
   Action,
@@ -28,6 +30,7 @@ export type {
   DiskReading,
   GroupName,
   GroupState,
+  Impact,
   Index,
   LinkShape,
   LinkView,
@@ -46,6 +49,7 @@ export type {
   TransactionCall,
   TransactionHeld,
   Verdict,
+  Writer,
 }
 
 /** The name or id of a check. Any string is accepted, so ids can be computed; an unknown one fails at run time. */
@@ -57,6 +61,7 @@ type Known<T extends string> = string extends T ? string : CheckName | ShortId
 export type {AppConfig} from '../../app/config.ts'
 export {APP_STEPS} from '../../app/steps.ts'
 export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check-ids.ts'
+export {INCIDENTS, type IncidentName} from '../durability/incidents.ts'
 export {OPERATION_TYPES}
 
 export interface LabOptions {
@@ -67,6 +72,8 @@ export interface LabOptions {
   proves: string
   /** The lab corrupts node files, so it cannot run on an existing cluster (`-c`). */
   damages?: boolean
+  /** Fail if one node's power or disk costs an acks=all record, even where the broker's settings permit that. */
+  survivesOneNode?: boolean
   /** The capabilities and faults that the whole lab needs. If one is missing, the lab is skipped as n/a. */
   needs?: readonly Need[]
   /**
@@ -288,6 +295,8 @@ export interface Cluster {
    * Undefined if it already does.
    */
   readonly syncsOnlyWith?: string | undefined
+  /** The `min.insync.replicas` in force. Undefined if the engine acknowledges with a majority instead of an ISR. */
+  readonly inSyncMin?: number | undefined
   /** All crash points, as listed by `chronik fault points`. Empty for external engines. */
   readonly crashPoints: readonly CrashPoint[]
   /** Whether this cluster offers a capability or supports a fault. Do not wait for something that it does not offer. */
@@ -484,15 +493,17 @@ export interface Check {
 
 /** Topic administration. Each request goes to the given node and is recorded as evidence for L9a. */
 export interface Topics {
+  /** The replication factor of new topics. */
+  readonly replicas: number
   /**
-   * Creates a topic with `partitions` partitions (default: 1) and the cluster's default replication factor. `configs`
+   * Creates a topic with `partitions` partitions (default: 1) and `replicas` replicas of each. `configs`
    * takes Kafka topic settings, such as `{'flush.messages': '1'}`. `on` places a replica of each partition on that
    * node. Returns true if the request was acknowledged.
    */
   create(
     name: string,
     through: NodeHandle,
-    o?: {partitions?: number; configs?: Record<string, string>; on?: NodeHandle},
+    o?: {partitions?: number; replicas?: number; configs?: Record<string, string>; on?: NodeHandle},
   ): Promise<boolean>
   /** Increases the partition count to `partitions`. Returns true if the request was acknowledged. */
   addPartitions(name: string, through: NodeHandle, partitions: number): Promise<boolean>
@@ -514,7 +525,9 @@ export interface Topics {
    * `readBack`. Do not mix tracked and untracked writes in one topic.
    */
   write(name: string, o: {records: number; withinMs: number; tracked?: boolean}): Promise<number | undefined>
-  /** Reads back what `write` has tracked in this topic. Pass the result to `check.history`. */
+  /** Starts a producer with 100 writes per second (`--rate`) and acks=all. */
+  writer(name: string): Writer
+  /** Reads back what `write` or `writer` tracked in this topic. Pass the result to `check.history`. */
   readBack(name: string, o: {withinMs: number}): Promise<History>
   /** Whether this node's Metadata response lists the topic. Undefined if the node did not respond. */
   listedBy(node: NodeHandle, name: string): Promise<boolean | undefined>
@@ -613,6 +626,8 @@ export interface LabContext {
   signal: AbortSignal
   /** Adds a short note to the step's output line. */
   note(text: string): void
+  /** Gives the current step a row in the report's table of incidents. */
+  impact(measured: Impact): void
   /** Records a duration in the report. */
   time(name: string, ms: number | undefined): void
   /** Reads the lab's monotonic clock, in milliseconds. */

@@ -22,6 +22,7 @@ const GIVEN: ReadonlyArray<{has: string; kind: Kind}> = [
   {has: 'undo', kind: 'fault'},
   {has: 'restore', kind: 'saved'},
   {has: 'read', kind: 'reader'},
+  {has: 'isWriter', kind: 'writer'},
 ]
 const PARTS: Partial<Record<string, Kind>> = {
   cluster: 'cluster',
@@ -67,8 +68,8 @@ export class LabBorder {
   /** A trial's own fields, with its methods, which labs take apart. */
   #methodsOf(trial: Trial): Trial {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = trial
-    const {step, note, time, now} = trial
-    return {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal, step, note, time, now}
+    const {step, note, impact, time, now} = trial
+    return {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal, step, note, impact, time, now}
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {

@@ -55,6 +55,7 @@ export class LabCluster implements Cluster {
   readonly cannot: Cluster['cannot']
   readonly losesPower: boolean
   readonly syncsOnlyWith: string | undefined
+  readonly inSyncMin: number | undefined
   readonly crashPoints: readonly CrashPoint[]
   readonly waits: WaitLimits
   readonly nodeDisks: NodeDisks
@@ -80,6 +81,7 @@ export class LabCluster implements Cluster {
     /** Every kill is a power loss. */
     powerLoss?: boolean
     syncsOnlyWith?: string
+    inSyncMin?: number
     codecs?: Codecs
   }) {
     this.#client = o.client
@@ -90,6 +92,7 @@ export class LabCluster implements Cluster {
     this.#signal = o.signal
     this.losesPower = o.powerLoss ?? false
     this.syncsOnlyWith = o.syncsOnlyWith
+    this.inSyncMin = o.inSyncMin
     const contract = contractOf(o.snapshot)
     const {cannot, rules} = contract
     this.#brokerLacks = lacksOfEngine(contract)

@@ -36,4 +36,16 @@ export interface Logs {
    * that, or the node is not the leader in time.
    */
   transferLeadership(group: GroupName, node: NodeId, o: {withinMs: number}): Promise<boolean>
+  /**
+   * Appends to the metadata log, by changing the settings of a temporary topic, until this node has a new snapshot.
+   * False after the timeout. Needs `kafka-protocol` and `disk-entries`.
+   */
+  forceSnapshot(node: NodeId, o: {withinMs: number}): Promise<boolean>
+  /**
+   * Raises `metadata.version` and the other feature levels in the metadata log to the highest that the brokers support.
+   * Undefined if no broker responds. Needs `kafka-protocol`.
+   */
+  upgradeFeatures(o: {
+    withinMs: number
+  }): Promise<Array<{name: string; from: number; to: number; error?: string}> | undefined>
 }

@@ -1,15 +1,18 @@
 import {type GroupName, type NodeId, type Offset, splitGroupName} from '../../base/ids.ts'
-import {reassign} from '../../client/admin.ts'
+import {deleteTopic, makeTopic, reassign} from '../../client/admin.ts'
 import {Unanswered} from '../../client/connection.ts'
 import {endOf, fetchFrom} from '../../client/consumer.ts'
 import {electPreferredLeader} from '../../client/elect-leader.ts'
+import {upgradeFeatures} from '../../client/features.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
 import {brokersOf} from '../../contracts/layout.ts'
+import {TOPIC} from '../../formats/kafka/config-resources.ts'
 import {readNode} from '../../inspect/node.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {after} from '../../workload/after.ts'
 import type {CheckedClient} from '../../workload/clients/checked-client.ts'
+import {CALLS} from '../../workload/conformance/calls.ts'
 import type {Unsupported} from '../../workload/support.ts'
 import type {Cluster} from './api.ts'
 import {leaderOfPartition} from './leaders.ts'
@@ -20,6 +23,11 @@ const RETRY_MS = 100
 /** A leader may acknowledge the request before it steps down. */
 const STEP_DOWN_MS = 500
 const EXTENT_AGE_MS = 250
+
+/** Each ConfigRecord holds the name of its topic, so a long one fills the log sooner. */
+const FILLER_TOPIC = 'chronik-snapshot-'.padEnd(160, 'x')
+const FILLER_CONFIGS = ['retention.ms', 'retention.bytes', 'segment.ms', 'delete.retention.ms']
+const FILLER_REQUESTS = 48
 
 interface Context {
   cluster: Pick<Cluster, 'snapshot' | 'has' | 'seen'>
@@ -88,6 +96,28 @@ export class LabLogs implements Logs {
     } finally {
       await client.close()
     }
+  }
+
+  async forceSnapshot(node: NodeId, o: {withinMs: number}): Promise<boolean> {
+    const index = (): number => this.extent(node, this.#context.cluster.snapshot().group)?.snapshotIndex ?? 0
+    const before = index()
+    let value = 1_000_000_000
+    const isTaken = await this.#retry(o.withinMs, async client => {
+      await makeTopic(client, {name: FILLER_TOPIC, numPartitions: 1, replicationFactor: 1, configs: []}, REQUEST_MS)
+      const alter = (): Promise<unknown> => {
+        const configs = FILLER_CONFIGS.map(name => ({name, configOperation: 0, value: String(value++)}))
+        const resources = [{resourceType: TOPIC, resourceName: FILLER_TOPIC, configs}]
+        return client.any().ask(CALLS.IncrementalAlterConfigs, {resources}, o.withinMs)
+      }
+      await Promise.all(Array.from({length: FILLER_REQUESTS}, alter))
+      return index() > before || undefined
+    })
+    await this.#retry(0, client => deleteTopic(client, FILLER_TOPIC, REQUEST_MS))
+    return isTaken === true
+  }
+
+  upgradeFeatures(o: {withinMs: number}): ReturnType<Logs['upgradeFeatures']> {
+    return this.#retry(o.withinMs, client => upgradeFeatures(client.any(), o.withinMs))
   }
 
   /** Repeats an attempt until it returns a value. */

@@ -19,6 +19,7 @@ import type {
   TransactionCall,
   Trial,
   Undoable,
+  Writer,
 } from './api.ts'
 
 /** What a method of `chronik/lab` takes: its arguments by name, in their order. */
@@ -62,6 +63,7 @@ export const ABOUT = z.strictObject({
   proves: text,
   phase: count.optional(),
   damages: flag.optional(),
+  survivesOneNode: flag.optional(),
   needs,
   goesOn: flag.optional(),
   continueOnFailure: flag.optional(),
@@ -204,7 +206,12 @@ const topics: Rules<Topics> = {
     name: text,
     through: handle,
     o: z
-      .strictObject({partitions: some.optional(), configs: z.record(text, text).optional(), on: handle.optional()})
+      .strictObject({
+        partitions: some.optional(),
+        replicas: some.optional(),
+        configs: z.record(text, text).optional(),
+        on: handle.optional(),
+      })
       .optional(),
   },
   addPartitions: {name: text, through: handle, partitions: some},
@@ -214,6 +221,7 @@ const topics: Rules<Topics> = {
   writeAndTrim: {name: text, o: z.strictObject({records: some.optional()}).optional()},
   shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},
   write: {name: text, o: within.extend({records: some, tracked: flag.optional()})},
+  writer: {name: text},
   readBack: {name: text, o: within},
   listedBy: {node: handle, name: text},
   toldBy: {node: handle, name: text},
@@ -223,6 +231,8 @@ const partition = text.regex(/^.+\/\d+$/, 'must be TOPIC/PARTITION')
 const logs: Rules<Logs> = {
   extent: {node: nodeId, group: text},
   compacted: {group: partition, o: within.extend({after: count})},
+  forceSnapshot: {node: nodeId, o: within},
+  upgradeFeatures: {o: within},
   transferLeadership: {group: partition, node: nodeId, o: within},
 }
 
@@ -249,6 +259,14 @@ const trial: Omit<Rules<Trial>, 'check'> = {
     run: call,
   },
   note: {text},
+  impact: {
+    measured: z.strictObject({
+      acknowledged: count,
+      lost: count.optional(),
+      offsetLost: flag.optional(),
+      unavailableMs: ms.optional(),
+    }),
+  },
   time: {name: text, ms: number.optional()},
   now: {},
 }
@@ -269,6 +287,12 @@ export const RULES = {
   app,
   trial,
   conformance: {run: {testCase}, visit: {testCase}} satisfies Rules<ConformanceClient>,
+  writer: {
+    acknowledged: {n: count, o: within},
+    commit: {o: within},
+    committed: {o: within},
+    stop: {},
+  } satisfies Rules<Writer>,
   reader: {read: {o: within}} satisfies Rules<NodeReader>,
   fault: {undo: {}} satisfies Pick<Rules<Undoable>, 'undo'>,
   saved: {restore: {}},

@@ -12,14 +12,16 @@ import {Appender} from '../../workload/appender.ts'
 import {type DrainWorld, drain} from '../../workload/drain.ts'
 import {Recorder} from '../../workload/recorder.ts'
 import {RecordingClient} from '../../workload/recording-client.ts'
+import {SteadyWriter} from '../../workload/steady-writer.ts'
 import type {WorkloadFeature} from '../../workload/support.ts'
 import {lacks} from '../evidence/lacking.ts'
-import type {History, NodeHandle, Topics} from './api.ts'
+import type {History, NodeHandle, Topics, Writer} from './api.ts'
 import type {LabClients} from './clients.ts'
 import {labHistory} from './history-verdict.ts'
 
 const ANSWER_WITHIN_MS = 5_000
 const RETRY_MS = 20
+const WRITER_RATE = 100
 const RECORDS = 100
 const RECORD_BYTES = 1_024
 const BATCH_VALUE_BYTES = 100
@@ -44,6 +46,8 @@ export class LabTopics implements Topics {
   /** By topic: the offset of the first tracked record. */
   readonly #trackedFrom = new Map<string, number>()
   readonly #askedToRemove = new Set<string>()
+  readonly #writing: {acks?: 'all' | '1'; rate?: number; brokers(): Address[]}
+  readonly #writers: Writer[] = []
   #values = 0
   // Deprecated names in `chronik/lab`.
   readonly enlarge = this.addPartitions
@@ -61,7 +65,12 @@ export class LabTopics implements Topics {
     keep(order: TopicOrder): void
     history: Recorder
     signal: AbortSignal
+    /** All of them, up or not. */
+    brokers(): Address[]
+    acks?: 'all' | '1'
+    rate?: number
   }) {
+    this.#writing = o
     this.#clients = o.clients
     this.nodes = o.nodes
     this.#addressOf = o.clients.addressOf
@@ -72,19 +81,24 @@ export class LabTopics implements Topics {
     this.#reading = {...o, clients: o.clients.driver(), isTopicMissing: o.clients.isTopicMissing}
   }
 
+  get replicas(): number {
+    return this.#replicas()
+  }
+
   create(
     name: string,
     through: Through,
-    o: {partitions?: number; configs?: Record<string, string>; on?: NodeHandle} = {},
+    o: {partitions?: number; replicas?: number; configs?: Record<string, string>; on?: NodeHandle} = {},
   ): Promise<boolean> {
     const partitions = o.partitions ?? 1
-    const replicas = o.on && this.#replicasWith(o.on.id)
+    const count = o.replicas ?? this.#replicas()
+    const replicas = o.on && this.#replicasWith(o.on.id, count)
     this.#creates(name)
     const {'create-topics': noCreate, 'kafka-protocol': noKafka} = this.#clients.unsupported
     // A log client takes no settings, so none are recorded: they would change what an acknowledgement promises.
     if (noKafka ?? noCreate)
       return this.#order('create', name, noCreate ? 1 : partitions, through, async () => {
-        await this.#reading.clients.createTopic(name, partitions, this.#replicas())
+        await this.#reading.clients.createTopic(name, partitions, count)
         return 0
       })
     return this.#order(
@@ -95,7 +109,7 @@ export class LabTopics implements Topics {
       cluster =>
         createTopic(
           cluster,
-          {topic: name, partitions, replicationFactor: this.#replicas(), replicas, configs: o.configs},
+          {topic: name, partitions, replicationFactor: count, replicas, configs: o.configs},
           ANSWER_WITHIN_MS,
         ),
       o.configs,
@@ -103,10 +117,10 @@ export class LabTopics implements Topics {
   }
 
   /** This node and the next ones that are up. Undefined when the brokers have no choice anyway. */
-  #replicasWith(node: NodeId): NodeId[] | undefined {
+  #replicasWith(node: NodeId, count: number): NodeId[] | undefined {
     const up = this.nodes()
     const inTurn = [node, ...up.filter(n => n > node), ...up.filter(n => n < node)]
-    return inTurn.length > this.#replicas() ? inTurn.slice(0, this.#replicas()).sort((a, b) => a - b) : undefined
+    return inTurn.length > count ? inTurn.slice(0, count).sort((a, b) => a - b) : undefined
   }
 
   async addPartitions(name: string, through: Through, partitions: number): Promise<boolean> {
@@ -191,6 +205,28 @@ export class LabTopics implements Topics {
     }
     await appender.close()
     return left === 0 ? first : undefined
+  }
+
+  writer(topic: string): Writer {
+    const {acks, brokers, rate = WRITER_RATE} = this.#writing
+    const {access, unsupported} = this.#clients
+    const noKafka = unsupported['kafka-protocol']
+    if (acks === '1' && noKafka) throw lacks(`--acks 1 needs Kafka's protocol`)
+    const writer = new SteadyWriter(this.#reading, {
+      topic,
+      acks: acks === '1' ? 1 : -1,
+      rate,
+      kafka: noKafka ? undefined : new KafkaCluster(clientPorts(access), brokers, 'chronik-verify', {asksAll: true}),
+      nextValue: () => this.#nextValue(topic),
+      onAcknowledged: offset => this.#track(topic, offset),
+    })
+    this.#writers.push(writer)
+    return writer
+  }
+
+  /** Stops the writers that the lab has left running. */
+  async close(): Promise<void> {
+    await Promise.all(this.#writers.map(writer => writer.stop()))
   }
 
   #nextValue(topic: string): string {

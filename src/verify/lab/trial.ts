@@ -21,7 +21,7 @@ import {DAMAGE_FAULTS, type EvidenceBook, type Mark} from '../evidence/evidence-
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
 import type {HostLine, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
-import type {App, Check, Cluster, Load, Logs, Topics, Trial, Visitor} from './api.ts'
+import type {App, Check, Cluster, Impact, Load, Logs, Topics, Trial, Visitor} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './going-on.ts'
 import {historyVerdict} from './history-verdict.ts'
@@ -164,6 +164,7 @@ export class TrialRun implements Trial {
     // Labs take the trial apart: `async ({step, note}) => …`.
     this.step = this.step.bind(this)
     this.note = this.note.bind(this)
+    this.impact = this.impact.bind(this)
     this.time = this.time.bind(this)
     this.now = this.now.bind(this)
   }
@@ -242,6 +243,11 @@ export class TrialRun implements Trial {
     }
     this.#noted.push(text)
     this.#say({say: 'progress', text})
+  }
+
+  impact(measured: Impact): void {
+    if (!this.#open) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'impact must be called inside a step')
+    this.#open.impact = measured
   }
 
   time(name: string, ms: number | undefined): void {

@@ -2,6 +2,7 @@ import {sizeInWords} from '../../contracts/layout.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
 import {hardStateWords} from '../../judge/words.ts'
+import {INCIDENT_COLUMNS, incidentRows} from '../durability/table.ts'
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from './markdown-text.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
@@ -44,6 +45,10 @@ export function markdownReport(report: Report): string {
   for (const warning of cluster?.warnings ?? []) out.push(`**Unsafe setting:** ${text(warning)}`, '')
   for (const finding of report.findings ?? []) out.push(text(finding), '')
   if (report.error) out.push(`The run ended early: ${text(report.error.message)}`, '')
+
+  const incidents = incidentRows(report.steps).map(row => `| ${row.map(text).join(' | ')} |`)
+  if (incidents.length > 0)
+    out.push(`| ${INCIDENT_COLUMNS.join(' | ')} |`, `|${'---|'.repeat(INCIDENT_COLUMNS.length)}`, ...incidents, '')
 
   const bad = notPassed(verdictsOf(report))
   for (const v of bad) {

@@ -7,6 +7,7 @@ import {CHECK_IDS} from '../../judge/check-ids.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
+import {INCIDENT_COLUMNS, incidentRows} from '../durability/table.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
 import {causeOf, type Finding, failuresIn, notOfferedIn, unknownsIn} from './findings.ts'
 import {type Report, verdictsOf} from './report.ts'
@@ -214,6 +215,20 @@ function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
   ]
 }
 
+/** Advice that does not fit into its column goes below the row. */
+function incidentLines({steps}: Report, look: Look): string[] {
+  const rows = [
+    INCIDENT_COLUMNS.map(name => name.toUpperCase()),
+    ...incidentRows(steps).map(row => row.map(cell => oneLine(cell))),
+  ]
+  if (rows.length === 1) return []
+  const widths = INCIDENT_COLUMNS.slice(0, -1).map((_, at) => Math.max(...rows.map(row => row[at].length)) + 2)
+  const parts = rows.map(row => [widths.map((width, at) => row[at].padEnd(width)).join(''), row[widths.length]])
+  if (parts.every(part => fits(part.join(''), look))) return ['', ...parts.map(part => part.join('').trimEnd()), '']
+  const below = (advice: string): string[] => (advice ? hanging('  prevented by ', advice, look.columns) : [])
+  return ['', ...parts.flatMap(([cells, advice], at) => [cells.trimEnd(), ...(at > 0 ? below(advice) : [])]), '']
+}
+
 /** What follows the last step. */
 export function afterSteps(report: Report, look: Look): string[] {
   const findings = (report.findings ?? []).flatMap(text =>
@@ -225,6 +240,7 @@ export function afterSteps(report: Report, look: Look): string[] {
     ...recordLines(report, look),
     ...findings,
     ...findingLines(report, look),
+    ...incidentLines(report, look),
   ]
 }
 

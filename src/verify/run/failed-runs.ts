@@ -11,6 +11,7 @@ export interface Again {
   promise?: PromiseName
   nodes?: number
   controllers?: number
+  suiteFlags?: {acks?: '1'; incidents?: string; to?: string}
   /** The flags that chose and configured its engine. */
   engineFlags?: {engine?: string; binary?: string; 'kafka-home'?: string; set?: string[]; config?: string}
 }
@@ -37,10 +38,16 @@ export function failedRuns(root?: string): Again[] {
       set,
       config: after(' --config'),
     }
+    const suiteFlags = {
+      acks: after(' --acks') === '1' ? ('1' as const) : undefined,
+      incidents: after(' --incidents'),
+      to: after(' --to'),
+    }
     found.push({
       typed,
       seed: report.seed,
       ...(engine || set.length > 0 ? {engineFlags} : {}),
+      ...(Object.values(suiteFlags).some(Boolean) ? {suiteFlags} : {}),
       ...(report.plant ? {plant: report.plant} : {}),
       ...(report.powerLoss ? {powerLoss: true} : {}),
       ...(report.promise ? {promise: report.promise} : {}),

@@ -1,10 +1,11 @@
 import type {AppSpec} from '../../app/spec.ts'
 import type {Need} from '../../contracts/capabilities.ts'
-import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
+import type {EngineName, EngineOptions, SafeSetting} from '../../contracts/engine.ts'
 import type {HardStateFound} from '../../judge/evidence.ts'
 import type {RecordCounts} from '../../judge/record-counts.ts'
 import type {DataLoss, Result, Verdict} from '../../judge/verdict.ts'
 import type {ClusterPlace} from '../../supervisor/registry.ts'
+import type {Advice, Impact} from '../durability/incidents.ts'
 import type {NemesisSpec} from '../lab/api.ts'
 import type {PromiseName} from './promise.ts'
 
@@ -34,6 +35,8 @@ export interface HostRequest {
   /** Undefined: the engine's own. */
   promise?: PromiseName
   rate?: number
+  /** The acks of `topics.writer`. */
+  acks?: 'all' | '1'
   /** Only these steps, by title; the others are passed over. */
   only?: string[]
   /** Engine and topic defaults of a scratch cluster; they win over the lab's. */
@@ -64,6 +67,8 @@ export interface StepReport {
   note: string
   checks: NumberedVerdict[]
   loss?: DataLoss
+  impact?: Impact
+  advice?: Advice
 }
 
 /** Before (disk) and after (node) of one node's HardState in the metadata group. */
@@ -122,6 +127,8 @@ export type HostLine =
       load?: LoadReport
       records?: RecordCounts
       loss?: DataLoss
+      /** The settings that could be changed to prevent a loss. */
+      remedies?: {unsafe: SafeSetting[]; fsync?: string}
       findings?: string[]
       table: BeforeAfter[]
       withheldMs?: number

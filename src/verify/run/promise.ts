@@ -32,11 +32,13 @@ export function promiseOf(o: {
   /** From `lackedForSync`. */
   lacked: string | undefined
   inSyncMin: number
+  survivesOneNode?: boolean
   topicOrders: readonly TopicOrder[]
 }): DurabilityPromise {
   if (o.name === 'synced') return {coversAcks1: true}
   const {acksFromIsr, syncsOnlyWith: sync} = o.rules
   const promise: DurabilityPromise = acksFromIsr ? {inSyncMin: o.inSyncMin} : {}
+  if (o.survivesOneNode) promise.survivesOneNode = true
   if (o.lacked === undefined) return promise
   const synced = o.topicOrders.filter(t => sync && t.result === 'ok' && t.configs?.[sync.name] === sync.value)
   return {...promise, unsynced: {setting: o.lacked, exceptTopics: synced.map(t => t.name)}}

@@ -5,7 +5,7 @@ import {cpus} from 'node:os'
 import {basename, join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {execa} from 'execa'
-import {ChronikError, EXIT, environmentError, isDiskFull} from '../../base/errors.ts'
+import {ChronikError, EXIT, environmentError, isDiskFull, messageOf} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {packageVersion, programArgs} from '../../base/package-root.ts'
 import {redactedPair} from '../../base/secrets.ts'
@@ -20,6 +20,9 @@ import {given} from '../../io/node/given-time.ts'
 import {worstLoss, worstOfRun} from '../../judge/verdict.ts'
 import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
 import {type ClusterPlace, runsRoot} from '../../supervisor/registry.ts'
+import {addAdvice} from '../durability/advice.ts'
+import {newerRelease, withChanges} from '../durability/changed-run.ts'
+import {incidentNamed} from '../durability/incidents.ts'
 import {type GivenBack, givenBack} from '../lab/given-back.ts'
 import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
@@ -57,6 +60,9 @@ export interface RunRequest {
   /** Undefined: the engine's own. */
   promise?: PromiseName
   rate?: number
+  acks?: HostRequest['acks']
+  /** Advice on a loss is left untested. */
+  noRerun?: boolean
   /** Only these steps of the lab, by title. */
   only?: string[]
   settings?: HostRequest['settings']
@@ -113,6 +119,7 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
     ...(request.app ? {app: request.app} : {}),
     ...(request.withinMs === undefined ? {} : {withinMs: request.withinMs}),
     promise: request.promise,
+    acks: request.acks,
     failFast: request.failFast ?? false,
     keepAlways: request.keepAlways ?? false,
     who: request.who,
@@ -126,6 +133,7 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
     forgetEnding = given.after(ENDING_MS, () => child.kill('SIGKILL'))
   })
   let interrupted = false
+  let rerun: RunningSuite | undefined
   let wild: string | undefined
   const stop = (why: string): void => {
     wild ??= why
@@ -157,6 +165,12 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
       wild === undefined ? undefined : {code: 'CHRONIK_LAB_WILD', message: oneLine(wild), exitCode: EXIT.unknown}
     const late = limit.why
     const tooLate = late === undefined ? undefined : {code: 'CHRONIK_LAB_LATE', message: late, exitCode: EXIT.unknown}
+    await advise(request, heard, dir, (changed, text) => {
+      if (interrupted) return undefined
+      tell({say: 'progress', text})
+      rerun = startSuite(changed, () => undefined)
+      return rerun.done
+    })
     const report = assemble(request, heard, {
       dir,
       startedWallMs,
@@ -180,12 +194,35 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
     interrupt() {
       interrupted = true
       child.stdin?.write('interrupt\n')
+      rerun?.interrupt()
     },
     kill() {
+      rerun?.kill()
       interrupted = true
       child.kill('SIGKILL')
     },
   }
+}
+
+/** Tests the advice for incidents that lost data, in runs whose folders lie in `dir`. */
+async function advise(
+  request: RunRequest,
+  {cluster, end, steps}: Heard,
+  dir: string,
+  start: (changed: RunRequest, progress: string) => Promise<Report> | undefined,
+): Promise<void> {
+  if (!end?.remedies || !steps.some(step => step.impact)) return
+  const release = await newerRelease(request, cluster?.cluster.release)
+  let runs = 0
+  await addAdvice(steps, {...end.remedies, release, weakAcks: request.acks === '1'}, async (attempt, only) => {
+    if (request.noRerun || request.cluster) return request.cluster ? 'not a temporary cluster' : '--no-rerun'
+    const changes = await withChanges(request, attempt).catch(error => messageOf(error).replace(/\.$/, ''))
+    if (typeof changes === 'string') return changes
+    const run = `runs/advice-${++runs}`
+    const changed = {...request, ...changes, only, acks: undefined, noRerun: true, failFast: false, out: join(dir, run)}
+    const report = await start(changed, `testing the advice: ${only.join('; ')}`)
+    return report ? {steps: report.steps, run} : 'interrupted'
+  })
 }
 
 /** An interrupted run is no error; a cluster that it left with dead nodes is. */
@@ -346,6 +383,11 @@ function againCommand(r: RunRequest): string {
   if (r.engineOptions?.kafkaHome) words.push(`--kafka-home ${quoted(r.engineOptions.kafkaHome)}`)
   if (r.typedSettings?.config) words.push(`--config ${quoted(r.typedSettings.config)}`)
   for (const pair of r.typedSettings?.set ?? []) words.push(`--set ${quoted(redactedPair(pair))}`)
+  const {upgrade, file} = r.engineOptions ?? {}
+  if (upgrade) words.push(`--to ${quoted(engineWord({engine: r.engine, engineOptions: {...upgrade, file}}))}`)
+  if (r.acks) words.push(`--acks ${r.acks}`)
+  const incidents = r.app ? [] : (r.only?.flatMap(title => incidentNamed(title) ?? []) ?? [])
+  if (incidents.length > 0) words.push(`--incidents ${incidents.join(',')}`)
   if (r.plant) words.push(`--plant ${r.plant}`)
   if (r.powerLoss) words.push('--power-loss')
   if (r.promise) words.push(`--promise ${r.promise}`)

@@ -104,6 +104,7 @@ async function onCluster(
     isScratch: !request.cluster,
     powerLoss,
     syncsOnlyWith: powerLoss ? lacked : undefined,
+    inSyncMin: rules.acksFromIsr ? inForce.inSyncMin : undefined,
     codecs,
   })
   const clients = await labClients(labCluster)
@@ -118,6 +119,9 @@ async function onCluster(
     replicas: () => load.replicas,
     now,
     creates,
+    brokers: () => brokersOf(labCluster.snapshot()).map(n => n.kafka),
+    acks: request.acks,
+    rate: request.rate,
     keep: order => book.topicOrder(order),
     history,
     signal,
@@ -178,6 +182,7 @@ async function onCluster(
       rules,
       lacked,
       inSyncMin: inForce.inSyncMin,
+      survivesOneNode: lab.about.survivesOneNode,
       topicOrders: book.evidence.topicOrders,
     }),
     lacks: labCluster.lacks,
@@ -261,6 +266,7 @@ async function onCluster(
     error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
     await judgeDisks()
   }
+  await topics.close()
   const violation = clients.violation()
   if (violation) trial.found('the log client returns valid results', violation)
   const {readerError: seen} = labCluster.nodeDisks
@@ -283,6 +289,7 @@ async function onCluster(
   history.close()
   story.end()
   writePlan()
+  const sync = rules.syncsOnlyWith
   Object.assign(times, trial.times)
   return {
     times,
@@ -290,6 +297,7 @@ async function onCluster(
     load: load.report(),
     records,
     loss,
+    remedies: {unsafe: inForce.unsafe, fsync: lacked && sync && `${sync.brokerName ?? sync.name}=${sync.value}`},
     findings: [...app.findings, ...clients.findings(history.operations)],
     table: book.beforeAfter(
       snapshot.nodes.map(n => n.id),

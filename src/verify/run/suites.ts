@@ -19,6 +19,9 @@ export interface Suite {
 /** The suite that is a folder of labs, each with a run of its own. One alone is `trials/votes`. */
 export const TRIALS = 'trials'
 
+/** `verify all` includes this suite only with `--to`. */
+export const UPGRADE = 'upgrade'
+
 /** The suites by name; there are no synonyms. Which of them are built in is seen by `dist/labs`. */
 export const SUITES: readonly Suite[] = [
   {
@@ -80,6 +83,16 @@ export const SUITES: readonly Suite[] = [
     proves: 'acknowledged records survive crashes and power loss, as far as the engine promises',
     needs: 'disks that lose what was not synced',
     requires: ['acks-all', 'power-loss'],
+  },
+  {
+    name: 'durability',
+    proves: 'which incidents lose data with these settings, and what prevents that',
+    requires: ['acks-all'],
+  },
+  {
+    name: UPGRADE,
+    proves: 'a rolling upgrade, with a crash halfway, loses nothing',
+    needs: 'two releases: --engine NAME@OLD --to NAME@NEW',
   },
   {
     name: 'network',

@@ -5,6 +5,7 @@ import {sizeInWords} from '../../../contracts/layout.ts'
 import {recordCountsLine} from '../../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../../judge/verdict.ts'
 import {count, hardStateWords} from '../../../judge/words.ts'
+import {INCIDENT_COLUMNS, incidentRows} from '../../durability/table.ts'
 import type {NumberedVerdict, StepReport} from '../../run/host-protocol.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
@@ -45,7 +46,7 @@ export function htmlReport(report: Report, dir: string): string {
 <nav aria-label="Parts of this page"><a href="#why">${report.result === 'pass' && !report.interrupted ? 'Verdict' : 'Why'}</a><a href="#timeline">Timeline</a><a href="#steps">Step by step</a>${report.table.length > 0 ? '<a href="#table">Before and after</a>' : ''}<a href="#figures">Figures</a><a href="#again">Run it again</a></nav>
 </header>
 <main>
-${why(report, facts)}
+${incidents(report)}${why(report, facts)}
 <section id="timeline" aria-labelledby="timeline-h"><h2 id="timeline-h">Timeline</h2>
 ${timeline.roles.length + timeline.events.length + timeline.sends.total === 0 ? '<p>This run has no timeline data.</p>' : '<p class="hint">Seconds since the run started. Drag to zoom in and double-click to zoom out, or use the arrow keys, + and -. The list below shows the events in view.</p><div id="chart"><noscript>The timeline requires JavaScript. The rest of the report does not.</noscript></div>'}
 </section>
@@ -215,6 +216,19 @@ function beforeAfter(report: Report): string {
   return `<section id="table" aria-labelledby="table-h"><h2 id="table-h">Before and after</h2>
 <p class="hint">HardState of the metadata group: on disk while the node was down, and as the node reported it after recovery (in its log file, with --from).</p>
 <div class="scroll"><table><thead><tr><th>node</th><th>before (disk)</th><th>after (node)</th><th></th><th>where</th></tr></thead><tbody>${rows.join('')}</tbody></table></div></section>`
+}
+
+function incidents({steps}: Report): string {
+  const rows = incidentRows(steps)
+  if (rows.length === 0) return ''
+  const reruns = new Map(steps.flatMap(({advice}) => (advice?.run ? [[advice.run, advice.changes.join(', ')]] : [])))
+  const links = [...reruns].map(
+    ([run, changes]) => `<a href="./${text(encodeURI(run))}/report.html">${text(changes)}</a>`,
+  )
+  return `<section id="incidents" aria-labelledby="incidents-h"><h2 id="incidents-h">Incidents</h2>
+${beside({columns: INCIDENT_COLUMNS.slice(1), rows})}
+<p class="hint">Unavailable is the longest time without an acknowledged write, including the time for which the incident keeps nodes down.${links.length > 0 ? ` Reruns: ${links.join('; ')}.` : ''}</p></section>
+`
 }
 
 function settings({cluster}: Report): string {
