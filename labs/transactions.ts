@@ -1,5 +1,5 @@
 // Consume-transform-produce transactions, while coordinators and partition leaders are killed between their calls.
-// Each transaction must be visible completely or not at all.
+// Each transaction must be visible completely or not at all. Then the proxy delivers single requests late.
 import {HISTORY_CHECKS, lab, TRANSACTION_CHECKS, type TransactionCall, type TransactionHeld} from 'chronik/lab'
 
 const CALLS: readonly TransactionCall[] = ['begin', 'send', 'sendOffsets', 'commit', 'abort']
@@ -11,12 +11,12 @@ const COMMITS = 3
 export default lab(
   {
     name: 'transactions',
-    steps: 6,
+    steps: 10,
     // Apache Kafka takes some ten seconds for each of the fourteen restarts.
     withinMs: 600_000,
     proves: 'Transactions stay atomic when coordinators and leaders crash between their calls.',
   },
-  async ({cluster, load, check, step, note}) => {
+  async ({cluster, load, lateRequests, check, step, note}) => {
     if (cluster.losesPower && cluster.syncsOnlyWith) {
       const why = `this engine may lose part of a transaction in a power loss; cluster up --set ${cluster.syncsOnlyWith}`
       check.notApplicable('transactions are atomic', why)
@@ -117,5 +117,11 @@ export default lab(
       const history = await load.stop()
       await check(...new Set([...HISTORY_CHECKS, ...TRANSACTION_CHECKS, ...history.backgroundChecks]))
     })
+
+    for (const api of ['EndTxn', 'Produce'] as const)
+      for (const protocol of ['old', 'KIP-890'] as const) {
+        const title = `late ${api}, ${protocol === 'old' ? 'old protocol' : protocol}`
+        await step({title, needs: ['create-topics', 'client-links']}, () => lateRequests.run(api, protocol))
+      }
   },
 )

@@ -26,7 +26,7 @@ const ROOMS: Record<string, readonly string[]> = {
   sim: ['broker', 'plants', 'workload', 'client', 'inspect', 'judge', 'io', 'contracts', 'raft', 'wal', 'formats'],
   app: ['workload', 'judge', 'client', 'io', 'formats'],
   engines: ['client', 'contracts', 'io'],
-  supervisor: ['engines', 'inspect', 'contracts', 'io'],
+  supervisor: ['engines', 'inspect', 'contracts', 'io', 'formats'],
   verify: ['app', 'workload', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],
   library: ['supervisor', 'engines', 'client', 'contracts', 'io'],
   tui: ['supervisor', 'verify', 'judge', 'contracts'],
@@ -39,6 +39,7 @@ const ROOMS: Record<string, readonly string[]> = {
 const DOORS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
   {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},
+  {from: 'supervisor', into: 'formats', only: /^src\/formats\/kafka\/(request-header|wire)\.ts$/},
   {from: 'tui', into: 'supervisor', only: /^src\/supervisor\/client\.ts$/},
   {from: 'wal', into: 'raft', only: /^src\/raft\/types\.ts$/},
   {from: 'wal', into: 'contracts', only: /^src\/contracts\/node-state\.ts$/},

@@ -1,6 +1,7 @@
 import {viewOf} from '../base/bytes.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import {writeProduceRequest} from '../formats/kafka/generated/produce-request.ts'
+import {readRequestHeader} from '../formats/kafka/request-header.ts'
 import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import type {Address} from '../io/ports.ts'
 import {API_VERSIONS, APIS, type ApiKey, isUnderstood, PRODUCE, type RequestOf, type ResponseOf} from './protocol.ts'
@@ -42,11 +43,8 @@ export class Conversation {
   /** A whole request, behind its length; returns what the broker gets. */
   request(frame: Uint8Array): Uint8Array {
     const r = new WireReader(frame)
-    const key = r.int16()
-    const version = r.int16()
-    const correlation = r.int32()
+    const {key, version, correlation} = readRequestHeader(r)
     if (!isUnderstood(key) || version > APIS[key].last) return frame
-    r.nullableString(false)
     if (version >= APIS[key].flexible) r.tagged()
     const bodyAt = r.at
     const request = APIS[key].request(r, version)

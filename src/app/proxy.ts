@@ -1,13 +1,10 @@
 import net from 'node:net'
-import {ByteQueue} from '../base/byte-queue.ts'
 import {viewOf} from '../base/bytes.ts'
+import {FrameSplitter, LENGTH_BYTES} from '../base/frame-splitter.ts'
 import type {Address} from '../io/ports.ts'
 import {BrokerPort, listenOnLocalhost} from './broker-port.ts'
 import {Conversation, type Listener} from './conversation.ts'
 import {PRODUCE} from './protocol.ts'
-
-/** A longer frame is not Kafka's protocol. */
-const FRAME_BYTES_MAX = 256 << 20
 
 export interface Brokers {
   nodes: readonly number[]
@@ -124,22 +121,18 @@ export class InstanceProxy implements Listener {
 
   /** `read` returns the frame to forward, or undefined to drop it. */
   #pass(from: net.Socket, to: net.Socket, read: (frame: Uint8Array) => Uint8Array | undefined): void {
-    const queue = new ByteQueue()
     const delayed: Array<() => void> = []
-    from.on('data', bytes => {
-      queue.push(bytes)
-      for (let head = queue.peek(4); head && !this.#isCut && !to.destroyed; head = queue.peek(4)) {
-        const length = viewOf(head).getInt32(0)
-        if (length < 4 || length > FRAME_BYTES_MAX) {
-          from.destroy()
-          return
-        }
-        const whole = queue.take(4 + length)
-        if (!whole) return
-        const frame = read(whole.subarray(4))
+    const splitter = new FrameSplitter({
+      frame: whole => {
+        // Too short for a correlation id.
+        if (whole.length < LENGTH_BYTES + 4) from.destroy()
+        if (this.#isCut || from.destroyed || to.destroyed) return
+        const frame = read(whole.subarray(LENGTH_BYTES))
         if (frame && !this.#isCut) this.#send(from, to, frame, delayed)
-      }
+      },
+      bytes: () => from.destroy(),
     })
+    from.on('data', (bytes: Buffer) => splitter.push(bytes))
     from.on('end', () => to.end())
   }
 

@@ -1,4 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
+import {shellWord} from '../base/shell-word.ts'
 import type {DamageTarget, DamageWord} from './damage.ts'
 import type {DiskOrder} from './inside.ts'
 
@@ -30,6 +31,26 @@ export interface LinkShape {
    */
   lossPercent?: number
   bytesPerSecond?: number
+}
+
+/** A fault on one Kafka request or response: the next one that matches. */
+export interface RequestFault {
+  /** `hold` lasts until the fault is healed, and `delay` for `byMs`. `drop` also closes the connection. */
+  how: 'hold' | 'delay' | 'duplicate' | 'drop'
+  /** A name such as `EndTxn`, or an API key. */
+  api: string
+  /** The nodes that the request may be sent to. Default: all. */
+  who?: Selector
+  /** The sender of the request. Default: `clients`. */
+  from?: 'clients' | 'nodes' | NodeId
+  /** Acts on the response instead of the request. */
+  response?: boolean
+  clientId?: string
+  /** How many matching messages pass first. */
+  skip?: number
+  byMs?: number
+  /** The fault heals itself this long after it was armed. */
+  forMs?: number
 }
 
 /** Everything that can be done to a cluster, in one form for the command line, the dashboard, labs and the journal. */
@@ -77,6 +98,8 @@ export type Action =
   | {do: 'partition'; who?: Selector; groups?: NodeId[][]; oneWay?: 'in' | 'out'; clients?: boolean; forMs?: number}
   /** Shapes the link from one node to another, in that direction only; or every link of `who`, in both directions. */
   | {do: 'link'; from?: NodeId; to?: NodeId; who?: Selector; shape: LinkShape; forMs?: number}
+  /** Returns when the fault is armed. */
+  | ({do: 'request'} & RequestFault)
   /** Moves the wall clock of nodes that run; their monotonic clock stays. */
   | {do: 'clock'; who: Selector; byMs: number; forMs?: number}
   /** Makes the disk of nodes that run full, failing or slow. */
@@ -197,6 +220,18 @@ export function actionToCommand(action: Action): string {
         'link set',
         action.who ? who(action.who) : `${action.from}:${action.to}`,
         ...shapeWords(action.shape),
+        forText(action.forMs),
+      )
+    case 'request':
+      return words(
+        `request ${action.how}`,
+        shellWord(action.api),
+        who(action.who),
+        action.response ? '--response' : '',
+        action.from === undefined ? '' : `--from ${action.from}`,
+        action.clientId === undefined ? '' : `--client-id=${shellWord(action.clientId)}`,
+        action.skip ? `--skip ${action.skip}` : '',
+        action.byMs === undefined ? '' : `--by ${time(action.byMs)}`,
         forText(action.forMs),
       )
     case 'heal':

@@ -182,6 +182,7 @@ function nextCommands(action: Action, facts: readonly Fact[]): string[] {
     case 'partition':
     case 'link':
       return ['chronik link ls', 'chronik heal']
+    case 'request':
     case 'clock':
     case 'disk':
       return ['chronik fault ls', 'chronik heal']

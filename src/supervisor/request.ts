@@ -70,6 +70,17 @@ const ACTIONS: ActionFields = {
   clock: {who, byMs: whole(-MS_MAX, MS_MAX), forMs: maybeMs},
   disk: {who, trouble: diskOrder, forMs: maybeMs},
   link: {from: z.optional(node), to: z.optional(node), who: maybeWho, shape: linkShape, forMs: maybeMs},
+  request: {
+    how: z.enum(['hold', 'delay', 'duplicate', 'drop']),
+    api: text,
+    who: maybeWho,
+    from: z.optional(z.union([z.enum(['clients', 'nodes']), node])),
+    response: maybeFlag,
+    clientId: maybeText,
+    skip: z.optional(whole(0)),
+    byMs: maybeMs,
+    forMs: maybeMs,
+  },
   heal: {
     who: maybeWho,
     faults: z.optional(z.array(matching(/^f\d{1,12}$/)).check(z.maxLength(1_000))),

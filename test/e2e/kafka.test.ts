@@ -45,6 +45,7 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
 
   it('verify transactions passes: the leaders of its partitions are found', {timeout: 1_200_000}, async () => {
     const run = await chronik('verify', 'transactions', '--engine', 'kafka')
+    expect(run.stdout).toMatch(/late EndTxn, old protocol +hazard.*\nPASS .*late EndTxn, KIP-890/)
     expect(run.code, run.stdout).toBe(0)
   })
 

@@ -31,6 +31,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
     app: {} as App,
     load: {} as Load,
     topics: {} as Topics,
+    lateRequests: {} as never,
     logs: {} as never,
     visitor: {} as Visitor,
     seed: 1,

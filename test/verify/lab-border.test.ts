@@ -41,6 +41,7 @@ async function judged(
     app: {} as App,
     load: load as unknown as Load,
     topics: {create: async () => true} as unknown as Topics,
+    lateRequests: {} as never,
     logs: {} as never,
     visitor: {visit: async () => undefined} as unknown as Visitor,
     seed: 1,

@@ -16,7 +16,7 @@ test     chronik verify recovery      kill and restart nodes, then check data
 extend   chronik lab new my-test      write a test; run it: verify ./my-test.ts
 
 More: cluster (status ls down purge add remove replace attach) repair quorum
-      events mark wal (ls verify diff) restart resume fault nemesis
+      events mark wal (ls verify diff) restart resume request fault nemesis
       report (show compare merge bundle) sim engine doctor autocomplete
 
 Select NODES with 1 2 3, --leader --follower --followers --random --minority

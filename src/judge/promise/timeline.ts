@@ -24,7 +24,7 @@ interface View {
 }
 
 /** Faults that stay in force until they are healed. */
-const LASTING: ReadonlySet<string> = new Set(['pause', 'partition', 'link'])
+const LASTING: ReadonlySet<string> = new Set(['pause', 'partition', 'link', 'request'])
 
 /** What happened to the replicas of one partition: injected faults, and observed changes of leader and ISR. */
 export class PartitionTimeline {

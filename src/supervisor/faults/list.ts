@@ -8,7 +8,7 @@ import type {Journal} from '../journal.ts'
 import type {LinkHold} from '../links/links.ts'
 
 /** How a fault is undone: plain data, written down before the fault acts. */
-export type Undo = {release: LinkHold} | {act: Action} | {inside: InsideOrder}
+export type Undo = {release: LinkHold} | {act: Action} | {inside: InsideOrder} | {disarm: true}
 
 export interface Fault extends FaultView {
   event: number

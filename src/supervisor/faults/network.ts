@@ -9,6 +9,7 @@ import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {given} from '../../io/node/given-time.ts'
 import {isTooSlow, type LinkHold, type Links} from '../links/links.ts'
 import type {Fault, FaultList} from './list.ts'
+import {RequestFaults} from './requests.ts'
 
 const PROVE_MS = 4_000
 const HEAL_MS = 5_000
@@ -37,9 +38,11 @@ export interface NetworkContext {
 /** Partitions and shaped links: put in force, seen in force, healed, seen healed. */
 export class NetworkFaults {
   readonly #c: NetworkContext
+  readonly requests: RequestFaults
 
   constructor(context: NetworkContext) {
     this.#c = context
+    this.requests = new RequestFaults(context.faults, () => this.#links())
   }
 
   async partition(action: Partition, chosen: NodeId[], by: Asker): Promise<Outcome> {

@@ -11,6 +11,7 @@ import {type Connection, connectionsTo, whoDialled} from '../processes/port-owne
 import {Diallers} from './diallers.ts'
 import {type Dialler, Door} from './door.ts'
 import {OwnAddress, type Place} from './entrance.ts'
+import type {Rule} from './interceptor.ts'
 import type {Lane} from './lane.ts'
 import {type Probed, probeHttp2, probeKafka, probePeer, probeProxy} from './probe.ts'
 import {Relay} from './relay.ts'
@@ -48,6 +49,11 @@ interface Link {
   relays: Relay[]
   /** `to` answers on the connections that `from` has opened. Otherwise nothing goes back on them but their end. */
   hasAnswers: boolean
+}
+
+/** A proxy whose requests can be read, with the request faults that are armed on it. */
+export interface KafkaLink extends Pick<Link, 'from' | 'to'> {
+  rules: Set<Rule>
 }
 
 /**
@@ -161,6 +167,17 @@ export class Links {
 
   async release(fault: string): Promise<void> {
     if (this.#holds.delete(fault)) await this.#apply()
+  }
+
+  kafkaLinks(): KafkaLink[] {
+    return [...this.#links.values()].flatMap(({from, to, relays: [toClientPort, toPeerPort]}) => {
+      const {doors, security} = this.#configs.get(to) as NodeConfig
+      const peersUseKafka = doors?.peerProtocol === 'kafka'
+      if (from !== 'clients' && !peersUseKafka) return []
+      const relays = doors?.opaqueClients || tlsOf(security) ? [] : [toClientPort]
+      if (from !== 'clients') relays.push(toPeerPort)
+      return relays.map(({rules}) => ({from, to, rules}))
+    })
   }
 
   close(): void {

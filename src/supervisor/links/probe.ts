@@ -7,6 +7,7 @@ import type {NodeId} from '../../base/ids.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import {probeAnswer, probeFrame} from '../../contracts/peer-probe.ts'
 import {within} from '../../engines/within.ts'
+import type {RequestHeader} from '../../formats/kafka/request-header.ts'
 import type {Relay} from './relay.ts'
 
 const LOOK_MS = 5
@@ -51,6 +52,11 @@ export function probeKafka(relay: Relay, withinMs: number, ca?: string): Promise
     ...(ca === undefined ? {} : {within: socket => tls.connect({socket, ca, servername: 'localhost'})}),
     answered: got => (got.length < 8 ? undefined : correlation.equals(got.subarray(4, 8))),
   })
+}
+
+/** Is this the request of `probeKafka`? */
+export function isProbe({key, version, clientId}: RequestHeader): boolean {
+  return key === 18 && version === 0 && clientId === null
 }
 
 /** Greets a server of HTTP/2 (RFC 9113, 3.4) with empty settings, which it has to acknowledge. */

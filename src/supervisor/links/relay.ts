@@ -2,6 +2,7 @@ import net from 'node:net'
 import {systemCode} from '../../base/errors.ts'
 import type {Random} from '../../base/random.ts'
 import type {Entrance, Place} from './entrance.ts'
+import {type Flow, Interceptor, type Rule} from './interceptor.ts'
 import {Lane, Pipe, type PipeEnds} from './lane.ts'
 
 /** A target that refuses while its process lives is looked for again after this long, then twice that, … */
@@ -25,6 +26,8 @@ export class Relay {
   /** From who dials to the target, and back. */
   readonly forth = new Lane()
   readonly back = new Lane()
+  /** The request faults that are armed. */
+  readonly rules = new Set<Rule>()
   readonly #pairs = new Set<Pair>()
   #target: 'down' | 'starting' | 'up' = 'down'
   #again: NodeJS.Timeout | undefined
@@ -161,6 +164,7 @@ class Pair {
   readonly #events: {closed(): void; refused(): void}
   readonly #forth: Pipe
   #back: Pipe | undefined
+  readonly #interceptor: Interceptor
   #over = false
   #dialling = false
   /** An end that was closed while the other must not know. */
@@ -180,19 +184,36 @@ class Pair {
       resume: () => near.resume(),
     }
     this.#forth = new Pipe(relay.forth, random, ends, false)
-    near.on('data', (bytes: Buffer) => this.#forth.push(bytes))
+    this.#interceptor = new Interceptor(relay.rules, this.#flows(), () => this.destroy())
+    near.on('data', (bytes: Buffer) => this.#interceptor.fromClient(bytes))
     near.on('error', () => undefined)
-    near.on('close', broken => this.#nearClosed(broken))
-    near.on('end', () => {
-      // Who waits for a program that may take minutes, or never come, and gives up.
-      if (relay.isPatient && !this.#far) this.destroy()
-      else if (!this.#forth.end() && !this.#far) this.destroy()
-    })
+    near.on('close', broken => this.#interceptor.clientClosed(() => this.#nearClosed(broken)))
+    near.on('end', () => this.#interceptor.clientClosed(() => this.#nearEnded()))
     near.on('drain', () => this.#back?.drained())
     // Until the target is dialled nothing is read: it waits where it is. What a cut swallows is read at once, to see
     // when who dials gives up; so is what a program will get that takes its time.
     if (relay.forth.cut) this.#forth.lost = true
     if (relay.forth.cut || relay.isPatient) near.resume()
+  }
+
+  #flows(): Record<Rule['side'], Flow> {
+    return {
+      request: {
+        send: bytes => this.#forth.push(bytes),
+        isCut: () => this.#relay.forth.cut || this.#forth.lost,
+        pause: () => this.#near.pause(),
+        resume: () => this.#near.resume(),
+      },
+      response: {
+        send: bytes => {
+          // A write to a closed socket would pause the target before it has responded to a held request.
+          if (!this.#near.destroyed) this.#back?.push(bytes)
+        },
+        isCut: () => this.#relay.back.cut || this.#back?.lost === true,
+        pause: () => this.#far?.pause(),
+        resume: () => this.#far?.resume(),
+      },
+    }
   }
 
   dial(to: Place): void {
@@ -232,8 +253,8 @@ class Pair {
     }
     const back = new Pipe(this.#relay.back, this.#random, ends, true)
     this.#back = back
-    far.on('data', (bytes: Buffer) => back.push(bytes))
-    far.on('end', () => back.end())
+    far.on('data', (bytes: Buffer) => this.#interceptor.fromNode(bytes))
+    far.on('end', () => this.#interceptor.nodeClosed(() => back.end()))
     far.on('drain', () => this.#forth.drained())
     // Closed without being broken: both halves have ended in order, and what was handed on last may still be on its
     // way.
@@ -255,6 +276,12 @@ class Pair {
         this.#near.resume()
       }
     } else if (!back.hidesEnds && (this.#hidden || this.#forth.lost || this.#back?.lost)) this.destroy()
+  }
+
+  #nearEnded(): void {
+    // Who waits for a program that may take minutes, or never come, and gives up.
+    if (this.#relay.isPatient && !this.#far) this.destroy()
+    else if (!this.#forth.end() && !this.#far) this.destroy()
   }
 
   /** Who dialled is gone; the target learns it unless the way there is cut. */
@@ -281,6 +308,7 @@ class Pair {
     this.#back?.stop()
     this.#near.destroy()
     this.#far?.destroy()
+    this.#interceptor.closed()
     this.#events.closed()
   }
 }

@@ -28,8 +28,7 @@ export const heal: Verb<'heal'> = {
     const faults = action.faults
       ? action.faults.map(name => faultNamed(name, cluster)).filter(f => f !== undefined)
       : cluster.faults.all().filter(f => !on || f.nodes.some(n => on.includes(n)))
-    // A paused node cannot be told that its clock is right again.
-    for (const fault of faults.sort((a, b) => Number(b.kind === 'pause') - Number(a.kind === 'pause'))) {
+    for (const fault of faults.sort((a, b) => turnOf(a) - turnOf(b))) {
       // Dead nodes stay dead unless that very fault is named.
       if ((fault.kind === 'kill' || fault.kind === 'stop') && !action.faults) continue
       await take(healOne(fault, cluster, order))
@@ -51,6 +50,11 @@ export const heal: Verb<'heal'> = {
   },
 }
 
+/** A paused node cannot be told that its clock is right again, and a held request needs an open link. */
+function turnOf({kind, undo}: Fault): number {
+  return kind === 'pause' ? 0 : 'disarm' in undo ? 2 : 1
+}
+
 async function healOne(fault: Fault, cluster: Cluster, order: Order): Promise<Outcome> {
   const {undo} = fault
   if ('act' in undo) {
@@ -59,6 +63,7 @@ async function healOne(fault: Fault, cluster: Cluster, order: Order): Promise<Ou
     return done
   }
   const did = fault.nodes.map(node => ({node, effect: 'healed', event: fault.event}))
+  if ('disarm' in undo) return {did, facts: [await cluster.network.requests.heal(fault)]}
   const how =
     'release' in undo
       ? await cluster.network.heal(fault, undo.release)

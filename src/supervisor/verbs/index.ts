@@ -5,7 +5,7 @@ import {clock, disk} from './inside.ts'
 import {kill} from './kill.ts'
 import {mark} from './mark.ts'
 import {add, remove, replace} from './members.ts'
-import {link, partition} from './network.ts'
+import {link, partition, request} from './network.ts'
 import {pause} from './pause.ts'
 import {repair} from './repair.ts'
 import {restart} from './restart.ts'
@@ -25,6 +25,7 @@ const VERBS: {readonly [D in Action['do']]: Verb<D>} = {
   damage,
   partition,
   link,
+  request,
   clock,
   disk,
   heal,

@@ -23,3 +23,17 @@ export const link: Verb<'link'> = {
     )
   },
 }
+
+/** Arms a fault on the next Kafka request or response that matches. */
+export const request: Verb<'request'> = {
+  async run(action, cluster, {by}) {
+    // Throws for an unknown node.
+    if (typeof action.from === 'number') cluster.node(action.from)
+    const who = action.who ? await cluster.chosen(action.who) : cluster.nodes
+    return cluster.network.requests.arm(
+      action,
+      who.map(n => n.config.node),
+      by,
+    )
+  },
+}

@@ -60,6 +60,7 @@ export class EvidenceBook {
 
   event(e: JournalEvent): void {
     this.evidence.events.push(e)
+    this.#followRequestFault(e)
   }
 
   change(g: GroupChange & {node: NodeId; incarnation: string}): void {
@@ -187,6 +188,7 @@ export class EvidenceBook {
       for (const fault of this.evidence.faults)
         if (fault.what === 'pause' && fault.nodes.every(n => !this.#stillMs.has(n))) fault.healedAtMs ??= o.doneAtMs
     if (action.do === 'partition' || action.do === 'link') this.#cutOff(action, result, o)
+    if (action.do === 'request') this.#armed(result, o.atMs)
     if (action.do !== 'kill' && action.do !== 'stop' && action.do !== 'pause' && action.do !== 'restart') return
     const nodes = result.did.map(d => d.node)
     // One that was started to die may have had a life that nobody has asked anything.
@@ -246,6 +248,23 @@ export class EvidenceBook {
       ...(event === undefined ? {} : {event}),
       ...(landed ? {} : {why: result.lines.at(-1) ?? 'not seen in force'}),
     })
+  }
+
+  #armed({did}: ActionResult, atMs: number): void {
+    const [{event = 0}] = did
+    const nodes = did.map(d => d.node)
+    this.evidence.faults.push({what: 'request', nodes, atMs, landed: false, event, why: 'no message matched'})
+    // A message may have matched before the action returned.
+    for (const e of this.evidence.events) if (e.number > event) this.#followRequestFault(e)
+  }
+
+  /** A request fault takes effect, and may end, some time after its action. Only the journal says when. */
+  #followRequestFault({kind, node, data}: JournalEvent): void {
+    if (data?.fault === undefined) return
+    const fault = this.evidence.faults.findLast(f => f.what === 'request' && `f${f.event}` === data.fault)
+    if (!fault) return
+    if (kind === 'proven') Object.assign(fault, {nodes: [node], landed: true, landedAtMs: this.now(), why: undefined})
+    if (kind === 'healed') fault.healedAtMs ??= this.now()
   }
 
   #healed(result: ActionResult, atMs: number, isAll: boolean): void {

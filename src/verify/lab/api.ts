@@ -4,7 +4,7 @@
  */
 
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
-import type {Action, ActionResult, LinkShape, Selector} from '../../contracts/action.ts'
+import type {Action, ActionResult, LinkShape, RequestFault, Selector} from '../../contracts/action.ts'
 import type {Need} from '../../contracts/capabilities.ts'
 import type {EngineContract} from '../../contracts/engine.ts'
 import type {LinkView} from '../../contracts/faults.ts'
@@ -19,6 +19,7 @@ import {OPERATION_TYPES, type OperationType} from '../../workload/background/ope
 import type {TransactionCall, TransactionHeld} from '../../workload/transactions/calls.ts'
 import type {Impact} from '../durability/incidents.ts'
 import type {DamageableFile, LogExtent, Logs} from './logs-api.ts'
+import type {LateRequests} from './requests-api.ts'
 import type {Writer} from './writer-api.ts'
 
 export type {
@@ -32,6 +33,7 @@ export type {
   GroupState,
   Impact,
   Index,
+  LateRequests,
   LinkShape,
   LinkView,
   LogExtent,
@@ -44,6 +46,7 @@ export type {
   Operation,
   OperationType,
   PushedChange,
+  RequestFault,
   Selector,
   Term,
   TransactionCall,
@@ -146,6 +149,12 @@ export interface CompletedAction extends ActionResult {
 
 export interface Undoable extends CompletedAction {
   undo(): Promise<CompletedAction>
+}
+
+/** `undo` disarms the fault, or releases the held message and waits up to 5 s for the response to a request. */
+export interface ArmedFault extends Undoable {
+  /** Waits until a message has matched. Returns false on timeout, or if the fault was healed first. */
+  triggered(o: {withinMs: number}): Promise<boolean>
 }
 
 export interface NodeHandle {
@@ -331,6 +340,8 @@ export interface Cluster {
   partition(who: Selector | readonly NodeId[][], how?: PartitionOptions): Promise<Undoable>
   /** Adds latency, loss or a bandwidth limit to one direction of a link. */
   link(from: NodeId, to: NodeId, shape: LinkShape): Promise<Undoable>
+  /** Arms a fault that holds, delays, duplicates or drops the next matching Kafka request or response. */
+  request(fault: RequestFault): Promise<ArmedFault>
   /** Measures every node-to-node and client-to-node link. */
   links(): Promise<LinkView[]>
   /** Delays every fsync on these nodes by `byMs`, until they exit or the fault is undone. */
@@ -602,6 +613,7 @@ export interface LabContext {
   conformance: ConformanceClient
   /** @deprecated Use `conformance`. */
   visitor: ConformanceClient
+  lateRequests: LateRequests
   logs: Logs
   load: Load
   check: Check

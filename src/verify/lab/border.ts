@@ -28,6 +28,7 @@ const PARTS: Partial<Record<string, Kind>> = {
   cluster: 'cluster',
   load: 'load',
   logs: 'logs',
+  lateRequests: 'lateRequests',
   topics: 'topics',
   conformance: 'conformance',
   visitor: 'conformance',
@@ -68,8 +69,9 @@ export class LabBorder {
   /** A trial's own fields, with its methods, which labs take apart. */
   #methodsOf(trial: Trial): Trial {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = trial
-    const {step, note, impact, time, now} = trial
-    return {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal, step, note, impact, time, now}
+    const {lateRequests, step, note, impact, time, now} = trial
+    const parts = {cluster, app, load, logs, topics, conformance, visitor, lateRequests}
+    return {...parts, check, seed, signal, step, note, impact, time, now}
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {

@@ -7,6 +7,7 @@ import {
   faultNames,
   hadEffect,
   type LinkShape,
+  type RequestFault,
   type Selector,
 } from '../../contracts/action.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../../contracts/capabilities.ts'
@@ -17,6 +18,7 @@ import type {ClusterSnapshot, NodeReading} from '../../contracts/supervisor-prot
 import {contractOf} from '../../engines/index.ts'
 import type {Codecs} from '../../formats/kafka/codecs.ts'
 import {CRASH_POINTS, type CrashPoint} from '../../io/crash-points.ts'
+import {given} from '../../io/node/given-time.ts'
 import type {DiskReading} from '../../judge/evidence.ts'
 import {replicasOf} from '../../judge/replicas.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
@@ -25,6 +27,7 @@ import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import {lacks, lacksOfAttached} from '../evidence/lacking.ts'
 import {DeadNodeFiles} from '../evidence/node-files.ts'
 import type {
+  ArmedFault,
   Cluster,
   ClusterState,
   CutHow,
@@ -277,6 +280,19 @@ export class LabCluster implements Cluster {
 
   link(from: NodeId, to: NodeId, shape: LinkShape): Promise<Undoable> {
     return this.#undoable({do: 'link', from, to, shape})
+  }
+
+  async request(fault: RequestFault): Promise<ArmedFault> {
+    const armed = await this.#undoable({do: 'request', ...fault})
+    const record = this.#book.evidence.faults.findLast(f => f.event === armed.did[0].event)
+    const isDecided = (): boolean => !record || record.landed || record.healedAtMs !== undefined || this.#signal.aborted
+    return {
+      ...armed,
+      triggered: async ({withinMs}) => {
+        await given.until(isDecided, {withinMs, everyMs: POLL_MS})
+        return record?.landed === true
+      },
+    }
   }
 
   slowDisks(who: Selector, byMs: number): Promise<Undoable> {

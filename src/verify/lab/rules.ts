@@ -8,8 +8,10 @@ import {SCENES} from '../../workload/conformance/visit.ts'
 import type {
   About,
   App,
+  ArmedFault,
   Cluster,
   ConformanceClient,
+  LateRequests,
   Load,
   Logs,
   NodeFiles,
@@ -18,7 +20,6 @@ import type {
   Topics,
   TransactionCall,
   Trial,
-  Undoable,
   Writer,
 } from './api.ts'
 
@@ -114,6 +115,19 @@ const cluster: Rules<Cluster> = {
       jitterMs: ms.optional(),
       lossPercent: share.optional(),
       bytesPerSecond: some.optional(),
+    }),
+  },
+  request: {
+    fault: z.strictObject({
+      how: z.enum(['hold', 'delay', 'duplicate', 'drop'], 'must be "hold", "delay", "duplicate" or "drop"'),
+      api: text,
+      who: who.optional(),
+      from: z.union([z.enum(['clients', 'nodes']), nodeId], 'must be "clients", "nodes" or a node id').optional(),
+      response: flag.optional(),
+      clientId: text.optional(),
+      skip: count.optional(),
+      byMs: ms.optional(),
+      forMs: ms.optional(),
     }),
   },
   links: {},
@@ -294,7 +308,13 @@ export const RULES = {
     stop: {},
   } satisfies Rules<Writer>,
   reader: {read: {o: within}} satisfies Rules<NodeReader>,
-  fault: {undo: {}} satisfies Pick<Rules<Undoable>, 'undo'>,
+  lateRequests: {
+    run: {
+      api: z.enum(['EndTxn', 'Produce'], 'must be "EndTxn" or "Produce"'),
+      protocol: z.enum(['old', 'KIP-890'], 'must be "old" or "KIP-890"'),
+    },
+  } satisfies Rules<LateRequests>,
+  fault: {undo: {}, triggered: {o: within}} satisfies Rules<ArmedFault>,
   saved: {restore: {}},
   check: {
     equal: {title: text, a: z.unknown(), b: z.unknown()},

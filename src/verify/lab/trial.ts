@@ -21,7 +21,7 @@ import {DAMAGE_FAULTS, type EvidenceBook, type Mark} from '../evidence/evidence-
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
 import type {HostLine, NumberedVerdict, StepReport} from '../run/host-protocol.ts'
-import type {App, Check, Cluster, Impact, Load, Logs, Topics, Trial, Visitor} from './api.ts'
+import type {App, Check, Cluster, Impact, LateRequests, Load, Logs, Topics, Trial, Visitor} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './going-on.ts'
 import {historyVerdict} from './history-verdict.ts'
@@ -78,6 +78,7 @@ export class TrialRun implements Trial {
   readonly topics: Topics
   readonly conformance: Visitor
   readonly logs: Logs
+  readonly lateRequests: LateRequests
   readonly visitor: Visitor
   readonly seed: number
   readonly signal: AbortSignal
@@ -120,6 +121,7 @@ export class TrialRun implements Trial {
     load: Load
     topics: Topics
     logs: Logs
+    lateRequests: LateRequests
     visitor: Visitor
     seed: number
     signal: AbortSignal
@@ -145,6 +147,7 @@ export class TrialRun implements Trial {
     this.topics = o.topics
     this.conformance = o.visitor
     this.logs = o.logs
+    this.lateRequests = o.lateRequests
     this.visitor = o.visitor
     this.seed = o.seed
     this.signal = o.signal

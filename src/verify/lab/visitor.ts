@@ -28,7 +28,7 @@ const FOREIGN_TIMEOUT_FACTOR = 3
 const REPORTED_MS = 300
 
 /** Limits count the time that the machine gives. */
-const clock: Clock = {
+export const givenClock: Clock = {
   ...nodeClock,
   monotonicMs: () => given.now(),
   after: (ms, run) => ({cancel: given.after(ms, run)}),
@@ -99,7 +99,7 @@ export class LabVisitor implements ConformanceClient {
   async #visitOnce(scene: Scene, timeoutFactor: number): Promise<Visit> {
     const {access, addressOf, cluster, evidence, seed} = this.#world
     const nodes = cluster.brokers.map(({id}) => id)
-    const ports = {...clientPorts(access), clock}
+    const ports = {...clientPorts(access), clock: givenClock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
     const foreign = !cluster.has('internals')
     const factor = timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1)

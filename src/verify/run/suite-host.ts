@@ -34,6 +34,7 @@ import {LabApp} from '../lab/app.ts'
 import {LabBorder, misfit} from '../lab/border.ts'
 import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
+import {LabLateRequests} from '../lab/late-requests.ts'
 import {LabLoad} from '../lab/load.ts'
 import {LabLogs} from '../lab/logs.ts'
 import {MadeTopics} from '../lab/made-topics.ts'
@@ -169,6 +170,14 @@ async function onCluster(
     judged: (title, judgement) => trial.found(title, judgement),
     note: text => trial.note(text),
   })
+  const lateRequests = new LabLateRequests({
+    cluster: labCluster,
+    topics,
+    access,
+    seed,
+    judged: (title, judgement) => trial.found(title, judgement),
+    note: text => trial.note(text),
+  })
   // The members that there are now: a lab may add and remove some.
   const about = (): About => ({
     nodes: labCluster.snapshot().nodes.map(n => n.id),
@@ -196,6 +205,7 @@ async function onCluster(
     logs: new LabLogs({...clients, cluster: labCluster, now, signal}),
     topics,
     visitor,
+    lateRequests,
     seed,
     signal,
     book,
@@ -298,7 +308,7 @@ async function onCluster(
     records,
     loss,
     remedies: {unsafe: inForce.unsafe, fsync: lacked && sync && `${sync.brokerName ?? sync.name}=${sync.value}`},
-    findings: [...app.findings, ...clients.findings(history.operations)],
+    findings: [...app.findings, ...lateRequests.findings, ...clients.findings(history.operations)],
     table: book.beforeAfter(
       snapshot.nodes.map(n => n.id),
       snapshot.group,

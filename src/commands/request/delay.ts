@@ -1,0 +1,10 @@
+import {duration} from '../../cli/base.ts'
+import {RequestCommand} from '../../cli/request-fault.ts'
+
+export default class RequestDelay extends RequestCommand {
+  static override summary = 'Deliver the next Kafka request or response of an API late.'
+  static override examples = ['chronik request delay Produce --by 40s --client-id billing']
+  static override usage = `${RequestCommand.usage} --by DUR`
+  static override flags = {...RequestCommand.flags, by: duration({summary: 'how long the message is held'})}
+  protected override readonly how = 'delay'
+}
