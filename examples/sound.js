@@ -3,7 +3,8 @@
 import {Kafka, logLevel} from 'kafkajs'
 
 const kafka = new Kafka({brokers: process.env.KAFKA_BROKERS.split(','), logLevel: logLevel.ERROR})
-const consumer = kafka.consumer({groupId: 'billing'})
+// kafkajs can pause for this long after each error or rebalance. Its default is 5 s; Java's is 500 ms.
+const consumer = kafka.consumer({groupId: 'billing', maxWaitTimeInMs: 500})
 const producer = kafka.producer()
 
 await producer.connect()

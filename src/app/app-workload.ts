@@ -8,7 +8,7 @@ import {differingKeys, type FinalValues, type FinalValuesCase, whyNotRepeatable}
 import {untilAborted, type Workload} from '../workload/workload.ts'
 import {started} from './readiness.ts'
 import {Session, type SessionOptions} from './session.ts'
-import {drain, drainWrites, quiesce} from './settle.ts'
+import {awaitDropouts, drain, drainWrites, quiesce} from './settle.ts'
 import {runShell} from './shell.ts'
 import {cannotTest} from './spec.ts'
 import {KEYS} from './templates.ts'
@@ -30,7 +30,7 @@ export class AppWorkload implements Workload {
   /** The current step: its first input, its start, and how it ended. */
   #first = 0
   #fromMs = 0
-  #end: Pick<AppCase, 'stoodMs' | 'untilMs' | 'rejected' | 'unsent'> = {}
+  #end: Pick<AppCase, 'stoodMs' | 'untilMs' | 'rejected' | 'unsent' | 'dropouts'> = {}
   readonly #reported = new Set<number>()
   readonly #reportedValues = new Set<string>()
   readonly #stopped = new AbortController()
@@ -100,8 +100,9 @@ export class AppWorkload implements Workload {
 
   /** Waits for the outputs of the step, for as long as the service makes progress. */
   async finalRead(): Promise<void> {
-    if (this.session.seen.source === 'none') await this.#readWrites()
-    else this.#end.stoodMs = await drain(this.session)
+    if (this.session.seen.source === 'none') return this.#readWrites()
+    this.#end.stoodMs = await drain(this.session)
+    if (this.#end.stoodMs === undefined) this.#end.dropouts = await awaitDropouts(this.session)
   }
 
   /** Returns the finished step for the checks. Whatever happens from now on belongs to the next one. */

@@ -65,7 +65,7 @@ function commitWaitMs({seen}: Session, lagMs: number): number {
   return MOMENT_MS + usualMs
 }
 
-async function kill(session: Session, instance: number): Promise<void> {
+export async function kill(session: Session, instance: number): Promise<void> {
   session.recordFault(`instance ${instance} killed`, {instance, isKill: true})
   await session.service.kill(instance)
   await session.expel(instance)

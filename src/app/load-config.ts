@@ -1,21 +1,16 @@
 import {existsSync} from 'node:fs'
-import {pathToFileURL} from 'node:url'
 import {messageOf, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
+import {importUserModule} from '../io/node/user-module.ts'
 import type {AppConfig, AppFunctions} from './config.ts'
 import type {AppSpec} from './spec.ts'
 
 /** Runs a config file in TypeScript, JavaScript or JSON. The caller validates the options. */
 export async function loadConfig(path: string): Promise<AppConfig> {
   if (!existsSync(path)) throw new UsageError(`There is no file ${oneLine(path)}.`)
-  // Imported by a variable, so that the bundler leaves the package where it is installed.
-  const name = 'jiti'
-  const {createJiti} = (await import(name)) as typeof import('jiti')
-  const config = await createJiti(pathToFileURL(path).href, {fsCache: false})
-    .import(path, {default: true})
-    .catch((error: unknown) => {
-      throw new UsageError(oneLine(`${path} cannot be loaded: ${messageOf(error)}`))
-    })
+  const config = await importUserModule(path).catch((error: unknown) => {
+    throw new UsageError(oneLine(`${path} cannot be loaded: ${messageOf(error)}`))
+  })
   if (typeof config !== 'object' || config === null || Array.isArray(config))
     throw new UsageError(`${oneLine(path)} must export an object as its default.`)
   return config

@@ -1,4 +1,5 @@
 import {WireReader} from '../formats/kafka/wire.ts'
+import {partitionName} from '../judge/app/evidence.ts'
 import type {RequestOf, ResponseOf} from './protocol.ts'
 
 export interface TopicPartition {
@@ -13,6 +14,8 @@ export interface Member {
   protocol: 'classic' | 'consumer'
   /** Undefined while it joins. */
   assigned?: TopicPartition[]
+  /** Since that assignment, its group has given one of those partitions to another instance. */
+  isReplaced?: true
 }
 
 /** The consumer group members of one instance, which may have several threads and several groups. */
@@ -40,6 +43,14 @@ export class Members {
     const {all} = this
     this.#members.clear()
     return all
+  }
+
+  /** The group has assigned these partitions to another instance. */
+  assignedElsewhere(group: string, partitions: readonly TopicPartition[]): void {
+    const taken = new Set(partitions.map(partitionName))
+    for (const member of this.#members.values())
+      if (member.group === group && member.assigned?.some(own => taken.has(partitionName(own))))
+        member.isReplaced = true
   }
 
   joinGroup({groupId: group, memberId}: RequestOf<11>): (response: ResponseOf<11>) => void {

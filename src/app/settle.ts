@@ -1,7 +1,9 @@
 // The waits that end a step or a fault-free run.
 import {given} from '../io/node/given-time.ts'
 import {type Account, overtakenAmong} from '../judge/app/account.ts'
+import type {AppCase, Dropout} from '../judge/app/app-case.ts'
 import {diedWithIt} from '../judge/app/writer-checks.ts'
+import {dropoutsAmong} from './dropouts.ts'
 import type {Session} from './session.ts'
 
 /** Outputs count as complete after this long without a change, once every offset is committed. */
@@ -54,6 +56,15 @@ export async function drain(session: Session): Promise<number | undefined> {
   inputs.cancel()
   progress.close(progress.open)
   return stoodMs
+}
+
+/** Waits until every running instance is back in its consumer groups, and returns those that stay out. */
+export async function awaitDropouts(session: Session): Promise<AppCase['dropouts']> {
+  const {seen, service, spec, witness} = session
+  const find = (): Dropout[] =>
+    dropoutsAmong(new Map(service.instances.map(n => [n, witness.clients.get(n)?.members.all ?? []])), seen)
+  if (await session.until(() => find().length === 0, spec.standsMs)) return undefined
+  return {instances: find(), waitedMs: spec.standsMs}
 }
 
 /** For a service without inputs: waits for what it had sent by `untilMs`, and for the given values. */

@@ -48,7 +48,10 @@ export class Witness {
     const {progress, now} = this.#o
     const members = new Members(
       topicId => this.#topicNames.get(topicId) ?? '',
-      (group, assigned) => progress.assigned({instance, group, atMs: now()}, assigned),
+      (group, assigned) => {
+        progress.assigned({instance, group, atMs: now()}, assigned)
+        for (const [n, other] of this.clients) if (n !== instance) other.members.assignedElsewhere(group, assigned)
+      },
     )
     const own: Clients = {
       instance,

@@ -58,6 +58,15 @@ describe('options of verify app', () => {
     expect(() => specOf(options)).toThrow(message)
   })
 
+  it.each([
+    ['a.json', '{"rate": 7}'],
+    ['a.cjs', 'module.exports = {rate: 7}'],
+    ['a.js', 'module.exports = {rate: 7}'],
+    ['a.mjs', 'export default {rate: 7}'],
+  ])('reads the config file %s', async (name, text) => {
+    expect(await withConfigFile({config: file(name, text), command: []})).toMatchObject({rate: 7})
+  })
+
   it('reads a config file, and lets flags win', async () => {
     const config = file(
       'a.ts',

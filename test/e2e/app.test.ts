@@ -69,6 +69,13 @@ describe('programs on trial', {timeout: 400_000}, () => {
     expect(stdout).toContain(cause)
   })
 
+  it('an instance that stops consuming is reported, although the other takes over', {tags: 'long'}, async () => {
+    const flags = ['--duplicates', 'allowed', '--steps', 'sleep,again', '--within', '15s']
+    const {stdout} = await trial(['node', 'test/e2e/programs/gives-up.js'], ...flags)
+    expect(stdout).toMatch(/^FAIL +1\.6 .*is running but has stopped consuming/m)
+    expect(stdout).toMatch(/^PASS +2 +no faults again/m)
+  })
+
   it('one that only writes is judged by what it sends', async () => {
     const flags = ['--output', 'events', '--steps', 'broker,crash', '--json']
     const done = await verify(['node', 'test/e2e/programs/writes.js'], ...flags)
@@ -98,6 +105,7 @@ describe('programs on trial', {timeout: 400_000}, () => {
     const done = await trial(['sh', '-c', 'echo no broker here; exit 7'])
     expect(done.code).toBe(3)
     expect(done.stderr).toMatch(/ended with exit 7: no broker here/)
+    expect(done.stdout).not.toContain('ended with exit 7')
   })
 
   it('hardening 47: kill -9 of all of chronik ends the program, too', async () => {

@@ -2,6 +2,12 @@ import type {Judgement} from '../verdict.ts'
 import type {Account} from './account.ts'
 import type {AppEvidence} from './evidence.ts'
 
+/** A running instance that is no longer a member of this consumer group. */
+export interface Dropout {
+  instance: number
+  group: string
+}
+
 /** The step that is judged, and the rules that apply. */
 export interface AppCase {
   seen: AppEvidence
@@ -19,6 +25,8 @@ export interface AppCase {
   anyOrder?: boolean
   /** How long the service made no progress before the wait was given up. Undefined: it finished. */
   stoodMs?: number
+  /** Instances whose work the others took over, and that did not rejoin in this time. */
+  dropouts?: {instances: readonly Dropout[]; waitedMs: number}
   /** The last error, if no input was acknowledged after the fault. */
   rejected?: string
   /** Lines of `--sent` that are in no output topic. */

@@ -1,5 +1,5 @@
 import {formatCount} from '../../base/units.ts'
-import {fail, notApplicable, pass, unknown} from '../verdict.ts'
+import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
 import {type Account, lacksWrites, missingOn, needsCommit, overtakenAmong, readsOf} from './account.ts'
 import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
@@ -111,6 +111,7 @@ const goesOn: AppCheck = about => {
     const found = {expected, seen: 'inputs are not acknowledged since the fault', because: rejected}
     return seen.source === 'feed' ? fail({...found, lines: [{label: 'feed', text: rejected}]}) : unknown(found)
   }
+  if (about.dropouts) return droppedOut(about.dropouts, seen)
   const waiting = stoodMs === undefined ? [] : pendingIn(about)
   if (waiting.length === 0) return pass({expected, seen: 'no input is pending'})
   const lines = livesOf(waiting, seen)
@@ -124,6 +125,17 @@ const goesOn: AppCheck = about => {
   if (assigned && assigned.atMs < last + REBALANCE_MS)
     lines.push(cause('it has not resumed since its group was rebalanced'))
   return fail({expected, seen: `${wait}, with no progress for ${Math.round((stoodMs ?? 0) / 1_000)} s`, lines})
+}
+
+function droppedOut({instances, waitedMs}: NonNullable<AppCase['dropouts']>, seen: AppEvidence): Judgement {
+  const lines = instances.map(({instance, group}) => {
+    const read = seen.reads.findLast(r => r.instance === instance)
+    const last = read ? `last read an input at ${timeIn(seen, read.atMs)}` : 'never read an input'
+    const text = `${last}. Others took over in group ${group}, and it did not rejoin within ${Math.round(waitedMs / 1_000)} s (--within)`
+    return {label: `instance ${instance}`, text}
+  })
+  const found = new Set(instances.map(({instance}) => `instance ${instance} is running but has stopped consuming`))
+  return fail({expected: 'every running instance rejoins its group', seen: [...found].join('; '), lines})
 }
 
 function pendingIn(about: AppCase): Account[] {

@@ -179,6 +179,9 @@ export class LabApp implements App {
     for (const {title, check} of seen.source === 'none' ? WRITER_CHECKS : appChecks(seen))
       this.#world.judged(title, check(about))
     this.#summarize(about, faultMs)
+    // The next step restarts them, so that each hang is reported once.
+    for (const instance of new Set(about.dropouts?.instances.map(d => d.instance)))
+      await faults.kill(this.#session, instance)
   }
 
   async compareFinalValues(): Promise<void> {

@@ -108,7 +108,10 @@ function findingLines(report: Report, look: Look): string[] {
     const title = `${v.title}${v.loss ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
     return v.loss || inFull.includes(v) ? verdictLines({...v, title}, look) : verdictLine({...v, title}, look, true)
   })
-  return [...failures, ...unknownsIn(verdicts).flatMap(finding => unknownLines(finding, look, first !== undefined))]
+  // A service's set-up error is also recorded as an unknown verdict. `errorLine` prints it.
+  const setUpError = report.error?.code === 'CHRONIK_APP_NOT_READY' ? report.error.message : undefined
+  const unknowns = unknownsIn(verdicts.filter(v => setUpError === undefined || !v.seen.includes(setUpError)))
+  return [...failures, ...unknowns.flatMap(finding => unknownLines(finding, look, first !== undefined))]
 }
 
 /** One line for each thing that the cluster lacks, with the checks that need it. */
