@@ -36,7 +36,7 @@ function replacedInMetadata(node: number) {
 export default lab(
   {
     name: 'network',
-    steps: 6,
+    steps: 7,
     continueOnFailure: true,
     withinMs: 600_000,
     proves:
@@ -119,6 +119,19 @@ export default lab(
     await step({title: 'leader fully isolated', needs: ['failover', 'client-links']}, () =>
       leaderCut('alone', leader => leader.isolate({clients: true}), false),
     )
+
+    // Raft permits a returning voter to force an election, so that is reported and does not fail.
+    await step({title: 'follower isolated, returns', needs: ['failover', 'per-node-state']}, async () => {
+      const leader = await cluster.leader()
+      const [away] = cluster.controllers.filter(node => node !== leader)
+      const cut = await away.isolate()
+      await cluster.seen(s => s.of(away.id)?.role.endsWith('candidate'), unobserved)
+      const terms = await cluster.seen(s => [s.of(leader.id)?.term ?? Infinity, s.of(away.id)?.term ?? 0], within)
+      await healed(cut, [away])
+      if (terms && terms[1] > terms[0])
+        note(`no pre-vote: n${away.id} returned with term ${terms[1]} and deposed the leader of term ${terms[0]}`)
+      await check('fault-happened', 'one-leader-a-term', 'term-never-falls', 'writes-go-on')
+    })
 
     await step('every node isolated', async () => {
       const cut = await cluster.partition(cluster.nodes.map(n => [n.id]))

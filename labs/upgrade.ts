@@ -36,7 +36,15 @@ export default lab(
         await clientsContinue(`after the upgrade of n${node.id}`)
       })
 
-    await load.start({acks: cluster.acks, rate: 150, partitions: 3, idempotent: true, groups: 1, transactions: 2})
+    await load.start({
+      acks: cluster.acks,
+      rate: 150,
+      partitions: 3,
+      idempotent: true,
+      groups: 1,
+      transactions: 2,
+      background: true,
+    })
     await load.acknowledged(WRITES, {...within, what: 'before the upgrade'})
     if (hasTransactions && (await load.committed(COMMITS, within)) < COMMITS)
       throw new Error('the old release committed no transactions')
@@ -75,7 +83,12 @@ export default lab(
     await step('every acknowledged write', async () => {
       const history = await load.stop()
       await check(
-        ...new Set([...HISTORY_CHECKS, 'group-offsets-kept' as const, ...(hasTransactions ? TRANSACTION_CHECKS : [])]),
+        ...new Set([
+          ...HISTORY_CHECKS,
+          ...history.backgroundChecks,
+          'group-offsets-kept' as const,
+          ...(hasTransactions ? TRANSACTION_CHECKS : []),
+        ]),
       )
       await check('one-leader-a-term', 'term-never-falls')
       note(history.summary)

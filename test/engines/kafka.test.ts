@@ -108,6 +108,39 @@ it('a node that is gone before it is watched is not watched', async () => {
   expect([timers() - before, told]).toEqual([0, []])
 })
 
+describe('Kafka 3', () => {
+  const states = (release: string) =>
+    transitions(`transitions-${release}.log`).map(t => [t.role, t.epoch, t.leader, t.vote, t.votes])
+
+  it('the log of 3.5 shows votes, leaders and who elected them', () => {
+    expect(states('3.5.1').slice(0, 5)).toEqual([
+      ['follower', 0, 0, 0, undefined],
+      ['follower', 1, 0, 3, undefined],
+      ['follower', 1, 3, undefined, undefined],
+      ['candidate', 2, 0, 1, undefined],
+      ['leader', 2, 1, 0, [1, 2]],
+    ])
+  })
+
+  it('the log of 3.9 shows candidacies and votes, but not who elected a leader', () => {
+    expect(states('3.9.1').slice(1, 6)).toEqual([
+      ['candidate', 1, 0, 1, undefined],
+      ['leader', 1, 1, 0, undefined],
+      ['follower', 1, 0, undefined, undefined],
+      ['follower', 2, 0, 2, undefined],
+      ['follower', 2, 2, undefined, undefined],
+    ])
+  })
+
+  it.each([
+    ['3.8.1', false],
+    ['3.9.0', true],
+  ])('%s advertises its controller: %s', (release, advertises) => {
+    const text = serverProperties(nodeOf(kafka.definition!, config(), {dir, options: {}}), release)
+    expect(/^advertised.listeners=PLAINTEXT.*CONTROLLER/m.test(text)).toBe(advertises)
+  })
+})
+
 describe('how a Kafka node is prepared', () => {
   it('its properties name every voter at the address that it is told, and what the user set comes last', () => {
     const text = propertiesOf(config(), '/d', {'flush.messages': '1', 'num.io.threads': '7'})
@@ -124,6 +157,18 @@ describe('how a Kafka node is prepared', () => {
     expect(propertiesOf(config(), '/d', {x: 'a\\b\nlisteners=evil'})).toContain('x=a\\\\b listeners=evil\n')
     // Java reads the file as Latin-1.
     expect(propertiesOf(config(), '/home/müller', {})).toContain('log.dirs=/home/m\\u00fcller/data\n')
+  })
+
+  it("writes a topic default once, under the broker's name", () => {
+    const text = propertiesOf(config(), '/d', {'retention.ms': '2592000000', 'segment.bytes': '2000000'})
+    expect(text.match(/^.*(retention\.ms|segment\.bytes).*$/gm)).toEqual([
+      'log.segment.bytes=2000000',
+      'log.retention.ms=2592000000',
+    ])
+  })
+
+  it("does not shorten the session below the user's heartbeat interval", () => {
+    expect(propertiesOf(config(), '/d', {'broker.heartbeat.interval.ms': '3000'})).not.toContain('broker.session')
   })
 
   it('maps the log settings of a lab to properties that Kafka accepts, and otherwise keeps its defaults', () => {

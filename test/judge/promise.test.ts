@@ -282,3 +282,23 @@ describe('a transaction whose commit got no response', () => {
     ['those records in the wrong order', 'fail', fetched(2), both.toReversed()],
   ])('has %s: %s', (_, expected, incident, output) => expect(result(incident, output)).toBe(expected))
 })
+
+describe('a promise that survives one node', () => {
+  const lax = {...KAFKA, promise: {...KAFKA.promise, inSyncMin: 1}}
+  const strict = {...lax, promise: {...lax.promise, survivesOneNode: true as const}}
+  const alone = () =>
+    new Incident()
+      .fault(1, 'kill', [2, 3])
+      .reports(3, 1, {isr: [1]})
+      .send(10, 'a', 0)
+
+  it.each([POWER, 'wipe'])('min.insync.replicas=1 does not excuse one %s', fault => {
+    expect(lost(alone().fault(20, fault, [1]), lax)).toBe('lost')
+    expect(lost(alone().fault(20, fault, [1]), strict)).toBe('fail')
+  })
+
+  it('still permits a loss with all nodes, or with acks=1', () => {
+    expect(lost(written().fault(20, POWER, ALL), strict)).toBe('lost')
+    expect(lost(new Incident().send(10, 'a', 0, {acks: 1}).fault(20, POWER, [1]), strict)).toBe('lost')
+  })
+})

@@ -99,6 +99,14 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
     expect(verdict(report, 'D8e')).toMatchObject({result: 'fail', nodes: [3]})
   })
 
+  it('a follower may replace its vote only with a leader that it did not know yet', () => {
+    state('before', 2, {leaderId: -1})
+    state('after', 2, {votedId: -1, leaderId: 1})
+    expect(verdict(judged(), 'D9').result).toBe('pass')
+    state('after', 2, {leaderId: -1})
+    expect(verdict(judged(), 'D9').result).toBe('fail')
+  })
+
   it('a vote that is forgotten, an epoch that went back, a second vote in an epoch fail', () => {
     state('after', 2, {votedId: -1})
     expect(verdict(judged(), 'D9')).toMatchObject({

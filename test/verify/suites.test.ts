@@ -9,7 +9,7 @@ describe('a suite', () => {
       SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
     expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual(['crash-points', 'cut-points', 'trials'])
-    expect(on('chronik-server')).toEqual(['recovery', 'network', 'chaos'])
+    expect(on('chronik-server')).toEqual(['recovery', 'upgrade', 'network', 'chaos'])
   })
 
   it("of somebody's own is always run, whatever it is called", () => {
@@ -31,9 +31,9 @@ it('a trial that asks for --power-loss gets it among all trials, and by itself r
   }
 })
 
-it('every suite and every trial starts a crowd', () => {
+it('every suite and trial starts the background workload, unless it counts the losses of each fault', () => {
   const labs = SUITES.flatMap(({name}) => findRuns(name)).map(({lab}) => `labs/${lab.typed}.ts`)
   expect(
     labs.filter(file => !/(crowd|background): true|startWith(Crowd|Background)\(/.test(readFileSync(file, 'utf8'))),
-  ).toEqual([])
+  ).toEqual(['labs/durability.ts'])
 })

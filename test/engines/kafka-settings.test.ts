@@ -1,0 +1,146 @@
+import {describe, expect, it} from 'vitest'
+import {redactedPair} from '../../src/base/secrets.ts'
+import {kafka} from '../../src/engines/built-in.ts'
+import {chooseEngine, resolveEngine} from '../../src/engines/index.ts'
+import {configure} from '../../src/engines/kafka/configure.ts'
+import {configuredEngine} from '../../src/engines/settings.ts'
+import {requireKnown, settingNotes} from '../../src/supervisor/broker-settings.ts'
+import type {ClusterSpec} from '../../src/supervisor/files/spec.ts'
+import {otherOption} from '../../src/supervisor/files/stored-options.ts'
+import {unsafeSettings} from '../../src/verify/run/settings-in-force.ts'
+
+const withFile = (text: string | Buffer, set = {}) =>
+  configure({set, file: {path: 'server.properties', bytes: Buffer.from(text)}})
+
+describe('NAME@VERSION', () => {
+  it('selects a release', async () => {
+    expect((await resolveEngine('kafka@3.9.1')).options).toMatchObject({release: '3.9.1', kafkaHome: undefined})
+  })
+
+  it.each([
+    ['kafka@3.4.1', {}, 'Kafka 3.4.1 is not supported'],
+    ['kafka@3.9', {}, 'three numbers'],
+    ['kafka@../x', {}, 'expected a version'],
+    ['embedded@1', {}, 'has no releases'],
+    ['kafka@3.9.1', {kafkaHome: '/k'}, 'either @3.9.1 or --kafka-home'],
+  ])('refuses %s %j', async (word, options, message) => {
+    await expect(chooseEngine(word, options)).rejects.toThrow(message)
+  })
+})
+
+describe('server.properties', () => {
+  const TEXT =
+    'min.insync.replicas : 3 \n# a.b=1 \\\n! c.d=2\nlog.cleanup.\\\n  policy compact,\\\n   delete\nbroker.rack=a\nbroker.rack=\\u00fc'
+
+  it.each([
+    ['LF', Buffer.from(TEXT)],
+    ['CRLF and a BOM', Buffer.from(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`)],
+    ['UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
+    ['Latin-1', Buffer.from(TEXT.replace('\\u00fc', 'ü'), 'latin1')],
+  ])('is read with %s', (_, bytes) => {
+    expect(withFile(bytes).properties).toEqual({
+      'min.insync.replicas': '3',
+      'log.cleanup.policy': 'compact,delete',
+      'broker.rack': 'ü',
+      'replica.lag.time.max.ms': '30000',
+      'num.partitions': '1',
+    })
+  })
+
+  it("gets Kafka's min.insync.replicas if it has none", () => {
+    expect(withFile('num.io.threads=4').settings).toMatchObject({'min.insync.replicas': '1'})
+  })
+
+  it.each([
+    'log.dir',
+    'log.dirs',
+    'metadata.log.dir',
+    'broker.id',
+    'listeners',
+    'controller.quorum.bootstrap.servers',
+    'zookeeper.connect',
+    'ssl.keystore.location',
+    'ssl.key.password',
+    'metric.reporters',
+    'authorizer.class.name',
+    'rsm.config.bucket',
+  ])('%s is named and never used', key => {
+    const {properties, notes} = withFile(`${key}=production\nnum.recovery.threads.per.data.dir=2`)
+    expect(JSON.stringify({properties, notes})).not.toContain('production')
+    expect(notes?.[0]).toMatch(new RegExp(`: ${key}.$`))
+  })
+
+  it('a topic setting in it has no effect, as on a real broker', () => {
+    const {properties, notes} = withFile('flush.messages=1')
+    expect(Object.keys(properties).join()).not.toContain('flush')
+    expect(notes?.[0]).toContain('log.flush.interval.messages')
+  })
+
+  it('--set overrides it under either name', () => {
+    const {properties} = withFile('log.retention.ms=1\nmin.insync.replicas={{ n }}', {
+      'retention.ms': '2',
+      'min.insync.replicas': '2',
+    })
+    expect(properties).toMatchObject({'retention.ms': '2', 'min.insync.replicas': '2'})
+    expect(properties['log.retention.ms']).toBeUndefined()
+  })
+
+  it.each([
+    ['', 'has no broker properties'],
+    ['KAFKA_MIN_INSYNC_REPLICAS=2', 'has no broker properties'],
+    ['{"min.insync.replicas": 2}', 'not a properties file'],
+    ['min.insync.replicas={{ n }}', 'has a placeholder'],
+  ])('refuses %j', (text, message) => expect(() => withFile(text)).toThrow(message))
+
+  it('is refused by an engine that would ignore it', async () => {
+    await expect(configuredEngine(undefined, {}, {config: 'x'})).rejects.toThrow('reads no configuration file')
+  })
+})
+
+describe('no setting is ignored', () => {
+  it.each(['wal.profile', 'acls', 'log.dirs'])('--set %s is refused', name => {
+    expect(() => configure({set: {[name]: 'x'}})).toThrow(name)
+  })
+
+  it('an unknown key is an error in --set, and a note in a file', () => {
+    const configs = [
+      {name: 'min.insync.replicas', value: '1', isDefault: true, isKnown: true},
+      {name: 'min.insync.replica', value: null, isDefault: false, isKnown: false},
+    ]
+    const options = (...set: string[]) => ({properties: {'min.insync.replica': '2'}, origin: {set, notes: []}})
+    expect(() => requireKnown(configs, options('min.insync.replica'))).toThrow('Did you mean min.insync.replicas?')
+    expect(() => requireKnown(configs, options())).not.toThrow()
+    expect(settingNotes(configs, options())).toEqual([expect.stringContaining(': min.insync.replica.')])
+  })
+
+  it.each([
+    [{properties: {'a.b': '1', 'num.partitions': '3'}}, undefined],
+    [{properties: {'a.b': '2'}}, 'has a.b=1; you asked for 2'],
+    [{properties: {'x.password': 'hunter2'}}, 'has no setting x.password; you asked for [redacted]'],
+    [{kafkaHome: '/k'}, 'was created without --kafka-home; you asked for /k'],
+    [{origin: {set: [], notes: [], file: 'f'}}, 'has the setting a.b, which f does not set'],
+  ])('a stored cluster, asked for %j', async (asked, difference) => {
+    const spec = {settings: {'num.partitions': 3}, engineOptions: {properties: {'a.b': '1'}}}
+    expect(await otherOption(spec as unknown as ClusterSpec, asked)).toBe(difference)
+  })
+})
+
+it('warns of unsafe values, except for replica counts that a small cluster cannot reach', () => {
+  const values = {
+    'min.insync.replicas': '1',
+    'unclean.leader.election.enable': 'true',
+    'offsets.topic.replication.factor': '4',
+  }
+  const names = (brokers: number) =>
+    unsafeSettings(kafka.contract.rules.safeSettings!, values, brokers).map(s => s.name)
+  expect(names(3)).toEqual(['unclean.leader.election.enable', 'min.insync.replicas'])
+  expect(names(1)).toEqual(['unclean.leader.election.enable'])
+})
+
+it('redacts secrets by name and in URLs', () => {
+  expect(['sasl.jaas.config=a=b', 'x.url=https://me:pw@h/', 'a.b=c=d'].map(redactedPair)).toEqual([
+    'sasl.jaas.config=[redacted]',
+    'x.url=https://me:[redacted]@h/',
+    'a.b=c=d',
+  ])
+})
