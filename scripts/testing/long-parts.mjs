@@ -35,6 +35,11 @@ export const PARTS = {
   plants: {about: 'chronik sim --self-test'},
   'self-test': {about: 'chronik verify --self-test'},
   kafka: {about: 'real Apache Kafka', shards: 2, files: ['test/e2e/kafka.test.ts'], env: {CHRONIK_KAFKA: '1'}},
+  'kafka-setups': {
+    about: 'Apache Kafka with separate controllers, and attached with TLS and SASL',
+    files: ['test/e2e/kafka-controllers.test.ts', 'test/e2e/kafka-secured.test.ts'],
+    env: {CHRONIK_KAFKA: '1'},
+  },
   'kafka-volume': {
     about: 'wal verify against Apache Kafka, on damaged data directories',
     files: ['test/kafka-volume/differential.test.ts', 'test/kafka-volume/memory.test.ts'],

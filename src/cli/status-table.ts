@@ -4,6 +4,7 @@ import {formatAge, formatBytes, formatDuration} from '../base/units.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import {lossInWords} from '../contracts/facts-in-words.ts'
 import {type ProcessRole, rolesOf, sizeInWords} from '../contracts/layout.ts'
+import {leaderInWords, quorumInWords} from '../contracts/quorum-in-words.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {columns, painted} from './terminal.ts'
 
@@ -60,9 +61,7 @@ export function statusTable(
   })
   const table = columns([[...head, ...more], ...rows], new Set([3, 4, 5, 6, 7, 8, 10]))
   const lines = [headline(snapshot, now, o.colour ?? false), table]
-  lines.push(
-    `group ${snapshot.group}   quorum ${snapshot.quorum} of ${snapshot.voters ?? snapshot.nodes.length}   data ${tildePath(snapshot.dir)}`,
-  )
+  lines.push(`group ${snapshot.group}   ${quorumInWords(snapshot)}   data ${tildePath(snapshot.dir)}`)
   for (const n of snapshot.nodes)
     if (n.detail && n.detail.length > DETAIL_MAX && !o.wide && n.state !== 'refused')
       lines.push(`n${n.id} ${n.state} ${oneLine(n.detail)}`)
@@ -79,10 +78,14 @@ function commitWords({live}: NodeView): [string, string] {
 }
 
 function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
-  const hidden = s.attached?.separateControllers ? 'controllers are not among these brokers' : 'no DescribeQuorum'
+  const hidden = s.attached?.quorumDenied
+    ? 'DescribeQuorum is not authorised'
+    : s.attached?.separateControllers
+      ? 'no response from the controllers'
+      : 'no DescribeQuorum'
   const why = hidesQuorum(s.attached) ? hidden : s.engineFile?.contract.lacks?.['raft-state']
   const none = why ? `leader unknown (${why})` : 'no leader'
-  const leader = s.leader === 0 ? none : `n${s.leader} leads, term ${s.leaderTerm}`
+  const leader = leaderInWords(s) ?? none
   const word = s.health === 'DEGRADED' && s.up < s.nodes.length ? `DEGRADED ${s.up} of ${s.nodes.length}` : s.health
   const parts = [
     `${s.cluster} · ${s.engine} · ${sizeInWords(s.nodes.length, s.controllers?.length)} · up ${formatDuration(Math.max(0, now - s.startedWallMs))}`,
@@ -150,6 +153,7 @@ export function statusJson(s: ClusterSnapshot): Record<string, unknown> {
     leader: s.leader,
     leaderTerm: s.leaderTerm,
     quorum: s.quorum,
+    controllerQuorum: s.controllerQuorum,
     bootstrap: s.bootstrap,
     dir: s.dir,
     nodes: s.nodes.map(n => ({

@@ -1,8 +1,9 @@
 import {concat, viewOf} from '../base/bytes.ts'
 import {messageOf} from '../base/errors.ts'
-import {type Login, loginFrames, loginRefusal} from '../formats/kafka/plain-login.ts'
+import {LOGIN_CORRELATION} from '../formats/kafka/login.ts'
 import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import type {Address, Cancellable, Clock, Connection, Network} from '../io/ports.ts'
+import {type ClientLogin, type LoginSteps, loginSteps} from './login.ts'
 import {API_VERSIONS, CLIENT_SOFTWARE, type Versions, versionsIn} from './versions.ts'
 
 /** What a client needs of its surroundings. */
@@ -10,7 +11,7 @@ export interface ClientPorts {
   clock: Clock
   network: Network
   /** How it logs in. Absent: it does not. */
-  login?: Login
+  login?: ClientLogin
   /**
    * Present for brokers that somebody else wrote. They are asked first which versions they speak, and an answer that
    * cannot be read counts as none: `malformed` is told of it.
@@ -47,6 +48,10 @@ class Malformed extends Unanswered {}
  * asked anew.
  */
 const CONNECT_MS = 5_000
+/** A SASL session is renewed after this share of its lifetime (KIP-368). */
+const RENEW_AFTER = 0.75
+/** How `lost` begins when the broker rejected the login. */
+export const LOGIN_FAILED = 'SASL login failed'
 const ANSWER_BYTES_MAX = 128 * 1024 * 1024
 
 function spoken<Q, P>(call: Call<Q, P>, known: Versions): Call<Q, P> {
@@ -68,9 +73,9 @@ export class KafkaConnection {
   #correlation = 0
   #versions: Promise<Versions> | undefined
   #open = false
-  /** What is still to be sent before the first request. */
-  readonly #login: Uint8Array[]
-  #loginStep = 0
+  /** The authentication in progress. Requests wait for it. */
+  #login: LoginSteps | undefined
+  #renewAtMs: number | undefined
   readonly #begunMs: number
   #early: Uint8Array[] = []
   #pieces: Uint8Array[] = []
@@ -86,7 +91,6 @@ export class KafkaConnection {
     this.#ports = ports
     this.#clientId = clientId
     this.#begunMs = ports.clock.monotonicMs()
-    this.#login = ports.login ? loginFrames(ports.login) : []
     this.#connection = ports.network.connect(to)
     this.#connection.on({
       open: () => this.#begin(),
@@ -97,11 +101,30 @@ export class KafkaConnection {
 
   /** Logs in, step by step, then sends what has waited for that. */
   #begin(): void {
-    const frame = this.#login[this.#loginStep]
-    if (frame) {
-      this.#connection.write([frame])
+    const {login} = this.#ports
+    if (!login) {
+      this.#opened()
       return
     }
+    this.#open = false
+    this.#login = loginSteps(login)
+    this.#continueLogin(this.#login)
+  }
+
+  #continueLogin(steps: LoginSteps, ...response: [] | [Uint8Array]): void {
+    try {
+      const {done, value} = steps.next(...response)
+      if (done) {
+        this.#renewAtMs = value > 0 ? this.#ports.clock.monotonicMs() + RENEW_AFTER * value : undefined
+        this.#opened()
+      } else this.#connection.write([value])
+    } catch (error) {
+      this.close(`${LOGIN_FAILED}: ${messageOf(error)}`)
+    }
+  }
+
+  #opened(): void {
+    this.#login = undefined
     this.#open = true
     if (this.#early.length > 0) this.#connection.write(this.#early)
     this.#early = []
@@ -198,6 +221,7 @@ export class KafkaConnection {
   }
 
   #send(frame: Uint8Array): void {
+    if (this.#open && this.#renewAtMs !== undefined && this.#ports.clock.monotonicMs() >= this.#renewAtMs) this.#begin()
     if (this.#open) this.#connection.write([frame])
     else this.#early.push(frame)
   }
@@ -224,10 +248,9 @@ export class KafkaConnection {
   }
 
   #answered(frame: Uint8Array): void {
-    if (!this.#open) {
-      const refused = loginRefusal(frame, this.#loginStep++)
-      if (refused === undefined) this.#begin()
-      else this.close(refused)
+    if (this.lost !== undefined) return
+    if (this.#login && viewOf(frame).getInt32(0) === LOGIN_CORRELATION) {
+      this.#continueLogin(this.#login, frame)
       return
     }
     const r = new WireReader(frame)

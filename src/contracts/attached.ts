@@ -1,3 +1,4 @@
+import type {Credentials} from '../base/credentials.ts'
 import type {NodeId} from '../base/ids.ts'
 
 /** What the user's own commands can do to a node of an attached cluster. */
@@ -19,8 +20,14 @@ export interface AttachedOptions {
   runs?: Runs
   /** Added to a broker's number to get its node's: there may be a broker 0, while node 0 means "none". */
   shift?: 1
-  /** Some voters of the metadata quorum are not among the brokers. */
+  /** The voters of the metadata quorum are not the same nodes as the brokers. */
   separateControllers?: true
+  /** The user is not authorised to send DescribeQuorum. */
+  quorumDenied?: true
+  /** From `--command-config`. */
+  credentials?: Credentials
+  /** The variables that selected the target of `exec` when the cluster was attached, such as DOCKER_HOST. */
+  targets?: Record<string, string>
   nodes: AttachedNode[]
   /** A shell command for each verb, with placeholders for the node. */
   exec: Partial<Record<ExecVerb, string>>
@@ -30,15 +37,17 @@ export interface AttachedOptions {
 
 /**
  * Elections cannot be observed, and only partitions show how the brokers are: they answer no DescribeQuorum (Kafka with
- * ZooKeeper, Redpanda), or the quorum runs on other nodes.
+ * ZooKeeper, Redpanda, a missing ACL), or the quorum runs on other nodes.
  */
-export function hidesQuorum(attached: {runs?: string; separateControllers?: true} | undefined): boolean {
-  return attached !== undefined && (attached.runs === undefined || attached.separateControllers === true)
+export function hidesQuorum(
+  attached: Pick<AttachedOptions, 'runs' | 'separateControllers' | 'quorumDenied'> | undefined,
+): boolean {
+  return attached !== undefined && Boolean(!attached.runs || attached.separateControllers || attached.quorumDenied)
 }
 
 export interface AttachedNode {
   node: NodeId
-  /** The address that its broker gives to clients. */
+  /** The address that its broker gives to clients. Port 0: the broker was down, and no other one knew it. */
   host: string
   port: number
   /** Its data directory, if this machine can read it while the node is down. */

@@ -126,7 +126,17 @@ export interface ClusterSnapshot extends Layout {
    * For an attached cluster: what its nodes run, how much a node's number is above its broker's, the verbs that it has
    * commands for, and the nodes whose files and logs can be read.
    */
-  attached?: {runs?: Runs; shift?: 1; separateControllers?: true; verbs: ExecVerb[]; files: NodeId[]; logs: NodeId[]}
+  attached?: {
+    runs?: Runs
+    shift?: 1
+    separateControllers?: true
+    quorumDenied?: true
+    verbs: ExecVerb[]
+    files: NodeId[]
+    logs: NodeId[]
+  }
+  /** The separate controllers of an attached cluster, by Kafka's ids. They are not among `nodes`. */
+  controllerQuorum?: {leader: number; term: Term; voters: number[]}
   /** The planted bug, when the nodes run a build with one. */
   plant?: string
   /** `lossy`: the disks can lose power. */

@@ -103,3 +103,38 @@ export class ScramExchange {
     return `v=${toBase64(hmacOf(this.#hash, fromBase64(serverKey), said))}`
   }
 }
+
+/** Limits the CPU time that a server can demand. */
+const CLIENT_ITERATIONS_MAX = 1_000_000
+
+/** The client's first message. */
+export function clientFirst(user: string, nonce: string): ClientFirst & {message: string} {
+  const bare = `n=${user.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=${nonce}`
+  return {user, nonce, bare, message: `n,,${bare}`}
+}
+
+/**
+ * The client's response to a challenge, and the signature with which the server must then prove itself. Undefined: the
+ * challenge is invalid. Like Kafka's own client, this does not normalise the password.
+ */
+export function clientFinal(
+  mechanism: ScramMechanism,
+  password: string,
+  first: ClientFirst,
+  challenge: string,
+): {message: string; signature: string} | undefined {
+  const [, nonce, encodedSalt, count] = /^r=([^,]+),s=([A-Za-z0-9+/=]+),i=(\d+)(?:,|$)/.exec(challenge) ?? []
+  const iterations = Number(count)
+  if (!nonce?.startsWith(first.nonce) || iterations < ITERATIONS_MIN || iterations > CLIENT_ITERATIONS_MAX)
+    return undefined
+  const hash = HASHES[mechanism]
+  const salted = stretched(hash, utf8(password), fromBase64(encodedSalt), iterations)
+  const unproven = `c=${toBase64(utf8('n,,'))},r=${nonce}`
+  const transcript = utf8(`${first.bare},${challenge},${unproven}`)
+  const clientKey = hmacOf(hash, salted, utf8('Client Key'))
+  const mask = hmacOf(hash, digestOf(hash, clientKey), transcript)
+  return {
+    message: `${unproven},p=${toBase64(clientKey.map((byte, i) => byte ^ mask[i]))}`,
+    signature: `v=${toBase64(hmacOf(hash, hmacOf(hash, salted, utf8('Server Key')), transcript))}`,
+  }
+}

@@ -1,11 +1,13 @@
 // The supervisor of one cluster: `node dist/supervisor.cjs ORDER` (JSON, see supervisor/main.ts). Started by commands,
-// detached.
+// detached. The engine options of the order come on standard input.
 
 import '../base/tuning/young-generation.ts'
+import {readFileSync} from 'node:fs'
 import {printUncaughtErrors} from '../base/source-lines.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
 import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
 
 optimiseLater({forMs: 10_000})
 printUncaughtErrors()
-void runSupervisor(JSON.parse(process.argv[2] ?? '') as SupervisorOrder)
+const order = JSON.parse(process.argv[2] ?? '') as SupervisorOrder
+void runSupervisor({...order, request: {...order.request, ...JSON.parse(readFileSync(0, 'utf8'))}})

@@ -1,7 +1,7 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {type ClusterSecurity, ownLogin, tlsOf} from '../contracts/security.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {contractOf, type EngineRef} from '../engines/index.ts'
+import {ATTACHED, contractOf, type EngineRef} from '../engines/index.ts'
 import type {Access} from '../io/node/client-ports.ts'
 import {readSpec} from './files/spec.ts'
 
@@ -12,10 +12,14 @@ type Guarded = Pick<ClusterSnapshot, 'dir' | 'security'>
  * part of a snapshot, which goes into reports.
  */
 export function accessTo(snapshot: Guarded & EngineRef, foreign: Access['foreign'] = {}): Access {
+  if (snapshot.engine === ATTACHED) return {...readSpec(snapshot.dir)?.engineOptions?.attached?.credentials, foreign}
   if (!contractOf(snapshot).bundled) return {foreign}
   const kept = keptSecurity(snapshot)
   if (!kept) return {}
-  return {...(tlsOf(kept) ? {ca: kept.ca} : {}), ...(kept.users ? {login: ownLogin(kept.secret)} : {})}
+  return {
+    ...(tlsOf(kept) ? {tls: {ca: kept.ca}} : {}),
+    ...(kept.users ? {login: {mechanism: 'PLAIN', ...ownLogin(kept.secret)}} : {}),
+  }
 }
 
 /** The keys and first users of a cluster. Undefined: its ports are open to anybody. */

@@ -15,6 +15,7 @@ import type {AttachedEngine, Engine, EngineCluster} from '../engines/engine.ts'
 import {contractOf} from '../engines/index.ts'
 import {given} from '../io/node/given-time.ts'
 import {accounted} from './accounted.ts'
+import {withSeparateControllers} from './attached/controllers.ts'
 import {shutdownOrder} from './brokers.ts'
 import {ElectionJournal} from './election-journal.ts'
 import {InsideFaults} from './faults/inside.ts'
@@ -313,7 +314,7 @@ export class Controller implements Cluster {
     const forMs = performance.now() - this.#leaderSeenMs
     const since = group === this.metadataGroup && forMs >= 1_000 ? ` for ${formatAge(forMs)}` : ''
     const why = whatTheyDo(group === this.metadataGroup ? this.voters : this.nodes, group)
-    return `No leader of ${group}${since}: ${why}. Quorum needs ${this.quorum}`
+    return `No leader of ${group}${since}: ${why}${this.quorum > 0 ? `. Quorum needs ${this.quorum}` : ''}`
   }
 
   get voters(): NodeHandle[] {
@@ -321,7 +322,8 @@ export class Controller implements Cluster {
   }
 
   get quorum(): number {
-    return majorityOf(this.voters.length)
+    // Attached brokers with separate controllers need no majority among themselves.
+    return this.spec.engineOptions?.attached?.separateControllers ? 0 : majorityOf(this.voters.length)
   }
 
   async chosen(who: Selector): Promise<NodeHandle[]> {
@@ -393,6 +395,7 @@ export class Controller implements Cluster {
   }
 
   snapshot(): ClusterSnapshot {
-    return picture(this, this.metadataGroup, this.leader(this.metadataGroup), this.faults.all())
+    const snapshot = picture(this, this.metadataGroup, this.leader(this.metadataGroup), this.faults.all())
+    return snapshot.attached?.separateControllers ? withSeparateControllers(snapshot) : snapshot
   }
 }

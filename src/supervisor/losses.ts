@@ -1,6 +1,7 @@
 import type {GroupName, Index, NodeId} from '../base/ids.ts'
 import type {Loss} from '../contracts/fact.ts'
 import {lossInWords} from '../contracts/facts-in-words.ts'
+import {isObserver} from '../contracts/first-members.ts'
 import type {GroupState, LogTold} from '../contracts/node-state.ts'
 import type {Journal} from './journal.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
@@ -28,7 +29,10 @@ export class Losses {
 
   died(n: Watched): void {
     const state = n.group(this.#group)
-    if (state) this.#before.set(n.config.node, {term: state.term, vote: state.vote, commit: state.commit})
+    if (!state) return
+    // No commit depends on an observer's copy of the log, so it need not be durable.
+    const commit = isObserver(n.config, n.config.node) ? 0 : state.commit
+    this.#before.set(n.config.node, {term: state.term, vote: state.vote, commit})
   }
 
   /** A node is up again: what it has lost. `onDisk`: the group as it lay there before, where that can be read. */

@@ -147,7 +147,7 @@ export function picture(
 function served({brokersStandAlone, nodes}: Pictured, leader: NodeHandle | undefined): readonly NodeHandle[] {
   const areAlone = brokersStandAlone && nodes.every(n => (n.live?.brokersNamed ?? 1) <= 1)
   const follower = areAlone ? nodes.find(n => n.running && !n.paused && n !== leader) : undefined
-  return follower ? [follower] : brokersAmong(nodes)
+  return follower ? [follower] : brokersAmong(nodes).filter(n => n.config.kafka.port !== 0)
 }
 
 /** `n1 candidate at term 9, n2 n3 killed` */

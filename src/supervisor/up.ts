@@ -44,9 +44,6 @@ const ENVIRONMENT = [
   'LC_ALL',
   'XDG_STATE_HOME',
   'XDG_RUNTIME_DIR',
-  // Where keys and clusters are found, no keys: for commands of an attached cluster.
-  'SSH_AUTH_SOCK',
-  'KUBECONFIG',
   'CHRONIK_TEST_RUN',
   NO_TUNING,
 ]
@@ -274,13 +271,17 @@ async function startSupervisor(
   r.signal?.throwIfAborted()
   makeFolder(order.dir)
   const log = openChildLog(join(order.dir, 'supervisor.log'))
-  const child = execa(process.execPath, [...programArgs('supervisor'), JSON.stringify(order)], {
+  const options = r.engineOptions ?? readCluster(r.place).spec?.engineOptions
+  // Arguments are visible to every user, and engine options may hold credentials.
+  const {engineOptions, ...request} = order.request
+  const child = execa(process.execPath, [...programArgs('supervisor'), JSON.stringify({...order, request})], {
     detached: true,
     cleanup: false,
-    stdio: ['ignore', log, log, 'pipe'],
+    input: JSON.stringify({engineOptions}),
+    stdio: ['pipe', log, log, 'pipe'],
     cwd: order.dir,
-    // An engine file runs in the supervisor, and may read any variable.
-    env: (r.engineOptions ?? readCluster(r.place).spec?.engineOptions)?.file ? process.env : passedOn(process.env),
+    // An engine file and the commands of an attached cluster run from the supervisor, and may read any variable.
+    env: options?.file || options?.attached ? process.env : passedOn(process.env),
     extendEnv: false,
     buffer: false,
     reject: false,

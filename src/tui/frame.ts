@@ -1,5 +1,6 @@
 import {oneLine} from '../base/one-line.ts'
 import {formatAge} from '../base/units.ts'
+import {quorumInWords} from '../contracts/quorum-in-words.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
 import {commandRows, type Format, helpOf, keyRows} from './footer.ts'
@@ -80,7 +81,7 @@ function drawn(model: Model, size: Size, rows: number): Line[] {
 }
 
 function groupRow(model: Model, shown: ClusterSnapshot, width: number, format: Format): Line {
-  const quorum = `quorum ${shown.quorum} of ${shown.voters ?? shown.nodes.length}`
+  const quorum = quorumInWords(shown)
   const refused = unwritableWords(model)
   if (model.gone) {
     const text = ` group ${shown.group}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u starts it, '}q quits`

@@ -1,4 +1,6 @@
+import {hidesQuorum} from '../contracts/attached.ts'
 import {sizeInWords} from '../contracts/layout.ts'
+import {leaderInWords} from '../contracts/quorum-in-words.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
 import {cells, fitted, type Line, type Span, span} from './lines.ts'
@@ -84,5 +86,5 @@ function notesOf(model: Model, s: ClusterSnapshot): Span[] {
 
 function leaderText(model: Model, s: ClusterSnapshot): string {
   if (model.gone) return model.gone.by
-  return s.leader === 0 ? 'no leader' : `n${s.leader} leads, term ${s.leaderTerm}`
+  return leaderInWords(s) ?? (hidesQuorum(s.attached) ? 'leader unknown' : 'no leader')
 }

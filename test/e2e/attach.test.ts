@@ -1,3 +1,4 @@
+import {execFileSync} from 'node:child_process'
 import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
@@ -117,6 +118,33 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     const again = await home.run(['cluster', 'attach', ...address, '-c', 'fails'])
     expect(again.code).toBe(5)
     expect(again.stderr).toMatch(/Cluster fails already exists \(attached, up\)/)
+  })
+
+  it('a secured cluster needs its properties; secrets stay out of arguments and the journal', async () => {
+    const up = JSON.parse(
+      (await home.ok(...'cluster up -c tls -n 1 --security sasl --new-ports --json'.split(' '))).stdout,
+    )
+    const file = join(up.dir, 'admin.properties')
+    const [, password] = /password="(.*)"/.exec(readFileSync(file, 'utf8')) ?? []
+    const attach = ['cluster', 'attach', '-c', 'secured', '--bootstrap-server', `SASL_SSL://${up.bootstrap}`]
+    expect((await home.run(attach)).stderr).toContain('uses TLS: pass --command-config')
+    const exec = `kill=echo $COMPOSE_FILE $KAFKA_HEAP_OPTS $MY_TOKEN ${password}; exit 1`
+    const env = {COMPOSE_FILE: 'lab.yml', KAFKA_HEAP_OPTS: '-Xmx1g', MY_TOKEN: 'hunter22'}
+    expect(await home.run([...attach, '--command-config', file, '--exec', exec], {env})).toMatchObject({code: 0})
+    await home.ok('topic', 'create', 't', '-c', 'secured')
+    expect((await home.run(['kill', '1', '-c', 'secured'])).stderr).toContain('lab.yml -Xmx1g [hidden] [hidden]')
+    const stored = (name: string): string => readFileSync(join(home.clusters, 'secured', name), 'utf8')
+    const {pid} = JSON.parse(stored('supervisor.json'))
+    expect(execFileSync('ps', ['-ww', '-o', 'args=', '-p', `${pid}`]) + stored('events.jsonl')).not.toContain(password)
+  })
+
+  it('a broker that is down is counted, and no suite runs without it', async () => {
+    await home.ok('kill', '3', '-c', 'other')
+    await home.ok('cluster', 'attach', '--bootstrap-server', bootstrap, ...verb('start'), '-c', 'short')
+    expect((await status('short')).nodes).toMatchObject([{state: 'up'}, {state: 'up'}, {state: 'unknown'}])
+    expect(await home.run(['verify', 'recovery', '-c', 'short', '--yes'])).toMatchObject({code: 5})
+    await home.ok('start', '-c', 'short')
+    expect(await status('short')).toMatchObject({health: 'HEALTHY'})
   })
 
   it('files of a dead node are fetched, shown, and gone when it is started', async () => {

@@ -5,11 +5,15 @@ import type {GroupState, LogTold} from '../../src/contracts/node-state.ts'
 import {Losses} from '../../src/supervisor/losses.ts'
 
 /** n2 dies with term 3, a vote for n1 and commit 40, and comes back with this. */
-function restarted({term, vote, lastIndex}: {term: number; vote?: number; lastIndex: number}, onDisk?: object) {
+function restarted(
+  {term, vote, lastIndex}: {term: number; vote?: number; lastIndex: number},
+  onDisk?: object,
+  members = {},
+) {
   const losses = new Losses('meta/0', {add: vi.fn()})
   const state = {role: 'follower', term: 3, vote: 1, commit: 40} as GroupState
   const told = {hardState: {term, vote}, entries: {lastIndex}} as LogTold
-  const node = {config: {node: 2} as NodeConfig, group: () => state, told: () => told}
+  const node = {config: {node: 2, ...members} as NodeConfig, group: () => state, told: () => told}
   losses.died(node)
   state.commit = 0
   const tells = (change: Partial<GroupState>): string[] => {
@@ -40,6 +44,10 @@ describe('what a node has lost while it was down', () => {
     const {said, tells} = restarted({term: 3, lastIndex: 20})
     expect(said).toEqual(['n2 restarted without the committed metadata entries 21 to 40'])
     expect([...tells({commit: 40}), ...tells({role: 'leader'})]).toEqual([])
+  })
+
+  it('an observer need not keep committed entries', () => {
+    expect(restarted({term: 3, lastIndex: 20}, undefined, {voters: [1], observers: [2]}).said).toEqual([])
   })
 
   it('they are, when it is elected first', () => {

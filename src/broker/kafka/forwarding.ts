@@ -1,6 +1,6 @@
 import {ByteQueue} from '../../base/byte-queue.ts'
 import {viewOf} from '../../base/bytes.ts'
-import {loginFrames, loginRefusal} from '../../formats/kafka/plain-login.ts'
+import {isLoginRefused, loginFrames} from '../../formats/kafka/login.ts'
 import {WireReader, WireWriter} from '../../formats/kafka/wire.ts'
 import {pause} from '../../io/pause.ts'
 import type {Backend, BrokerView} from '../backend.ts'
@@ -112,7 +112,7 @@ function ask(
           const answer = queue.take(4 + length)
           if (!answer) return
           if (step === frames.length - 1) end(answer)
-          else if (loginRefusal(answer.subarray(4), step) !== undefined) end()
+          else if (isLoginRefused(answer.subarray(4), step)) end()
           else connection.write([frames[++step]])
         }
       },

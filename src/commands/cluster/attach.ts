@@ -4,11 +4,13 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {parseAddresses} from '../../cli/attach/addresses.ts'
 import {BaseCommand} from '../../cli/base.ts'
-import {statusTable} from '../../cli/status-table.ts'
+import {listenersJson, statusTable} from '../../cli/status-table.ts'
 import type {AttachedOptions} from '../../contracts/attached.ts'
-import {isHost, parseExec} from '../../engines/attached/command.ts'
+import {parseExec} from '../../engines/attached/command.ts'
 import {discover, unresolvable} from '../../engines/attached/discover.ts'
+import {targetsIn} from '../../engines/attached/environment.ts'
 import {ATTACHED} from '../../engines/index.ts'
 import {readCluster} from '../../supervisor/registry.ts'
 import {up} from '../../supervisor/up.ts'
@@ -16,16 +18,20 @@ import {up} from '../../supervisor/up.ts'
 export default class ClusterAttach extends BaseCommand {
   static override summary = 'Attach to an externally managed cluster, to monitor and test it over the Kafka protocol.'
   static override usage =
-    "--bootstrap-server H:P,... [--node-dir N=PATH]... [--node-log N=PATH]... [--exec VERB='CMD']... -c NAME"
+    "--bootstrap-server H:P,... [--command-config FILE] [--node-dir N=PATH]... [--node-log N=PATH]... [--exec VERB='CMD']... -c NAME"
   static override examples = [
     'chronik cluster attach --bootstrap-server k1:9092,k2:9092 -c prod',
+    'chronik cluster attach --command-config client.properties -c prod',
     "chronik cluster attach --bootstrap-server k1:9092 --exec kill='kill-it {host}'",
   ]
   static override flags = {
     'bootstrap-server': Flags.string({
       helpValue: 'H:P,...',
-      required: true,
-      summary: 'comma-separated broker addresses',
+      summary: 'broker addresses, as in bootstrap.servers or listeners; ID@H:P names a broker that is down',
+    }),
+    'command-config': Flags.string({
+      helpValue: 'FILE',
+      summary: "client.properties with the TLS and SASL settings, as for Kafka's tools",
     }),
     'node-dir': Flags.string({
       helpValue: 'N=PATH',
@@ -50,7 +56,14 @@ export default class ClusterAttach extends BaseCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterAttach.flags>): Promise<ExitCode> {
     if (!this.placeTyped) throw new UsageError('Specify a name for the cluster with -c NAME.')
-    const bootstrap = flags['bootstrap-server'].split(',').map(parseAddress)
+    const file = flags['command-config']
+    const config =
+      file === undefined ? undefined : (await import('../../cli/attach/command-config.ts')).readCommandConfig(file)
+    const servers = flags['bootstrap-server'] ?? config?.bootstrap
+    if (servers === undefined)
+      throw new UsageError('Specify --bootstrap-server HOST:PORT, or a --command-config with bootstrap.servers.')
+    const bootstrap = parseAddresses(servers)
+    if (config?.unused.length) this.err(`Not used from --command-config: ${config.unused.join(', ')}`)
     const place = this.place()
     const there = readCluster(place)
     if (there.spec)
@@ -60,17 +73,17 @@ export default class ClusterAttach extends BaseCommand {
         `Cluster ${place.name} already exists (${there.spec.engine}, ${there.state}).`,
         {next: 'chronik cluster purge'},
       )
-    const {nodes, runs, separateControllers, shift} = await discover(bootstrap, Math.min(this.timeoutMs, 10_000))
+    const found = await discover(bootstrap, Math.min(this.timeoutMs, 10_000), config?.credentials)
+    const {nodes, runs, shift} = found
     const unknown = await unresolvable({nodes, shift})
-    if (unknown.length === nodes.length)
+    if (unknown.length === nodes.filter(n => n.port !== 0).length)
       throw new ChronikError('CHRONIK_NOT_ATTACHED', EXIT.environment, unknown.join('\n'))
     for (const line of unknown) this.err(line)
     const dirs = pathsOf('--node-dir', flags['node-dir'], {nodes, shift}, s => s.isDirectory())
     const logs = pathsOf('--node-log', flags['node-log'], {nodes, shift}, s => s.isFile())
     const attached: AttachedOptions = {
-      ...(runs ? {runs} : {}),
-      ...(shift ? {shift} : {}),
-      ...(separateControllers ? {separateControllers} : {}),
+      ...found,
+      credentials: config?.credentials,
       nodes: nodes.map(n => ({
         ...n,
         ...(dirs.has(n.node) ? {dataDir: dirs.get(n.node)} : {}),
@@ -78,6 +91,7 @@ export default class ClusterAttach extends BaseCommand {
       })),
       exec: Object.fromEntries((flags.exec ?? []).map(text => parseExec(text, nodes.length))),
       cwd: process.cwd(),
+      targets: targetsIn(process.env),
     }
     // Only a program that is started with the lab's library tells what it has not synced.
     const disk = attached.exec.start?.includes('{lossy}') ? 'lossy' : undefined
@@ -90,7 +104,7 @@ export default class ClusterAttach extends BaseCommand {
         runs: runs ?? null,
         bootstrap: snapshot.bootstrap,
         dir: snapshot.dir,
-        nodes: snapshot.nodes.map(n => ({id: n.id, state: n.state, kafka: `${n.kafka.host}:${n.kafka.port}`})),
+        nodes: snapshot.nodes.map(n => ({id: n.id, state: n.state, kafka: listenersJson(snapshot, n).kafka})),
         ...snapshot.attached,
       })
     else {
@@ -105,7 +119,7 @@ export default class ClusterAttach extends BaseCommand {
 
 /** What cannot be done or seen, and what would change that. */
 function lacking({exec, nodes}: AttachedOptions): string[] {
-  const lines: string[] = []
+  const lines = nodes.filter(n => n.port === 0).map(n => `n${n.node} is down; its address will be known when it starts`)
   const verbs = (['kill', 'stop', 'start'] as const).filter(verb => exec[verb] === undefined)
   if (verbs.length > 0)
     lines.push(`no command for ${verbs.join(', ')}: ${verbs.map(verb => `--exec ${verb}='CMD'`).join(' ')}`)
@@ -118,16 +132,6 @@ function lacking({exec, nodes}: AttachedOptions): string[] {
     lines.push(`no data directory for ${without('dataDir')}: use --node-dir N=PATH or --exec fetch='CMD'`)
   if (without('logFile') !== '') lines.push(`no log file for ${without('logFile')}: use --node-log N=PATH`)
   return lines
-}
-
-/** `h1:9092`, `[::1]:9092` */
-function parseAddress(text: string): {host: string; port: number} {
-  const [, bare, bracketed, digits] = /^\s*(?:([^\s:[\]]+)|\[([0-9A-Fa-f:]+)\]):(\d{1,5})\s*$/.exec(text) ?? []
-  const host = bare ?? bracketed ?? ''
-  const port = Number(digits)
-  if (!isHost(host) || !(port >= 1 && port <= 65_535))
-    throw new UsageError(`--bootstrap-server ${oneLine(text).slice(0, 80)}: expected HOST:PORT[,HOST:PORT...]`)
-  return {host, port}
 }
 
 function pathsOf(

@@ -1,8 +1,10 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import {KafkaCommand, type Reached} from '../../cli/kafka.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {KafkaCommand, type Reached, refused} from '../../cli/kafka.ts'
 import {Unanswered} from '../../client/connection.ts'
 import {describeQuorum, type Quorum, type QuorumReplica} from '../../client/quorum.ts'
+import {KafkaError} from '../../formats/kafka/errors.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 
 const ASK_MS = 2_000
@@ -24,10 +26,17 @@ export default class QuorumDescribe extends KafkaCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof QuorumDescribe.flags>): Promise<void> {
     const snapshot = await this.cluster()
-    const {clusterId} = snapshot
     const quorum = await this.#ask(snapshot)
+    const clusterId = snapshot.attached ? await this.#reportedId(snapshot) : snapshot.clusterId
     if (this.asJson) this.json({clusterId, ...quorum})
     else this.verbatim(flags.replication ? replication(quorum) : status(quorum, clusterId))
+  }
+
+  #reportedId(snapshot: Reached): Promise<string> {
+    return this.withClient(snapshot, async cluster => {
+      await this.topics(cluster, [])
+      return oneLine(cluster.clusterId ?? '')
+    })
   }
 
   /** Each node in turn, over and over: only the leader can tell, and it may be about to change. */
@@ -41,6 +50,8 @@ export default class QuorumDescribe extends KafkaCommand {
           try {
             const quorum = await describeQuorum(cluster.any(), Math.min(ASK_MS, left))
             if (typeof quorum !== 'number') return quorum
+            if (quorum === KafkaError.CLUSTER_AUTHORIZATION_FAILED)
+              throw refused('CLUSTER_AUTHORIZATION_FAILED', 'it needs the Describe permission on the cluster')
           } catch (error) {
             if (!(error instanceof Unanswered)) throw error
           }

@@ -2,13 +2,11 @@ import type {NodeId} from '../../base/ids.ts'
 import {sharedCall} from '../../base/shared-call.ts'
 import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
 import {KafkaCluster, type TopicSeen} from '../../client/metadata.ts'
-import {DESCRIBE_QUORUM, describeQuorum, type Quorum} from '../../client/quorum.ts'
-import {type AttachedNode, nodeOfBroker} from '../../contracts/attached.ts'
-import type {EngineName} from '../../contracts/engine.ts'
+import {DESCRIBE_QUORUM, describeQuorum, type Quorum, replicaOf} from '../../client/quorum.ts'
+import {type AttachedNode, type AttachedOptions, nodeOfBroker} from '../../contracts/attached.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {GroupState, LogTold, NodeLive} from '../../contracts/node-state.ts'
-import {nodeClock} from '../../io/node/clock.ts'
-import {nodeNetwork} from '../../io/node/network.ts'
+import {clientPorts} from '../../io/node/client-ports.ts'
 import type {Address} from '../../io/ports.ts'
 import {RecoveryReader} from '../chronik-server/log-reader.ts'
 import type {AttachedAttendance, Life} from '../engine.ts'
@@ -16,6 +14,7 @@ import {KafkaLogReader} from '../kafka/log-reader.ts'
 import {LifeReporter} from '../life-reporter.ts'
 import {LogTail} from '../log-tail.ts'
 import {within} from '../within.ts'
+import {isHost} from './command.ts'
 import {attachedContract} from './contract.ts'
 
 const POLL_MS = 200
@@ -29,7 +28,6 @@ const QUORUM_ANSWER_MS = 10_000
 const QUORUM_WAIT_MS = 1_000
 /** For how long the last answer about the quorum is used. */
 const QUORUM_MS = 5_000
-const PORTS = {clock: nodeClock, network: nodeNetwork, foreign: {}}
 
 /**
  * One process of a node that the lab did not start, as far as the Kafka protocol shows it. Its broker answers Metadata
@@ -70,15 +68,19 @@ export class ForeignAttendance implements AttachedAttendance {
   constructor(
     node: NodeConfig,
     life: Life,
-    {runs, self, shift}: {runs: EngineName | undefined; self: AttachedNode; shift: number},
+    self: AttachedNode,
+    {runs, shift, credentials, quorumDenied}: AttachedOptions,
   ) {
     this.#node = node
     this.#life = life
-    this.#shift = shift
+    this.#shift = shift ?? 0
     this.#group = attachedContract(runs).metadataGroup
     this.#reporter = new LifeReporter(node, life)
-    this.#cluster = new KafkaCluster(PORTS, [node.kafka], 'chronik')
-    this.#quorums = new KafkaCluster(PORTS, [node.kafka], 'chronik')
+    const ports = clientPorts({...credentials, foreign: {}})
+    const peers = (): Address[] => node.peers.map(p => p.kafka).filter(({port}) => port !== 0)
+    if (quorumDenied) this.#hasQuorum = false
+    this.#cluster = new KafkaCluster(ports, peers, 'chronik')
+    this.#quorums = new KafkaCluster(ports, [node.kafka], 'chronik')
     this.ready = new Promise(resolve => {
       this.#settleReady = resolve
     })
@@ -151,7 +153,17 @@ export class ForeignAttendance implements AttachedAttendance {
     return this.#hearing
   }
 
+  /** A broker that was down when the cluster was attached appears in the others' Metadata once it is back. */
+  async #learnAddress(): Promise<boolean> {
+    await this.#cluster.refresh([], SILENT_MS).catch(() => undefined)
+    const found = this.#cluster.brokers.get(this.#node.node - this.#shift)
+    if (!found || !isHost(found.host) || found.port < 1 || found.port > 65_535) return false
+    Object.assign(this.#node.kafka, found)
+    return true
+  }
+
   async #hearNow(): Promise<boolean> {
+    if (this.#node.kafka.port === 0 && !(await this.#learnAddress())) return false
     const own = this.#cluster.to(this.#node.kafka)
     try {
       await this.#askBroker(own)
@@ -221,6 +233,7 @@ export class ForeignAttendance implements AttachedAttendance {
 
   /** Asks one broker about the quorum. True when it answered in time. There is one question at a time to each. */
   async #quorumOf(at: Address): Promise<boolean> {
+    if (at.port === 0) return false
     const key = `${at.host}:${at.port}`
     const asking = this.#asking.get(key) ?? this.#askQuorum(at).finally(() => this.#asking.delete(key))
     this.#asking.set(key, asking)
@@ -236,7 +249,7 @@ export class ForeignAttendance implements AttachedAttendance {
       // Answers may arrive out of order; an older one is ignored.
       if (this.#quorum && seen.epoch < this.#quorum.seen.epoch) return false
       this.#quorum = {seen, atMs: performance.now()}
-      const own = seen.voters.find(v => v.node === this.#node.node)
+      const own = replicaOf(seen, this.#node.node)
       const committed = Math.min(seen.highWatermark, own?.logEndOffset ?? 0) - 1
       this.#commit = Math.max(this.#commit, committed)
       return true
@@ -275,7 +288,7 @@ export class ForeignAttendance implements AttachedAttendance {
     if (!this.#quorum || performance.now() - this.#quorum.atMs > QUORUM_MS) return undefined
     const {seen} = this.#quorum
     const {node} = this.#node
-    const end = [...seen.voters, ...seen.observers].find(v => v.node === node)?.logEndOffset ?? 0
+    const end = replicaOf(seen, node)?.logEndOffset ?? 0
     const leads = seen.leader === node
     const commit = Math.max(this.#commit, 0)
     return {

@@ -65,6 +65,10 @@ export function parseExec(text: string, nodes: number): [ExecVerb, string] {
 export function commandFor(template: string, target: Target): string {
   if (!isHost(target.host)) throw new UsageError(`"${oneLine(target.host)}" is not a valid host name.`)
   return template.replace(PLACE, (_, place: keyof Target) => {
+    if (target.port === 0 && (place === 'host' || place === 'port'))
+      throw new UsageError(
+        `{${place}} of broker ${target.node} is unknown, because it was down. Start it yourself, or attach again with ${target.node}@HOST:PORT in --bootstrap-server.`,
+      )
     if (place === 'lossy') return (target.lossy ?? []).map(shellWord).join(' ')
     return place === 'dir' ? shellWord(target.dir ?? '') : String(target[place])
   })
@@ -73,11 +77,13 @@ export function commandFor(template: string, target: Target): string {
 /** Runs a command with /bin/sh. After `withinMs` it is ended with everything that it has started. Never rejects. */
 export async function runCommand(
   command: string,
-  o: {cwd: string; withinMs: number; signal?: AbortSignal},
+  o: {cwd: string; withinMs: number; signal?: AbortSignal; env?: NodeJS.ProcessEnv},
 ): Promise<Ended> {
   const {execa} = await import('execa')
   const child = execa('/bin/sh', ['-c', command], {
     cwd: o.cwd,
+    env: o.env ?? process.env,
+    extendEnv: false,
     stdin: 'ignore',
     all: true,
     buffer: false,

@@ -1,42 +1,51 @@
 import {lookup} from 'node:dns/promises'
-import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
+import type {Credentials} from '../../base/credentials.ts'
+import {ChronikError, EXIT} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
-import {DESCRIBE_QUORUM, describeQuorum} from '../../client/quorum.ts'
-import {type AttachedNode, nodeOfBroker, type Runs} from '../../contracts/attached.ts'
-import {nodeClock} from '../../io/node/clock.ts'
-import {nodeNetwork} from '../../io/node/network.ts'
+import {DESCRIBE_QUORUM, describeQuorum, type Quorum} from '../../client/quorum.ts'
+import {registeredBrokers} from '../../client/registered-brokers.ts'
+import type {Versions} from '../../client/versions.ts'
+import {type AttachedOptions, nodeOfBroker, type Runs} from '../../contracts/attached.ts'
+import {LOOPBACK} from '../../contracts/node-config.ts'
+import {clientPorts} from '../../io/node/client-ports.ts'
 import type {Address} from '../../io/ports.ts'
 import {isHost} from './command.ts'
+import {diagnose} from './diagnose.ts'
 
-const PORTS = {clock: nodeClock, network: nodeNetwork, foreign: {}}
 /** Brokers in KRaft mode support this API. The embedded broker does not, because its members change in another way. */
 const UNREGISTER_BROKER = 64
 const BROKER_MAX = 9_998
+const METADATA = 3
+const CLUSTER_AUTHORIZATION_FAILED = 31
+/** A running voter fetches at least every 500 ms. */
+const VOTER_SILENT_MS = 2_000
 
-export interface Discovered {
-  nodes: AttachedNode[]
-  runs?: Runs
-  shift?: 1
-  separateControllers?: true
+export type Discovered = Pick<AttachedOptions, 'nodes' | 'runs' | 'shift' | 'separateControllers' | 'quorumDenied'>
+
+export interface BootstrapAddress extends Address {
+  /** The id of the broker at this address, if the user gave it. */
+  broker?: number
 }
 
 /** Asks the brokers of a cluster who they are and what they support, one after the other until one answers. */
-export async function discover(bootstrap: readonly Address[], withinMs: number): Promise<Discovered> {
-  const cluster = new KafkaCluster(PORTS, bootstrap, 'chronik')
+export async function discover(
+  bootstrap: readonly BootstrapAddress[],
+  withinMs: number,
+  credentials: Credentials = {},
+): Promise<Discovered> {
+  const cluster = new KafkaCluster(clientPorts({...credentials, foreign: {}}), bootstrap, 'chronik')
   const silent: string[] = []
   try {
     for (const at of bootstrap) {
+      let apis: Versions | undefined
       try {
-        await cluster.refresh([], withinMs, cluster.to(at))
-        const apis = await cluster.to(at).versions(withinMs)
-        const runs = runsOf(apis, cluster.clusterId)
-        const quorum = runs === 'kafka' && (await describeQuorum(cluster.to(at), withinMs).catch(() => undefined))
-        const isSeparate = typeof quorum === 'object' && quorum.voters.some(v => !cluster.brokers.has(v.node))
-        return {...nodesOf(cluster.brokers), runs, separateControllers: isSeparate || undefined}
+        apis = await cluster.to(at).versions(withinMs)
+        if (apis.has(METADATA) || !apis.has(DESCRIBE_QUORUM)) return await describe(cluster, at, bootstrap, withinMs)
+        silent.push(`${at.host}:${at.port} is a controller listener: give the address of a broker`)
       } catch (error) {
         if (error instanceof ChronikError) throw error
-        silent.push(`${at.host}:${at.port} ${messageOf(error)}`)
+        silent.push(`${at.host}:${at.port} ${await diagnose(at, error, credentials, apis !== undefined)}`)
       }
     }
   } finally {
@@ -47,6 +56,50 @@ export async function discover(bootstrap: readonly Address[], withinMs: number):
     EXIT.environment,
     `No broker responds: ${silent.map(s => oneLine(s)).join('; ')}.`,
   )
+}
+
+async function describe(
+  cluster: KafkaCluster,
+  at: Address,
+  bootstrap: readonly BootstrapAddress[],
+  withinMs: number,
+): Promise<Discovered> {
+  const topics = await cluster.refresh(undefined, withinMs, cluster.to(at))
+  if (cluster.brokers.size === 0) throw refuse('The Metadata response lists no brokers.')
+  const runs = runsOf(await cluster.to(at).versions(withinMs), cluster.clusterId)
+  const registered =
+    runs === 'kafka' ? await registeredBrokers(cluster.to(at), withinMs).catch(() => undefined) : undefined
+  const quorum = runs && (await describeQuorum(cluster.to(at), withinMs).catch(() => undefined))
+  // Metadata lists only the brokers that are up. Later sources of an address replace earlier ones.
+  const brokers = new Map<number, Address | undefined>()
+  for (const {replicas} of topics.flatMap(topic => topic.partitions))
+    for (const id of replicas) if (id >= 0) brokers.set(id, undefined)
+  if (typeof quorum === 'object' && !registered)
+    for (const id of combinedNodesDown(quorum, cluster.brokers)) brokers.set(id, undefined)
+  // The embedded broker names its client listeners there; Kafka names those of its controllers.
+  if (typeof quorum === 'object' && runs === 'embedded')
+    for (const {node, listeners} of quorum.nodes) brokers.set(node, listeners[0])
+  for (const {broker, host, port} of bootstrap) if (broker !== undefined) brokers.set(broker, {host, port})
+  for (const [id, address] of [...(registered ?? []), ...cluster.brokers]) brokers.set(id, address)
+  const voters = runs === 'kafka' && typeof quorum === 'object' ? quorum.voters : undefined
+  const isSeparate = voters && (voters.length !== brokers.size || voters.some(v => !brokers.has(v.node)))
+  return {
+    ...nodesOf(brokers),
+    runs,
+    separateControllers: isSeparate || undefined,
+    quorumDenied: quorum === CLUSTER_AUTHORIZATION_FAILED || undefined,
+  }
+}
+
+/** Where brokers are voters, a voter that has stopped fetching is taken for a broker that is down. */
+function combinedNodesDown({voters, leader}: Quorum, up: ReadonlyMap<number, Address>): number[] {
+  if (!voters.some(v => up.has(v.node))) return []
+  const nowMs = Math.max(...voters.map(v => v.lastFetchMs))
+  return voters.filter(v => v.node !== leader && nowMs - v.lastFetchMs > VOTER_SILENT_MS).map(v => v.node)
+}
+
+function refuse(message: string): ChronikError {
+  return new ChronikError('CHRONIK_NOT_ATTACHED', EXIT.environment, message)
 }
 
 /**
@@ -71,17 +124,16 @@ function runsOf(apis: ReadonlyMap<number, unknown>, clusterId: string | undefine
   return /^[0-9a-f]{32}$/.test(clusterId ?? '') ? 'embedded' : undefined
 }
 
-function nodesOf(brokers: ReadonlyMap<number, Address>): Pick<Discovered, 'nodes' | 'shift'> {
-  const refuse = (message: string): ChronikError => new ChronikError('CHRONIK_NOT_ATTACHED', EXIT.environment, message)
-  if (brokers.size === 0) throw refuse('The Metadata response lists no brokers.')
+function nodesOf(brokers: ReadonlyMap<number, Address | undefined>): Pick<Discovered, 'nodes' | 'shift'> {
   const shift = brokers.has(0) ? 1 : undefined
   const nodes = [...brokers]
-    .map(([broker, {host, port}]) => {
+    .map(([broker, address]) => {
+      const {host, port} = address ?? {host: LOOPBACK, port: 0}
       if (!isHost(host))
         throw refuse(`Broker ${broker} advertises "${oneLine(host).slice(0, 80)}", which is not a valid host name.`)
       if (broker < 0 || broker > BROKER_MAX)
         throw refuse(`Broker id ${broker} is outside the supported range, 0 to ${BROKER_MAX}.`)
-      if (port < 1 || port > 65_535) throw refuse(`Broker ${broker} advertises the invalid port ${port}.`)
+      if (address && (port < 1 || port > 65_535)) throw refuse(`Broker ${broker} advertises the invalid port ${port}.`)
       return {node: nodeOfBroker(broker, shift), host, port}
     })
     .sort((a, b) => a.node - b.node)

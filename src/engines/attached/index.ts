@@ -6,6 +6,7 @@ import type {AttachedEngine} from '../engine.ts'
 import {withLibrary} from '../preloaded.ts'
 import {ForeignAttendance} from './attendance.ts'
 import {commandFor, runCommand} from './command.ts'
+import {commandEnvironment, withoutSecrets} from './environment.ts'
 
 const WITHIN_MS = 60_000
 /** There may be many files. */
@@ -16,9 +17,9 @@ const SAID_MAX = 200
 export const attached: AttachedEngine = {
   name: 'attached',
   attend(node, life, {options}) {
-    const {nodes, runs, shift = 0} = optionsOf(options)
+    const {nodes} = optionsOf(options)
     const self = nodes.find(n => n.node === node.node) ?? {node: node.node, ...node.kafka}
-    return new ForeignAttendance(node, life, {runs, self, shift})
+    return new ForeignAttendance(node, life, self, optionsOf(options))
   },
   async order(verb, node, {options}, {dir, signal}) {
     const why = whyNot(verb, options)
@@ -28,8 +29,10 @@ export const attached: AttachedEngine = {
     // Which program follows is not known: the library is the one for this machine.
     const lossy = verb === 'start' ? await withLibrary(node, process.execPath) : []
     const command = commandFor(exec[verb] ?? '', {node: broker, ...node.kafka, dir, lossy})
-    const ran = await runCommand(command, {cwd, withinMs: verb === 'fetch' ? FETCH_MS : WITHIN_MS, signal})
-    return {...ran, command}
+    const env = commandEnvironment(process.env, optionsOf(options))
+    const ran = await runCommand(command, {cwd, env, withinMs: verb === 'fetch' ? FETCH_MS : WITHIN_MS, signal})
+    const shown = (text: string): string => withoutSecrets(text, env, optionsOf(options))
+    return {...ran, output: shown(ran.output), command: shown(command)}
   },
 }
 

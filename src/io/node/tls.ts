@@ -1,4 +1,6 @@
 import net from 'node:net'
+import type {ConnectionOptions, SecureContext} from 'node:tls'
+import type {ClientTls} from '../../base/credentials.ts'
 import type {Network} from '../ports.ts'
 import {networkOf} from './network.ts'
 
@@ -18,10 +20,31 @@ const VERSION_MIN = 'TLSv1.2'
 export function tlsNetwork({ca, certificate, key}: TlsKeys): Network {
   // Loaded only here, because most nodes start without TLS.
   const tls = process.getBuiltinModule('node:tls')
-  const secureContext = tls.createSecureContext({ca, cert: certificate, key, minVersion: VERSION_MIN})
+  return tlsNetworkWith({secureContext: tls.createSecureContext({ca, cert: certificate, key, minVersion: VERSION_MIN})})
+}
+
+export type TlsOptions = Pick<ConnectionOptions, 'secureContext' | 'checkServerIdentity'>
+
+/** Parsing a trust store takes milliseconds, and workloads create many clients. */
+const contexts = new WeakMap<ClientTls, SecureContext>()
+
+/** As in Java, any trusted certificate ends a chain, also one that is not a root. Throws on an invalid key. */
+export function clientTlsOptions(client: ClientTls): TlsOptions {
+  const {anyHost, ...keys} = client
+  const secureContext =
+    contexts.get(client) ??
+    process
+      .getBuiltinModule('node:tls')
+      .createSecureContext({...keys, minVersion: VERSION_MIN, allowPartialTrustChain: true})
+  contexts.set(client, secureContext)
+  return anyHost ? {secureContext, checkServerIdentity: () => undefined} : {secureContext}
+}
+
+export function tlsNetworkWith(options: TlsOptions): Network {
+  const tls = process.getBuiltinModule('node:tls')
   return networkOf({
-    accept: (socket, take) => new tls.TLSSocket(socket, {isServer: true, secureContext}).on('data', take),
-    dial: (to, take) => tls.connect({...to, secureContext, servername: nameOf(to)}).on('data', take),
+    accept: (socket, take) => new tls.TLSSocket(socket, {isServer: true, ...options}).on('data', take),
+    dial: (to, take) => tls.connect({...to, ...options, servername: nameOf(to)}).on('data', take),
     opened: 'secureConnect',
   })
 }
@@ -30,4 +53,16 @@ export function tlsNetwork({ca, certificate, key}: TlsKeys): Network {
 function nameOf(to: {host: string} | {path: string}): string {
   if ('path' in to) return 'localhost'
   return net.isIP(to.host) ? '' : to.host
+}
+
+/** Does this address respond to a TLS handshake, with whatever certificate? No data is sent. */
+export function speaksTls(to: {host: string; port: number}, withinMs: number): Promise<boolean> {
+  const socket = process
+    .getBuiltinModule('node:tls')
+    .connect({...to, servername: nameOf(to), rejectUnauthorized: false})
+  return new Promise<boolean>(resolve => {
+    socket.setTimeout(withinMs, () => resolve(false))
+    socket.on('secureConnect', () => resolve(true))
+    socket.on('error', error => resolve(/alert/.test(error.message)))
+  }).finally(() => socket.destroy())
 }

@@ -139,7 +139,9 @@ function keptFrom(
   first: readonly DiskReading[],
   about: About,
 ): Kept {
-  const committed = committedBefore(e, disk, g)
+  // No commit depends on the metadata log of a broker without a vote, and Kafka does not fsync it.
+  const isObserved = about.controllers?.includes(disk.node) === false && g.group === metadataGroupOf(about)
+  const committed = isObserved ? 0 : committedBefore(e, disk, g)
   const told = g.hardState?.commit !== undefined
   const held = about.oneMoment && !told ? heldByQuorum(first, g.group, about.quorum) : 0
   if (held > committed) return {index: held, because: 'were stored on a quorum in its latest term'}

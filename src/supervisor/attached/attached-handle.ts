@@ -80,7 +80,8 @@ export class AttachedHandle extends NodeHandle {
   }
 
   get label(): string {
-    return `${this.config.kafka.host}:${this.config.kafka.port}`
+    const {host, port} = this.config.kafka
+    return port === 0 ? 'its broker' : `${host}:${port}`
   }
 
   refuses(action: Action): string | undefined {

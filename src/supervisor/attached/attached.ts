@@ -31,20 +31,20 @@ export function attachedSpec(name: string, attached: AttachedOptions, isLossy = 
 
 /** Where its nodes are, in the words of every other cluster. Of a Raft port nothing is known: 0. */
 export function attachedConfigs(dir: string, spec: ClusterSpec, {nodes}: AttachedOptions): NodeConfig[] {
-  return nodes.map(({node, host, port}) => ({
+  // The configurations share each address, so that all see one that is learned later.
+  const members = nodes.map(({node, host, port}) => ({node, raft: {host, port: 0}, kafka: {host, port}}))
+  return members.map(({node, kafka, raft}) => ({
     formatVersion: 1,
     clusterId: spec.clusterId,
     clusterName: spec.name,
     node,
     dataDir: dataDirOf(dir, spec, node),
     ...(spec.disk ? {unsyncedDir: join(dir, `node${node}.unsynced`)} : {}),
-    kafka: {host, port},
-    raft: {host, port: 0},
+    kafka,
+    raft,
     secret: spec.secret,
     controlPath: '',
-    peers: nodes
-      .filter(n => n.node !== node)
-      .map(n => ({node: n.node, raft: {host: n.host, port: 0}, kafka: {host: n.host, port: n.port}})),
+    peers: members.filter(m => m.node !== node),
     voters: nodes.map(n => n.node),
     exitOnStdinEnd: false,
     settings: spec.settings,
@@ -73,6 +73,7 @@ export function logFileOf(clusterDir: string, options: EngineOptions | undefined
 export function attachedView({
   exec,
   nodes,
+  quorumDenied,
   runs,
   separateControllers,
   shift,
@@ -81,6 +82,7 @@ export function attachedView({
     ...(runs ? {runs} : {}),
     ...(shift ? {shift} : {}),
     ...(separateControllers ? {separateControllers} : {}),
+    ...(quorumDenied ? {quorumDenied} : {}),
     verbs: EXEC_VERBS.filter(verb => exec[verb] !== undefined),
     files: nodes.filter(n => n.dataDir !== undefined || exec.fetch !== undefined).map(n => n.node),
     logs: nodes.filter(n => n.logFile !== undefined).map(n => n.node),

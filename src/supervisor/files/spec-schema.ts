@@ -8,6 +8,11 @@ const text = z.string()
 const hexId = text.check(z.regex(/^[0-9a-f]{32}$/))
 const port = z.int().check(z.gte(1), z.lte(65_535))
 
+/** 0: the address of an attached broker is not known yet. */
+const portOrUnknown = z.union([port, z.literal(0)])
+const nodesWith = (port: z.ZodMiniType<number>) =>
+  z.array(z.object({id: z.int(), directoryId: hexId, kafkaPort: port, raftPort: port})).check(z.minLength(1))
+
 const security = z
   .object({
     level: z.enum(SECURITY_LEVELS),
@@ -25,19 +30,24 @@ const common = {
   clientHost: z.optional(z.object({listen: text.check(z.refine(isHost)), advertised: text.check(z.refine(isHost))})),
   security: z.optional(security),
   controllers: z.optional(z.array(z.int()).check(z.minLength(1))),
-  nodes: z.array(z.object({id: z.int(), directoryId: hexId, kafkaPort: port, raftPort: port})).check(z.minLength(1)),
+  nodes: nodesWith(port),
 }
 
 const attached = z.object({
   cwd: text,
   exec: z.object({}),
-  nodes: z.array(z.object({node: z.int(), host: text.check(z.refine(isHost)), port})),
+  nodes: z.array(z.object({node: z.int(), host: text.check(z.refine(isHost)), port: portOrUnknown})),
 })
 
 const spec = z.discriminatedUnion('engine', [
   z.object({...common, engine: z.enum(ENGINE_NAMES)}),
   z
-    .object({...common, engine: z.literal(ATTACHED), engineOptions: z.object({attached})})
+    .object({
+      ...common,
+      nodes: nodesWith(portOrUnknown),
+      engine: z.literal(ATTACHED),
+      engineOptions: z.object({attached}),
+    })
     .check(
       z.refine(({nodes, engineOptions}) => nodes.length === engineOptions.attached.nodes.length, {path: ['nodes']}),
     ),

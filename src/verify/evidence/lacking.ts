@@ -26,7 +26,8 @@ export function lacksOfAttached(attached: ClusterSnapshot['attached'], onlyUnkno
     'per-node-state': "DescribeQuorum gives the leader's view, not each node's own term and commit index",
     damage: 'chronik does not change the files of an attached cluster',
   }
-  if (hidesQuorum(attached))
+  if (attached.quorumDenied) found['raft-state'] = 'DescribeQuorum needs the Describe permission on the cluster'
+  else if (hidesQuorum(attached))
     found['raft-state'] = attached.separateControllers
       ? 'the controllers are not among the brokers'
       : 'the brokers report no Raft quorum that chronik recognises'

@@ -99,6 +99,11 @@ export class LabCluster implements Cluster {
     const contract = contractOf(o.snapshot)
     const {cannot, rules} = contract
     this.#brokerLacks = lacksOfEngine(contract)
+    const {controllerQuorum, nodes} = o.snapshot
+    if (controllerQuorum && controllerQuorum.voters.length < 3 && nodes.some(n => !n.observer)) {
+      const reason = 'some brokers are voters, and the quorum cannot lose one'
+      this.addLacks({failover: reason, 'broker-failover': reason})
+    }
     this.crashPoints = cannot['crash-points'] === undefined ? CRASH_POINTS : []
     this.cannot = cannot
     this.failoverTimeoutMs = rules.leaderWithinMs

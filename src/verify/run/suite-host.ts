@@ -5,6 +5,7 @@ import {basename, extname, join} from 'node:path'
 import {performance} from 'node:perf_hooks'
 import {pathToFileURL} from 'node:url'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import {nodeNames} from '../../base/node-names.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {busyWords} from '../../base/units.ts'
@@ -342,10 +343,17 @@ async function sizeOf(request: HostRequest, lab: Lab): Promise<Size> {
   if (!request.cluster) return sizeOfScratch(request, lab)
   const client = await connect(request.cluster, request.who)
   try {
-    const {cluster, nodes, controllers} = await client.snapshot()
+    const {attached, cluster, nodes, controllers} = await client.snapshot()
+    const down = nodes.flatMap(n => (attached && n.state !== 'up' ? n.id : []))
+    if (down.length > 0) {
+      const message = `Suites need every broker of ${cluster} to be up, or one more fault could stop it. Not up: ${nodeNames(down)}.`
+      throw new ChronikError('CHRONIK_NOT_UP', EXIT.labState, message, {
+        next: `chronik heal --start${request.cluster.here ?? ''}`,
+      })
+    }
     const observers = nodes.filter(n => n.observer).length
     if (controllers) return {nodes: nodes.length - controllers.length, controllers: controllers.length}
-    if (observers === 0) return {nodes: nodes.length, controllers: 0}
+    if (observers === 0 || attached?.separateControllers) return {nodes: nodes.length, controllers: 0}
     throw new UsageError(`Suites require every node to be a voter; ${cluster} has ${observers} observers.`)
   } finally {
     client.close()

@@ -25,7 +25,7 @@ export function secondProducer(name: string, bootstrap: readonly string[], acces
   const producer = new SurvivingProducer({
     clientId: `chronik-verify-${name}`,
     bootstrapBrokers: [...bootstrap],
-    ...securedPlatformatic(access),
+    ...securedPlatformatic(access, bootstrap),
     connectTimeout: 1_000,
     requestTimeout: 1_500,
     // How long the broker may take.

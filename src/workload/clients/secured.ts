@@ -1,17 +1,21 @@
-import type {KafkaConfig} from 'kafkajs'
-import type {Access} from '../../io/node/client-ports.ts'
+import {isIP} from 'node:net'
+import type {KafkaConfig, SASLOptions} from 'kafkajs'
+import type {Credentials, SaslLogin} from '../../base/credentials.ts'
+import {clientTlsOptions, type TlsOptions} from '../../io/node/tls.ts'
 
-/** What kafkajs is told of how the ports are guarded. */
-export function securedKafkajs({ca, login}: Access): Pick<KafkaConfig, 'ssl' | 'sasl'> {
-  return {...(ca === undefined ? {} : {ssl: {ca: [ca]}}), ...(login ? {sasl: {mechanism: 'plain', ...login}} : {})}
+/** The TLS and SASL options of kafkajs. */
+export function securedKafkajs({tls, login}: Credentials): Pick<KafkaConfig, 'ssl' | 'sasl'> {
+  return {
+    ...(tls && {ssl: clientTlsOptions(tls)}),
+    ...(login && {sasl: {...login, mechanism: login.mechanism.toLowerCase()} as SASLOptions}),
+  }
 }
 
-interface Platformatic {
-  tls?: {ca: string}
-  sasl?: {mechanism: 'PLAIN'; username: string; password: string}
-}
-
-/** The same for @platformatic/kafka. */
-export function securedPlatformatic({ca, login}: Access): Platformatic {
-  return {...(ca === undefined ? {} : {tls: {ca}}), ...(login ? {sasl: {mechanism: 'PLAIN', ...login}} : {})}
+/** The same for @platformatic/kafka, which sends a server name (SNI) only on request. */
+export function securedPlatformatic(
+  {tls, login}: Credentials,
+  bootstrap: readonly string[],
+): {tls?: TlsOptions; tlsServerName?: boolean; sasl?: SaslLogin} {
+  const tlsServerName = bootstrap.every(address => !isIP(address.slice(0, address.lastIndexOf(':'))))
+  return {...(tls && {tls: clientTlsOptions(tls), tlsServerName}), ...(login && {sasl: {...login}})}
 }

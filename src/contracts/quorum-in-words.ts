@@ -1,0 +1,14 @@
+import type {ClusterSnapshot} from './supervisor-protocol.ts'
+
+/** `quorum 2 of 3` */
+export function quorumInWords({attached, controllerQuorum, nodes, quorum, voters}: ClusterSnapshot): string {
+  if (controllerQuorum) return `quorum ${quorum} of ${voters} (controllers: ${controllerQuorum.voters.join(' ')})`
+  if (attached?.separateControllers || attached?.quorumDenied) return 'quorum unknown'
+  return `quorum ${quorum} of ${voters ?? nodes.length}`
+}
+
+/** `n2 leads, term 4`; undefined if no leader is known. */
+export function leaderInWords({controllerQuorum: separate, leader, leaderTerm}: ClusterSnapshot): string | undefined {
+  if (leader !== 0) return `n${leader} leads, term ${leaderTerm}`
+  return separate && `controller ${separate.leader} leads, term ${separate.term}`
+}

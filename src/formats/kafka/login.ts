@@ -1,0 +1,64 @@
+import {utf8, viewOf} from '../../base/bytes.ts'
+import {KafkaError} from './errors.ts'
+import * as authenticateRequests from './generated/sasl-authenticate-request.ts'
+import * as authenticateResponses from './generated/sasl-authenticate-response.ts'
+import * as handshakeRequests from './generated/sasl-handshake-request.ts'
+import * as handshakeResponses from './generated/sasl-handshake-response.ts'
+import {WireReader, WireWriter} from './wire.ts'
+
+export interface Login {
+  username: string
+  password: string
+}
+
+const HANDSHAKE = {key: 17, version: 1}
+const AUTHENTICATE = {key: 36, version: 1}
+/** No other request has this correlation id. */
+export const LOGIN_CORRELATION = 0
+/** The correlation id. */
+const HEAD_BYTES = 4
+
+/**
+ * What a client sends before anything else to log in with SASL/PLAIN, each request after the answer to the one before.
+ * Only for connections with TLS.
+ */
+export function loginFrames({username, password}: Login): Uint8Array[] {
+  return [handshakeFrame('PLAIN'), authenticateFrame(`\0${username}\0${password}`)]
+}
+
+export function handshakeFrame(mechanism: string): Uint8Array {
+  return frame(HANDSHAKE, w => handshakeRequests.writeSaslHandshakeRequest(w, {mechanism}, HANDSHAKE.version))
+}
+
+export function authenticateFrame(message: string): Uint8Array {
+  return frame(AUTHENTICATE, w =>
+    authenticateRequests.writeSaslAuthenticateRequest(w, {authBytes: utf8(message)}, AUTHENTICATE.version),
+  )
+}
+
+/** `response`: a frame without its length. */
+export function handshakeIn(response: Uint8Array): handshakeResponses.SaslHandshakeResponse {
+  return handshakeResponses.readSaslHandshakeResponse(new WireReader(response, HEAD_BYTES), HANDSHAKE.version)
+}
+
+export function authenticateIn(response: Uint8Array): authenticateResponses.SaslAuthenticateResponse {
+  return authenticateResponses.readSaslAuthenticateResponse(new WireReader(response, HEAD_BYTES), AUTHENTICATE.version)
+}
+
+/** Does the response to this one of the `loginFrames` end the attempt? */
+export function isLoginRefused(response: Uint8Array, step: number): boolean {
+  return (step === 0 ? handshakeIn : authenticateIn)(response).errorCode !== KafkaError.NONE
+}
+
+function frame({key, version}: {key: number; version: number}, body: (w: WireWriter) => void): Uint8Array {
+  const w = new WireWriter(128)
+  w.int32(0)
+  w.int16(key)
+  w.int16(version)
+  w.int32(LOGIN_CORRELATION)
+  w.string('chronik', false)
+  body(w)
+  const bytes = w.written()
+  viewOf(bytes).setInt32(0, bytes.length - 4)
+  return bytes
+}

@@ -1,0 +1,45 @@
+import {dirname} from 'node:path'
+import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {cacheDir} from '../../src/engines/releases.ts'
+import {Home} from '../helpers/chronik.ts'
+
+const skipped = process.env.CHRONIK_KAFKA ? '' : ' (skipped: npm run test:long -- --part kafka-setups)'
+
+describe.skipIf(skipped)(`Apache Kafka with separate controllers${skipped}`, {timeout: 600_000}, () => {
+  let home: Home
+  const chronik = async (command: string): Promise<string> => {
+    const {code, stdout, stderr} = await home.run(command.split(' '), {env: {XDG_CACHE_HOME: dirname(cacheDir())}})
+    expect(code, stdout + stderr).toBe(0)
+    return stdout
+  }
+  beforeAll(() => {
+    home = new Home()
+  })
+  afterAll(() => home.remove())
+
+  it('takes faults on each role, and can be attached while a broker is down', async () => {
+    const {bootstrap} = JSON.parse(
+      await chronik('cluster up -e kafka -n 2 --controllers 1 --disk lossy --new-ports --json'),
+    )
+    expect(bootstrap).toHaveLength(2)
+    expect(await chronik('partition --controllers')).toContain('confirmed: 4 links')
+    await chronik('heal')
+    await chronik('kill --brokers --power-loss')
+    expect(await chronik('status')).toMatch(/2 brokers \+ 1 controller .* DOWN +n3 leads/)
+    expect(await chronik('start 1')).not.toContain('without the committed')
+    expect(await chronik(`cluster attach -c far --bootstrap-server PLAINTEXT://${bootstrap[0]}`)).toContain(
+      'DEGRADED 1 of 2',
+    )
+    await chronik('start')
+    expect(await chronik('status -c far')).toMatch(/HEALTHY +controller 3 leads/)
+    await chronik('cluster down -c far')
+    await chronik('cluster down')
+  })
+
+  it.each([
+    [1, /n\/a +2 +leader failover +a controller failover needs 3 controllers/],
+    [3, /PASS +2 +leader failover/],
+  ])('passes recovery with %i', async (controllers, failover) => {
+    expect(await chronik(`verify recovery -e kafka --controllers ${controllers} --rate 50/s`)).toMatch(failover)
+  })
+})
