@@ -7,7 +7,7 @@ import {shellWord} from '../../src/base/shell-word.ts'
 import {kafka} from '../../src/engines/built-in.ts'
 import {findKafka} from '../../src/engines/kafka/find.ts'
 import {newPorts} from '../../src/supervisor/files/ports.ts'
-import {Home, outcome} from '../helpers/chronik.ts'
+import {Home} from '../helpers/chronik.ts'
 import {store} from '../helpers/key-stores.ts'
 import {until} from '../helpers/nodes.ts'
 
@@ -119,14 +119,12 @@ describe.skipIf(skipped)(`an attached Apache Kafka with TLS and SASL${skipped}`,
   it('passes recovery with a consumer group, and the bundle has no password', async () => {
     expect(await attach('default', 0, [login('SCRAM-SHA-512'), trusted])).toMatchObject({code: 0})
     await home.ok('topic', 'create', 't')
-    const producer = home.start(['produce', 't'])
-    producer.stdin?.end('hello\n')
-    expect(await outcome(producer)).toMatchObject({code: 0})
-    expect((await home.ok('consume', 't', '--group', 'g', '--from-beginning', '--max', '1')).stdout).toContain(
-      'hello',
-    )
+    expect(await home.run(['produce', 't'], {input: 'hello\n'})).toMatchObject({code: 0})
+    expect((await home.ok('consume', 't', '--group', 'g', '--from-beginning', '--max', '1')).stdout).toContain('hello')
     expect((await home.ok('quorum', 'describe')).stdout).toContain('EREREREREREREREREREREQ')
     await home.ok('verify', 'recovery', '-c', 'default', '--yes', '--rate', '50/s', '--keep', 'always')
+    const {cluster} = JSON.parse(readFileSync(join(home.runs, 'latest/report.json'), 'utf8'))
+    expect(cluster.settings['broker.session.timeout.ms']).toBe('3000')
     const bundle = join(home.dir, 'run.tgz')
     await home.ok('report', 'bundle', '--out', bundle)
     expect(gunzipSync(readFileSync(bundle)).includes(PASSWORD)).toBe(false)

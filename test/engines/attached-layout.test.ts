@@ -20,7 +20,7 @@ const voters = (lastFetch: Record<number, number>): Answers => {
 /** Broker 1 of a Kafka cluster, which lists only itself in Metadata. */
 async function discovered(answers: Answers, replicaNodes = [1], more: BootstrapAddress[] = []) {
   const topics = [{name: 't', partitions: [{replicaNodes}]}]
-  const apis = [3, 18, 55, 64, ...(answers.DescribeCluster ? [60] : [])]
+  const apis = [3, 18, 55, 64, ...(answers.DescribeCluster ? [60] : []), ...(answers.DescribeConfigs ? [32] : [])]
   const broker = await fakeBroker({Metadata: at => ({brokers: [{nodeId: 1, ...at}], topics}), ...answers}, apis)
   const {nodes, runs: _, ...rest} = await discover([broker.at, ...more], 20_000).finally(broker.close)
   return {others: nodes.slice(1), ...rest}
@@ -79,6 +79,12 @@ describe('an attached cluster with separate controllers', () => {
     } as ClusterSnapshot)
     return [s.health, leaderInWords(s), quorumInWords(s)]
   }
+
+  it('is recognised by process.roles while the controllers are down', async () => {
+    const DescribeConfigs = () => ({results: [{configs: [{name: 'process.roles', value: 'broker'}]}]})
+    const found = await discovered({DescribeQuorum: () => ({errorCode: 7}), DescribeConfigs})
+    expect(found.separateControllers).toBe(true)
+  })
 
   it('counts controllers for the quorum, not brokers', () => {
     expect(seen([{leader: 8, term: 4, voters: [8, 9, 10]}], 60_000)).toEqual([

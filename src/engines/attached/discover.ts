@@ -2,6 +2,9 @@ import {lookup} from 'node:dns/promises'
 import type {Credentials} from '../../base/credentials.ts'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {DESCRIBE_CONFIGS} from '../../client/admin.ts'
+import {brokerConfigs} from '../../client/broker-configs.ts'
+import type {ClientPorts} from '../../client/connection.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
 import {DESCRIBE_QUORUM, describeQuorum, type Quorum} from '../../client/quorum.ts'
 import {registeredBrokers} from '../../client/registered-brokers.ts'
@@ -34,14 +37,16 @@ export async function discover(
   withinMs: number,
   credentials: Credentials = {},
 ): Promise<Discovered> {
-  const cluster = new KafkaCluster(clientPorts({...credentials, foreign: {}}), bootstrap, 'chronik')
+  const ports = clientPorts({...credentials, foreign: {}})
+  const cluster = new KafkaCluster(ports, bootstrap, 'chronik')
   const silent: string[] = []
   try {
     for (const at of bootstrap) {
       let apis: Versions | undefined
       try {
         apis = await cluster.to(at).versions(withinMs)
-        if (apis.has(METADATA) || !apis.has(DESCRIBE_QUORUM)) return await describe(cluster, at, bootstrap, withinMs)
+        if (apis.has(METADATA) || !apis.has(DESCRIBE_QUORUM))
+          return await describe(cluster, ports, at, bootstrap, withinMs)
         silent.push(`${at.host}:${at.port} is a controller listener: give the address of a broker`)
       } catch (error) {
         if (error instanceof ChronikError) throw error
@@ -60,13 +65,15 @@ export async function discover(
 
 async function describe(
   cluster: KafkaCluster,
+  ports: ClientPorts,
   at: Address,
   bootstrap: readonly BootstrapAddress[],
   withinMs: number,
 ): Promise<Discovered> {
   const topics = await cluster.refresh(undefined, withinMs, cluster.to(at))
   if (cluster.brokers.size === 0) throw refuse('The Metadata response lists no brokers.')
-  const runs = runsOf(await cluster.to(at).versions(withinMs), cluster.clusterId)
+  const apis = await cluster.to(at).versions(withinMs)
+  const runs = runsOf(apis, cluster.clusterId)
   const registered =
     runs === 'kafka' ? await registeredBrokers(cluster.to(at), withinMs).catch(() => undefined) : undefined
   const quorum = runs && (await describeQuorum(cluster.to(at), withinMs).catch(() => undefined))
@@ -82,13 +89,21 @@ async function describe(
   for (const {broker, host, port} of bootstrap) if (broker !== undefined) brokers.set(broker, {host, port})
   for (const [id, address] of [...(registered ?? []), ...cluster.brokers]) brokers.set(id, address)
   const voters = runs === 'kafka' && typeof quorum === 'object' ? quorum.voters : undefined
-  const isSeparate = voters && (voters.length !== brokers.size || voters.some(v => !brokers.has(v.node)))
+  const isSeparate = voters
+    ? voters.length !== brokers.size || voters.some(v => !brokers.has(v.node))
+    : runs === 'kafka' && apis.has(DESCRIBE_CONFIGS.key) && (await isOnlyBroker(ports, at))
   return {
     ...nodesOf(brokers),
     runs,
     separateControllers: isSeparate || undefined,
     quorumDenied: quorum === CLUSTER_AUTHORIZATION_FAILED || undefined,
   }
+}
+
+/** For a cluster whose controllers do not respond. */
+async function isOnlyBroker(ports: ClientPorts, at: Address): Promise<boolean> {
+  const configs = await brokerConfigs(ports, [at])
+  return configs?.find(config => config.name === 'process.roles')?.value === 'broker'
 }
 
 /** Where brokers are voters, a voter that has stopped fetching is taken for a broker that is down. */
