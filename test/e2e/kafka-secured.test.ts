@@ -2,6 +2,7 @@ import {execFileSync} from 'node:child_process'
 import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {gunzipSync} from 'node:zlib'
+import {Kafka, logLevel} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {shellWord} from '../../src/base/shell-word.ts'
 import {kafka} from '../../src/engines/built-in.ts'
@@ -65,8 +66,9 @@ describe.skipIf(skipped)(`an attached Apache Kafka with TLS and SASL${skipped}`,
   beforeAll(async () => {
     home = new Home()
     ;[port] = (await newPorts(1, {newPorts: true}, kafka.ports, [])).kafka
-    const {java, jars} = findKafka({kafkaHome: process.env.KAFKA_HOME})
-    const jvm = `${shellWord(java)} -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp ${shellWord(`${jars}/*`)}`
+    const {java, jars, archive} = findKafka({kafkaHome: process.env.KAFKA_HOME})
+    const quick = `-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:SharedArchiveFile=${shellWord(archive)}`
+    const jvm = `${shellWord(java)} ${quick} -cp ${shellWord(`${jars}/*`)}`
     const users = [256, 512].map(bits => `--add-scram 'SCRAM-SHA-${bits}=[name=admin,password=${PASSWORD}]'`)
     writeFileSync(join(home.dir, 'server.properties'), serverProperties(port))
     shell(`${jvm} kafka.tools.StorageTool format -t EREREREREREREREREREREQ -c server.properties ${users.join(' ')}`)
@@ -116,13 +118,18 @@ describe.skipIf(skipped)(`an attached Apache Kafka with TLS and SASL${skipped}`,
     await home.ok('cluster', 'down', '-c', name)
   })
 
-  it('passes recovery with a consumer group, and the bundle has no password', async () => {
+  it('passes recovery with groups and transactions, and the bundle has no password', async () => {
     expect(await attach('default', 0, [login('SCRAM-SHA-512'), trusted])).toMatchObject({code: 0})
     await home.ok('topic', 'create', 't')
     expect(await home.run(['produce', 't'], {input: 'hello\n'})).toMatchObject({code: 0})
     expect((await home.ok('consume', 't', '--group', 'g', '--from-beginning', '--max', '1')).stdout).toContain('hello')
     expect((await home.ok('quorum', 'describe')).stdout).toContain('EREREREREREREREREREREQ')
-    await home.ok('verify', 'recovery', '-c', 'default', '--yes', '--rate', '50/s', '--keep', 'always')
+    // The suite uses transactions only where their topic exists.
+    const client = new Kafka({brokers: [`localhost:${port + 2}`], logLevel: logLevel.NOTHING, retry: {retries: 10}})
+    const producer = client.producer({transactionalId: 'first'})
+    await (await producer.transaction()).abort().finally(() => producer.disconnect())
+    const run = await home.run('verify recovery -c default --yes --rate 50/s --keep always'.split(' '))
+    expect(run.code, run.stdout + readFileSync(join(home.dir, 'server.log'), 'utf8').slice(-2_000)).toBe(0)
     const {cluster} = JSON.parse(readFileSync(join(home.runs, 'latest/report.json'), 'utf8'))
     expect(cluster.settings['broker.session.timeout.ms']).toBe('3000')
     const bundle = join(home.dir, 'run.tgz')

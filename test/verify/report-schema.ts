@@ -107,6 +107,7 @@ export const reportSchema = z.strictObject({
       scratch: z.boolean(),
       name: z.string(),
       nodes: count,
+      controllers: count.optional(),
       engine: z.string(),
       release: z.string().optional(),
       settings: z.record(z.string(), z.string()).optional(),
