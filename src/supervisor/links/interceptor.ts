@@ -6,6 +6,8 @@ import {given} from '../../io/node/given-time.ts'
 const REQUEST_CORRELATION_AT = LENGTH_BYTES + 4
 /** The sender is paused when this much waits behind a held message. */
 const HELD_BYTES_MAX = 1 << 20
+/** More than a client has in flight. Requests with acks=0 get no response, and would pile up. */
+const WATCHED_MAX = 10_000
 /** A released request may get no response: one with acks=0 never does. */
 const RESPONSE_MS = 5_000
 
@@ -111,6 +113,7 @@ export class Interceptor {
   #onRequest(frame: Buffer): void {
     const header = headerOf(frame)
     if (header && this.#matching('response', header).length > 0) this.#watched.set(header.correlation, header)
+    if (this.#watched.size > WATCHED_MAX) this.#watched.clear()
     this.#offer('request', frame, header)
   }
 

@@ -9,7 +9,7 @@ import type {LateCase, Script} from './late-cases.ts'
 import {RETRIABLE, type Request, ScriptedProducer, type ScriptedProducerOptions} from './scripted-producer.ts'
 
 export const LATE_PARTITIONS = [0, 1]
-const POLL_MS = 25
+const POLL_MS = 100
 /** How long markers may take after the coordinator has completed every transaction. */
 const MARKERS_MS = 10_000
 
