@@ -1,6 +1,6 @@
 // Nodes are killed and restarted under a steady load: one, the leader, one leader after the other, nodes in the middle
-// of an election or a snapshot, and all of them. In the end, every acknowledged write must be there, and every
-// transaction as a whole or not at all.
+// of an election or a snapshot, and all of them, also while they recover. In the end, every acknowledged write must be
+// there, and every transaction as a whole or not at all.
 import {
   type CheckName,
   type Cluster,
@@ -79,6 +79,9 @@ const ENOUGH = 90
 /** Disks that are so slow that there are always unsynced writes when the power fails. */
 const SLOW_MS = 150
 
+/** A cluster that takes longer than this to start is killed one time less. */
+const QUICK_START_MS = 2_000
+
 /** How long the records are asked for when a leader has been waited for in vain just before. */
 const LAST_TRY_MS = 2_000
 
@@ -86,7 +89,7 @@ export default lab(
   {
     name: 'recovery',
     phase: 4,
-    steps: 8,
+    steps: 9,
     continueOnFailure: true,
     // A broken cluster lets most waits run out.
     withinMs: 600_000,
@@ -337,12 +340,18 @@ export default lab(
     }
 
     let hasNoLeader = false
+    let startMs = 0
+    const startAll = async (): Promise<CompletedAction> => {
+      const started = await cluster.start({role: 'all'})
+      startMs = started.doneAtMs - started.atMs
+      return started
+    }
     await step({title: 'all killed, all restarted', needsLeader: false}, async () => {
       if (cluster.losesPower && cluster.has('disk') && cluster.has('peers'))
         await powerLost((await cluster.until(byLed, within))[0])
       await cluster.kill({role: 'all'})
       const disks = await cluster.disks()
-      const started = await cluster.start({role: 'all'})
+      const started = await startAll()
       // Counted from the start: while the nodes were killed one after the other, the last ones may have elected a
       // leader that died, too.
       const elected = await seenInQuorum(electedAfter(started, []), within)
@@ -378,6 +387,40 @@ export default lab(
       if (allowed && !allowed.loss) note(allowed.because)
       if (elected) note(`leader after ${((elected.atMs - started.atMs) / 1_000).toFixed(1)} s`)
       time('restartMs', elected && elected.atMs - started.atMs)
+    })
+
+    await step({title: 'all killed during recovery', needs: ['acks-all']}, async () => {
+      // The newest entry of the metadata log is the easiest to lose: no later entry says that it is committed.
+      const topic = `newest-${seed.toString(36)}`
+      await topics.create(topic, cluster.brokers[0])
+      const isWritten = (await topics.write(topic, {...within, records: 20, tracked: true})) !== undefined
+      const {attached} = cluster.snapshot()
+      await cluster.kill({role: 'all'})
+      if (attached || startMs < QUICK_START_MS) {
+        await startAll()
+        await cluster.kill({role: 'all'})
+      }
+      if (!attached) {
+        // A program loads its code first, and reads its logs in the second half of its start.
+        const afterStartMs = Math.round(startMs * (0.5 + (seed % 50) / 100))
+        await cluster.act({do: 'kill', who: {role: 'all'}, afterStartMs})
+        note(`last kill ${afterStartMs} ms into the start`)
+      }
+      const elected = await seenInQuorum(electedAfter(await startAll(), []), within)
+      hasNoLeader = cluster.has('raft-state') && !elected
+      const title = 'a topic created just before the kills keeps its records'
+      if (isWritten) check.history(title, await topics.readBack(topic, hasNoLeader ? {withinMs: LAST_TRY_MS} : within))
+      else check.that(title, undefined, {expected: `20 records in ${topic}`, seen: 'they were not acknowledged'})
+      if (!hasNoLeader) await load.acknowledged(20, {...within, what: 'after the repeated kills'})
+      await check(
+        'fault-happened',
+        'leader-elected',
+        ...onlyIf(!hasNoLeader, 'writes-go-on'),
+        'one-leader-a-term',
+        'term-never-falls',
+        'commit-never-falls',
+        'nobody-died-alone',
+      )
     })
 
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {

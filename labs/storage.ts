@@ -55,7 +55,7 @@ export default lab(
     withinMs: 900_000,
     proves:
       'Power loss loses no more than the engine permits, and a node with a damaged or missing file never serves wrong or incomplete data.',
-    cluster: {nodesMin: 3, disk: 'lossy', settings: SETTINGS},
+    cluster: {nodesMin: 3, disk: 'lossy', powerLossOptional: true, settings: SETTINGS},
     damages: true,
   },
   async context => {

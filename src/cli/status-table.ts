@@ -6,6 +6,7 @@ import {lossInWords} from '../contracts/facts-in-words.ts'
 import {type ProcessRole, rolesOf, sizeInWords} from '../contracts/layout.ts'
 import {leaderInWords, quorumInWords} from '../contracts/quorum-in-words.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
+import {contractOf} from '../engines/index.ts'
 import {columns, painted} from './terminal.ts'
 
 /** `~/…` for what lies at home. */
@@ -16,6 +17,10 @@ export function tildePath(path: string): string {
 
 const DETAIL_MAX = 14
 
+function clientHeading(snapshot: ClusterSnapshot): string {
+  return contractOf(snapshot).lacks?.['kafka-protocol'] ? 'CLIENT' : 'KAFKA'
+}
+
 /** The table of `cluster up`. */
 export function upTable(snapshot: ClusterSnapshot): string {
   const rows = snapshot.nodes.map(n => [
@@ -25,7 +30,7 @@ export function upTable(snapshot: ClusterSnapshot): string {
     text(n.pid),
     ...listenerCells(snapshot, n),
   ])
-  const table = columns([['NODE', 'ROLE', 'TERM', 'PID', 'KAFKA', 'RAFT'], ...rows], new Set([2, 3]))
+  const table = columns([['NODE', 'ROLE', 'TERM', 'PID', clientHeading(snapshot), 'RAFT'], ...rows], new Set([2, 3]))
   return `${table}\nbootstrap  ${snapshot.bootstrap.join(',')}\ndata       ${tildePath(snapshot.dir)}`
 }
 
@@ -37,7 +42,7 @@ export function statusTable(
 ): string {
   const head = ['NODE', 'STATE', 'ROLE', 'TERM', 'VOTE', 'COMMIT', 'APPLIED', 'LAG', 'PID', 'UP', 'RST']
   const more = o.wide
-    ? ['BATCH', 'SYNC', 'KAFKA', 'RAFT', 'FAULTS']
+    ? ['BATCH', 'SYNC', clientHeading(snapshot), 'RAFT', 'FAULTS']
     : snapshot.nodes.some(n => otherFaults(n).length > 0)
       ? ['FAULTS']
       : []

@@ -73,6 +73,8 @@ export type Action =
       patienceMs?: number
       /** The named point at which the node crashes by itself. */
       at?: string
+      /** Starts the nodes that are down, and kills all of them this long after, whether or not they are ready. */
+      afterStartMs?: number
       /** The kill waits until this is true of the node: `hardstate.term>=3`. */
       when?: string
       /** How long `at` and `when` may take, 30 s; without them, how long a `signal` other than SIGKILL may, 10 s. */

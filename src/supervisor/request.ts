@@ -50,6 +50,7 @@ const ACTIONS: ActionFields = {
     forMs: maybeMs,
     repeat: z.optional(whole(1, 1_000)),
     at: maybeText,
+    afterStartMs: maybeMs,
     when: maybeText,
     waitMs: maybeMs,
     patienceMs: maybeMs,

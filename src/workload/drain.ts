@@ -6,6 +6,7 @@ import type {LogDriver, LogReader} from './clients/driver.ts'
 import type {Recorder} from './recorder.ts'
 
 const AGAIN_MS = 30
+const MISSING_AGAIN_MS = 250
 const WAIT_MS = 50
 /** A log that ends too early is given this long to catch up, if its reader cannot confirm the end. */
 const LAG_MS = 10_000
@@ -17,6 +18,8 @@ export interface DrainWorld<Driver extends LogDriver = LogDriver> {
   signal: AbortSignal
   /** The cluster is up, no broker knows the topic, and the lab has not asked to delete it. */
   isTopicMissing(topic: string): Promise<boolean>
+  /** A topic that is missing for this long without interruption is lost. Default: it is awaited to the time limit. */
+  missingForMs?: number
 }
 
 /**
@@ -39,6 +42,8 @@ export async function drain(
   let from: number | undefined
   let lagsUntilMs: number | undefined
   let error: string | undefined
+  let missingSinceMs: number | undefined
+  const isMissing = async (): Promise<boolean> => error === 'UNKNOWN_TOPIC_OR_PARTITION' && world.isTopicMissing(topic)
   while (now() < untilMs && !signal.aborted) {
     let operation: Operation | undefined
     try {
@@ -67,6 +72,7 @@ export async function drain(
       from = next
       reassigned = undefined
       error = undefined
+      missingSinceMs = undefined
       if (next >= Math.max(end, highWatermark)) return
       if (records.length === 0) await after(AGAIN_MS)
     } catch (thrown) {
@@ -75,10 +81,14 @@ export async function drain(
       // The node that it asked first may be cut off and know nothing, so a new reader picks another at random.
       if (reader) await clients.drop(reader)
       reader = undefined
-      await after(AGAIN_MS)
+      if (world.missingForMs !== undefined) {
+        missingSinceMs = (await isMissing()) ? (missingSinceMs ?? now()) : undefined
+        if (now() - (missingSinceMs ?? Infinity) >= world.missingForMs) break
+      }
+      await after(missingSinceMs === undefined ? AGAIN_MS : MISSING_AGAIN_MS)
     }
   }
-  if (error !== 'UNKNOWN_TOPIC_OR_PARTITION' || signal.aborted || !(await world.isTopicMissing(topic))) return
+  if (signal.aborted || !(await isMissing())) return
   const missing = history.invoke({...what, from: 0, reassigned: true, topicMissing: true})
   history.read(missing, [], 0, committed && {next: 0, lastStable: 0})
 }

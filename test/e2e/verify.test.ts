@@ -37,6 +37,7 @@ describe('verify recovery', () => {
       ['crash during an election', /^n\d as (candidate|leader) of term \d+$/],
       ['crash during a snapshot', /^n\d at snapshot\.rename\.before$/],
       ['all killed, all restarted', /^leader after \d+\.\d s$/],
+      ['all killed during recovery', /^last kill \d+ ms into the start$/],
       ['every acknowledged write', /^[\d,]+ acknowledged: 0 lost, 0 duplicated, 0 reordered$/],
     ]
     for (const [i, [title, note]] of steps.entries()) {

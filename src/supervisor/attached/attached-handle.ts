@@ -87,7 +87,7 @@ export class AttachedHandle extends NodeHandle {
   refuses(action: Action): string | undefined {
     if (action.do === 'kill' && action.powerLoss && this.config.unsyncedDir === undefined)
       return "unsynced writes are not tracked on these nodes (use cluster attach --exec start='{lossy} PROGRAM')"
-    const inside = action.do === 'kill' && action.at !== undefined
+    const inside = action.do === 'kill' && (action.at ?? action.afterStartMs) !== undefined
     const needs = NEEDS[action.do]
     if (!needs || inside) return NOT_OURS
     if (action.do === 'kill' && (action.signal ?? 'SIGKILL') !== 'SIGKILL')

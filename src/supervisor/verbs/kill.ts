@@ -30,6 +30,7 @@ export const kill: Verb<'kill'> = {
     if ((action.repeat ?? 1) > 1) return killRepeatedly(action, cluster, order)
     if (action.when !== undefined) return killWhen(action, action.when, cluster, order)
     if (action.at !== undefined) return killAtPoint(action, action.at, cluster, order)
+    if (action.afterStartMs !== undefined) return killStarting(action, action.afterStartMs, cluster, order)
     return killNow(action, cluster, order)
   },
 }
@@ -132,6 +133,20 @@ async function whatFollows(
   const afterMs = performance.now() - orderedMs
   if (next) say({fact: 'new leader', node: next.node.config.node, term: next.term, afterMs, ...counts})
   else if (patienceMs > 0) say({fact: 'no new leader', group, forMs: patienceMs, ...counts})
+}
+
+/** Interrupts the recovery of a broker that has no crash points. */
+async function killStarting(action: Kill, afterMs: number, cluster: Cluster, order: Order): Promise<Outcome> {
+  const who = await cluster.chosen(action.who)
+  const down = who.filter(n => !n.running)
+  for (const {node} of down.map(n => n.config))
+    cluster.journal.add('node', `n${node} start, to be killed after ${formatDuration(afterMs)}`, {node})
+  const booted = allDone(down.map(n => cluster.boot(n)))
+  const spawned = cluster.until(() => down.every(n => n.running) || undefined, MOMENT_MS)
+  await Promise.all([setTimeout(afterMs), Promise.race([spawned, booted])])
+  const killed = await killNow({...action, who: {nodes: who.map(n => n.config.node)}}, cluster, order)
+  await booted
+  return killed
 }
 
 /** They die by themselves, at that point. */

@@ -20,6 +20,8 @@ import type {LabCluster} from './cluster.ts'
 import {MalformedAnswers} from './malformed-answers.ts'
 
 const CREATE_MS = 10_000
+/** A metadata leader gets this long to apply its log, and to find a topic in it. */
+const MISSING_MS = 10_000
 
 /** How a lab's workloads reach the cluster, and what they can do there. */
 export interface LabClients extends Support {
@@ -33,6 +35,7 @@ export interface LabClients extends Support {
   /** The addresses of the nodes that serve clients and are not paused. */
   bootstrap(): string[]
   isTopicMissing(topic: string): Promise<boolean>
+  missingForMs?: number
   /** Present if the log client has broken its contract. The run must then not pass. */
   violation(): Judgement | undefined
   /** Observations for the report that are no verdicts. */
@@ -80,6 +83,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
         : new KafkaDriver(bootstrap, access),
     // With an own client there is no second source, so its report counts if a quorum is running without faults.
     isTopicMissing: async topic => (own ? isServing(cluster.snapshot()) : cluster.isTopicMissing(topic)),
+    missingForMs: own && (cluster.has('raft-state') ? MISSING_MS : cluster.failoverTimeoutMs),
     violation: () =>
       source?.violation === undefined
         ? undefined
@@ -117,8 +121,9 @@ function whyNoBackground({acks, isScratch, syncsOnlyWith}: LabCluster): string |
   return undefined
 }
 
-function isServing({nodes, quorum}: ClusterSnapshot): boolean {
+function isServing({health, nodes, quorum}: ClusterSnapshot): boolean {
   const up = nodes.filter(n => n.state === 'up')
+  if (health === 'NO LEADER') return false
   return up.filter(n => !n.observer).length >= quorum && up.every(n => n.faults.length === 0)
 }
 

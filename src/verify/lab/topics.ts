@@ -78,7 +78,7 @@ export class LabTopics implements Topics {
     this.#now = o.now
     this.#creates = o.creates
     this.#keep = o.keep
-    this.#reading = {...o, clients: o.clients.driver(), isTopicMissing: o.clients.isTopicMissing}
+    this.#reading = {...o, ...o.clients, clients: o.clients.driver()}
   }
 
   get replicas(): number {

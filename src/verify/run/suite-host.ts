@@ -45,6 +45,7 @@ import {Story} from '../lab/story.ts'
 import {LabTopics} from '../lab/topics.ts'
 import {LabStopped, TrialRun} from '../lab/trial.ts'
 import {LabVisitor} from '../lab/visitor.ts'
+import {withDisks} from './disks.ts'
 import type {HostLine, HostRequest, NumberedVerdict} from './host-protocol.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import {settingsInForce, settingsReport} from './settings-in-force.ts'
@@ -85,8 +86,8 @@ async function onCluster(
   times: Record<string, number>,
 ): Promise<Omit<Extract<HostLine, {say: 'end'}>, 'say'>> {
   const beganMs = now()
-  const powerLoss = request.powerLoss === true || lab.about.cluster?.disk === 'lossy'
-  const [up, codecs] = await Promise.all([cluster({...request, powerLoss}, lab, signal), allCodecs()])
+  const start = (powerLoss: boolean): ReturnType<typeof cluster> => cluster({...request, powerLoss}, lab, signal)
+  const [{up, powerLoss, whyNot}, codecs] = await Promise.all([withDisks(request, lab.about, start), allCodecs()])
   times.upMs = Math.round(now() - beganMs)
   const {client, snapshot} = up
   const contract = contractOf(snapshot)
@@ -110,7 +111,7 @@ async function onCluster(
     codecs,
   })
   const clients = await labClients(labCluster)
-  labCluster.addLacks(clients.unsupported)
+  labCluster.addLacks({...clients.unsupported, 'power-loss': whyNot})
   const {access, addressOf} = clients
   /** Of a cluster of somebody's own, once it is held. */
   let made: MadeTopics | undefined

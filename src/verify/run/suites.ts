@@ -76,7 +76,7 @@ export const SUITES: readonly Suite[] = [
     name: 'storage',
     proves: 'power loss, bit flips and missing files never cause silent data loss',
     needs: 'a cluster of its own, with disks that lose what was not synced: it damages files',
-    requires: ['acks-all', 'power-loss'],
+    requires: ['acks-all'],
   },
   {
     name: 'power-loss',
