@@ -343,7 +343,7 @@ export default lab(
     let startMs = 0
     const startAll = async (): Promise<CompletedAction> => {
       const started = await cluster.start({role: 'all'})
-      startMs = started.doneAtMs - started.atMs
+      startMs = Math.max(...started.did.map(node => node.afterMs ?? 0))
       return started
     }
     await step({title: 'all killed, all restarted', needsLeader: false}, async () => {

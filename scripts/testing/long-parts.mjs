@@ -44,6 +44,7 @@ export const PARTS = {
     about: 'wal verify against Apache Kafka, on damaged data directories',
     files: ['test/kafka-volume/differential.test.ts', 'test/kafka-volume/memory.test.ts'],
   },
+  nats: {about: 'real NATS servers; needs Go', files: ['test/e2e/nats.test.ts']},
   ordinary: {about: 'every suite on clusters of many kinds', shards: 8, files: ['test/e2e/ordinary.test.ts']},
   busy: {about: 'starts and verdicts on a starved machine'},
   'mutant-tools': {

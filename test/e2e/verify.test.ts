@@ -22,7 +22,7 @@ const failing = (r: Report) => verdicts(r).filter(v => v.result === 'fail')
 describe('verify recovery', () => {
   it('the sound build passes every check, and says so as the README does', async () => {
     const done = await home.run(['verify', 'recovery', '--seed', SEED])
-    expect(`${done.stdout}\n${done.stderr}`).toMatch(/92 passed, 0 failed, 0 unknown/)
+    expect(`${done.stdout}\n${done.stderr}`).toMatch(/100 passed, 0 failed, 0 unknown/)
     expect(done.code).toBe(0)
     expect(done.stderr).toBe('')
     const lines = done.stdout.trimEnd().split('\n')
@@ -45,12 +45,12 @@ describe('verify recovery', () => {
       expect(line).toMatch(new RegExp(`^PASS {2}${3 + i} {2}${title.padEnd(28)} {2}\\d+ checks +\\d+\\.\\d s`))
       expect(line.replace(/^.* checks +\S+ s */, '')).toMatch(note)
     }
-    expect(lines[9]).toBe('      BEFORE (disk)             AFTER (node)')
+    expect(lines[10]).toBe('      BEFORE (disk)             AFTER (node)')
     for (const n of [1, 2, 3])
-      expect(lines[9 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
-    expect(lines[13]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
-    expect(lines[14]).toMatch(
-      /^92 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
+      expect(lines[10 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
+    expect(lines[14]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
+    expect(lines[15]).toMatch(
+      /^100 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
     )
     const r = report()
     expect(r).toMatchObject({result: 'pass', exitCode: 0, seed: SEED, interrupted: false, suite: 'recovery', phase: 4})

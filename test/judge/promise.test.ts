@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {attachedContract} from '../../src/engines/attached/contract.ts'
+import {nats} from '../../src/engines/built-in.ts'
 import {coordinatorPartition} from '../../src/judge/promise/coordinator-partition.ts'
 import {recordCounts, recordCountsLine} from '../../src/judge/record-counts.ts'
 import {outcomeOf} from '../../src/judge/verdict.ts'
@@ -300,5 +301,38 @@ describe('a promise that survives one node', () => {
   it('still permits a loss with all nodes, or with acks=1', () => {
     expect(lost(written().fault(20, POWER, ALL), strict)).toBe('lost')
     expect(lost(new Incident().send(10, 'a', 0, {acks: 1}).fault(20, POWER, [1]), strict)).toBe('lost')
+  })
+})
+
+describe('NATS', () => {
+  const of = (settings = {}) => {
+    const {rules, lacks} = nats.contract
+    const promise = promiseOf({
+      name: undefined,
+      rules,
+      lacked: lackedForSync(rules, settings),
+      inSyncMin: 2,
+      topicOrders: [],
+    })
+    return {...about, engine: nats.contract, lacks, promise}
+  }
+
+  it.each([
+    [POWER, ALL, {}, true],
+    [POWER, [1], {}, false],
+    ['kill', ALL, {}, false],
+    [POWER, ALL, {sync_interval: 'always'}, false],
+    [POWER, ALL, {'jetstream.sync_interval': 'always'}, false],
+  ])('may lose a stream by %s on %j with %j: %s', (fault, nodes, settings, permitted) => {
+    const verdict = written().fault(20, fault, nodes).final(30, [], {topicMissing: true}).check('H1', of(settings))
+    expect(verdict.loss?.permitted).toBe(permitted)
+  })
+
+  it.each([
+    [1, 'pass'],
+    [2, 'fail'],
+  ])('may report an old end only after a fault on the leader: n%i, %s', (node, result) => {
+    const incident = written().read(11, ['a']).fault(12, 'kill', [node]).read(13, []).final(30, ['a'])
+    expect(incident.check('H10', of()).result).toBe(result)
   })
 })

@@ -1,4 +1,5 @@
 import {expect, it} from 'vitest'
+import {nats} from '../../src/engines/built-in.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import type {EvidenceSet, GroupReading} from '../../src/judge/evidence.ts'
@@ -35,4 +36,16 @@ it.each([
   const first = {term: 3, vote: 1, commit: 7}
   const disks = [disk(2, {groups: [read(first)]}), disk(2, {groups: [read(later, first)]})]
   expect([result('D5', {disks: disks.slice(1)}), result('D9', {disks})]).toEqual([expected, expected])
+})
+
+it('checks the votes of a partition that is a Raft group', () => {
+  const logs = (vote: number) => [
+    {group: METADATA, items: []},
+    {group: 'plain/0', items: []},
+    {group: 't/0', hardState: {term: 3, vote, file: 'tav', at: 0, bytes: 0}, items: []},
+  ]
+  const groups = ownReadings(logs(2), ownReadings(logs(1)))
+  expect(groups.map(g => g.group)).toEqual([METADATA, 't/0'])
+  const of = {...about, engine: nats.contract, lacks: nats.contract.lacks}
+  expect(runCheck(CHECKS.get('D5')!, evidence({disks: [disk(2, {groups})]}), of, '').result).toBe('fail')
 })

@@ -11,7 +11,7 @@ const refuse = (type: string) => () => Promise.reject({type})
 const EMPTY = {records: [], highWatermark: 0, next: 0}
 
 /** What the stored history says of one acknowledged record, after a final read through this reader. */
-async function readBack(reader: object, isMissing = false) {
+async function readBack(reader: object, isMissing = false, missingForMs?: number) {
   const dir = mkdtempSync(join(tmpdir(), 'chronik-drain-'))
   let ms = 0
   const now = () => ++ms
@@ -20,7 +20,7 @@ async function readBack(reader: object, isMissing = false) {
     history.acknowledged(history.invoke({process: 'p', do: 'send', topic: 't', partition: 0, value: 'a'}), 0)
     const clients = {reader: async () => ({logStart: async () => 0, ...reader}), drop: async () => {}} as never
     const world = {history, clients, now, signal: new AbortController().signal, isTopicMissing: async () => isMissing}
-    await drain(world, {topic: 't', partition: 0, from: 0}, {withinMs: 8})
+    await drain({...world, missingForMs}, {topic: 't', partition: 0, from: 0}, {withinMs: missingForMs ? 100 : 8})
     const {lost, unread} = recordCounts(readHistoryFile(join(dir, 'history.jsonl')))
     return lost ? 'lost' : unread ? 'unread' : 'there'
   } finally {
@@ -39,6 +39,14 @@ describe('the final read', () => {
     const responses = [EMPTY, {records: [{offset: 0, value: 'a'}], highWatermark: 1, next: 1}]
     expect(await readBack({fetch: async () => responses.shift(), logEnd})).toBe('there')
     expect(await readBack({fetch: async () => EMPTY, logEnd})).toBe('unread')
+  })
+
+  it('stops waiting for a topic that stays missing, unless another error interrupts that', async () => {
+    const [missing, down] = [refuse('UNKNOWN_TOPIC_OR_PARTITION'), refuse('ECONNREFUSED')]
+    const fetch = async () => ({records: [{offset: 0, value: 'a'}], highWatermark: 1, next: 1})
+    const after = (...errors: Array<typeof down>) => readBack({fetch, logStart: () => errors.shift()?.() ?? 0}, true, 2)
+    expect(await after(missing, missing)).toBe('lost')
+    expect(await after(missing, down, missing)).toBe('there')
   })
 
   it('finds a topic gone only when the brokers say so, and all of them', async () => {

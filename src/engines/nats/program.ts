@@ -32,7 +32,10 @@ export async function releaseOfServer(program: string): Promise<string> {
   return release
 }
 
-export async function install({options: {release = LATEST_RELEASE}, log}: InstallContext): Promise<{home: string}> {
+export async function install({
+  options: {release = LATEST_RELEASE},
+  log,
+}: Pick<InstallContext, 'options' | 'log'>): Promise<{home: string}> {
   requireSupported(release)
   const program = installedPath(release)
   const home = dirname(program)

@@ -107,7 +107,7 @@ function rangeOf(items: Replica[List]): {first: number; last: number} {
   return {first, last}
 }
 
-/** Replicas that could not be compared are not known to be equal. Compacted entries can be compared by their records. */
+/** Replicas that could not be compared are not known to be equal. Records stand in for compacted entries. */
 function exitOf({list, sides, verdict}: Comparison): ExitCode {
   if (verdict === 'DIVERGED') return EXIT.failed
   const hasRecords = list === 'entries' && sides.every(side => side.records.size > 0)

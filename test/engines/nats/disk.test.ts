@@ -1,0 +1,161 @@
+// test/fixtures/nats/README.md says what the store holds.
+import {appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {engineInspector} from '../../../src/cli/wal/engine/index.ts'
+import {nats} from '../../../src/engines/built-in.ts'
+import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
+import {engineOfFiles} from '../../../src/engines/index.ts'
+import {messagesOf} from '../../../src/engines/nats/disk/blocks.ts'
+import {decompressS2} from '../../../src/engines/nats/disk/s2.ts'
+import {Home, projectRoot} from '../../helpers/chronik.ts'
+
+const FIXTURES = join(projectRoot, 'test/fixtures/nats')
+const ORIGINAL = join(FIXTURES, 'store')
+const STREAM = 'jetstream/$G/streams/my~orders'
+const BLOCK = `${STREAM}/msgs/1.blk`
+const META = 'jetstream/$SYS/_js_/_meta_'
+/** NATS's checksum does not cover this field of a record. */
+const SUBJECT_LENGTH_AT = 20
+const reader = diskReaderOf(nats)!
+
+let copy: string
+beforeEach(() => {
+  copy = mkdtempSync(join(tmpdir(), 'chronik-nats-'))
+  cpSync(ORIGINAL, copy, {recursive: true})
+})
+afterEach(() => rmSync(copy, {recursive: true}))
+
+const logOf = (group: string) => reader(copy, '.').find(log => log.group === group)!
+const items = (kind: string, group = 'my.orders/0') => [...logOf(group).items].filter(item => item.kind === kind)
+const change = (file: string, edit: (bytes: Buffer) => Uint8Array) =>
+  writeFileSync(join(copy, file), edit(readFileSync(join(ORIGINAL, file))))
+const flip = (file: string, at: number, bit = 0) => change(file, b => b.fill(b[at] ^ (1 << bit), at, at + 1))
+const remove = ({file, at, bytes}: {file: string; at: number; bytes: number}) =>
+  change(file, b => Buffer.concat([b.subarray(0, at), b.subarray(at + bytes)]))
+
+async function wal(command: 'verify' | 'diff', paths = [copy], group?: string) {
+  const lines: string[] = []
+  const inspection = {
+    targets: paths,
+    cluster: '',
+    dir: '',
+    group,
+    asJson: false,
+    out: lines.push.bind(lines),
+    json() {},
+  }
+  const inspector = engineInspector(
+    reader,
+    paths.map((path, n) => ({name: 'AB'[n], path})),
+  )
+  return {code: await inspector[command](inspection, false), text: lines.join('\n')}
+}
+
+describe('the reader', () => {
+  it('decodes payloads of every length modulo 32, headers, and bytes that are no text', () => {
+    const values = [...Array.from({length: 36}, (_, n) => `"${'x'.repeat(n)}"`), '"with headers"', '0xff0001']
+    expect(items('Record')).toMatchObject(
+      values.map((v, offset) => ({offset, summary: `seq ${offset + 1} my~orders ${v}`})),
+    )
+    expect(items('Entry').slice(-38)).toMatchObject(values.map(value => ({summary: `message my~orders ${value}`})))
+  })
+
+  it('finds the Raft group of a stream in the snapshot and in the log of the metadata', () => {
+    const groups = reader(copy, '.').map(log => log.hardState && log.group)
+    expect(groups).toEqual(['_meta_/0', 'late/0', 'my.orders/0', 'my.orders/1'])
+    rmSync(join(copy, META, 'msgs/1.blk'))
+    expect([logOf('my.orders/1').hardState, logOf('late/0').hardState]).toEqual([expect.anything(), undefined])
+  })
+
+  it('reads the term and vote that the server reported', () => {
+    const {file, term, vote} = logOf('my.orders/0').hardState!
+    const live = JSON.parse(readFileSync(join(FIXTURES, 'raftz1.json'), 'utf8')).$G[file.split('/').at(-2)!]
+    expect([term, nats.definition!.nodeId!(vote)]).toEqual([live.term, live.voted_for])
+  })
+
+  it('keeps the vote for a server of another cluster', () => {
+    change(`${META}/tav.idx`, bytes => Buffer.concat([bytes.subarray(0, 8), Buffer.from('yrzKKRBu')]))
+    expect(logOf('_meta_/0').hardState).toMatchObject({voteId: 'yrzKKRBu'})
+  })
+
+  it.each([5, 37])('finds a flipped bit of record %i, and reads all other records', offset => {
+    const {at, bytes} = items('Record')[offset]
+    for (let bit = 0; bit < 8 * bytes; bit++) {
+      if (bit >> 3 === SUBJECT_LENGTH_AT) continue
+      flip(BLOCK, at + (bit >> 3), bit & 7)
+      const found = [...messagesOf(join(copy, STREAM), () => true)]
+      expect([found.length, found[offset]], `bit ${bit}`).toMatchObject([38, {problem: 'corrupt', at, bytes}])
+    }
+  })
+
+  it('takes an incomplete record as torn in the newest block only', () => {
+    const {at, bytes} = items('Record')[37]
+    for (const kept of [1, 4, 22, bytes - 1]) {
+      change(BLOCK, all => all.subarray(0, at + kept))
+      expect(items('Problem')).toMatchObject([{problem: 'torn', at}])
+    }
+    writeFileSync(join(copy, STREAM, 'msgs/10.blk'), '')
+    expect(items('Problem')).toMatchObject([{problem: 'corrupt', at}])
+  })
+
+  it('recognises a store from any path in it', () => {
+    for (const path of ['.', 'jetstream', STREAM, BLOCK, META])
+      expect(engineOfFiles(join(copy, path))).toEqual({engine: 'nats'})
+    expect(engineOfFiles(FIXTURES)).toBeUndefined()
+  })
+
+  it('decompresses the repeats of S2, and refuses a copy from before the start', () => {
+    const block = [30, 1 << 2, 0x61, 0x62, 1, 2, (2 << 2) | 1, 0, (5 << 2) | 1, 0, 10]
+    expect(decompressS2(Buffer.from(block)).toString()).toBe('ab'.repeat(15))
+    expect(() => decompressS2(Buffer.from([4, 1, 2]))).toThrow('invalid S2 copy')
+  })
+})
+
+describe('wal verify', () => {
+  it('passes an intact store, with its deleted and erased messages', async () => {
+    expect(await wal('verify')).toEqual({code: 0, text: expect.stringMatching(/^(\d+) files: \1 OK$/m)})
+  })
+
+  it('fails for a corrupt snapshot', async () => {
+    flip(`${META}/snapshots/${readdirSync(join(copy, META, 'snapshots'))[0]}`, 90)
+    expect(await wal('verify')).toEqual({code: 1, text: expect.stringMatching(/CORRUPT.*snap\..*\n +@0 {2}checksum/)})
+  })
+
+  it('fails for a missing entry', async () => {
+    remove(items('Entry')[20])
+    expect(await wal('verify')).toEqual({code: 1, text: expect.stringContaining('missing entries')})
+  })
+
+  it('shows a torn end without failing', async () => {
+    appendFileSync(join(copy, BLOCK), Buffer.alloc(50))
+    expect(await wal('verify')).toEqual({code: 0, text: expect.stringContaining('1 TORN')})
+  })
+
+  it('does not pass what it cannot decode or find', async () => {
+    writeFileSync(join(copy, STREAM, 'msgs/1.key'), '')
+    expect(await wal('verify')).toEqual({code: 3, text: expect.stringContaining('encrypted')})
+    await expect(wal('verify', [copy, FIXTURES])).rejects.toThrow('B has no log')
+    await expect(wal('verify', [copy], 'other/0')).rejects.toThrow('no log of other/0')
+  })
+})
+
+it.each<[string, () => void, number, string]>([
+  ['an equal replica', () => {}, 0, 'records identical from 0 to 37'],
+  ['a replica that lags', () => remove(items('Record')[37]), 0, 'B ends earlier'],
+  ['a missing record', () => remove(items('Record')[9]), 1, 'records identical from 0 to 8; DIVERGED at 9'],
+  ['a wrong subject length', () => flip(BLOCK, SUBJECT_LENGTH_AT), 1, 'DIVERGED at 0'],
+  ['a corrupt record', () => flip(BLOCK, 100), 3, 'B  not read in full'],
+  ['a missing block', () => rmSync(join(copy, BLOCK)), 3, 'no records in common'],
+])('wal diff with %s', async (_, damage, code, text) => {
+  damage()
+  expect(await wal('diff', [ORIGINAL, copy])).toEqual({code, text: expect.stringContaining(text)})
+})
+
+it('wal dump takes a block without --engine', async ({onTestFinished}) => {
+  const home = new Home()
+  onTestFinished(() => rmSync(home.dir, {recursive: true}))
+  const {stdout} = await home.ok('wal', 'dump', join(copy, BLOCK), '--index', '2')
+  expect(stdout).toMatch(/^\S+ {2}my.orders\/0 {2}1.blk\n {2}@79 {2}Record {2}offset 2 {2}seq 3 my~orders "xx"\n$/)
+})

@@ -1,0 +1,158 @@
+import {once} from 'node:events'
+import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {createServer} from 'node:http'
+import type {AddressInfo} from 'node:net'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {describe, expect, it, onTestFinished, vi} from 'vitest'
+import {DEFAULT_SETTINGS} from '../../../src/contracts/node-config.ts'
+import {nats} from '../../../src/engines/built-in.ts'
+import {LeaderReports} from '../../../src/engines/defined/leader-reports.ts'
+import {nodeOf} from '../../../src/engines/defined/node.ts'
+import {settingsOf} from '../../../src/engines/nats/config.ts'
+import {partitionOf, peerId, streamOf} from '../../../src/engines/nats/names.ts'
+import {readStream, type StreamReader} from '../../../src/engines/nats/read.ts'
+import {streamReplicas} from '../../../src/engines/nats/state.ts'
+import {projectRoot} from '../../helpers/chronik.ts'
+
+it.each([
+  ['a.b', 0],
+  ['a-1', 0],
+  ['a', 12],
+])('the stream of %s/%i maps back to it', (topic, partition) => {
+  expect(streamOf({topic, partition})).not.toContain('.')
+  expect(partitionOf(streamOf({topic, partition}))).toEqual({topic, partition})
+})
+
+describe('the configuration', () => {
+  it('advertises only the proxies, and puts each setting into its block', () => {
+    const kafka = {host: '127.0.0.1', port: 100}
+    const config = {
+      node: 1,
+      kafka,
+      doors: nats.ports.doors,
+      peers: [],
+      dataDir: '/a "b',
+      clusterId: 'c',
+      settings: DEFAULT_SETTINGS,
+    }
+    const properties = {sync_interval: '2m', max_payload: '2MB', 'cluster.pool_size': '-1', server_tags: 'a\nport: 1'}
+    expect(
+      nats.definition!.config!(nodeOf(nats.definition!, config, {dir: '/', options: {properties}})),
+    ).toBe(String.raw`server_name: "n1"
+listen: "127.0.0.1:103"
+client_advertise: "127.0.0.1:100"
+http: "127.0.0.1:102"
+max_payload: 2MB
+server_tags: "a\nport: 1"
+jetstream {
+  store_dir: "/a \"b/data"
+  sync_interval: "2m"
+}
+cluster {
+  name: "chronik-c"
+  listen: "127.0.0.1:104"
+  advertise: "127.0.0.1:101"
+  routes: ["nats://127.0.0.1:101"]
+  pool_size: -1
+}
+`)
+  })
+
+  it.each<[Record<string, string>, string]>([
+    [{host: 'x'}, 'assigns the addresses'],
+    [{'cluster.routes': '[]'}, 'assigns the addresses'],
+    [{'websocket.port': '1'}, 'no proxy'],
+    [{'jetstream.store_dir': 'x'}, 'directories'],
+    [{sync: 'always'}, 'sync_interval'],
+    [{sync_interval: 'Always'}, 'expected always'],
+    [{sync_interval: 'always', 'jetstream.sync_interval': '1s'}, 'twice'],
+  ])('refuses %j', (properties, why) => expect(() => settingsOf(properties)).toThrow(why))
+})
+
+it('finds the newest installed release, and refuses one without Raft state', async () => {
+  const cache = mkdtempSync(join(tmpdir(), 'chronik-nats-'))
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    rmSync(cache, {recursive: true})
+  })
+  vi.stubEnv('XDG_CACHE_HOME', cache).stubEnv('PATH', cache)
+  expect(await nats.availability({})).toMatchObject({available: false, next: 'chronik engine install nats'})
+  for (const release of ['2.9.10', '2.10.22']) {
+    const home = join(cache, 'chronik', `nats-${release}`)
+    mkdirSync(home, {recursive: true})
+    writeFileSync(join(home, 'nats-server'), `#!/bin/sh\necho nats-server: v${release}`, {mode: 0o700})
+  }
+  expect((await nats.availability({})).found).toContain('NATS 2.10.22')
+  expect((await nats.availability({release: '2.9.10'})).missing).toContain('does not report its Raft state')
+  expect((await nats.availability({release: '2.11.0'})).next).toBe('chronik engine install nats@2.11.0')
+})
+
+describe('reading a stream', () => {
+  const server = (...stored: number[]): StreamReader => ({
+    async getMessage(_, query) {
+      const seq = 'seq' in query ? stored.find(n => n >= query.seq) : stored.at(-1)
+      return seq ? {seq, string: () => `v${seq}`} : null
+    },
+    info: async () => ({state: {last_seq: stored.at(-1) ?? 0}}),
+  })
+  const result = (end: number, ...seqs: number[]) => ({end, records: seqs.map(n => ({offset: n - 1, value: `v${n}`}))})
+
+  it('shows a gap of any size', async () => {
+    expect(await readStream(server(1, 2, 4, 900), 's', 1)).toEqual(result(900, 2, 4, 900))
+    expect(await readStream(server(), 's', 5)).toEqual(result(0))
+  })
+
+  it('shows no gap where one request reaches a leader that lags', async () => {
+    const flapping: StreamReader = {
+      ...server(),
+      getMessage: (name, query) =>
+        ('seq' in query && query.seq === 2 ? server(1) : server(1, 2, 3)).getMessage(name, query),
+    }
+    expect(await readStream(flapping, 's', 0)).toEqual(result(3, 1))
+    expect(await readStream(flapping, 's', 1)).toEqual(result(1))
+  })
+})
+
+describe('in-sync replicas', () => {
+  /** From the recorded responses of n1, with `edit` applied to those of /raftz. */
+  async function replicas(edit = (text: string) => text) {
+    const recorded = (name: string) => readFileSync(join(projectRoot, `test/fixtures/nats/${name}1.json`), 'utf8')
+    const http = createServer(({url}, response) =>
+      response.end(url?.startsWith('/jsz') ? recorded('jsz') : edit(recorded('raftz'))),
+    )
+    await once(http.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void http.close())
+    const {port} = http.address() as AddressInfo
+    return streamReplicas({host: '127.0.0.1', port}, peerId('n1'), new AbortController().signal)
+  }
+  const inSync = async (edit?: (text: string) => string) =>
+    Object.fromEntries((await replicas(edit)).map(({raft, inSync}) => [raft?.role, inSync.length]))
+
+  it('are those that were heard recently', async () => {
+    expect(await inSync()).toEqual({leader: 3, follower: 1})
+    expect(await inSync(text => text.replace(/"last_seen": *"[^"]+"/g, '"last_seen":"1m0.2s"'))).toEqual({
+      leader: 1,
+      follower: 0,
+    })
+  })
+
+  it('are none while a restarted server has not opened the Raft groups', async () => {
+    expect(await replicas(() => '{}')).toMatchObject(Array(3).fill({leader: null, inSync: []}))
+  })
+
+  it("come from the leader's report of the same term", () => {
+    const reports = new LeaderReports()
+    const report = (number: number, epoch: number, isr: number[]) =>
+      reports.complete({clusterId: 'c', number}, [
+        {topic: 't', partition: 0, leader: 1, replicas: [1, 2, 3], epoch, isr},
+      ])[0].isr
+    expect(report(1, 4, [1, 2])).toEqual([1, 2])
+    expect([report(2, 4, [2]), report(3, 4, [3]), report(2, 4, []), report(2, 5, [2])]).toEqual([
+      [1, 2],
+      [1, 2],
+      [1],
+      [],
+    ])
+  })
+})
