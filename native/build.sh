@@ -1,24 +1,27 @@
 #!/bin/sh
-# Builds the libraries that the package ships, one for each kind of processor. They use nothing of a C library that glibc
-# (since 2.17) and musl do not both have, and name none: each takes that of the program which they are loaded into.
+# Builds the binaries that the package ships, for each processor. The tracer is static. The library uses only what glibc
+# (since 2.17) and musl both have, and names neither: it takes the C library of the program that loads it.
 #
-# The compiler is Zig's, because it compiles for other machines, too: `pip install ziglang`, or another one by ZIG.
-# Only who changes the sources needs it.
+# The compiler is Zig's, because it cross-compiles: `pip install ziglang==0.13.0`, or set ZIG.
 set -e
 cd "$(dirname "$0")"
 : "${ZIG:=python3 -m ziglang}"
 objects=$(mktemp -d)
 trap 'rm -rf "$objects"' EXIT
+shared='journal.c copy.c mappings.c calls.c'
+flags='-O2 -Wall -Wextra -Werror'
 for cpu in x64:x86_64 arm64:aarch64; do
   target="-target ${cpu#*:}-linux-gnu.2.17"
-  for part in journal calls; do
-    $ZIG cc $target -c -fPIC -O2 -fno-stack-protector -fvisibility=hidden -Wall -Wextra -Werror \
-      -o "$objects/$part.o" "$part.c"
+  for source in $shared preload.c; do
+    $ZIG cc $target $flags -c -fPIC -fno-stack-protector -fvisibility=hidden -o "$objects/$source.o" "$source"
   done
-  # Moved into place: a broker may be running with the one before.
-  $ZIG cc $target -shared -nostdlib -s -o "$objects/library" "$objects/journal.o" "$objects/calls.o"
+  # Not by `cc`, which would add and export its own memcpy and maths functions.
+  $ZIG ld.lld -shared -s -z now --eh-frame-hdr -o "$objects/library" "$objects"/*.o
+  $ZIG cc -target "${cpu#*:}-linux-musl" $flags -static -s -DTRACER -o "$objects/tracer" $shared filter.c tracer.c launch.c
+  # Moved into place: a broker may be running with the ones before.
   mv "$objects/library" "unsynced-${cpu%:*}.so"
+  mv "$objects/tracer" "tracer-${cpu%:*}"
 done
-# A test compares these sums, so that changed sources cannot ship with old libraries.
-shasum -a 256 *.c *.h unsynced-*.so > SHA256SUMS
-ls -l unsynced-*.so
+# A test compares these sums, so that changed sources cannot ship with old binaries.
+shasum -a 256 build.sh *.c *.h unsynced-*.so tracer-* > SHA256SUMS
+ls -l unsynced-*.so tracer-*

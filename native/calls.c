@@ -1,256 +1,278 @@
 /*
- * Loaded with LD_PRELOAD, this stands before the calls of the C library that change files: what undoing them needs is kept
- * first (journal.h). Calls on files elsewhere, on sockets and pipes go straight on.
+ * What each system call means for the journal. filter.c has to list the same calls.
  *
  * sync_file_range is not here: it promises nothing about what a power loss leaves.
  */
 #define _GNU_SOURCE
-#include "journal.h"
-#include <errno.h>
-#include <fcntl.h>
-#include <stdarg.h>
-#include <stdio.h>
+#include "calls.h"
+#include "mappings.h"
+#include "system.h"
+#include <linux/aio_abi.h>
 #include <sys/mman.h>
-#include <sys/sendfile.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/uio.h>
-#include <unistd.h>
 
-/* What is not static from here on is what the program calls. */
-#pragma GCC visibility push(default)
+/** Instead of an offset: that of the descriptor. */
+#define HERE (-1)
+#define WRITE_SYNCS 6         /* RWF_DSYNC, RWF_SYNC */
+#define WRITE_APPENDS 0x10    /* RWF_APPEND */
+#define WRITE_IN_PLACE 0x20   /* RWF_NOAPPEND */
+#define SHIFTS_BYTES (8 | 32) /* FALLOC_FL_COLLAPSE_RANGE, FALLOC_FL_INSERT_RANGE */
+#define EXCHANGES 2           /* RENAME_EXCHANGE */
+#define RING_POLLS 2          /* IORING_SETUP_SQPOLL */
+#define VECTORS_MAX 1024
 
-#define CHANGES(begin, call) \
-  do { \
-    struct change c; \
-    begin; \
-    long result = call; \
-    has_written(&c, result); \
-    return result; \
-  } while (0)
+/** Resources for `may_begin`, besides the slots of files. */
+static char all_names, all_files;
 
-static uint64_t bytes_of(const struct iovec *parts, int count) {
+static int borrow(struct call *call, int fd) { return call->borrowed = fd < 0 ? -1 : borrow_fd(call, fd); }
+
+/** Opens a path of the caller until the call has ended. */
+LARGE_FRAME static int open_path(struct call *call, int dir, long address) {
+  char path[PATH_BYTES];
+  if (!read_path(call, address, path)) return -1;
+  int from = borrow_fd(call, *path == '/' ? AT_FDCWD : dir);
+  call->opened = sys(SYS_openat, from, path, O_PATH | O_CLOEXEC);
+  release_fd(from);
+  return call->opened;
+}
+
+/** `placed` for a path of the caller. */
+static int resolve(struct call *call, int dir, long address, char *out) {
+  char path[PATH_BYTES];
+  if (!read_path(call, address, path)) return 0;
+  int from = borrow_fd(call, *path == '/' ? AT_FDCWD : dir);
+  int is_watched = placed(from, path, out);
+  release_fd(from);
+  return is_watched;
+}
+
+static enum effect changes(struct call *call, int own_fd) {
+  if (own_fd < 0 || !begin_change(&call->change, own_fd)) return NO_EFFECT;
+  return may_begin(call, call->change.slot, 1) ? CHANGES : MUST_WAIT;
+}
+
+LARGE_FRAME static uint64_t vector_bytes(struct call *call, long address, unsigned count) {
+  struct iovec parts[VECTORS_MAX];
   uint64_t bytes = 0;
-  for (int i = 0; i < count; i++) bytes += parts[i].iov_len;
+  if (count > VECTORS_MAX || !read_memory(call, address, parts, count * sizeof *parts)) return 0;
+  while (count) bytes += parts[--count].iov_len;
   return bytes;
 }
 
-ssize_t write(int fd, const void *from, size_t bytes) {
-  CHANGES(will_write(&c, fd, HERE, bytes), syscall(SYS_write, fd, from, bytes));
+/** `count` is a number of bytes, or of the buffers at `vector`. `how`: the flags of pwritev2. */
+static enum effect writes(struct call *call, int fd, int64_t at, long vector, uint64_t count, int how) {
+  enum effect effect = changes(call, borrow(call, fd));
+  if (effect != CHANGES) return effect;
+  uint64_t offset = at;
+  long flags = fd_flags(call, fd, at == HERE ? &offset : 0);
+  if (flags < 0) return effect;
+  if ((how & WRITE_APPENDS) || ((flags & O_APPEND) && !(how & WRITE_IN_PLACE))) offset = call->change.size;
+  call->change.syncs = (flags & O_DSYNC) || (how & WRITE_SYNCS);
+  will_write(&call->change, offset, vector ? vector_bytes(call, vector, count) : count);
+  return effect;
 }
 
-ssize_t writev(int fd, const struct iovec *parts, int count) {
-  CHANGES(will_write(&c, fd, HERE, bytes_of(parts, count)), syscall(SYS_writev, fd, parts, count));
+static enum effect copies(struct call *call, int fd, long offset_address, uint64_t bytes) {
+  int64_t at = HERE;
+  if (offset_address && !read_memory(call, offset_address, &at, sizeof at)) return NO_EFFECT;
+  return writes(call, fd, at, 0, bytes, 0);
 }
 
-#define PWRITE(name) \
-  ssize_t name(int fd, const void *from, size_t bytes, off_t at) { \
-    CHANGES(will_write(&c, fd, at, bytes), syscall(SYS_pwrite64, fd, from, bytes, at)); \
-  }
-PWRITE(pwrite)
-PWRITE(pwrite64)
-
-#define PWRITEV(name) \
-  ssize_t name(int fd, const struct iovec *parts, int count, off_t at) { \
-    CHANGES(will_write(&c, fd, at, bytes_of(parts, count)), syscall(SYS_pwritev, fd, parts, count, at, 0)); \
-  }
-PWRITEV(pwritev)
-PWRITEV(pwritev64)
-
-#define PWRITEV2(name) \
-  ssize_t name(int fd, const struct iovec *parts, int count, off_t at, int flags) { \
-    struct change c; \
-    will_write(&c, fd, flags & 0x10 /* RWF_APPEND */ ? (int64_t)syscall(SYS_lseek, fd, 0, SEEK_END) : at, bytes_of(parts, count)); \
-    if (flags & 6 /* RWF_DSYNC, RWF_SYNC */) c.syncs = 1; \
-    long result = syscall(SYS_pwritev2, fd, parts, count, at, 0, flags); \
-    has_written(&c, result); \
-    return result; \
-  }
-PWRITEV2(pwritev2)
-PWRITEV2(pwritev64v2)
-
-#define SENDFILE(name) \
-  ssize_t name(int to, int from, off_t *at, size_t bytes) { \
-    CHANGES(will_write(&c, to, HERE, bytes), syscall(SYS_sendfile, to, from, at, bytes)); \
-  }
-SENDFILE(sendfile)
-SENDFILE(sendfile64)
-
-ssize_t copy_file_range(int from, off_t *at, int to, off_t *into, size_t bytes, unsigned flags) {
-  CHANGES(will_write(&c, to, into ? *into : HERE, bytes), syscall(SYS_copy_file_range, from, at, to, into, bytes, flags));
+static enum effect cuts(struct call *call, int own_fd, uint64_t at) {
+  enum effect effect = changes(call, own_fd);
+  if (effect == CHANGES) will_cut(&call->change, at);
+  return effect;
 }
 
-ssize_t splice(int from, off_t *at, int to, off_t *into, size_t bytes, unsigned flags) {
-  CHANGES(will_write(&c, to, into ? *into : HERE, bytes), syscall(SYS_splice, from, at, to, into, bytes, flags));
+static enum effect allocates(struct call *call, int fd, int mode, uint64_t at, uint64_t bytes) {
+  if (mode & SHIFTS_BYTES) return cuts(call, borrow(call, fd), at);
+  enum effect effect = changes(call, borrow(call, fd));
+  if (effect != CHANGES) return effect;
+  call->change.resizes = 1;
+  will_write(&call->change, at, bytes);
+  return effect;
 }
 
-#define FTRUNCATE(name) \
-  int name(int fd, off_t bytes) { CHANGES(will_cut(&c, fd, bytes), syscall(SYS_ftruncate, fd, bytes)); }
-FTRUNCATE(ftruncate)
-FTRUNCATE(ftruncate64)
-
-static int cut_at(const char *path, off_t bytes) {
-  int fd = watching() ? syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0) : -1;
-  struct change c = {0, 0, 0};
-  if (fd >= 0) will_cut(&c, fd, bytes);
-  long result = syscall(SYS_truncate, path, bytes);
-  has_written(&c, result);
-  int error = errno;
-  if (fd >= 0) syscall(SYS_close, fd);
-  errno = error;
-  return result;
-}
-int truncate(const char *path, off_t bytes) { return cut_at(path, bytes); }
-int truncate64(const char *path, off_t bytes) { return cut_at(path, bytes); }
-
-/** A piece that is taken out or put in moves all that comes after it. */
-#define FALLOCATE(name) \
-  int name(int fd, int mode, off_t at, off_t bytes) { \
-    int moves = mode & (8 | 32); \
-    CHANGES(moves ? will_cut(&c, fd, at) : will_write(&c, fd, at, bytes), syscall(SYS_fallocate, fd, mode, at, bytes)); \
-  }
-FALLOCATE(fallocate)
-FALLOCATE(fallocate64)
-
-#define POSIX_FALLOCATE(name) \
-  int name(int fd, off_t at, off_t bytes) { return fallocate(fd, 0, at, bytes) == 0 ? 0 : errno; }
-POSIX_FALLOCATE(posix_fallocate)
-POSIX_FALLOCATE(posix_fallocate64)
-
-#define SYNCS(name, fd, call) \
-  do { \
-    struct sync s; \
-    will_sync(&s, fd); \
-    long result = call; \
-    has_synced(&s, result); \
-    return result; \
-  } while (0)
-
-int fsync(int fd) { SYNCS(fsync, fd, syscall(SYS_fsync, fd)); }
-int fdatasync(int fd) { SYNCS(fdatasync, fd, syscall(SYS_fdatasync, fd)); }
-
-#define SYNCS_ALL(fd, call) \
-  struct sync_all s; \
-  will_sync_all(&s, fd); \
-  long result = call; \
-  has_synced_all(&s, result)
-
-void sync(void) { SYNCS_ALL(-1, syscall(SYS_sync)); }
-int syncfs(int fd) {
-  SYNCS_ALL(fd, syscall(SYS_syncfs, fd));
-  return result;
+static enum effect syncs(struct call *call, const struct extent *extents, int count) {
+  for (int i = 0; i < count; i++)
+    if (!may_begin(call, slot_of(extents[i].fd), 0)) return MUST_WAIT;
+  call->syncs.count = 0;
+  for (int i = 0; i < count; i++)
+    call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to);
+  return call->syncs.count ? SYNCS : NO_EFFECT;
 }
 
-int msync(void *at, size_t bytes, int flags) {
-  int fd = flags & MS_SYNC ? file_mapped_at(at) : -1;
-  if (fd < 0) return syscall(SYS_msync, at, bytes, flags);
-  SYNCS(msync, fd, syscall(SYS_msync, at, bytes, flags));
+static enum effect syncs_all(struct call *call, int own_fd) {
+  if (!may_begin(call, &all_files, 1)) return MUST_WAIT;
+  return will_sync_all(&call->sync_all, own_fd) ? SYNCS_ALL : NO_EFFECT;
 }
 
-static void *map(void *at, size_t bytes, int may, int flags, int fd, off_t from) {
-  void *result = (void *)syscall(SYS_mmap, at, bytes, may, flags, fd, from);
-  int is_shared = (flags & MAP_TYPE) == MAP_SHARED || (flags & MAP_TYPE) == 3 /* MAP_SHARED_VALIDATE */;
-  if (fd >= 0 && is_shared && (may & PROT_WRITE) && result != MAP_FAILED) mapped(fd, result, bytes);
-  return result;
-}
-void *mmap(void *at, size_t bytes, int may, int flags, int fd, off_t from) { return map(at, bytes, may, flags, fd, from); }
-void *mmap64(void *at, size_t bytes, int may, int flags, int fd, off_t from) { return map(at, bytes, may, flags, fd, from); }
+/** Whether mprotect could make a mapping of a watched file writable for the first time. */
+static int has_read_only_mapping;
 
-int munmap(void *at, size_t bytes) {
-  unmapped(at, bytes);
-  return syscall(SYS_munmap, at, bytes);
+static enum effect maps(struct call *call, int protection, int flags, int fd) {
+  if (!(flags & MAP_SHARED) || (flags & MAP_ANONYMOUS) || borrow(call, fd) < 0) return NO_EFFECT;
+  if ((fd_flags(call, fd, 0) & O_ACCMODE) != O_RDWR || !will_map(call->borrowed, protection & PROT_WRITE)) return NO_EFFECT;
+  if (!(protection & PROT_WRITE)) has_read_only_mapping = 1;
+  return MAPS;
 }
 
-static int opened(int dir, const char *path, int flags, mode_t mode) {
-  char name[PATH_BYTES];
-  struct file file;
-  int is_plain = !(flags & (O_CREAT | O_TRUNC)) || (flags & O_TMPFILE) == O_TMPFILE;
-  if (is_plain || !watching() || !placed(dir, path, name)) return syscall(SYS_openat, dir, path, flags, mode);
-  if (look(AT_FDCWD, name, 0, &file) != 0) {
-    if (!(flags & O_CREAT)) return syscall(SYS_openat, dir, path, flags, mode);
-    uint64_t number = will_change_name('c', name, 0);
-    long fd = syscall(SYS_openat, dir, path, flags, mode);
-    name_changed(number, fd);
-    if (fd >= 0) created(fd);
-    return fd;
-  }
-  int is_cut = (flags & O_TRUNC) && (file.mode & S_IFMT) == S_IFREG;
-  int before = is_cut ? syscall(SYS_openat, AT_FDCWD, name, O_RDONLY | O_CLOEXEC, 0) : -1;
-  struct change c = {0, 0, 0};
-  if (before >= 0) will_cut(&c, before, 0);
-  long fd = syscall(SYS_openat, dir, path, flags, mode);
-  has_written(&c, fd);
-  int error = errno;
-  if (before >= 0) syscall(SYS_close, before);
-  errno = error;
-  return fd;
+static enum effect protects(struct call *call, long address, uint64_t bytes, int protection) {
+  struct extent extents[EXTENTS];
+  if (!has_read_only_mapping || !(protection & PROT_WRITE)) return NO_EFFECT;
+  for (int i = mapped_at(call->thread, address, bytes, extents, EXTENTS); i > 0; i--) will_map(extents[i - 1].fd, 1);
+  return NO_EFFECT;
 }
 
-#define MODE(after) \
-  mode_t mode = 0; \
-  if (flags & (O_CREAT | O_TMPFILE)) { \
-    va_list more; \
-    va_start(more, after); \
-    mode = va_arg(more, int); \
-    va_end(more); \
-  }
-int open(const char *path, int flags, ...) { MODE(flags) return opened(AT_FDCWD, path, flags, mode); }
-int open64(const char *path, int flags, ...) { MODE(flags) return opened(AT_FDCWD, path, flags | O_LARGEFILE, mode); }
-int openat(int dir, const char *path, int flags, ...) { MODE(flags) return opened(dir, path, flags, mode); }
-int openat64(int dir, const char *path, int flags, ...) { MODE(flags) return opened(dir, path, flags | O_LARGEFILE, mode); }
-int __open_2(const char *path, int flags) { return opened(AT_FDCWD, path, flags, 0); }
-int __open64_2(const char *path, int flags) { return opened(AT_FDCWD, path, flags | O_LARGEFILE, 0); }
-int __openat_2(int dir, const char *path, int flags) { return opened(dir, path, flags, 0); }
-int __openat64_2(int dir, const char *path, int flags) { return opened(dir, path, flags | O_LARGEFILE, 0); }
-int creat(const char *path, mode_t mode) { return opened(AT_FDCWD, path, O_CREAT | O_WRONLY | O_TRUNC, mode); }
-int creat64(const char *path, mode_t mode) { return creat(path, mode); }
-
-/** One name comes or goes. */
-static int changes_name(char what, int dir, const char *path, int adds, long number, long a, long b, long c, long d, long e) {
-  char name[PATH_BYTES];
-  struct file file;
-  uint64_t count = 0;
-  if (watching() && placed(dir, path, name) && (look(AT_FDCWD, name, AT_SYMLINK_NOFOLLOW, &file) != 0) == adds)
-    count = will_change_name(what, name, 0);
-  long result = syscall(number, a, b, c, d, e);
-  name_changed(count, result);
-  return result;
+static enum effect syncs_mapping(struct call *call, long address, uint64_t bytes, int flags) {
+  struct extent extents[EXTENTS];
+  if (!(flags & MS_SYNC)) return NO_EFFECT;
+  return syncs(call, extents, mapped_at(call->thread, address, bytes, extents, EXTENTS));
 }
 
-int unlinkat(int dir, const char *path, int flags) {
-  return changes_name(flags & AT_REMOVEDIR ? 'd' : 'r', dir, path, 0, SYS_unlinkat, dir, (long)path, flags, 0, 0);
-}
-int unlink(const char *path) { return unlinkat(AT_FDCWD, path, 0); }
-int rmdir(const char *path) { return unlinkat(AT_FDCWD, path, AT_REMOVEDIR); }
-int remove(const char *path) {
-  int result = unlink(path);
-  return result < 0 && errno == EISDIR ? rmdir(path) : result;
+static enum effect begin_name(struct call *call, char what, const char *from, const char *to) {
+  if (!may_begin(call, &all_names, 1)) return MUST_WAIT;
+  call->name = will_change_name(what, from, to);
+  return call->name ? CHANGES_NAME : NO_EFFECT;
 }
 
-int mkdirat(int dir, const char *path, mode_t mode) {
-  return changes_name('m', dir, path, 1, SYS_mkdirat, dir, (long)path, mode, 0, 0);
+LARGE_FRAME static enum effect changes_name(struct call *call, char what, int dir, long address) {
+  char path[PATH_BYTES];
+  return resolve(call, dir, address, path) ? begin_name(call, what, path, 0) : NO_EFFECT;
 }
-int mkdir(const char *path, mode_t mode) { return mkdirat(AT_FDCWD, path, mode); }
 
-int linkat(int dir, const char *path, int into, const char *name, int flags) {
-  return changes_name('c', into, name, 1, SYS_linkat, dir, (long)path, into, (long)name, flags);
-}
-int link(const char *path, const char *name) { return linkat(AT_FDCWD, path, AT_FDCWD, name, 0); }
-int symlinkat(const char *to, int dir, const char *name) {
-  return changes_name('c', dir, name, 1, SYS_symlinkat, (long)to, dir, (long)name, 0, 0);
-}
-int symlink(const char *to, const char *name) { return symlinkat(to, AT_FDCWD, name); }
-
-int renameat2(int dir, const char *path, int into, const char *name, unsigned flags) {
+LARGE_FRAME static enum effect renames(struct call *call, int dir, long old_name, int into, long new_name, int flags) {
   char from[PATH_BYTES], to[PATH_BYTES];
-  int was_here = watching() && placed(dir, path, from), is_here = watching() && placed(into, name, to);
-  uint64_t count = 0;
-  if (was_here && is_here) count = will_change_name('n', from, to);
-  else if (was_here) count = will_change_name('r', from, 0);
-  else if (is_here) count = will_change_name('c', to, 0);
-  long result = syscall(SYS_renameat2, dir, path, into, name, flags);
-  name_changed(count, result);
-  return result;
+  int was_here = resolve(call, dir, old_name, from), is_here = resolve(call, into, new_name, to);
+  if (was_here && is_here) return begin_name(call, flags & EXCHANGES ? 'e' : 'n', from, to);
+  if (!was_here && !is_here) return NO_EFFECT;
+  if (flags & EXCHANGES) return cannot_see(EXCHANGE), NO_EFFECT;
+  return was_here ? begin_name(call, 'r', from, 0) : begin_name(call, 'i', to, 0);
 }
-int renameat(int dir, const char *path, int into, const char *name) { return renameat2(dir, path, into, name, 0); }
-int rename(const char *path, const char *name) { return renameat2(AT_FDCWD, path, AT_FDCWD, name, 0); }
+
+static enum effect opens(struct call *call, int dir, long path, int flags) {
+  if (!(flags & OPEN_CHANGES) || (flags & O_PATH)) return NO_EFFECT;
+  if ((flags & O_TMPFILE) == O_TMPFILE) return call->name = 0, CREATES;
+  enum effect effect = flags & O_CREAT ? changes_name(call, 'c', dir, path) : NO_EFFECT;
+  if (effect != NO_EFFECT) return effect == CHANGES_NAME ? CREATES : effect;
+  return flags & O_TRUNC ? cuts(call, open_path(call, dir, path), 0) : NO_EFFECT;
+}
+
+/** A program can learn from shared memory that a request is complete, so the end of an asynchronous sync is not visible. */
+static enum effect submits(struct call *call, long count, long list) {
+  struct iocb request;
+  for (long i = 0, address; i < count; i++) {
+    if (!read_memory(call, list + i * sizeof address, &address, sizeof address)) break;
+    if (!read_memory(call, address, &request, sizeof request)) break;
+    int what = request.aio_lio_opcode;
+    if (what != IOCB_CMD_PWRITE && what != IOCB_CMD_PWRITEV && what != IOCB_CMD_FSYNC && what != IOCB_CMD_FDSYNC) continue;
+    int fd = borrow_fd(call, request.aio_fildes);
+    if (slot_of(fd)) cannot_see(LINUX_AIO);
+    release_fd(fd);
+  }
+  return NO_EFFECT;
+}
+
+/** Node.js has a ring that only batches epoll_ctl. Its ring for files, off by default, has SQPOLL (libuv, src/unix/linux.c). */
+LARGE_FRAME static enum effect opens_ring(struct call *call, long parameters) {
+  char link[PROC_BYTES], program[PATH_BYTES];
+  struct {uint32_t submissions, completions, flags;} ring;
+  if (!read_memory(call, parameters, &ring, sizeof ring)) return NO_EFFECT;
+  long bytes = sys(SYS_readlinkat, AT_FDCWD, in_proc(link, call->thread, "exe", -1), program, sizeof program);
+  int is_node = bytes >= 5 && strncmp(program + bytes - 5, "/node", 5) == 0;
+  return is_node && !(ring.flags & RING_POLLS) ? NO_EFFECT : OPENS_RING;
+}
+
+static enum effect decode(struct call *call) {
+  const long *a = call->args;
+  uint64_t flags;
+  switch (call->number) {
+    case SYS_write: return writes(call, a[0], HERE, 0, a[2], 0);
+    case SYS_pwrite64: return writes(call, a[0], a[3], 0, a[2], 0);
+    case SYS_writev: return writes(call, a[0], HERE, a[1], a[2], 0);
+    case SYS_pwritev: return writes(call, a[0], a[3], a[1], a[2], 0);
+    case SYS_pwritev2: return writes(call, a[0], a[3], a[1], a[2], a[5]);
+    case SYS_sendfile: return writes(call, a[0], HERE, 0, a[3], 0);
+    case SYS_splice:
+    case SYS_copy_file_range: return copies(call, a[2], a[3], a[4]);
+    case SYS_ftruncate: return cuts(call, borrow(call, a[0]), a[1]);
+    case SYS_truncate: return cuts(call, open_path(call, AT_FDCWD, a[0]), a[1]);
+    case SYS_fallocate: return allocates(call, a[0], a[1], a[2], a[3]);
+    case SYS_ioctl: return (int)a[1] == CLONE_FILE || (int)a[1] == CLONE_RANGE ? allocates(call, a[0], 0, 0, TO_THE_END) : NO_EFFECT;
+    /* Nothing to undo, but the new modification time must not look like a write that was missed. */
+    case SYS_utimensat: return changes(call, a[1] ? open_path(call, a[0], a[1]) : borrow(call, a[0]));
+
+    case SYS_fsync:
+    case SYS_fdatasync: return syncs(call, &(struct extent){borrow(call, a[0]), 0, TO_THE_END}, 1);
+    case SYS_sync: return syncs_all(call, -1);
+    case SYS_syncfs: return borrow(call, a[0]) < 0 ? NO_EFFECT : syncs_all(call, call->borrowed);
+
+    case SYS_mmap: return maps(call, a[2], a[3], a[4]);
+    case SYS_mremap: return has_mappings() ? MAPS : NO_EFFECT;
+    case SYS_mprotect:
+    case SYS_pkey_mprotect: return protects(call, a[0], a[1], a[2]);
+    case SYS_msync: return syncs_mapping(call, a[0], a[1], a[2]);
+
+    case SYS_openat: return opens(call, a[0], a[1], a[2]);
+    case NR_OPENAT2: return read_memory(call, a[2], &flags, sizeof flags) ? opens(call, a[0], a[1], flags) : NO_EFFECT;
+    case SYS_unlinkat: return changes_name(call, a[2] & AT_REMOVEDIR ? 'd' : 'r', a[0], a[1]);
+    case SYS_mkdirat: return changes_name(call, 'm', a[0], a[1]);
+    case SYS_mknodat: return changes_name(call, 'c', a[0], a[1]);
+    case SYS_linkat: return changes_name(call, 'c', a[2], a[3]);
+    case SYS_symlinkat: return changes_name(call, 'c', a[1], a[2]);
+    case SYS_renameat2: return renames(call, a[0], a[1], a[2], a[3], a[4]);
+#ifdef SYS_renameat
+    case SYS_renameat: return renames(call, a[0], a[1], a[2], a[3], 0);
+#endif
+#ifdef SYS_open
+    case SYS_open: return opens(call, AT_FDCWD, a[0], a[1]);
+    case SYS_creat: return opens(call, AT_FDCWD, a[0], O_CREAT | O_TRUNC);
+    case SYS_unlink: return changes_name(call, 'r', AT_FDCWD, a[0]);
+    case SYS_rmdir: return changes_name(call, 'd', AT_FDCWD, a[0]);
+    case SYS_mkdir: return changes_name(call, 'm', AT_FDCWD, a[0]);
+    case SYS_mknod: return changes_name(call, 'c', AT_FDCWD, a[0]);
+    case SYS_link:
+    case SYS_symlink: return changes_name(call, 'c', AT_FDCWD, a[1]);
+    case SYS_rename: return renames(call, AT_FDCWD, a[0], AT_FDCWD, a[1], 0);
+#endif
+
+    case SYS_io_submit: return submits(call, a[1], a[2]);
+    case NR_IO_URING_SETUP: return opens_ring(call, a[1]);
+    default: return NO_EFFECT;
+  }
+}
+
+static void release(struct call *call) {
+  release_fd(call->borrowed);
+  if (call->opened >= 0) sys(SYS_close, call->opened);
+}
+
+enum effect before_call(struct call *call) {
+  call->borrowed = call->opened = -1;
+  call->effect = watching() ? decode(call) : NO_EFFECT;
+  if (call->effect == NO_EFFECT || call->effect == MUST_WAIT) release(call);
+  return call->effect;
+}
+
+void after_call(struct call *call, long result) {
+  switch (call->effect) {
+    case CHANGES: end_change(&call->change, result); break;
+    case SYNCS:
+      for (int i = 0; result == 0 && i < call->syncs.count; i++) has_synced(call->syncs.of + i);
+      break;
+    case SYNCS_ALL: has_synced_all(&call->sync_all, result); break;
+    case CREATES:
+      if (result >= 0) created(borrow(call, result));
+      if (call->name) name_changed(call->name, result);
+      break;
+    case CHANGES_NAME: name_changed(call->name, result); break;
+    case MAPS: mappings_changed(); break;
+    case OPENS_RING:
+      if (result >= 0) cannot_see(IO_URING);
+      break;
+    case NO_EFFECT:
+    case MUST_WAIT: return;
+  }
+  release(call);
+}

@@ -1,31 +1,32 @@
-/* Keeps the journal (journal.h). Of the C library only `syscall` and functions on memory are used: glibc and musl have those. */
+/* Writes the journal (journal.h). */
 #define _GNU_SOURCE
 #include "journal.h"
-#include <errno.h>
-#include <fcntl.h>
-#include <linux/futex.h>
+#include "copy.h"
+#include "system.h"
 #include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <time.h>
-#include <unistd.h>
 
-/* `syscall` takes all its arguments as long: what comes last lies on the stack, and a zero has to be as wide there (0L). */
 #define EMPTY_PATH 0x1000
 #define BASIC_STATS 0x7ff
 #define NAMES_BYTES (256 * 1024)
-#define MAPPINGS 8192
+#define SECOND_NS 1000000000ull
+/** The resolution of file times. */
+#define TICK_NS 10000000
 /** One bit for each page of a file of 4 GiB; pages beyond are kept at every write. */
 #define BITS_BYTES (128 * 1024)
 
 /** What is known of a file besides its slot, in this process alone. */
 struct own {
   int lock;
-  int fd; /* of a mapped file */
-  int mappings;
+  int is_known;           /* this process has seen the file before */
+  int is_mapped, fd;      /* it has had a shared mapping, and stays open until it is deleted */
+  int is_writable;        /* one such mapping was writable */
+  uint64_t size, modified_ns; /* after the last change that was seen; time 0: unknown */
+  uint64_t resized_to;    /* its length, without what writes have appended since it was last set */
+  uint64_t cut_samples;   /* how many samples there were when it was last made shorter */
   int now;                /* images go to this one of two files */
   uint64_t newest[2];     /* the last generation in each */
   uint64_t latest[2];     /* and its last second */
@@ -40,50 +41,24 @@ static size_t root_bytes;
 static struct table *table;
 static struct slot *slots;
 static struct own *owns;
-static struct {void *at; size_t bytes; struct slot *slot;} mappings[MAPPINGS];
-static int table_lock, names_lock, mappings_lock, sync_all_lock;
+static int table_lock, names_lock, sync_all_lock;
 static int names_file;
 static uint64_t names_latest[2];
-/** A page that a fork empties: the child is another process. */
+/** The pid of this process, in a page that a fork empties. */
 static int *ours;
-
-static void lock(int *it) {
-  int was = 0;
-  if (__atomic_compare_exchange_n(it, &was, 1, 0, __ATOMIC_ACQUIRE, __ATOMIC_RELAXED)) return;
-  while (__atomic_exchange_n(it, 2, __ATOMIC_ACQUIRE) != 0) syscall(SYS_futex, it, FUTEX_WAIT_PRIVATE, 2, 0L, 0L, 0L);
-}
-
-static void unlock(int *it) {
-  if (__atomic_exchange_n(it, 0, __ATOMIC_RELEASE) == 2) syscall(SYS_futex, it, FUTEX_WAKE_PRIVATE, 1, 0L, 0L, 0L);
-}
 
 static uint64_t now_ns(void) {
   struct timespec now;
-  syscall(SYS_clock_gettime, CLOCK_REALTIME, &now);
-  return now.tv_sec * 1000000000ull + now.tv_nsec;
+  sys(SYS_clock_gettime, CLOCK_REALTIME, &now);
+  return now.tv_sec * SECOND_NS + now.tv_nsec;
 }
 
-static uint64_t seconds(void) { return now_ns() / 1000000000ull; }
+static uint64_t seconds(void) { return now_ns() / SECOND_NS; }
 
 static void give_up(enum trouble why) {
   if (table->trouble) return;
   table->error = errno;
   table->trouble = why;
-}
-
-/** Appends decimal digits, or text, and gives the new end. */
-static char *number(char *to, uint64_t n) {
-  char digits[20];
-  int count = 0;
-  do digits[count++] = '0' + n % 10; while (n /= 10);
-  while (count) *to++ = digits[--count];
-  return to;
-}
-
-static char *text(char *to, const char *from) {
-  size_t bytes = strlen(from);
-  memcpy(to, from, bytes);
-  return to + bytes;
 }
 
 static void in_side(char *out, const char *folder, uint64_t ino, int which) {
@@ -104,23 +79,27 @@ int watching(void) {
 }
 
 int look(int fd, const char *path, int flags, struct file *found) {
-  return syscall(SYS_statx, fd, path, *path ? flags : EMPTY_PATH, BASIC_STATS, found);
+  return sys(SYS_statx, fd, path, *path ? flags : EMPTY_PATH, BASIC_STATS, found);
 }
 
-static int below(const char *path) {
+int below(const char *path) {
   return strncmp(path, root, root_bytes) == 0 && (path[root_bytes] == '/' || path[root_bytes] == 0);
 }
 
 /** The path of an open file; 0 when it has none below the directory. */
-static int path_of(int fd, char *out) {
-  char link[40];
-  *number(text(link, "/proc/self/fd/"), fd) = 0;
-  long bytes = syscall(SYS_readlinkat, AT_FDCWD, link, out, PATH_BYTES - 300);
+static int path_of(int fd, char *out, int even_unlinked) {
+  char link[PROC_BYTES];
+  long bytes = sys(SYS_readlinkat, AT_FDCWD, in_proc(link, 0, "fd/", fd), out, PATH_BYTES - 300);
   if (bytes <= 0) return 0;
   out[bytes] = 0;
   static const char gone[] = " (deleted)";
   int is_gone = bytes > 10 && strcmp(out + bytes - 10, gone) == 0;
-  return !is_gone && below(out);
+  return (even_unlinked || !is_gone) && below(out);
+}
+
+LARGE_FRAME static int is_below(int fd, int even_unlinked) {
+  char path[PATH_BYTES];
+  return path_of(fd, path, even_unlinked);
 }
 
 int placed(int dir, const char *path, char *out) {
@@ -131,10 +110,10 @@ int placed(int dir, const char *path, char *out) {
   if (bytes == 0 || bytes - name > 255 || name > PATH_BYTES - 300) return 0;
   if (name == 0) memcpy(out, ".", 2);
   else memcpy(out, path, name), out[name] = 0;
-  int folder = syscall(SYS_openat, dir, out, O_PATH | O_DIRECTORY | O_CLOEXEC, 0);
+  int folder = sys(SYS_openat, dir, out, O_PATH | O_DIRECTORY | O_CLOEXEC, 0);
   if (folder < 0) return 0;
-  int is_ours = path_of(folder, out);
-  syscall(SYS_close, folder);
+  int is_ours = path_of(folder, out, 0);
+  sys(SYS_close, folder);
   if (!is_ours) return 0;
   char *end = out + strlen(out);
   *end++ = '/';
@@ -143,9 +122,11 @@ int placed(int dir, const char *path, char *out) {
   return 1;
 }
 
-/** The first change: from now on this process is the one that writes the journal. */
-static int claim(void) {
-  if (table && *ours) return !table->trouble;
+LARGE_FRAME int claim(void) {
+  if (table && *ours) {
+    if (table->pid && table->pid != (uint32_t)*ours) table->trouble = SECOND_PROCESS;
+    return !table->trouble;
+  }
   lock(&table_lock);
   if (table && *ours) {
     unlock(&table_lock);
@@ -153,37 +134,50 @@ static int claim(void) {
   }
   char path[PATH_BYTES];
   *text(text(path, side), "/table") = 0;
-  int fd = syscall(SYS_openat, AT_FDCWD, path, O_RDWR | O_CLOEXEC, 0);
+  int fd = sys(SYS_openat, AT_FDCWD, path, O_RDWR | O_CLOEXEC, 0);
   struct table *found = MAP_FAILED;
   if (fd >= 0)
-    found = (void *)syscall(SYS_mmap, 0, PAGE + SLOTS * sizeof(struct slot), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0L);
+    found = (void *)sys(SYS_mmap, 0, PAGE + SLOTS * sizeof(struct slot), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   if (found != MAP_FAILED) {
+#ifdef TRACER
+    /* An earlier tracer may still follow a wrapper script. It reports the conflict if it sees another change. */
+    int is_second = 0;
+#else
     /* The lock goes with the process. Its descriptor stays open. */
-    int is_second = syscall(SYS_flock, fd, 2 | 4) != 0;
-    struct own *room = (void *)syscall(SYS_mmap, 0, SLOTS * sizeof(struct own), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0L);
-    ours = (void *)syscall(SYS_mmap, 0, PAGE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0L);
-    syscall(SYS_madvise, ours, PAGE, 18 /* MADV_WIPEONFORK */);
-    *ours = 1;
+    int is_second = sys(SYS_flock, fd, 2 | 4) != 0;
+#endif
+    struct own *room = (void *)sys(SYS_mmap, 0, SLOTS * sizeof(struct own), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    ours = (void *)sys(SYS_mmap, 0, PAGE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    sys(SYS_madvise, ours, PAGE, 18 /* MADV_WIPEONFORK */);
+    *ours = sys(SYS_getpid);
     owns = room;
     slots = (void *)((char *)found + PAGE);
     if (is_second) found->trouble = SECOND_PROCESS;
-    else found->pid = syscall(SYS_getpid);
+    else found->pid = *ours;
     __atomic_store_n(&table, found, __ATOMIC_RELEASE);
   }
   unlock(&table_lock);
   return table && !table->trouble;
 }
 
+void cannot_see(enum unseen what) {
+  if (watching() && claim() && !table->unseen) table->unseen = what;
+}
+
+void changed_by(int thread) {
+  if (claim()) table->writer = thread;
+}
+
 static struct own *own(struct slot *slot) { return owns + (slot - slots); }
 
-/** Looks from where its inode says, up to a slot that was never taken. `make`: takes the first free one when there is none. */
+/** Looks from where its inode says, up to a slot that was never taken. `make`: takes the first free one when there is none. Device 0: any. */
 static struct slot *find_slot(uint64_t ino, uint64_t device, int make) {
   struct slot *free = 0;
   unsigned from = (ino * 0x9e3779b97f4a7c15ull) >> 49;
   for (unsigned i = 0; i < SLOTS; i++) {
     struct slot *slot = slots + (from + i) % SLOTS;
     uint64_t is = __atomic_load_n(&slot->ino, __ATOMIC_ACQUIRE);
-    if (is == ino && slot->device == device) return slot;
+    if (is == ino && (!device || slot->device == device)) return slot;
     if (!free && (is == 0 || is == GONE)) free = slot;
     if (is == 0) break;
   }
@@ -209,11 +203,15 @@ static struct slot *find(const struct file *file, int make) {
 }
 
 static struct slot *tracked(int fd, struct file *file) {
-  if (!watching() || look(fd, "", 0, file) != 0 || (file->mode & S_IFMT) != S_IFREG) return 0;
+  if (look(fd, "", 0, file) != 0 || (file->mode & S_IFMT) != S_IFREG) return 0;
   struct slot *slot = table && *ours ? find(file, 0) : 0;
   if (slot) return slot;
-  char path[PATH_BYTES];
-  return path_of(fd, path) && claim() ? find(file, 1) : 0;
+  return is_below(fd, 0) && claim() ? find(file, 1) : 0;
+}
+
+struct slot *slot_of(int fd) {
+  struct file file;
+  return tracked(fd, &file);
 }
 
 /** Up to here the file is as long on the disk. What is old enough has been written back, and is forgotten here. */
@@ -231,29 +229,41 @@ static void will_be_as_long(struct slot *slot, uint64_t bytes) {
   __atomic_store_n(&slot->samples, slot->samples + 1, __ATOMIC_RELEASE);
 }
 
+/** Whether a power loss could need what is in this one of the two image files. */
+static int has_images(struct slot *slot, int which) {
+  return own(slot)->newest[which] >= slot->generation && own(slot)->latest[which] + AGED >= seconds();
+}
+
 /** Images after this are of another generation; of two files one can be emptied then, as a rule. */
 static void begin_generation(struct slot *slot) {
   struct own *it = own(slot);
-  uint64_t now = seconds();
   slot->last_generation++;
-  it->bits_second = now;
-  if (!it->bits) return;
-  syscall(SYS_madvise, it->bits, BITS_BYTES, MADV_DONTNEED);
+  it->bits_second = seconds();
+  if (it->bits) sys(SYS_madvise, it->bits, BITS_BYTES, MADV_DONTNEED);
   int other = !it->now;
-  if (it->newest[other] >= slot->generation && it->latest[other] + AGED >= now) return;
+  if (!it->latest[it->now] || has_images(slot, other)) return;
   char path[PATH_BYTES];
   in_side(path, "/images/", slot->ino, other);
-  if (syscall(SYS_truncate, path, 0) == 0 || errno == ENOENT) it->now = other, it->newest[other] = it->latest[other] = 0;
+  if (sys(SYS_truncate, path, 0) == 0 || errno == ENOENT) it->now = other, it->newest[other] = it->latest[other] = 0;
 }
 
 static int has_bit(struct own *it, uint64_t page) {
   return page < BITS_BYTES * 8ull && (it->bits[page / 8] >> page % 8 & 1);
 }
 
+static int open_images(struct slot *slot) {
+  struct own *it = own(slot);
+  char path[PATH_BYTES];
+  in_side(path, "/images/", slot->ino, it->now);
+  it->newest[it->now] = slot->last_generation;
+  it->latest[it->now] = seconds();
+  return sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+}
+
 static void write_image(int fd, struct image *head, const void *bytes) {
   struct iovec parts[2] = {{head, sizeof *head}, {(void *)bytes, bytes ? head->bytes : 0}};
   long all = parts[0].iov_len + parts[1].iov_len;
-  if (syscall(SYS_writev, fd, parts, 2) != all) give_up(NOT_WRITTEN);
+  if (sys(SYS_writev, fd, parts, 2) != all) give_up(NOT_WRITTEN);
 }
 
 /** Keeps what stands in these bytes of a file, as far as it is on the disk and not kept yet. */
@@ -263,90 +273,86 @@ static void keep(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t
   struct own *it = own(slot);
   uint64_t now = seconds();
   if (!it->bits) {
-    it->bits = (void *)syscall(SYS_mmap, 0, BITS_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0L);
-    /* A process before this one may have left images. */
-    it->newest[0] = it->newest[1] = slot->last_generation;
-    it->latest[0] = it->latest[1] = now;
+    it->bits = (void *)sys(SYS_mmap, 0, BITS_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     begin_generation(slot);
   } else if (it->bits_second + AGED < now) begin_generation(slot);
-  char path[PATH_BYTES];
   int into = -1, source = -1;
   for (uint64_t page = from / PAGE; page * PAGE < to; page++) {
     if (has_bit(it, page)) continue;
     if (into < 0) {
-      in_side(path, "/images/", slot->ino, it->now);
-      into = syscall(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-      *number(text(path, "/proc/self/fd/"), fd) = 0;
-      source = syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC, 0);
+      into = open_images(slot);
+      source = reopen(fd, O_RDONLY);
       if (into < 0 || source < 0) {
         give_up(NOT_WRITTEN);
         break;
       }
     }
     uint64_t at = page * PAGE, pages = 1;
-    long data = syscall(SYS_lseek, source, at, SEEK_DATA);
-    struct image head = {IMAGE, 0, at, 0, slot->last_generation, now};
+    long data = sys(SYS_lseek, source, at, SEEK_DATA);
+    struct image head = {IMAGE, BYTES, at, 0, slot->last_generation, now};
     if (data < 0 && errno == ENXIO) data = INT64_MAX;
     if (data > 0 && (uint64_t)data / PAGE > page) {
       /* Zeros up to the next data. */
       while ((page + pages) * PAGE < to && page + pages < (uint64_t)data / PAGE && !has_bit(it, page + pages)) pages++;
-      head.hole = 1;
+      head.kind = ZEROS;
       head.bytes = pages * PAGE;
       write_image(into, &head, 0);
     } else {
       char bytes[4 * PAGE];
       while (pages < 4 && (page + pages) * PAGE < to && !has_bit(it, page + pages)) pages++;
-      long got = syscall(SYS_pread64, source, bytes, pages * PAGE, at);
+      long got = sys(SYS_pread64, source, bytes, pages * PAGE, at);
       if (got < 0) give_up(NOT_WRITTEN);
       head.bytes = got > 0 ? got : 0;
       write_image(into, &head, bytes);
     }
     for (uint64_t i = page; i < page + pages && i < BITS_BYTES * 8ull; i++) it->bits[i / 8] |= 1 << i % 8;
     page += pages - 1;
-    it->newest[it->now] = slot->last_generation;
-    it->latest[it->now] = now;
   }
-  if (into >= 0) syscall(SYS_close, into);
-  if (source >= 0) syscall(SYS_close, source);
+  if (into >= 0) sys(SYS_close, into);
+  if (source >= 0) sys(SYS_close, source);
+}
+
+static uint64_t nanoseconds(struct time time) { return time.second * SECOND_NS + time.ns; }
+
+/** Whether the file has changed since the last change that was seen, as it does when glibc's stdio bypasses the library. */
+static int has_unseen_change(struct slot *slot, const struct file *file) {
+  struct own *it = own(slot);
+  uint64_t modified = nanoseconds(file->modified);
+  if (table->traced || (it->is_known && !it->modified_ns)) return 0;
+  if (it->is_known && file->size != it->size) return 1;
+  /* A write sets both times alike; utimes does not. */
+  if (slot->mapped || modified != nanoseconds(file->changed)) return 0;
+  if (it->is_known) return modified != it->modified_ns;
+  return file->size > 0 && modified > table->began_ns + TICK_NS && modified > slot->seen_ns + TICK_NS;
+}
+
+static void remember(struct slot *slot, const struct file *file) {
+  own(slot)->size = file->size;
+  own(slot)->modified_ns = nanoseconds(file->modified);
+  slot->seen_ns = now_ns();
 }
 
 /** The slot of an open file, locked; 0 when it has none, or lost it while others had the lock. */
 static struct slot *locked(int fd, struct file *file) {
   struct slot *slot = tracked(fd, file);
   if (!slot) return 0;
-  lock(&own(slot)->lock);
-  if (slot->ino == file->ino) return slot;
-  unlock(&own(slot)->lock);
-  return 0;
-}
-
-void will_write(struct change *c, int fd, int64_t at, uint64_t bytes) {
-  struct file file;
-  c->slot = locked(fd, &file);
-  if (!c->slot) return;
-  c->names = table->names;
-  c->slot->changing = table->pid;
+  struct own *it = own(slot);
+  lock(&it->lock);
   /* Its length may be another one by now. */
-  look(fd, "", 0, &file);
-  long flags = syscall(SYS_fcntl, fd, F_GETFL, 0);
-  c->syncs = (flags & O_DSYNC) != 0;
-  if (flags & O_APPEND) at = file.size;
-  else if (at == HERE) at = syscall(SYS_lseek, fd, 0, SEEK_CUR);
-  uint64_t end = at + bytes < bytes ? TO_THE_END : at + bytes;
-  uint64_t synced = synced_bytes(c->slot, file.size);
-  keep(c->slot, fd, at, end, synced);
-  if (end > file.size) will_be_as_long(c->slot, file.size);
-}
-
-void will_cut(struct change *c, int fd, uint64_t at) {
-  struct file file;
-  c->slot = locked(fd, &file);
-  if (!c->slot) return;
-  c->syncs = 0;
-  c->slot->changing = table->pid;
-  look(fd, "", 0, &file);
-  keep(c->slot, fd, at, TO_THE_END, synced_bytes(c->slot, file.size));
-  will_be_as_long(c->slot, file.size);
+  if (look(fd, "", 0, file) != 0 || slot->ino != file->ino) {
+    unlock(&it->lock);
+    return 0;
+  }
+  if (has_unseen_change(slot, file)) slot->unseen = file->modified.second / SAMPLE_SECONDS;
+  if (!it->is_known) it->resized_to = file->size;
+  if (!it->is_known && slot->last_generation) {
+    /* A process before this one may have left images. */
+    it->newest[0] = it->newest[1] = slot->last_generation;
+    it->latest[0] = it->latest[1] = seconds();
+  }
+  it->is_known = 1;
+  remember(slot, file);
+  return slot;
 }
 
 /** A sync of any file makes all names durable that had changed before it. */
@@ -356,67 +362,150 @@ static void names_synced(uint64_t names) {
   unlock(&names_lock);
 }
 
-void has_written(struct change *c, long result) {
-  if (!c->slot) return;
-  int error = errno;
-  if (c->syncs && result >= 0) {
-    begin_generation(c->slot);
-    c->slot->generation = c->slot->last_generation;
-    c->slot->first = own(c->slot)->sync_samples = c->slot->samples;
+/** Whether the file has become shorter since its last sync. */
+static int was_cut(struct slot *slot, uint64_t size) {
+  if (own(slot)->cut_samples > slot->first) return 1;
+  for (uint64_t i = slot->samples; i > slot->first && i + SAMPLES > slot->samples; i--) {
+    uint64_t before = slot->sample[(i - 1) % SAMPLES].bytes;
+    if (before > size) return 1;
+    size = before;
   }
-  c->slot->seen_ns = now_ns();
-  c->slot->changing = 0;
-  unlock(&own(c->slot)->lock);
-  if (c->syncs && result >= 0) names_synced(c->names);
-  errno = error;
+  return 0;
 }
 
-/** What is in this file from now on does not belong to the sync that begins. */
-static void sync_begins(struct slot *slot, int fd) {
-  struct file file;
+/** Changes from now on do not belong to the sync that begins. The slot is locked. */
+static void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, uint64_t to) {
+  struct slot *slot = s->slot;
+  /* The kernel writes whole pages. It also commits a truncation, after which the old pages cannot come back. */
+  s->from = from / PAGE * PAGE;
+  s->to = to >= size / PAGE * PAGE + 1 ? size : (to + PAGE - 1) / PAGE * PAGE;
+  s->is_whole = (s->from == 0 && s->to == size) || was_cut(slot, size);
+  if (s->is_whole) s->from = 0, s->to = size;
   begin_generation(slot);
-  own(slot)->sync_samples = slot->samples;
+  s->ino = slot->ino;
+  s->generation = slot->last_generation;
+  s->first = slot->samples;
+  if (s->is_whole) own(slot)->sync_samples = slot->samples;
   /* Whoever maps it can change it at any time: what is synced now is kept for that. */
-  if (own(slot)->mappings > 0 && look(fd, "", 0, &file) == 0) keep(slot, fd, 0, file.size, file.size);
+  if (own(slot)->is_writable) keep(slot, fd, s->from, s->to, size);
 }
 
-static void sync_ended(struct slot *slot, uint64_t generation, uint64_t first) {
-  lock(&own(slot)->lock);
+static void file_synced(struct slot *slot, uint64_t generation, uint64_t first) {
   if (slot->generation < generation) slot->generation = generation;
   if (slot->first < first) slot->first = first;
-  unlock(&own(slot)->lock);
+  slot->unseen = 0;
 }
 
-void will_sync(struct sync *s, int fd) {
+static void write_range(struct slot *slot, struct image head) {
+  int fd = open_images(slot);
+  write_image(fd, &head, 0);
+  if (fd >= 0) sys(SYS_close, fd);
+}
+
+/** The pages of the range are durable, and so is the length that they need, or that ftruncate or fallocate has set. */
+static void range_synced(const struct sync *s) {
+  struct slot *slot = s->slot;
+  struct own *it = own(slot);
+  uint64_t synced = synced_bytes(slot, it->size), since = seconds();
+  uint64_t length = s->to > it->resized_to ? s->to : it->resized_to;
+  for (uint64_t i = slot->first; i < slot->samples; i++)
+    if (slot->sample[i % SAMPLES].bytes <= synced) since = slot->sample[i % SAMPLES].second;
+  /* In the oldest generation, so that an fsync that is already running discards it. */
+  if (length > synced && (s->from > synced || s->to < length))
+    write_range(slot, (struct image){IMAGE, ZEROS, synced, length - synced, slot->generation, since});
+  if (s->from < s->to && (has_images(slot, 0) || has_images(slot, 1)))
+    write_range(slot, (struct image){IMAGE, SYNCED, s->from, s->to - s->from, s->generation, seconds()});
+  for (uint64_t i = slot->first; i < slot->samples; i++)
+    if (slot->sample[i % SAMPLES].bytes < length) slot->sample[i % SAMPLES].bytes = length;
+}
+
+/** The slot is locked. It may have been freed since the sync began. */
+static void sync_ended(const struct sync *s) {
+  if (s->slot->ino != s->ino) return;
+  if (s->is_whole) file_synced(s->slot, s->generation, s->first);
+  else range_synced(s);
+}
+
+int begin_change(struct change *c, int fd) {
   struct file file;
-  *s->folder = 0;
-  s->slot = 0;
-  if (!watching()) return;
-  if (look(fd, "", 0, &file) == 0 && (file.mode & S_IFMT) == S_IFDIR) {
-    if (!path_of(fd, s->folder) || !claim()) *s->folder = 0;
-    else s->names = table->names;
-    return;
+  *c = (struct change){.slot = locked(fd, &file), .fd = fd};
+  if (!c->slot) return 0;
+  c->ino = file.ino;
+  c->size = file.size;
+  c->names = table->names;
+  c->slot->changing = table->pid;
+  return 1;
+}
+
+void will_write(struct change *c, uint64_t at, uint64_t bytes) {
+  struct slot *slot = c->slot;
+  uint64_t end = at + bytes < bytes ? TO_THE_END : at + bytes;
+  uint64_t synced = synced_bytes(slot, c->size);
+  c->at = at;
+  c->syncs_all = c->syncs && synced == c->size && !slot->mapped && !slot->unseen && !has_images(slot, 0) && !has_images(slot, 1);
+  keep(slot, c->fd, at, end, synced);
+  if (end > c->size) will_be_as_long(slot, c->size);
+}
+
+void will_cut(struct change *c, uint64_t at) {
+  c->resizes = 1;
+  keep(c->slot, c->fd, at, TO_THE_END, synced_bytes(c->slot, c->size));
+  will_be_as_long(c->slot, c->size);
+  if (at < c->size) own(c->slot)->cut_samples = c->slot->samples;
+}
+
+void end_change(struct change *c, long result) {
+  struct slot *slot = c->slot;
+  struct file file;
+  int has_synced = c->syncs && result > 0;
+  if (slot->ino == c->ino) {
+    /* Another thread may have closed the descriptor. */
+    if (look(c->fd, "", 0, &file) != 0 || file.ino != c->ino) {
+      uint64_t end = result > 0 ? c->at + result : 0;
+      file = (struct file){.size = end > c->size ? end : c->size};
+    }
+    remember(slot, &file);
+    if (c->resizes && file.size != c->size) own(slot)->resized_to = file.size;
+    if (has_synced) {
+      struct sync s = {.slot = slot};
+      sync_begins(&s, c->fd, file.size, c->syncs_all ? 0 : c->at, c->syncs_all ? TO_THE_END : c->at + result);
+      sync_ended(&s);
+    }
+    slot->changing = 0;
   }
-  s->names = table ? table->names : 0;
-  s->slot = locked(fd, &file);
-  if (!s->slot) return;
-  sync_begins(s->slot, fd);
-  s->generation = s->slot->last_generation;
-  s->first = s->slot->samples;
-  unlock(&own(s->slot)->lock);
+  unlock(&own(slot)->lock);
+  if (has_synced) names_synced(c->names);
+}
+
+int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to) {
+  struct file file;
+  *s = (struct sync){.fd = fd};
+  if (look(fd, "", 0, &file) == 0 && (file.mode & S_IFMT) == S_IFDIR) {
+    if (!is_below(fd, 0) || !claim()) return 0;
+  } else {
+    s->slot = locked(fd, &file);
+    if (!s->slot) return 0;
+    sync_begins(s, fd, file.size, from, to);
+    unlock(&own(s->slot)->lock);
+  }
+  s->names = table->names;
+  return 1;
 }
 
 static void write_name(char what, uint64_t number, const char *from, uint64_t ino, const char *to, uint64_t replaced);
 
-void has_synced(struct sync *s, long result) {
-  if (result != 0 || (!s->slot && !*s->folder)) return;
-  int error = errno;
-  if (s->slot) sync_ended(s->slot, s->generation, s->first);
-  lock(&names_lock);
-  if (*s->folder && s->names) write_name('s', s->names, s->folder, 0, 0, 0);
-  if (table->committed < s->names) table->committed = s->names;
-  unlock(&names_lock);
-  errno = error;
+void has_synced(struct sync *s) {
+  char folder[PATH_BYTES];
+  if (s->slot) {
+    lock(&own(s->slot)->lock);
+    sync_ended(s);
+    unlock(&own(s->slot)->lock);
+  } else if (s->names && path_of(s->fd, folder, 0)) {
+    lock(&names_lock);
+    write_name('s', s->names, folder, 0, 0, 0);
+    unlock(&names_lock);
+  }
+  names_synced(s->names);
 }
 
 /** The slots of files on this device, one after the other; 0: on any. `at` begins with 0. */
@@ -429,91 +518,63 @@ static struct slot *next_slot(unsigned *at, uint64_t device) {
   return 0;
 }
 
-void will_sync_all(struct sync_all *s, int fd) {
+int will_sync_all(struct sync_all *s, int fd) {
   struct file file = {0}, top;
-  s->begun = 0;
-  if (!watching() || look(AT_FDCWD, root, 0, &top) != 0 || (fd >= 0 && look(fd, "", 0, &file) != 0) || !claim()) return;
+  if (look(AT_FDCWD, root, 0, &top) != 0 || (fd >= 0 && look(fd, "", 0, &file) != 0) || !claim()) return 0;
   /* One after the other, for each file has room for what one of them saw. */
   lock(&sync_all_lock);
-  s->begun = 1;
   s->names = fd < 0 || device_of(&file) == device_of(&top) ? table->names : 0;
   struct slot *slot;
   for (unsigned at = 0; (slot = next_slot(&at, fd < 0 ? 0 : device_of(&file)));) {
     struct own *it = own(slot);
     lock(&it->lock);
     if (slot->ino != GONE) {
-      sync_begins(slot, it->fd);
+      sync_begins(&(struct sync){.slot = slot}, it->fd, it->size, 0, TO_THE_END);
       it->generation = slot->last_generation;
       it->first = slot->samples;
     }
     unlock(&it->lock);
   }
+  return 1;
 }
 
 void has_synced_all(struct sync_all *s, long result) {
-  if (!s->begun) return;
-  int error = errno;
   struct slot *slot;
   for (unsigned at = 0; (slot = next_slot(&at, 0));) {
     struct own *it = own(slot);
-    if (result == 0 && it->generation) sync_ended(slot, it->generation, it->first);
+    lock(&it->lock);
+    if (result == 0 && it->generation) file_synced(slot, it->generation, it->first);
     it->generation = it->first = 0;
+    unlock(&it->lock);
   }
   lock(&names_lock);
   if (result == 0 && s->names) write_name('a', s->names, 0, 0, 0, 0);
   if (result == 0 && table->committed < s->names) table->committed = s->names;
   unlock(&names_lock);
   unlock(&sync_all_lock);
-  errno = error;
 }
 
-void mapped(int fd, void *at, size_t bytes) {
+int will_map(int fd, int is_writable) {
   struct file file;
-  int error = errno;
   struct slot *slot = locked(fd, &file);
-  if (slot) {
-    struct own *it = own(slot);
-    slot->mapped = 1;
-    if (it->mappings++ == 0) {
-      char path[40];
-      *number(text(path, "/proc/self/fd/"), fd) = 0;
-      it->fd = syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC, 0);
-      if (it->fd < 0) give_up(NOT_WRITTEN);
-    }
+  if (!slot) return 0;
+  struct own *it = own(slot);
+  if (!it->is_mapped) {
+    it->fd = reopen(fd, O_PATH);
+    it->is_mapped = it->fd >= 0;
+    if (it->fd < 0) give_up(NOT_WRITTEN);
+  }
+  if (is_writable) {
+    slot->mapped = it->is_writable = 1;
     keep(slot, fd, 0, file.size, synced_bytes(slot, file.size));
-    unlock(&it->lock);
-    lock(&mappings_lock);
-    int i = 0;
-    while (i < MAPPINGS && mappings[i].at) i++;
-    if (i == MAPPINGS) give_up(FULL);
-    else mappings[i].at = at, mappings[i].bytes = bytes, mappings[i].slot = slot;
-    unlock(&mappings_lock);
   }
-  errno = error;
+  unlock(&it->lock);
+  return 1;
 }
 
-void unmapped(void *at, size_t bytes) {
-  if (!table) return;
-  lock(&mappings_lock);
-  for (int i = 0; i < MAPPINGS; i++) {
-    if (!mappings[i].at || mappings[i].at < at || (char *)mappings[i].at >= (char *)at + bytes) continue;
-    struct own *it = own(mappings[i].slot);
-    mappings[i].at = 0;
-    lock(&it->lock);
-    if (--it->mappings == 0) syscall(SYS_close, it->fd);
-    unlock(&it->lock);
-  }
-  unlock(&mappings_lock);
-}
-
-int file_mapped_at(void *at) {
-  int fd = -1;
-  if (!table) return fd;
-  lock(&mappings_lock);
-  for (int i = 0; i < MAPPINGS && fd < 0; i++)
-    if (mappings[i].at && mappings[i].at <= at && (char *)at < (char *)mappings[i].at + mappings[i].bytes) fd = own(mappings[i].slot)->fd;
-  unlock(&mappings_lock);
-  return fd;
+int mapped_file(uint64_t ino) {
+  struct slot *slot = table ? find_slot(ino, 0, 0) : 0;
+  return slot && own(slot)->is_mapped ? own(slot)->fd : -1;
 }
 
 /** As in an address: what is no letter, digit or one of `._-/` stands in hexadecimal after `%`. */
@@ -546,20 +607,40 @@ static void write_name(char what, uint64_t count, const char *from, uint64_t ino
   if (to) *end++ = ' ', end = name(end, to), *end++ = ' ', end = number(end, replaced);
   *end++ = '\n';
   in_side(path, "/names.", names_file, -1);
-  int fd = syscall(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-  if (fd < 0 || syscall(SYS_write, fd, line, end - line) != end - line) give_up(NOT_WRITTEN);
+  int fd = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+  if (fd < 0 || sys(SYS_write, fd, line, end - line) != end - line) give_up(NOT_WRITTEN);
   names_latest[names_file] = now;
-  long bytes = fd < 0 ? 0 : syscall(SYS_lseek, fd, 0, SEEK_CUR);
-  if (fd >= 0) syscall(SYS_close, fd);
+  long bytes = fd < 0 ? 0 : sys(SYS_lseek, fd, 0, SEEK_CUR);
+  if (fd >= 0) sys(SYS_close, fd);
   if (bytes < NAMES_BYTES || names_latest[!names_file] + AGED >= now) return;
   in_side(path, "/names.", !names_file, -1);
-  if (syscall(SYS_truncate, path, 0) == 0 || errno == ENOENT) names_file = !names_file;
+  if (sys(SYS_truncate, path, 0) == 0 || errno == ENOENT) names_file = !names_file;
 }
 
+#define SLOT_KEY_BYTES offsetof(struct slot, generation)
 #define KEPT 4096
 /** Files that lost their names, in order; after a while nothing brings them back. */
 static struct {uint64_t ino, second; struct slot *slot;} kept[KEPT];
 static unsigned kept_first, kept_end;
+
+/** Frees the slot of a file that no longer exists. */
+static void forget_file(struct slot *slot, uint64_t ino) {
+  struct own *it = own(slot);
+  char path[PATH_BYTES];
+  lock(&it->lock);
+  if (slot->ino == ino) {
+    for (int which = 0; which < 2; which++) {
+      in_side(path, "/images/", ino, which);
+      sys(SYS_unlinkat, AT_FDCWD, path, 0);
+    }
+    if (it->is_mapped) sys(SYS_close, it->fd);
+    if (it->bits) sys(SYS_munmap, it->bits, BITS_BYTES);
+    memset((char *)it + sizeof it->lock, 0, sizeof *it - sizeof it->lock);
+    memset((char *)slot + SLOT_KEY_BYTES, 0, sizeof *slot - SLOT_KEY_BYTES);
+    __atomic_store_n(&slot->ino, GONE, __ATOMIC_RELEASE);
+  }
+  unlock(&it->lock);
+}
 
 static void forget_kept(int all) {
   char path[PATH_BYTES];
@@ -570,78 +651,93 @@ static void forget_kept(int all) {
     struct file file;
     in_side(path, "/kept/", ino, -1);
     int is_last = look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) == 0 && file.nlink == 1;
-    syscall(SYS_unlinkat, AT_FDCWD, path, 0);
-    if (!is_last || !slot) continue;
-    for (int which = 0; which < 2; which++) {
-      in_side(path, "/images/", ino, which);
-      syscall(SYS_unlinkat, AT_FDCWD, path, 0);
-    }
-    lock(&own(slot)->lock);
-    if (own(slot)->mappings == 0) {
-      if (own(slot)->bits) syscall(SYS_munmap, own(slot)->bits, BITS_BYTES);
-      own(slot)->bits = 0;
-      slot->generation = slot->last_generation = slot->first = slot->samples = own(slot)->sync_samples = 0;
-      own(slot)->generation = own(slot)->first = 0;
-      slot->mapped = 0;
-      __atomic_store_n(&slot->ino, GONE, __ATOMIC_RELEASE);
-    }
-    unlock(&own(slot)->lock);
+    /* First the slot: after the unlink, a new file can get this inode. */
+    if (is_last && slot) forget_file(slot, ino);
+    sys(SYS_unlinkat, AT_FDCWD, path, 0);
   }
 }
 
-/** Gives a file that is about to lose its name a second one. */
-static uint64_t keep_file(const char *path) {
+/** A copied file that ends with the running change of a name. */
+static struct {struct slot *slot; uint64_t ino;} ending;
+
+/** Copies a file with its slot and images, under `id` instead of its inode, which the next new file may get. */
+static struct slot *keep_copy(const char *path, const struct file *file, uint64_t id) {
+  char from[PATH_BYTES], to[PATH_BYTES];
+  struct slot *slot = find(file, 0);
+  struct file as_copy = *file;
+  as_copy.ino = id;
+  struct slot *copy = find(&as_copy, 1);
+  if (!copy) return 0;
+  if (slot) lock(&own(slot)->lock);
+  in_side(to, "/kept/", id, -1);
+  if (copy_file(path, to) != 0) give_up(NOT_WRITTEN);
+  for (int which = 0; which < 2; which++) {
+    in_side(from, "/images/", file->ino, which);
+    in_side(to, "/images/", id, which);
+    if (copy_file(from, to) != 0) give_up(NOT_WRITTEN);
+  }
+  if (!slot) return copy;
+  memcpy((char *)copy + SLOT_KEY_BYTES, (char *)slot + SLOT_KEY_BYTES, sizeof *slot - SLOT_KEY_BYTES);
+  if (file->nlink == 1) ending.slot = slot, ending.ino = file->ino;
+  unlock(&own(slot)->lock);
+  return copy;
+}
+
+/** Gives a file that is about to lose its name a second one, or copies it if the journal is on another file system. */
+static void keep_file(const char *path, uint64_t count) {
   struct file file;
-  if (look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) != 0) return 0;
-  if ((file.mode & S_IFMT) == S_IFDIR) return file.ino;
+  if (look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) != 0 || (file.mode & S_IFMT) == S_IFDIR) return;
+  forget_kept(kept_end - kept_first == KEPT);
   char second[PATH_BYTES];
   in_side(second, "/kept/", file.ino, -1);
-  if (syscall(SYS_linkat, AT_FDCWD, path, AT_FDCWD, second, 0) != 0 && errno != EEXIST) give_up(NOT_WRITTEN);
-  forget_kept(kept_end - kept_first == KEPT);
-  kept[kept_end % KEPT].ino = file.ino;
-  kept[kept_end % KEPT].slot = find(&file, 0);
+  int is_linked = sys(SYS_linkat, AT_FDCWD, path, AT_FDCWD, second, 0) == 0 || errno == EEXIST;
+  kept[kept_end % KEPT].ino = is_linked ? file.ino : COPIES + count;
+  kept[kept_end % KEPT].slot = is_linked ? find(&file, 0) : keep_copy(path, &file, COPIES + count);
   kept[kept_end++ % KEPT].second = seconds();
-  return file.ino;
+}
+
+static uint64_t inode_at(const char *path) {
+  struct file file;
+  return look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) == 0 ? file.ino : 0;
 }
 
 uint64_t will_change_name(char what, const char *from, const char *to) {
   if (!claim()) return 0;
   lock(&names_lock);
-  struct file file = {0};
-  uint64_t ino = 0, replaced = 0;
-  if (what == 'r') ino = keep_file(from);
-  if (what == 'n') {
-    if (look(AT_FDCWD, from, AT_SYMLINK_NOFOLLOW, &file) == 0) ino = file.ino;
-    replaced = keep_file(to);
-    if (replaced == ino) replaced = 0;
+  uint64_t ino = inode_at(from), other = to ? inode_at(to) : 0;
+  int adds = what == 'c' || what == 'm';
+  /* The call will fail or do nothing. */
+  if (adds ? ino != 0 : what != 'i' && (ino == 0 || ino == other)) {
+    unlock(&names_lock);
+    return 0;
   }
-  uint64_t count = table->names + 1;
-  write_name(what, count, from, ino, to, replaced);
-  table->names = count;
+  /* Counted first, so that no later change finds the copy of a process that died here. */
+  uint64_t count = ++table->names;
+  if (what == 'r' || what == 'i' || what == 'n') keep_file(what == 'n' ? to : from, count);
+  write_name(what, count, from, ino, to, other);
   return count;
 }
 
 void name_changed(uint64_t count, long result) {
-  if (!count) return;
-  int error = errno;
-  if (result < 0) write_name('x', count, 0, 0, 0, 0);
+  if (result < 0 && result != DIED) write_name('x', count, 0, 0, 0, 0);
+  if (result >= 0 && ending.slot) forget_file(ending.slot, ending.ino);
+  ending.slot = 0;
   unlock(&names_lock);
-  errno = error;
 }
 
 void created(int fd) {
   struct file file;
-  int error = errno;
+  /* O_TMPFILE creates a file that gets its name later. */
+  if (look(fd, "", 0, &file) != 0 || !is_below(fd, 1) || !claim() || !find(&file, 1)) return;
   struct slot *slot = locked(fd, &file);
-  if (slot) {
-    struct own *it = own(slot);
-    /* A file of before may have had its number. */
-    slot->generation = ++slot->last_generation;
-    slot->first = it->sync_samples = slot->samples;
+  if (!slot) return;
+  /* A file of before may have had its number. If it is not empty, another thread has already written to it. */
+  if (file.size == 0) {
+    begin_generation(slot);
+    file_synced(slot, slot->last_generation, slot->samples);
+    own(slot)->resized_to = 0;
     slot->mapped = 0;
     will_be_as_long(slot, 0);
-    slot->seen_ns = now_ns();
-    unlock(&it->lock);
   }
-  errno = error;
+  unlock(&own(slot)->lock);
 }

@@ -1,16 +1,18 @@
 /*
  * What a process has changed below one directory and not synced, kept so that somebody else can undo it once the process
- * is dead. The folder of the journal lies outside of that directory, on the same file system:
+ * is dead. The folder of the journal lies outside of that directory:
  *
  *   table          a page with what concerns all, then 512 bytes for each file that was changed; mapped into memory
  *   images/INO.0   what stood in a file before it was written over, one record after the other; INO.1 takes turns
  *   names.0        a line for each name that came or went, in order; names.1 takes turns
- *   kept/INO       files that have lost their names, under a second one
+ *   kept/INO       files that have lost their names, under a second one; on another file system, copies (COPIES)
  *
  * Rules. Everything is written before the change that it is for: a process that dies in between has changed nothing, and
  * undoing that does nothing. Nothing is synced: the journal has to survive the process, not the machine. What the system
  * has written back by itself by now (AGED) counts as synced, and is forgotten; so the journal ends somewhere.
  */
+#pragma once
+#include <limits.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -32,6 +34,16 @@ enum trouble {
   NOT_WRITTEN = 3,    /* the journal could not be written: `error` says why */
 };
 
+/** What the program has used that cannot be journalled: `unseen` in the table. */
+enum unseen {
+  IO_URING = 1,
+  LINUX_AIO = 2,
+  OTHER_ABI = 3,    /* 32-bit system calls */
+  NOT_READABLE = 4, /* the tracer may not inspect the process */
+  MAPPING = 5,      /* a shared mapping that is not known */
+  EXCHANGE = 6,     /* RENAME_EXCHANGE with a file outside the directory */
+};
+
 struct table {
   char magic[8];
   uint32_t version;
@@ -41,6 +53,11 @@ struct table {
   uint64_t names;     /* how many changes of names there were */
   uint64_t committed; /* of those, how many came before a sync that has ended: a file system with a journal has them */
   uint64_t began_ns;  /* when the process was started, by whoever started it */
+  uint32_t traced;    /* set by whoever started it: `pid` is that of the tracer */
+  uint32_t writer;    /* the traced thread that made the last change */
+  uint32_t unseen;
+  uint32_t earlier_unseen;  /* that of an earlier process, */
+  uint64_t earlier_ended_ns; /* which had ended by this time */
 };
 
 struct sample {
@@ -50,6 +67,8 @@ struct sample {
 
 /** Instead of an inode: the file is gone, and the slot free. */
 #define GONE UINT64_MAX
+/** Instead of an inode: this plus the number of the change that removed the file identifies its copy. */
+#define COPIES (1ull << 52)
 
 struct slot {
   uint64_t ino;
@@ -58,16 +77,23 @@ struct slot {
   uint64_t last_generation;
   uint64_t seen_ns; /* when the last change that was seen had been made */
   uint32_t changing; /* the process that is changing it now, or died while it did */
-  uint32_t mapped; /* it was mapped into memory to be written there: such changes are not seen one by one */
+  uint32_t mapped : 1; /* it was mapped into memory to be written there: such changes are not seen one by one */
+  uint32_t unseen : 31; /* the time of an unsynced change that bypassed the library, in SAMPLE_SECONDS */
   uint64_t first;  /* samples before this one are of no use */
   uint64_t samples;
   struct sample sample[SAMPLES];
 };
 
-/** Stands before the bytes of each image; `HOLE`: zeros, and no bytes follow. */
+enum image_kind {
+  BYTES = 0,  /* the old bytes follow */
+  ZEROS = 1,  /* the disk holds zeros here; the only kind that can begin within a page */
+  SYNCED = 2, /* these pages were synced: their images of earlier generations are obsolete */
+};
+
+/** The header of a record in an image file. */
 struct image {
   uint32_t magic;
-  uint32_t hole;
+  uint32_t kind;
   uint64_t at;
   uint64_t bytes;
   uint64_t generation;
@@ -82,12 +108,13 @@ struct file {
   uint32_t nlink, uid, gid;
   uint16_t mode, spare;
   uint64_t ino, size, blocks, attributes_mask;
-  uint64_t times[8];
+  struct time {int64_t second; uint32_t ns, spare;} accessed, born, changed, modified;
   uint32_t rdev_major, rdev_minor, dev_major, dev_minor;
   uint64_t more[14];
 };
 
-#define HERE (-1)
+/** Instead of the result of a call: the thread died, and the call may or may not have happened. */
+#define DIED LONG_MIN
 #define TO_THE_END UINT64_MAX
 
 /** Is there a directory to watch? */
@@ -96,43 +123,56 @@ int watching(void);
 int look(int fd, const char *path, int flags, struct file *found);
 /** The real path of what `path` names or would name; 0 when it does not lie below the watched directory. */
 int placed(int dir, const char *path, char *out);
+/** Whether a real path lies below the watched directory. */
+int below(const char *path);
+/** Makes this process the writer of the journal, as its first change does. 0 if the journal is unusable. */
+int claim(void);
+void cannot_see(enum unseen what);
+void changed_by(int thread);
+/** 0 unless this is a regular file below the directory. Here and below, a descriptor opened with O_PATH will do. */
+struct slot *slot_of(int fd);
 
 struct change {
   struct slot *slot;
-  int syncs;
+  int fd;
+  int syncs;     /* set by the caller: O_DSYNC or the like */
+  int resizes;   /* set by the caller: a new length does not depend on data being written */
+  int syncs_all; /* it syncs, and is the only unsynced change of the file */
+  uint64_t ino, size, at;
   uint64_t names; /* how many had changed by then */
 };
-/** Before bytes of an open file change; `at` HERE: where it stands. */
-void will_write(struct change *c, int fd, int64_t at, uint64_t bytes);
+/** Locks the file until `end_change`. 0 if it is not watched. */
+int begin_change(struct change *c, int fd);
+void will_write(struct change *c, uint64_t at, uint64_t bytes);
 /** Before a file gets another length, or loses bytes from `at` on. */
-void will_cut(struct change *c, int fd, uint64_t at);
-void has_written(struct change *c, long result);
+void will_cut(struct change *c, uint64_t at);
+void end_change(struct change *c, long result);
 
 struct sync {
-  struct slot *slot;
-  uint64_t generation, first, names;
-  char folder[PATH_BYTES];
+  struct slot *slot; /* 0: a directory */
+  int fd, is_whole;
+  uint64_t ino, from, to, generation, first, names;
 };
-void will_sync(struct sync *s, int fd);
-void has_synced(struct sync *s, long result);
+/** Before a directory, or these bytes of a file, are synced. 0 if it is not watched. */
+int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to);
+/** Only after a sync that succeeded. */
+void has_synced(struct sync *s);
 
 /** The same for all files of the file system on which `fd` lies; -1: for all there are. */
 struct sync_all {
-  int begun;
   uint64_t names;
 };
-void will_sync_all(struct sync_all *s, int fd);
+int will_sync_all(struct sync_all *s, int fd);
 void has_synced_all(struct sync_all *s, long result);
 
-/** A file is mapped into memory to be written there, and such a mapping ends. */
-void mapped(int fd, void *at, size_t bytes);
-void unmapped(void *at, size_t bytes);
-/** An open file with that mapping, or -1. */
-int file_mapped_at(void *at);
+/** Before a file gets a shared mapping, or such a mapping becomes writable. 0 if it is not watched. */
+int will_map(int fd, int is_writable);
+/** The journal's descriptor of a file that has been mapped, or -1. */
+int mapped_file(uint64_t ino);
 
 /**
- * Names change one after the other. `what`: c created, m directory made, r removed, d directory removed, n renamed. The
- * number that is returned goes to `name_changed` with the result of the call.
+ * Names change one after the other. `what`: c created, m directory made, r removed, d directory removed, n renamed,
+ * e exchanged, i moved in from outside. Unless it is 0, the returned number goes to `name_changed` with the result of the call.
  */
 uint64_t will_change_name(char what, const char *from, const char *to);
 void name_changed(uint64_t number, long result);

@@ -7,6 +7,7 @@ import {BaseCommand} from '../cli/base.ts'
 import {tildePath} from '../cli/status-table.ts'
 import {columns} from '../cli/terminal.ts'
 import {builtInAvailability} from '../engines/index.ts'
+import {powerLossSupport} from '../engines/write-tracking/mechanism.ts'
 import {leftFaults} from '../supervisor/faults/list.ts'
 import {isFree} from '../supervisor/files/ports.ts'
 import {removeAsOwner} from '../supervisor/files/remove.ts'
@@ -42,6 +43,7 @@ export default class Doctor extends BaseCommand {
       platform(),
       await ports(),
       disk(),
+      await powerLoss(),
       ...(await engines()),
       ...clusters(),
       ...leftOvers(),
@@ -114,6 +116,11 @@ function disk(): Finding {
   const stat = statfsSync(process.env.HOME ?? '/')
   const free = stat.bavail * stat.bsize
   return {what: 'disk', state: free < FREE_BYTES_MIN ? 'note' : 'ok', seen: `${formatBytes(free)} free`}
+}
+
+async function powerLoss(): Promise<Finding> {
+  const {isComplete, text} = await powerLossSupport()
+  return {what: 'power loss', state: isComplete ? 'ok' : 'note', seen: text}
 }
 
 /** What is missing of other engines is worth knowing, and no fault: everything else works without. */

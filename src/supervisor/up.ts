@@ -9,6 +9,7 @@ import type {Asker} from '../contracts/action.ts'
 import {brokersOf, rolesOf, sizeInWords} from '../contracts/layout.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {WRITE_TRACKING} from '../contracts/write-tracking.ts'
 import {plannedSize} from '../engines/layout.ts'
 import {openChildLog} from '../io/node/child-log.ts'
 import {given} from '../io/node/given-time.ts'
@@ -46,6 +47,7 @@ const ENVIRONMENT = [
   'XDG_RUNTIME_DIR',
   'CHRONIK_TEST_RUN',
   NO_TUNING,
+  WRITE_TRACKING,
 ]
 
 function passedOn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {

@@ -8,7 +8,8 @@ import {commandFor, isHost, parseExec, runCommand} from '../../src/engines/attac
 import {discover, unresolvable} from '../../src/engines/attached/discover.ts'
 import {attached} from '../../src/engines/attached/index.ts'
 import type {MetadataResponseInit} from '../../src/formats/kafka/generated/metadata-response.ts'
-import {cutPowerOfProgram} from '../../src/io/node/preloaded/undo.ts'
+import {cutPowerOfProgram} from '../../src/io/node/undo-journal/undo.ts'
+import {writerHasEnded} from '../../src/io/node/undo-journal/witness.ts'
 import {attachedConfigs, attachedSpec} from '../../src/supervisor/attached/attached.ts'
 import {fakeBroker} from '../helpers/fake-broker.ts'
 import {until} from '../helpers/nodes.ts'
@@ -110,6 +111,7 @@ describe.skipIf(unlessLinux)(`a program that is started behind {lossy}${unlessLi
     const [config] = attachedConfigs(dir, attachedSpec('own', options, true), options)
     await attached.order('start', config, {dir, options: {attached: options}}, {})
     expect(readFileSync(join(dataDir, 'log'), 'utf8')).toBe('record\n')
+    expect(await writerHasEnded(config.unsyncedDir ?? '')).toBe(true)
     cutPowerOfProgram(dataDir, config.unsyncedDir ?? '', new SeededRandom(1), {all: true, names: 'strict'})
     expect(existsSync(join(dataDir, 'log'))).toBe(false)
   })

@@ -37,6 +37,7 @@ ${EXIT_MEANINGS.map(({code, meaning}) => `  ${String(code).padStart(3)}  ${meani
   FORCE_COLOR       use colour even without a terminal
   DEBUG             print stack traces for internal errors
   CHRONIK_NO_TUNING        disable the bytecode cache and V8 and malloc tuning
+  CHRONIK_WRITE_TRACKING   ptrace or preload: how --disk lossy sees writes
   CHRONIK_KAFKA_JVM_OPTS   JVM options for a new Kafka cluster
 `,
   files: () => `Files

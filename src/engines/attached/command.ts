@@ -12,7 +12,7 @@ export interface Target {
   port: number
   /** For `fetch`: the folder for the files. */
   dir?: string
-  /** For `start`: the words that start the program behind them with the library for power losses. */
+  /** For `start`: the words that start the program behind them with its writes tracked. */
   lossy?: readonly string[]
 }
 
@@ -72,6 +72,12 @@ export function commandFor(template: string, target: Target): string {
     if (place === 'lossy') return (target.lossy ?? []).map(shellWord).join(' ')
     return place === 'dir' ? shellWord(target.dir ?? '') : String(target[place])
   })
+}
+
+/** The program that follows `{lossy}`, as far as that can be told without a shell. */
+export function lossyProgram(template: string): string {
+  const words = template.split('{lossy}')[1]?.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
+  return words.find(word => !/^(\w+=|(env|nohup|setsid)$)/.test(word))?.replace(/["']/g, '') ?? ''
 }
 
 /** Runs a command with /bin/sh. After `withinMs` it is ended with everything that it has started. Never rejects. */

@@ -3,9 +3,9 @@ import {oneLine} from '../../base/one-line.ts'
 import type {AttachedOptions, ExecVerb} from '../../contracts/attached.ts'
 import type {EngineOptions} from '../../contracts/engine.ts'
 import type {AttachedEngine} from '../engine.ts'
-import {withLibrary} from '../preloaded.ts'
+import {trackingPrefix} from '../write-tracking/index.ts'
 import {ForeignAttendance} from './attendance.ts'
-import {commandFor, runCommand} from './command.ts'
+import {commandFor, lossyProgram, runCommand} from './command.ts'
 import {commandEnvironment, withoutSecrets} from './environment.ts'
 
 const WITHIN_MS = 60_000
@@ -26,8 +26,7 @@ export const attached: AttachedEngine = {
     if (why !== undefined) throw new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `n/a here: ${why}.`)
     const {exec, cwd, shift = 0} = optionsOf(options)
     const broker = node.node - shift
-    // Which program follows is not known: the library is the one for this machine.
-    const lossy = verb === 'start' ? await withLibrary(node, process.execPath) : []
+    const lossy = verb === 'start' ? await trackingPrefix(node, lossyProgram(exec.start ?? '')) : []
     const command = commandFor(exec[verb] ?? '', {node: broker, ...node.kafka, dir, lossy})
     const env = commandEnvironment(process.env, optionsOf(options))
     const ran = await runCommand(command, {cwd, env, withinMs: verb === 'fetch' ? FETCH_MS : WITHIN_MS, signal})

@@ -5,9 +5,9 @@ import type {Fact} from '../../contracts/fact.ts'
 import {inWords} from '../../contracts/facts-in-words.ts'
 import {contractOf} from '../../engines/index.ts'
 import {cutPower} from '../../io/node/power-loss.ts'
-import {isPreloaded} from '../../io/node/preloaded/journal.ts'
-import {cutPowerOfProgram} from '../../io/node/preloaded/undo.ts'
-import {whyUnwitnessed} from '../../io/node/preloaded/witness.ts'
+import {hasJournal} from '../../io/node/undo-journal/journal.ts'
+import {cutPowerOfProgram} from '../../io/node/undo-journal/undo.ts'
+import {whyUnwitnessed, writerHasEnded} from '../../io/node/undo-journal/witness.ts'
 import type {ClusterSpec} from '../files/spec.ts'
 import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -28,12 +28,23 @@ export function mustBeWitnessed(who: readonly NodeHandle[], spec: ClusterSpec): 
   for (const {running, config} of who) {
     const {node, dataDir, unsyncedDir} = config
     if (unsyncedDir === undefined || contractOf(spec).bundled) continue
-    const why = isPreloaded(unsyncedDir)
+    const why = hasJournal(unsyncedDir)
       ? whyUnwitnessed(dataDir, unsyncedDir, {isAlive: running})
-      : 'chronik has not started it yet, so it runs without the library that tracks unsynced writes'
+      : 'chronik has not started it yet, so its writes are not tracked'
     if (why === undefined) continue
     const message = `Cannot simulate a power loss on n${node}, so nothing was done: ${why}.`
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
+  }
+}
+
+/** After the kill: files must not be changed under a process that still writes them. */
+export async function writersMustEnd(who: readonly NodeHandle[]): Promise<void> {
+  for (const {running, config} of who) {
+    const {node, unsyncedDir} = config
+    if (running || unsyncedDir === undefined || !hasJournal(unsyncedDir) || (await writerHasEnded(unsyncedDir)))
+      continue
+    const message = `n${node} was killed, but a process that writes its files is still running. No data was discarded.`
+    throw new ChronikError('CHRONIK_LIVES_ON', EXIT.unknown, message)
   }
 }
 
@@ -51,7 +62,7 @@ export function losePower(
     const {node, dataDir, unsyncedDir} = n.config
     if (n.running || unsyncedDir === undefined) return []
     const random = new SeededRandom(`${seed}/${node}`)
-    const loss = isPreloaded(unsyncedDir)
+    const loss = hasJournal(unsyncedDir)
       ? cutPowerOfProgram(dataDir, unsyncedDir, random, {
           all,
           names: strictNames ? 'strict' : 'journalled',

@@ -1,5 +1,5 @@
 import {spawnSync} from 'node:child_process'
-import {readFileSync} from 'node:fs'
+import {readdirSync, readFileSync} from 'node:fs'
 
 /** A process, told apart from a later one with the same number by its start time. */
 export interface ProcessId {
@@ -38,8 +38,12 @@ function startTimeByPs(pid: number, env: NodeJS.ProcessEnv): string | undefined 
 export function isStopped({pid}: ProcessId): boolean {
   try {
     if (process.platform === 'linux') {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      return stat.slice(stat.lastIndexOf(')') + 2).startsWith('T')
+      // A traced thread shows `t` instead of `T`, but also while the tracer looks at one of its system calls.
+      const states = readdirSync(`/proc/${pid}/task`).map(thread => {
+        const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8')
+        return stat[stat.lastIndexOf(')') + 2]
+      })
+      return states[0] === 'T' || states.every(state => state === 't')
     }
     return askPs(['stat'], pid)?.startsWith('T') ?? false
   } catch {

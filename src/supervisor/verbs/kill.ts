@@ -6,7 +6,7 @@ import {formatDuration} from '../../base/units.ts'
 import {type Action, inOneWord, type NodeEffect} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {within} from '../../engines/within.ts'
-import {losePower, mustBeLossy, mustBeWitnessed} from '../faults/power-loss.ts'
+import {losePower, mustBeLossy, mustBeWitnessed, writersMustEnd} from '../faults/power-loss.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {killAt, waitWhen} from './kill-at.ts'
 import {startAgainAfter} from './start-again.ts'
@@ -55,6 +55,7 @@ async function killNow(action: Kill, cluster: Cluster, order: Order): Promise<Ou
   await whatFollows(who, {group, replicas, led, orderedMs, patienceMs: action.patienceMs ?? LEADER_MS, cluster, say})
   await Promise.all(who.map(n => n.filesFetched))
   if (action.powerLoss) {
+    await writersMustEnd(who)
     const seed = action.seed ?? cluster.random.u32().toString(16)
     const how = {seed, all: action.losesAll === true, strictNames: action.strictNames === true, diedWallMs}
     for (const fact of losePower(who, how, by, cluster)) say(fact)

@@ -8,6 +8,7 @@ import {readNode} from '../../inspect/node.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
 import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {hasJournal, readHeader} from '../../io/node/undo-journal/journal.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
@@ -107,7 +108,9 @@ export class EngineProbes {
 
   async powerLoss(): Promise<string> {
     await this.#supervisor.act({do: 'kill', who: {nodes: [this.#cluster.nodes.length]}, powerLoss: true, patienceMs: 0})
-    return "chronik sees the broker's writes and fsyncs"
+    const side = `${this.#cluster.nodes[0].dataDir}.unsynced`
+    if (!hasJournal(side)) return 'the broker tracks its unsynced writes itself'
+    return `chronik sees the broker's writes and fsyncs by ${readHeader(side).mechanism === 'ptrace' ? 'ptrace' : 'LD_PRELOAD'}`
   }
 
   async disk(): Promise<string> {

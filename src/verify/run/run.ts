@@ -13,6 +13,7 @@ import {shellWord} from '../../base/shell-word.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
 import {formatRate} from '../../base/units.ts'
 import type {EngineName, EngineOptions} from '../../contracts/engine.ts'
+import {WRITE_TRACKING} from '../../contracts/write-tracking.ts'
 import {engineWord} from '../../engines/index.ts'
 import type {TypedSettings} from '../../engines/settings.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
@@ -423,6 +424,7 @@ const PASSED_ON = [
   'NODE_ENV',
   'CHRONIK_TEST_RUN',
   NO_TUNING,
+  WRITE_TRACKING,
 ]
 
 function hostEnv(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {

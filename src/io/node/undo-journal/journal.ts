@@ -7,6 +7,7 @@ import {
   openSync,
   readdirSync,
   readFileSync,
+  readSync,
   rmSync,
   truncateSync,
   writeFileSync,
@@ -14,19 +15,27 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
+import type {Mechanism} from '../../../contracts/write-tracking.ts'
 
-/**
- * The journal that native/journal.h describes: what a program has changed below one directory and not synced. The
- * program's own process writes it, through the library that is loaded into it; the lab reads it when that is dead.
- */
-export interface Journal {
-  /** The process that writes it; 0: it has seen no change. */
+export interface Header {
+  mechanism: Mechanism
+  /** The process that writes the journal: the tracer, or the program from its first change on. 0: none yet. */
   pid: number
+  /** The traced thread that made the last change, or 0. */
+  writer: number
+  /** Why the journal is incomplete. */
   trouble?: string
   /** When the process was started: milliseconds on the wall, like all times here. */
   beganMs: number
   /** So many changes of names were made before a sync that has ended. */
   committed: number
+}
+
+/**
+ * The journal that native/journal.h describes: what a program has changed below one directory and not synced. The tracer
+ * or the preloaded library writes it, and the lab applies it when the program is dead.
+ */
+export interface Journal extends Header {
   /** By inode. */
   files: Map<number, ChangedFile>
   names: NameChange[]
@@ -39,6 +48,8 @@ export interface ChangedFile {
   /** Images of earlier generations are of no use. */
   generation: number
   seenMs: number
+  /** The time of an unsynced change that bypassed the library, or 0. */
+  unseenMs: number
   /** The process is in the middle of a change, or was when it died. */
   changing: boolean
   /** Changed through memory, too: such changes are not seen one by one. */
@@ -50,12 +61,12 @@ export interface ChangedFile {
 export interface NameChange {
   number: number
   second: number
-  /** c: created, m: directory made, r: removed, d: directory removed, n: renamed. */
-  what: 'c' | 'm' | 'r' | 'd' | 'n'
+  /** c: created, m: directory made, r: removed, d: directory removed, n: renamed, e: exchanged, i: moved in. */
+  what: 'c' | 'm' | 'r' | 'd' | 'n' | 'e' | 'i'
   /** Relative to the directory. */
   path: string
   ino: number
-  /** Of a rename. */
+  /** Of a rename or exchange. */
   to?: string
   /** The inode of what stood there before; 0: nothing. */
   replaced?: number
@@ -63,6 +74,8 @@ export interface NameChange {
 
 /** What stood in a part of a file before it was written over; without bytes: zeros. */
 export interface Image {
+  /** Not an image: this range was synced, so its images of earlier generations are obsolete. */
+  isSync: boolean
   at: number
   length: number
   bytes?: Uint8Array
@@ -72,6 +85,8 @@ export interface Image {
 
 /** After so many seconds the system has written back what was changed. As in native/journal.h. */
 export const AGED = 30
+/** Plus the number of a name change: stands for the inode of the copy that was kept of a removed file. */
+export const COPIES = 2 ** 52
 
 const MAGIC = 'UNSYNCED'
 const VERSION = 1
@@ -79,14 +94,37 @@ const PAGE = 4_096
 const SLOTS = 32_768
 const SLOT_BYTES = 512
 const SAMPLES = 28
+const SAMPLE_MS = 2_000
+const IMAGE_KIND = {bytes: 0, zeros: 1, synced: 2}
 const IMAGE_HEAD_BYTES = 40
 const IMAGE_MAGIC = 0x31474d49
-const HEAD = {pid: 12, trouble: 16, error: 20, names: 24, committed: 32, began: 40}
+const HEAD = {
+  pid: 12,
+  trouble: 16,
+  error: 20,
+  names: 24,
+  committed: 32,
+  began: 40,
+  traced: 48,
+  writer: 52,
+  unseen: 56,
+  earlierUnseen: 60,
+  earlierEnded: 64,
+}
 const TROUBLE = [
   '',
   'two processes change its files, and each keeps half of what undoing that needs',
   'it changes more files than can be followed',
   'what undoing needs could not be kept',
+]
+const UNSEEN = [
+  '',
+  'it uses io_uring, whose writes and fsyncs chronik cannot see',
+  'it uses Linux AIO (io_submit), whose writes and fsyncs chronik cannot see',
+  'it makes 32-bit system calls, which chronik does not decode',
+  'the tracer may not inspect one of its processes, for example after PR_SET_DUMPABLE',
+  'it has a shared mapping that chronik could not track',
+  'it exchanged a file with one outside its data directory',
 ]
 
 function damaged(message: string): ChronikError {
@@ -95,21 +133,21 @@ function damaged(message: string): ChronikError {
 
 const tablePath = (side: string): string => join(side, 'table')
 
-/** Is what is not synced kept by a library in the program's process? */
-export function isPreloaded(side: string): boolean {
+/** False for the embedded broker, which has its own format, and before the first start. */
+export function hasJournal(side: string): boolean {
   return existsSync(tablePath(side))
 }
 
 /** Before each start of the program. What the process before has not synced stays so. */
-export function beginLife(side: string): void {
-  prepare(side, Date.now())
+export function beginLife(side: string, mechanism: Mechanism): void {
+  prepare(side, Date.now(), mechanism)
 }
 
 /** `beganMs`: when the process begins whose changes are kept from now on; 0: there is none yet. */
-function prepare(side: string, beganMs: number): void {
+function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
   mkdirSync(join(side, 'images'), {recursive: true, mode: 0o700})
   mkdirSync(join(side, 'kept'), {recursive: true, mode: 0o700})
-  if (!isPreloaded(side)) {
+  if (!hasJournal(side)) {
     const head = Buffer.alloc(PAGE)
     head.write(MAGIC, 0, 'latin1')
     head.writeUInt32LE(VERSION, 8)
@@ -119,10 +157,17 @@ function prepare(side: string, beganMs: number): void {
   const fd = openSync(tablePath(side), 'r+')
   try {
     ftruncateSync(fd, PAGE + SLOTS * SLOT_BYTES)
-    const life = Buffer.alloc(8)
-    writeSync(fd, life, 0, 4, HEAD.pid)
-    life.writeBigUInt64LE(BigInt(beganMs) * 1_000_000n)
-    writeSync(fd, life, 0, 8, HEAD.began)
+    const head = firstPage(side)
+    const beganNs = BigInt(beganMs) * 1_000_000n
+    // What the last process wrote unseen stays unsynced until it is written back.
+    if (head.readUInt32LE(HEAD.unseen) !== 0) {
+      head.writeUInt32LE(head.readUInt32LE(HEAD.unseen), HEAD.earlierUnseen)
+      head.writeBigUInt64LE(beganNs, HEAD.earlierEnded)
+    }
+    for (const at of [HEAD.pid, HEAD.writer, HEAD.unseen]) head.writeUInt32LE(0, at)
+    head.writeUInt32LE(mechanism === 'ptrace' ? 1 : 0, HEAD.traced)
+    head.writeBigUInt64LE(beganNs, HEAD.began)
+    writeSync(fd, head, 0, PAGE, 0)
   } finally {
     closeSync(fd)
   }
@@ -130,8 +175,9 @@ function prepare(side: string, beganMs: number): void {
 
 /** Nothing is unsynced from now on. */
 export function forgetAll(side: string): void {
+  const {mechanism} = readHeader(side)
   for (const name of readdirSync(side)) rmSync(join(side, name), {recursive: true, force: true})
-  prepare(side, 0)
+  prepare(side, 0, mechanism)
 }
 
 /** The process itself forgets what it has seen; what one before it has left is forgotten here. */
@@ -156,21 +202,42 @@ function cutTornImage(path: string): void {
 
 export function readJournal(side: string): Journal {
   const table = readFileSync(tablePath(side))
-  if (table.length !== PAGE + SLOTS * SLOT_BYTES || table.toString('latin1', 0, 8) !== MAGIC)
-    throw damaged(`${tablePath(side)} is damaged`)
+  if (table.length !== PAGE + SLOTS * SLOT_BYTES) throw damaged(`${tablePath(side)} is damaged`)
+  return {...readHeader(side), files: new Map(slots(table).map(file => [file.ino, file])), ...readNames(side)}
+}
+
+export function readHeader(side: string): Header {
+  const table = firstPage(side)
+  if (table.toString('latin1', 0, 8) !== MAGIC) throw damaged(`${tablePath(side)} is damaged`)
   if (table.readUInt32LE(8) !== VERSION)
     throw damaged(`${tablePath(side)} is of another version of chronik (${table.readUInt32LE(8)})`)
-  const trouble = table.readUInt32LE(HEAD.trouble)
-  const error = table.readUInt32LE(HEAD.error)
-  const why = TROUBLE[trouble] ?? `trouble ${trouble}`
   return {
+    mechanism: table.readUInt32LE(HEAD.traced) === 0 ? 'preload' : 'ptrace',
     pid: table.readUInt32LE(HEAD.pid),
-    ...(trouble === 0 ? {} : {trouble: error === 0 ? why : `${why} (errno ${error})`}),
-    beganMs: Number(table.readBigUInt64LE(HEAD.began)) / 1e6,
+    writer: table.readUInt32LE(HEAD.writer),
+    trouble: troubleIn(table),
+    beganMs: number(table, HEAD.began) / 1e6,
     committed: number(table, HEAD.committed),
-    files: new Map(slots(table).map(file => [file.ino, file])),
-    ...readNames(side),
   }
+}
+
+function firstPage(side: string): Buffer {
+  const page = Buffer.alloc(PAGE)
+  const fd = openSync(tablePath(side), 'r')
+  try {
+    readSync(fd, page, 0, PAGE, 0)
+    return page
+  } finally {
+    closeSync(fd)
+  }
+}
+
+function troubleIn(head: Buffer): string | undefined {
+  const [trouble, error] = [head.readUInt32LE(HEAD.trouble), head.readUInt32LE(HEAD.error)]
+  if (trouble !== 0) return `${TROUBLE[trouble] ?? `trouble ${trouble}`}${error === 0 ? '' : ` (errno ${error})`}`
+  const isRecent = number(head, HEAD.earlierEnded) / 1e6 > Date.now() - AGED * 1_000
+  const unseen = head.readUInt32LE(HEAD.unseen) || (isRecent ? head.readUInt32LE(HEAD.earlierUnseen) : 0)
+  return unseen === 0 ? undefined : (UNSEEN[unseen] ?? `it made a change that chronik cannot see (${unseen})`)
 }
 
 function number(from: Buffer, at: number): number {
@@ -194,7 +261,8 @@ function slots(table: Buffer): ChangedFile[] {
       generation: number(table, at + 16),
       seenMs: number(table, at + 32) / 1e6,
       changing: table.readUInt32LE(at + 40) === table.readUInt32LE(HEAD.pid),
-      mapped: table.readUInt32LE(at + 44) !== 0,
+      mapped: (table.readUInt32LE(at + 44) & 1) === 1,
+      unseenMs: (table.readUInt32LE(at + 44) >>> 1) * SAMPLE_MS,
       lengths,
     })
   }
@@ -215,11 +283,11 @@ function readNames(side: string): Pick<Journal, 'names' | 'syncedFolders'> {
   const failed: number[] = []
   for (const line of nameLines(side)) {
     const [, what, count, second, path, ino, to, replaced] =
-      /^([cmrdnsax]) (\d+) (\d+)(?: (\S+) (\d+)(?: (\S+) (\d+))?)?$/.exec(line) ?? []
+      /^([cmrdneisax]) (\d+) (\d+)(?: (\S+) (\d+)(?: (\S+) (\d+))?)?$/.exec(line) ?? []
     if (
       what === undefined ||
       (path === undefined) !== ['x', 'a'].includes(what) ||
-      (to === undefined) !== (what !== 'n')
+      (to === undefined) === ['n', 'e'].includes(what)
     )
       throw damaged(`${side}: "${line.slice(0, 100)}" is no change of a name`)
     const it = {number: Number(count), second: Number(second)}
@@ -257,16 +325,19 @@ function imagesIn(bytes: Buffer): {images: Image[]; end: number | 'damaged'} {
   let from = 0
   while (from + IMAGE_HEAD_BYTES <= bytes.length) {
     const length = number(bytes, from + 16)
-    const isHole = bytes.readUInt32LE(from + 4) === 1
-    if (bytes.readUInt32LE(from) !== IMAGE_MAGIC || !Number.isSafeInteger(length)) return {images, end: 'damaged'}
+    const kind = bytes.readUInt32LE(from + 4)
+    const hasBytes = kind === IMAGE_KIND.bytes
+    if (bytes.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.synced || !Number.isSafeInteger(length))
+      return {images, end: 'damaged'}
     const start = from + IMAGE_HEAD_BYTES
-    const end = start + (isHole ? 0 : length)
+    const end = start + (hasBytes ? length : 0)
     // The process died while it wrote this one: it had not begun to change what it is an image of.
     if (end > bytes.length) break
     images.push({
       at: number(bytes, from + 8),
       length,
-      ...(isHole ? {} : {bytes: bytes.subarray(start, end)}),
+      isSync: kind === IMAGE_KIND.synced,
+      ...(hasBytes ? {bytes: bytes.subarray(start, end)} : {}),
       generation: number(bytes, from + 24),
       second: number(bytes, from + 32),
     })

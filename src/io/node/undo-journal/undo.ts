@@ -4,7 +4,6 @@ import {
   existsSync,
   fstatSync,
   ftruncateSync,
-  linkSync,
   lstatSync,
   mkdirSync,
   openSync,
@@ -28,6 +27,7 @@ import {
   readImages,
   readJournal,
 } from './journal.ts'
+import {RemovedFiles} from './removed-files.ts'
 
 const PAGE = 4_096
 /** A file system with a journal writes it so often (ext4: commit=5). */
@@ -58,15 +58,19 @@ export function cutPowerOfProgram(
   const names = o.names === 'strict' ? unsyncedByFolder(journal, second) : notCommitted(journal, second)
   result.unsyncedNames = names.length
   const lostNames = drawNames(names, draw(), random)
-  // A file system with a journal writes the bytes of a file that replaces another one before the name.
-  const whole = new Set(
-    o.names === 'strict' ? [] : journal.names.flatMap(n => (n.replaced && !lostNames.includes(n) ? [n.ino] : [])),
-  )
-  const namesLost = undoNames(root, side, journal.names, lostNames)
+  const removed = new RemovedFiles(side)
+  const namesLost = undoNames(root, removed, journal.names, lostNames)
   for (const [ino, path] of new Map(filesBelow(root).map(f => [f.ino, f.path]))) {
-    const file = journal.files.get(ino)
-    if (!file || whole.has(ino)) continue
-    const {unsynced, lost} = loseBytes(join(root, path), file, readImages(side, ino), second - AGED, random, draw())
+    const file = journal.files.get(removed.journalId(ino))
+    if (!file) continue
+    const {unsynced, lost} = loseBytes(
+      join(root, path),
+      file,
+      readImages(side, file.ino),
+      second - AGED,
+      random,
+      draw(),
+    )
     result.unsyncedBytes += unsynced
     if (lost) result.lost.push({path, ...lost})
   }
@@ -89,7 +93,10 @@ function loseBytes(
     // Of a file that was made long beforehand, what nothing was written to is no loss.
     const behind = (end: number): number => Math.min(Math.max(0, size - end), blocks * 512)
     const synced = lengths.find(l => l.second >= old)?.bytes ?? size
-    const before = pagesBefore(images.filter(i => i.generation >= generation && i.second >= old))
+    const before = pagesBefore(
+      fd,
+      images.filter(i => i.generation >= generation && i.second >= old),
+    )
     const changed = [...before].filter(([page, bytes]) => page * PAGE < synced && !sameBytes(fd, page, bytes, synced))
     const unsynced = behind(synced) + changed.length * PAGE
     if (kept === 'all' || (unsynced === 0 && size === synced)) return {unsynced}
@@ -111,22 +118,37 @@ function loseBytes(
 }
 
 /** What stood in each page when it was on the disk for the last time. */
-function pagesBefore(images: readonly Image[]): Map<number, Uint8Array> {
+function pagesBefore(fd: number, images: readonly Image[]): Map<number, Uint8Array> {
+  const syncedIn = new Map<number, number>()
+  for (const sync of images.filter(i => i.isSync)) for (const page of pagesOf(sync)) syncedIn.set(page, sync.generation)
   const pages = new Map<number, Uint8Array>()
-  for (const {at, length, bytes} of images)
-    for (let from = 0; from < Math.max(length, 1); from += PAGE) {
-      const page = (at + from) / PAGE
-      if (!pages.has(page)) pages.set(page, bytes?.subarray(from, from + PAGE) ?? new Uint8Array(0))
+  // The newest first, so that older images replace them.
+  for (const image of images.filter(i => !i.isSync).reverse())
+    for (const page of pagesOf(image)) {
+      if (image.generation < (syncedIn.get(page) ?? 0)) continue
+      const from = page * PAGE - image.at
+      // Zeros that begin within a page leave its start as it is.
+      if (from < 0) pages.set(page, (pages.get(page) ?? readPage(fd, page)).subarray(0, -from))
+      else pages.set(page, image.bytes?.subarray(from, from + PAGE) ?? new Uint8Array(0))
     }
   return pages
 }
 
+function* pagesOf({at, length}: Image): Generator<number> {
+  for (let page = Math.floor(at / PAGE); page * PAGE < at + Math.max(length, 1); page++) yield page
+}
+
+function readPage(fd: number, page: number): Buffer {
+  const bytes = Buffer.alloc(PAGE)
+  readSync(fd, bytes, 0, PAGE, page * PAGE)
+  return bytes
+}
+
 function sameBytes(fd: number, page: number, bytes: Uint8Array, end: number): boolean {
   const length = Math.min(PAGE, end - page * PAGE)
-  const [now, was] = [Buffer.alloc(length), Buffer.alloc(length)]
-  readSync(fd, now, 0, length, page * PAGE)
+  const was = Buffer.alloc(length)
   was.set(bytes.subarray(0, length))
-  return now.equals(was)
+  return was.equals(readPage(fd, page).subarray(0, length))
 }
 
 /** The end of a file is written page after page. */
@@ -160,17 +182,21 @@ function drawNames(names: readonly NameChange[], kept: Kept, random: Random): Na
 }
 
 /** Goes back through all changes of names, and undoes those that are lost. */
-function undoNames(root: string, side: string, names: readonly NameChange[], lost: readonly NameChange[]): Lost[] {
+function undoNames(
+  root: string,
+  removed: RemovedFiles,
+  names: readonly NameChange[],
+  lost: readonly NameChange[],
+): Lost[] {
   const undone: Lost[] = []
   /** Directories that keep the name that they got later. */
-  const later: Array<{from: string; to: string}> = []
-  const now = (path: string): string =>
-    later.reduce((at, {from, to}) => (at === from || at.startsWith(`${from}/`) ? to + at.slice(from.length) : at), path)
+  const later: NameChange[] = []
+  const now = (path: string): string => later.reduce(pathAfter, path)
   const isLost = new Set(lost)
   for (const change of [...names].reverse()) {
     const {what, ino, to, replaced} = change
     if (!isLost.has(change)) {
-      if (to !== undefined) later.unshift({from: change.path, to})
+      if (to !== undefined) later.unshift(change)
       continue
     }
     const path = now(change.path)
@@ -178,27 +204,40 @@ function undoNames(root: string, side: string, names: readonly NameChange[], los
     const there = lstatSync(full, {throwIfNoEntry: false})
     if (what === 'n') {
       const target = now(to!)
-      if (lstatSync(join(root, target), {throwIfNoEntry: false})?.ino !== ino || there) continue
+      if (removed.inodeAt(join(root, target)) !== ino || there) continue
       renameSync(join(root, target), full)
-      const isBack = replaced !== 0 && bringBack(side, replaced!, join(root, target))
+      const isBack = removed.restore(change, replaced!, join(root, target))
       undone.push({path: target, bytes: 0, at: 0, what: isBack ? 'replacement' : 'name'})
-    } else if (what === 'c' || what === 'm') {
-      if (!there) continue
+    } else if (what === 'e') {
+      const target = now(to!)
+      if (removed.inodeAt(join(root, target)) !== ino || !there) continue
+      exchange(full, join(root, target))
+      for (const each of [path, target]) undone.push({path: each, bytes: 0, at: 0, what: 'replacement'})
+    } else if (what === 'c' || what === 'm' || what === 'i') {
+      if (!there || removed.inodeAt(full) === ino) continue
       rmSync(full, {recursive: true, force: true})
-      undone.push({path, bytes: there.isFile() ? there.size : 0, at: 0, what: 'name'})
+      const isBack = removed.restore(change, ino, full)
+      undone.push({path, bytes: there.isFile() ? there.size : 0, at: 0, what: isBack ? 'replacement' : 'name'})
     } else {
       if (there || !existsSync(dirname(full))) continue
       if (what === 'd') mkdirSync(full, {mode: 0o700})
-      else if (!bringBack(side, ino, full)) continue
+      else if (!removed.restore(change, ino, full)) continue
       undone.push({path, bytes: 0, at: 0, what: 'removal'})
     }
   }
   return undone
 }
 
-function bringBack(side: string, ino: number, path: string): boolean {
-  const kept = join(side, 'kept', String(ino))
-  if (!existsSync(kept)) return false
-  linkSync(kept, path)
-  return true
+/** Where a rename or exchange has moved a path. */
+function pathAfter(path: string, {what, path: from, to = from}: NameChange): string {
+  const isIn = (folder: string): boolean => path === folder || path.startsWith(`${folder}/`)
+  if (isIn(from)) return to + path.slice(from.length)
+  return what === 'e' && isIn(to) ? from + path.slice(to.length) : path
+}
+
+function exchange(one: string, other: string): void {
+  const aside = join(dirname(one), `.chronik-exchange-${process.pid}`)
+  renameSync(one, aside)
+  renameSync(other, one)
+  renameSync(aside, other)
 }

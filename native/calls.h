@@ -1,0 +1,46 @@
+/* Turns system calls into journal entries. The calls come from the tracer (tracer.c) or the preloaded library (preload.c). */
+#pragma once
+#include "journal.h"
+
+/* Missing from older headers. */
+#define NR_IO_URING_SETUP 425
+#define NR_OPENAT2 437
+#define CLONE_FILE 0x40049409  /* FICLONE */
+#define CLONE_RANGE 0x4020940d /* FICLONERANGE */
+/** The flags with which an open can change a file. */
+#define OPEN_CHANGES (O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY))
+
+/** How many separate file ranges one msync or mprotect may cover. */
+#define EXTENTS 8
+
+struct call {
+  int thread; /* 0: in this process */
+  long number, args[6];
+  /* The rest is set by before_call. */
+  enum effect {NO_EFFECT, MUST_WAIT, CHANGES, SYNCS, SYNCS_ALL, CHANGES_NAME, CREATES, MAPS, OPENS_RING} effect;
+  int borrowed, opened; /* descriptors to release after the call, or -1 */
+  union {
+    struct change change;
+    struct {int count; struct sync of[EXTENTS];} syncs;
+    struct sync_all sync_all;
+    uint64_t name;
+  };
+};
+
+/** NO_EFFECT: just make the call. MUST_WAIT: ask again when another call has ended. Otherwise `after_call` has to follow. */
+enum effect before_call(struct call *call);
+/** `result` is negative for a failure, or DIED. */
+void after_call(struct call *call, long result);
+
+/* Access to the calling thread, which each source of calls implements. */
+
+/** A descriptor in this process for one of the caller's, which may be AT_FDCWD; or -1. */
+int borrow_fd(struct call *call, int fd);
+void release_fd(int fd);
+/** The status flags of a descriptor of the caller, or -1. Also stores its file offset, unless `offset` is null. */
+long fd_flags(struct call *call, int fd, uint64_t *offset);
+/** Both return 0 if the memory cannot be read. A path has at most PATH_BYTES. */
+int read_memory(struct call *call, long address, void *out, size_t bytes);
+int read_path(struct call *call, long address, char *out);
+/** 0 while another call holds this resource. With `holds`, this call holds it until it ends. */
+int may_begin(struct call *call, const void *resource, int holds);

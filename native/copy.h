@@ -1,0 +1,4 @@
+#pragma once
+
+/** Copies a regular file, with its holes and mode, or a symbolic link. Does nothing if `from` is neither. 0, or -1. */
+int copy_file(const char *from, const char *to);

@@ -1,0 +1,47 @@
+/* The seccomp filter that selects the calls of calls.c. It sees no file types, so writes to sockets stop, too. */
+#define _GNU_SOURCE
+#include "calls.h"
+#include "system.h"
+#include "tracer.h"
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+
+#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+#define SKIP_UNLESS(test, value, count) BPF_JUMP(BPF_JMP | test | BPF_K, value, 0, count)
+#define STOP BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE)
+#define PASS BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
+#define STOP_AT(value) SKIP_UNLESS(BPF_JEQ, value, 1), STOP
+#define STOP_WITH(call, argument, flags) SKIP_UNLESS(BPF_JEQ, call, 4), LOAD(args[argument]), SKIP_UNLESS(BPF_JSET, flags, 1), STOP, PASS
+
+static struct sock_filter rules[] = {
+  LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), STOP,
+  LOAD(nr), SKIP_UNLESS(BPF_JGE, X32_CALLS, 1), STOP,
+
+  STOP_AT(SYS_write), STOP_AT(SYS_pwrite64), STOP_AT(SYS_writev), STOP_AT(SYS_pwritev), STOP_AT(SYS_pwritev2),
+  STOP_AT(SYS_sendfile), STOP_AT(SYS_splice), STOP_AT(SYS_copy_file_range),
+  STOP_AT(SYS_ftruncate), STOP_AT(SYS_truncate), STOP_AT(SYS_fallocate), STOP_AT(SYS_utimensat),
+  SKIP_UNLESS(BPF_JEQ, SYS_ioctl, 6), LOAD(args[1]), STOP_AT(CLONE_FILE), STOP_AT(CLONE_RANGE), PASS,
+
+  STOP_AT(SYS_fsync), STOP_AT(SYS_fdatasync), STOP_AT(SYS_sync), STOP_AT(SYS_syncfs),
+
+  STOP_WITH(SYS_mmap, 3, MAP_SHARED), STOP_AT(SYS_mremap), STOP_WITH(SYS_msync, 2, MS_SYNC),
+  STOP_WITH(SYS_mprotect, 2, PROT_WRITE), STOP_WITH(SYS_pkey_mprotect, 2, PROT_WRITE),
+
+  STOP_WITH(SYS_openat, 2, OPEN_CHANGES), STOP_AT(NR_OPENAT2), STOP_AT(SYS_unlinkat), STOP_AT(SYS_mkdirat), STOP_AT(SYS_mknodat),
+  STOP_AT(SYS_linkat), STOP_AT(SYS_symlinkat), STOP_AT(SYS_renameat), STOP_AT(SYS_renameat2),
+#ifdef SYS_open
+  STOP_WITH(SYS_open, 1, OPEN_CHANGES), STOP_AT(SYS_creat), STOP_AT(SYS_unlink), STOP_AT(SYS_rmdir), STOP_AT(SYS_mkdir),
+  STOP_AT(SYS_mknod), STOP_AT(SYS_link), STOP_AT(SYS_symlink), STOP_AT(SYS_rename),
+#endif
+
+  STOP_AT(SYS_io_submit), STOP_AT(NR_IO_URING_SETUP),
+  PASS,
+};
+
+int install_filter(void) {
+  struct sock_fprog program = {sizeof rules / sizeof *rules, rules};
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) != 0) return -1;
+  return prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program, 0L, 0L);
+}

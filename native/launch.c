@@ -1,0 +1,93 @@
+/*
+ * tracer PROGRAM [ARGUMENT...]   runs the program, and journals its changes below CHRONIK_UNSYNCED_ROOT
+ * tracer                         only tests whether tracing is permitted
+ *
+ * The program takes the place of this process, so it keeps its pid, parent, signals and exit status. The tracer runs
+ * beside it, in the same process group. It is not its child, so pausing the program's process tree does not stop it.
+ */
+#define _GNU_SOURCE
+#include "journal.h"
+#include "system.h"
+#include "tracer.h"
+#include <dirent.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#define NAME "chronik-tracer"
+#define CANNOT_TRACE 125
+#define CANNOT_RUN 127
+
+static _Noreturn void fail(int status, const char *what, int error) {
+  fprintf(stderr, NAME ": %s: %s\n", what, strerror(error));
+  _exit(status);
+}
+
+static void tell(int channel, int value) { send(channel, &value, sizeof value, MSG_NOSIGNAL); }
+
+static int hear(int channel) {
+  int value;
+  if (recv(channel, &value, sizeof value, MSG_WAITALL) != sizeof value) fail(CANNOT_TRACE, "the tracer did not start", ESRCH);
+  return value;
+}
+
+/** Whoever reads the program's output, or waits for one of its locks, must not wait for the tracer. */
+static void close_all_but(int kept) {
+  DIR *list = opendir("/proc/self/fd");
+  if (!list) fail(CANNOT_TRACE, "/proc", errno);
+  for (struct dirent *entry; (entry = readdir(list));) {
+    int fd = atoi(entry->d_name);
+    if (*entry->d_name != '.' && fd != kept && fd != dirfd(list)) close(fd);
+  }
+  closedir(list);
+  /* A path such as /dev/stdout must not resolve to a file of the journal. */
+  for (int fd = 0; fd < 3; fd++) open("/dev/null", O_RDWR);
+}
+
+static _Noreturn void run_tracer(int program, int channel, char **words) {
+  sigset_t all;
+  struct rlimit files;
+  /* A SIGTERM to the process group must leave the program time to shut down. */
+  sigfillset(&all);
+  sigprocmask(SIG_SETMASK, &all, 0);
+  /* A search for the program's command line must not find the tracer. */
+  for (char **word = words + 1; *word; word++) memset(*word, 0, strlen(*word));
+  prctl(PR_SET_NAME, NAME, 0L, 0L, 0L);
+  close_all_but(channel);
+  if (getrlimit(RLIMIT_NOFILE, &files) == 0) files.rlim_cur = files.rlim_max, setrlimit(RLIMIT_NOFILE, &files);
+  if (watching()) claim();
+  tell(channel, getpid());
+  hear(channel);
+  int error = attach(program) == 0 ? 0 : errno;
+  tell(channel, error);
+  close(channel);
+  if (!error) trace();
+  _exit(0);
+}
+
+int main(int count, char **words) {
+  int program = getpid(), channel[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, channel) != 0) fail(CANNOT_TRACE, "socketpair", errno);
+  int child = fork();
+  if (child < 0) fail(CANNOT_TRACE, "fork", errno);
+  if (child == 0) {
+    if (fork() == 0) run_tracer(program, channel[1], words);
+    _exit(0);
+  }
+  close(channel[1]);
+  waitpid(child, 0, 0);
+  /* With Yama's ptrace_scope 1, a process has to name a tracer that is not its ancestor. Without Yama this fails. */
+  prctl(PR_SET_PTRACER, (long)hear(channel[0]), 0L, 0L, 0L);
+  tell(channel[0], 0);
+  int error = hear(channel[0]);
+  if (error) fail(CANNOT_TRACE, error == EIO ? "ptrace needs Linux 5.3 or later" : "ptrace", error);
+  if (install_filter() != 0) fail(CANNOT_TRACE, "seccomp", errno);
+  if (fsync(-1) != -1 || errno != EBADF) fail(CANNOT_TRACE, "seccomp with ptrace", errno);
+  if (count < 2) return 0;
+  execvp(words[1], words + 1);
+  fail(CANNOT_RUN, words[1], errno);
+}

@@ -1,0 +1,162 @@
+/* Loaded with LD_PRELOAD, this replaces the functions of the C library that change files, and journals their system calls. */
+#undef _FORTIFY_SOURCE
+#define _GNU_SOURCE
+#include "calls.h"
+#include "system.h"
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+
+#define UNUSED __attribute__((unused))
+
+int borrow_fd(UNUSED struct call *call, int fd) { return fd; }
+void release_fd(UNUSED int fd) {}
+
+long fd_flags(UNUSED struct call *call, int fd, uint64_t *offset) {
+  if (offset) *offset = sys(SYS_lseek, fd, 0, SEEK_CUR);
+  return sys(SYS_fcntl, fd, F_GETFL);
+}
+
+int read_memory(UNUSED struct call *call, long address, void *out, size_t bytes) {
+  if (address) memcpy(out, (void *)address, bytes);
+  return address != 0;
+}
+
+int read_path(struct call *call, long address, char *out) {
+  size_t bytes = address ? strlen((char *)address) + 1 : 0;
+  return bytes <= PATH_BYTES && read_memory(call, address, out, bytes);
+}
+
+/* Threads wait in the locks of the journal. */
+int may_begin(UNUSED struct call *call, UNUSED const void *resource, UNUSED int holds) { return 1; }
+
+static long journalled_call(long number, long a, long b, long c, long d, long e, long f) {
+  struct call call = {.number = number, .args = {a, b, c, d, e, f}};
+  int error = errno;
+  before_call(&call);
+  long result = sys(number, a, b, c, d, e, f);
+  if (result == -1) error = errno;
+  after_call(&call, result);
+  errno = error;
+  return result;
+}
+#define journalled(...) WITH_SIX(journalled_call, __VA_ARGS__)
+
+/** Replaces the XXXXXX before the suffix until the name is free. The C library's own version would bypass `open`. */
+static int make_temporary(char *name, int suffix, int flags) {
+  static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+  unsigned char drawn[6];
+  long at = (long)strlen(name) - suffix - 6;
+  if (suffix < 0 || at < 0 || strncmp(name + at, "XXXXXX", 6) != 0) return errno = EINVAL, -1;
+  for (int attempt = 0; attempt < 100 && sys(SYS_getrandom, drawn, 6) == 6; attempt++) {
+    for (int i = 0; i < 6; i++) name[at + i] = letters[drawn[i] % (sizeof letters - 1)];
+    int result = flags & O_DIRECTORY ? journalled(SYS_mkdirat, AT_FDCWD, name, 0700)
+                                     : journalled(SYS_openat, AT_FDCWD, name, (flags & ~O_ACCMODE) | O_RDWR | O_CREAT | O_EXCL, 0600);
+    if (result >= 0 || errno != EEXIST) return result;
+  }
+  return -1;
+}
+
+/** The variadic argument that follows `flags`, if they call for one. */
+#define OPTIONAL(type, is_given) \
+  ({ \
+    va_list more; \
+    va_start(more, flags); \
+    type value = (is_given) ? va_arg(more, type) : 0; \
+    va_end(more); \
+    value; \
+  })
+#define MODE OPTIONAL(int, flags & (O_CREAT | O_TMPFILE))
+
+/* What follows is what the program calls. */
+#pragma GCC visibility push(default)
+
+#ifdef HAS_OWN_SYSCALL
+long syscall(long number, ...) {
+  long a[6];
+  va_list more;
+  va_start(more, number);
+  for (int i = 0; i < 6; i++) a[i] = va_arg(more, long);
+  va_end(more);
+  return journalled_call(number, a[0], a[1], a[2], a[3], a[4], a[5]);
+}
+#endif
+
+/** The functions that have a second name with 64 in it. */
+#define WITH_OFFSETS(bits) \
+  ssize_t pwrite##bits(int fd, const void *from, size_t bytes, off_t at) { return journalled(SYS_pwrite64, fd, from, bytes, at); } \
+  ssize_t pwritev##bits(int fd, const struct iovec *parts, int count, off_t at) { return journalled(SYS_pwritev, fd, parts, count, at); } \
+  ssize_t sendfile##bits(int to, int from, off_t *at, size_t bytes) { return journalled(SYS_sendfile, to, from, at, bytes); } \
+  int ftruncate##bits(int fd, off_t bytes) { return journalled(SYS_ftruncate, fd, bytes); } \
+  int truncate##bits(const char *path, off_t bytes) { return journalled(SYS_truncate, path, bytes); } \
+  int fallocate##bits(int fd, int mode, off_t at, off_t bytes) { return journalled(SYS_fallocate, fd, mode, at, bytes); } \
+  int posix_fallocate##bits(int fd, off_t at, off_t bytes) { return journalled(SYS_fallocate, fd, 0, at, bytes) == 0 ? 0 : errno; } \
+  void *mmap##bits(void *at, size_t bytes, int protection, int flags, int fd, off_t from) { \
+    return (void *)journalled(SYS_mmap, at, bytes, protection, flags, fd, from); \
+  } \
+  int open##bits(const char *path, int flags, ...) { return journalled(SYS_openat, AT_FDCWD, path, flags, MODE); } \
+  int openat##bits(int dir, const char *path, int flags, ...) { return journalled(SYS_openat, dir, path, flags, MODE); } \
+  int __open##bits##_2(const char *path, int flags) { return journalled(SYS_openat, AT_FDCWD, path, flags); } \
+  int __openat##bits##_2(int dir, const char *path, int flags) { return journalled(SYS_openat, dir, path, flags); } \
+  int creat##bits(const char *path, mode_t mode) { return journalled(SYS_openat, AT_FDCWD, path, O_CREAT | O_WRONLY | O_TRUNC, mode); } \
+  int mkstemp##bits(char *name) { return make_temporary(name, 0, 0); } \
+  int mkstemps##bits(char *name, int suffix) { return make_temporary(name, suffix, 0); } \
+  int mkostemp##bits(char *name, int flags) { return make_temporary(name, 0, flags); } \
+  int mkostemps##bits(char *name, int suffix, int flags) { return make_temporary(name, suffix, flags); }
+WITH_OFFSETS()
+WITH_OFFSETS(64)
+
+ssize_t write(int fd, const void *from, size_t bytes) { return journalled(SYS_write, fd, from, bytes); }
+ssize_t writev(int fd, const struct iovec *parts, int count) { return journalled(SYS_writev, fd, parts, count); }
+ssize_t pwritev2(int fd, const struct iovec *parts, int count, off_t at, int flags) {
+  return journalled(SYS_pwritev2, fd, parts, count, at, 0, flags);
+}
+ssize_t pwritev64v2(int fd, const struct iovec *parts, int count, off_t at, int flags) { return pwritev2(fd, parts, count, at, flags); }
+ssize_t copy_file_range(int from, off_t *at, int to, off_t *into, size_t bytes, unsigned flags) {
+  return journalled(SYS_copy_file_range, from, at, to, into, bytes, flags);
+}
+ssize_t splice(int from, off_t *at, int to, off_t *into, size_t bytes, unsigned flags) {
+  return journalled(SYS_splice, from, at, to, into, bytes, flags);
+}
+int futimens(int fd, const struct timespec times[2]) { return journalled(SYS_utimensat, fd, 0, times); }
+int utimensat(int dir, const char *path, const struct timespec times[2], int flags) {
+  return journalled(SYS_utimensat, dir, path, times, flags);
+}
+
+int fsync(int fd) { return journalled(SYS_fsync, fd); }
+int fdatasync(int fd) { return journalled(SYS_fdatasync, fd); }
+void sync(void) { journalled(SYS_sync); }
+int syncfs(int fd) { return journalled(SYS_syncfs, fd); }
+
+int msync(void *at, size_t bytes, int flags) { return journalled(SYS_msync, at, bytes, flags); }
+int mprotect(void *at, size_t bytes, int protection) { return journalled(SYS_mprotect, at, bytes, protection); }
+void *mremap(void *at, size_t bytes, size_t new_bytes, int flags, ...) {
+  return (void *)journalled(SYS_mremap, at, bytes, new_bytes, flags, OPTIONAL(void *, flags & ~MREMAP_MAYMOVE));
+}
+
+int unlinkat(int dir, const char *path, int flags) { return journalled(SYS_unlinkat, dir, path, flags); }
+int unlink(const char *path) { return unlinkat(AT_FDCWD, path, 0); }
+int rmdir(const char *path) { return unlinkat(AT_FDCWD, path, AT_REMOVEDIR); }
+int remove(const char *path) {
+  int result = unlink(path);
+  return result < 0 && errno == EISDIR ? rmdir(path) : result;
+}
+
+int mkdirat(int dir, const char *path, mode_t mode) { return journalled(SYS_mkdirat, dir, path, mode); }
+int mkdir(const char *path, mode_t mode) { return mkdirat(AT_FDCWD, path, mode); }
+char *mkdtemp(char *name) { return make_temporary(name, 0, O_DIRECTORY) == 0 ? name : 0; }
+
+int linkat(int dir, const char *path, int into, const char *name, int flags) { return journalled(SYS_linkat, dir, path, into, name, flags); }
+int link(const char *path, const char *name) { return linkat(AT_FDCWD, path, AT_FDCWD, name, 0); }
+int symlinkat(const char *to, int dir, const char *name) { return journalled(SYS_symlinkat, to, dir, name); }
+int symlink(const char *to, const char *name) { return symlinkat(to, AT_FDCWD, name); }
+
+int renameat2(int dir, const char *path, int into, const char *name, unsigned flags) {
+  return journalled(SYS_renameat2, dir, path, into, name, flags);
+}
+int renameat(int dir, const char *path, int into, const char *name) { return renameat2(dir, path, into, name, 0); }
+int rename(const char *path, const char *name) { return renameat2(AT_FDCWD, path, AT_FDCWD, name, 0); }

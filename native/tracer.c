@@ -1,0 +1,187 @@
+/* Journals the system calls of other processes with ptrace. A thread stops before a call, and again after one that matters. */
+#define _GNU_SOURCE
+#include "tracer.h"
+#include "calls.h"
+#include "system.h"
+#include <linux/ptrace.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+
+#define EVENTS 256
+#define SYSCALL_STOP (SIGTRAP | 0x80)
+
+/** A call that is running, or waiting for another one. The list is in order of arrival. */
+struct pending {
+  struct call call;
+  const void *holds, *waits_for;
+  struct pending *next;
+};
+static struct pending *calls;
+
+static void resume(int request, int thread, int signal) { sys(SYS_ptrace, request, thread, 0, signal); }
+
+static int call_info(int thread, struct ptrace_syscall_info *info) {
+  return sys(SYS_ptrace, PTRACE_GET_SYSCALL_INFO, thread, sizeof *info, info) > 0;
+}
+
+/** An access to a thread has failed. That is harmless if its arguments are bad, or if it has been killed. */
+static void access_failed(struct call *call) {
+  struct ptrace_syscall_info info;
+  if (errno != ENOENT && errno != EFAULT && call_info(call->thread, &info)) cannot_see(NOT_READABLE);
+}
+
+static int open_in_proc(struct call *call, const char *name, int fd, int flags) {
+  char path[PROC_BYTES];
+  int opened = open(in_proc(path, call->thread, name, fd), flags);
+  if (opened < 0) access_failed(call);
+  return opened;
+}
+
+int borrow_fd(struct call *call, int fd) {
+  if (fd == AT_FDCWD) return open_in_proc(call, "cwd", -1, O_PATH);
+  return fd < 0 ? -1 : open_in_proc(call, "fd/", fd, O_PATH);
+}
+
+void release_fd(int fd) {
+  if (fd >= 0) close(fd);
+}
+
+long fd_flags(struct call *call, int fd, uint64_t *offset) {
+  char lines[128] = {0};
+  int info = open_in_proc(call, "fdinfo/", fd, O_RDONLY);
+  if (info < 0) return -1;
+  if (read(info, lines, sizeof lines - 1) < 0) access_failed(call);
+  close(info);
+  const char *position = strstr(lines, "pos:"), *flags = strstr(lines, "flags:");
+  if (!position || !flags) return -1;
+  if (offset) *offset = strtoull(position + strlen("pos:"), 0, 10);
+  return strtol(flags + strlen("flags:"), 0, 8);
+}
+
+int read_memory(struct call *call, long address, void *out, size_t bytes) {
+  struct iovec here = {out, bytes}, there = {(void *)address, bytes};
+  ssize_t got = process_vm_readv(call->thread, &here, 1, &there, 1, 0);
+  if (got < 0) access_failed(call);
+  return got == (ssize_t)bytes;
+}
+
+int read_path(struct call *call, long address, char *out) {
+  /* Page by page: the one after the path may not be mapped. */
+  for (size_t at = 0, bytes; at < PATH_BYTES; at += bytes) {
+    bytes = PAGE - (address + at) % PAGE;
+    if (bytes > PATH_BYTES - at) bytes = PATH_BYTES - at;
+    if (!read_memory(call, address + at, out + at, bytes)) return 0;
+    if (memchr(out + at, 0, bytes)) return 1;
+  }
+  return 0;
+}
+
+static int is_held(const void *resource) {
+  for (struct pending *it = calls; it && resource; it = it->next)
+    if (it->holds == resource) return 1;
+  return 0;
+}
+
+int may_begin(struct call *call, const void *resource, int holds) {
+  struct pending *it = (struct pending *)call;
+  it->holds = 0;
+  if (is_held(resource)) it->waits_for = resource;
+  else if (holds) it->holds = resource;
+  return !it->waits_for;
+}
+
+/** The link to the call of this thread, or the end of the list. */
+static struct pending **link_to(int thread) {
+  struct pending **link = &calls;
+  while (*link && (*link)->call.thread != thread) link = &(*link)->next;
+  return link;
+}
+
+static void drop(struct pending *it) {
+  *link_to(it->call.thread) = it->next;
+  free(it);
+}
+
+static void begin(struct pending *it) {
+  it->waits_for = 0;
+  enum effect effect = before_call(&it->call);
+  if (effect == MUST_WAIT) return;
+  if (it->holds && effect != NO_EFFECT) changed_by(it->call.thread);
+  resume(effect == NO_EFFECT ? PTRACE_CONT : PTRACE_SYSCALL, it->call.thread, 0);
+  if (effect == NO_EFFECT) drop(it);
+}
+
+static void call_entered(int thread) {
+  struct ptrace_syscall_info info;
+  if (!call_info(thread, &info) || info.op != PTRACE_SYSCALL_INFO_SECCOMP) return;
+  if (info.arch != OWN_ARCH || (int)info.seccomp.nr >= X32_CALLS) {
+    cannot_see(OTHER_ABI);
+    resume(PTRACE_CONT, thread, 0);
+    return;
+  }
+  struct pending *it = calloc(1, sizeof *it);
+  if (!it) abort();
+  it->call.thread = thread;
+  it->call.number = info.seccomp.nr;
+  memcpy(it->call.args, info.seccomp.args, sizeof it->call.args);
+  *link_to(thread) = it;
+  begin(it);
+}
+
+static void call_ended(int thread, long result) {
+  struct pending *ended = *link_to(thread);
+  struct ptrace_syscall_info info;
+  if (!ended) return;
+  after_call(&ended->call, result);
+  drop(ended);
+  for (struct pending *it = calls, *next; it; it = next) {
+    next = it->next;
+    if (it->waits_for && !is_held(it->waits_for) && call_info(it->call.thread, &info) && info.op == PTRACE_SYSCALL_INFO_SECCOMP) begin(it);
+  }
+}
+
+static void handle(int thread, int status) {
+  struct ptrace_syscall_info info;
+  int event = status >> 16, signal = WSTOPSIG(status);
+  if (!WIFSTOPPED(status)) call_ended(thread, DIED);
+  else if (event == PTRACE_EVENT_SECCOMP) call_entered(thread);
+  /* SIGSTOP or the like has taken effect: the thread stays stopped until SIGCONT. */
+  else if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) resume(PTRACE_LISTEN, thread, 0);
+  else if (signal == SYSCALL_STOP) {
+    /* Before the thread goes on, so that it cannot acknowledge a sync that is not in the journal. */
+    call_ended(thread, call_info(thread, &info) && info.op == PTRACE_SYSCALL_INFO_EXIT ? info.exit.rval : DIED);
+    resume(PTRACE_CONT, thread, 0);
+  } else {
+    /* An exec in another thread ends the main thread without an event, and takes its id. */
+    if (event == PTRACE_EVENT_EXEC) call_ended(thread, DIED);
+    resume(PTRACE_CONT, thread, event ? 0 : signal);
+  }
+}
+
+int attach(int pid) {
+  long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACEEXEC | PTRACE_O_TRACECLONE |
+                 PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
+  struct ptrace_syscall_info info;
+  struct call call = {.thread = pid};
+  int status;
+  if (sys(SYS_ptrace, PTRACE_SEIZE, pid, 0, 0) != 0) return -1;
+  if (sys(SYS_ptrace, PTRACE_INTERRUPT, pid) != 0 || waitpid(pid, &status, __WALL) != pid) return -1;
+  /* Fails now if the kernel lacks or forbids what is needed later. This process is a fork of that one. */
+  if (!call_info(pid, &info) || !read_memory(&call, (long)&calls, &info, sizeof calls)) return -1;
+  if (sys(SYS_ptrace, PTRACE_SETOPTIONS, pid, 0, options) != 0) return -1;
+  handle(pid, status);
+  return 0;
+}
+
+void trace(void) {
+  int threads[EVENTS], statuses[EVENTS];
+  for (;;) {
+    /* All stopped threads first: waitpid always prefers the same ones, which would starve the others. */
+    int count = 0;
+    while (count < EVENTS && (threads[count] = waitpid(-1, statuses + count, __WALL | (count ? WNOHANG : 0))) > 0) count++;
+    if (count == 0 && errno != EINTR) return;
+    for (int i = 0; i < count; i++) handle(threads[i], statuses[i]);
+  }
+}

@@ -1,0 +1,31 @@
+import {copyFileSync, existsSync} from 'node:fs'
+import {basename, join} from 'node:path'
+import {oneLine} from '../../base/one-line.ts'
+import {packageRoot} from '../../base/package-root.ts'
+import {cannotTrack} from './mechanism.ts'
+import type {Program} from './program.ts'
+
+const COMPILE_MS = 60_000
+const SOURCES = ['journal.c', 'copy.c', 'mappings.c', 'calls.c', 'preload.c']
+
+/** The value of LD_PRELOAD. */
+export async function libraryFor({arch}: Program, side: string): Promise<string> {
+  const built = join(packageRoot(), 'native', `unsynced-${arch}.so`)
+  const own = join(side, 'library.so')
+  if (!existsSync(built)) await compileLibrary(own)
+  else if (/[\s:]/.test(built)) copyFileSync(built, own)
+  else return built
+  // LD_PRELOAD is a list that spaces and colons divide. Nodes are started in the folder in which `side` lies.
+  return /[\s:]/.test(own) ? `./${basename(side)}/library.so` : own
+}
+
+/** For processors that the package has no library for: by the machine's own compiler. */
+export async function compileLibrary(into: string): Promise<void> {
+  const {execa} = await import('execa')
+  const flags = ['-shared', '-fPIC', '-O2', '-nostdlib', '-fno-stack-protector', '-fvisibility=hidden']
+  const sources = SOURCES.map(name => join(packageRoot(), 'native', name))
+  const done = await execa('cc', [...flags, '-o', into, ...sources], {reject: false, timeout: COMPILE_MS})
+  if (done.exitCode === 0) return
+  const why = done.stderr?.split('\n')[0] || done.shortMessage
+  throw cannotTrack(`there is no library for ${process.arch}, and cc could not build one (${oneLine(why ?? '')})`)
+}

@@ -1,0 +1,29 @@
+import {existsSync} from 'node:fs'
+import {join} from 'node:path'
+import {oneLine} from '../../base/one-line.ts'
+import {packageRoot} from '../../base/package-root.ts'
+
+const PROBE_MS = 30_000
+
+let isPermitted = false
+
+export function tracerPath(): string {
+  return join(packageRoot(), 'native', `tracer-${process.arch}`)
+}
+
+/** Why this process cannot trace its children; undefined if it can. Without arguments, the tracer tests that. */
+export async function whyNoTracing(): Promise<string | undefined> {
+  if (isPermitted) return undefined
+  if (!existsSync(tracerPath())) return `there is no tracer for ${process.arch}`
+  const {execa} = await import('execa')
+  const probe = await execa(tracerPath(), {
+    extendEnv: false,
+    env: {},
+    stdin: 'ignore',
+    reject: false,
+    timeout: PROBE_MS,
+  })
+  isPermitted = !probe.failed
+  const said = probe.stderr?.replace(/^chronik-tracer: /, '') || probe.shortMessage
+  return isPermitted ? undefined : `tracing is not available here (${oneLine(said ?? '')})`
+}

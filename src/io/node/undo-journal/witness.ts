@@ -1,0 +1,58 @@
+import {existsSync, lstatSync, realpathSync} from 'node:fs'
+import {join} from 'node:path'
+import {filesOfProcess} from '../files-of-process.ts'
+import {given} from '../given-time.ts'
+import {kernelText} from '../kernel-text.ts'
+import {filesBelow} from './files-below.ts'
+import {AGED, readHeader, readJournal} from './journal.ts'
+
+/** Later than the clock that files get their times from. */
+const TICK_MS = 10
+const CLOSE_MS = 3_000
+
+/** Why the journal may lack changes of the program, so that undoing it would prove nothing. Undefined: it is complete. */
+export function whyUnwitnessed(root: string, side: string, o: {isAlive: boolean}): string | undefined {
+  // Before the journal: what is written meanwhile is in the journal then.
+  const onDisk = existsSync(root) ? filesBelow(root) : []
+  const {pid, mechanism, writer, trouble, beganMs, files} = readJournal(side)
+  const isTraced = mechanism === 'ptrace'
+  if (trouble !== undefined) return trouble
+  // Its power was cut, and no process has begun since.
+  if (beganMs === 0) return o.isAlive ? 'it was started outside chronik, so its writes are not tracked' : undefined
+  if (pid === 0 && !isTraced)
+    return 'the preloaded library has seen no change: the program is static, or makes system calls directly, as Go does'
+  if (o.isAlive && !hasJournalOpen(pid, side))
+    return isTraced ? 'it does not run under the tracer' : `the preloaded library is not loaded into pid ${pid}`
+  // liburing makes its system calls directly.
+  if (o.isAlive && !isTraced && filesOfProcess(pid).includes('anon_inode:[io_uring]'))
+    return `pid ${pid} uses io_uring, which the preloaded library cannot see`
+  // The tracer has seen all that the program did. A later change, such as injected damage, is not the program's.
+  if (!o.isAlive && writer !== 0) return undefined
+  const writtenBackMs = Date.now() - AGED * 1_000
+  const unseen = onDisk.find(({path, ino, size, mtimeMs}) => {
+    const file = files.get(ino)
+    if (file && file.unseenMs >= writtenBackMs) return true
+    if (mtimeMs <= beganMs || mtimeMs < writtenBackMs) return false
+    if (file) return !file.changing && !file.mapped && mtimeMs > file.seenMs + TICK_MS
+    // A file enters the journal just after its creation, and may leave it when it is deleted.
+    return size > 0 && lstatSync(join(root, path), {throwIfNoEntry: false})?.ino === ino
+  })
+  const cause = isTraced ? 'a process that is not traced' : 'a call that the preloaded library cannot see'
+  return unseen && `${unseen.path} was changed by ${cause}`
+}
+
+/**
+ * After a kill, waits for the process that writes the journal, which may end after the one that was started. False if
+ * the program still runs. A tracer may remain for a wrapper script that has not written the last change.
+ */
+export async function writerHasEnded(side: string): Promise<boolean> {
+  const {pid, mechanism} = readHeader(side)
+  if (await given.until(() => !hasJournalOpen(pid, side), {withinMs: CLOSE_MS, everyMs: 5})) return true
+  return (
+    mechanism === 'ptrace' && !kernelText(`/proc/${readHeader(side).writer}/status`).includes(`TracerPid:\t${pid}\n`)
+  )
+}
+
+function hasJournalOpen(pid: number, side: string): boolean {
+  return kernelText(`/proc/${pid}/maps`).includes(`${join(realpathSync(side), 'table')}\n`)
+}

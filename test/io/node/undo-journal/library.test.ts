@@ -1,0 +1,21 @@
+import {beforeEach, expect, it} from 'vitest'
+import {compileLibrary} from '../../../../src/engines/write-tracking/library.ts'
+import {onPath} from '../../../../src/io/node/on-path.ts'
+import {Machine, UNAVAILABLE} from './machine.ts'
+
+beforeEach(({skip}) => skip(UNAVAILABLE.preload !== undefined, UNAVAILABLE.preload))
+
+it('the compiler of the machine builds the library, too', {tags: 'long'}, async ({skip}) => {
+  skip(!onPath('cc'), 'needs a C compiler')
+  const m = new Machine('preload', {f: 'old'})
+  const library = `${m.root}.so`
+  await compileLibrary(library)
+  await m.life(`os.pwrite(rw('f'), b'new', 0)`, {library})
+  m.cut()
+  expect(m.tree).toEqual({f: 'old'})
+})
+
+it('a power loss is refused if the library has seen no change', async () => {
+  const m = new Machine('preload')
+  await m.life('', {alive: () => expect(m.refusal()).toMatch(/has seen no change: the program is static/)})
+})

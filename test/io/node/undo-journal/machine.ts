@@ -1,0 +1,125 @@
+// Small Python programs that change a directory and are killed, and the power loss that follows.
+import {type ChildProcess, spawn, spawnSync} from 'node:child_process'
+import {once} from 'node:events'
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {expect, onTestFinished, vi} from 'vitest'
+import {SeededRandom} from '../../../../src/base/random.ts'
+import type {NodeConfig} from '../../../../src/contracts/node-config.ts'
+import {type Mechanism, WRITE_TRACKING} from '../../../../src/contracts/write-tracking.ts'
+import {trackingPrefix} from '../../../../src/engines/write-tracking/index.ts'
+import {whyNoTracing} from '../../../../src/engines/write-tracking/tracer.ts'
+import type {PowerLoss} from '../../../../src/io/node/power-loss.ts'
+import {cutPowerOfProgram, type NamesModel} from '../../../../src/io/node/undo-journal/undo.ts'
+import {whyUnwitnessed, writerHasEnded} from '../../../../src/io/node/undo-journal/witness.ts'
+
+const FIND_PYTHON = 'import os, mmap, ctypes, sys; os.copy_file_range; print(sys.executable)'
+const PYTHON = spawnSync('python3', ['-c', FIND_PYTHON], {encoding: 'utf8'}).stdout?.trim()
+
+const whyNone = process.platform !== 'linux' ? 'Linux only' : PYTHON ? undefined : 'no python3'
+/** Why a mechanism cannot be tested on this machine. */
+export const UNAVAILABLE: Record<Mechanism, string | undefined> = {
+  preload: whyNone,
+  ptrace: whyNone ?? (await whyNoTracing()),
+}
+
+const NUMBERS =
+  process.arch === 'x64'
+    ? 'PWRITE, FDATASYNC, IO_SETUP, IO_SUBMIT, RENAMEAT2 = 18, 75, 206, 209, 316'
+    : 'PWRITE, FDATASYNC, IO_SETUP, IO_SUBMIT, RENAMEAT2 = 68, 83, 0, 2, 276'
+
+/** What Python's library has no name for. */
+const PRELUDE = `
+import os, mmap, ctypes, signal, struct
+${NUMBERS}
+libc = ctypes.CDLL(None, use_errno=True)
+def c(name, *args):
+  function = libc[name]; function.restype = ctypes.c_long
+  return function(*[ctypes.c_long(a) if isinstance(a, int) else a for a in args])
+def rw(name, flags=0): return os.open(name, os.O_RDWR | flags, 0o600)
+def stdio(name, text):
+  stream = c('fopen', name, b'a'); c('fputs', text, stream); c('fflush', stream)
+def sync(*names):
+  for name in names:
+    fd = os.open(name, os.O_RDONLY); os.fsync(fd); os.close(fd)
+`
+
+/** Every file and folder below a directory, with its content. */
+export type Tree = Record<string, string>
+
+function temporary(parent: string): string {
+  const dir = realpathSync(mkdtempSync(join(parent, 'chronik-journal-')))
+  onTestFinished(() => rmSync(dir, {recursive: true, force: true}))
+  return dir
+}
+
+export class Machine {
+  readonly root = join(temporary(tmpdir()), 'data')
+  readonly side: string
+  /** Undefined: chosen automatically. */
+  mechanism: Mechanism | undefined
+  /** Power is cut now, however long the programs took: what is old counts as written back. */
+  readonly #nowMs = Date.now()
+
+  constructor(mechanism: Mechanism | undefined, files: Tree = {}, journalIn?: string) {
+    this.mechanism = mechanism
+    this.side = journalIn ? temporary(journalIn) : `${this.root}.unsynced`
+    mkdirSync(this.root)
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(this.root, name), text)
+  }
+
+  /** Starts a program in the directory. */
+  async start(words: string[], library?: string): Promise<ChildProcess> {
+    vi.stubEnv(WRITE_TRACKING, this.mechanism)
+    const prefix = await trackingPrefix({dataDir: this.root, unsyncedDir: this.side} as NodeConfig, words[0])
+    vi.unstubAllEnvs()
+    const [command, ...args] = [...prefix, ...(library ? [`LD_PRELOAD=${library}`] : []), ...words]
+    const child = spawn(command, args, {cwd: this.root, stdio: ['ignore', 'pipe', 'inherit']})
+    onTestFinished(() => void child.kill('SIGKILL'))
+    return child
+  }
+
+  async kill(child: ChildProcess): Promise<void> {
+    if (child.kill('SIGKILL')) await once(child, 'close')
+    expect(await writerHasEnded(this.side)).toBe(true)
+  }
+
+  /** Runs Python there; `alive` is called before it is killed. */
+  async life(code: string, o: {alive?: (pid: number) => unknown; library?: string} = {}): Promise<void> {
+    const program = `${PRELUDE}\nROOT = os.getcwd()\n${code}\nprint('done', flush=True)\nwhile True: signal.pause()\n`
+    const child = await this.start([PYTHON, '-S', '-c', program], o.library)
+    const [first] = await Promise.race([once(child.stdout!, 'data'), once(child, 'exit')])
+    expect(String(first)).toMatch(/^done/)
+    await o.alive?.(child.pid!)
+    await this.kill(child)
+  }
+
+  cut(o: {seed?: number; all?: boolean; names?: NamesModel; nowMs?: number} = {}): PowerLoss {
+    return cutPowerOfProgram(this.root, this.side, new SeededRandom(o.seed ?? 1), {all: true, nowMs: this.#nowMs, ...o})
+  }
+
+  /** Why a power loss would be refused. */
+  refusal(isAlive = true): string | undefined {
+    return whyUnwitnessed(this.root, this.side, {isAlive})
+  }
+
+  get tree(): Tree {
+    const names = readdirSync(this.root, {recursive: true}).map(String).sort()
+    return Object.fromEntries(
+      names.map(name => {
+        const path = join(this.root, name)
+        return [name, lstatSync(path).isFile() ? readFileSync(path, 'latin1') : 'folder']
+      }),
+    )
+  }
+}

@@ -1,0 +1,123 @@
+// A traced program behaves like any other child process.
+import {once} from 'node:events'
+import {statSync} from 'node:fs'
+import {join} from 'node:path'
+import {execa} from 'execa'
+import {beforeEach, expect, it, onTestFinished} from 'vitest'
+import {programAt} from '../../../../src/engines/write-tracking/program.ts'
+import {tracerPath} from '../../../../src/engines/write-tracking/tracer.ts'
+import {kernelText} from '../../../../src/io/node/kernel-text.ts'
+import {onPath} from '../../../../src/io/node/on-path.ts'
+import {signalTree} from '../../../../src/io/node/signal-tree.ts'
+import {readHeader} from '../../../../src/io/node/undo-journal/journal.ts'
+import {writerHasEnded} from '../../../../src/io/node/undo-journal/witness.ts'
+import {isStopped, startTimeOf} from '../../../../src/supervisor/processes/process-id.ts'
+import {Machine, UNAVAILABLE} from './machine.ts'
+
+const SOON = {timeout: 30_000, interval: 5}
+
+beforeEach(({skip}) => skip(UNAVAILABLE.ptrace !== undefined, UNAVAILABLE.ptrace))
+
+it('keeps its pid, signal handlers and exit status', async () => {
+  const script = 'trap "echo $$; exit 7" TERM; kill -TERM 0; exit 1'
+  const child = execa(tracerPath(), ['sh', '-c', script], {reject: false, detached: true})
+  expect(await child).toMatchObject({exitCode: 7, stdout: String(child.pid)})
+})
+
+it('says why it cannot run or trace a program', async () => {
+  expect(await execa(tracerPath(), ['/no/program'], {reject: false})).toMatchObject({
+    exitCode: 127,
+    stderr: 'chronik-tracer: /no/program: No such file or directory',
+  })
+  // A process can have only one tracer.
+  expect(await execa(tracerPath(), [tracerPath(), 'echo', 'ran'], {reject: false})).toMatchObject({
+    exitCode: 125,
+    stdout: '',
+    stderr: 'chronik-tracer: ptrace: Operation not permitted',
+  })
+})
+
+it('can be paused, resumed and killed while paused, and the tracer ends with it', async () => {
+  const m = new Machine('ptrace', {f: ''})
+  const size = (): number => statSync(join(m.root, 'f')).size
+  const writers = `
+import threading
+def work():
+  fd = rw('f', os.O_APPEND)
+  while True: os.write(fd, b'x')
+for _ in range(3): threading.Thread(target=work).start()`
+  await m.life(writers, {
+    async alive(pid) {
+      const tracer = readHeader(m.side).pid
+      expect(kernelText(`/proc/${tracer}/cmdline`)).not.toContain('threading')
+      for (let round = 0; round < 3; round++) {
+        const before = size()
+        await signalTree(pid, 'SIGCONT')
+        await expect.poll(size, SOON).toBeGreaterThan(before + 100)
+        await signalTree(pid, 'SIGSTOP')
+        await expect.poll(() => isStopped({pid, startTime: ''}), SOON).toBe(true)
+        const paused = size()
+        // This takes long enough for hundreds of writes. Each thread may still finish one.
+        expect(m.refusal()).toBeUndefined()
+        expect(size()).toBeLessThanOrEqual(paused + 3)
+      }
+    },
+  })
+  await expect.poll(() => startTimeOf(readHeader(m.side).pid), SOON).toBeUndefined()
+  m.cut()
+  expect(m.tree).toEqual({f: ''})
+})
+
+it('does not outlive its tracer', async () => {
+  const m = new Machine('ptrace')
+  const child = await m.start(['sh', '-c', 'echo started; exec sleep 600'])
+  await once(child.stdout!, 'data')
+  const {pid} = readHeader(m.side)
+  expect(pid).toBeGreaterThan(0)
+  process.kill(pid, 'SIGKILL')
+  expect(await once(child, 'exit')).toEqual([null, 'SIGKILL'])
+})
+
+it.for([
+  ['that wrote last prevents', `sh -c 'echo x >f; echo $$; exec sleep 600' &`, false],
+  ['that did not write allows', 'echo x >f; sleep 600 & echo $!', true],
+] as const)('a surviving child %s the undo', {tags: 'long'}, async ([, script, hasEnded]) => {
+  const m = new Machine('ptrace')
+  const [pid] = await once((await m.start(['sh', '-c', script])).stdout!, 'data')
+  onTestFinished(() => void process.kill(Number.parseInt(pid, 10), 'SIGKILL'))
+  expect(await writerHasEnded(m.side)).toBe(hasEnded)
+})
+
+it('a Node.js program is not refused for the io_uring with which libuv batches epoll_ctl', async () => {
+  const m = new Machine(undefined, {f: 'old'})
+  const script = `fs.appendFile('f', 'new', () => console.log('done')); setInterval(() => {}, 1000)`
+  const child = await m.start([process.execPath, '-e', script])
+  await once(child.stdout!, 'data')
+  expect(m.refusal()).toBeUndefined()
+  await m.kill(child)
+  m.cut()
+  expect(m.tree).toEqual({f: 'old'})
+})
+
+it('a Go program that is killed at any moment keeps what it synced', {tags: 'long'}, async ({skip}) => {
+  skip(!onPath('go'), 'needs Go')
+  const m = new Machine(undefined)
+  const ledger = `${m.root}.ledger`
+  await execa('go', ['build', '-o', ledger, join(import.meta.dirname, 'ledger.go')], {env: {CGO_ENABLED: '0'}})
+  expect(programAt(ledger).kind).toBe('Go')
+  let acknowledged = ''
+  for (let round = 0; round < 30; round++) {
+    const before = acknowledged.length
+    const child = await m.start([ledger])
+    child.stdout!.on('data', text => {
+      acknowledged += text
+    })
+    await expect.poll(() => acknowledged.length, SOON).toBeGreaterThan(before + 1_000)
+    expect(m.refusal()).toBeUndefined()
+    await m.kill(child)
+    m.cut()
+    const kept = new Set(m.tree.synced.split('\n'))
+    expect(acknowledged.split('\n').filter(record => !kept.has(record))).toEqual([])
+    expect(m.tree.unsynced).toBe('')
+  }
+})
