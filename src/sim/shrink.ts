@@ -1,3 +1,4 @@
+import {minimize} from '../base/minimize.ts'
 import type {Schedule, Scheduled} from './schedule.ts'
 
 /** Does this schedule still fail in the same way? */
@@ -19,16 +20,12 @@ export async function shrink(schedule: Schedule, fails: StillFails, tell: (text:
 }
 
 async function fewer(schedule: Schedule, fails: StillFails, tell: (text: string) => void): Promise<Schedule> {
-  let best = schedule
-  for (let piece = Math.ceil(best.list.length / 2); piece >= 1; piece = piece === 1 ? 0 : Math.ceil(piece / 2))
-    for (let at = 0; at < best.list.length; ) {
-      const list = [...best.list.slice(0, at), ...best.list.slice(at + piece)]
-      if (await fails({...best, list})) {
-        best = {...best, list}
-        tell(`${best.list.length} of ${schedule.list.length} entries`)
-      } else at += piece
-    }
-  return best
+  const list = await minimize(schedule.list, async list => {
+    const stillFails = await fails({...schedule, list})
+    if (stillFails) tell(`${list.length} of ${schedule.list.length} entries`)
+    return stillFails
+  })
+  return {...schedule, list}
 }
 
 /** Halves each time as long as it fails, and cuts the time after the last entry. */

@@ -42,6 +42,8 @@ export class BasicWorkload implements Workload {
   readonly #world: DrainWorld
   readonly #appenders: Appender[] = []
   readonly #readers: LogReader[] = []
+  /** By producer: how many more writes ignore the rate. */
+  #unpaced: number[] = []
   #sequence = 0
 
   constructor(world: DrainWorld, spec: BasicSpec) {
@@ -77,6 +79,10 @@ export class BasicWorkload implements Workload {
     ])
   }
 
+  burst(writes: number): void {
+    this.#unpaced = this.#appenders.map(() => writes)
+  }
+
   async finalRead(withinMs: number): Promise<void> {
     const {topic} = this.spec
     await Promise.all(this.begins.map((from, partition) => drain(this.#world, {topic, partition, from}, {withinMs})))
@@ -96,6 +102,10 @@ export class BasicWorkload implements Workload {
       await (next > now() ? after(next - now()) : new Promise(setImmediate))
       if (stop.aborted) return
       next = Math.max(now(), next + everyMs)
+      if (this.#unpaced[place] > 0) {
+        this.#unpaced[place]--
+        next = now()
+      }
       const value = `${tag}.${kind === 'idempotent' ? 'i' : 'p'}${partition}.${++this.#sequence}`
       if (!(await appender.append(value, invoked))) next = now() + SEND_RETRY_MS
       else if (acks !== 0 && acks === producers[0].acks) this.acknowledged[partition]++

@@ -182,7 +182,7 @@ export class EvidenceBook {
   ): void {
     if (action.do === 'heal') {
       this.#healed(result, o.doneAtMs, !action.who && !action.faults)
-      this.#disksFail = false
+      this.#disksFail &&= o.snapshot.faults?.some(f => f.kind === 'disk') ?? false
     }
     if (action.do === 'resume')
       for (const fault of this.evidence.faults)

@@ -456,6 +456,10 @@ export interface Load {
    * if the step runs check L8w or compares the number itself.
    */
   acknowledged(n: number, o: {withinMs: number; what?: string}): Promise<number>
+  /** The number of acknowledged writes so far, by partition. */
+  progress(): number[]
+  /** Makes every producer send its next `writes` records without pausing. Returns at once. */
+  burst(writes: number): void
   /** Opens a reader that is connected only to this node, whether or not it is the leader. */
   readerOf(node: NodeHandle, partition?: number): Promise<NodeReader>
   /** Waits until `n` more writes with acks=all have been sent, whatever their outcome. Returns how many were. */

@@ -3,3 +3,14 @@
 export * from './api.ts'
 export {judgeClients, startWithBackground, startWithCrowd} from './background.ts'
 export {type Damage, DamageTest} from './damage/damage-test.ts'
+export type {
+  Incident,
+  Role,
+  Schedule,
+  ScheduleListener,
+  ScheduleStep,
+  StepResult,
+  Target,
+  Trigger,
+} from './schedule/model.ts'
+export {runSchedule} from './schedule/run.ts'

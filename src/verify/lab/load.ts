@@ -266,6 +266,15 @@ export class LabLoad implements Load {
     return acknowledged
   }
 
+  progress(): number[] {
+    return [...this.#acknowledgedOn]
+  }
+
+  burst(writes: number): void {
+    if (!this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
+    this.#basic.burst(writes)
+  }
+
   /** Opened and asked once: what it is asked later is at the node as soon as it is sent. */
   async readerOf(node: NodeHandle, partition = 0): Promise<OneNodeReader> {
     const {clients, history} = this.#world

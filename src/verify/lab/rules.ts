@@ -199,6 +199,8 @@ const load: Rules<Load> = {
       .optional(),
   },
   acknowledged: {n: count, o: within.extend({what: text.optional()})},
+  progress: {},
+  burst: {writes: count},
   readerOf: {node: handle, partition: count.optional()},
   tried: {n: count, o: within},
   before: {

@@ -1,0 +1,110 @@
+// One view of a replicated log, whether the engine reports Raft state, Kafka metadata or neither.
+import type {GroupName, NodeId} from '../../../base/ids.ts'
+import {majorityOf} from '../../../base/majority.ts'
+import type {GroupState} from '../../../contracts/node-state.ts'
+import type {ClusterSnapshot, NodeView} from '../../../contracts/supervisor-protocol.ts'
+import type {Role} from './model.ts'
+
+export interface Replica {
+  node: NodeId
+  status: 'up' | 'down' | 'paused' | 'isolated'
+  /** Undefined without an ISR. */
+  inIsr?: boolean
+  /** Its last report, which a node that is down made before it exited. */
+  raft?: GroupState
+}
+
+export interface GroupView {
+  leader: NodeId | undefined
+  replicas: Replica[]
+}
+
+/** Under load, replicas always differ by a few entries. */
+const IN_FLIGHT = 8
+
+export function isDown({state}: Pick<NodeView, 'state'>): boolean {
+  return state === 'killed' || state === 'stopped' || state === 'CRASHED'
+}
+
+/** A partition that no node reports is represented by the metadata group. */
+export function groupView(snapshot: ClusterSnapshot, group: GroupName): GroupView {
+  const nodes = snapshot.nodes.map(n => ({
+    node: n.id,
+    status: statusOf(n, snapshot),
+    raft: n.live?.groups.find(g => g.group === group),
+    partition: n.live?.partitions.find(p => `${p.topic}/${p.partition}` === group),
+  }))
+  if (group !== snapshot.group && !nodes.some(n => n.raft || n.partition)) return groupView(snapshot, snapshot.group)
+  const [{partition}] = sortedBy(nodes, n => [
+    Number(n.partition !== undefined),
+    Number(n.status === 'up'),
+    n.partition?.epoch ?? 0,
+    Number(n.partition?.leader === n.node),
+  ])
+  const byTerm = sortedBy(nodes, n => [n.raft?.term ?? -1])
+  const {raft} = byTerm[0]
+  const leader = raft ? byTerm.find(n => n.status !== 'down' && n.raft?.role === 'leader')?.node : partition?.leader
+  const members = partition?.replicas ?? (raft?.voters.length ? raft.voters : nodes.map(n => n.node))
+  const replicas = members
+    .flatMap(id => nodes.filter(n => n.node === id))
+    .map(({node, status, raft}): Replica => ({node, status, raft, inIsr: partition?.isr.includes(node)}))
+  return {leader: leader || undefined, replicas}
+}
+
+function statusOf(node: NodeView, {faults = [], nodes}: ClusterSnapshot): Replica['status'] {
+  if (isDown(node)) return 'down'
+  if (node.state === 'paused') return 'paused'
+  // A split into groups lists every node.
+  const isolates = faults.some(
+    f => f.kind === 'partition' && f.nodes.includes(node.id) && f.nodes.length < nodes.length,
+  )
+  return isolates ? 'isolated' : 'up'
+}
+
+/** The nodes with a role, leader first. While no available replica leads, the most current one takes that role. */
+export function nodesWithRole(role: Exclude<Role, 'all' | 'observed'>, {leader, replicas}: GroupView): NodeId[] {
+  const available = replicas.filter(r => r.status === 'up')
+  const ranked = sortedBy(available, r => [
+    Number(r.node === leader),
+    Number(r.inIsr ?? 0),
+    r.raft?.lastIndex ?? 0,
+  ]).map(r => r.node)
+  const followers = ranked.filter(node => node !== leader)
+  switch (role) {
+    case 'leader':
+      return ranked.slice(0, 1)
+    case 'follower':
+      return followers.slice(0, 1)
+    case 'followers':
+      return followers.slice(0, replicas.length - 1)
+    case 'stalest':
+      return ranked.slice(-1)
+    case 'majority':
+      return ranked.slice(0, majorityOf(replicas.length))
+    case 'replicas':
+      return ranked
+  }
+}
+
+/** The group without node ids, terms and offsets: `down follower behind, up follower, up leader uncommitted`. */
+export function abstractState({leader, replicas}: GroupView): string {
+  const commit = Math.max(...replicas.map(r => r.raft?.commit ?? 0))
+  const term = Math.max(...replicas.map(r => r.raft?.term ?? 0))
+  const describe = ({inIsr, node, raft, status}: Replica): string =>
+    [
+      status,
+      raft?.role ?? (node === leader ? 'leader' : 'follower'),
+      inIsr === false && 'out-of-isr',
+      raft && raft.lastIndex + IN_FLIGHT < commit && 'behind',
+      raft && raft.term < term && 'old-term',
+      raft && raft.lastIndex > raft.commit + (status === 'up' && leader ? IN_FLIGHT : 0) && 'uncommitted',
+    ]
+      .filter(Boolean)
+      .join(' ')
+  return replicas.map(describe).sort().join(', ')
+}
+
+/** Highest keys first; the first key that differs decides. */
+function sortedBy<T>(items: readonly T[], keys: (item: T) => number[]): T[] {
+  return items.toSorted((a, b) => keys(b).reduce((order, key, at) => order || key - keys(a)[at], 0))
+}

@@ -1,0 +1,35 @@
+import {type Incident, ROLES, referenceOf, type Schedule, type ScheduleStep, TRIGGERS, targetOf} from './model.ts'
+
+/** What is wrong with a schedule, if anything. The supervisor validates the fields of each action when it runs. */
+export function scheduleError(schedule: Schedule): string | undefined {
+  const incidents: readonly Incident[] | undefined = schedule?.incidents
+  if (!Array.isArray(incidents) || !incidents.every(Array.isArray))
+    return 'incidents must be an array of arrays of steps'
+  for (const [i, steps] of schedule.incidents.entries())
+    for (const [at, step] of steps.entries()) {
+      const error = stepError(step, steps.slice(0, at), schedule.load?.partitions ?? 3)
+      if (error !== undefined) return `incident ${i + 1}, step ${at + 1}: ${error}`
+    }
+  return undefined
+}
+
+function stepError(step: ScheduleStep, earlier: Incident, partitions: number): string | undefined {
+  if (typeof step?.do !== 'string') return '"do" is missing'
+  const {afterMs = 0, name, on, partition = 0} = step
+  const who = targetOf(step)
+  const isTarget =
+    typeof who === 'object' ? who !== null && ('of' in who || Array.isArray(who.nodes)) : ROLES.some(r => r === who)
+  if ((who !== undefined || step.do === 'wipe' || step.do === 'corrupt') && !isTarget)
+    return `who must be {nodes}, {of} or one of ${ROLES.join(' ')}`
+  if (on !== undefined && !TRIGGERS.includes(on)) return `on must be one of ${TRIGGERS.join(' ')}`
+  if (who === 'observed' && on === undefined) return 'who: "observed" needs a trigger (on)'
+  if (!Number.isFinite(afterMs) || afterMs < 0) return 'afterMs must be a number of milliseconds'
+  if (!Number.isInteger(partition) || partition < 0 || partition >= partitions)
+    return `partition must be from 0 to ${partitions - 1}`
+  const isNamed = (wanted: string | undefined): boolean => wanted !== undefined && earlier.some(s => s.name === wanted)
+  if (isNamed(name)) return `the name "${name}" is used twice`
+  const reference = referenceOf(step)
+  if ((reference !== undefined || step.do === 'undo') && !isNamed(reference))
+    return `no earlier step of this incident is named "${reference}"`
+  return undefined
+}
