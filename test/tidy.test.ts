@@ -5,7 +5,7 @@ import {describe, expect, it} from 'vitest'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 
-const COMMAND_LINE = 'formats io contracts client inspect judge engines supervisor app workload verify tui sim'.split(
+const COMMAND_LINE = 'formats io contracts client inspect judge engines supervisor app workload verify explore tui sim'.split(
   ' ',
 )
 
@@ -28,6 +28,7 @@ const ROOMS: Record<string, readonly string[]> = {
   engines: ['client', 'contracts', 'io'],
   supervisor: ['engines', 'inspect', 'contracts', 'io', 'formats'],
   verify: ['app', 'workload', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],
+  explore: ['verify', 'supervisor', 'engines', 'judge', 'contracts', 'io'],
   library: ['supervisor', 'engines', 'client', 'contracts', 'io'],
   tui: ['supervisor', 'verify', 'judge', 'contracts'],
   cli: COMMAND_LINE,

@@ -60,8 +60,8 @@ export class LiveRun {
         ...settingLines(line.cluster, this.#look),
       ])
     else if (line.say === 'stepDone') this.#during(stepLines(line.step, this.#look))
-    else if (line.say === 'step') this.#running(`${name}${line.number}  ${oneLine(line.title)}`)
-    else if (line.say === 'progress') this.#running(`${name}${oneLine(line.text)}`)
+    else if (line.say === 'step') showProgress(this.#screen, `${name}${line.number}  ${oneLine(line.title)}`)
+    else if (line.say === 'progress') showProgress(this.#screen, `${name}${oneLine(line.text)}`)
   }
 
   end(report: Report): void {
@@ -100,14 +100,14 @@ export class LiveRun {
     if (this.#beside) this.#kept.push(...lines)
     else this.#print(lines)
   }
+}
 
-  /** What is going on, on a line of its own that goes again. */
-  #running(text: string): void {
-    if (!isLively(this.#screen)) return
-    // A line that wraps cannot be erased.
-    const line = `..    ${text}`.slice(0, (process.stderr.columns || WIDTH) - 1)
-    process.stderr.write(`\r\u001b[K${line}`)
-  }
+/** Shows what is going on, on a line that `clearLine` erases. */
+export function showProgress(screen: Screen, text: string): void {
+  if (!isLively(screen)) return
+  // A line that wraps cannot be erased.
+  const line = `..    ${text}`.slice(0, (process.stderr.columns || WIDTH) - 1)
+  process.stderr.write(`\r\u001b[K${line}`)
 }
 
 export function clearLine(screen: Screen): void {

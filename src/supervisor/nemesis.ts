@@ -1,6 +1,7 @@
 import type {NodeId} from '../base/ids.ts'
-import {SeededRandom} from '../base/random.ts'
-import type {Action, Selector} from '../contracts/action.ts'
+import {type Random, SeededRandom} from '../base/random.ts'
+import type {Action, LinkShape, Selector} from '../contracts/action.ts'
+import type {DiskOrder} from '../contracts/inside.ts'
 import type {EngineContract, EngineFault} from '../contracts/engine.ts'
 
 export const NEMESIS_FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk'] as const
@@ -62,31 +63,33 @@ function actionOf(fault: NemesisFault, forMs: number, nodes: readonly NodeId[], 
       return {do: fault, who, forMs}
     case 'restart':
       return {do: 'restart', who}
-    case 'partition': {
-      const oneWay = ([undefined, 'in', 'out'] as const)[random.below(3)]
-      return {
-        do: 'partition',
-        who,
-        ...(oneWay ? {oneWay} : {}),
-        ...(random.below(2) === 0 ? {clients: true} : {}),
-        forMs,
-      }
-    }
+    case 'partition':
+      return {do: 'partition', who, ...drawCut(random), forMs}
     case 'link': {
       const others = nodes.filter(n => n !== node)
       const to = others[random.below(others.length)]
-      const shape =
-        random.below(2) === 0 ? {latencyMs: 1 + random.below(LATENCY_MS_MAX)} : {lossPercent: 1 + random.below(20)}
-      return {do: 'link', from: node, to, shape, forMs}
+      return {do: 'link', from: node, to, shape: drawLinkShape(random), forMs}
     }
     case 'clock':
-      return {do: 'clock', who, byMs: random.below(2 * CLOCK_MS_MAX) - CLOCK_MS_MAX, forMs}
+      return {do: 'clock', who, byMs: drawClockShift(random), forMs}
     case 'disk':
-      return {
-        do: 'disk',
-        who,
-        trouble: random.below(2) === 0 ? {roomBytes: 0} : {syncDelayMs: 1 + random.below(SLOW_MS_MAX)},
-        forMs,
-      }
+      return {do: 'disk', who, trouble: drawDiskTrouble(random), forMs}
   }
+}
+
+export function drawCut(random: Random): {oneWay?: 'in' | 'out'; clients?: true} {
+  const oneWay = ([undefined, 'in', 'out'] as const)[random.below(3)]
+  return {...(oneWay ? {oneWay} : {}), ...(random.below(2) === 0 ? {clients: true} : {})}
+}
+
+export function drawLinkShape(random: Random): LinkShape {
+  return random.below(2) === 0 ? {latencyMs: 1 + random.below(LATENCY_MS_MAX)} : {lossPercent: 1 + random.below(20)}
+}
+
+export function drawClockShift(random: Random): number {
+  return random.below(2 * CLOCK_MS_MAX) - CLOCK_MS_MAX
+}
+
+export function drawDiskTrouble(random: Random): DiskOrder {
+  return random.below(2) === 0 ? {roomBytes: 0} : {syncDelayMs: 1 + random.below(SLOW_MS_MAX)}
 }

@@ -11,6 +11,8 @@ import type {SupervisorReply, SupervisorRequest} from '../contracts/supervisor-p
 import {nodeClock} from '../io/node/clock.ts'
 import {given} from '../io/node/given-time.ts'
 import {readLines} from '../io/node/read-lines.ts'
+import {actionRecord} from '../contracts/action-record.ts'
+import {logAction} from './action-log.ts'
 import type {Controller} from './controller.ts'
 import {newestState} from './newest-state.ts'
 import {Replies} from './replies.ts'
@@ -203,7 +205,12 @@ export class Server {
             EXIT.labState,
             `${c.spec.name} is locked by ${c.heldBy.why}: other commands cannot inject or heal faults.`,
           )
-        return c.act(request.action, who, progress => send({id: request.id, progress}), gone)
+        const [before, atMs] = [c.snapshot(), Date.now()]
+        const outcome = await c.act(request.action, who, progress => send({id: request.id, progress}), gone)
+        const record = actionRecord(request.action, before, outcome, {atMs, doneAtMs: Date.now()})
+        // What a suite does to the cluster is not part of the user's session.
+        if (record && !c.heldBy) logAction(c.dir, record)
+        return outcome
       }
       case 'links':
         return c.links()

@@ -47,6 +47,7 @@ ${EXIT_MEANINGS.map(({code, meaning}) => `  ${String(code).padStart(3)}  ${meani
     ca.pem                CA certificate (--security)
     client.properties     Kafka client settings (--security)
     events.jsonl          journal of actions and observed events
+    actions.jsonl         the actions, for lab new --from-events
     supervisor.log        supervisor output
     node1.log             output of node 1, across restarts
     aside/                backups of data changed by disk faults

@@ -17,7 +17,7 @@ extend   chronik lab new my-test      write a test; run it: verify ./my-test.ts
 
 More: cluster (status ls down purge add remove replace attach) repair quorum
       events mark wal (ls verify diff) restart resume request fault nemesis
-      report (show compare merge bundle) sim engine doctor autocomplete
+      report (show compare merge bundle) explore sim engine doctor autocomplete
 
 Select NODES with 1 2 3, --leader --follower --followers --random --minority
 --majority or --all, and a cluster with -c NAME. Use --json for JSON output.

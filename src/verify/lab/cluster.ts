@@ -11,6 +11,7 @@ import {
   type Selector,
 } from '../../contracts/action.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../../contracts/capabilities.ts'
+import {type ActionRecord, actionRecord} from '../../contracts/action-record.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
@@ -62,6 +63,8 @@ export class LabCluster implements Cluster {
   readonly crashPoints: readonly CrashPoint[]
   readonly waits: WaitLimits
   readonly nodeDisks: NodeDisks
+  /** For `report shrink`. */
+  readonly actions: ActionRecord[] = []
   readonly #observer: ClusterObserver
   readonly #catchUp: CatchUp
   readonly #handles = new Map<NodeId, NodeHandle>()
@@ -341,6 +344,7 @@ export class LabCluster implements Cluster {
     this.nodeDisks.resetHashes()
     const before = new Map(this.#snapshot.nodes.map(n => [n.id, n.incarnation ?? n.live?.incarnation ?? '']))
     const atMs = this.#book.now()
+    const snapshot = this.#snapshot
     this.#book.orders(action)
     const result = await this.#send(action).catch(async error => {
       // What the others recovered is judged all the same.
@@ -349,6 +353,8 @@ export class LabCluster implements Cluster {
     })
     await this.#observer.refresh()
     const doneAtMs = this.#book.now()
+    const record = actionRecord(action, snapshot, result, {atMs, doneAtMs})
+    if (record) this.actions.push(record)
     const nodes = result.did.filter(hadEffect).map(d => d.node)
     this.#book.acted(action, result, {atMs, doneAtMs, before, snapshot: this.#snapshot})
     if (action.do === 'start' || action.do === 'restart') await this.#observer.recordStarts(nodes, before, atMs)

@@ -84,6 +84,8 @@ export class LabLoad implements Load {
   readonly operationTypes: readonly OperationType[]
   readonly whyNoBackground: string | undefined
   readonly whyNoCrowd: string | undefined
+  /** What `start` was called with. */
+  spec: LoadSpec | undefined
   readonly #world: LoadWorld
   readonly #driver: LogDriver
   readonly #workloads = new Workloads()
@@ -122,6 +124,7 @@ export class LabLoad implements Load {
   async start(spec: LoadSpec = {}): Promise<void> {
     if (this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
     const {clients, rate, tag} = this.#world
+    this.spec = spec
     this.#topic = spec.topic ?? `verify-${tag}`
     this.#replicas = spec.replicas
     this.#basic = new BasicWorkload(this.#worldWith(this.#driver), {

@@ -374,7 +374,7 @@ export function machine(withheldMs?: number): Pick<Report, 'chronik' | 'machine'
 }
 
 /** The one command that repeats the run. */
-function againCommand(r: RunRequest): string {
+export function againCommand(r: RunRequest): string {
   const words = ['chronik verify', quoted(r.lab.typed)]
   if (r.cluster) words.push(r.here?.trim() || `-c ${r.cluster.name}`)
   if (r.nodes !== undefined) words.push(`-n ${r.nodes}`)

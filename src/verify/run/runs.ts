@@ -21,6 +21,9 @@ import type {NumberedVerdict, StepReport} from './host-protocol.ts'
 const KEPT_PASSED = 20
 
 export const SHARD_FILE = 'shard.json'
+/** What a run of `explore` did, as data and as a lab. */
+export const SCHEDULE_FILE = 'schedule.json'
+export const SCHEDULE_LAB = 'schedule.ts'
 /** A folder of ours has one of these, even if its run was killed. */
 const MARKERS = ['report.json', 'plan.json', SHARD_FILE]
 
@@ -38,6 +41,8 @@ const OURS = new Set([
   'service',
   'service-state',
   SHARD_FILE,
+  SCHEDULE_FILE,
+  SCHEDULE_LAB,
   'suite-host.log',
   'nodes',
   'runs',

@@ -232,8 +232,9 @@ async function onCluster(
   let error: unknown
   given.waitsFor(snapshot.supervisorPid)
   const story = new Story(request.runDir, {evidence: book.evidence, judged: trial.judged})
+  const replay = (): object => ({actions: labCluster.actions, load: load.spec, cluster: lab.about.cluster})
   const writePlan = (): void =>
-    writeFileSync(join(request.runDir, 'plan.json'), `${JSON.stringify(plan(request, labCluster), null, 2)}\n`, {
+    writeFileSync(join(request.runDir, 'plan.json'), `${JSON.stringify({...plan(request, labCluster), replay: replay()}, null, 2)}\n`, {
       mode: 0o600,
     })
   const judgeDisks = async (): Promise<void> => {

@@ -3,7 +3,7 @@ import type {NodeId} from '../../../base/ids.ts'
 import {oneOf, SeededRandom} from '../../../base/random.ts'
 import {type Action, faultNames, hadEffect} from '../../../contracts/action.ts'
 import type {LabContext} from '../api.ts'
-import {isDown, nodesWithRole} from './group-view.ts'
+import {isDown, nodesWithRole} from '../../../contracts/group-view.ts'
 import {actionOf, isDamage, type ScheduleStep, type StepResult, type Target, targetOf} from './model.ts'
 import type {ScheduleMonitor} from './monitor.ts'
 import {type Baseline, type Fired, triggerCondition} from './triggers.ts'
@@ -45,12 +45,12 @@ export class Injector {
       const perform = async (node: NodeId): Promise<void> => {
         effect = await this.#perform(step, {node})
       }
-      const triggered = await load.after(operation, perform, {withinMs: this.#withinMs})
-      return {...(effect ?? (await this.#perform(step, undefined))), triggered}
+      await load.after(operation, perform, {withinMs: this.#withinMs})
+      return effect ?? {...(await this.#perform(step, undefined)), timedOutMs: this.#withinMs}
     }
     const condition = triggerCondition({on, partition}, this.#baseline, this.#context, this.#monitor)
     const fired = await this.#monitor.until(condition, this.#withinMs)
-    return {...(await this.#perform(step, fired)), triggered: fired !== undefined}
+    return {...(await this.#perform(step, fired)), timedOutMs: fired ? undefined : this.#withinMs}
   }
 
   /** Heals all faults and starts all nodes. A node that fails to start is left to the checks. */

@@ -70,8 +70,8 @@ export interface StepResult {
   nodes: NodeId[]
   /** Why it had no effect. */
   skipped?: string
-  /** Whether its trigger fired in time. */
-  triggered?: boolean
+  /** Its trigger did not fire within this time. */
+  timedOutMs?: number
 }
 
 export interface ScheduleListener {

@@ -3,14 +3,13 @@ import {nodeNames} from '../../../base/node-names.ts'
 import {busyWords} from '../../../base/units.ts'
 import {type CheckName, DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../../judge/check-ids.ts'
 import type {LabContext, LoadSpec, Verdict} from '../api.ts'
-import {isDown} from './group-view.ts'
+import {isDown} from '../../../contracts/group-view.ts'
 import {Injector} from './injector.ts'
 import {type Incident, isFault, type Schedule, type ScheduleListener} from './model.ts'
 import {ScheduleMonitor} from './monitor.ts'
 import {scheduleError} from './validate.ts'
 
-/** The title of the check that every node catches up and every partition accepts writes. */
-export const RECOVERS = 'the cluster recovers after healing'
+const RECOVERS = 'the cluster recovers after healing'
 
 const RATE = 100
 const WRITES = 10

@@ -1,9 +1,10 @@
 // One view of a replicated log, whether the engine reports Raft state, Kafka metadata or neither.
-import type {GroupName, NodeId} from '../../../base/ids.ts'
-import {majorityOf} from '../../../base/majority.ts'
-import type {GroupState} from '../../../contracts/node-state.ts'
-import type {ClusterSnapshot, NodeView} from '../../../contracts/supervisor-protocol.ts'
-import type {Role} from './model.ts'
+import type {GroupName, NodeId} from '../base/ids.ts'
+import {majorityOf} from '../base/majority.ts'
+import type {GroupState} from './node-state.ts'
+import type {ClusterSnapshot, NodeView} from './supervisor-protocol.ts'
+
+type ReplicaRole = 'leader' | 'follower' | 'followers' | 'stalest' | 'majority' | 'replicas'
 
 export interface Replica {
   node: NodeId
@@ -51,7 +52,7 @@ export function groupView(snapshot: ClusterSnapshot, group: GroupName): GroupVie
   return {leader: leader || undefined, replicas}
 }
 
-function statusOf(node: NodeView, {faults = [], nodes}: ClusterSnapshot): Replica['status'] {
+export function statusOf(node: NodeView, {faults = [], nodes}: ClusterSnapshot): Replica['status'] {
   if (isDown(node)) return 'down'
   if (node.state === 'paused') return 'paused'
   // A split into groups lists every node.
@@ -62,7 +63,7 @@ function statusOf(node: NodeView, {faults = [], nodes}: ClusterSnapshot): Replic
 }
 
 /** The nodes with a role, leader first. While no available replica leads, the most current one takes that role. */
-export function nodesWithRole(role: Exclude<Role, 'all' | 'observed'>, {leader, replicas}: GroupView): NodeId[] {
+export function nodesWithRole(role: ReplicaRole, {leader, replicas}: GroupView): NodeId[] {
   const available = replicas.filter(r => r.status === 'up')
   const ranked = sortedBy(available, r => [
     Number(r.node === leader),

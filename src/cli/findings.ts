@@ -1,0 +1,37 @@
+// Flags and output that `explore` and `report shrink` share.
+import {accessSync, constants, mkdirSync} from 'node:fs'
+import {Flags} from '@oclif/core'
+import {environmentError} from '../base/errors.ts'
+import {makeFolder} from '../io/node/make-folder.ts'
+import {counted} from '../explore/describe.ts'
+import type {FindingSummary, ReduceOptions} from '../explore/finding.ts'
+import {duration, whole} from './base.ts'
+
+export const reduceFlags = {
+  'shrink-for': duration({summary: 'time limit for shrinking one finding (default: 10m; 0s: do not shrink)'}),
+  replays: whole({max: 1_000, summary: 'number of runs that measure the reproduction rate (default: 5)'}),
+  out: Flags.string({helpValue: 'DIR', summary: 'folder for labs and bug reports (default: the current one)'}),
+}
+
+/** Creates the output folder, so that an unusable one is reported before the first run. */
+export function reduceOptions(flags: {'shrink-for'?: number; replays?: number; out?: string}): Omit<ReduceOptions, 'progress'> & {outDir: string} {
+  const outDir = flags.out ?? '.'
+  try {
+    makeFolder(outDir)
+    accessSync(outDir, constants.W_OK)
+  } catch (error) {
+    throw environmentError(error, outDir) ?? error
+  }
+  return {shrinkMs: flags['shrink-for'] ?? 600_000, replays: flags.replays ?? 5, outDir}
+}
+
+/** The command follows this text. */
+export function findingText({faults, key, lab, markdown, originalFaults, replays, steps}: FindingSummary): string {
+  const rate = replays.total > 0 ? `fails ${replays.failed} of ${counted(replays.total, 'replay')}` : 'not replayed'
+  return [
+    `${key}: ${counted(originalFaults, 'fault')} -> ${faults}, ${rate}`,
+    ...steps.map((step, at) => `${String(at + 1).padStart(3)}  ${step}`),
+    `wrote ${lab} and ${markdown}`,
+    'Run it:',
+  ].join('\n')
+}

@@ -1,0 +1,150 @@
+import {Flags, type Interfaces} from '@oclif/core'
+import {type ExitCode, messageOf, UsageError} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
+import {formatAge, formatDuration} from '../base/units.ts'
+import {BaseCommand, duration, whole} from '../cli/base.ts'
+import {chosenEngines, controllersFlag, engineFlags} from '../cli/engine-choice.ts'
+import {findingText, reduceFlags, reduceOptions} from '../cli/findings.ts'
+import {clearLine, showProgress} from '../cli/live-run.ts'
+import {rateFlag} from '../cli/rate.ts'
+import {painted} from '../cli/terminal.ts'
+import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
+import {counted} from '../explore/describe.ts'
+import {FAULT_KINDS} from '../explore/fault-kinds.ts'
+import {LabRunner, type Subject} from '../explore/runner.ts'
+import {Search} from '../explore/search.ts'
+import {searchSpace} from '../explore/space.ts'
+import {defaultJobs, parseShard} from '../verify/batch/schedule.ts'
+import {plantNamed} from '../verify/run/plants.ts'
+import {drawSeed} from '../verify/run/run.ts'
+
+type ExploreFlags = Interfaces.InferredFlags<typeof Explore.flags>
+
+const FOR_MS = 300_000
+/** Without a terminal, progress is a line per minute. */
+const LOG_EVERY_SECONDS = 60
+
+export default class Explore extends BaseCommand {
+  static override summary = 'Search for a sequence of faults that breaks a broker, and shrink it to a short lab.'
+  static override usage = '[-e ENGINE] [--for DUR] [--faults LIST] [--seed S] [-j N] [--shard I/N] [--fail-fast] [--out DIR]'
+  static override examples = [
+    'chronik explore --engine kafka@3.9.1 --for 15m',
+    'chronik explore --plant ack-before-sync --fail-fast',
+    'chronik explore --faults kill,partition --seed 5eed --shard 1/4',
+  ]
+  static override flags = {
+    nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes (default: 3)'}),
+    controllers: controllersFlag,
+    ...engineFlags,
+    plant: Flags.string({helpValue: 'NAME', summary: 'enable a planted bug (see verify ls --plants)'}),
+    faults: Flags.string({
+      helpValue: 'LIST',
+      summary: `any of ${FAULT_KINDS.join(', ')}, and default: those that the engine promises to survive`,
+    }),
+    for: duration({summary: 'start no run after this time (default: 5m, or no limit with --runs)'}),
+    runs: whole({min: 1, summary: 'start at most this many runs'}),
+    seed: Flags.string({helpValue: 'S', summary: 'random seed: 1 to 16 hex digits'}),
+    jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
+    shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
+    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 100/s)'}),
+    guided: Flags.boolean({summary: 'mutate schedules that reached new states'}),
+    'fail-fast': Flags.boolean({summary: 'stop searching at the first finding'}),
+    ...reduceFlags,
+  }
+
+  protected async execute(flags: ExploreFlags): Promise<ExitCode> {
+    this.goOnUnread()
+    const {seed = drawSeed()} = flags
+    if (!/^[0-9a-f]{1,16}$/.test(seed)) throw new UsageError(`--seed ${oneLine(seed)}: expected 1 to 16 hex digits (0-9 a-f)`)
+    if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
+    const subject = await this.#subject(flags)
+    const space = searchSpace(subject, flags.faults ?? 'default')
+    const shard = parseShard(flags.shard ?? '1/1')
+    const jobs = flags.jobs ?? defaultJobs(contractOf(subject).bundled ? 'bundled' : 'other')
+    const reduce = reduceOptions(flags)
+    const beganMs = performance.now()
+    const elapsedMs = (): number => Math.round(performance.now() - beganMs)
+    const firstSeen: Array<{run: number; afterMs: number}> = []
+    let activity = ''
+    const runner = new LabRunner(subject)
+    const search = new Search(runner, {
+      ...reduce,
+      space,
+      seed,
+      shard,
+      jobs,
+      forMs: flags.for ?? (flags.runs ? Number.POSITIVE_INFINITY : FOR_MS),
+      runsMax: flags.runs ?? Number.POSITIVE_INFINITY,
+      failFast: flags['fail-fast'],
+      guided: flags.guided,
+      progress: text => {
+        activity = `; ${text}`
+      },
+      found: (run, {summary}) => {
+        firstSeen.push({run, afterMs: elapsedMs()})
+        this.#print(`run ${run}  ${painted('FAIL', 'bad', this.colour)}  ${oneLine(summary.text)} (after ${formatAge(elapsedMs())})`)
+      },
+      reduced: ({summary}) => {
+        activity = ''
+        this.#print(findingText(summary), summary.command)
+      },
+    })
+    this.onInterrupt(() => runner.interrupt())
+    this.#print(`exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${counted(jobs, 'run')} at a time`)
+    const timer = this.#showProgress(() => `${formatAge(elapsedMs())}  ${totals(search)}${activity}`)
+    await search.run()
+    clearInterval(timer)
+    clearLine(this.screen)
+    runner.close()
+    const {coverage, error, exitCode} = search
+    if (error !== undefined && search.findings.length === 0) throw error
+    if (error !== undefined) this.err(`The search ended early: ${messageOf(error)}`)
+    const findings = search.findings.map(({summary}, at) => ({...summary, ...firstSeen[at]}))
+    const states = [...coverage.states].sort()
+    if (this.asJson) this.json({seed, tookMs: elapsedMs(), exitCode, interrupted: runner.isInterrupted, findings, ...coverage, states})
+    this.#print(coverageText(search, space.faults))
+    this.#print(`${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`)
+    return exitCode
+  }
+
+  async #subject(flags: ExploreFlags): Promise<Subject> {
+    if (this.placeTyped) throw new UsageError('explore starts a temporary cluster for each run: omit -c and --dir.')
+    const [engine, ...more] = await chosenEngines(flags)
+    if (more.length > 0) throw new UsageError('explore takes one engine.')
+    const {controllers, nodes, rate} = flags
+    const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
+    const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
+    return {...engine, nodes, controllers, plant, rate, withinMs, who: this.asker}
+  }
+
+  #showProgress(text: () => string): NodeJS.Timeout {
+    let seconds = 0
+    return setInterval(() => {
+      showProgress(this.screen, text())
+      if (++seconds % LOG_EVERY_SECONDS === 0 && !process.stderr.isTTY && !this.quiet && !this.asJson) this.err(text())
+    }, 1_000)
+  }
+
+  #print(text: string, command?: string): void {
+    clearLine(this.screen)
+    if (!this.asJson) this.out(text, command)
+  }
+}
+
+function totals({coverage, findings}: Search): string {
+  return `${counted(coverage.runs.total, 'run')}, ${counted(coverage.states.size, 'state')}, ${counted(findings.length, 'finding')}`
+}
+
+function coverageText({coverage, findings}: Search, enabled: readonly string[]): string {
+  const {faults, reasons, runs, triggers, workloads} = coverage
+  const list = (counts: Record<string, number>): string => Object.entries(counts).map(([name, n]) => `${name} ${n}`).join(', ') || 'none'
+  const lost = runs.permittedLoss > 0 ? `; ${runs.permittedLoss} LOST data as the promise permits` : ''
+  return [
+    `faults     ${list({...Object.fromEntries(enabled.map(kind => [kind, 0])), ...faults})}`,
+    `triggers   ${list(triggers)}`,
+    `workloads  ${list(workloads)}`,
+    `runs       ${runs.passed} passed, ${runs.failed} failed, ${runs.inconclusive} inconclusive${lost}`,
+    ...findings.map(({summary}) => `           ${summary.runs} ${summary.key}`),
+    ...Object.entries(reasons).map(([reason, n]) => `           ${n} ${oneLine(reason)}`),
+  ].join('\n')
+}

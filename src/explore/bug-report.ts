@@ -1,0 +1,63 @@
+import {failuresIn} from '../verify/report/findings.ts'
+import {codeBlock, codeSpan, text} from '../verify/report/markdown-text.ts'
+import {type Report, verdictsOf} from '../verify/report/report.ts'
+import {counted} from './describe.ts'
+import type {TestCase} from './test-case.ts'
+
+interface Parts {
+  name: string
+  text: string
+  steps: readonly string[]
+  replays: {failed: number; total: number}
+  command: string
+  source: string
+  testCase: TestCase
+  /** Of a run of this test case that failed. */
+  report: Report
+}
+
+/** A Markdown summary for a reader who knows the broker, but not chronik. */
+export function bugReport(o: Parts): string {
+  const {chronik, cluster, machine, steps} = o.report
+  const {failed, total} = o.replays
+  const settings = Object.entries(o.testCase.cluster.settings ?? {}).map(([name, value]) => codeSpan(`${name}=${value}`))
+  const controllers = cluster?.controllers ? `, including ${counted(cluster.controllers, 'separate controller')}` : ''
+  const losesPower = o.testCase.incidents.flat().some(step => step.do === 'kill' && step.powerLoss)
+  const sections = [
+    `# ${text(o.text)}`,
+    '## Environment',
+    [
+      `- Broker: ${text(cluster?.engine ?? 'unknown')}, ${counted(cluster?.nodes ?? 0, 'node')} on one machine${controllers}`,
+      ...(settings.length > 0 ? [`- Settings of the lab: ${settings.join(', ')}`] : []),
+      `- Workload: ${workload(o.testCase)}`,
+      `- ${text(`${machine.platform} ${machine.arch}, ${counted(machine.cpus, 'CPU')}, chronik ${chronik}`)}`,
+    ].join('\n'),
+    '## Steps',
+    o.steps.map((step, at) => `${at + 1}. ${text(step)}`).join('\n'),
+    ...(losesPower ? ['The power loss is simulated: the process gets SIGKILL, and writes that it has not fsynced are undone.'] : []),
+    '## Result',
+    [
+      '| Failed check | Expected | Observed |',
+      '|---|---|---|',
+      ...failuresIn(verdictsOf(o.report)).map(([v]) => `| ${[v.title, v.expected, v.seen].map(text).join(' | ')} |`),
+    ].join('\n'),
+    steps.flatMap(step => (step.note ? `- ${text(`${step.title}: ${step.note}`)}` : [])).join('\n'),
+    '## Reproduce',
+    `${total > 0 ? `It failed in ${failed} of ${counted(total, 'replay')}, each on a new cluster.` : 'It was not replayed.'} Save the lab below as ${codeSpan(`${o.name}.ts`)}, and run:`,
+    codeBlock([o.command]),
+    codeBlock(o.source.trimEnd().split('\n')),
+  ]
+  return `${sections.filter(Boolean).join('\n\n')}\n`
+}
+
+function workload({load = {}}: TestCase): string {
+  return [
+    `unique records are written to ${counted(load.partitions ?? 3, 'partition')} throughout, and read back at the end`,
+    load.groups && 'a consumer group commits offsets',
+    load.transactions && 'transactional producers copy the records',
+    load.keys && 'keys of a compacted topic are overwritten',
+    load.background && 'other topics are created and deleted',
+  ]
+    .filter(Boolean)
+    .join('; ')
+}

@@ -1,0 +1,46 @@
+import {isFault} from '../verify/lab/schedule/model.ts'
+import {verdictsOf} from '../verify/report/report.ts'
+import {kindOf} from './fault-kinds.ts'
+import type {RunResult} from './runner.ts'
+import type {TestCase} from './test-case.ts'
+
+type Counts = Record<string, number>
+
+const REASONS_MAX = 20
+
+/** What the runs of a search have done and seen. */
+export class Coverage {
+  readonly runs = {total: 0, passed: 0, failed: 0, inconclusive: 0, permittedLoss: 0}
+  readonly states = new Set<string>()
+  /** Faults that took effect, triggers that fired, and runs by workload. */
+  readonly faults: Counts = {}
+  readonly triggers: Counts = {}
+  readonly workloads: Counts = {}
+  /** Why runs were inconclusive. */
+  readonly reasons: Counts = {}
+
+  add({incidents}: TestCase, {report, states, steps}: RunResult, isFinding: boolean): void {
+    const outcome = isFinding ? 'failed' : report.result === 'pass' ? 'passed' : 'inconclusive'
+    this.runs.total++
+    this.runs[outcome]++
+    if (report.loss?.permitted) this.runs.permittedLoss++
+    for (const {state} of states) this.states.add(state)
+    for (const result of steps) {
+      const step = incidents[result.incident][result.step]
+      if (step.on && result.timedOutMs === undefined) count(this.triggers, step.on)
+      if (isFault(step) && result.skipped === undefined) count(this.faults, kindOf(step, result.nodes.length))
+    }
+    const verdicts = verdictsOf(report)
+    // A workload that the broker does not support is left out, and its check is then not applicable.
+    for (const [name, check] of Object.entries({writes: 'H1', groups: 'H11', compaction: 'H12', transactions: 'H13', background: 'L9a'}))
+      if (verdicts.some(v => v.check === check && !v.lacks)) count(this.workloads, name)
+    if (outcome !== 'inconclusive') return
+    const open = verdicts.find(v => v.result === 'fail') ?? verdicts.find(v => v.result === 'unknown')
+    const reason = report.error?.message ?? `${open?.result === 'fail' ? 'unconfirmed timeout' : 'unknown'}: ${open?.title}`
+    count(this.reasons, reason in this.reasons || Object.keys(this.reasons).length < REASONS_MAX ? reason : 'other')
+  }
+}
+
+function count(counts: Counts, key: string): void {
+  counts[key] = (counts[key] ?? 0) + 1
+}

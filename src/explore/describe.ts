@@ -1,0 +1,102 @@
+// Schedules in words, for the terminal, for comments in labs and for bug reports.
+import {nodeNames} from '../base/node-names.ts'
+import {oneLine} from '../base/one-line.ts'
+import {sameJson} from '../base/same-json.ts'
+import {formatDuration} from '../base/units.ts'
+import {type Action, actionToCommand} from '../contracts/action.ts'
+import {actionOf, type Incident, type Schedule, type ScheduleStep, type Trigger, targetOf} from '../verify/lab/schedule/model.ts'
+
+const EVENTS: Record<Trigger, string> = {
+  writes: 'after more writes are acknowledged',
+  acknowledged: 'when a node acknowledges a write',
+  election: 'when a node becomes a candidate',
+  'leader-changed': 'when another node leads',
+  'isr-changed': 'when the ISR has changed',
+  snapshot: 'when a node has written a snapshot',
+  recovering: 'while the restarted node catches up',
+  'caught-up': 'when the restarted node has caught up',
+}
+
+export function counted(n: number, noun: string): string {
+  return `${n} ${noun}${n === 1 ? '' : 's'}`
+}
+
+/** One line for each step and for the end of each incident. They refer to each other by position, from 1. */
+export function describeSchedule({incidents}: Schedule): string[] {
+  const lines: string[] = []
+  for (let at = 0, times = 1; at < incidents.length; at += times) {
+    const incident = incidents[at]
+    for (times = 1; sameJson(incident, incidents[at + times]); ) times++
+    const first = lines.length + 1
+    const label = (name: string): string => `${first + incident.findIndex(step => step.name === name)}`
+    lines.push(...incident.map(step => describeStep(step, incident, label)))
+    const repeat = times > 1 ? `; repeat from step ${first}, ${times} times in all` : ''
+    lines.push(`heal all faults, start all nodes and wait for recovery${repeat}`)
+  }
+  return lines.length > 0 ? lines : ['run the workload; no fault is needed']
+}
+
+export function describeStep(step: ScheduleStep, incident: Incident, label: (name: string) => string): string {
+  const event = step.operation ? `when a node acknowledges a "${step.operation}" operation` : step.on && EVENTS[step.on]
+  const delay = step.afterMs && `${formatDuration(step.afterMs)} later`
+  const lasts = 'forMs' in step && step.forMs ? ` for ${formatDuration(step.forMs)}` : ''
+  return oneLine([event, delay, `${action(step, incident, label)}${lasts}`].filter(Boolean).join(', '))
+}
+
+function action(step: ScheduleStep, incident: Incident, label: (name: string) => string): string {
+  const who = target(step, label)
+  switch (step.do) {
+    case 'wait':
+      return 'continue'
+    case 'burst':
+      return `send a burst of ${step.writes} writes per producer${step.topics ? ` and create ${step.topics} topics` : ''}`
+    case 'undo': {
+      const fault = incident.find(other => other.name === step.step)?.do ?? ''
+      if (['kill', 'stop', 'wipe', 'corrupt'].includes(fault)) return `start what step ${label(step.step)} took down`
+      return `heal the fault of step ${label(step.step)}`
+    }
+    case 'kill':
+      if (step.powerLoss) return `cut the power of ${who}, losing ${step.losesAll ? 'all' : 'some'} unsynced data`
+      return step.at ? `crash ${who} at ${step.at}` : `kill ${who} (${step.signal ?? 'SIGKILL'})`
+    case 'stop':
+      return `stop ${who} (SIGTERM)`
+    case 'pause':
+      return `pause ${who} (SIGSTOP)`
+    case 'start':
+    case 'resume':
+    case 'restart':
+      return `${step.do} ${who}`
+    case 'wipe':
+      return `kill ${who} and erase its disk`
+    case 'corrupt':
+      return `kill ${who} and flip a bit in its files`
+    case 'partition': {
+      const what = step.groups ? `split the network into ${step.groups.map(nodeNames).join(' | ')}` : `isolate ${who}`
+      return `${what}${step.oneWay ? `, ${step.oneWay}bound only` : ''}${step.clients ? ', from clients too' : ''}`
+    }
+    default: {
+      const bare = {...actionOf(step), who: targetOf(step) && {nodes: []}, forMs: undefined} as Action
+      const command = actionToCommand(bare) ?? step.do
+      return `${command.replace(/^chronik /, '')}${targetOf(step) ? ` on ${who}` : ''}`
+    }
+  }
+}
+
+function target(step: ScheduleStep, label: (name: string) => string): string {
+  const who = targetOf(step) ?? 'all'
+  if (typeof who === 'object') {
+    if ('nodes' in who) return nodeNames(who.nodes)
+    return `${who.nth === undefined ? 'the nodes' : who.nth === 0 ? 'the first node' : `node number ${who.nth + 1}`} of step ${label(who.of)}`
+  }
+  const group = step.partition === undefined ? 'the metadata log' : `partition ${step.partition}`
+  return {
+    all: 'all nodes',
+    observed: 'that node',
+    leader: `the leader of ${group}`,
+    follower: `a follower of ${group}`,
+    followers: `the followers of ${group}`,
+    stalest: `the stalest replica of ${group}`,
+    majority: `a majority of ${group}, with its leader`,
+    replicas: `the available replicas of ${group}`,
+  }[who]
+}

@@ -1,0 +1,62 @@
+// Swarm testing (Groce et al., ISSTA 2012): each run omits some faults and workloads, so the others occur more often.
+import {oneOf, type Random} from '../base/random.ts'
+import type {NodeSettings} from '../contracts/node-config.ts'
+import type {LoadSpec} from '../verify/lab/api.ts'
+import type {Incident} from '../verify/lab/schedule/model.ts'
+import type {FaultKind} from './fault-kinds.ts'
+import {drawIncident, isOutage, type Swarm} from './incident.ts'
+import type {SearchSpace} from './space.ts'
+import {faultCount, type TestCase} from './test-case.ts'
+
+/** A run has about this many faults, so that starting its cluster is a small part of its cost. */
+const FAULTS_PER_RUN = 10
+/** Only these test what a node has persisted, so they are omitted less often. */
+const CRASHES: readonly FaultKind[] = ['kill', 'power-loss', 'power-loss-many']
+
+export function drawTestCase(space: SearchSpace, random: Random): TestCase {
+  const faults = drawFaults(space, random)
+  const load = drawLoad(space, faults, random)
+  const settings = drawSettings(space, load, random)
+  const damage = faults.filter(kind => kind === 'wipe' || kind === 'corrupt')
+  const swarm: Swarm = {space, load, settings, faults: faults.filter(kind => !damage.some(d => d === kind))}
+  const incidents: Incident[] = []
+  while (swarm.faults.length > 0 && faultCount({incidents}) < FAULTS_PER_RUN) {
+    const incident = drawIncident(swarm, random)
+    // Some bugs are in the recovery from what an earlier recovery wrote.
+    const times = random.below(3) === 0 ? Math.ceil(FAULTS_PER_RUN / 2 / faultCount({incidents: [incident]})) : 1
+    incidents.push(...Array.from({length: times}, () => incident))
+  }
+  // A damaged node may never return, so that incident is the last.
+  if (damage.length > 0) incidents.push(drawIncident(swarm, random, oneOf(random, damage)))
+  // On combined nodes, most faults of two replicas only stop the quorum.
+  const controllers = space.mayAddController && random.below(4) > 0 ? 1 : undefined
+  return {cluster: {controllers, settings}, load, incidents}
+}
+
+function drawFaults({faults}: SearchSpace, random: Random): FaultKind[] {
+  for (;;) {
+    const drawn = faults.filter(kind => random.below(4) < (CRASHES.includes(kind) ? 3 : 2))
+    if (faults.some(isOutage) ? drawn.some(isOutage) : drawn.length > 0) return drawn
+  }
+}
+
+function drawLoad({fsyncs, has}: SearchSpace, faults: readonly FaultKind[], random: Random): LoadSpec {
+  const load: LoadSpec = {partitions: oneOf(random, [1, 3, 3]), producers: oneOf(random, [1, 1, 3])}
+  const sometimes = (): boolean => random.below(3) === 0
+  if (has('groups') && sometimes()) load.groups = 1
+  if (has('kafka-protocol') && sometimes()) load.background = true
+  // The checks of these workloads cannot tell a permitted loss from a bug.
+  if (!fsyncs && faults.includes('power-loss-many')) return load
+  if (has('compaction') && sometimes()) load.keys = 8
+  if (has('transactions') && sometimes()) Object.assign(load, {transactions: 2, transactionOpenMs: oneOf(random, [0, 200])})
+  return load
+}
+
+/** Low limits, so that segments roll, snapshots are taken and the cleaner runs within seconds. */
+function drawSettings({has}: SearchSpace, load: LoadSpec, random: Random): Partial<NodeSettings> {
+  const settings: Partial<NodeSettings> = {}
+  if (has('disk-entries') && random.below(3) === 0) settings['segment.bytes'] = 4_096
+  if (has('disk-entries') && random.below(3) === 0) settings['snapshot.interval.entries'] = oneOf(random, [5, 20])
+  if (load.keys) settings['log.retention.check.interval.ms'] = 500
+  return settings
+}

@@ -1,0 +1,116 @@
+import {randomBytes} from 'node:crypto'
+import {readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {basename, join} from 'node:path'
+import {pathToFileURL} from 'node:url'
+import {packageRoot} from '../base/package-root.ts'
+import {makeFolder} from '../io/node/make-folder.ts'
+import {startTimeOf} from '../supervisor/processes/process-id.ts'
+import {runsRoot} from '../supervisor/registry.ts'
+import type {StepResult} from '../verify/lab/schedule/model.ts'
+import type {Report} from '../verify/report/report.ts'
+import {againCommand, type RunningSuite, type RunRequest, startSuite} from '../verify/run/run.ts'
+import {pointLatest, SCHEDULE_FILE, SCHEDULE_LAB, stampOf} from '../verify/run/runs.ts'
+import {labOptions, labSource} from './lab-source.ts'
+import {type Symptom, symptomsOf} from './symptoms.ts'
+import type {TestCase} from './test-case.ts'
+
+/** The engine and configuration under test. */
+export type Subject = Omit<RunRequest, 'lab' | 'seed'>
+
+export interface RunResult {
+  report: Report
+  symptoms: Symptom[]
+  steps: StepResult[]
+  states: Array<{state: string; incident: number}>
+  /** The run folder, if it was kept. */
+  dir?: string
+}
+
+export interface Runner {
+  readonly isInterrupted: boolean
+  /** The run folder is deleted unless `keep` returns true. */
+  run(testCase: TestCase, seed: string, keep?: (result: RunResult) => boolean): Promise<RunResult>
+  /** The command that runs a lab file against the same subject. */
+  command(file: string, seed: string): string
+}
+
+const WORK_DIR = /^\.explore-(\d+)$/
+
+/** Runs each test case as a lab, on a temporary cluster of its own. */
+export class LabRunner implements Runner {
+  isInterrupted = false
+  readonly #subject: Subject
+  readonly #running = new Set<RunningSuite>()
+  readonly #workDir = join(runsRoot(), `.explore-${process.pid}`)
+
+  constructor(subject: Subject) {
+    this.#subject = subject
+    makeFolder(this.#workDir)
+    // A search that was killed has left its folder behind.
+    for (const name of readdirSync(runsRoot())) {
+      const pid = WORK_DIR.exec(name)?.[1]
+      if (pid && startTimeOf(Number(pid)) === undefined) remove(join(runsRoot(), name))
+    }
+  }
+
+  async run(testCase: TestCase, seed: string, keep?: (result: RunResult) => boolean): Promise<RunResult> {
+    const id = `${stampOf(Date.now())}-explore-${randomBytes(3).toString('hex')}`
+    const [out, module, trace] = ['', '.mjs', '.jsonl'].map(extension => join(this.#workDir, `${id}${extension}`))
+    const dir = join(runsRoot(), id)
+    writeFileSync(module, tracedLab(testCase, trace))
+    writeFileSync(trace, '')
+    const lab = {name: 'explore', path: module, typed: join(dir, SCHEDULE_LAB)}
+    const suite = startSuite({...this.#subject, lab, seed, out}, () => undefined)
+    this.#running.add(suite)
+    try {
+      const report = await suite.done
+      const lines = readFileSync(trace, 'utf8').split('\n').slice(0, -1)
+      const events = lines.map(line => JSON.parse(line) as StepResult | RunResult['states'][number])
+      const result: RunResult = {
+        report,
+        // An interruption ends waits early, and its signal may reach the nodes.
+        symptoms: report.interrupted ? [] : symptomsOf(report),
+        steps: events.filter(event => 'step' in event),
+        states: events.filter(event => 'state' in event),
+      }
+      if (!keep?.(result)) return result
+      writeFileSync(join(out, SCHEDULE_LAB), labSource('explore', testCase, []))
+      writeFileSync(join(out, SCHEDULE_FILE), JSON.stringify(testCase))
+      renameSync(out, dir)
+      pointLatest(dir)
+      return {...result, dir}
+    } finally {
+      this.#running.delete(suite)
+      for (const path of [out, module, trace]) remove(path)
+    }
+  }
+
+  command(file: string, seed: string): string {
+    return againCommand({...this.#subject, seed, lab: {name: basename(file), path: file, typed: file}})
+  }
+
+  /** The first call lets the runs clean up; the second kills them. */
+  interrupt(): void {
+    for (const suite of this.#running) this.isInterrupted ? suite.kill() : suite.interrupt()
+    this.isInterrupted = true
+  }
+
+  close(): void {
+    remove(this.#workDir)
+  }
+}
+
+function remove(path: string): void {
+  rmSync(path, {recursive: true, force: true})
+}
+
+/** The lab of `labSource`, with a listener. It is plain JavaScript, which saves starting a compiler in every run. */
+function tracedLab(testCase: TestCase, trace: string): string {
+  const json = JSON.stringify
+  return `import {appendFileSync} from 'node:fs'
+import {lab, runSchedule} from ${json(pathToFileURL(join(packageRoot(), 'dist', 'lab.mjs')))}
+const write = event => appendFileSync(${json(trace)}, JSON.stringify(event) + '\\n')
+const listener = {step: write, state: (state, incident) => write({state, incident})}
+export default lab(${json(labOptions('explore', testCase))}, context => runSchedule(context, ${json(testCase)}, listener))
+`
+}

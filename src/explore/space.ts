@@ -1,0 +1,37 @@
+import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
+import {contractOf, maxNodesOf} from '../engines/index.ts'
+import {missingSyncSetting} from '../verify/run/promise.ts'
+import {chooseFaults, type FaultKind} from './fault-kinds.ts'
+import type {Subject} from './runner.ts'
+
+/** What a search may draw from. It follows from the engine's contract and the user's flags. */
+export interface SearchSpace {
+  faults: readonly FaultKind[]
+  replicas: number
+  failoverMs: number
+  /** Acknowledged records are fsynced. */
+  fsyncs: boolean
+  /** A partition can do without a majority of its replicas, as long as the metadata quorum is available. */
+  hasIsr: boolean
+  /** The layout is open: the engine has separate controllers, and the user has not chosen. */
+  mayAddController: boolean
+  has(need: Need): boolean
+}
+
+export function searchSpace(subject: Subject, faults: string): SearchSpace {
+  const contract = contractOf(subject)
+  const {rules} = contract
+  const nodes = subject.nodes ?? Math.min(3, maxNodesOf(subject))
+  const lacks: Lacks = {...lacksOfEngine(contract), ...lacksOfSize(nodes)}
+  if (subject.settings?.links === 'direct') lacks.links = 'the links are direct (--set links=direct)'
+  const fsyncs = subject.promise === 'synced' || missingSyncSetting(rules, subject.engineOptions) === undefined
+  return {
+    faults: chooseFaults(faults, {fsyncs, lacks}),
+    replicas: Math.min(nodes, 3),
+    failoverMs: rules.leaderWithinMs,
+    fsyncs,
+    hasIsr: rules.acksFromIsr === true,
+    mayAddController: contract.separateControllers === true && subject.controllers === undefined && nodes < maxNodesOf(subject),
+    has: need => unmetNeed(lacks, [need]) === undefined,
+  }
+}
