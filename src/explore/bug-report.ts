@@ -20,15 +20,15 @@ interface Parts {
 export function bugReport(o: Parts): string {
   const {chronik, cluster, machine, steps} = o.report
   const {failed, total} = o.replays
-  const settings = Object.entries(o.testCase.cluster.settings ?? {}).map(([name, value]) => codeSpan(`${name}=${value}`))
+  const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings}).map(([name, value]) => codeSpan(`${name}=${value}`))
   const controllers = cluster?.controllers ? `, including ${counted(cluster.controllers, 'separate controller')}` : ''
   const losesPower = o.testCase.incidents.flat().some(step => step.do === 'kill' && step.powerLoss)
   const sections = [
     `# ${text(o.text)}`,
     '## Environment',
     [
-      `- Broker: ${text(cluster?.engine ?? 'unknown')}, ${counted(cluster?.nodes ?? 0, 'node')} on one machine${controllers}`,
-      ...(settings.length > 0 ? [`- Settings of the lab: ${settings.join(', ')}`] : []),
+      `- Broker: ${text([cluster?.engine, cluster?.release].filter(Boolean).join(' '))}, ${counted(cluster?.nodes ?? 0, 'node')} on one machine${controllers}`,
+      ...(settings.length > 0 ? [`- Settings: ${settings.join(', ')}`] : []),
       `- Workload: ${workload(o.testCase)}`,
       `- ${text(`${machine.platform} ${machine.arch}, ${counted(machine.cpus, 'CPU')}, chronik ${chronik}`)}`,
     ].join('\n'),

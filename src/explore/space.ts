@@ -1,6 +1,6 @@
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import {contractOf, maxNodesOf} from '../engines/index.ts'
-import {missingSyncSetting} from '../verify/run/promise.ts'
+import {lackedForSync} from '../verify/run/promise.ts'
 import {chooseFaults, type FaultKind} from './fault-kinds.ts'
 import type {Subject} from './runner.ts'
 
@@ -24,10 +24,10 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
   const nodes = subject.nodes ?? Math.min(3, maxNodesOf(subject))
   const lacks: Lacks = {...lacksOfEngine(contract), ...lacksOfSize(nodes)}
   if (subject.settings?.links === 'direct') lacks.links = 'the links are direct (--set links=direct)'
-  const fsyncs = subject.promise === 'synced' || missingSyncSetting(rules, subject.engineOptions) === undefined
+  const fsyncs = lackedForSync(rules, subject.engineOptions?.properties ?? {}) === undefined
   return {
     faults: chooseFaults(faults, {fsyncs, lacks}),
-    replicas: Math.min(nodes, 3),
+    replicas: Math.min(nodes, Number(subject.settings?.['default.replication.factor'] ?? 3)),
     failoverMs: rules.leaderWithinMs,
     fsyncs,
     hasIsr: rules.acksFromIsr === true,

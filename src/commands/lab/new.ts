@@ -1,21 +1,60 @@
-import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {Flags, type Interfaces} from '@oclif/core'
+import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
+import {JournalFile, sinceWallMs} from '../../cli/journal-file.ts'
 import {scaffold} from '../../cli/scaffold.ts'
+import {DEFAULT_ENGINE} from '../../engines/index.ts'
+import {labSource} from '../../explore/lab-source.ts'
+import {sessionTestCase} from '../../explore/session.ts'
+import {againCommand, drawSeed} from '../../verify/run/run.ts'
 
 export default class LabNew extends BaseCommand {
   static override summary =
     'Create a lab (a custom test) in the current directory, and a tsconfig.json if there is none.'
-  static override usage = 'NAME'
-  static override examples = ['chronik lab new lost-follower', 'chronik verify ./lost-follower.ts']
+  static override usage = 'NAME [--from-events [--since MARK|DUR]]'
+  static override examples = ['chronik lab new lost-follower', 'chronik verify ./lost-follower.ts', 'chronik lab new my-session --from-events --since 10m']
   static override strict = false
+  static override flags = {
+    'from-events': Flags.boolean({summary: 'replay the faults that you injected into the cluster'}),
+    since: Flags.string({
+      helpValue: 'MARK|DUR',
+      summary: 'with --from-events: start at a mark or a duration ago (default: the last cluster up)',
+    }),
+  }
 
-  protected async execute(): Promise<ExitCode> {
+  protected async execute(flags: Interfaces.InferredFlags<typeof LabNew.flags>): Promise<ExitCode> {
     if (this.words.length !== 1) throw new UsageError('Specify one lab name.', 'chronik lab new lost-follower')
+    if (flags.since !== undefined && !flags['from-events']) throw new UsageError('--since requires --from-events.')
     const [name] = this.words
-    scaffold('lab', name, starter(name), this.screen)
-    this.next(`chronik verify ./${name}.ts`)
+    const {command, source} = flags['from-events'] ? this.#recorded(name, flags.since) : {command: `chronik verify ./${name}.ts`, source: starter(name)}
+    scaffold('lab', name, source, this.screen)
+    this.next(command)
     return EXIT.ok
   }
+
+  #recorded(name: string, since: string | undefined): {command: string; source: string} {
+    const {dir, name: cluster, spec} = this.existing()
+    const testCase = sessionTestCase(dir, spec, since === undefined ? lastStartMs(dir) : sinceWallMs(since, dir, Date.now()))
+    if (testCase.incidents.length === 0) {
+      const message = `No fault was recorded on ${cluster} ${since === undefined ? 'since it was started' : 'in that time'}.`
+      throw new ChronikError('CHRONIK_NO_FAULT', EXIT.labState, message, {next: 'chronik events'})
+    }
+    const {engine, engineOptions, plant} = spec
+    const set = Object.entries(engineOptions?.properties ?? {}).map(pair => pair.join('='))
+    const where = engineOptions?.attached
+      ? {cluster: this.place(), here: this.here}
+      : {engine: engine === DEFAULT_ENGINE ? undefined : engine, engineOptions, plant, typedSettings: {set}}
+    const file = `./${name}.ts`
+    const command = againCommand({...where, lab: {name, path: file, typed: file}, seed: drawSeed(), who: this.asker})
+    return {command, source: labSource(name, testCase, [`Recorded on the cluster ${cluster}.`, `Run it: ${command}`])}
+  }
+}
+
+function lastStartMs(dir: string): number {
+  let wallMs = 0
+  for (const event of new JournalFile(dir).events())
+    if (event.kind === 'cluster' && event.text.startsWith('up:')) wallMs = event.wallMs
+  return wallMs
 }
 
 function starter(name: string): string {

@@ -25,6 +25,7 @@ const TAKEN = new Set([
   'events.jsonl',
   EVIDENCE_FILE,
   'plan.json',
+  'schedule.json',
   'nodes',
   'service',
 ])

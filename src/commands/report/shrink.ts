@@ -1,0 +1,80 @@
+import type {Interfaces} from '@oclif/core'
+import {ChronikError, EXIT, type ExitCode} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {BaseCommand} from '../../cli/base.ts'
+import {chosenEngines} from '../../cli/engine-choice.ts'
+import {findingText, reduceFlags, reduceOptions} from '../../cli/findings.ts'
+import {clearLine, showProgress} from '../../cli/live-run.ts'
+import {reportedRun} from '../../cli/reported-run.ts'
+import {Finding} from '../../explore/finding.ts'
+import {LabRunner, type RunResult, type Subject} from '../../explore/runner.ts'
+import {asExecuted} from '../../explore/shrink.ts'
+import {storedTestCase} from '../../explore/stored-run.ts'
+import {symptomsOf} from '../../explore/symptoms.ts'
+import type {TestCase} from '../../explore/test-case.ts'
+import type {Report} from '../../verify/report/report.ts'
+import {setupOf} from '../../verify/run/failed-runs.ts'
+import {plantNamed} from '../../verify/run/plants.ts'
+
+const ATTEMPTS = 3
+
+export default class ReportShrink extends BaseCommand {
+  static override summary = 'Shrink the faults of a failed chaos or explore run to a short lab.'
+  static override usage = '[RUN] [--shrink-for DUR] [--replays N] [--out DIR]'
+  static override examples = ['chronik report shrink', 'chronik report shrink latest --shrink-for 30m']
+  static override strict = false
+  static override flags = reduceFlags
+
+  protected async execute(flags: Interfaces.InferredFlags<typeof reduceFlags>): Promise<ExitCode> {
+    this.goOnUnread()
+    const {dir, id, report} = reportedRun(this.words, 'chronik report shrink -h')
+    const refusal = (why: string, next?: string): ChronikError =>
+      new ChronikError('CHRONIK_CANNOT_SHRINK', EXIT.labState, `Cannot shrink ${oneLine(id)}: ${why}.`, {next})
+    if (report.result !== 'fail') throw refusal('it did not fail', 'chronik report ls')
+    if (symptomsOf(report).length === 0) throw refusal('it only timed out on a busy machine')
+    if (!report.cluster?.scratch || report.cluster.program) throw refusal('it did not test a broker on a temporary cluster')
+    const testCase = storedTestCase(dir)
+    if (!testCase) throw refusal('its actions were not recorded, so run it again', oneLine(report.again))
+    const options = reduceOptions(flags)
+    const runner = new LabRunner(await this.#subject(report))
+    this.onInterrupt(() => runner.interrupt())
+    try {
+      const run = await this.#reproduce(runner, testCase, report)
+      if (!run) return EXIT.interrupted
+      const finding = new Finding(asExecuted(testCase, run.steps), {...run, dir}, runner, options.outDir)
+      if (!this.asJson) this.out(`reproduced: ${oneLine(finding.summary.text)}`)
+      await finding.reduce({...options, progress: text => showProgress(this.screen, text)})
+      clearLine(this.screen)
+      const {summary} = finding
+      if (this.asJson) this.json(summary)
+      else this.out(findingText(summary), summary.command)
+      return runner.isInterrupted ? EXIT.interrupted : EXIT.ok
+    } finally {
+      runner.close()
+    }
+  }
+
+  /** Replays the whole schedule until it fails as the stored run did. Undefined if interrupted. */
+  async #reproduce(runner: LabRunner, testCase: TestCase, report: Report): Promise<RunResult | undefined> {
+    const keys = symptomsOf(report).map(symptom => symptom.key)
+    for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      showProgress(this.screen, `replaying the whole run, attempt ${attempt} of ${ATTEMPTS}`)
+      const run = await runner.run(testCase, report.seed)
+      clearLine(this.screen)
+      if (runner.isInterrupted) return undefined
+      const symptoms = run.symptoms.filter(symptom => keys.includes(symptom.key))
+      if (symptoms.length > 0) return {...run, symptoms}
+      const {error, exitCode} = run.report
+      if (error && run.steps.length === 0) throw new ChronikError(error.code, exitCode, error.message, {next: error.next})
+    }
+    const message = `The failure (${keys.join(', ')}) did not recur in ${ATTEMPTS} replays of the run's faults.`
+    throw new ChronikError('CHRONIK_NOT_REPRODUCED', EXIT.unknown, message)
+  }
+
+  async #subject(report: Report): Promise<Subject> {
+    const {controllers, engineFlags = {}, nodes, plant, promise} = setupOf(report)
+    const [engine] = await chosenEngines(engineFlags)
+    const rate = report.load?.rate
+    return {...engine, nodes, controllers, promise, rate, plant: plant && (await plantNamed(plant)), who: this.asker}
+  }
+}
