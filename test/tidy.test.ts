@@ -5,9 +5,8 @@ import {describe, expect, it} from 'vitest'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 
-const COMMAND_LINE = 'formats io contracts client inspect judge engines supervisor app workload verify explore tui sim'.split(
-  ' ',
-)
+const COMMAND_LINE =
+  'formats io contracts client inspect judge engines supervisor app workload verify explore tui sim'.split(' ')
 
 /** The law of imports: what each room may import. `base` is open to all. docs/architecture.md says what each is for. */
 const ROOMS: Record<string, readonly string[]> = {

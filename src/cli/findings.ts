@@ -1,10 +1,10 @@
 // Flags and output that `explore` and `report shrink` share.
-import {accessSync, constants, mkdirSync} from 'node:fs'
+import {accessSync, constants} from 'node:fs'
 import {Flags} from '@oclif/core'
 import {environmentError} from '../base/errors.ts'
-import {makeFolder} from '../io/node/make-folder.ts'
 import {counted} from '../explore/describe.ts'
 import type {FindingSummary, ReduceOptions} from '../explore/finding.ts'
+import {makeFolder} from '../io/node/make-folder.ts'
 import {duration, whole} from './base.ts'
 
 export const reduceFlags = {
@@ -14,7 +14,11 @@ export const reduceFlags = {
 }
 
 /** Creates the output folder, so that an unusable one is reported before the first run. */
-export function reduceOptions(flags: {'shrink-for'?: number; replays?: number; out?: string}): Omit<ReduceOptions, 'progress'> & {outDir: string} {
+export function reduceOptions(flags: {
+  'shrink-for'?: number
+  replays?: number
+  out?: string
+}): Omit<ReduceOptions, 'progress'> & {outDir: string} {
   const outDir = flags.out ?? '.'
   try {
     makeFolder(outDir)

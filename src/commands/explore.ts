@@ -3,7 +3,7 @@ import {type ExitCode, messageOf, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {formatAge, formatDuration} from '../base/units.ts'
 import {BaseCommand, duration, whole} from '../cli/base.ts'
-import {chosenEngines, controllersFlag, engineFlags} from '../cli/engine-choice.ts'
+import {chosenEngines, controllersFlag, engineFlags, settingFlags} from '../cli/engine-choice.ts'
 import {findingText, reduceFlags, reduceOptions} from '../cli/findings.ts'
 import {clearLine, showProgress} from '../cli/live-run.ts'
 import {rateFlag} from '../cli/rate.ts'
@@ -26,7 +26,8 @@ const LOG_EVERY_SECONDS = 60
 
 export default class Explore extends BaseCommand {
   static override summary = 'Search for a sequence of faults that breaks a broker, and shrink it to a short lab.'
-  static override usage = '[-e ENGINE] [--for DUR] [--faults LIST] [--seed S] [-j N] [--shard I/N] [--fail-fast] [--out DIR]'
+  static override usage =
+    '[-e ENGINE] [--for DUR] [--faults LIST] [--seed S] [-j N] [--shard I/N] [--fail-fast] [--out DIR]'
   static override examples = [
     'chronik explore --engine kafka@3.9.1 --for 15m',
     'chronik explore --plant ack-before-sync --fail-fast',
@@ -36,6 +37,7 @@ export default class Explore extends BaseCommand {
     nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes (default: 3)'}),
     controllers: controllersFlag,
     ...engineFlags,
+    ...settingFlags,
     plant: Flags.string({helpValue: 'NAME', summary: 'enable a planted bug (see verify ls --plants)'}),
     faults: Flags.string({
       helpValue: 'LIST',
@@ -55,7 +57,8 @@ export default class Explore extends BaseCommand {
   protected async execute(flags: ExploreFlags): Promise<ExitCode> {
     this.goOnUnread()
     const {seed = drawSeed()} = flags
-    if (!/^[0-9a-f]{1,16}$/.test(seed)) throw new UsageError(`--seed ${oneLine(seed)}: expected 1 to 16 hex digits (0-9 a-f)`)
+    if (!/^[0-9a-f]{1,16}$/.test(seed))
+      throw new UsageError(`--seed ${oneLine(seed)}: expected 1 to 16 hex digits (0-9 a-f)`)
     if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
     const subject = await this.#subject(flags)
     const space = searchSpace(subject, flags.faults ?? 'default')
@@ -82,7 +85,9 @@ export default class Explore extends BaseCommand {
       },
       found: (run, {summary}) => {
         firstSeen.push({run, afterMs: elapsedMs()})
-        this.#print(`run ${run}  ${painted('FAIL', 'bad', this.colour)}  ${oneLine(summary.text)} (after ${formatAge(elapsedMs())})`)
+        this.#print(
+          `run ${run}  ${painted('FAIL', 'bad', this.colour)}  ${oneLine(summary.text)} (after ${formatAge(elapsedMs())})`,
+        )
       },
       reduced: ({summary}) => {
         activity = ''
@@ -90,7 +95,9 @@ export default class Explore extends BaseCommand {
       },
     })
     this.onInterrupt(() => runner.interrupt())
-    this.#print(`exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${counted(jobs, 'run')} at a time`)
+    this.#print(
+      `exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${counted(jobs, 'run')} at a time`,
+    )
     const timer = this.#showProgress(() => `${formatAge(elapsedMs())}  ${totals(search)}${activity}`)
     await search.run()
     clearInterval(timer)
@@ -101,7 +108,8 @@ export default class Explore extends BaseCommand {
     if (error !== undefined) this.err(`The search ended early: ${messageOf(error)}`)
     const findings = search.findings.map(({summary}, at) => ({...summary, ...firstSeen[at]}))
     const states = [...coverage.states].sort()
-    if (this.asJson) this.json({seed, tookMs: elapsedMs(), exitCode, interrupted: runner.isInterrupted, findings, ...coverage, states})
+    if (this.asJson)
+      this.json({seed, tookMs: elapsedMs(), exitCode, interrupted: runner.isInterrupted, findings, ...coverage, states})
     this.#print(coverageText(search, space.faults))
     this.#print(`${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`)
     return exitCode
@@ -137,7 +145,10 @@ function totals({coverage, findings}: Search): string {
 
 function coverageText({coverage, findings}: Search, enabled: readonly string[]): string {
   const {faults, reasons, runs, triggers, workloads} = coverage
-  const list = (counts: Record<string, number>): string => Object.entries(counts).map(([name, n]) => `${name} ${n}`).join(', ') || 'none'
+  const list = (counts: Record<string, number>): string =>
+    Object.entries(counts)
+      .map(([name, n]) => `${name} ${n}`)
+      .join(', ') || 'none'
   const lost = runs.permittedLoss > 0 ? `; ${runs.permittedLoss} LOST data as the promise permits` : ''
   return [
     `faults     ${list({...Object.fromEntries(enabled.map(kind => [kind, 0])), ...faults})}`,

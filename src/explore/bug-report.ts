@@ -20,7 +20,9 @@ interface Parts {
 export function bugReport(o: Parts): string {
   const {chronik, cluster, machine, steps} = o.report
   const {failed, total} = o.replays
-  const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings}).map(([name, value]) => codeSpan(`${name}=${value}`))
+  const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings}).map(([name, value]) =>
+    codeSpan(`${name}=${value}`),
+  )
   const controllers = cluster?.controllers ? `, including ${counted(cluster.controllers, 'separate controller')}` : ''
   const losesPower = o.testCase.incidents.flat().some(step => step.do === 'kill' && step.powerLoss)
   const sections = [
@@ -34,7 +36,9 @@ export function bugReport(o: Parts): string {
     ].join('\n'),
     '## Steps',
     o.steps.map((step, at) => `${at + 1}. ${text(step)}`).join('\n'),
-    ...(losesPower ? ['The power loss is simulated: the process gets SIGKILL, and writes that it has not fsynced are undone.'] : []),
+    ...(losesPower
+      ? ['The power loss is simulated: the process gets SIGKILL, and writes that it has not fsynced are undone.']
+      : []),
     '## Result',
     [
       '| Failed check | Expected | Observed |',

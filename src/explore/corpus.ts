@@ -43,7 +43,10 @@ export class Corpus {
 /** Inserts a fault of the donor, or puts it in place of one of the parent's. */
 function mutated(parent: Incident, donor: Incident, random: Random): Incident {
   const losesPower = (step: ScheduleStep): boolean => step.do === 'kill' && step.powerLoss === true
-  const fault = oneOf(random, donor.filter(s => isFault(s) && typeof targetOf(s) === 'string' && !(losesPower(s) && parent.some(losesPower))))
+  const fault = oneOf(
+    random,
+    donor.filter(s => isFault(s) && typeof targetOf(s) === 'string' && !(losesPower(s) && parent.some(losesPower))),
+  )
   if (!fault) return donor
   const at = random.below(parent.length + 1)
   const replaces = at < parent.length && isFault(parent[at]) && random.below(2) === 0

@@ -32,11 +32,18 @@ export class Coverage {
     }
     const verdicts = verdictsOf(report)
     // A workload that the broker does not support is left out, and its check is then not applicable.
-    for (const [name, check] of Object.entries({writes: 'H1', groups: 'H11', compaction: 'H12', transactions: 'H13', background: 'L9a'}))
+    for (const [name, check] of Object.entries({
+      writes: 'H1',
+      groups: 'H11',
+      compaction: 'H12',
+      transactions: 'H13',
+      background: 'L9a',
+    }))
       if (verdicts.some(v => v.check === check && !v.lacks)) count(this.workloads, name)
     if (outcome !== 'inconclusive') return
     const open = verdicts.find(v => v.result === 'fail') ?? verdicts.find(v => v.result === 'unknown')
-    const reason = report.error?.message ?? `${open?.result === 'fail' ? 'unconfirmed timeout' : 'unknown'}: ${open?.title}`
+    const reason =
+      report.error?.message ?? `${open?.result === 'fail' ? 'unconfirmed timeout' : 'unknown'}: ${open?.title}`
     count(this.reasons, reason in this.reasons || Object.keys(this.reasons).length < REASONS_MAX ? reason : 'other')
   }
 }

@@ -4,7 +4,14 @@ import {oneLine} from '../base/one-line.ts'
 import {sameJson} from '../base/same-json.ts'
 import {formatDuration} from '../base/units.ts'
 import {type Action, actionToCommand} from '../contracts/action.ts'
-import {actionOf, type Incident, type Schedule, type ScheduleStep, type Trigger, targetOf} from '../verify/lab/schedule/model.ts'
+import {
+  actionOf,
+  type Incident,
+  type Schedule,
+  type ScheduleStep,
+  type Trigger,
+  targetOf,
+} from '../verify/lab/schedule/model.ts'
 
 const EVENTS: Record<Trigger, string> = {
   writes: 'after more writes are acknowledged',

@@ -48,7 +48,8 @@ function drawLoad({fsyncs, has}: SearchSpace, faults: readonly FaultKind[], rand
   // The checks of these workloads cannot tell a permitted loss from a bug.
   if (!fsyncs && faults.includes('power-loss-many')) return load
   if (has('compaction') && sometimes()) load.keys = 8
-  if (has('transactions') && sometimes()) Object.assign(load, {transactions: 2, transactionOpenMs: oneOf(random, [0, 200])})
+  if (has('transactions') && sometimes())
+    Object.assign(load, {transactions: 2, transactionOpenMs: oneOf(random, [0, 200])})
   return load
 }
 

@@ -66,7 +66,8 @@ class IncidentBuilder {
     const {faults, space} = this.#swarm
     const hasOutages = this.#repeatable.length > 0 || this.#destructive !== undefined
     for (const kind of faults.filter(kind => !isOutage(kind)))
-      if (!hasOutages || this.#oneIn(3)) this.#add(this.#fault(kind, this.#pick(['leader', 'follower', 'followers', 'replicas'])), {})
+      if (!hasOutages || this.#oneIn(3))
+        this.#add(this.#fault(kind, this.#pick(['leader', 'follower', 'followers', 'replicas'])), {})
     const outages: Outage[] = []
     const drawn = this.#oneIn(2) ? space.replicas : 1 + this.#random.below(space.replicas)
     for (let left = this.#repeatable.length > 0 ? drawn : Number(hasOutages); left > 0; ) {
@@ -84,9 +85,21 @@ class IncidentBuilder {
   #takeOut(left: number): Outage {
     const {replicas} = this.#swarm.space
     if (this.#available === replicas && this.#oneIn(4))
-      this.#add({do: 'burst', writes: this.#pick([20, 50]), topics: this.#swarm.space.has('kafka-protocol') ? this.#pick([undefined, 3]) : undefined}, {})
+      this.#add(
+        {
+          do: 'burst',
+          writes: this.#pick([20, 50]),
+          topics: this.#swarm.space.has('kafka-protocol') ? this.#pick([undefined, 3]) : undefined,
+        },
+        {},
+      )
     const timing = this.#timing()
-    const single: Role[] = timing.on && this.#isOnOneNode(timing.on) ? ['observed'] : this.#available > 1 ? ['leader', 'leader', 'follower', 'stalest'] : ['leader']
+    const single: Role[] =
+      timing.on && this.#isOnOneNode(timing.on)
+        ? ['observed']
+        : this.#available > 1
+          ? ['leader', 'leader', 'follower', 'stalest']
+          : ['leader']
     const several: Array<[Role, number]> = [
       ['followers', this.#available - 1],
       ['majority', majorityOf(replicas)],
@@ -95,7 +108,8 @@ class IncidentBuilder {
     const room = this.#mustDestroy && this.#destructive ? left - 1 : left
     const fitting = several.filter(([, nodes]) => nodes > 1 && nodes <= room)
     const wide = this.#repeatable.filter(kind => kind !== 'crash-point')
-    let [who, nodes] = fitting.length > 0 && wide.length > 0 && this.#oneIn(2) ? this.#pick(fitting) : [this.#pick(single), 1]
+    let [who, nodes] =
+      fitting.length > 0 && wide.length > 0 && this.#oneIn(2) ? this.#pick(fitting) : [this.#pick(single), 1]
     let kind = this.#pick(nodes > 1 ? wide : this.#repeatable)
     // A copy matters most when few others are left, so it is more often destroyed by the last outage.
     if (this.#destructive && nodes === 1 && (left === 1 ? this.#mustDestroy || this.#oneIn(2) : this.#oneIn(6))) {
@@ -170,7 +184,12 @@ class IncidentBuilder {
     switch (kind) {
       case 'power-loss':
       case 'power-loss-many':
-        return {do: 'kill', who, powerLoss: true, ...(this.#oneIn(2) ? {losesAll: true} : {seed: random.u32().toString(16)})}
+        return {
+          do: 'kill',
+          who,
+          powerLoss: true,
+          ...(this.#oneIn(2) ? {losesAll: true} : {seed: random.u32().toString(16)}),
+        }
       case 'crash-point':
         return {do: 'kill', who, at: this.#pick(this.#likelyCrashPoints())}
       case 'partition': {
@@ -182,7 +201,11 @@ class IncidentBuilder {
       case 'clock':
         return {do: 'clock', who, byMs: drawClockShift(random)}
       case 'disk':
-        return {do: 'disk', who, trouble: this.#oneIn(5) ? {eio: {on: this.#pick(['write', 'sync']), times: 1}} : drawDiskTrouble(random)}
+        return {
+          do: 'disk',
+          who,
+          trouble: this.#oneIn(5) ? {eio: {on: this.#pick(['write', 'sync']), times: 1}} : drawDiskTrouble(random),
+        }
       default:
         return {do: kind, who}
     }

@@ -14,7 +14,11 @@ export function labOptions(name: string, {cluster, incidents}: TestCase): LabOpt
   return {
     name,
     proves: 'The cluster recovers from these faults and keeps its promise.',
-    cluster: {...cluster, settings, disk: steps.some(step => step.do === 'kill' && step.powerLoss) ? 'lossy' : undefined},
+    cluster: {
+      ...cluster,
+      settings,
+      disk: steps.some(step => step.do === 'kill' && step.powerLoss) ? 'lossy' : undefined,
+    },
     damages: steps.some(isDamage) || undefined,
     withinMs: steps.reduce((ms, step) => ms + STEP_MS + (step.afterMs ?? 0), RUN_MS),
   }

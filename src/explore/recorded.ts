@@ -50,7 +50,12 @@ function stepsOf(record: ActionRecord, active: readonly Active[]): ScheduleStep[
     return active.filter(a => a.faults.some(f => action.faults?.includes(f))).map(a => ({do: 'undo', step: a.name}))
   if (!('who' in action) || !action.who) return [action as ScheduleStep]
   const step = (who: Target): ScheduleStep =>
-    ({...action, who, patienceMs: undefined, partition: record.isPartition && typeof who === 'string' ? 0 : undefined}) as ScheduleStep
+    ({
+      ...action,
+      who,
+      patienceMs: undefined,
+      partition: record.isPartition && typeof who === 'string' ? 0 : undefined,
+    }) as ScheduleStep
   if (nodes.length === record.clusterSize) return [step('all')]
   if (isFault(action) && nodes.every(node => record.available.includes(node))) return [step(roleOf(record))]
   const whole = active.findLast(a => a.nodes.length === nodes.length && nodes.every(node => a.nodes.includes(node)))
@@ -70,7 +75,8 @@ function roleOf({available, leader, nodes, replicas}: ActionRecord): Target {
     if (leader !== undefined && nodes.length === 1) return nodes[0] === leader ? 'leader' : 'follower'
     if (nodes.length === candidates.length) return 'replicas'
     if (leader !== undefined && !nodes.includes(leader) && nodes.length === candidates.length - 1) return 'followers'
-    if (leader !== undefined && nodes.includes(leader) && nodes.length === majorityOf(replicas.length)) return 'majority'
+    if (leader !== undefined && nodes.includes(leader) && nodes.length === majorityOf(replicas.length))
+      return 'majority'
   }
   return {nodes: nodes.toSorted((a, b) => Number(b === leader) - Number(a === leader))}
 }

@@ -86,13 +86,17 @@ export class Search {
     let result: RunResult | undefined = first.symptoms.length > 0 ? first : undefined
     const [symptom] = first.symptoms
     if (symptom?.isTimeout && !this.#findingOf(symptom)) {
-      const confirms = ({symptoms: [again]}: RunResult): boolean => again !== undefined && (again.key === symptom.key || !again.isTimeout)
+      const confirms = ({symptoms: [again]}: RunResult): boolean =>
+        again !== undefined && (again.key === symptom.key || !again.isTimeout)
       const keep = (second: RunResult): boolean => confirms(second) && !this.#findingOf(second.symptoms[0])
       const second = this.#runner.isInterrupted ? undefined : await this.#runner.run(executed, seed, keep)
       result = second && confirms(second) ? second : undefined
     }
     for (const [at, incident] of executed.incidents.entries())
-      this.#corpus.add(incident, first.states.filter(s => s.incident === at && !this.coverage.states.has(s.state)).length)
+      this.#corpus.add(
+        incident,
+        first.states.filter(s => s.incident === at && !this.coverage.states.has(s.state)).length,
+      )
     this.coverage.add(testCase, first, result !== undefined)
     if (!result) return this.#checkStarted(first)
     const known = this.#findingOf(result.symptoms[0])
@@ -123,6 +127,10 @@ export class Search {
     if (this.#falseStarts < FALSE_STARTS_MAX && error?.exitCode !== EXIT.usage) return
     if (error) throw new ChronikError(error.code, report.exitCode, error.message, {next: error.next})
     const cause = verdictsOf(report).find(v => v.result !== 'pass')?.seen
-    throw new ChronikError('CHRONIK_UNUSABLE', EXIT.unknown, `${FALSE_STARTS_MAX} runs ended before their first fault: ${cause}`)
+    throw new ChronikError(
+      'CHRONIK_UNUSABLE',
+      EXIT.unknown,
+      `${FALSE_STARTS_MAX} runs ended before their first fault: ${cause}`,
+    )
   }
 }

@@ -10,7 +10,9 @@ export function sessionTestCase(dir: string, spec: ClusterSpec, sinceWallMs: num
   const records = loggedActions(dir).filter(record => record.atMs >= sinceWallMs)
   const controllers = spec.controllers?.length
   const nodes = (records[0]?.clusterSize ?? spec.nodes.length) - (controllers ?? 0)
-  const changed = Object.entries(spec.settings).filter(([name, value]) => value !== DEFAULT_SETTINGS[name as keyof NodeSettings])
+  const changed = Object.entries(spec.settings).filter(
+    ([name, value]) => value !== DEFAULT_SETTINGS[name as keyof NodeSettings],
+  )
   return {
     cluster: {nodes, controllers, settings: Object.fromEntries(changed)},
     // The cluster has reacted to a fault by then; the rest of a pause is the user's.

@@ -21,7 +21,11 @@ export function asExecuted(testCase: TestCase, results: readonly StepResult[]): 
       const waitedMs = results.find(r => r.incident === incident && r.step === at)?.timedOutMs
       if (waitedMs === undefined) return step
       const {afterMs = 0, on: _on, operation: _operation, ...rest} = step
-      return {afterMs: afterMs + waitedMs, ...rest, ...(targetOf(step) === 'observed' && {who: 'leader'})} as ScheduleStep
+      return {
+        afterMs: afterMs + waitedMs,
+        ...rest,
+        ...(targetOf(step) === 'observed' && {who: 'leader'}),
+      } as ScheduleStep
     }),
   )
   return {...testCase, incidents}
@@ -59,21 +63,35 @@ export async function shrink(original: TestCase, o: ShrinkOptions): Promise<Test
     const current = new Map<string, Incident>(groups.map((group, at) => [group, best.incidents[at]]))
     for (const [group, steps] of current) {
       const using = (fewer: Incident): Incident[] => groups.map(g => (g === group ? fewer : (current.get(g) ?? [])))
-      current.set(group, await minimize(steps, fewer => attempt({incidents: using(fewer)}), steps.length > SHORT ? undefined : 1))
+      current.set(
+        group,
+        await minimize(steps, fewer => attempt({incidents: using(fewer)}), steps.length > SHORT ? undefined : 1),
+      )
     }
   }
 
   async function simplerSetup(): Promise<void> {
     const setup = best
     const options = [...OPTIONAL_LOAD.filter(name => setup.load?.[name]), ...Object.keys(setup.cluster.settings ?? {})]
-    await minimize(options, kept => attempt(without(setup, options.filter(name => !kept.includes(name)))), options.length)
+    await minimize(
+      options,
+      kept =>
+        attempt(
+          without(
+            setup,
+            options.filter(name => !kept.includes(name)),
+          ),
+        ),
+      options.length,
+    )
   }
 
   for (; attemptsMax <= 2; attemptsMax++)
     for (let before: TestCase | undefined; before !== best && !o.isOver(); ) {
       before = best
       // A run ends with the first incident after which a check fails.
-      if (!(await attempt({incidents: best.incidents.slice(-1)}))) await minimize(best.incidents, incidents => attempt({incidents}))
+      if (!(await attempt({incidents: best.incidents.slice(-1)})))
+        await minimize(best.incidents, incidents => attempt({incidents}))
       await fewerSteps()
       await simplerSetup()
     }
@@ -81,7 +99,8 @@ export async function shrink(original: TestCase, o: ShrinkOptions): Promise<Test
 }
 
 function without({cluster, incidents, load = {}}: TestCase, options: readonly string[]): TestCase {
-  const omit = <T extends object>(all: T): T => Object.fromEntries(Object.entries(all).filter(([name]) => !options.includes(name))) as T
+  const omit = <T extends object>(all: T): T =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => !options.includes(name))) as T
   const simpler: LoadSpec = omit(load)
   if (!simpler.transactions) delete simpler.transactionOpenMs
   return {

@@ -31,7 +31,8 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
     failoverMs: rules.leaderWithinMs,
     fsyncs,
     hasIsr: rules.acksFromIsr === true,
-    mayAddController: contract.separateControllers === true && subject.controllers === undefined && nodes < maxNodesOf(subject),
+    mayAddController:
+      contract.separateControllers === true && subject.controllers === undefined && nodes < maxNodesOf(subject),
     has: need => unmetNeed(lacks, [need]) === undefined,
   }
 }

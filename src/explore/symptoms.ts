@@ -22,7 +22,9 @@ const CONVERGENCE: ReadonlySet<string> = new Set(['L9', 'L9a', 'H14'])
 export function symptomsOf(report: Report): Symptom[] {
   // The recovery check measures for itself how busy the machine was during its wait.
   const wasBusy = busyWords(report.tookMs, report.machine.withheldMs ?? 0) !== undefined
-  const failures = failuresIn(verdictsOf(report)).flat().filter(v => !(wasBusy && CONVERGENCE.has(v.check)))
+  const failures = failuresIn(verdictsOf(report))
+    .flat()
+    .filter(v => !(wasBusy && CONVERGENCE.has(v.check)))
   const rank = ({isTimeout, key}: Symptom): number => (key === 'lost-records' ? 0 : isTimeout ? 2 : 1)
   const all = failures.map(verdict => symptomOf(verdict, report)).sort((a, b) => rank(a) - rank(b))
   return all.filter((symptom, at) => all.findIndex(other => other.key === symptom.key) === at)
@@ -36,5 +38,9 @@ function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Repor
   }
   if (RECOVERY.has(check)) return {key: 'no-recovery', text, isTimeout: true}
   const [name] = Object.entries(CHECK_IDS).find(([, id]) => id === check) ?? ['history']
-  return {key: check === 'P5' ? 'node-crash' : `fails-${name}`, text: `${check} ${text}`, isTimeout: CONVERGENCE.has(check)}
+  return {
+    key: check === 'P5' ? 'node-crash' : `fails-${name}`,
+    text: `${check} ${text}`,
+    isTimeout: CONVERGENCE.has(check),
+  }
 }

@@ -1,8 +1,8 @@
 import type {NodeId} from '../base/ids.ts'
 import {type Random, SeededRandom} from '../base/random.ts'
 import type {Action, LinkShape, Selector} from '../contracts/action.ts'
-import type {DiskOrder} from '../contracts/inside.ts'
 import type {EngineContract, EngineFault} from '../contracts/engine.ts'
+import type {DiskOrder} from '../contracts/inside.ts'
 
 export const NEMESIS_FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk'] as const
 export type NemesisFault = (typeof NEMESIS_FAULTS)[number]

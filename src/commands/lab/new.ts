@@ -12,7 +12,11 @@ export default class LabNew extends BaseCommand {
   static override summary =
     'Create a lab (a custom test) in the current directory, and a tsconfig.json if there is none.'
   static override usage = 'NAME [--from-events [--since MARK|DUR]]'
-  static override examples = ['chronik lab new lost-follower', 'chronik verify ./lost-follower.ts', 'chronik lab new my-session --from-events --since 10m']
+  static override examples = [
+    'chronik lab new lost-follower',
+    'chronik verify ./lost-follower.ts',
+    'chronik lab new my-session --from-events --since 10m',
+  ]
   static override strict = false
   static override flags = {
     'from-events': Flags.boolean({summary: 'replay the faults that you injected into the cluster'}),
@@ -26,7 +30,9 @@ export default class LabNew extends BaseCommand {
     if (this.words.length !== 1) throw new UsageError('Specify one lab name.', 'chronik lab new lost-follower')
     if (flags.since !== undefined && !flags['from-events']) throw new UsageError('--since requires --from-events.')
     const [name] = this.words
-    const {command, source} = flags['from-events'] ? this.#recorded(name, flags.since) : {command: `chronik verify ./${name}.ts`, source: starter(name)}
+    const {command, source} = flags['from-events']
+      ? this.#recorded(name, flags.since)
+      : {command: `chronik verify ./${name}.ts`, source: starter(name)}
     scaffold('lab', name, source, this.screen)
     this.next(command)
     return EXIT.ok
@@ -34,7 +40,11 @@ export default class LabNew extends BaseCommand {
 
   #recorded(name: string, since: string | undefined): {command: string; source: string} {
     const {dir, name: cluster, spec} = this.existing()
-    const testCase = sessionTestCase(dir, spec, since === undefined ? lastStartMs(dir) : sinceWallMs(since, dir, Date.now()))
+    const testCase = sessionTestCase(
+      dir,
+      spec,
+      since === undefined ? lastStartMs(dir) : sinceWallMs(since, dir, Date.now()),
+    )
     if (testCase.incidents.length === 0) {
       const message = `No fault was recorded on ${cluster} ${since === undefined ? 'since it was started' : 'in that time'}.`
       throw new ChronikError('CHRONIK_NO_FAULT', EXIT.labState, message, {next: 'chronik events'})

@@ -32,7 +32,8 @@ export default class ReportShrink extends BaseCommand {
       new ChronikError('CHRONIK_CANNOT_SHRINK', EXIT.labState, `Cannot shrink ${oneLine(id)}: ${why}.`, {next})
     if (report.result !== 'fail') throw refusal('it did not fail', 'chronik report ls')
     if (symptomsOf(report).length === 0) throw refusal('it only timed out on a busy machine')
-    if (!report.cluster?.scratch || report.cluster.program) throw refusal('it did not test a broker on a temporary cluster')
+    if (!report.cluster?.scratch || report.cluster.program)
+      throw refusal('it did not test a broker on a temporary cluster')
     const testCase = storedTestCase(dir)
     if (!testCase) throw refusal('its actions were not recorded, so run it again', oneLine(report.again))
     const options = reduceOptions(flags)
@@ -65,7 +66,8 @@ export default class ReportShrink extends BaseCommand {
       const symptoms = run.symptoms.filter(symptom => keys.includes(symptom.key))
       if (symptoms.length > 0) return {...run, symptoms}
       const {error, exitCode} = run.report
-      if (error && run.steps.length === 0) throw new ChronikError(error.code, exitCode, error.message, {next: error.next})
+      if (error && run.steps.length === 0)
+        throw new ChronikError(error.code, exitCode, error.message, {next: error.next})
     }
     const message = `The failure (${keys.join(', ')}) did not recur in ${ATTEMPTS} replays of the run's faults.`
     throw new ChronikError('CHRONIK_NOT_REPRODUCED', EXIT.unknown, message)

@@ -10,8 +10,8 @@ import {
   type RequestFault,
   type Selector,
 } from '../../contracts/action.ts'
-import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../../contracts/capabilities.ts'
 import {type ActionRecord, actionRecord} from '../../contracts/action-record.ts'
+import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../../contracts/capabilities.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'

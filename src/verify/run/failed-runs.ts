@@ -1,3 +1,4 @@
+import type {Report} from '../report/report.ts'
 import type {PromiseName} from './promise.ts'
 import {listRuns} from './runs.ts'
 
@@ -30,33 +31,38 @@ export function failedRuns(root?: string): Again[] {
     if (!report || typed === undefined || seen.has(key) || report.cluster?.program) continue
     seen.add(key)
     if ((report.result === 'pass' && !report.interrupted) || report.cluster?.scratch === false) continue
-    const set = wordsAfter(' --set', report.again)
-    const engineFlags = {
-      engine,
-      binary: after(' --binary'),
-      'kafka-home': after(' --kafka-home'),
-      set,
-      config: after(' --config'),
-    }
+    found.push({typed, ...setupOf(report)})
+  }
+  return found
+}
+
+/** The seed, cluster and engine of a stored run. */
+export function setupOf(report: Report): Omit<Again, 'typed'> {
+  const after = (words: string): string | undefined => wordsAfter(words, report.again)[0]
+  const set = wordsAfter(' --set', report.again)
+  const engineFlags = {
+    engine: after(' --engine'),
+    binary: after(' --binary'),
+    'kafka-home': after(' --kafka-home'),
+    set,
+    config: after(' --config'),
+  }
     const suiteFlags = {
       acks: after(' --acks') === '1' ? ('1' as const) : undefined,
       incidents: after(' --incidents'),
       to: after(' --to'),
     }
-    found.push({
-      typed,
-      seed: report.seed,
-      ...(engine || set.length > 0 ? {engineFlags} : {}),
-      ...(Object.values(suiteFlags).some(Boolean) ? {suiteFlags} : {}),
-      ...(report.plant ? {plant: report.plant} : {}),
-      ...(report.powerLoss ? {powerLoss: true} : {}),
-      ...(report.promise ? {promise: report.promise} : {}),
-      ...(report.cluster
-        ? {nodes: report.cluster.nodes - (report.cluster.controllers ?? 0), controllers: report.cluster.controllers}
-        : {}),
-    })
+  return {
+    seed: report.seed,
+    ...(Object.values(suiteFlags).some(Boolean) ? {suiteFlags} : {}),
+    ...(engineFlags.engine || set.length > 0 ? {engineFlags} : {}),
+    ...(report.plant ? {plant: report.plant} : {}),
+    ...(report.powerLoss ? {powerLoss: true} : {}),
+    ...(report.promise ? {promise: report.promise} : {}),
+    ...(report.cluster
+      ? {nodes: report.cluster.nodes - (report.cluster.controllers ?? 0), controllers: report.cluster.controllers}
+      : {}),
   }
-  return found
 }
 
 /** The words that follow `pattern` in a command, without their quotes. */

@@ -234,9 +234,13 @@ async function onCluster(
   const story = new Story(request.runDir, {evidence: book.evidence, judged: trial.judged})
   const replay = (): object => ({actions: labCluster.actions, load: load.spec, cluster: lab.about.cluster})
   const writePlan = (): void =>
-    writeFileSync(join(request.runDir, 'plan.json'), `${JSON.stringify({...plan(request, labCluster), replay: replay()}, null, 2)}\n`, {
-      mode: 0o600,
-    })
+    writeFileSync(
+      join(request.runDir, 'plan.json'),
+      `${JSON.stringify({...plan(request, labCluster), replay: replay()}, null, 2)}\n`,
+      {
+        mode: 0o600,
+      },
+    )
   const judgeDisks = async (): Promise<void> => {
     if (!request.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
   }

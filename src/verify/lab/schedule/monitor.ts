@@ -1,7 +1,7 @@
 import {setTimeout as sleep} from 'node:timers/promises'
 import type {GroupName} from '../../../base/ids.ts'
-import type {ClusterSnapshot, ClusterState, LabContext} from '../api.ts'
 import {abstractState, type GroupView, groupView} from '../../../contracts/group-view.ts'
+import type {ClusterSnapshot, ClusterState, LabContext} from '../api.ts'
 
 const QUERY_EVERY_MS = 200
 const POLL_MS = 10

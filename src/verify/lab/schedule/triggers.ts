@@ -1,6 +1,6 @@
 import type {NodeId} from '../../../base/ids.ts'
-import type {ClusterSnapshot, LabContext} from '../api.ts'
 import {type GroupView, groupView} from '../../../contracts/group-view.ts'
+import type {ClusterSnapshot, LabContext} from '../api.ts'
 import type {Trigger} from './model.ts'
 import type {ScheduleMonitor} from './monitor.ts'
 
