@@ -36,14 +36,14 @@ export function groupView(snapshot: ClusterSnapshot, group: GroupName): GroupVie
     partition: n.live?.partitions.find(p => `${p.topic}/${p.partition}` === group),
   }))
   if (group !== snapshot.group && !nodes.some(n => n.raft || n.partition)) return groupView(snapshot, snapshot.group)
-  const [{partition}] = sortedBy(nodes, n => [
+  const partition = sortedBy(nodes, n => [
     Number(n.partition !== undefined),
     Number(n.status === 'up'),
     n.partition?.epoch ?? 0,
     Number(n.partition?.leader === n.node),
-  ])
+  ]).at(0)?.partition
   const byTerm = sortedBy(nodes, n => [n.raft?.term ?? -1])
-  const {raft} = byTerm[0]
+  const raft = byTerm.at(0)?.raft
   const leader = raft ? byTerm.find(n => n.status !== 'down' && n.raft?.role === 'leader')?.node : partition?.leader
   const members = partition?.replicas ?? (raft?.voters.length ? raft.voters : nodes.map(n => n.node))
   const replicas = members

@@ -154,6 +154,8 @@ describe("the supervisor's socket", () => {
 
   it('a rolling restart may take as long as its nodes do, one after the other', async () => {
     const controller = await listening({requestMs: 50})
+    const snapshot = controller.snapshot()
+    controller.snapshot = () => snapshot
     controller.nodes.push({} as NodeHandle)
     controller.act = async () => {
       await new Promise(resolve => setTimeout(resolve, 200))

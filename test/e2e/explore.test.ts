@@ -1,0 +1,57 @@
+import {existsSync, readdirSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import type {Report} from '../../src/verify/report/report.ts'
+import {Home, outcome} from '../helpers/chronik.ts'
+
+const LONG = {tags: 'long', timeout: 1_200_000}
+const PLANTED = ['--plant', 'ignore-hardstate', '-n', '1', '--seed', '1']
+
+let home: Home
+beforeEach(() => {
+  home = new Home()
+})
+afterEach(() => home.remove())
+
+describe('explore', () => {
+  it('finds a planted bug, and writes a lab that fails with it and passes without it', async () => {
+    const args = ['--faults', 'kill', '--runs', '1', '--shrink-for', '0s', '--replays', '1', '--json']
+    const {code, stdout} = await home.run(['explore', ...PLANTED, ...args])
+    const {findings} = JSON.parse(stdout)
+    expect({code, findings}).toMatchObject({code: 1, findings: [{replays: {failed: 1, total: 1}}]})
+    expect(readdirSync(home.runs).filter(name => name !== 'latest')).toHaveLength(2)
+    await home.ok('verify', findings[0].lab, '-n', '1')
+  })
+
+  it('Ctrl-C keeps the finding, and report shrink continues with it', LONG, async () => {
+    const child = home.start(['explore', ...PLANTED, '-j', '1', '--faults', 'kill', '--out', 'found'])
+    const ended = outcome(child)
+    const files = (): string[] => (existsSync(join(home.dir, 'found')) ? readdirSync(join(home.dir, 'found')) : [])
+    await expect.poll(files, {timeout: 300_000}).toHaveLength(2)
+    child.kill('SIGINT')
+    expect(await ended).toMatchObject({code: 1, stdout: expect.stringContaining('(interrupted)')})
+    const {stdout} = await home.ok('report', 'shrink', '--replays', '1', '--json')
+    expect(JSON.parse(stdout)).toMatchObject({faults: 1, replays: {failed: 1}})
+  })
+
+  it('report shrink reduces a failed chaos run to one fault', LONG, async () => {
+    expect((await home.run(['verify', 'chaos', ...PLANTED, '--rate', '50/s'])).code).toBe(1)
+    const summary = JSON.parse((await home.ok('report', 'shrink', '--replays', '1', '--json')).stdout)
+    expect(summary).toMatchObject({faults: 1, replays: {failed: 1}})
+    expect(summary.originalFaults).toBeGreaterThan(5)
+    expect((await home.run(summary.command.split(' ').slice(1))).code).toBe(1)
+  })
+
+  it('lab new --from-events replays a session by roles', async () => {
+    await home.ok('cluster', 'up')
+    expect((await home.run(['lab', 'new', 'session', '--from-events'])).code).toBe(5)
+    for (const command of ['pause --follower', 'kill --leader', 'heal --start']) await home.ok(...command.split(' '))
+    await home.ok('cluster', 'down')
+    await home.ok('lab', 'new', 'session', '--from-events')
+    expect(readFileSync(join(home.dir, 'session.ts'), 'utf8')).toMatch(
+      /'pause', who: 'follower'.*'kill', who: 'leader'/s,
+    )
+    const report: Report = JSON.parse((await home.ok('verify', './session.ts', '--json')).stdout)
+    expect(report.steps[0].note).toMatch(/^pause n(\d), kill n(?!\1)\d$/)
+  })
+})

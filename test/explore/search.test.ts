@@ -1,0 +1,127 @@
+import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {Search, type SearchOptions} from '../../src/explore/search.ts'
+import {searchSpace} from '../../src/explore/space.ts'
+import {symptomsOf} from '../../src/explore/symptoms.ts'
+import type {TestCase} from '../../src/explore/test-case.ts'
+import {FakeRunner, LOST, reportWith, WHO} from './fakes.ts'
+
+let outDir: string
+beforeEach(() => {
+  outDir = mkdtempSync(join(tmpdir(), 'chronik-explore-'))
+})
+afterEach(() => rmSync(outDir, {recursive: true}))
+
+async function searched(runner: FakeRunner, options: Partial<SearchOptions> = {}): Promise<Search> {
+  const search = new Search(runner, {
+    space: searchSpace({who: WHO}, 'default'),
+    seed: '1',
+    forMs: Number.POSITIVE_INFINITY,
+    shrinkMs: Number.POSITIVE_INFINITY,
+    runsMax: 30,
+    replays: 5,
+    jobs: 1,
+    shard: {index: 1, count: 1},
+    failFast: false,
+    guided: false,
+    outDir,
+    progress() {},
+    found() {},
+    reduced() {},
+    ...options,
+  })
+  await search.run()
+  return search
+}
+
+const pauses = ({incidents}: TestCase): number => incidents.flat().filter(step => step.do === 'pause').length
+
+describe('search', () => {
+  it('groups equal failures, shrinks the first, keeps two runs and overwrites no file', async () => {
+    writeFileSync(join(outDir, 'lost-records.ts'), 'mine')
+    const runner = new FakeRunner(testCase => reportWith(pauses(testCase) > 0 ? [{check: 'H3'}, LOST] : []))
+    const {coverage, exitCode, findings} = await searched(runner, {jobs: 3})
+    expect(exitCode).toBe(1)
+    expect(coverage.runs.failed).toBeGreaterThan(1)
+    expect(findings.map(f => f.summary)).toMatchObject([
+      {key: 'lost-records', faults: 1, runs: coverage.runs.failed, replays: {failed: 5, total: 5}},
+    ])
+    expect(findings[0].summary.runDirs).toHaveLength(2)
+    expect(readFileSync(join(outDir, 'lost-records.ts'), 'utf8')).toBe('mine')
+    expect(readFileSync(join(outDir, 'lost-records-2.md'), 'utf8')).toContain('It failed in 5 of 5 replays')
+  })
+
+  it('does not shrink one finding into another', async () => {
+    const runner = new FakeRunner(testCase => reportWith([pauses(testCase) > 1 ? LOST : {check: 'P5'}]))
+    const {findings} = await searched(runner)
+    expect(Object.fromEntries(findings.map(({summary}) => [summary.key, summary.faults]))).toEqual({
+      'lost-records': 2,
+      'node-crash': 0,
+    })
+  })
+
+  it('reports a loss that never recurs, with its true rate', async () => {
+    const {findings} = await searched(new FakeRunner((_, run) => reportWith(run === 1 ? [LOST] : [])), {runsMax: 1})
+    const {faults, originalFaults, replays} = findings[0].summary
+    expect([faults, replays]).toEqual([originalFaults, {failed: 0, total: 5}])
+  })
+
+  it('repeats an incident that seldom fails alone', async () => {
+    let isReplaying = false
+    const runner = new FakeRunner(testCase => reportWith(pauses(testCase) > Number(isReplaying) ? [LOST] : []))
+    const progress = (text: string): void => {
+      isReplaying = text.startsWith('replay')
+    }
+    const {findings} = await searched(runner, {failFast: true, progress})
+    expect(findings[0].summary).toMatchObject({faults: 3, replays: {failed: 5, total: 5}})
+  })
+
+  it.each([
+    {timeouts: 1, keys: [], exitCode: 0},
+    {timeouts: 2, keys: ['no-recovery'], exitCode: 1},
+  ])('a timeout is a finding only if it recurs: $timeouts in a row', async ({exitCode, keys, timeouts}) => {
+    const search = await searched(new FakeRunner((_, run) => reportWith(run <= timeouts ? [{check: 'E'}] : [])))
+    expect([search.findings.map(f => f.summary.key), search.exitCode]).toEqual([keys, exitCode])
+  })
+
+  it('a busy machine excuses a timeout, but not a loss', () => {
+    const keys = (withheldMs: number): string[] =>
+      symptomsOf(reportWith([{check: 'H14'}, LOST], withheldMs)).map(s => s.key)
+    expect(keys(0)).toEqual(['lost-records', 'fails-no-transaction-hangs'])
+    expect(keys(600)).toEqual(['lost-records'])
+  })
+
+  it('inconclusive runs are no pass, and only one is kept', async () => {
+    const runner = new FakeRunner(() => reportWith([{check: 'H2', result: 'unknown'}]))
+    expect([(await searched(runner)).exitCode, runner.kept]).toEqual([3, 1])
+  })
+
+  it('gives up on a cluster that does not start', async () => {
+    const error = {code: 'CHRONIK_NODE_FAILED', message: 'n1 exited', exitCode: 4}
+    const runner = new FakeRunner(() => ({...reportWith([]), result: 'unknown', exitCode: 4, error}))
+    expect((await searched(runner)).error).toMatchObject(error)
+    expect(runner.ran).toHaveLength(3)
+  })
+
+  it('an interruption keeps the finding and starts no further run', async () => {
+    const runner = new FakeRunner(() => reportWith([LOST]))
+    const found = (): void => {
+      runner.isInterrupted = true
+    }
+    expect([(await searched(runner, {found})).exitCode, runner.ran.length]).toEqual([1, 1])
+    expect(readdirSync(outDir).sort()).toEqual(['lost-records.md', 'lost-records.ts'])
+  })
+
+  it('shards divide the schedules of a seed', async () => {
+    const ran = async (index: number, count: number): Promise<TestCase[]> => {
+      const runner = new FakeRunner(() => reportWith([]))
+      await searched(runner, {shard: {index, count}, runsMax: 4 / count})
+      return runner.ran
+    }
+    const [a, b, c, d] = await ran(1, 1)
+    expect(a).not.toEqual(b)
+    expect([...(await ran(1, 2)), ...(await ran(2, 2))]).toEqual([a, c, b, d])
+  })
+})
