@@ -63,6 +63,8 @@ function action(step: ScheduleStep, incident: Incident, label: (name: string) =>
       return `heal the fault of step ${label(step.step)}`
     }
     case 'kill':
+      if (step.afterStartMs !== undefined)
+        return `start ${who}, and kill them ${formatDuration(step.afterStartMs)} later`
       if (step.powerLoss) return `cut the power of ${who}, losing ${step.losesAll ? 'all' : 'some'} unsynced data`
       return step.at ? `crash ${who} at ${step.at}` : `kill ${who} (${step.signal ?? 'SIGKILL'})`
     case 'stop':

@@ -135,6 +135,7 @@ class IncidentBuilder {
     while (outages.length > 0) {
       // The oldest outage has the stalest replica.
       const [outage] = outages.splice(this.#oneIn(2) ? 0 : this.#random.below(outages.length), 1)
+      if (outage.exits && this.#swarm.faults.includes('kill') && this.#oneIn(4)) this.#interruptRecovery(outage)
       const isPartial = outage.exits && outage.nodes > 1 && this.#oneIn(3)
       if (outages.length === 0 && extra === 0 && !isPartial) return
       const one = {of: outage.name, nth: this.#random.below(outage.nodes)}
@@ -143,19 +144,33 @@ class IncidentBuilder {
       this.#previous = outage.exits ? 'started' : 'healed'
       if (extra > 0) {
         extra--
-        outages.push(this.#takeOut(1))
+        outages.push(this.#takeOut(isPartial ? 1 : outage.nodes))
       } else if (this.#oneIn(2)) return
     }
   }
 
+  /** Starts the nodes and kills them again, during their start or just after it. */
+  #interruptRecovery({name}: Outage): void {
+    const who = {of: name}
+    for (let times = this.#pick([1, 1, 2]); times > 0; times--)
+      if (this.#oneIn(2))
+        this.#add({do: 'kill', who, afterStartMs: Math.round(this.#longestDelayMs / 2 ** this.#random.below(5))}, {})
+      else {
+        this.#add({do: 'undo', step: name}, {})
+        this.#add({do: 'kill', who}, {on: 'recovering'})
+      }
+  }
+
+  get #longestDelayMs(): number {
+    return Math.min(DELAY_MS_MAX, this.#swarm.space.failoverMs / 5)
+  }
+
   /** No wait, a delay, or an event that the previous step makes likely. */
   #timing(): StepOptions {
-    const {load, space} = this.#swarm
+    const {load} = this.#swarm
     const triggers = this.#likelyTriggers()
-    if (triggers.length === 0 || this.#oneIn(4)) {
-      const longestMs = Math.min(DELAY_MS_MAX, space.failoverMs / 5)
-      return this.#oneIn(3) ? {} : {afterMs: Math.round(longestMs / this.#pick([1, 1, 2, 10]))}
-    }
+    if (triggers.length === 0 || this.#oneIn(4))
+      return this.#oneIn(3) ? {} : {afterMs: Math.round(this.#longestDelayMs / this.#pick([1, 1, 2, 10]))}
     const on = this.#pick(triggers)
     return on === 'acknowledged' && load.background ? {on, operation: this.#pick(OPERATION_TYPES)} : {on}
   }

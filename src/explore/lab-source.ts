@@ -10,6 +10,7 @@ const STEP_MS = 30_000
 
 export function labOptions(name: string, {cluster, incidents}: TestCase): LabOptions {
   const steps = incidents.flat()
+  const losesPower = steps.some(step => step.do === 'kill' && step.powerLoss)
   const settings = Object.keys(cluster.settings ?? {}).length > 0 ? cluster.settings : undefined
   return {
     name,
@@ -17,9 +18,10 @@ export function labOptions(name: string, {cluster, incidents}: TestCase): LabOpt
     cluster: {
       ...cluster,
       settings,
-      disk: steps.some(step => step.do === 'kill' && step.powerLoss) ? 'lossy' : undefined,
+      disk: losesPower ? 'lossy' : undefined,
     },
     damages: steps.some(isDamage) || undefined,
+    survivesOneNode: losesPower || steps.some(isDamage) || undefined,
     withinMs: steps.reduce((ms, step) => ms + STEP_MS + (step.afterMs ?? 0), RUN_MS),
   }
 }

@@ -47,11 +47,11 @@ export function setupOf(report: Report): Omit<Again, 'typed'> {
     set,
     config: after(' --config'),
   }
-    const suiteFlags = {
-      acks: after(' --acks') === '1' ? ('1' as const) : undefined,
-      incidents: after(' --incidents'),
-      to: after(' --to'),
-    }
+  const suiteFlags = {
+    acks: after(' --acks') === '1' ? ('1' as const) : undefined,
+    incidents: after(' --incidents'),
+    to: after(' --to'),
+  }
   return {
     seed: report.seed,
     ...(Object.values(suiteFlags).some(Boolean) ? {suiteFlags} : {}),

@@ -13,12 +13,7 @@ const RECOVERS = 'the cluster recovers after healing'
 
 const RATE = 100
 const WRITES = 10
-const INVARIANTS: readonly CheckName[] = [
-  'nobody-died-alone',
-  'one-leader-a-term',
-  'term-never-falls',
-  'commit-never-falls',
-]
+const INVARIANTS: readonly CheckName[] = ['one-leader-a-term', 'term-never-falls', 'commit-never-falls']
 const AFTER_RESTART: readonly CheckName[] = [
   'records-sound',
   'log-without-holes',
@@ -88,10 +83,18 @@ class ScheduleRun {
     if (skipped.length > 0 && skipped.length === steps.filter(isFault).length)
       check.that('a fault takes effect', undefined, {expected: 'at least one', seen: skipped.join('; ')})
     const recovery = await this.#checkRecovery()
-    const ofNodes = this.damaged.size > 0 ? [] : [...INVARIANTS, ...(injector.restarted.size > 0 ? AFTER_RESTART : [])]
+    const ofNodes =
+      this.damaged.size > 0
+        ? []
+        : [...this.#exitCheck(), ...INVARIANTS, ...(injector.restarted.size > 0 ? AFTER_RESTART : [])]
     // A reused offset reveals a loss without a final read, so the run ends with the incident that caused it.
     const verdicts = await check('one-record-an-offset', ...ofNodes)
     this.isHealthy = recovery.result === 'pass' && verdicts.every(v => v.result !== 'fail')
+  }
+
+  /** That check is unknown until some process has exited. */
+  #exitCheck(): CheckName[] {
+    return this.#context.cluster.snapshot().nodes.some(n => isDown(n) || n.restarts > 0) ? ['nobody-died-alone'] : []
   }
 
   async #checkRecovery(): Promise<Verdict> {
@@ -136,7 +139,7 @@ class ScheduleRun {
     const history = await load.stop()
     if (this.damaged.size === 0) {
       await cluster.topics()
-      names.push(...history.backgroundChecks, 'same-topics', 'same-state', 'leader-has-committed', 'nobody-died-alone')
+      names.push(...history.backgroundChecks, 'same-topics', 'same-state', 'leader-has-committed', ...this.#exitCheck())
     }
     await check(...new Set(names))
     note(history.summary)
