@@ -1,9 +1,9 @@
 import {afterEach, beforeEach, expect, it, vi} from 'vitest'
-import {WRITE_TRACKING} from '../../src/contracts/write-tracking.ts'
 import {lossyProgram} from '../../src/engines/attached/command.ts'
 import {chooseMechanism, powerLossSupport} from '../../src/engines/write-tracking/mechanism.ts'
 import {type Program, programAt} from '../../src/engines/write-tracking/program.ts'
 import {tracerPath, whyNoTracing} from '../../src/engines/write-tracking/tracer.ts'
+import {WRITE_TRACKING} from '../../src/io/node/undo-journal/mechanism.ts'
 
 vi.mock('../../src/engines/write-tracking/tracer.ts', {spy: true})
 

@@ -1,6 +1,6 @@
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {type Mechanism, WRITE_TRACKING} from '../../contracts/write-tracking.ts'
+import {type Mechanism, WRITE_TRACKING} from '../../io/node/undo-journal/mechanism.ts'
 import type {Program} from './program.ts'
 import {whyNoTracing} from './tracer.ts'
 

@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
-import type {Mechanism} from '../../../contracts/write-tracking.ts'
+import type {Mechanism} from './mechanism.ts'
 
 export interface Header {
   mechanism: Mechanism
@@ -32,8 +32,8 @@ export interface Header {
 }
 
 /**
- * The journal that native/journal.h describes: what a program has changed below one directory and not synced. The tracer
- * or the preloaded library writes it, and the lab applies it when the program is dead.
+ * The journal that native/journal.h describes: what a program has changed below one directory and not synced. The
+ * tracer or the preloaded library writes it, and the lab applies it when the program is dead.
  */
 export interface Journal extends Header {
   /** By inode. */

@@ -10,7 +10,7 @@ import {AGED, readHeader, readJournal} from './journal.ts'
 const TICK_MS = 10
 const CLOSE_MS = 3_000
 
-/** Why the journal may lack changes of the program, so that undoing it would prove nothing. Undefined: it is complete. */
+/** Why the journal may lack changes, so that undoing it would prove nothing. Undefined: it is complete. */
 export function whyUnwitnessed(root: string, side: string, o: {isAlive: boolean}): string | undefined {
   // Before the journal: what is written meanwhile is in the journal then.
   const onDisk = existsSync(root) ? filesBelow(root) : []
