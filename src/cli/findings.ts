@@ -8,7 +8,7 @@ import {makeFolder} from '../io/node/make-folder.ts'
 import {duration, whole} from './base.ts'
 
 export const reduceFlags = {
-  'shrink-for': duration({summary: 'time limit for shrinking one finding (default: 10m; 0s: do not shrink)'}),
+  'shrink-for': duration({summary: 'time limit for shrinking (default: 10m; 0s: do not shrink)'}),
   replays: whole({max: 1_000, summary: 'number of runs that measure the reproduction rate (default: 5)'}),
   out: Flags.string({helpValue: 'DIR', summary: 'folder for labs and bug reports (default: the current one)'}),
 }

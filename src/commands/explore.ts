@@ -89,6 +89,10 @@ export default class Explore extends BaseCommand {
           `run ${run}  ${painted('FAIL', 'bad', this.colour)}  ${oneLine(summary.text)} (after ${formatAge(elapsedMs())})`,
         )
       },
+      warn: text => {
+        clearLine(this.screen)
+        this.err(text)
+      },
       reduced: ({summary}) => {
         activity = ''
         this.#print(findingText(summary), summary.command)

@@ -1,8 +1,8 @@
 import {failuresIn} from '../verify/report/findings.ts'
 import {codeBlock, codeSpan, text} from '../verify/report/markdown-text.ts'
 import {type Report, verdictsOf} from '../verify/report/report.ts'
-import {counted} from './describe.ts'
-import type {TestCase} from './test-case.ts'
+import {counted, shortened} from './describe.ts'
+import {losesPower, type TestCase} from './test-case.ts'
 
 interface Parts {
   name: string
@@ -24,7 +24,6 @@ export function bugReport(o: Parts): string {
     codeSpan(`${name}=${value}`),
   )
   const controllers = cluster?.controllers ? `, including ${counted(cluster.controllers, 'separate controller')}` : ''
-  const losesPower = o.testCase.incidents.flat().some(step => step.do === 'kill' && step.powerLoss)
   const sections = [
     `# ${text(o.text)}`,
     '## Environment',
@@ -36,14 +35,16 @@ export function bugReport(o: Parts): string {
     ].join('\n'),
     '## Steps',
     o.steps.map((step, at) => `${at + 1}. ${text(step)}`).join('\n'),
-    ...(losesPower
+    ...(losesPower(o.testCase)
       ? ['The power loss is simulated: the process gets SIGKILL, and writes that it has not fsynced are undone.']
       : []),
     '## Result',
     [
       '| Failed check | Expected | Observed |',
       '|---|---|---|',
-      ...failuresIn(verdictsOf(o.report)).map(([v]) => `| ${[v.title, v.expected, v.seen].map(text).join(' | ')} |`),
+      ...failuresIn(verdictsOf(o.report)).map(
+        ([v]) => `| ${[v.title, v.expected, shortened(v.seen)].map(text).join(' | ')} |`,
+      ),
     ].join('\n'),
     steps.flatMap(step => (step.note ? `- ${text(`${step.title}: ${step.note}`)}` : [])).join('\n'),
     '## Reproduce',

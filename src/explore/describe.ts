@@ -13,6 +13,8 @@ import {
   targetOf,
 } from '../verify/lab/schedule/model.ts'
 
+const SEEN_MAX = 160
+
 const EVENTS: Record<Trigger, string> = {
   writes: 'after more writes are acknowledged',
   acknowledged: 'when a node acknowledges a write',
@@ -26,6 +28,11 @@ const EVENTS: Record<Trigger, string> = {
 
 export function counted(n: number, noun: string): string {
   return `${n} ${noun}${n === 1 ? '' : 's'}`
+}
+
+/** A check lists several examples; the run's report has them all. */
+export function shortened(seen: string): string {
+  return seen.length > SEEN_MAX ? `${seen.slice(0, SEEN_MAX).replace(/,? \S*$/, '')} …` : seen
 }
 
 /** One line for each step and for the end of each incident. They refer to each other by position, from 1. */

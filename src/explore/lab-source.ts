@@ -2,7 +2,7 @@ import {oneLine} from '../base/one-line.ts'
 import type {LabOptions} from '../verify/lab/api.ts'
 import {type Incident, isDamage} from '../verify/lab/schedule/model.ts'
 import {describeStep} from './describe.ts'
-import type {TestCase} from './test-case.ts'
+import {losesPower, type TestCase} from './test-case.ts'
 
 /** Every wait of a schedule has its own limit, so these only end a run that hangs. */
 const RUN_MS = 300_000
@@ -10,7 +10,6 @@ const STEP_MS = 30_000
 
 export function labOptions(name: string, {cluster, incidents}: TestCase): LabOptions {
   const steps = incidents.flat()
-  const losesPower = steps.some(step => step.do === 'kill' && step.powerLoss)
   const settings = Object.keys(cluster.settings ?? {}).length > 0 ? cluster.settings : undefined
   return {
     name,
@@ -18,10 +17,10 @@ export function labOptions(name: string, {cluster, incidents}: TestCase): LabOpt
     cluster: {
       ...cluster,
       settings,
-      disk: losesPower ? 'lossy' : undefined,
+      disk: losesPower({incidents}) ? 'lossy' : undefined,
     },
     damages: steps.some(isDamage) || undefined,
-    survivesOneNode: losesPower || steps.some(isDamage) || undefined,
+    survivesOneNode: losesPower({incidents}) || steps.some(isDamage) || undefined,
     withinMs: steps.reduce((ms, step) => ms + STEP_MS + (step.afterMs ?? 0), RUN_MS),
   }
 }

@@ -2,6 +2,7 @@ import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {SeededRandom} from '../base/random.ts'
 import type {Shard} from '../verify/batch/schedule.ts'
 import {verdictsOf} from '../verify/report/report.ts'
+import {several} from '../verify/run/several.ts'
 import {Corpus} from './corpus.ts'
 import {Coverage} from './coverage.ts'
 import {Finding, type ReduceOptions} from './finding.ts'
@@ -10,6 +11,7 @@ import type {Runner, RunResult} from './runner.ts'
 import {asExecuted} from './shrink.ts'
 import type {SearchSpace} from './space.ts'
 import type {Symptom} from './symptoms.ts'
+import {losesPower, type TestCase} from './test-case.ts'
 
 export interface SearchOptions extends ReduceOptions {
   space: SearchSpace
@@ -24,6 +26,7 @@ export interface SearchOptions extends ReduceOptions {
   outDir: string
   found(run: number, finding: Finding): void
   reduced(finding: Finding): void
+  warn(text: string): void
 }
 
 /** After this many runs in a row that did not get to their first step, the cause is not chance. */
@@ -38,6 +41,8 @@ export class Search {
   readonly #runner: Runner
   readonly #o: SearchOptions
   readonly #corpus = new Corpus()
+  readonly #deferred: Finding[] = []
+  #space: SearchSpace
   #started = 0
   #falseStarts = 0
   #keptInconclusive = false
@@ -45,6 +50,7 @@ export class Search {
   constructor(runner: Runner, options: SearchOptions) {
     this.#runner = runner
     this.#o = options
+    this.#space = options.space
   }
 
   async run(): Promise<void> {
@@ -64,6 +70,15 @@ export class Search {
       }
     }
     await Promise.all(Array.from({length: jobs}, job))
+    const shrinkMs = this.#o.shrinkMs / Math.ceil(this.#deferred.length / jobs)
+    await several(
+      this.#deferred,
+      jobs,
+      () => false,
+      finding => this.#reduce(finding, shrinkMs),
+    ).catch(error => {
+      this.error ??= error
+    })
   }
 
   /** Without a finding, it passes only if most runs reached a verdict. */
@@ -78,42 +93,81 @@ export class Search {
     const o = this.#o
     const random = new SeededRandom(`${o.seed} run ${number}`)
     const seed = random.u32().toString(16)
-    const fresh = drawTestCase(o.space, random)
+    const fresh = drawTestCase(this.#space, random)
     const testCase = o.guided ? this.#corpus.guide(fresh, random) : fresh
     const first = await this.#runner.run(testCase, seed, result => this.#keeps(result))
-    if (first.report.interrupted) return
-    const executed = asExecuted(testCase, first.steps)
-    let result: RunResult | undefined = first.symptoms.length > 0 ? first : undefined
-    const [symptom] = first.symptoms
-    if (symptom?.isTimeout && !this.#findingOf(symptom)) {
-      const confirms = ({symptoms: [again]}: RunResult): boolean =>
-        again !== undefined && (again.key === symptom.key || !again.isTimeout)
-      const keep = (second: RunResult): boolean => confirms(second) && !this.#findingOf(second.symptoms[0])
-      const second = this.#runner.isInterrupted ? undefined : await this.#runner.run(executed, seed, keep)
-      result = second && confirms(second) ? second : undefined
-    }
-    for (const [at, incident] of executed.incidents.entries())
+    if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
+    const result = await this.#confirmed(testCase, first)
+    for (const [at, incident] of testCase.incidents.entries())
       this.#corpus.add(
         incident,
         first.states.filter(s => s.incident === at && !this.coverage.states.has(s.state)).length,
       )
-    this.coverage.add(testCase, first, result !== undefined)
-    if (!result) return this.#checkStarted(first)
-    const known = this.#findingOf(result.symptoms[0])
-    if (known) return void known.runs++
-    const finding = new Finding(executed, result, this.#runner, o.outDir)
+    this.coverage.add(testCase, first, result.symptoms.length > 0)
+    if (result.symptoms.length === 0) return this.#checkStarted(first)
+    const symptom = this.#newSymptom(result)
+    if (!symptom) {
+      const known = this.#findingOf(result.symptoms[0])
+      if (known) known.runs++
+      return
+    }
+    const symptoms = [symptom, ...result.symptoms.filter(other => other !== symptom)]
+    const finding = new Finding(
+      asExecuted(testCase, result.steps, symptom.incident),
+      {...result, symptoms},
+      this.#runner,
+      o.outDir,
+    )
     this.findings.push(finding)
     o.found(number, finding)
-    await finding.reduce(o)
-    o.reduced(finding)
+    // Lesser findings must not use up the time in which a loss could be found.
+    if (symptom.kind === 'loss') await this.#reduce(finding, o.shrinkMs)
+    else this.#deferred.push(finding)
+  }
+
+  async #reduce(finding: Finding, shrinkMs: number): Promise<void> {
+    await finding.reduce({...this.#o, shrinkMs})
+    this.#o.reduced(finding)
+  }
+
+  /** A new timeout counts only if a second run has it too. */
+  async #confirmed(testCase: TestCase, first: RunResult): Promise<RunResult> {
+    const symptom = this.#newSymptom(first)
+    if (symptom?.kind !== 'timeout') return first
+    const confirms = (run: RunResult): boolean => {
+      const again = this.#newSymptom(run)
+      return again !== undefined && (again.key === symptom.key || again.kind !== 'timeout')
+    }
+    const second = this.#runner.isInterrupted
+      ? undefined
+      : await this.#runner.run(testCase, first.report.seed, confirms)
+    return second && confirms(second) ? second : {...first, symptoms: first.symptoms.filter(s => s.kind !== 'timeout')}
+  }
+
+  /** Whether a program's unsynced writes can be tracked is known only when it is started. */
+  #withdrawsPowerLoss(testCase: TestCase, {report: {error}, steps}: RunResult): boolean {
+    if (error?.code !== 'CHRONIK_NOT_APPLICABLE' || steps.length > 0 || !losesPower(testCase)) return false
+    const faults = this.#space.faults.filter(kind => !kind.startsWith('power-loss'))
+    if (faults.length === 0) return false
+    if (faults.length < this.#space.faults.length) this.#o.warn(`Continuing without power loss. ${error.message}`)
+    this.#space = {...this.#space, faults}
+    return true
   }
 
   /** The first run of each finding is kept, and the first that is inconclusive. */
-  #keeps({report, symptoms: [symptom]}: RunResult): boolean {
-    if (symptom && (!symptom.isTimeout || this.#findingOf(symptom))) return !this.#findingOf(symptom)
-    if (report.result === 'pass' || report.interrupted || this.#keptInconclusive) return false
+  #keeps(result: RunResult): boolean {
+    const symptom = this.#newSymptom(result)
+    if (result.symptoms.length > 0 && symptom?.kind !== 'timeout') return symptom !== undefined
+    if (result.report.result === 'pass' || result.report.interrupted || this.#keptInconclusive) return false
     this.#keptInconclusive = true
     return true
+  }
+
+  /** The first symptom of a kind stands for the others of that kind, and a loss for all others. */
+  #newSymptom({symptoms}: RunResult): Symptom | undefined {
+    const leading =
+      symptoms[0]?.kind === 'loss' ? [symptoms[0]] : symptoms.filter((s, at) => s.kind !== symptoms[at - 1]?.kind)
+    return leading.find(symptom => !this.#findingOf(symptom))
   }
 
   /** One bug often fails several checks, and not all of them in every run. */

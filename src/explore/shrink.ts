@@ -15,19 +15,21 @@ const SHORT = 8
 const OPTIONAL_LOAD = ['background', 'transactions', 'keys', 'groups', 'producers'] as const
 
 /** What a run really did: without the incidents after its failure, and with a delay for each trigger that timed out. */
-export function asExecuted(testCase: TestCase, results: readonly StepResult[]): TestCase {
-  const incidents = testCase.incidents.slice(0, (results.at(-1)?.incident ?? -1) + 1).map((steps, incident) =>
-    steps.map((step, at): ScheduleStep => {
-      const waitedMs = results.find(r => r.incident === incident && r.step === at)?.timedOutMs
-      if (waitedMs === undefined) return step
-      const {afterMs = 0, on: _on, operation: _operation, ...rest} = step
-      return {
-        afterMs: afterMs + waitedMs,
-        ...rest,
-        ...(targetOf(step) === 'observed' && {who: 'leader'}),
-      } as ScheduleStep
-    }),
-  )
+export function asExecuted(testCase: TestCase, results: readonly StepResult[], failedIn?: number): TestCase {
+  const incidents = testCase.incidents
+    .slice(0, (failedIn ?? results.at(-1)?.incident ?? -1) + 1)
+    .map((steps, incident) =>
+      steps.map((step, at): ScheduleStep => {
+        const waitedMs = results.find(r => r.incident === incident && r.step === at)?.timedOutMs
+        if (waitedMs === undefined) return step
+        const {afterMs = 0, on: _on, operation: _operation, ...rest} = step
+        return {
+          afterMs: afterMs + waitedMs,
+          ...rest,
+          ...(targetOf(step) === 'observed' && {who: 'leader'}),
+        } as ScheduleStep
+      }),
+    )
   return {...testCase, incidents}
 }
 
@@ -89,7 +91,7 @@ export async function shrink(original: TestCase, o: ShrinkOptions): Promise<Test
   for (; attemptsMax <= 2; attemptsMax++)
     for (let before: TestCase | undefined; before !== best && !o.isOver(); ) {
       before = best
-      // A run ends with the first incident after which a check fails.
+      // The last incident is the one after which the failure was first seen.
       if (!(await attempt({incidents: best.incidents.slice(-1)})))
         await minimize(best.incidents, incidents => attempt({incidents}))
       await fewerSteps()

@@ -3,15 +3,20 @@ import {CHECK_IDS} from '../judge/check-ids.ts'
 import {failuresIn} from '../verify/report/findings.ts'
 import {type Report, verdictsOf} from '../verify/report/report.ts'
 import type {NumberedVerdict} from '../verify/run/host-protocol.ts'
+import {shortened} from './describe.ts'
 
 /** One way in which a run failed. Runs that share a key have the same finding. */
 export interface Symptom {
   /** Also the name of the lab file. */
   key: string
   text: string
-  /** Something did not happen in time, which a slow machine can cause too. */
-  isTimeout: boolean
+  kind: (typeof KINDS)[number]
+  /** The first incident after which it was seen, from 0. Undefined: only at the end of the run. */
+  incident?: number
 }
+
+/** By severity. `node`: the state or the files of a node. `timeout`: a slow machine can cause that too. */
+const KINDS = ['loss', 'crash', 'client', 'node', 'timeout'] as const
 
 const LOSS: ReadonlySet<string> = new Set(['H', 'H1', 'H2', 'H7'])
 /** E: the only assertion of a schedule that can fail is that the cluster recovers. */
@@ -25,22 +30,29 @@ export function symptomsOf(report: Report): Symptom[] {
   const failures = failuresIn(verdictsOf(report))
     .flat()
     .filter(v => !(wasBusy && CONVERGENCE.has(v.check)))
-  const rank = ({isTimeout, key}: Symptom): number => (key === 'lost-records' ? 0 : isTimeout ? 2 : 1)
-  const all = failures.map(verdict => symptomOf(verdict, report)).sort((a, b) => rank(a) - rank(b))
+  const all = failures
+    .map(verdict => ({...symptomOf(verdict, report), incident: incidentOf(verdict, report)}))
+    .sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind))
   return all.filter((symptom, at) => all.findIndex(other => other.key === symptom.key) === at)
 }
 
+function incidentOf(verdict: NumberedVerdict, {steps}: Report): number | undefined {
+  const number = /^incident (\d+)$/.exec(steps.find(step => step.checks.includes(verdict))?.title ?? '')?.[1]
+  return number === undefined ? undefined : Number(number) - 1
+}
+
 function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Report): Symptom {
-  const text = `${title}: ${seen}`
+  const text = `${title}: ${shortened(seen)}`
   if (loss && LOSS.has(check)) {
     const lost = records?.lost ? `${records.lost} of ${records.acknowledged} acknowledged records lost` : loss.summary
-    return {key: 'lost-records', text: lost, isTimeout: false}
+    return {key: 'lost-records', text: lost, kind: 'loss'}
   }
-  if (RECOVERY.has(check)) return {key: 'no-recovery', text, isTimeout: true}
+  if (RECOVERY.has(check)) return {key: 'no-recovery', text, kind: 'timeout'}
+  if (check === 'P5') return {key: 'node-crash', text: shortened(seen), kind: 'crash'}
   const [name] = Object.entries(CHECK_IDS).find(([, id]) => id === check) ?? ['history']
   return {
-    key: check === 'P5' ? 'node-crash' : `fails-${name}`,
+    key: `fails-${name}`,
     text: `${check} ${text}`,
-    isTimeout: CONVERGENCE.has(check),
+    kind: CONVERGENCE.has(check) ? 'timeout' : check.startsWith('H') ? 'client' : 'node',
   }
 }

@@ -10,6 +10,10 @@ export function faultCount({incidents}: Schedule): number {
   return incidents.flat().filter(isFault).length
 }
 
+export function losesPower({incidents}: Schedule): boolean {
+  return incidents.flat().some(step => step.do === 'kill' && step.powerLoss)
+}
+
 /** Removes steps that refer to a missing step, and names that no step refers to. */
 export function normalized(incident: Incident): Incident {
   const kept: ScheduleStep[] = []

@@ -1,6 +1,8 @@
-import {existsSync, readdirSync, readFileSync} from 'node:fs'
+import {existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {labSource} from '../../src/explore/lab-source.ts'
+import type {Incident} from '../../src/verify/lab/schedule/model.ts'
 import type {Report} from '../../src/verify/report/report.ts'
 import {Home, outcome} from '../helpers/chronik.ts'
 
@@ -40,6 +42,17 @@ describe('explore', () => {
     expect(summary).toMatchObject({faults: 1, replays: {failed: 1}})
     expect(summary.originalFaults).toBeGreaterThan(5)
     expect((await home.run(summary.command.split(' ').slice(1))).code).toBe(1)
+  })
+
+  it('a failed fsync and a later power loss are a finding only if the node kept running', LONG, async () => {
+    const incidents: Incident[] = [
+      [{do: 'pause', who: 'all'}],
+      [{do: 'disk', who: 'all', trouble: {eio: {on: 'sync', times: 1}}}],
+      [{do: 'kill', who: 'all', powerLoss: true, losesAll: true}],
+    ]
+    writeFileSync(join(home.dir, 'eio.ts'), labSource('eio', {cluster: {nodes: 1}, incidents}, []))
+    await home.ok('verify', './eio.ts')
+    expect((await home.run(['verify', './eio.ts', '--plant', 'failed-sync-tried-again'])).code).toBe(1)
   })
 
   it('lab new --from-events replays a session by roles', async () => {

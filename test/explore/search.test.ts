@@ -5,7 +5,7 @@ import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {Search, type SearchOptions} from '../../src/explore/search.ts'
 import {searchSpace} from '../../src/explore/space.ts'
 import {symptomsOf} from '../../src/explore/symptoms.ts'
-import type {TestCase} from '../../src/explore/test-case.ts'
+import {losesPower, type TestCase} from '../../src/explore/test-case.ts'
 import {FakeRunner, LOST, reportWith, WHO} from './fakes.ts'
 
 let outDir: string
@@ -30,6 +30,7 @@ async function searched(runner: FakeRunner, options: Partial<SearchOptions> = {}
     progress() {},
     found() {},
     reduced() {},
+    warn() {},
     ...options,
   })
   await search.run()
@@ -103,6 +104,22 @@ describe('search', () => {
     const runner = new FakeRunner(() => ({...reportWith([]), result: 'unknown', exitCode: 4, error}))
     expect((await searched(runner)).error).toMatchObject(error)
     expect(runner.ran).toHaveLength(3)
+  })
+
+  it('a frequent failure hides no other kind, and is shrunk after the search', async () => {
+    const runner = new FakeRunner((_, run) =>
+      reportWith(run === 3 || run === 4 ? [{check: 'L2'}, {check: 'E'}] : [{check: 'L2'}]),
+    )
+    const {findings} = await searched(runner, {runsMax: 3})
+    expect(findings.map(f => f.summary.key)).toEqual(['fails-term-never-falls', 'no-recovery'])
+  })
+
+  it('continues without power loss if the program cannot be tracked, and says so once', async () => {
+    const error = {code: 'CHRONIK_NOT_APPLICABLE', message: 'static program', exitCode: 4}
+    const runner = new FakeRunner(testCase => ({...reportWith([]), ...(losesPower(testCase) && {error})}))
+    const warnings: string[] = []
+    const {coverage} = await searched(runner, {warn: text => warnings.push(text)})
+    expect([coverage.runs.passed, warnings]).toEqual([29, ['Continuing without power loss. static program']])
   })
 
   it('an interruption keeps the finding and starts no further run', async () => {

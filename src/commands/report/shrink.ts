@@ -42,7 +42,12 @@ export default class ReportShrink extends BaseCommand {
     try {
       const run = await this.#reproduce(runner, testCase, report)
       if (!run) return EXIT.interrupted
-      const finding = new Finding(asExecuted(testCase, run.steps), {...run, dir}, runner, options.outDir)
+      const finding = new Finding(
+        asExecuted(testCase, run.steps, run.symptoms[0].incident),
+        {...run, dir},
+        runner,
+        options.outDir,
+      )
       if (!this.asJson) this.out(`reproduced: ${oneLine(finding.summary.text)}`)
       await finding.reduce({...options, progress: text => showProgress(this.screen, text)})
       clearLine(this.screen)

@@ -26,6 +26,7 @@ export class Injector {
   readonly #withinMs: number
   readonly #named = new Map<string, {nodes: NodeId[]; faults: string[]}>()
   readonly #requests: Array<Promise<unknown>> = []
+  readonly #failedDisks = new Set<NodeId>()
   #baseline: Baseline
 
   constructor(context: LabContext, monitor: ScheduleMonitor, incident: number) {
@@ -118,8 +119,11 @@ export class Injector {
       case 'wipe':
       case 'corrupt':
         return this.#damage(step.do, nodes ?? [])
-      default:
-        return this.#inject({...actionOf(step), ...(nodes && {who: {nodes}})} as Action)
+      default: {
+        const action = {...actionOf(step), ...(nodes && {who: {nodes}})} as Action
+        await this.#reboot()
+        return action.do === 'disk' && action.trouble.eio ? this.#failDisks(action, nodes ?? []) : this.#inject(action)
+      }
     }
   }
 
@@ -129,11 +133,29 @@ export class Injector {
       action.do === 'kill' ? {patienceMs: 0, ...(action.at && {waitMs: this.#withinMs}), ...action} : action,
     )
     const nodes = [...new Set(result.did.map(d => d.node))]
-    // A node exits on an I/O error, which is expected only while the fault is in force.
-    if (action.do === 'disk' && action.trouble.eio)
-      await this.#monitor.until(() => this.#down(nodes).length === nodes.length, this.#withinMs)
     const isVoid = nodes.length > 0 && !result.did.some(hadEffect) && !(action.do === 'kill' && action.powerLoss)
     return {nodes, faults: faultNames(result), ...(isVoid && {skipped: result.did[0].effect})}
+  }
+
+  /** Waits for the nodes to exit, which is expected only while the fault lasts. They may do so before responding. */
+  async #failDisks(action: Action, nodes: NodeId[]): Promise<Effect> {
+    for (const node of nodes) this.#failedDisks.add(node)
+    const injecting = this.#inject(action)
+    await injecting.catch(() => undefined)
+    const exited = await this.#monitor.until(() => this.#down(nodes).length === nodes.length, this.#withinMs)
+    return exited ? {nodes} : injecting
+  }
+
+  /**
+   * After a failed fsync, the page cache may hold data that never reaches the disk. The broker requires a restart of
+   * the machine then (docs/formats.md), which a power loss stands for.
+   */
+  async #reboot(): Promise<void> {
+    const {cluster} = this.#context
+    const nodes = this.#down([...this.#failedDisks])
+    if (nodes.length === 0 || cluster.snapshot().disk !== 'lossy') return
+    for (const node of nodes) this.#failedDisks.delete(node)
+    await cluster.act({do: 'kill', who: {nodes}, powerLoss: true, losesAll: true, patienceMs: 0})
   }
 
   #down(nodes: readonly NodeId[]): NodeId[] {
@@ -145,6 +167,7 @@ export class Injector {
     const {cluster} = this.#context
     const nodes = this.#down(wanted)
     if (nodes.length === 0) return nodes
+    await this.#reboot()
     for (const id of nodes) {
       await cluster.node(id).disk()
       this.restarted.add(id)

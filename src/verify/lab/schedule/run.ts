@@ -24,7 +24,7 @@ const AFTER_RESTART: readonly CheckName[] = [
 ]
 
 /**
- * Starts the workload, runs the incidents until one fails a check, and then checks the client history and the disks.
+ * Starts the workload, runs the incidents, and then checks the client history and the disks.
  * It is the whole body of a lab: the nodes of a temporary cluster are down afterwards.
  */
 export async function runSchedule(
@@ -54,7 +54,7 @@ class ScheduleRun {
   readonly monitor: ScheduleMonitor
   /** A node with damaged files may refuse to start or forget its state, so only what clients see is checked then. */
   readonly damaged = new Set<NodeId>()
-  /** No check has failed, and the cluster has recovered from every incident. */
+  /** No loss is known, and the cluster has recovered from every incident. */
   isHealthy = true
   readonly #context: LabContext
   readonly #listener: ScheduleListener
@@ -88,8 +88,9 @@ class ScheduleRun {
         ? []
         : [...this.#exitCheck(), ...INVARIANTS, ...(injector.restarted.size > 0 ? AFTER_RESTART : [])]
     // A reused offset reveals a loss without a final read, so the run ends with the incident that caused it.
-    const verdicts = await check('one-record-an-offset', ...ofNodes)
-    this.isHealthy = recovery.result === 'pass' && verdicts.every(v => v.result !== 'fail')
+    // Other failures do not end it, or a frequent one would hide the rest.
+    const [offsets] = await check('one-record-an-offset', ...ofNodes)
+    this.isHealthy = recovery.result === 'pass' && offsets.result !== 'fail'
   }
 
   /** That check is unknown until some process has exited. */
