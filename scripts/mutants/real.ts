@@ -1,3 +1,4 @@
+import {UPGRADE} from '../../src/verify/run/suites.ts'
 import {cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
@@ -31,7 +32,7 @@ const PARTS = [
 ]
 /** These find most in the least time. */
 const FIRST = ['recovery', 'answers', 'replication', 'metadata', 'wal', 'snapshots', 'trials']
-export const ALL_SUITES = [...new Set([...FIRST, ...SUITES.map(suite => suite.name)])]
+export const ALL_SUITES = [...new Set([...FIRST, ...SUITES.map(suite => suite.name)])].filter(name => name !== UPGRADE)
 
 /** A copy of the built project, whose broker is changed and then verified on real processes, as users do it. */
 export class RealTrials {

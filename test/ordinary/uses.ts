@@ -1,6 +1,6 @@
 import {SeededRandom} from '../../src/base/random.ts'
 import {contractOf} from '../../src/engines/index.ts'
-import {SUITES, TRIALS, whyNotFor} from '../../src/verify/run/suites.ts'
+import {SUITES, TRIALS, UPGRADE, whyNotFor} from '../../src/verify/run/suites.ts'
 
 /** One ordinary use of chronik: what is run, and on which cluster. */
 export interface Use {
@@ -15,7 +15,7 @@ export interface Use {
 }
 
 const VALUES: {readonly [K in keyof Use]: readonly Use[K][]} = {
-  what: [...SUITES.map(s => s.name).filter(name => name !== TRIALS), 'commands'],
+  what: [...SUITES.map(s => s.name).filter(name => name !== TRIALS && name !== UPGRADE), 'commands'],
   nodes: [3, 4, 5, 9],
   cluster: ['scratch', 'new', 'two million records', 'kept from 0e96de8'],
   replication: [1, 3, 5],
@@ -46,6 +46,7 @@ export function impossible(use: Partial<Use>): string | undefined {
     if (replication && replication !== 3) return 'its topics have the replicas that they had'
   }
   if (engine === 'kafka') {
+    if (what === 'durability') return 'it fails with the default settings; test/e2e/findings.test.ts runs it'
     if (what && EMBEDDED_ONLY.has(what)) return 'the suite is about the embedded broker'
     if (nodes === 9) return 'nine Java processes are too many for a small machine'
   }
