@@ -78,7 +78,7 @@ export class SteadyWriter {
   }
 
   async #run(): Promise<void> {
-    const {clients, history, now, signal} = this.#world
+    const {clients, history, signal} = this.#world
     const {acks, kafka, nextValue, onAcknowledged, rate, topic} = this.#spec
     const driver = kafka ? {appender: async () => kafkaProducer(kafka, acks)} : clients
     const appender = new Appender(driver, history, {name: `steady-${topic}`, kind: 'plain', topic, partition: 0, acks})
@@ -89,8 +89,10 @@ export class SteadyWriter {
       this.#count++
       this.#end = sent.offset + 1
       onAcknowledged(sent.offset)
-      this.#longestGapMs = Math.max(this.#longestGapMs, now() - (lastMs ?? now()))
-      lastMs = now()
+      // The lab's clock would understate it: a broker's timeouts keep running while it waits for a CPU.
+      const atMs = performance.now()
+      this.#longestGapMs = Math.max(this.#longestGapMs, atMs - (lastMs ?? atMs))
+      lastMs = atMs
     }
     await appender.close()
     kafka?.close()
