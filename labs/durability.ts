@@ -223,11 +223,23 @@ class Incident {
     })
     // Such an engine does not trust an empty disk until an operator has replaced the node.
     if (this.#wiped && cluster.has('members')) await cluster.act({do: 'replace', node: this.#wiped.id})
+    else if (this.#wiped && cluster.inSyncMin !== undefined) await this.#restartIfLeaderless(this.#wiped)
     // A returning replica may still truncate its log, or take over.
     const isFull = await this.#isrHas(this.#replicas.length)
     if (!isFull) note('the ISR stayed incomplete')
     else if (cluster.inSyncMin === undefined)
       await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, this.#within)))
+  }
+
+  /** A controller may elect a replica on a new disk only when its broker registers a second time. */
+  async #restartIfLeaderless(wiped: NodeHandle): Promise<void> {
+    const {cluster, note} = this.#context
+    const allLed = ({readings}: ClusterState): boolean =>
+      readings.every(r => !r.live?.partitions.some(p => p.leader === 0))
+    if (await cluster.seen(allLed, {withinMs: 2 * this.#grace.withinMs})) return
+    note(`no leader until n${wiped.id} was restarted again`)
+    await wiped.stop()
+    await wiped.start()
   }
 
   /** Returns whether the committed offset is lost; undefined if there is none, or it cannot be read. */
