@@ -10,10 +10,11 @@ import type {Asker} from '../contracts/action.ts'
 import type {Fact} from '../contracts/fact.ts'
 import {inWords, withoutLeader} from '../contracts/facts-in-words.ts'
 import {attached} from '../engines/attached/index.ts'
+import {readBrokerSettings, requireKnown, settingNotes} from '../engines/broker-settings.ts'
 import {contractOf, engineOf} from '../engines/index.ts'
+import {accessTo} from './access.ts'
 import {accounted} from './accounted.ts'
 import {attachedConfigs} from './attached/attached.ts'
-import {readBrokerSettings, requireKnown, settingNotes} from './broker-settings.ts'
 import {Controller} from './controller.ts'
 import {forgetLeftFaults, leftFaults} from './faults/list.ts'
 import {writeClientFiles} from './files/client-files.ts'
@@ -196,8 +197,9 @@ class Supervising {
   async #checkSettings(controller: Controller): Promise<void> {
     const {engineOptions: options} = controller.spec
     if (!this.#created || !options?.origin) return
+    const snapshot = controller.snapshot()
     const canRead = this.#order.wait && contractOf(controller.spec).rules.describesConfigs
-    const configs = canRead ? await readBrokerSettings(controller.snapshot()) : undefined
+    const configs = canRead ? await readBrokerSettings(snapshot, accessTo(snapshot)) : undefined
     requireKnown(configs ?? [], options)
     for (const note of settingNotes(configs, options)) this.#say({note})
   }

@@ -1,8 +1,8 @@
 // Decides which of the user's settings reach Kafka.
 import {UsageError} from '../../base/errors.ts'
+import {parseProperties} from '../../base/java-properties.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {isSecret} from '../../base/secrets.ts'
-import {parseProperties} from '../../formats/java-properties.ts'
 import type {Configuration, UserSettings} from '../api.ts'
 import {brokerName, SEGMENT_BYTES_MIN} from './properties.ts'
 

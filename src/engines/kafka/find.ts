@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {isProgram, onPath} from '../../io/node/on-path.ts'
 import type {EngineOptions} from '../api.ts'
-import {cacheDir, isOlder} from '../releases.ts'
+import {cacheDir, isOlder} from '../api.ts'
 
 /** The version that `engine install kafka` fetches. */
 export const KAFKA_VERSION = '4.3.1'

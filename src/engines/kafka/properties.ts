@@ -1,7 +1,6 @@
 import {Buffer} from 'node:buffer'
-import {DEFAULT_SETTINGS} from '../../contracts/node-config.ts'
 import type {Addresses, EngineNode, NodeSettings} from '../api.ts'
-import {isOlder} from '../releases.ts'
+import {DEFAULT_SETTINGS, isOlder} from '../api.ts'
 
 /** An id as Kafka writes it: 16 bytes in base64url. `hex` has 32 digits. */
 export function kafkaUuid(hex: string): string {

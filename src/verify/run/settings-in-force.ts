@@ -4,8 +4,9 @@ import type {EngineRules, SafeSetting} from '../../contracts/engine.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {readBrokerSettings, settingNotes} from '../../engines/broker-settings.ts'
 import {releaseOf} from '../../engines/index.ts'
-import {readBrokerSettings, settingNotes} from '../../supervisor/broker-settings.ts'
+import {accessTo} from '../../supervisor/access.ts'
 import {readSpec} from '../../supervisor/files/spec.ts'
 import type {ClusterReport} from './host-protocol.ts'
 
@@ -34,7 +35,7 @@ export interface SettingsInForce {
 
 export async function settingsInForce(snapshot: ClusterSnapshot, rules: EngineRules): Promise<SettingsInForce> {
   const spec = readSpec(snapshot.dir)
-  const configs = rules.describesConfigs ? await readBrokerSettings(snapshot) : undefined
+  const configs = rules.describesConfigs ? await readBrokerSettings(snapshot, accessTo(snapshot)) : undefined
   const found = configs
     ? described(configs, rules)
     : {...changed(snapshot.settings), ...spec?.engineOptions?.properties}

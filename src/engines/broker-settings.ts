@@ -5,16 +5,15 @@ import {type BrokerConfig, brokerConfigs} from '../client/broker-configs.ts'
 import type {EngineOptions} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {clientPorts} from '../io/node/client-ports.ts'
-import {accessTo} from './access.ts'
+import {type Access, clientPorts} from '../io/node/client-ports.ts'
 
 /** Kafka passes keys that it does not define on to its listeners and plugins. */
 const OF_LISTENER = /^listener\.name\./
 const LOADS_PLUGIN = /\.(class|class\.name|reporters|providers)$/
 
-export function readBrokerSettings(snapshot: ClusterSnapshot): Promise<BrokerConfig[] | undefined> {
+export function readBrokerSettings(snapshot: ClusterSnapshot, access: Access): Promise<BrokerConfig[] | undefined> {
   const addresses = brokersOf(snapshot).flatMap(node => (node.state === 'up' ? [node.kafka] : []))
-  return brokerConfigs(clientPorts(accessTo(snapshot)), addresses)
+  return brokerConfigs(clientPorts(access), addresses)
 }
 
 function unknownKeys(configs: readonly BrokerConfig[], {properties = {}}: EngineOptions): string[] {

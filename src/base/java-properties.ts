@@ -1,6 +1,6 @@
 import {Buffer} from 'node:buffer'
 import {parseLines} from 'dot-properties'
-import {encodingOf, savedText} from '../base/saved-text.ts'
+import {encodingOf, savedText} from './saved-text.ts'
 
 /**
  * Reads a file as `java.util.Properties.load` does: Latin-1, and the last value of a key wins. Unlike Java, it also
