@@ -27,5 +27,9 @@ describe('an attached cluster', () => {
 })
 
 it('a failover needs three nodes', () => {
-  expect([1, 2, 3].map(nodes => unmet(lacksOfSize(nodes)))).toEqual([['peers', 'failover'], ['failover'], []])
+  expect([1, 2, 3].map(nodes => unmet(lacksOfSize(nodes)))).toEqual([
+    ['peers', 'broker-failover', 'failover'],
+    ['broker-failover', 'failover'],
+    [],
+  ])
 })

@@ -23,6 +23,6 @@ export function basisOf(verdicts: readonly Verdict[], ownChecks = "the lab's own
   const lacks = NEED_NAMES.filter(need => verdicts.some(v => v.lacks === need))
   const last = evidence.at(-1) ?? (used.has('E') ? ownChecks : 'process state')
   const sources = evidence.length > 1 ? `${evidence.slice(0, -1).join(', ')} and ${last}` : `${last} only`
-  const absent = lacks.map(need => NEEDS[need].absent).join(', ')
+  const absent = [...new Set(lacks.map(need => NEEDS[need].absent))].join(', ')
   return {evidence, lacks, summary: absent ? `${sources}; ${absent}` : sources}
 }
