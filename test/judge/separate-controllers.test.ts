@@ -5,7 +5,7 @@ import type {EvidenceSet} from '../../src/judge/evidence.ts'
 import {about, change, disk, evidence, fault, onDisk, start, topics} from './evidence.ts'
 
 function result(id: string, parts: Partial<EvidenceSet>): string {
-  const [check] = CHECKS.filter(c => c.id === id)
+  const [check] = [...CHECKS.values()].filter(c => c.id === id)
   return runCheck(check, evidence(parts), {...about, nodes: [1, 2, 3, 4], controllers: [4], quorum: 1}, '').result
 }
 

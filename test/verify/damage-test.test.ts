@@ -102,6 +102,7 @@ async function verdicts(n2: Behaviour, how: Damage['how'], {showsLeader = true, 
     note: () => undefined,
     cluster: {
       nodes,
+      brokers: nodes,
       failoverTimeoutMs: 1,
       has: () => showsLeader,
       node: (id: number) => nodes[id - 1],

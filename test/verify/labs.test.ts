@@ -100,6 +100,7 @@ describe('metadata, made anew under its name', () => {
       cluster: {
         has: () => true,
         nodes,
+        brokers: nodes,
         leader: async () => nodes[0],
         replicas: async () => nodes,
         seen: async (fact: unknown) => (typeof fact === 'function' ? fact(state()) : undefined) || undefined,

@@ -44,7 +44,16 @@ async function judged({deleted, unasked, opens, refuses, repair}: Story): Promis
   const that = (what: string, holds: unknown) => what.startsWith('list of groups') && results.push(holds)
   const trial = {
     seed: 1,
-    cluster: {failoverTimeoutMs: 1, has: () => true, nodes: [node], follower: async () => node, seen, until: seen, act},
+    cluster: {
+      failoverTimeoutMs: 1,
+      has: () => true,
+      nodes: [node],
+      brokers: [node],
+      follower: async () => node,
+      seen,
+      until: seen,
+      act,
+    },
     load: {start: nothing, stopSteady: nothing, acknowledged: nothing, group: nothing},
     topics: {create: nothing, remove: nothing, wasAskedToRemove: (name: string) => name === 't' && !unasked},
     check: Object.assign(async () => [], {that, notApplicable: (what: string) => that(what, 'n/a')}),
