@@ -13,8 +13,8 @@ import {streamOf} from './names.ts'
 import {readStream} from './read.ts'
 
 const CONNECT_MS = 5_000
-/** chronik enforces its own, shorter deadlines, and then closes the client. */
-const REQUEST_MS = 60_000
+/** NATS does not respond to a request for a stream that has no leader. */
+const REQUEST_MS = 5_000
 const CONCURRENT_STREAMS = 8
 const STREAM_NAME_IN_USE = 10_058
 const NO_RESPONDERS = {attempts: 10, pauseMs: 100}
