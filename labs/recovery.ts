@@ -389,11 +389,8 @@ export default lab(
       time('restartMs', elected && elected.atMs - started.atMs)
     })
 
-    await step({title: 'all killed during recovery', needs: ['acks-all']}, async () => {
-      // The newest entry of the metadata log is the easiest to lose: no later entry says that it is committed.
-      const topic = `newest-${seed.toString(36)}`
-      await topics.create(topic, cluster.brokers[0])
-      const isWritten = (await topics.write(topic, {...within, records: 20, tracked: true})) !== undefined
+    /** Kills all nodes under load, again as soon as they are up, and again in the middle of their start. */
+    const killRepeatedly = async (): Promise<CompletedAction> => {
       const {attached} = cluster.snapshot()
       await cluster.kill({role: 'all'})
       if (attached || startMs < QUICK_START_MS) {
@@ -406,10 +403,23 @@ export default lab(
         await cluster.act({do: 'kill', who: {role: 'all'}, afterStartMs})
         note(`last kill ${afterStartMs} ms into the start`)
       }
-      const elected = await seenInQuorum(electedAfter(await startAll(), []), within)
-      hasNoLeader = cluster.has('raft-state') && !elected
+      return startAll()
+    }
+
+    await step({title: 'all killed during recovery', needs: ['acks-all']}, async () => {
+      // The newest entry of the metadata log is the easiest to lose: no later entry says that it is committed.
+      const topic = `newest-${seed.toString(36)}`
+      await topics.create(topic, cluster.brokers[0])
+      const isWritten = (await topics.write(topic, {...within, records: 20, tracked: true})) !== undefined
+      const started = await killRepeatedly().catch(async (error: unknown) => {
+        // The last step accounts for these records, too.
+        await topics.readBack(topic, {withinMs: LAST_TRY_MS})
+        throw error
+      })
+      hasNoLeader = cluster.has('raft-state') && !(await cluster.seen(electedAfter(started, []), within))
+      const history = await topics.readBack(topic, hasNoLeader ? {withinMs: LAST_TRY_MS} : within)
       const title = 'a topic created just before the kills keeps its records'
-      if (isWritten) check.history(title, await topics.readBack(topic, hasNoLeader ? {withinMs: LAST_TRY_MS} : within))
+      if (isWritten) check.history(title, history)
       else check.that(title, undefined, {expected: `20 records in ${topic}`, seen: 'they were not acknowledged'})
       if (!hasNoLeader) await load.acknowledged(20, {...within, what: 'after the repeated kills'})
       await check(

@@ -88,7 +88,13 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
     // Snapshots come often enough on a scratch cluster alone.
     const snapshots = 'not applicable'
-    expect(report.steps.map(s => s.result)).toEqual([...Array(5).fill('unknown'), snapshots, 'unknown', 'pass'])
+    expect(report.steps.map(s => s.result)).toEqual([
+      ...Array(5).fill('unknown'),
+      snapshots,
+      'unknown',
+      'unknown',
+      'pass',
+    ])
     for (const v of verdictsOf(report).filter(v => v.result === 'unknown'))
       expect(v.seen).toMatch(/--exec (kill|stop)='CMD'/)
     expect(report.steps.at(-1)?.checks.at(-1)).toMatchObject({

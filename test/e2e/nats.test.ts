@@ -41,7 +41,7 @@ it('serves the commands, and no route bypasses the proxies after a failover', {t
   await ok('start')
   expect(await ok('topic describe my.orders')).toMatch(/^my.orders\/1 +n\d +2 +n1 n2 n3 +n1 n2 n3$/m)
   expect(await ok('consume my.orders --from-beginning --max 2')).toBe('a\nb\n')
-  expect(await ok('load --rate 50/s --for 1s')).toContain(' 0 missing')
+  expect(await ok('load --rate 50/s --for 10s')).toContain(' 0 missing')
   expect((await ok('hardstate -t my.orders')).match(/tav\.idx.* same$/gm)).toHaveLength(3)
   expect(await ok('wal verify')).toMatch(/^(\d+) files: \1 OK$/m)
   expect(await ok('wal diff -t my.orders --partition 1')).toContain('n2 and n3: records identical from 0 to 1')
