@@ -12,6 +12,7 @@ import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, LogLine, LogTold, PartitionState, RoleWord} from '../contracts/node-state.ts'
 
 export type * from '../contracts/log-client.ts'
+export {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 export {cacheDir, isOlder} from './releases.ts'
 export type {EngineContract, EngineOptions, EngineRules, GroupState, LogLine, NodeSettings, ProcessRole}
 export type Role = RoleWord
