@@ -23,9 +23,12 @@ export type FaultKind = keyof typeof NEEDS
 export const FAULT_KINDS = Object.keys(NEEDS) as FaultKind[]
 
 /** The kinds in a `--faults` list. `default` stands for those that the cluster supports and promises to survive. */
-export function chooseFaults(list: string, {fsyncs, lacks}: {fsyncs: boolean; lacks: Lacks}): FaultKind[] {
+export function chooseFaults(
+  list: string,
+  {fsyncs, fsyncsVotes, lacks}: {fsyncs: boolean; fsyncsVotes: boolean; lacks: Lacks},
+): FaultKind[] {
   const isPromised = (kind: FaultKind): boolean => {
-    if (kind === 'power-loss') return fsyncs || !lacks.peers
+    if (kind === 'power-loss') return fsyncs || (fsyncsVotes && !lacks.peers)
     return kind === 'power-loss-many' ? fsyncs : kind !== 'wipe' && kind !== 'corrupt'
   }
   const chosen = list.split(',').flatMap(word => {

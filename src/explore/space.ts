@@ -26,7 +26,7 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
   if (subject.settings?.links === 'direct') lacks.links = 'the links are direct (--set links=direct)'
   const fsyncs = lackedForSync(rules, subject.engineOptions?.properties ?? {}) === undefined
   return {
-    faults: chooseFaults(faults, {fsyncs, lacks}),
+    faults: chooseFaults(faults, {fsyncs, fsyncsVotes: !rules.createsBeforeFsync, lacks}),
     replicas: Math.min(nodes, Number(subject.settings?.['default.replication.factor'] ?? 3)),
     failoverMs: rules.leaderWithinMs,
     fsyncs,

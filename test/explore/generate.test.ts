@@ -50,6 +50,7 @@ describe('generated schedules', () => {
       expect(targets.join()).toMatch(/^(|leader|follower|stalest|observed)$/)
       expect(incident.some(isDamage)).toBe(false)
     }
+    expect(searchSpace({who: WHO, engine: 'nats'}, 'default').faults).not.toContain('power-loss')
     const synced = {who: WHO, engine: 'kafka', engineOptions: {properties: {'flush.messages': '1'}}}
     expect(searchSpace(synced, 'default').faults).toContain('power-loss-many')
   })

@@ -28,6 +28,7 @@ export class Injector {
   readonly #requests: Array<Promise<unknown>> = []
   readonly #failedDisks = new Set<NodeId>()
   #baseline: Baseline
+  #mayExitAgain = false
 
   constructor(context: LabContext, monitor: ScheduleMonitor, incident: number) {
     this.#context = context
@@ -37,7 +38,8 @@ export class Injector {
     this.#baseline = {atMs: context.now(), snapshot: monitor.snapshot(), started: []}
   }
 
-  async run(step: ScheduleStep): Promise<Effect> {
+  async run(step: ScheduleStep, later: readonly ScheduleStep[]): Promise<Effect> {
+    this.#mayExitAgain = later.some(next => ['kill', 'stop', 'restart'].includes(next.do))
     const {load} = this.#context
     const {on, operation, partition} = step
     if (on === undefined) return this.#perform(step, undefined)
@@ -168,7 +170,8 @@ export class Injector {
     const nodes = this.#down(wanted)
     if (nodes.length === 0) return nodes
     await this.#reboot()
-    for (const id of nodes) {
+    // A process that exits during its recovery reports nothing to compare the copy with.
+    for (const id of this.#mayExitAgain ? [] : nodes) {
       await cluster.node(id).disk()
       this.restarted.add(id)
     }

@@ -72,7 +72,7 @@ class ScheduleRun {
     const injector = new Injector(this.#context, this.monitor, incident)
     const skipped: string[] = []
     for (const [at, step] of steps.entries()) {
-      const effect = await injector.run(step)
+      const effect = await injector.run(step, steps.slice(at + 1))
       this.#listener.step?.({incident, step: at, ...effect})
       if (!isFault(step)) continue
       if (effect.skipped !== undefined) skipped.push(`${step.do}: ${effect.skipped}`)
