@@ -190,8 +190,16 @@ const TRIALS: Record<string, Trial> = {
     },
   },
   D3: {
-    accepts: {'every index once': {disks: [disk(1)]}, 'older terms before the snapshot': withSnapshotAt(21)},
+    accepts: {
+      'every index once': {disks: [disk(1)]},
+      'older terms before the snapshot': withSnapshotAt(21),
+      'a log that ends before the snapshot': {disks: [disk(1, {groups: [onDisk({snapshot: {index: 32, term: 4}})]})]},
+    },
     rejects: {
+      'a log that ends at the snapshot, in an older term': {
+        evidence: {disks: [disk(1, {groups: [onDisk({snapshot: {index: 31, term: 4}})]})]},
+        seen: /from 4 to 3/,
+      },
       'an older term at the snapshot': {evidence: withSnapshotAt(20), seen: /from 3 to 1/},
       'a hole': {
         evidence: {disks: [disk(1, {groups: [onDisk({entries: 29, holes: [{from: 5, to: 6}]})]})]},

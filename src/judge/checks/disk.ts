@@ -168,7 +168,8 @@ export const logWhole: Check = {
         let term: Term = 0
         for (const [at, run] of group.terms.entries()) {
           // Kafka keeps entries that a snapshot covers, and those may have older terms.
-          const reachesSnapshot = (group.terms[at + 1]?.from ?? Infinity) > group.snapshot.index
+          // After a power loss, its whole log may end before the snapshot; it is then discarded at the next start.
+          const reachesSnapshot = (group.terms[at + 1]?.from ?? group.lastIndex + 1) > group.snapshot.index
           if (reachesSnapshot) term = Math.max(term, group.snapshot.term)
           if (run.term < term)
             found.push({
