@@ -45,6 +45,7 @@ export const PARTS = {
     files: ['test/kafka-volume/differential.test.ts', 'test/kafka-volume/memory.test.ts'],
   },
   nats: {about: 'real NATS servers; needs Go', files: ['test/e2e/nats.test.ts']},
+  findings: {about: 'the bugs of real brokers in docs/findings.md', shards: 3, files: ['test/e2e/findings.test.ts']},
   ordinary: {about: 'every suite on clusters of many kinds', shards: 8, files: ['test/e2e/ordinary.test.ts']},
   busy: {about: 'starts and verdicts on a starved machine'},
   'mutant-tools': {
