@@ -7,7 +7,7 @@ import {configure} from '../../src/engines/kafka/configure.ts'
 import {configuredEngine} from '../../src/engines/settings.ts'
 import type {ClusterSpec} from '../../src/supervisor/files/spec.ts'
 import {otherOption} from '../../src/supervisor/files/stored-options.ts'
-import {unsafeSettings} from '../../src/verify/run/settings-in-force.ts'
+import {lacksOfSettings, unsafeSettings} from '../../src/verify/run/settings-in-force.ts'
 
 const withFile = (text: string | Buffer, set = {}) =>
   configure({set, file: {path: 'server.properties', bytes: Buffer.from(text)}})
@@ -143,4 +143,13 @@ it('redacts secrets by name and in URLs', () => {
     'x.url=https://me:[redacted]@h/',
     'a.b=c=d',
   ])
+})
+
+it.each([
+  [3, 2, false],
+  [2, 1, false],
+  [3, 3, true],
+  [1, 1, true],
+])('%i replicas, at least %i in sync, rule out a failover: %s', (replicas, inSyncMin, lacks) => {
+  expect('broker-failover' in lacksOfSettings({replicas, inSyncMin}, kafka.contract.rules)).toBe(lacks)
 })

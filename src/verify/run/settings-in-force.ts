@@ -1,5 +1,7 @@
+import {majorityOf} from '../../base/majority.ts'
 import {REDACTED, redacted} from '../../base/secrets.ts'
 import type {BrokerConfig} from '../../client/broker-configs.ts'
+import type {Lacks} from '../../contracts/capabilities.ts'
 import type {EngineRules, SafeSetting} from '../../contracts/engine.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../../contracts/node-config.ts'
@@ -98,4 +100,13 @@ export function settingsReport({values, release, unsafe, notes}: SettingsInForce
     warnings: warnings.length > 0 ? warnings : undefined,
     notes: notes.length > 0 ? notes : undefined,
   }
+}
+
+/** Suites must not expect writes without a broker if the settings rule that out. */
+export function lacksOfSettings(
+  {replicas, inSyncMin}: Pick<SettingsInForce, 'replicas' | 'inSyncMin'>,
+  {acksFromIsr}: EngineRules,
+): Lacks {
+  if (replicas > Math.max(inSyncMin, acksFromIsr ? 1 : majorityOf(replicas))) return {}
+  return {'broker-failover': `a write needs every replica: ${REPLICAS}=${replicas}, min.insync.replicas=${inSyncMin}`}
 }
