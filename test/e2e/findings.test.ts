@@ -1,5 +1,7 @@
 // Runs the commands of docs/findings.md, each with its control. It installs the releases that they name.
+
 import {readFileSync} from 'node:fs'
+import {homedir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {cacheDir} from '../../src/engines/releases.ts'
@@ -10,14 +12,15 @@ afterAll(() => home.remove())
 const page = readFileSync(join(projectRoot, 'docs/findings.md'), 'utf8')
 
 async function verify(command: string) {
-  const options = {env: {...process.env, XDG_CACHE_HOME: dirname(cacheDir())}, cwd: projectRoot}
+  const options = {env: {XDG_CACHE_HOME: dirname(cacheDir())}, cwd: projectRoot}
   // Advice may name the default release.
   const engines = [...(command.match(/\w+@[\d.]+/g) ?? []), ...(command.includes('kafka') ? ['kafka'] : [])]
-  for (const engine of engines) expect(await home.run(['engine', 'install', engine], options)).toMatchObject({code: 0})
-  const done = await home.run(['verify', ...command.split(' ')], {
-    env: {XDG_CACHE_HOME: options.env.XDG_CACHE_HOME},
-    cwd: projectRoot,
-  })
+  // Maven and Go keep their settings in the user's home directory.
+  for (const engine of engines)
+    expect(await home.run(['engine', 'install', engine], {env: {...options.env, HOME: homedir()}})).toMatchObject({
+      code: 0,
+    })
+  const done = await home.run(['verify', ...command.split(' ')], options)
   console.log(`$ chronik verify ${command}\n${done.stdout}${done.stderr}`)
   return done
 }
@@ -77,6 +80,22 @@ describe('Apache Kafka', () => {
 
   it('a damaged old segment', async () => {
     await shows('storage -e kafka@4.3.1', 1, /^FAIL +\d+ +.*(truncated|deleted|missing)/m)
+  })
+})
+
+describe('NATS JetStream', () => {
+  it('kills lose a stream', async () => {
+    await shows('recovery -e nats@2.10.22', 1, /its topic no longer exists/)
+    await passes('recovery -e nats@2.10.23')
+  })
+
+  it('a power loss', async () => {
+    await shows('power-loss -e nats@2.12.1', 0, /^LOST +\d+ +power loss on all nodes/m)
+    await passes('power-loss -e nats@2.12.1 --set sync_interval=always')
+  })
+
+  it('a flipped bit', async () => {
+    await shows('storage -e nats@2.12.1', 1, /^FAIL +4\.\d+ .*LOST \d/m)
   })
 })
 

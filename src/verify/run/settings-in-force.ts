@@ -108,5 +108,6 @@ export function lacksOfSettings(
   {acksFromIsr}: EngineRules,
 ): Lacks {
   if (replicas > Math.max(inSyncMin, acksFromIsr ? 1 : majorityOf(replicas))) return {}
-  return {'broker-failover': `a write needs every replica: ${REPLICAS}=${replicas}, min.insync.replicas=${inSyncMin}`}
+  const reason = `a write needs every replica: ${REPLICAS}=${replicas}, min.insync.replicas=${inSyncMin}`
+  return {failover: reason, 'broker-failover': reason}
 }

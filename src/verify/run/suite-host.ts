@@ -48,7 +48,7 @@ import {LabVisitor} from '../lab/visitor.ts'
 import {withDisks} from './disks.ts'
 import type {HostLine, HostRequest, NumberedVerdict} from './host-protocol.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
-import {settingsInForce, settingsReport} from './settings-in-force.ts'
+import {lacksOfSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
 
 /** Every time and every limit of a run is of this clock: what a busy machine withholds accuses nobody. */
 const now = (): number => given.now()
@@ -111,7 +111,7 @@ async function onCluster(
     codecs,
   })
   const clients = await labClients(labCluster)
-  labCluster.addLacks({...clients.unsupported, 'power-loss': whyNot})
+  labCluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': whyNot})
   const {access, addressOf} = clients
   /** Of a cluster of somebody's own, once it is held. */
   let made: MadeTopics | undefined
