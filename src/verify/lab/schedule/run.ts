@@ -3,7 +3,7 @@ import {nodeNames} from '../../../base/node-names.ts'
 import {busyWords} from '../../../base/units.ts'
 import {isDown} from '../../../contracts/group-view.ts'
 import {type CheckName, DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../../judge/check-ids.ts'
-import type {LabContext, LoadSpec, Verdict} from '../api.ts'
+import type {ClusterState, LabContext, LoadSpec, Verdict} from '../api.ts'
 import {Injector} from './injector.ts'
 import {type Incident, isFault, type Schedule, type ScheduleListener} from './model.ts'
 import {ScheduleMonitor} from './monitor.ts'
@@ -13,6 +13,8 @@ const RECOVERS = 'the cluster recovers after healing'
 
 const RATE = 100
 const WRITES = 10
+/** A partition that has vanished gets only this share of the time to recover. */
+const UNLISTED_SHARE = 0.15
 const INVARIANTS: readonly CheckName[] = ['one-leader-a-term', 'term-never-falls', 'commit-never-falls']
 const AFTER_RESTART: readonly CheckName[] = [
   'records-sound',
@@ -104,15 +106,18 @@ class ScheduleRun {
     const began = {ms: now(), wallMs: performance.now(), progress: load.progress()}
     let behind = cluster.nodes.filter(n => !this.damaged.has(n.id)).map(({id, caughtUp}) => ({id, caughtUp}))
     const idle = (): number[] => load.progress().flatMap((n, p) => (n < began.progress[p] + WRITES ? p : []))
+    let listedAtMs = began.ms
     const outcome = await this.monitor.until(() => {
       const state = this.monitor.latest
       if (!state || state.atMs < began.ms) return undefined
       if (state.snapshot.nodes.some(n => isDown(n) && !this.damaged.has(n.id))) return 'a node exited'
       behind = behind.filter(n => !n.caughtUp(state))
+      if (behind.length > 0 || !idle().some(p => this.#isUnlisted(load.group(p), state))) listedAtMs = now()
+      if (now() - listedAtMs > UNLISTED_SHARE * withinMs) return 'no node knows the partition'
       return behind.length === 0 && idle().length === 0 && 'recovered'
     }, withinMs)
     const expected = `every node catches up and every partition accepts writes within ${withinMs / 1_000} s`
-    // An exit is reported by its own check.
+    // An exit and a lost partition are reported by their own checks.
     if (outcome) return check.that(RECOVERS, outcome === 'recovered' || undefined, {expected, seen: outcome})
     const tookMs = performance.now() - began.wallMs
     const excuse = this.damaged.size > 0 ? 'files were damaged' : busyWords(tookMs, tookMs - (now() - began.ms))
@@ -122,6 +127,15 @@ class ScheduleRun {
       excuse,
     ]
     return check.that(RECOVERS, excuse ? undefined : false, {expected, seen: seen.filter(Boolean).join('; ')})
+  }
+
+  #isUnlisted(group: string, {readings}: ClusterState): boolean {
+    const {cluster} = this.#context
+    if (!cluster.has('partition-raft') && !cluster.has('kafka-protocol')) return false
+    return !readings.some(
+      ({live}) =>
+        live?.groups.some(g => g.group === group) || live?.partitions.some(p => `${p.topic}/${p.partition}` === group),
+    )
   }
 
   async checkHistory(spec: LoadSpec): Promise<void> {
