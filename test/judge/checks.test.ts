@@ -510,6 +510,9 @@ const TRIALS: Record<string, Trial> = {
           ...all.map(n => reading(n)),
         ],
       }),
+      'a node that was queried before it had logged its recovery': restarted(undefined, {
+        readings: [told({}), told({hardState: {...place(1), term: 3}})].flatMap(evidence => evidence.readings ?? []),
+      }),
       'a group that only the life after the next one had the time to open': bounced(),
       'a group that opened some time after the first answer': restarted(undefined, {
         readings: all.flatMap(n => [reading(n, {groups: []}), reading(n)]),

@@ -76,6 +76,8 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
     const next = disks.find(d => d.node === disk.node && d.after === start.incarnation)
     for (const onDisk of metadataFirst(disk.groups, about)) {
       const speaks =
+        // A node that was queried during its start had not logged its recovery yet.
+        life.find(r => r.told?.group === onDisk.group && r.told.hardState) ??
         life.find(r => r.told?.group === onDisk.group) ??
         life.find(
           r =>

@@ -330,7 +330,7 @@ export class EvidenceBook {
       const life = this.evidence.readings.filter(r => (r.live?.incarnation ?? (r.told && r.incarnation)) === next)
       const group = life.find(r => r.live)?.live?.groups.find(g => g.group === metadata)
       const report: {term: number; vote?: NodeId; commit?: number} | undefined =
-        life.find(r => r.told)?.told?.hardState ?? group?.recovery ?? group?.firstObserved
+        life.find(r => r.told?.hardState)?.told?.hardState ?? group?.recovery ?? group?.firstObserved
       return [
         {
           node,
