@@ -49,7 +49,6 @@ export default class Explore extends BaseCommand {
     jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
     shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
     rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 100/s)'}),
-    guided: Flags.boolean({summary: 'mutate schedules that reached new states'}),
     'fail-fast': Flags.boolean({summary: 'stop searching at the first finding'}),
     ...reduceFlags,
   }
@@ -79,7 +78,6 @@ export default class Explore extends BaseCommand {
       forMs: flags.for ?? (flags.runs ? Number.POSITIVE_INFINITY : FOR_MS),
       runsMax: flags.runs ?? Number.POSITIVE_INFINITY,
       failFast: flags['fail-fast'],
-      guided: flags.guided,
       progress: text => {
         activity = `; ${text}`
       },

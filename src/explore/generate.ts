@@ -12,37 +12,47 @@ import {faultCount, type TestCase} from './test-case.ts'
 const FAULTS_PER_RUN = 10
 /** Only these test what a node has persisted, so they are omitted less often. */
 const CRASHES: readonly FaultKind[] = ['kill', 'power-loss', 'power-loss-many']
+const NETWORK: readonly FaultKind[] = ['partition', 'link']
 
 export function drawTestCase(space: SearchSpace, random: Random): TestCase {
   const faults = drawFaults(space, random)
   const load = drawLoad(space, faults, random)
   const settings = drawSettings(space, load, random)
   const damage = faults.filter(kind => kind === 'wipe' || kind === 'corrupt')
-  const swarm: Swarm = {space, load, settings, faults: faults.filter(kind => !damage.some(d => d === kind))}
+  // On combined nodes, most faults of two replicas only stop the quorum.
+  const controllers = space.mayAddController && random.below(8) > 0 ? 1 : undefined
+  const hasControllers = space.hasControllers || controllers !== undefined
+  const swarm: Swarm = {
+    space: {...space, hasControllers},
+    load,
+    settings,
+    faults: faults.filter(kind => !damage.some(d => d === kind)),
+  }
   const incidents: Incident[] = []
   while (swarm.faults.length > 0 && faultCount({incidents}) < FAULTS_PER_RUN) {
     const incident = drawIncident(swarm, random)
     // Some bugs are in the recovery from what an earlier recovery wrote.
-    const times = random.below(3) === 0 ? Math.ceil(FAULTS_PER_RUN / 2 / faultCount({incidents: [incident]})) : 1
+    const isShortCrash = faultCount({incidents: [incident]}) <= 2 && incident.some(step => step.do === 'kill')
+    const times =
+      isShortCrash && random.below(3) === 0 ? Math.ceil(FAULTS_PER_RUN / 2 / faultCount({incidents: [incident]})) : 1
     incidents.push(...Array.from({length: times}, () => incident))
   }
   // A damaged node may never return, so that incident is the last.
   if (damage.length > 0) incidents.push(drawIncident(swarm, random, oneOf(random, damage)))
-  // On combined nodes, most faults of two replicas only stop the quorum.
-  const controllers = space.mayAddController && random.below(4) > 0 ? 1 : undefined
   return {cluster: {controllers, settings}, load, incidents}
 }
 
-function drawFaults({faults}: SearchSpace, random: Random): FaultKind[] {
+function drawFaults({faults, isSlow}: SearchSpace, random: Random): FaultKind[] {
+  const quarters = (kind: FaultKind): number => (CRASHES.includes(kind) ? 3 : isSlow && NETWORK.includes(kind) ? 1 : 2)
   for (;;) {
-    const drawn = faults.filter(kind => random.below(4) < (CRASHES.includes(kind) ? 3 : 2))
+    const drawn = faults.filter(kind => random.below(4) < quarters(kind))
     if (faults.some(isOutage) ? drawn.some(isOutage) : drawn.length > 0) return drawn
   }
 }
 
-function drawLoad({fsyncs, has}: SearchSpace, faults: readonly FaultKind[], random: Random): LoadSpec {
+function drawLoad({fsyncs, has, isSlow}: SearchSpace, faults: readonly FaultKind[], random: Random): LoadSpec {
   const load: LoadSpec = {partitions: oneOf(random, [1, 3, 3]), producers: oneOf(random, [1, 1, 3])}
-  const sometimes = (): boolean => random.below(3) === 0
+  const sometimes = (): boolean => random.below(isSlow ? 6 : 3) === 0
   if (has('groups') && sometimes()) load.groups = 1
   if (has('kafka-protocol') && sometimes()) load.background = true
   // The checks of these workloads cannot tell a permitted loss from a bug.

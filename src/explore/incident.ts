@@ -55,7 +55,9 @@ class IncidentBuilder {
   constructor(swarm: Swarm, random: Random, damage: FaultKind | undefined) {
     this.#swarm = swarm
     this.#random = random
-    this.#partition = this.#oneIn(5) ? undefined : random.below(swarm.load.partitions ?? 1)
+    this.#partition = this.#oneIn(swarm.space.hasControllers ? 10 : 5)
+      ? undefined
+      : random.below(swarm.load.partitions ?? 1)
     this.#repeatable = swarm.faults.filter(kind => isOutage(kind) && kind !== 'power-loss')
     this.#destructive = damage ?? swarm.faults.find(kind => kind === 'power-loss')
     this.#mustDestroy = damage !== undefined || this.#repeatable.length === 0
@@ -180,7 +182,7 @@ class IncidentBuilder {
     const previous = this.#previous
     const hasMajority = this.#available >= majorityOf(space.replicas)
     const usesIsr = space.hasIsr && this.#partition !== undefined
-    const canElect = usesIsr ? this.#available > 0 : hasMajority
+    const canElect = usesIsr && space.hasControllers ? this.#available > 0 : hasMajority
     const triggers: Trigger[] = hasMajority ? ['writes', 'writes'] : []
     if (previous === 'nothing') triggers.push('acknowledged')
     if (previous === 'nothing' && load.background && settings['snapshot.interval.entries']) triggers.push('snapshot')

@@ -21,7 +21,7 @@ export interface RunResult {
   report: Report
   symptoms: Symptom[]
   steps: StepResult[]
-  states: Array<{state: string; incident: number}>
+  states: Array<{state: string}>
   /** The run folder, if it was kept. */
   dir?: string
 }
@@ -110,7 +110,7 @@ function tracedLab(testCase: TestCase, trace: string): string {
   return `import {appendFileSync} from 'node:fs'
 import {lab, runSchedule} from ${json(pathToFileURL(join(packageRoot(), 'dist', 'lab.mjs')))}
 const write = event => appendFileSync(${json(trace)}, JSON.stringify(event) + '\\n')
-const listener = {step: write, state: (state, incident) => write({state, incident})}
+const listener = {step: write, state: state => write({state})}
 export default lab(${json(labOptions('explore', testCase))}, context => runSchedule(context, ${json(testCase)}, listener))
 `
 }

@@ -3,7 +3,6 @@ import {SeededRandom} from '../base/random.ts'
 import type {Shard} from '../verify/batch/schedule.ts'
 import {verdictsOf} from '../verify/report/report.ts'
 import {several} from '../verify/run/several.ts'
-import {Corpus} from './corpus.ts'
 import {Coverage} from './coverage.ts'
 import {Finding, type ReduceOptions} from './finding.ts'
 import {drawTestCase} from './generate.ts'
@@ -22,7 +21,6 @@ export interface SearchOptions extends ReduceOptions {
   jobs: number
   shard: Shard
   failFast: boolean
-  guided: boolean
   outDir: string
   found(run: number, finding: Finding): void
   reduced(finding: Finding): void
@@ -40,7 +38,6 @@ export class Search {
   error: unknown
   readonly #runner: Runner
   readonly #o: SearchOptions
-  readonly #corpus = new Corpus()
   readonly #deferred: Finding[] = []
   #space: SearchSpace
   #started = 0
@@ -93,18 +90,13 @@ export class Search {
     const o = this.#o
     const random = new SeededRandom(`${o.seed} run ${number}`)
     const seed = random.u32().toString(16)
-    const fresh = drawTestCase(this.#space, random)
-    const testCase = o.guided ? this.#corpus.guide(fresh, random) : fresh
+    const testCase = drawTestCase(this.#space, random)
     const first = await this.#runner.run(testCase, seed, result => this.#keeps(result))
     if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
     const result = await this.#confirmed(testCase, first)
-    for (const [at, incident] of testCase.incidents.entries())
-      this.#corpus.add(
-        incident,
-        first.states.filter(s => s.incident === at && !this.coverage.states.has(s.state)).length,
-      )
     this.coverage.add(testCase, first, result.symptoms.length > 0)
     if (result.symptoms.length === 0) return this.#checkStarted(first)
+    this.#falseStarts = 0
     const symptom = this.#newSymptom(result)
     if (!symptom) {
       const known = this.#findingOf(result.symptoms[0])

@@ -15,6 +15,9 @@ export interface SearchSpace {
   hasIsr: boolean
   /** The layout is open: the engine has separate controllers, and the user has not chosen. */
   mayAddController: boolean
+  hasControllers: boolean
+  /** An external broker: network faults take seconds to confirm, and every further workload slows its restarts. */
+  isSlow: boolean
   has(need: Need): boolean
 }
 
@@ -33,6 +36,8 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
     hasIsr: rules.acksFromIsr === true,
     mayAddController:
       contract.separateControllers === true && subject.controllers === undefined && nodes < maxNodesOf(subject),
+    isSlow: !contract.bundled,
+    hasControllers: Boolean(subject.controllers),
     has: need => unmetNeed(lacks, [need]) === undefined,
   }
 }

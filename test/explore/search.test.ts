@@ -25,7 +25,6 @@ async function searched(runner: FakeRunner, options: Partial<SearchOptions> = {}
     jobs: 1,
     shard: {index: 1, count: 1},
     failFast: false,
-    guided: false,
     outDir,
     progress() {},
     found() {},

@@ -77,7 +77,7 @@ export interface StepResult {
 export interface ScheduleListener {
   step?(result: StepResult): void
   /** Called once for each abstract state that the run reaches. */
-  state?(state: string, incident: number): void
+  state?(state: string): void
 }
 
 const NOT_FAULTS: ReadonlySet<string> = new Set(['undo', 'start', 'resume', 'heal', 'repair', 'mark', 'burst', 'wait'])

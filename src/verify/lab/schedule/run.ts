@@ -15,7 +15,7 @@ const RATE = 100
 const WRITES = 10
 /** A partition that has vanished gets only this share of the time to recover. */
 const UNLISTED_SHARE = 0.15
-const INVARIANTS: readonly CheckName[] = ['one-leader-a-term', 'term-never-falls', 'commit-never-falls']
+const INVARIANTS: readonly CheckName[] = ['term-never-falls', 'commit-never-falls']
 const AFTER_RESTART: readonly CheckName[] = [
   'records-sound',
   'log-without-holes',
@@ -60,17 +60,15 @@ class ScheduleRun {
   isHealthy = true
   readonly #context: LabContext
   readonly #listener: ScheduleListener
-  #incident = 0
 
   constructor(context: LabContext, listener: ScheduleListener) {
     this.#context = context
     this.#listener = listener
-    this.monitor = new ScheduleMonitor(context, state => listener.state?.(state, this.#incident))
+    this.monitor = new ScheduleMonitor(context, state => listener.state?.(state))
   }
 
   async incident(steps: Incident, incident: number): Promise<void> {
     const {check, note} = this.#context
-    this.#incident = incident
     const injector = new Injector(this.#context, this.monitor, incident)
     const skipped: string[] = []
     for (const [at, step] of steps.entries()) {
@@ -88,16 +86,19 @@ class ScheduleRun {
     const ofNodes =
       this.damaged.size > 0
         ? []
-        : [...this.#exitCheck(), ...INVARIANTS, ...(injector.restarted.size > 0 ? AFTER_RESTART : [])]
+        : [...this.#eventChecks(), ...INVARIANTS, ...(injector.restarted.size > 0 ? AFTER_RESTART : [])]
     // A reused offset reveals a loss without a final read, so the run ends with the incident that caused it.
     // Other failures do not end it, or a frequent one would hide the rest.
     const [offsets] = await check('one-record-an-offset', ...ofNodes)
     this.isHealthy = recovery.result === 'pass' && offsets.result !== 'fail'
   }
 
-  /** That check is unknown until some process has exited. */
-  #exitCheck(): CheckName[] {
-    return this.#context.cluster.snapshot().nodes.some(n => isDown(n) || n.restarts > 0) ? ['nobody-died-alone'] : []
+  /** These checks are unknown until a process has exited, or a leader was elected. */
+  #eventChecks(): CheckName[] {
+    const names: CheckName[] = []
+    if (this.#context.cluster.snapshot().nodes.some(n => isDown(n) || n.restarts > 0)) names.push('nobody-died-alone')
+    if (this.monitor.latest?.changes.some(change => change.role === 'leader')) names.push('one-leader-a-term')
+    return names
   }
 
   async #checkRecovery(): Promise<Verdict> {
@@ -154,7 +155,13 @@ class ScheduleRun {
     const history = await load.stop()
     if (this.damaged.size === 0) {
       await cluster.topics()
-      names.push(...history.backgroundChecks, 'same-topics', 'same-state', 'leader-has-committed', ...this.#exitCheck())
+      names.push(
+        ...history.backgroundChecks,
+        'same-topics',
+        'same-state',
+        'leader-has-committed',
+        ...this.#eventChecks(),
+      )
     }
     await check(...new Set(names))
     note(history.summary)
