@@ -1,11 +1,10 @@
-import {UPGRADE} from '../../src/verify/run/suites.ts'
 import {cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {execa, type ResultPromise} from 'execa'
 import {EXIT} from '../../src/base/errors.ts'
 import type {Report} from '../../src/verify/report/report.ts'
-import {SUITES} from '../../src/verify/run/suites.ts'
+import {SUITES, UPGRADE} from '../../src/verify/run/suites.ts'
 
 /** What the suites say of a broker. */
 export type RealOutcome =

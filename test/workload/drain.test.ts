@@ -44,9 +44,10 @@ describe('the final read', () => {
   it('stops waiting for a topic that stays missing, unless another error interrupts that', async () => {
     const [missing, down] = [refuse('UNKNOWN_TOPIC_OR_PARTITION'), refuse('ECONNREFUSED')]
     const fetch = async () => ({records: [{offset: 0, value: 'a'}], highWatermark: 1, next: 1})
-    const after = (...errors: Array<typeof down>) => readBack({fetch, logStart: () => errors.shift()?.() ?? 0}, true, 2)
-    expect(await after(missing, missing)).toBe('lost')
-    expect(await after(missing, down, missing)).toBe('there')
+    const outcomeOf = (...errors: Array<typeof down>) =>
+      readBack({fetch, logStart: () => errors.shift()?.() ?? 0}, true, 2)
+    expect(await outcomeOf(missing, missing)).toBe('lost')
+    expect(await outcomeOf(missing, down, missing)).toBe('there')
   })
 
   it('finds a topic gone only when the brokers say so, and all of them', async () => {

@@ -14,4 +14,6 @@ consumer.on(consumer.events.GROUP_JOIN, ({payload}) => {
 await producer.connect()
 await consumer.connect()
 await consumer.subscribe({topics: ['orders'], fromBeginning: true})
-await consumer.run({eachMessage: ({message: {key, value}}) => producer.send({topic: 'invoices', messages: [{key, value}]})})
+await consumer.run({
+  eachMessage: ({message: {key, value}}) => producer.send({topic: 'invoices', messages: [{key, value}]}),
+})
