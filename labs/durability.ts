@@ -56,6 +56,7 @@ export default lab(
     cluster: {
       controllers: 1,
       disk: 'lossy',
+      powerLossOptional: 'if-unsupported',
       // Kafka's default, with which a dead follower leaves the ISR when its session expires.
       settings: {'replica.lag.time.max.ms': 30_000, 'snapshot.interval.entries': 400},
     },

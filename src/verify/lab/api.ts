@@ -104,8 +104,8 @@ export interface LabOptions {
     settings?: Partial<NodeSettings>
     /** Makes every kill a simulated power loss, like `--power-loss`. */
     disk?: 'lossy'
-    /** If the broker does not support power loss, or may lose whole topics by it, the lab runs without `power-loss`. */
-    powerLossOptional?: boolean
+    /** Run without `power-loss` if it is unsupported. `true`: also if the broker may lose whole topics by it. */
+    powerLossOptional?: boolean | 'if-unsupported'
   }
 }
 

@@ -80,7 +80,7 @@ export const ABOUT = z.strictObject({
       controllers: count.optional(),
       nodesMin: some.optional(),
       settings: z.partialRecord(z.enum(Object.keys(DEFAULT_SETTINGS)), z.unknown()).optional(),
-      powerLossOptional: z.boolean().optional(),
+      powerLossOptional: flag.or(z.literal('if-unsupported')).optional(),
       disk: z.literal('lossy', 'must be "lossy"').optional(),
     })
     .optional(),

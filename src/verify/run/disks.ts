@@ -14,7 +14,7 @@ export async function withDisks<Up>(
   start: (powerLoss: boolean) => Promise<Up>,
 ): Promise<{up: Up; powerLoss: boolean; whyNot?: string}> {
   const isOptional = powerLossOptional && !request.powerLoss
-  let whyNot = isOptional ? whyNoPowerLoss(request) : undefined
+  let whyNot = isOptional ? whyNoPowerLoss(request, powerLossOptional) : undefined
   if ((request.powerLoss || disk) && whyNot === undefined)
     try {
       return {up: await start(true), powerLoss: true}
@@ -25,7 +25,8 @@ export async function withDisks<Up>(
   return {up: await start(false), powerLoss: false, whyNot}
 }
 
-function whyNoPowerLoss(request: Request): string | undefined {
+function whyNoPowerLoss(request: Request, when: true | 'if-unsupported'): string | undefined {
+  if (when === 'if-unsupported') return contractOf(request).cannot['power-loss']
   if (request.cluster) return 'a named cluster loses power only with --power-loss'
   const {cannot, rules} = contractOf(request)
   const lacked = rules.createsBeforeFsync ? lackedForSync(rules, request.engineOptions?.properties ?? {}) : undefined
