@@ -5,7 +5,7 @@ import {bugReport} from './bug-report.ts'
 import {describeSchedule} from './describe.ts'
 import {labSource} from './lab-source.ts'
 import type {Runner, RunResult} from './runner.ts'
-import {shrink} from './shrink.ts'
+import {asExecuted, shrink} from './shrink.ts'
 import type {Symptom} from './symptoms.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
@@ -81,8 +81,8 @@ export class Finding {
   async reduce(o: ReduceOptions): Promise<void> {
     const untilMs = performance.now() + o.shrinkMs
     let attempts = 0
-    let last = this.#evidence
-    const smallest = await shrink(this.#testCase, {
+    let last: RunResult
+    await shrink(this.#testCase, {
       isOver: () => this.#runner.isInterrupted || performance.now() >= untilMs,
       fails: async candidate => {
         o.progress(`shrinking: ${this.#originalFaults} faults -> ${faultCount(this.#testCase)}, attempt ${++attempts}`)
@@ -90,11 +90,12 @@ export class Finding {
         return this.#symptomIn(last) !== undefined
       },
       improved: testCase => {
-        this.#testCase = testCase
+        this.#testCase = asExecuted(testCase, last.steps)
         this.#evidence = last
         this.#write()
       },
     })
+    const smallest = this.#testCase
     await this.#replay(smallest, o)
     const {failed, total} = this.#replays
     if (2 * failed >= total || o.shrinkMs === 0 || smallest.incidents.length === 0) return
