@@ -1,4 +1,4 @@
-import {copyFileSync, linkSync, lstatSync, readlinkSync, symlinkSync} from 'node:fs'
+import {copyFileSync, linkSync, lstatSync, mkdirSync, readlinkSync, symlinkSync} from 'node:fs'
 import {join} from 'node:path'
 import {COPIES, type NameChange} from './journal.ts'
 
@@ -23,6 +23,13 @@ export class RemovedFiles {
       else copyFileSync(kept, path)
       this.#copies.set(lstatSync(path).ino, {id, original: ino})
     }
+    return true
+  }
+
+  /** Puts back an empty directory. It gets a new inode, while earlier renames know it by `ino`. */
+  restoreDirectory(ino: number, path: string): true {
+    mkdirSync(path, {mode: 0o700})
+    this.#copies.set(lstatSync(path).ino, {id: ino, original: ino})
     return true
   }
 

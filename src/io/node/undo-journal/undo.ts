@@ -5,7 +5,6 @@ import {
   fstatSync,
   ftruncateSync,
   lstatSync,
-  mkdirSync,
   openSync,
   readSync,
   renameSync,
@@ -204,9 +203,12 @@ function undoNames(
     const there = lstatSync(full, {throwIfNoEntry: false})
     if (what === 'n') {
       const target = now(to!)
-      if (removed.inodeAt(join(root, target)) !== ino || there) continue
+      if (removed.inodeAt(join(root, target)) !== ino || there || !existsSync(dirname(full))) continue
       renameSync(join(root, target), full)
-      const isBack = removed.restore(change, replaced!, join(root, target))
+      const isBack =
+        replaced && lstatSync(full).isDirectory()
+          ? removed.restoreDirectory(replaced, join(root, target))
+          : removed.restore(change, replaced!, join(root, target))
       undone.push({path: target, bytes: 0, at: 0, what: isBack ? 'replacement' : 'name'})
     } else if (what === 'e') {
       const target = now(to!)
@@ -220,7 +222,7 @@ function undoNames(
       undone.push({path, bytes: there.isFile() ? there.size : 0, at: 0, what: isBack ? 'replacement' : 'name'})
     } else {
       if (there || !existsSync(dirname(full))) continue
-      if (what === 'd') mkdirSync(full, {mode: 0o700})
+      if (what === 'd') removed.restoreDirectory(ino, full)
       else if (!removed.restore(change, ino, full)) continue
       undone.push({path, bytes: 0, at: 0, what: 'removal'})
     }

@@ -63,6 +63,11 @@ const CALLS: Array<[name: string, code: string]> = [
   ['RENAME_EXCHANGE', `c('syscall', RENAMEAT2, -100, b'f', -100, b'full', 2); os.unlink('f/h')`],
   ['rename from outside over a file', `os.rename(ROOT + '.new', 'f')`],
   ['rename, unlink and a new file', `os.rename('f', 'e'); os.unlink('e'); os.write(rw('f', os.O_CREAT), b'new')`],
+  [
+    'a folder that is renamed, replaced and removed',
+    `os.mkdir('new'); os.rename('full/h', 'new/h'); os.rename('full', 'old'); os.rename('new', 'full'); os.rmdir('old'); os.unlink('f')`,
+  ],
+  ['rename of a folder over an empty one', `os.rename('full/h', 'h'); os.mkdir('new'); os.rename('new', 'full')`],
   ['a path relative to a descriptor', `os.unlink('h', dir_fd=os.open('full', os.O_RDONLY))`],
 ]
 
