@@ -112,6 +112,7 @@ describe('package', () => {
         'dist/node.mjs',
         'dist/certificates.mjs',
         'dist/patterns.mjs',
+        'dist/nats-client.mjs',
         'dist/avro.mjs',
         'dist/protobuf.mjs',
         'dist/engine.d.ts',
