@@ -20,8 +20,10 @@ describe('explore', () => {
     const args = ['--faults', 'kill', '--runs', '1', '--shrink-for', '0s', '--replays', '1', '--json']
     const {code, stdout} = await home.run(['explore', ...PLANTED, ...args])
     const {findings} = JSON.parse(stdout)
-    expect({code, findings}).toMatchObject({code: 1, findings: [{replays: {failed: 1, total: 1}}]})
-    expect(readdirSync(home.runs).filter(name => name !== 'latest')).toHaveLength(2)
+    // A replay counts only if it has the same worst symptom, and whether this bug crashes the node depends on timing.
+    expect({code, findings}).toMatchObject({code: 1, findings: [{replays: {total: 1}}]})
+    expect(readdirSync(home.runs).filter(name => name !== 'latest')).toHaveLength(1 + findings[0].replays.failed)
+    expect((await home.run(['verify', findings[0].lab, ...PLANTED, '--fail-fast'])).code).toBe(1)
     await home.ok('verify', findings[0].lab, '-n', '1')
   })
 
