@@ -152,14 +152,12 @@ export default lab(
       }
       await healed(cut, cluster.nodes)
       await cluster.topics()
-      await check(
-        'fault-happened',
-        'one-leader-a-term',
-        'term-never-falls',
-        'commit-never-falls',
-        'writes-go-on',
-        'same-topics',
-      )
+      // A single controller keeps its quorum, so there is no change of Raft state to check.
+      const raft =
+        cluster.controllers.length === 1
+          ? []
+          : (['one-leader-a-term', 'term-never-falls', 'commit-never-falls'] as const)
+      await check('fault-happened', ...raft, 'writes-go-on', 'same-topics')
     })
 
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
