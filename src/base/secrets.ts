@@ -5,8 +5,12 @@ export function isSecret(name: string): boolean {
   return /password|secret|credential|jaas|user\.info|(^|[._])(key|pass|token|seed)$/i.test(name)
 }
 
+export function withoutUrlPasswords(text: string, placeholder: string): string {
+  return text.replace(/(:\/\/[^/:@\s]+:)[^/@\s]+@/g, `$1${placeholder}@`)
+}
+
 export function redacted(name: string, value: string): string {
-  return isSecret(name) ? REDACTED : value.replace(/(:\/\/[^/:@\s]+:)[^/@\s]+@/g, `$1${REDACTED}@`)
+  return isSecret(name) ? REDACTED : withoutUrlPasswords(value, REDACTED)
 }
 
 /** The same for NAME=VALUE. */

@@ -1,6 +1,7 @@
 import {APP_STEPS, type AppStep} from '../../app/steps.ts'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {withoutUrlPasswords} from '../../base/secrets.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {withConfigFile} from '../../cli/app/config-file.ts'
 import {type AppFlags, appFlags, STEP_NAMES, withoutDefaults} from '../../cli/app/flags.ts'
@@ -103,5 +104,5 @@ function typed(flags: AppFlags): string {
     const unit = appFlags[name].helpValue === 'DUR' ? 'ms' : ''
     return [flags[name] ?? []].flat().flatMap(value => [`--${name}`, `${value}${unit}`])
   })
-  return words.map(word => shellWord(word.replace(/(:\/\/[^/:@\s]+:)[^/@\s]+@/g, '$1PASSWORD@'))).join(' ')
+  return words.map(word => shellWord(withoutUrlPasswords(word, 'PASSWORD'))).join(' ')
 }

@@ -107,7 +107,7 @@ export function serverProperties(node: EngineNode, release: string): string {
   for (const [name, value] of Object.entries(properties)) all[brokerName(name)] = value
   // Older releases refuse to advertise a controller. They find it through the voters.
   if (isOlder(release, '3.9')) {
-    all['advertised.listeners'] = (all['advertised.listeners'] ?? '').replace(/,?CONTROLLER:[^,]*/, '')
+    all['advertised.listeners'] = all['advertised.listeners'].replace(/,?CONTROLLER:[^,]*/, '')
     if (all['advertised.listeners'] === '') delete all['advertised.listeners']
   }
   return Object.entries(all)
@@ -125,12 +125,12 @@ const METADATA_ENTRY_BYTES = 128
 function logProperties(settings: NodeSettings): Record<string, string> {
   // At chronik's defaults, Kafka keeps its own.
   const isSet = (name: keyof NodeSettings): boolean => settings[name] !== DEFAULT_SETTINGS[name]
-  const isLow = (name: 'segment.ms'): boolean => settings[name] < DEFAULT_SETTINGS[name]
+  const rollsEarly = settings['segment.ms'] < DEFAULT_SETTINGS['segment.ms']
   const bytes = settings['segment.bytes']
   const properties: Record<string, number> = {'log.segment.bytes': Math.max(bytes, SEGMENT_BYTES_MIN)}
   for (const name of ['segment.ms', 'retention.ms', 'retention.bytes'] as const)
     if (isSet(name)) properties[brokerName(name)] = settings[name]
-  if (isLow('segment.ms')) properties['metadata.log.segment.ms'] = settings['segment.ms']
+  if (rollsEarly) properties['metadata.log.segment.ms'] = settings['segment.ms']
   // Kafka rejects smaller segments, so they roll by time instead.
   if (bytes < SEGMENT_BYTES_MIN)
     properties['log.roll.ms'] = Math.min(settings['segment.ms'], Math.ceil(bytes / BYTES_PER_MS))
@@ -138,7 +138,7 @@ function logProperties(settings: NodeSettings): Record<string, string> {
     properties['metadata.log.max.record.bytes.between.snapshots'] =
       settings['snapshot.interval.entries'] * METADATA_ENTRY_BYTES
     // Deletes the closed segments that the newest snapshot covers. KafkaRaftClient does so once a minute.
-    if (isLow('segment.ms')) properties['metadata.max.retention.bytes'] = 0
+    if (rollsEarly) properties['metadata.max.retention.bytes'] = 0
   }
   if (isSet('log.retention.check.interval.ms')) {
     properties['log.retention.check.interval.ms'] = settings['log.retention.check.interval.ms']

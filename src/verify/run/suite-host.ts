@@ -17,6 +17,7 @@ import {contractOf, maxNodesOf} from '../../engines/index.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import {given} from '../../io/node/given-time.ts'
 import {importUserModule} from '../../io/node/user-module.ts'
+import type {Address} from '../../io/ports.ts'
 import type {About} from '../../judge/evidence.ts'
 import {lostRecords} from '../../judge/promise/assess.ts'
 import {recordCounts} from '../../judge/record-counts.ts'
@@ -116,13 +117,14 @@ async function onCluster(
   /** Of a cluster of somebody's own, once it is held. */
   let made: MadeTopics | undefined
   const creates = (topic: string): void => made?.creates(topic)
+  const addresses = (): Address[] => brokersOf(labCluster.snapshot()).map(n => n.kafka)
   const topics: LabTopics = new LabTopics({
     clients,
     nodes: () => brokersOf(labCluster.snapshot()).flatMap(n => (n.state === 'up' ? [n.id] : [])),
     replicas: () => load.replicas,
     now,
     creates,
-    brokers: () => brokersOf(labCluster.snapshot()).map(n => n.kafka),
+    brokers: addresses,
     acks: request.acks,
     rate: request.rate,
     keep: order => book.topicOrder(order),
@@ -143,7 +145,7 @@ async function onCluster(
     signal,
     background: {
       topics,
-      addresses: () => brokersOf(labCluster.snapshot()).map(n => n.kafka),
+      addresses,
       askTopics: () => labCluster.topics(),
     },
     window: w => book.window(w),
