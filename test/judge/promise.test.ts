@@ -253,6 +253,23 @@ describe('a group offset that is missing for a while', () => {
   })
 })
 
+describe('the offset of a commit without a response, followed by the last commit', () => {
+  const group = 'g'
+  const unanswered = {do: 'commit', group, offset: 1, result: 'info'} as const
+  const last = {do: 'commit', group, offset: 2} as const
+  const older = () => written().did(11, unanswered).did(12, last)
+  const newer = () => written().did(11, last).did(12, unanswered)
+  const fetched = (incident: Incident, first: number, second: number) =>
+    incident.did(first, {do: 'committed', group, offset: 1}).did(second, {do: 'committed', group, offset: 2})
+  exception('H11', [
+    ['an older commit, without a fault', 'fail', fetched(older(), 25, 26)],
+    ['an older commit, 5 s after the coordinator moved', 'pass', fetched(older().reports(20, 2, elected), 25, 26)],
+    ['an older commit, 21 s after that', 'fail', fetched(older().reports(20, 2, elected), 41, 42)],
+    ['a newer commit, after the coordinator moved', 'fail', fetched(newer().reports(20, 2, elected), 25, 26)],
+    ['a newer commit, before the coordinator moved', 'pass', fetched(newer().reports(20, 2, elected), 15, 26)],
+  ])
+})
+
 describe('a transaction whose commit got no response', () => {
   const tx = {transaction: 'x', result: 'info', commitAskedAtMs: 12_000} as const
   const inDoubt = () =>

@@ -163,8 +163,10 @@ export class Permissions {
     if (!rules?.highWatermarkMayLag) return undefined
     if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later))
       return this.#about.lacks?.['kafka-protocol'] ? OWN_CLIENT_LAG : DOCUMENTED.highWatermark
-    if (kind === 'stale-group-offset' && this.#mayLag(this.#offsetsPartition(later), earlier, later))
-      return DOCUMENTED.groupOffset
+    // Each response contradicts the operation before it. The history does not always show which one is stale.
+    const lags = (response: Operation, at: number): boolean =>
+      at > 0 && this.#mayLag(this.#offsetsPartition(response), operations[at - 1], response)
+    if (kind === 'stale-group-offset' && operations.some(lags)) return DOCUMENTED.groupOffset
     if (kind === 'read-above-high-watermark' && this.#wasCommittedMeanwhile(key, offset, later))
       return DOCUMENTED.concurrentCommit
     return undefined
