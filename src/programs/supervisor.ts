@@ -2,7 +2,7 @@
 // detached. The engine options of the order come on standard input.
 
 import '../base/tuning/young-generation.ts'
-import {readFileSync} from 'node:fs'
+import {text} from 'node:stream/consumers'
 import {printUncaughtErrors} from '../base/source-lines.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
 import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
@@ -10,4 +10,5 @@ import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
 optimiseLater({forMs: 10_000})
 printUncaughtErrors()
 const order = JSON.parse(process.argv[2] ?? '') as SupervisorOrder
-void runSupervisor({...order, request: {...order.request, ...JSON.parse(readFileSync(0, 'utf8'))}})
+// The pipe is non-blocking, so a synchronous read fails if the command has not written yet.
+void text(process.stdin).then(options => runSupervisor({...order, request: {...order.request, ...JSON.parse(options)}}))
