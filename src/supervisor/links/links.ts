@@ -219,7 +219,8 @@ export class Links {
   async #probe(link: Link): Promise<LinkView> {
     const {from, to} = link
     const probed = await Promise.all(probes(link, this.#configs.get(to) as NodeConfig))
-    const faults = [...this.#holds.values()].filter(hold => concerns(hold, link)).map(hold => hold.fault)
+    const affects = (hold: LinkHold): boolean => concerns(hold, link) || (link.hasAnswers && has(hold, to, from))
+    const faults = [...this.#holds.values()].filter(affects).map(hold => hold.fault)
     return {from, to, ...inWords(probed), faults}
   }
 
