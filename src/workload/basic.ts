@@ -11,6 +11,8 @@ import type {Workload} from './workload.ts'
 const FETCH_WAIT_MS = 100
 const READ_EVERY_MS = 40
 const READ_RETRY_MS = 30
+/** Each read of a missing topic may open a connection. */
+const MISSING_RETRY_MS = 250
 const SEND_RETRY_MS = 20
 
 export interface BasicSpec {
@@ -125,8 +127,9 @@ export class BasicWorkload implements Workload {
         if (records.length > 0) from = records[records.length - 1].offset + 1
         await rest(READ_EVERY_MS)
       } catch (thrown) {
-        history.ended(read, 'info', classifyFailure(thrown).error)
-        await rest(READ_RETRY_MS)
+        const {error} = classifyFailure(thrown)
+        history.ended(read, 'info', error)
+        await rest(error === 'UNKNOWN_TOPIC_OR_PARTITION' ? MISSING_RETRY_MS : READ_RETRY_MS)
       }
     }
   }

@@ -98,10 +98,11 @@ export class LabBorder {
   #called(name: string, takes: Arguments, given: readonly unknown[], call: (args: unknown[]) => unknown): unknown {
     const why = misfit(takes, given)
     if (why !== undefined) throw refused(name, why)
-    const place = inPlace()
     try {
       const answer = call(given.map(value => this.#taken(name, value)))
       if (!isPromise(answer)) return this.#given(answer)
+      // A stack trace costs too much for the synchronous calls that labs poll.
+      const place = inPlace()
       const order: Order = {words: `${name}${place}`, awaited: false}
       this.#orders.push(order)
       const settled = (answer as Promise<unknown>).then(
@@ -112,7 +113,7 @@ export class LabBorder {
       )
       return new Awaitable(order, settled)
     } catch (error) {
-      throw placed(error, place)
+      throw placed(error, inPlace())
     }
   }
 
