@@ -88,6 +88,8 @@ export interface EngineContract {
    * writes.
    */
   bundled?: true
+  /** Its nodes use little CPU and memory, so `explore` runs more clusters in parallel. */
+  lightweight?: boolean
 }
 
 export interface EngineRules {

@@ -17,6 +17,7 @@ describe('scheduling', () => {
   it('default jobs follow the CPUs, the memory and the engine', () => {
     expect([0.25, 1, 2, 8].map(cpus => defaultJobs('bundled', cpus, 64 * GB))).toEqual([1, 1, 2, 8])
     expect([1, 2, 8].map(cpus => defaultJobs('other', cpus, 64 * GB))).toEqual([1, 1, 4])
+    expect([1, 2].map(cpus => defaultJobs('lightweight', cpus, 64 * GB))).toEqual([1, 3])
     expect(defaultJobs('bundled', 64, 2 * GB)).toBe(2)
   })
 

@@ -41,8 +41,6 @@ export function contractFor(definition: Definition): EngineContract {
       cutOffNodesMislead: true,
       leadsWithoutQuorum: true,
       catchesUpByIsr: !client || definition.partitions !== undefined,
-      // `LogClient.read` need not ask a quorum, so a deposed or a new leader may report an old end.
-      highWatermarkMayLag: client !== undefined,
       acksBeforeFsync: !isFsynced,
       ...rules,
     },

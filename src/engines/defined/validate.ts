@@ -96,6 +96,7 @@ const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-pag
     {
       metadataGroup: text,
       acknowledged: text,
+      lightweight: flag,
       rules: object({}, RULES),
       cannot: reasons,
       lacks: reasons,

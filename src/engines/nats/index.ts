@@ -11,6 +11,7 @@ export const natsDefinition = defineEngine({
   contract: {
     metadataGroup: `${META_GROUP}/0`,
     acknowledged: 'in the page caches of a majority of the replicas; with sync_interval=always fsynced there first',
+    lightweight: true,
     rules: {
       syncsOnlyWith: {name: 'sync_interval', brokerName: 'jetstream.sync_interval', value: 'always'},
       // The metadata log is a file store with the same interval (setupMetaGroup in jetstream_cluster.go).
@@ -18,6 +19,8 @@ export const natsDefinition = defineEngine({
       // An election starts after 4 to 9 s. A leader checks every 10 s whether a quorum has responded within 10 s.
       leaderWithinMs: 30_000,
       leadsWithoutQuorum: false,
+      // A node that leads, or sees no leader, reports its local end (jsStreamInfoRequest in jetstream_api.go).
+      highWatermarkMayLag: true,
     },
   },
   // A single server runs JetStream without Raft.

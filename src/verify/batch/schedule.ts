@@ -32,6 +32,8 @@ const OTHER_SECONDS = 7
 /** What one run needs. Suites are mostly CPU-bound, so more jobs than CPUs gain nothing. */
 const PER_JOB = {
   bundled: {cpus: 1, bytes: 2 ** 30},
+  /** These runs mostly wait for the broker's timeouts. */
+  lightweight: {cpus: 0.6, bytes: 2 ** 30},
   other: {cpus: 2, bytes: 2 * 2 ** 30},
 }
 

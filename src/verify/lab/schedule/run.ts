@@ -131,8 +131,7 @@ class ScheduleRun {
   }
 
   #isUnlisted(group: string, {readings}: ClusterState): boolean {
-    const {cluster} = this.#context
-    if (!cluster.has('partition-raft') && !cluster.has('kafka-protocol')) return false
+    if (!this.#context.cluster.has('partition-leaders')) return false
     return !readings.some(
       ({live}) =>
         live?.groups.some(g => g.group === group) || live?.partitions.some(p => `${p.topic}/${p.partition}` === group),
