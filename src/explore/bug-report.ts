@@ -20,8 +20,8 @@ interface Parts {
 export function bugReport(o: Parts): string {
   const {chronik, cluster, machine, steps} = o.report
   const {failed, total} = o.replays
-  const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings}).map(([name, value]) =>
-    codeSpan(`${name}=${value}`),
+  const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings}).map(
+    ([name, value]) => `${name}=${value}`,
   )
   const controllers = cluster?.controllers ? `, including ${counted(cluster.controllers, 'separate controller')}` : ''
   const sections = [
@@ -29,7 +29,7 @@ export function bugReport(o: Parts): string {
     '## Environment',
     [
       `- Broker: ${text([cluster?.engine, cluster?.release].filter(Boolean).join(' '))}, ${counted(cluster?.nodes ?? 0, 'node')} on one machine${controllers}`,
-      ...(settings.length > 0 ? [`- Settings: ${settings.join(', ')}`] : []),
+      ...(cluster?.warnings ?? []).map(warning => `- Unsafe setting: ${text(warning)}`),
       `- Workload: ${workload(o.testCase)}`,
       `- ${text(`${machine.platform} ${machine.arch}, ${counted(machine.cpus, 'CPU')}, chronik ${chronik}`)}`,
     ].join('\n'),
@@ -51,6 +51,7 @@ export function bugReport(o: Parts): string {
     `${total > 0 ? `It failed in ${failed} of ${counted(total, 'replay')}, each on a new cluster.` : 'It was not replayed.'} Save the lab below as ${codeSpan(`${o.name}.ts`)}, and run:`,
     codeBlock([o.command]),
     codeBlock(o.source.trimEnd().split('\n')),
+    ...(settings.length > 0 ? ['## Settings', codeBlock(settings)] : []),
   ]
   return `${sections.filter(Boolean).join('\n\n')}\n`
 }

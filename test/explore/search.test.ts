@@ -53,6 +53,15 @@ describe('search', () => {
     expect(readFileSync(join(outDir, 'lost-records-2.md'), 'utf8')).toContain('It failed in 5 of 5 replays')
   })
 
+  it("lists the broker's settings after the result, one per line", async () => {
+    const cluster = {settings: {'min.insync.replicas': '1', 'num.io.threads': '2'}, warnings: ['one copy']}
+    await searched(new FakeRunner(() => Object.assign(reportWith([LOST]), {cluster})), {runsMax: 1})
+    const [summary, settings] = readFileSync(join(outDir, 'lost-records.md'), 'utf8').split('## Settings')
+    expect(summary).toContain('- Unsafe setting: one copy')
+    expect(summary).not.toContain('num.io.threads')
+    expect(settings).toContain('\nmin.insync.replicas=1\nnum.io.threads=2\n')
+  })
+
   it('does not shrink one finding into another', async () => {
     const runner = new FakeRunner(testCase => reportWith([pauses(testCase) > 1 ? LOST : {check: 'P5'}]))
     const {findings} = await searched(runner)
