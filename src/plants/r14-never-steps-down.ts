@@ -1,5 +1,8 @@
 import type {Plant} from './plant.ts'
 
+/** With a stopped clock no lease expires. It is in the future, or healthy followers would leave the ISR. */
+const STOPPED_AT_MS = 2 ** 40
+
 /** Seen in KAFKA-15489 and consul#54. */
 export const r14: Plant = {
   id: 'R14',
@@ -8,5 +11,5 @@ export const r14: Plant = {
   caughtBy: 'L8',
   caughtInSim: ['L8', 'H10'],
   scenarios: ['isolated-leaders'],
-  parts: {group: {contact: {required: () => false, nowMs: () => 0}}},
+  parts: {group: {contact: {required: () => false, nowMs: () => STOPPED_AT_MS}}},
 }
