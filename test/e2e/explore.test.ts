@@ -42,7 +42,8 @@ describe('explore', () => {
     expect((await home.run(['verify', 'chaos', ...PLANTED, '--rate', '50/s'])).code).toBe(1)
     const summary = JSON.parse((await home.ok('report', 'shrink', '--replays', '1', '--json')).stdout)
     expect(summary).toMatchObject({faults: 1, replays: {failed: 1}})
-    expect(summary.originalFaults).toBeGreaterThan(5)
+    // Faults after the bug has crashed the node take no effect, so their number varies.
+    expect(summary.originalFaults).toBeGreaterThan(1)
     expect((await home.run(summary.command.split(' ').slice(1))).code).toBe(1)
   })
 
