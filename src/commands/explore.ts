@@ -30,7 +30,7 @@ export default class Explore extends BaseCommand {
     '[-e ENGINE] [--for DUR] [--faults LIST] [--seed S] [-j N] [--shard I/N] [--fail-fast] [--out DIR]'
   static override examples = [
     'chronik explore --engine kafka@3.9.1 --for 15m',
-    'chronik explore --plant ack-before-sync --fail-fast',
+    'chronik explore --plant acks-all-below-min-insync --fail-fast',
     'chronik explore --faults kill,partition --seed 5eed --shard 1/4',
   ]
   static override flags = {
