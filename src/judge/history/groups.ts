@@ -46,8 +46,8 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
       const earlier = told?.offset ?? -1
       if (right && told && earlier >= 0 && earlier !== answer && (ended.get(answer) ?? -1) < told.invokedAtMs) {
         const {number} = told
-        // When this response is the last commit, one of the two is stale, and nothing is lost. It may be the earlier one
-        // if that commit replaced its value.
+        // When this response is the last commit, one of the two is stale, and nothing is lost. It may be the earlier
+        // one if that commit replaced its value.
         const current = last?.offset === answer ? last : undefined
         const wasReplaced = current && commits.some(c => c.offset === earlier && c.invokedAtMs < current.invokedAtMs)
         anomalies.add(current ? 'stale-group-offset' : 'group-offset-regress', () => ({
