@@ -75,7 +75,8 @@ describe('transactions of three node programs', {timeout: 300_000}, () => {
     await move(first, '10')
     await killLeaderOf('out', 0)
     await first.commit()
-    expect(await offset()).toBe('10')
+    // The markers follow the EndTxn response, and this client does not ask for stable offsets.
+    await expect.poll(offset, {timeout: WITHIN_MS}).toBe('10')
 
     const second = await producer.transaction()
     await send(second, 'b')
@@ -120,8 +121,10 @@ describe('transactions of three node programs', {timeout: 300_000}, () => {
       await (message.value === '2' ? transaction.abort() : transaction.commit())
       if (message.value === '3') break
     }
-    const committed = await mover.listCommittedOffsets({topics: [{topic: 'from', partitions: [0]}]})
-    expect(committed.get('from')).toEqual([3n])
+    const committed = async () =>
+      (await mover.listCommittedOffsets({topics: [{topic: 'from', partitions: [0]}]})).get('from')
+    // This client does not ask for stable offsets either.
+    await expect.poll(committed, {timeout: WITHIN_MS}).toEqual([3n])
     await mover.close(true)
     await producer.close()
 
