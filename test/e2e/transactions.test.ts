@@ -88,6 +88,8 @@ describe('transactions of three node programs', {timeout: 300_000}, () => {
     const third = await producer.transaction()
     await send(third, 'c')
     await third.commit()
+    // The abort markers were written before the third transaction could begin.
+    expect(await offset()).toBe('10')
     await producer.disconnect()
     await admin.disconnect()
     expect(await read(false, 6)).toEqual(['a0', 'a1', 'a2', 'c0', 'c1', 'c2'])
