@@ -15,7 +15,7 @@ beforeEach(() => {
 })
 afterEach(() => home.remove())
 
-describe('explore', () => {
+describe('explore', {timeout: 600_000}, () => {
   it('finds a planted bug, and writes a lab that fails with it and passes without it', async () => {
     const args = ['--faults', 'kill', '--runs', '1', '--shrink-for', '0s', '--replays', '1', '--json']
     const {code, stdout} = await home.run(['explore', ...PLANTED, ...args])

@@ -17,7 +17,8 @@ const why = asked
     : ` (skipped: ${there.missing} chronik engine install kafka)`
   : ' (skipped: npm run test:long -- --part kafka)'
 
-describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () => {
+// Most of a suite's time goes to starting JVMs, which takes several times as long on a busy machine.
+describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 1_200_000}, () => {
   let home: Home
   beforeAll(() => {
     home = new Home()
@@ -43,15 +44,13 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 240_000}, () =>
     expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
   })
 
-  it('verify transactions passes: the leaders of its partitions are found', {timeout: 1_200_000}, async () => {
+  it('verify transactions passes: the leaders of its partitions are found', async () => {
     const run = await chronik('verify', 'transactions', '--engine', 'kafka')
     expect(run.stdout).toMatch(/late EndTxn, old protocol +hazard.*\nPASS .*late EndTxn, KIP-890/)
     expect(run.code, run.stdout).toBe(0)
   })
 
-  it('verify power-loss: what was acknowledged is lost when all lose their power, unless it was synced', {
-    timeout: 600_000,
-  }, async () => {
+  it('verify power-loss: what was acknowledged is lost when all lose their power, unless it was synced', async () => {
     const out = join(home.dir, 'power-loss')
     const run = await chronik('verify', 'power-loss', '--engine', 'kafka', '--out', out)
     // All of them, unless the machine was so slow that the system had written some back.
