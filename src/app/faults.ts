@@ -1,5 +1,7 @@
 // Faults of the service's instances, and of the network between them and the brokers.
 import {given} from '../io/node/given-time.ts'
+import {accountsOf} from '../judge/app/account.ts'
+import {isCommittedEarly} from '../judge/app/checks.ts'
 import {DONE_ROWS} from '../judge/app/evidence.ts'
 import {joined} from './readiness.ts'
 import type {Session} from './session.ts'
@@ -9,6 +11,8 @@ const MOMENT_MS = 1_500
 /** The default `auto.commit.interval.ms`, with a margin. */
 const AUTO_COMMIT_MS = 6_000
 const TAKEOVER_MS = 15_000
+/** For how long writes are held between two releases. A commit that does not wait for them comes sooner. */
+const HOLD_MS = 100
 
 export async function add(session: Session, instance: number): Promise<void> {
   await session.service.start(instance)
@@ -18,7 +22,7 @@ export async function add(session: Session, instance: number): Promise<void> {
 
 /**
  * Kills an instance at its next commit. `before` drops the commit, so that finished work is delivered again. `after`
- * blocks its writes and lets the commit through, so that work which it commits too early is lost.
+ * holds its writes and lets the commit through, so that work which it commits too early is lost.
  */
 export async function crash(session: Session, instance: number, moment: CommitMoment): Promise<void> {
   const {progress, seen, service, spec, witness} = session
@@ -31,22 +35,31 @@ export async function crash(session: Session, instance: number, moment: CommitMo
   const [writes, reads] = [seen.writes.length, seen.reads.length]
   const hasWritten = (): boolean => seen.writes.slice(writes).some(w => w.instance === instance)
   const hasRead = (): boolean => seen.reads.slice(reads).some(r => r.instance === instance)
-  const blockedAtMs = given.now()
+  let heldSinceMs = given.now()
   let isFrozen = false
-  running.proxy.blocksWrites = moment === 'after' && seen.source !== 'none'
+  running.proxy.holdsWrites = moment === 'after' && seen.source !== 'none'
   witness.onCommit = (who, now) => {
     if (who !== instance || now !== moment) return
-    if (moment === 'after' && isTransparent && !progress.isExposed(instance, blockedAtMs)) return
+    if (moment === 'after' && isTransparent && !progress.isExposed(instance, heldSinceMs)) return
     // Cut first: the request or response that is being reported must not be delivered.
     running.proxy.cut()
     running.process.freeze()
     isFrozen = true
   }
-  const isDue = (): boolean => isFrozen || (moment === 'after' && progress.isExposed(instance, blockedAtMs))
+  const isDue = (): boolean => isFrozen || (moment === 'after' && progress.isExposed(instance, heldSinceMs))
   await session.whileWorking(() => isDue() || hasRead() || hasWritten(), TAKEOVER_MS)
-  if (commitLagMs === undefined) await session.until(isDue, MOMENT_MS)
-  else if (moment === 'before') await session.whileWorking(isDue, spec.standsMs)
-  else await session.until(isDue, commitWaitMs(session, commitLagMs))
+  const waitMs = commitLagMs === undefined ? MOMENT_MS : commitWaitMs(session, commitLagMs)
+  if (moment === 'before' && commitLagMs !== undefined) await session.whileWorking(isDue, spec.standsMs)
+  else await session.until(isDue, waitMs)
+  if (running.proxy.hasHeldWrites) {
+    // It is waiting for one of its writes, but may not wait for all. Repeated releases let it reach its commit.
+    const moreMs = accountsOf(seen).some(isCommittedEarly) ? TAKEOVER_MS : 0
+    for (const endMs = given.now() + waitMs + moreMs; !isDue() && given.now() < endMs; ) {
+      heldSinceMs = given.now()
+      running.proxy.releaseWrites()
+      await session.until(isDue, HOLD_MS)
+    }
+  }
   witness.onCommit = undefined
   await kill(session, instance)
 }

@@ -17,13 +17,15 @@ export class InstanceProxy implements Listener {
   readonly #addresses = new Map<number, Address>()
   readonly #ports: Array<{close(): unknown}> = []
   readonly #sockets = new Set<net.Socket>()
+  /** The functions that forward the held requests, by connection. */
+  readonly #held = new Map<net.Socket, Array<() => void>>()
   readonly asked: Listener['asked']
   #isCut = false
   #delayMs = 0
   /** Produce requests get NOT_ENOUGH_REPLICAS. */
   refusesWrites = false
-  /** A connection delivers nothing from its next produce request on. For an instance that is about to be killed. */
-  blocksWrites = false
+  /** A connection holds its next produce request and all that follow it, until `releaseWrites`. */
+  holdsWrites = false
   /** The next produce response is dropped and its connection closed; then this is called, once. */
   onResponseLost: (() => void) | undefined
 
@@ -72,13 +74,24 @@ export class InstanceProxy implements Listener {
     this.#delayMs = delayMs
   }
 
+  get hasHeldWrites(): boolean {
+    return this.#held.size > 0
+  }
+
+  /** Forwards the requests that are held now. Later writes are held again. */
+  releaseWrites(): void {
+    for (const requests of this.#held.values()) for (const forward of requests) forward()
+    this.#held.clear()
+  }
+
   /** Ends every fault. Connections that may have lost a frame are closed. */
   heal(): void {
-    if (this.#isCut || this.blocksWrites) for (const socket of this.#sockets) socket.destroy()
+    if (this.#isCut) for (const socket of this.#sockets) socket.destroy()
+    this.releaseWrites()
     this.#isCut = false
     this.#delayMs = 0
     this.refusesWrites = false
-    this.blocksWrites = false
+    this.holdsWrites = false
     this.onResponseLost = undefined
   }
 
@@ -90,11 +103,10 @@ export class InstanceProxy implements Listener {
   #connect(client: net.Socket, address: Address, port?: BrokerPort): void {
     const broker = net.connect({...address, noDelay: true})
     const conversation = new Conversation(this)
-    let isBlocked = false
     this.#pass(client, broker, frame => {
-      isBlocked ||= this.blocksWrites && viewOf(frame).getInt16(0) === PRODUCE
-      const request = understood(frame, () => conversation.request(frame))
-      return isBlocked ? undefined : request
+      if (this.holdsWrites && viewOf(frame).getInt16(0) === PRODUCE && !this.#held.has(client))
+        this.#held.set(client, [])
+      return understood(frame, () => conversation.request(frame))
     })
     this.#pass(broker, client, frame => {
       if (!this.onResponseLost || !conversation.answersWrite(frame))
@@ -128,7 +140,10 @@ export class InstanceProxy implements Listener {
         if (whole.length < LENGTH_BYTES + 4) from.destroy()
         if (this.#isCut || from.destroyed || to.destroyed) return
         const frame = read(whole.subarray(LENGTH_BYTES))
-        if (frame && !this.#isCut) this.#send(from, to, frame, delayed)
+        if (!frame || this.#isCut) return
+        const held = this.#held.get(from)
+        if (held) held.push(() => this.#send(from, to, frame, delayed))
+        else this.#send(from, to, frame, delayed)
       },
       bytes: () => from.destroy(),
     })

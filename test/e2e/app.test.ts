@@ -69,6 +69,13 @@ describe('programs on trial', {timeout: 400_000}, () => {
     expect(stdout).toContain(cause)
   })
 
+  it('a service that waits for only some of its writes is caught', {tags: 'long'}, async () => {
+    const flags = ['--output', 'audit', '--duplicates', 'allowed', '--steps', 'crash', '--within', '15s']
+    const {stdout} = await trial(['node', 'test/e2e/programs/half-awaited.js'], ...flags)
+    expect(stdout).toMatch(/^FAIL .*every input has its output.*\n.*missing from invoices/m)
+    expect(stdout).toContain('committed before the output is acknowledged')
+  })
+
   it('an instance that stops consuming is reported, although the other takes over', {tags: 'long'}, async () => {
     const flags = ['--duplicates', 'allowed', '--steps', 'sleep,again', '--within', '15s']
     const {stdout} = await trial(['node', 'test/e2e/programs/gives-up.js'], ...flags)

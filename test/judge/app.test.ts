@@ -79,6 +79,18 @@ describe('checks of a service with inputs', () => {
     expect(risksOf(seen)).toEqual([expect.stringContaining('The step crash tests')])
   })
 
+  it.each([
+    [102, 1, 'No kill hit that moment'],
+    [103.5, 1, 'at that moment lost none'],
+    [103.5, 2, 'No kill hit that moment'],
+    [900, 1, 'No kill hit that moment'],
+  ])('an early commit at 103 ms, and a kill at %s ms of instance %s: %s', (atMs, instance, text) => {
+    const seen = faultFree()
+    seen.commits[0].askedAtMs = 103
+    seen.faults.push({text: 'killed', atMs, instance, isKill: true})
+    expect(risksOf(seen)).toEqual([expect.stringContaining(text)])
+  })
+
   it('another group of the program, which writes nothing and is sooner, says nothing of the one that writes', () => {
     const seen = faultFree()
     for (const {askedAtMs, offset} of [...seen.commits])

@@ -1,8 +1,8 @@
 import {formatCount} from '../../base/units.ts'
-import {accountsOf, missingOn} from './account.ts'
+import {type Account, accountsOf, lacksWrites, missingOn} from './account.ts'
 import {judgedTopics} from './baseline.ts'
 import {isCommittedEarly} from './checks.ts'
-import {type AppEvidence, DONE_ROWS, type Write} from './evidence.ts'
+import {type AppEvidence, type AppFault, DONE_ROWS, type Write} from './evidence.ts'
 
 /** Risks that the service's requests show, whether or not a fault turned them into harm. */
 export function risksOf(seen: AppEvidence): string[] {
@@ -16,14 +16,24 @@ export function risksOf(seen: AppEvidence): string[] {
   report(w => w.acks !== 0 && !w.idempotent, 'without idempotence, so a retry can duplicate records (step retry)')
   const early = accountsOf(seen).filter(isCommittedEarly)
   if (early.length > 0 && early.every(a => missingOn(a) === undefined)) {
-    const outcome = seen.faults.some(f => f.isKill)
-      ? 'Killing an instance lost none of them'
-      : 'The step crash tests whether that loses them'
+    const kills = seen.faults.filter(f => f.isKill)
+    const outcome =
+      kills.length === 0
+        ? 'The step crash tests whether that loses them'
+        : kills.some(kill => early.some(account => isBeforeOutput(kill, account)))
+          ? 'Killing an instance at that moment lost none of them'
+          : 'No kill hit that moment, so a crash may still lose them'
     risks.push(
       `Risk: ${formatCount(early.length)} inputs were committed before their outputs were acknowledged. ${outcome}.`,
     )
   }
   return risks
+}
+
+/** Was the instance killed between its commit of this input and the acknowledgement of the output? */
+function isBeforeOutput({atMs, instance}: AppFault, account: Account): boolean {
+  const commit = account.doneBy
+  return commit !== undefined && commit.instance === instance && commit.askedAtMs <= atMs && lacksWrites(account, atMs)
 }
 
 /** What the run could not observe, and a PASS therefore does not cover. */
