@@ -200,7 +200,9 @@ describe('a high watermark that falls', () => {
     ['19 s after an election', 'pass', falls(seen().reports(20, 2, elected), 39)],
     ['21 s after it', 'fail', falls(seen().reports(20, 2, elected), 41)],
     ['21 s after it, below the minimum ISR', 'pass', falls(seen().reports(20, 2, {...elected, isr: [2]}), 41)],
-    ['after the new leader had caught up', 'fail', falls(seen().reports(20, 2, elected).read(21, ['a']), 22)],
+    ['after the former leader still reported it', 'pass', falls(seen().reports(20, 2, elected).read(21, ['a']), 22)],
+    ['21 s after an election, despite that', 'fail', falls(seen().reports(20, 2, elected).read(21, ['a']), 41)],
+    ['after the new leader had caught up', 'fail', falls(seen().reports(20, 2, elected).read(23, ['a']), 24)],
     ['while the former leader is cut off', 'pass', falls(seen().fault(5, 'partition', [1]), 60)],
     ['after that cut has ended', 'fail', falls(seen().fault(5, 'partition', [1], {forMs: 2_000}), 60)],
   ])

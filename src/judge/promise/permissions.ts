@@ -35,6 +35,11 @@ const FOLLOWS_LOSS: ReadonlySet<AnomalyKind> = new Set([
 
 /** The default of `log.flush.start.offset.checkpoint.interval.ms`. */
 const LOG_START_CHECKPOINT_MS = 60_000
+/**
+ * A former leader serves reads as a follower, and keeps its high watermark until its first fetch succeeds
+ * (UnifiedLog.maybeUpdateHighWatermark). That may take one `replica.fetch.backoff.ms`, 1 s by default.
+ */
+const FIRST_FETCH_MS = 2_000
 
 /** Sources are those of Apache Kafka 4.3.1; docs/promises.md explains each. */
 const DOCUMENTED = {
@@ -161,7 +166,7 @@ export class Permissions {
         ? DOCUMENTED.logStart
         : undefined
     if (!rules?.highWatermarkMayLag) return undefined
-    if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later))
+    if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later, FIRST_FETCH_MS))
       return this.#about.lacks?.['kafka-protocol'] ? OWN_CLIENT_LAG : DOCUMENTED.highWatermark
     // Each response contradicts the operation before it. The history does not always show which one is stale.
     const lags = (response: Operation, at: number): boolean =>
@@ -175,12 +180,16 @@ export class Permissions {
   /**
    * A new leader's high watermark lags until its followers have fetched, which it gets the time of an election for; it
    * does not advance at all below the minimum ISR. A deposed leader responds until it learns of its successor.
+   * An election also counts if it was observed up to `sinceMs` before the earlier operation.
    */
-  #mayLag(partition: GroupName, earlier: Operation, stale: Operation): boolean {
+  #mayLag(partition: GroupName, earlier: Operation, stale: Operation, sinceMs = 0): boolean {
     const timeline = this.#timeline(partition)
     const isUnderMinIsr = timeline.inSyncAt(stale.invokedAtMs) < this.requiredCopies(timeline.replicas.length)
     const recently = isUnderMinIsr ? -Infinity : stale.invokedAtMs - this.#about.leaderWithinMs
-    return timeline.leaderDisturbed({fromMs: Math.max(earlier.invokedAtMs, recently), toMs: endedAt(stale)})
+    const from = (ms: number): Period => ({fromMs: Math.max(ms, recently), toMs: endedAt(stale)})
+    return (
+      timeline.leaderDisturbed(from(earlier.invokedAtMs)) || timeline.sawElection(from(earlier.invokedAtMs - sinceMs))
+    )
   }
 
   /** The high watermark did pass the record during that fetch if the next fetch reports it above the record. */
