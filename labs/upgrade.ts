@@ -1,8 +1,17 @@
 // A rolling upgrade under load, with a crash while the cluster runs both releases.
-import {HISTORY_CHECKS, lab, type NodeHandle, TRANSACTION_CHECKS} from 'chronik/lab'
+import {type ClusterState, HISTORY_CHECKS, lab, type NodeHandle, TRANSACTION_CHECKS} from 'chronik/lab'
 
 const WRITES = 40
 const COMMITS = 5
+const PARTITIONS = 3
+const MIXED = 'leaders on both releases'
+const COORDINATOR_TOPICS = ['__consumer_offsets', '__transaction_state']
+
+/** The leader of such a partition is a group or transaction coordinator. */
+function coordinatorPartitions({readings}: ClusterState): string[] {
+  const all = readings.flatMap(({live}) => live?.partitions ?? [])
+  return [...new Set(all.filter(p => COORDINATOR_TOPICS.includes(p.topic)).map(p => `${p.topic}/${p.partition}`))]
+}
 
 export default lab(
   {
@@ -32,14 +41,41 @@ export default lab(
         await cluster.act({do: 'start', who: {nodes: [node.id]}, patienceMs: 0, upgrade: true})
         await cluster.until(node.caughtUp, within)
         // A restarted broker leads nothing, so the new release would serve no client until the end.
-        if (cluster.brokers.includes(node)) await logs.transferLeadership(load.group(at % 3), node.id, within)
+        if (cluster.brokers.includes(node)) await logs.transferLeadership(load.group(at % PARTITIONS), node.id, within)
         await clientsContinue(`after the upgrade of n${node.id}`)
       })
+
+    /** Moves each leadership to one of these nodes, if the partition has a replica there. */
+    const leadFrom = async (nodes: NodeHandle[], groups: string[]): Promise<boolean> => {
+      const move = async (group: string): Promise<boolean | undefined> => {
+        const replica = (await cluster.replicas(group)).find(node => nodes.includes(node))
+        return replica && logs.transferLeadership(group, replica.id, within)
+      }
+      const moved = await Promise.all(groups.map(move))
+      return moved.includes(true) && !moved.includes(false)
+    }
+
+    /** Coordinators send requests to partition leaders. Restarts alone tend to leave both on the same release. */
+    const mixReleases = async (upgraded: NodeHandle[], old: NodeHandle[]): Promise<void> => {
+      const coordinated = await cluster.until(coordinatorPartitions, within)
+      if (coordinated.length === 0) return void check.notApplicable(MIXED, 'the brokers report no coordinator topic')
+      const written = new Set(Array.from({length: PARTITIONS}, (_, partition) => load.group(partition)))
+      if (hasTransactions)
+        await load.before('commit', async ({writesTo}) => writesTo.map(group => written.add(group)), within)
+      for (const [coordinators, leaders, what] of [
+        [old, upgraded, 'with old coordinators and new leaders'],
+        [upgraded, old, 'with new coordinators and old leaders'],
+      ] as const) {
+        const isMoved = await Promise.all([leadFrom(coordinators, coordinated), leadFrom(leaders, [...written])])
+        if (isMoved.every(Boolean)) await clientsContinue(what)
+        else check.that(`clients continue ${what}`, undefined, {seen: 'the leaderships could not be moved'})
+      }
+    }
 
     await load.start({
       acks: cluster.acks,
       rate: 150,
-      partitions: 3,
+      partitions: PARTITIONS,
       idempotent: true,
       groups: 1,
       transactions: 2,
@@ -54,6 +90,8 @@ export default lab(
     for (const [at, node] of order.entries()) {
       await upgrade(node, at)
       if (at + 1 !== halfway) continue
+      if (halfway < order.length)
+        await step({title: MIXED, needs: ['groups']}, () => mixReleases(order.slice(0, halfway), order.slice(halfway)))
       await step('nodes killed halfway', async () => {
         // One of each release.
         for (const victim of order.slice(at, at + 2)) {

@@ -78,6 +78,15 @@ describe('Apache Kafka', () => {
     await shows('transactions -e kafka@3.5.1', 1, /^FAIL .*hanging transaction/m)
   })
 
+  it('a rolling upgrade: KAFKA-20322', async () => {
+    await shows(
+      'upgrade -e kafka@4.1.1 --to kafka@4.2.0',
+      1,
+      /^FAIL .*committed with new coordinators and old leaders/m,
+    )
+    await passes('upgrade -e kafka@4.1.1 --to kafka@4.2.1')
+  })
+
   it('a damaged old segment', async () => {
     await shows('storage -e kafka@4.3.1', 1, /^FAIL +\d+ +.*(truncated|deleted|missing)/m)
   })
