@@ -6,7 +6,10 @@ import {cpusAllowed} from './src/io/node/cpus-allowed.ts'
 const LONG = Object.values(PARTS).flatMap(part => part.files ?? [])
 const E2E = ['test/e2e/**/*.test.ts']
 /** These keep no global state, so they can share a worker's loaded and optimised modules. */
-const PURE = ['test/{sim,raft,wal,broker,client,formats,fuzz,inspect,judge,plants}/**/*.test.ts']
+const PURE = [
+  'test/{client,formats,fuzz,inspect,judge}/**/*.test.ts',
+  'test/embedded/{sim,raft,wal,broker,plants}/**/*.test.ts',
+]
 
 export default defineConfig({
   test: {

@@ -4,9 +4,9 @@
 import {EMPTY} from '../../src/base/bytes.ts'
 import type {Index, Term} from '../../src/base/ids.ts'
 import {SeededRandom} from '../../src/base/random.ts'
+import {createRawNode} from '../../src/embedded/raft/raw-node.ts'
+import type {Message, RaftStorage, RawNode} from '../../src/embedded/raft/types.ts'
 import {type ConfState, type Entry, entrySize, type HardState, type Snapshot} from '../../src/formats/eraftpb.ts'
-import {createRawNode} from '../../src/raft/raw-node.ts'
-import type {Message, RaftStorage, RawNode} from '../../src/raft/types.ts'
 
 const CONF: ConfState = {voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false}
 /** Entries kept behind the newest: a log that only grew would measure the memory. */

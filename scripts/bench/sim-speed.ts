@@ -1,8 +1,8 @@
 // What bench-sim measures, in a process of its own; prints one JSON line.
 // Usage: sim-speed.ts seeds WORKER_PROGRAM WORKERS FROM TO [SCENARIO] | sim-speed.ts bare EVENTS
-import {Pool} from '../../src/sim/pool.ts'
-import type {Task, TaskDone} from '../../src/sim/task.ts'
-import {World} from '../../src/sim/world.ts'
+import {Pool} from '../../src/embedded/sim/pool.ts'
+import type {Task, TaskDone} from '../../src/embedded/sim/task.ts'
+import {World} from '../../src/embedded/sim/world.ts'
 
 /** Runs before the measured ones, for each worker: code is compiled while it runs. */
 const WARM = 3

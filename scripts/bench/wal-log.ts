@@ -2,10 +2,10 @@
 // DIR` (as `recover`, and no sidecar stands for anything). Prints one line of JSON.
 import {closeSync, fdatasync, openSync, statSync, write} from 'node:fs'
 import {join} from 'node:path'
-import {NodeDisk} from '../../src/io/node/disk.ts'
-import {openGroupLog} from '../../src/wal/group-log.ts'
-import {TailBudget} from '../../src/wal/tail-cache.ts'
-import type {GroupLog} from '../../src/wal/types.ts'
+import {NodeDisk} from '../../src/embedded/io/node/disk.ts'
+import {openGroupLog} from '../../src/embedded/wal/group-log.ts'
+import {TailBudget} from '../../src/embedded/wal/tail-cache.ts'
+import type {GroupLog} from '../../src/embedded/wal/types.ts'
 import {logOptions} from '../conformance/by-recovery.ts'
 
 const [what, dir, megabytes] = process.argv.slice(2)

@@ -1,6 +1,6 @@
 import {cpSync, existsSync, mkdirSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
-import {NodeDisk} from '../../src/io/node/disk.ts'
+import {NodeDisk} from '../../src/embedded/io/node/disk.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {byInspect} from './by-inspect.ts'
 import {byRecovery, logOptions} from './by-recovery.ts'

@@ -1,6 +1,6 @@
-import {CONTROLS} from '../../src/plants/controls.ts'
-import {PLANTS} from '../../src/plants/index.ts'
-import {namedFor} from '../../src/sim/task.ts'
+import {CONTROLS} from '../../src/embedded/plants/controls.ts'
+import {PLANTS} from '../../src/embedded/plants/index.ts'
+import {namedFor} from '../../src/embedded/sim/task.ts'
 import {SOUGHT} from '../../src/verify/run/sought.ts'
 import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 

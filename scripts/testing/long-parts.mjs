@@ -11,20 +11,20 @@
 export const PARTS = {
   sweep: {
     about: '500 simulator seeds, determinism, every planted bug',
-    files: ['test/sim/seeds.test.ts'],
-    repeats: ['test/sim/many-seeds.test.ts'],
+    files: ['test/embedded/sim/seeds.test.ts'],
+    repeats: ['test/embedded/sim/many-seeds.test.ts'],
     env: {CHRONIK_SIM_SEEDS: '500'},
   },
   variants: {about: 'tests tagged "long": more sizes, seeds and suites'},
   releases: {about: 'clusters, runs and labs of old releases', files: ['test/e2e/compat.test.ts']},
   images: {
     about: '500,000 crash images of a log',
-    repeats: ['test/wal/crash-images.test.ts'],
+    repeats: ['test/embedded/wal/crash-images.test.ts'],
     env: {CHRONIK_CRASH_IMAGES: '500000', CHRONIK_RECOVERY_CRASHES: '50000'},
   },
   fuzz: {
     about: '2,000,000 corrupt inputs for the decoders',
-    repeats: ['test/fuzz/', 'test/broker/kafka/fuzz.test.ts'],
+    repeats: ['test/fuzz/', 'test/embedded/broker/kafka/fuzz.test.ts'],
     env: {CHRONIK_FUZZ: '2000000'},
   },
   install: {

@@ -12,9 +12,9 @@ import {reachedText} from '../cli/render/sim-reached.ts'
 import {selfTestFailed, selfTestText} from '../cli/render/sim-self-test.ts'
 import {painted} from '../cli/terminal.ts'
 import {readUserJson} from '../cli/user-file.ts'
-import type {Pool} from '../sim/pool.ts'
-import type {Schedule} from '../sim/schedule.ts'
-import type {Task, TaskDone} from '../sim/task.ts'
+import type {Pool} from '../embedded/sim/pool.ts'
+import type {Schedule} from '../embedded/sim/schedule.ts'
+import type {Task, TaskDone} from '../embedded/sim/task.ts'
 import {plantNamed} from '../verify/run/plants.ts'
 
 const SEEDS = 20
@@ -72,7 +72,7 @@ export default class Sim extends BaseCommand {
         if (flags[other])
           throw new UsageError(`--self-test and --${other} cannot be combined`, 'chronik sim --self-test')
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
-    const {ALL_SCENARIOS, faultKinds} = await import('../sim/aimed-scenarios.ts')
+    const {ALL_SCENARIOS, faultKinds} = await import('../embedded/sim/aimed-scenarios.ts')
     const faults = flags.faults?.split(',')
     const kinds = faultKinds()
     for (const kind of faults ?? [])
@@ -93,7 +93,7 @@ export default class Sim extends BaseCommand {
       ...(flags.scenario === undefined ? {} : {scenario: flags.scenario}),
       ...(plant === undefined ? {} : {plant}),
     }
-    const {Pool} = await import('../sim/pool.ts')
+    const {Pool} = await import('../embedded/sim/pool.ts')
     const pool = new Pool(programPath('sim-worker'), flags.workers ?? availableParallelism())
     try {
       if (flags['self-test']) return await this.#selfTest(pool, plant, flags.for ?? SELF_TEST_MS)
@@ -149,7 +149,7 @@ export default class Sim extends BaseCommand {
     })
     if (!this.asJson) {
       if (failed) this.#verdict(failed)
-      const {faultKinds} = await import('../sim/aimed-scenarios.ts')
+      const {faultKinds} = await import('../embedded/sim/aimed-scenarios.ts')
       const {scenario, plant, faults} = about
       this.#figures(all, performance.now() - begun, scenario || plant ? [] : (faults ?? faultKinds()))
     }
@@ -158,8 +158,8 @@ export default class Sim extends BaseCommand {
   }
 
   async #selfTest(pool: Pool, plant: string | undefined, forMs: number): Promise<ExitCode> {
-    const {selfTest} = await import('../sim/self-test.ts')
-    const {SIM_CHECKS} = await import('../sim/checks.ts')
+    const {selfTest} = await import('../embedded/sim/self-test.ts')
+    const {SIM_CHECKS} = await import('../embedded/sim/checks.ts')
     const about = {forMs, seedsMax: PLANT_SEEDS, controlSeeds: CONTROL_SEEDS, ...(plant === undefined ? {} : {plant})}
     const result = await selfTest(pool, about, text => this.note(text))
     if (this.asJson) {
@@ -196,7 +196,7 @@ export default class Sim extends BaseCommand {
   }
 
   async #shrink(pool: Pool, task: Omit<Task, 'number'>, done: TaskDone): Promise<void> {
-    const {shrink} = await import('../sim/shrink.ts')
+    const {shrink} = await import('../embedded/sim/shrink.ts')
     const check = done.violations.at(-1)?.check as string
     let runs = 0
     const fails = async (schedule: Schedule): Promise<boolean> => {
@@ -250,7 +250,7 @@ function range(text: string): [number, number] {
 
 async function read(path: string): Promise<Schedule> {
   const found = readUserJson(path)
-  const {checkedSchedule} = await import('../sim/schedule-file.ts')
+  const {checkedSchedule} = await import('../embedded/sim/schedule-file.ts')
   const schedule = checkedSchedule(found)
   if ('format' in schedule) return schedule
   const {known = [], text, typed} = schedule

@@ -1,8 +1,8 @@
 // A broker with a known bug, or with a harmless change: `node dist/node-planted.cjs CONFIG_FILE NAME`. `--list` says
 // which bugs there are, `--list-all` the harmless changes besides, an object a line.
 import '../base/tuning/young-generation.ts'
-import {CONTROLS} from '../plants/controls.ts'
-import {PLANTS, planted, plantOf} from '../plants/index.ts'
+import {CONTROLS} from '../embedded/plants/controls.ts'
+import {PLANTS, planted, plantOf} from '../embedded/plants/index.ts'
 import {startNodeProgram} from './shared/node-process.ts'
 
 const [, , first, name = ''] = process.argv

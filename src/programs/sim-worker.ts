@@ -2,8 +2,8 @@
 import {parentPort, workerData} from 'node:worker_threads'
 import {messageOf} from '../base/errors.ts'
 import {withSourceLines} from '../base/source-lines.ts'
-import type {FromWorker, WorkerData} from '../sim/pool.ts'
-import {runTask, type Task} from '../sim/task.ts'
+import type {FromWorker, WorkerData} from '../embedded/sim/pool.ts'
+import {runTask, type Task} from '../embedded/sim/task.ts'
 
 const LINES_A_MESSAGE = 1_000
 

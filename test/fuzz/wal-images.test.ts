@@ -6,9 +6,9 @@ import {byRecovery, logOptions} from '../../scripts/conformance/by-recovery.ts'
 import {differences} from '../../scripts/conformance/compare.ts'
 import {imagesBelow, readExpected} from '../../scripts/conformance/image.ts'
 import {SeededRandom} from '../../src/base/random.ts'
+import {viewOf} from '../embedded/wal/group-images.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {MemoryDisk} from '../helpers/memory-disk.ts'
-import {viewOf} from '../wal/group-images.ts'
 import {FUZZ_RUNS, mutated, withRightCrcs} from './mutate.ts'
 
 const SEED = 20_301

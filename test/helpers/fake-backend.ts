@@ -1,5 +1,6 @@
 import type {NodeId, Offset, Term} from '../../src/base/ids.ts'
 import {SeededRandom} from '../../src/base/random.ts'
+import {DEFAULT_SETTINGS, type NodeSettings} from '../../src/contracts/node-config.ts'
 import type {
   AclChange,
   AppendOptions,
@@ -20,14 +21,13 @@ import type {
   Refusal,
   TopicView,
   UserCredentials,
-} from '../../src/broker/backend.ts'
-import {AclList} from '../../src/broker/metadata/acl-list.ts'
-import {DynamicConfigs} from '../../src/broker/metadata/dynamic-configs.ts'
-import {QuotaList} from '../../src/broker/metadata/quota-list.ts'
-import {DecidedRecords} from '../../src/broker/partition/decided-records.ts'
-import {type Permit, type PermitRequest, Producers} from '../../src/broker/partition/producers.ts'
-import {Transactions} from '../../src/broker/partition/transactions.ts'
-import {DEFAULT_SETTINGS, type NodeSettings} from '../../src/contracts/node-config.ts'
+} from '../../src/embedded/broker/backend.ts'
+import {AclList} from '../../src/embedded/broker/metadata/acl-list.ts'
+import {DynamicConfigs} from '../../src/embedded/broker/metadata/dynamic-configs.ts'
+import {QuotaList} from '../../src/embedded/broker/metadata/quota-list.ts'
+import {DecidedRecords} from '../../src/embedded/broker/partition/decided-records.ts'
+import {type Permit, type PermitRequest, Producers} from '../../src/embedded/broker/partition/producers.ts'
+import {Transactions} from '../../src/embedded/broker/partition/transactions.ts'
 import type {Acl} from '../../src/formats/acl.ts'
 import {KafkaError} from '../../src/formats/kafka/errors.ts'
 import type {Configurable} from '../../src/formats/metadata-command.ts'

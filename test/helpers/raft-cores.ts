@@ -1,6 +1,8 @@
 import {EMPTY, utf8} from '../../src/base/bytes.ts'
 import type {Index, NodeId} from '../../src/base/ids.ts'
 import {SeededRandom} from '../../src/base/random.ts'
+import {createRawNode} from '../../src/embedded/raft/raw-node.ts'
+import type {Message, RaftOptions, RawNode, ReadState} from '../../src/embedded/raft/types.ts'
 import {
   type ConfState,
   decodeConfChange,
@@ -11,9 +13,7 @@ import {
   NO_CONF_STATE,
   type Snapshot,
 } from '../../src/formats/eraftpb.ts'
-import {createRawNode} from '../../src/raft/raw-node.ts'
-import type {Message, RaftOptions, RawNode, ReadState} from '../../src/raft/types.ts'
-import {MemoryLog} from '../raft/conformance/storage.ts'
+import {MemoryLog} from '../embedded/raft/conformance/storage.ts'
 
 /** A core in synchronous mode over a log in memory, whose state machine keeps the texts that it applied. */
 export class CoreNode {

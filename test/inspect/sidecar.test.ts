@@ -12,9 +12,9 @@ import {
 import {segmentFiles} from '../../src/inspect/segments.ts'
 import type {SidecarCheck} from '../../src/inspect/sidecar.ts'
 import {verifyGroup} from '../../src/inspect/verify.ts'
+import {viewOf} from '../embedded/wal/group-images.ts'
+import {DIR, LOG_ID, LogLab, unit} from '../embedded/wal/log-lab.ts'
 import type {MemoryDisk} from '../helpers/memory-disk.ts'
-import {viewOf} from '../wal/group-images.ts'
-import {DIR, LOG_ID, LogLab, unit} from '../wal/log-lab.ts'
 
 const sidecarAt = (number: number): string => `${DIR}/wal_0_${number}.idx`
 const TIME_MS = 1_700_000_000_000

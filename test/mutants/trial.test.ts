@@ -8,7 +8,7 @@ import {SoundRuns} from '../../scripts/mutants/sound.ts'
 import {listedIn, type Mutant, mutantsOf} from '../../scripts/mutants/spots.ts'
 import {Trials} from '../../scripts/mutants/trial.ts'
 import {Types} from '../../scripts/mutants/types.ts'
-import {runTask} from '../../src/sim/task.ts'
+import {runTask} from '../../src/embedded/sim/task.ts'
 
 const root = join(import.meta.dirname, '../..')
 // Bundles look for packages from where they lie.
@@ -22,7 +22,7 @@ afterAll(() => {
 
 /** Simulated time a seed, ms. */
 const forMs = 1_000
-const file = 'src/raft/parts.ts'
+const file = 'src/embedded/raft/parts.ts'
 const source = readFileSync(join(root, file), 'utf8')
 const [first] = mutantsOf(file, source)
 
@@ -99,7 +99,7 @@ describe('mutants on trial', () => {
       {end: 'survived', seeds: 8, differed: 0},
       {end: 'not reached'},
       {end: 'decided', decided: list[0]},
-      {end: 'decided', decided: {...about, noticedBy: 'test/raft/core.test.ts'}},
+      {end: 'decided', decided: {...about, noticedBy: 'test/embedded/raft/core.test.ts'}},
     ]
     const {failed, lines, passed} = summary(ends.map((outcome): Judged => ({mutant: first, outcome})))
     expect([passed, failed]).toEqual([3, 1])

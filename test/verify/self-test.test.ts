@@ -1,10 +1,10 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
 import {interruptedText, selfTestText} from '../../src/cli/render/self-test.ts'
+import {CONTROLS} from '../../src/embedded/plants/controls.ts'
+import {PLANTS} from '../../src/embedded/plants/index.ts'
 import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../src/judge/check-ids.ts'
 import {CHECKS, findCheck} from '../../src/judge/checks/index.ts'
-import {CONTROLS} from '../../src/plants/controls.ts'
-import {PLANTS} from '../../src/plants/index.ts'
 import {type SelfTest, selfTestFailed} from '../../src/verify/run/self-test.ts'
 import {CONTROL, placesOf, SOUGHT} from '../../src/verify/run/sought.ts'
 

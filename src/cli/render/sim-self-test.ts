@@ -1,6 +1,6 @@
 import {oneLine} from '../../base/one-line.ts'
 import {formatCount} from '../../base/units.ts'
-import type {ControlRow, PlantRow, SelfTest} from '../../sim/self-test.ts'
+import type {ControlRow, PlantRow, SelfTest} from '../../embedded/sim/self-test.ts'
 import {columns, painted} from '../terminal.ts'
 
 /** An escaped bug, an accused control or a check that nothing made fail. */

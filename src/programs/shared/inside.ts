@@ -1,8 +1,8 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
+import type {FaultyDisk} from '../../embedded/io/faulty-disk.ts'
+import type {MovedClock} from '../../embedded/io/node/offset-clock.ts'
 import {CRASH_POINTS, CrashPoints} from '../../io/crash-points.ts'
-import type {FaultyDisk} from '../../io/faulty-disk.ts'
-import type {MovedClock} from '../../io/node/moved-clock.ts'
 
 /** As SIGKILL: nothing runs after it, not even what has been awaited already. */
 export function crashPoints(log: (line: string) => void): CrashPoints {

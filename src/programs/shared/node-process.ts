@@ -3,9 +3,9 @@ import {ChronikError, type ErrorShape, EXIT, type ExitCode, messageOf, systemCod
 import {withSourceLines} from '../../base/source-lines.ts'
 import {sizeHeapOfNode} from '../../base/tuning/heap-of-node.ts'
 import {optimiseLater} from '../../base/tuning/optimise-later.ts'
-import {type RunningNode, runNode} from '../../broker/node.ts'
-import type {BrokerParts} from '../../broker/parts.ts'
 import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/node-config.ts'
+import {type RunningNode, runNode} from '../../embedded/broker/node.ts'
+import type {BrokerParts} from '../../embedded/broker/parts.ts'
 import {openFilesMax} from '../../io/node/open-files.ts'
 import {ioOfNode} from './node-io.ts'
 

@@ -1,0 +1,122 @@
+import type {GroupAddress, NodeId, Term} from '../../../base/ids.ts'
+import {ALL_VOTE_MAX} from '../../../contracts/first-members.ts'
+import type {Beat} from '../peers/heartbeat.ts'
+
+/** After so many heartbeats, the whole list of led groups is sent again, and who is near is found anew. */
+const REPEAT_BEATS = 25
+/** How many nodes that are not near get each heartbeat, in turn. */
+const FAR_A_BEAT = 2
+
+/** What the plan says of one heartbeat to one node. */
+export type Planned = Pick<Beat, 'led' | 'near'>
+
+interface Receiver {
+  /** It votes in a group in which this node does; and it has said so itself. */
+  shares: boolean
+  saysNear: boolean
+  /** The leaderships that it was not told yet. */
+  untold: Array<[GroupAddress, Term]>
+  needsAll: boolean
+  /** It gets the next heartbeat, however far it is. */
+  isDue: boolean
+}
+
+/**
+ * Decides which nodes get a heartbeat, and what it says of the groups that are led here.
+ *
+ * In a small cluster all get every one. Among 51 nodes that would be 2,550 messages each time, so there only nodes that
+ * are near get all: those that vote in a group together, whose sleep rests on heartbeats. The others only need to know
+ * who is alive and who leads what, for their answers to clients. They get one in turn, and when a leadership has begun.
+ */
+export class BeatPlan {
+  readonly #node: NodeId
+  readonly #voters: () => Iterable<readonly NodeId[]>
+  readonly #receivers = new Map<NodeId, Receiver>()
+  readonly #led = new Map<GroupAddress, Term>()
+
+  /** `voters`: those of each group of this node. */
+  constructor(node: NodeId, voters: () => Iterable<readonly NodeId[]>) {
+    this.#node = node
+    this.#voters = voters
+  }
+
+  /** The list of the other nodes has changed. */
+  peers(nodes: readonly NodeId[]): void {
+    for (const node of this.#receivers.keys()) if (!nodes.includes(node)) this.#receivers.delete(node)
+    for (const node of nodes)
+      if (!this.#receivers.has(node))
+        this.#receivers.set(node, {shares: false, saysNear: false, untold: [], needsAll: true, isDue: true})
+  }
+
+  get #isSmall(): boolean {
+    return this.#receivers.size < ALL_VOTE_MAX
+  }
+
+  /** Do this node and that one send each other every heartbeat? */
+  isNear(node: NodeId): boolean {
+    const receiver = this.#receivers.get(node)
+    return this.#isSmall || receiver?.shares === true || receiver?.saysNear === true
+  }
+
+  /** A node that is not near gets one in so many heartbeats at least. */
+  get roundBeats(): number {
+    return Math.ceil(this.#receivers.size / FAR_A_BEAT)
+  }
+
+  /** A group has these voters now. */
+  grouped(voters: readonly NodeId[]): void {
+    if (this.#isSmall || !voters.includes(this.#node)) return
+    for (const voter of voters) {
+      const receiver = this.#receivers.get(voter)
+      if (receiver) receiver.shares = true
+    }
+  }
+
+  heard(node: NodeId, {near}: Planned): void {
+    const receiver = this.#receivers.get(node)
+    if (receiver) receiver.saysNear = near === true
+  }
+
+  /** This node leads the group in that term; undefined: it does not. False when that is no news. */
+  leads(group: GroupAddress, term: Term | undefined): boolean {
+    if (this.#led.get(group) === term) return false
+    if (term === undefined) this.#led.delete(group)
+    else {
+      this.#led.set(group, term)
+      for (const {untold} of this.#receivers.values()) untold.push([group, term])
+    }
+    return true
+  }
+
+  /** That node may have missed something: its next heartbeat names all groups that are led here. */
+  tellAll(node: NodeId, {atOnce}: {atOnce: boolean}): void {
+    const receiver = this.#receivers.get(node)
+    if (!receiver) return
+    receiver.needsAll = true
+    receiver.isDue ||= atOnce
+  }
+
+  /** Who gets heartbeat number `n`, and with what. */
+  plan(n: number): Map<NodeId, Planned> {
+    const repeats = n % REPEAT_BEATS === 1
+    if (repeats && !this.#isSmall) {
+      for (const receiver of this.#receivers.values()) receiver.shares = false
+      for (const voters of this.#voters()) this.grouped(voters)
+    }
+    const planned = new Map<NodeId, Planned>()
+    let all: Planned['led']
+    let place = this.#node
+    for (const [node, receiver] of this.#receivers) {
+      const isNear = this.isNear(node)
+      const hasTurn = place++ % this.roundBeats === n % this.roundBeats && !isNear
+      if (!isNear && !hasTurn && !receiver.isDue && receiver.untold.length === 0) continue
+      let led: Planned['led'] = receiver.untold.filter(([group, term]) => this.#led.get(group) === term)
+      if (receiver.needsAll || hasTurn || (repeats && isNear)) led = all ??= [...this.#led]
+      else if (led.length === 0) led = undefined
+      planned.set(node, {led, near: receiver.shares || undefined})
+      receiver.untold = []
+      receiver.needsAll = receiver.isDue = false
+    }
+    return planned
+  }
+}

@@ -1,0 +1,41 @@
+import type {GroupName} from '../../../base/ids.ts'
+import type {Clock} from '../../../io/ports.ts'
+
+/** What FullDisk uses of its node. */
+export interface FullDiskHost {
+  clock: Clock
+  /** How long (ms) the transfer of a leadership may take. */
+  handOverMs: number
+  groups(): Iterable<{handOver(): boolean}>
+  /** Called when the first log waits for room (true), and when none does any more (false). */
+  changed(full: boolean): void
+}
+
+/**
+ * Knows which logs of this node wait for room. While there is one, it transfers every leadership to members that can
+ * write, again and again: an election may bring one back, and some groups have nobody else at first.
+ */
+export class FullDisk {
+  readonly #host: FullDiskHost
+  readonly #waiting = new Set<GroupName>()
+
+  constructor(host: FullDiskHost) {
+    this.#host = host
+  }
+
+  setFull(group: GroupName, full: boolean): void {
+    const before = this.#waiting.size > 0
+    if (full) this.#waiting.add(group)
+    else this.#waiting.delete(group)
+    const now = this.#waiting.size > 0
+    if (now === before) return
+    this.#host.changed(now)
+    if (now) this.#giveAway()
+  }
+
+  #giveAway(): void {
+    if (this.#waiting.size === 0) return
+    for (const group of this.#host.groups()) group.handOver()
+    this.#host.clock.after(this.#host.handOverMs, () => this.#giveAway())
+  }
+}

@@ -1,0 +1,25 @@
+import type {Index} from '../../../base/ids.ts'
+import type {Entry} from '../../../formats/eraftpb.ts'
+import type {SegmentState} from '../../../formats/sidecar.ts'
+
+/** What a group replicates: a deterministic state machine, which applies the committed entries. */
+export interface StateMachine {
+  /** Applies committed entries, in order and each one once. The result must depend on the entries alone. */
+  apply(entries: readonly Entry[]): void
+  /** Called after each turn of the group: role, term, synced or acknowledged indexes may have changed. */
+  afterTurn(): void
+  /** Digest of the applied state: the same on every replica that has applied the same index. */
+  stateHash(): string
+  /** The whole applied state: the same on every replica that has applied the same index. */
+  snapshot(): Uint8Array
+  /** Restores a state that `snapshot` returned, here or on another node. Throws when the bytes are not one. */
+  restore(state: Uint8Array): void
+  /** The log no longer has the entries up to and including `index`. */
+  dropped(index: Index): void
+  /**
+   * Continues at a start from the newest of `states`, which the sidecars of segments hold (GroupLog.keepState).
+   * `recovered` is the last index that was found in the log. Throws when the bytes are not a state; then nothing has
+   * changed.
+   */
+  resume?(states: readonly SegmentState[], recovered: Index): void
+}

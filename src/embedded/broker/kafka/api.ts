@@ -1,0 +1,97 @@
+import type {NodeId} from '../../../base/ids.ts'
+import type {WireReader, WireWriter} from '../../../formats/kafka/wire.ts'
+import type {Backend} from '../backend.ts'
+import type {Guard, Guarded, May} from './guards/guard.ts'
+import {GUARDS} from './guards/index.ts'
+import type {Login} from './login.ts'
+
+/** One request as a handler sees it. */
+export interface Request {
+  version: number
+  correlationId: number
+  clientId: string | null
+  body: WireReader
+  /** `ip:port` of the client. */
+  remote: string
+  login: Login
+  /** What the client may do. Absent: everything. */
+  may?: May
+}
+
+/**
+ * Closes the connection. Where no answer is expected (acks=0), it is the only way to report a failure, and the client
+ * looks for the leader again.
+ */
+export const CLOSE = 'close'
+
+/** Writes the body of a response. Undefined: no response (acks=0). */
+export type Answer = ((w: WireWriter) => void) | typeof CLOSE | undefined
+
+export interface Api {
+  key: number
+  name: string
+  /** The versions that are handled. ApiVersions advertises exactly these. */
+  first: number
+  last: number
+  /** A lower version to advertise although it is not handled, because some clients break without it. */
+  advertisedFirst?: number
+  /** First version with compact types and tagged fields (KIP-482) in request and response header. */
+  flexible: number
+  /**
+   * For what needs DESCRIBE of the cluster: the only broker that can answer now; 0 when it is not known. Others pass
+   * the request on to it.
+   */
+  answeredBy?(backend: Backend): NodeId
+  handle(request: Request, backend: Backend): Promise<Answer>
+}
+
+/** The part of a message's definition that an API needs. */
+export interface Versions {
+  first: number
+  last: number
+}
+
+/** Makes an API: read the request, answer it, and write the response in the same version. */
+export function api<Q, P extends object>(of: {
+  key: number
+  name: string
+  versions: Versions
+  advertisedFirst?: number
+  flexible: number
+  answeredBy?(backend: Backend): NodeId
+  read(r: WireReader, v: number): Q
+  write(w: WireWriter, response: P, v: number): void
+  answer(
+    request: Q,
+    context: {backend: Backend; version: number; clientId: string | null; remote: string; login: Login},
+  ): Promise<P | typeof CLOSE | undefined>
+}): Api {
+  return {
+    key: of.key,
+    name: of.name,
+    first: of.versions.first,
+    last: of.versions.last,
+    advertisedFirst: of.advertisedFirst,
+    flexible: of.flexible,
+    answeredBy: of.answeredBy,
+    async handle(request, backend) {
+      const {version, clientId, remote, login, may} = request
+      const asked = of.read(request.body, version)
+      const guard = GUARDS.get(of.key) as Guard<Q, P> | undefined
+      let guarded: Guarded<Q, P> = (may && guard?.(asked, may, {backend, version})) ?? {request: asked}
+      if (guard && may?.hasRefused) {
+        // It may have been allowed a moment ago, on another node.
+        await backend.metadata.caughtUp()
+        guarded = guard(asked, may, {backend, version})
+      }
+      if (guarded.closes) return CLOSE
+      const answered =
+        guarded.request && (await of.answer(guarded.request, {backend, version, clientId, remote, login}))
+      // Without an answer (acks=0) there is none to say what was refused.
+      const isSilent = answered === CLOSE || (guarded.request !== undefined && answered === undefined)
+      const response = isSilent || !guarded.answer ? answered : guarded.answer(answered as P | undefined)
+      if (response === CLOSE) return CLOSE
+      return response && (w => of.write(w, response as P, version))
+    },
+  }
+}

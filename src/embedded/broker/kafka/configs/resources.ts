@@ -1,0 +1,81 @@
+import {BROKER, GROUP, TOPIC} from '../../../../formats/kafka/config-resources.ts'
+import {KafkaError} from '../../../../formats/kafka/errors.ts'
+import type {Backend, Configs, Refusal} from '../../backend.ts'
+import {BROKER_CONFIGS, brokerConfigs, isFixed} from './broker-configs.ts'
+import {type Definitions, TOPIC_CONFIGS} from './definitions.ts'
+import {GROUP_CONFIGS, groupConfigs, groupConflict} from './group-configs.ts'
+import type {ShownConfig} from './shown.ts'
+import {topicConfigs, topicConflict} from './topic-configs.ts'
+
+/** A broker keeps names that it does not know, and all of them are in every snapshot of the metadata. */
+const BROKER_LETTERS_MAX = 65_536
+
+/** A topic, a broker or a group, as something that has configurations. */
+export interface Resource {
+  definitions: Definitions
+  /** What was set for it. */
+  own: Configs
+  shown(): ShownConfig[]
+  /** Why a name without a definition cannot be set; undefined: it is kept. */
+  refuses(name: string): Refusal | undefined
+  /** Why it cannot have all of these at once, or undefined. */
+  conflict?(configs: Configs): string | undefined
+  configure(change: (configs: Configs) => Configs): Promise<Refusal>
+}
+
+const invalid = (message: string): Refusal => ({error: KafkaError.INVALID_REQUEST, message})
+const unknown = (of: string, name: string): Refusal => ({
+  error: KafkaError.INVALID_CONFIG,
+  message: `unknown ${of} configuration ${name.slice(0, 100)}`,
+})
+
+/** What a request names, or why there is no such thing. */
+export function resourceOf(backend: Backend, type: number, name: string): Resource | Refusal {
+  if (type === TOPIC) return topicResource(backend, name)
+  if (type === BROKER) return brokerResource(backend, name)
+  if (type === GROUP) return groupResource(backend, name)
+  return invalid(`no resources of type ${type}`)
+}
+
+function topicResource(backend: Backend, name: string): Resource | Refusal {
+  const topic = backend.metadata.topic(name)
+  if (!topic) return {error: KafkaError.UNKNOWN_TOPIC_OR_PARTITION, message: `no topic ${name.slice(0, 249)}`}
+  return {
+    definitions: TOPIC_CONFIGS,
+    own: topic.configs,
+    shown: () => topicConfigs(backend, topic),
+    refuses: config => unknown('topic', config),
+    conflict: topicConflict,
+    configure: change => backend.configureTopic(name, change),
+  }
+}
+
+function brokerResource(backend: Backend, name: string): Resource | Refusal {
+  if (name !== '' && !backend.metadata.brokers().some(b => String(b.node) === name))
+    return invalid(`no broker ${name.slice(0, 100)}`)
+  return {
+    definitions: BROKER_CONFIGS,
+    own: backend.configs.get('broker', name),
+    shown: () => brokerConfigs(backend, name),
+    refuses: config =>
+      isFixed(backend, config) ? invalid(`${config.slice(0, 100)} cannot be changed while a broker runs`) : undefined,
+    conflict: configs =>
+      JSON.stringify(configs).length > BROKER_LETTERS_MAX
+        ? `the configurations of a broker have ${BROKER_LETTERS_MAX} letters at most`
+        : undefined,
+    configure: change => backend.configure('broker', name, change),
+  }
+}
+
+function groupResource(backend: Backend, name: string): Resource | Refusal {
+  if (name === '') return invalid('a group needs a name')
+  const own = backend.configs.get('group', name)
+  return {
+    definitions: GROUP_CONFIGS,
+    own,
+    shown: () => groupConfigs(own),
+    refuses: config => unknown('group', config),
+    conflict: groupConflict,
+    configure: change => backend.configure('group', name, change),
+  }
+}

@@ -1,0 +1,218 @@
+import {KafkaError} from '../../../../../formats/kafka/errors.ts'
+import type {Cancellable, Clock} from '../../../../../io/ports.ts'
+import {type Beat, beaten, isRefused, left, type Refused, removed, type Surroundings} from './decisions.ts'
+import type {ConsumerRecord} from './records.ts'
+import {MEMBER_STATE, type Standing} from './standing.ts'
+import {Draft, GroupState} from './state.ts'
+
+const NO_GROUP: Refused = {error: KafkaError.GROUP_ID_NOT_FOUND, message: 'no such consumer group'}
+
+/** When what could not be written is tried again. */
+const AGAIN_MS = 1_000
+
+/** The timers of one member. */
+interface Timers {
+  session: Cancellable
+  /** Of the time that it has to give up partitions, in the epoch in which it was told. */
+  revoking?: {epoch: number; timer: Cancellable}
+  /** Of the time that a classic member has for the call with which it must go on. */
+  expected?: {call: ClassicCall; timer: Cancellable}
+}
+
+type ClassicCall = 'JoinGroup' | 'SyncGroup'
+
+interface Host extends Surroundings {
+  clock: Clock
+  /** How long a member may be silent, unless it speaks the classic protocol and has said that itself. */
+  sessionMs(): number
+  /** Writes all or nothing. Returns 0, or the error when this node no longer coordinates the group. */
+  persist(records: readonly ConsumerRecord[]): Promise<number>
+  /** To be called at once when the state has become what was written. */
+  persisted(): void
+  /** Is it a classic group with members? */
+  isClassic(): boolean
+  /** Puts the members of that classic group into the draft, or says why it cannot. */
+  upgrade(draft: Draft): Refused | undefined
+}
+
+/**
+ * One consumer group with the protocol of KIP-848: the coordinator assigns, and tells each member in the answers to its
+ * heartbeats. Changes are made one after the other, and count when they are in the log. So the next coordinator goes on
+ * with the same members, and gives each a whole session to find it.
+ */
+export class ConsumerGroup {
+  readonly #host: Host
+  readonly #timers = new Map<string, Timers>()
+  #state = new GroupState()
+  #turn: Promise<unknown> = Promise.resolve()
+  /** How many joins are being decided. */
+  #joins = 0
+  #dropped = false
+
+  constructor(host: Host) {
+    this.#host = host
+  }
+
+  get state(): GroupState {
+    return this.#state
+  }
+
+  /** It has members, or will have some in a moment. */
+  get isUsed(): boolean {
+    return this.#joins > 0 || this.#state.members.size > 0
+  }
+
+  /** As the log has it. */
+  replay(record: ConsumerRecord): void {
+    this.#state.apply(record)
+  }
+
+  resume(): void {
+    for (const id of this.#state.members.keys()) {
+      this.#alive(id)
+      this.#watchRevoking(id)
+    }
+  }
+
+  drop(): void {
+    this.#dropped = true
+    for (const id of [...this.#timers.keys()]) this.#forget(id)
+  }
+
+  get isDropped(): boolean {
+    return this.#dropped
+  }
+
+  /** The log says nothing of it any more. */
+  clear(): void {
+    this.#state = new GroupState()
+    for (const id of [...this.#timers.keys()]) this.#forget(id)
+  }
+
+  /** Runs when all earlier changes are done, and before every later one. */
+  inTurn<T>(run: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(run)
+    this.#turn = done.catch(() => undefined)
+    return done
+  }
+
+  async heartbeat(beat: Beat): Promise<Refused | Standing> {
+    const joins = beat.epoch === 0
+    this.heardFrom(beat.memberId)
+    if (joins) this.#joins++
+    try {
+      return await this.#change(draft => {
+        const isClassic = this.#host.isClassic()
+        if (!joins && !draft.state.exists) return NO_GROUP
+        return (joins && isClassic ? this.#host.upgrade(draft) : undefined) ?? beaten(draft, beat, this.#host)
+      })
+    } finally {
+      if (joins) this.#joins--
+    }
+  }
+
+  async leave(beat: Beat): Promise<Refused | undefined> {
+    return this.#change(draft => (draft.state.exists ? left(draft, beat, this.#host) : NO_GROUP))
+  }
+
+  #change<T>(decide: (draft: Draft) => Refused | T): Promise<Refused | T> {
+    return this.inTurn(() => this.decide(decide))
+  }
+
+  /** To be called in its turn. What is decided counts when it is in the log. */
+  async decide<T>(decide: (draft: Draft) => Refused | T): Promise<Refused | T> {
+    if (this.#dropped) return notWritten(KafkaError.NOT_COORDINATOR)
+    const draft = new Draft(this.#state)
+    const decided = decide(draft)
+    if (isRefused(decided) || draft.records.length === 0) return decided
+    const error = await this.#host.persist(draft.records)
+    if (error) return notWritten(error)
+    if (this.#dropped) return notWritten(KafkaError.NOT_COORDINATOR)
+    this.#state = draft.state
+    this.#host.persisted()
+    for (const id of new Set(draft.records.map(r => (r.kind === 'member' || r.kind === 'standing' ? r.id : ''))))
+      if (!this.#state.members.has(id)) this.#forget(id)
+      else {
+        if (!this.#timers.has(id)) this.#alive(id)
+        this.#watchRevoking(id)
+      }
+    return decided
+  }
+
+  /** The session of this member begins anew, if it is one. */
+  heardFrom(id: string): void {
+    if (this.#timers.has(id)) this.#alive(id)
+  }
+
+  /**
+   * A classic member sends heartbeats from a thread of its own, also while its program hangs. So it is removed unless
+   * it makes this call within its rebalance timeout, counted from when it was first expected.
+   */
+  expectCall(id: string, call: ClassicCall): void {
+    const timers = this.#timers.get(id)
+    if (!timers || timers.expected?.call === call) return
+    timers.expected?.timer.cancel()
+    const timer = this.#host.clock.after(this.#state.members.get(id)?.rebalanceTimeoutMs ?? 0, () =>
+      this.#expire(id, () => this.#timers.get(id)?.expected?.timer === timer),
+    )
+    timers.expected = {call, timer}
+  }
+
+  called(id: string, call: ClassicCall): void {
+    const timers = this.#timers.get(id)
+    if (timers?.expected?.call !== call) return
+    timers.expected.timer.cancel()
+    timers.expected = undefined
+  }
+
+  #alive(id: string): void {
+    const timers = this.#timers.get(id)
+    timers?.session.cancel()
+    const ms = this.#state.members.get(id)?.classic?.sessionTimeoutMs ?? this.#host.sessionMs()
+    const session = this.#host.clock.after(ms, () => this.#expire(id, () => this.#hasSession(id, session)))
+    this.#timers.set(id, {...timers, session})
+  }
+
+  #hasSession(id: string, session: Cancellable): boolean {
+    return this.#timers.get(id)?.session === session
+  }
+
+  /** Who has to give up partitions has the rebalance timeout for that. */
+  #watchRevoking(id: string): void {
+    const timers = this.#timers.get(id)
+    if (!timers) return
+    const {epoch, state} = this.#state.standing(id)
+    const isRevoking = state === MEMBER_STATE.UNREVOKED
+    if (isRevoking && timers.revoking?.epoch === epoch) return
+    timers.revoking?.timer.cancel()
+    timers.revoking = undefined
+    const ms = this.#state.members.get(id)?.rebalanceTimeoutMs ?? 0
+    if (!isRevoking || ms <= 0) return
+    const isLate = (): boolean => {
+      const now = this.#state.standing(id)
+      return now.state === MEMBER_STATE.UNREVOKED && now.epoch === epoch
+    }
+    timers.revoking = {epoch, timer: this.#host.clock.after(ms, () => this.#expire(id, isLate))}
+  }
+
+  /** Removes a member if that is still right when its turn comes. */
+  #expire(id: string, isOver: () => boolean): void {
+    void this.#change(draft => (draft.state.members.has(id) && isOver() ? removed(draft, id, this.#host) : undefined))
+      .catch(() => notWritten(KafkaError.COORDINATOR_NOT_AVAILABLE))
+      .then(answer => {
+        if (isRefused(answer) && !this.#dropped) this.#host.clock.after(AGAIN_MS, () => this.#expire(id, isOver))
+      })
+  }
+
+  #forget(id: string): void {
+    const timers = this.#timers.get(id)
+    timers?.session.cancel()
+    timers?.revoking?.timer.cancel()
+    timers?.expected?.timer.cancel()
+    this.#timers.delete(id)
+  }
+}
+
+function notWritten(error: number): Refused {
+  return {error, message: 'the change could not be written'}
+}

@@ -1,0 +1,184 @@
+import * as currentKeys from '../../../../../formats/kafka/generated/consumer-group-current-member-assignment-key.ts'
+import * as currentValues from '../../../../../formats/kafka/generated/consumer-group-current-member-assignment-value.ts'
+import * as memberKeys from '../../../../../formats/kafka/generated/consumer-group-member-metadata-key.ts'
+import * as memberValues from '../../../../../formats/kafka/generated/consumer-group-member-metadata-value.ts'
+import * as groupKeys from '../../../../../formats/kafka/generated/consumer-group-metadata-key.ts'
+import * as groupValues from '../../../../../formats/kafka/generated/consumer-group-metadata-value.ts'
+import * as expressionKeys from '../../../../../formats/kafka/generated/consumer-group-regular-expression-key.ts'
+import * as expressionValues from '../../../../../formats/kafka/generated/consumer-group-regular-expression-value.ts'
+import * as targetKeys from '../../../../../formats/kafka/generated/consumer-group-target-assignment-member-key.ts'
+import * as targetValues from '../../../../../formats/kafka/generated/consumer-group-target-assignment-member-value.ts'
+import * as epochKeys from '../../../../../formats/kafka/generated/consumer-group-target-assignment-metadata-key.ts'
+import * as epochValues from '../../../../../formats/kafka/generated/consumer-group-target-assignment-metadata-value.ts'
+import {WireReader, WireWriter} from '../../../../../formats/kafka/wire.ts'
+import type {Offer} from '../classic/member.ts'
+import type {KeyAndValue} from '../key-and-value.ts'
+import {byTopic, type Places, placeOf, placesOf} from './places.ts'
+import {assignmentEpoch, type Standing} from './standing.ts'
+
+/** What a member wants, and who it is. */
+export interface StoredMember {
+  instanceId: string | null
+  rackId: string | null
+  clientId: string
+  /** The client's address, as `/address`. */
+  clientHost: string
+  /** Sorted. */
+  topics: readonly string[]
+  /** Of the names of topics; null or empty: none. */
+  expression: string | null
+  rebalanceTimeoutMs: number
+  /** Null: it leaves that to the others. */
+  assignor: string | null
+  /** Only of a member that speaks the classic protocol. */
+  classic?: ClassicMember
+}
+
+export interface ClassicMember extends Offer {
+  sessionTimeoutMs: number
+}
+
+/** What is stored of a group, by what it is about. All but the epochs have an id each: a member, or an expression. */
+export interface Stored {
+  group: {epoch: number; metadataHash: number}
+  targetEpoch: number
+  member: StoredMember
+  target: Places
+  standing: Standing
+  /** The topics that an expression stands for. */
+  expression: readonly string[]
+}
+
+/** Without a value: it is forgotten. */
+export type ConsumerRecord = {
+  [K in keyof Stored]: {kind: K; id: string; value: Stored[K] | undefined}
+}[keyof Stored]
+
+/** The records that make the log forget a member. */
+export function memberTombstones(id: string): ConsumerRecord[] {
+  return (['member', 'target', 'standing'] as const).map(kind => ({kind, id, value: undefined}))
+}
+
+/** The versions of the keys: each says of what kind the record is, as in Kafka. */
+const KEY = {group: 3, member: 5, targetEpoch: 6, target: 7, standing: 8, expression: 16} as const
+const KIND = new Map<number, keyof Stored>(Object.entries(KEY).map(([kind, key]) => [key, kind as keyof Stored]))
+const VALUE = 0
+
+export function consumerRecord(groupId: string, record: ConsumerRecord): KeyAndValue {
+  const key = new WireWriter(64)
+  key.int16(KEY[record.kind])
+  writeKey(key, groupId, record)
+  if (record.value === undefined) return {key: key.written()}
+  const w = new WireWriter(128)
+  w.int16(VALUE)
+  writeValue(w, record)
+  return {key: key.written(), value: w.written()}
+}
+
+function writeKey(w: WireWriter, groupId: string, {id, kind}: ConsumerRecord): void {
+  if (kind === 'group') groupKeys.writeConsumerGroupMetadataKey(w, {groupId}, VALUE)
+  else if (kind === 'targetEpoch') epochKeys.writeConsumerGroupTargetAssignmentMetadataKey(w, {groupId}, VALUE)
+  else if (kind === 'member') memberKeys.writeConsumerGroupMemberMetadataKey(w, {groupId, memberId: id}, VALUE)
+  else if (kind === 'target') targetKeys.writeConsumerGroupTargetAssignmentMemberKey(w, {groupId, memberId: id}, VALUE)
+  else if (kind === 'standing')
+    currentKeys.writeConsumerGroupCurrentMemberAssignmentKey(w, {groupId, memberId: id}, VALUE)
+  else expressionKeys.writeConsumerGroupRegularExpressionKey(w, {groupId, regularExpression: id}, VALUE)
+}
+
+function writeValue(w: WireWriter, record: ConsumerRecord): void {
+  const {kind, value} = record
+  if (value === undefined) return
+  if (kind === 'group') groupValues.writeConsumerGroupMetadataValue(w, value, VALUE)
+  else if (kind === 'targetEpoch')
+    epochValues.writeConsumerGroupTargetAssignmentMetadataValue(w, {assignmentEpoch: value}, VALUE)
+  else if (kind === 'member') {
+    const {assignor, classic, expression, topics, ...same} = value
+    const named = {subscribedTopicNames: topics, subscribedTopicRegex: expression, serverAssignor: assignor}
+    const classicMemberMetadata = classic && {...classic, supportedProtocols: classic.protocols}
+    memberValues.writeConsumerGroupMemberMetadataValue(w, {...same, ...named, classicMemberMetadata}, VALUE)
+  } else if (kind === 'target')
+    targetValues.writeConsumerGroupTargetAssignmentMemberValue(w, {topicPartitions: byTopic(value)}, VALUE)
+  else if (kind === 'standing')
+    currentValues.writeConsumerGroupCurrentMemberAssignmentValue(
+      w,
+      {
+        memberEpoch: value.epoch,
+        previousMemberEpoch: value.previousEpoch,
+        state: value.state,
+        assignedPartitions: withEpochs(value, value.assigned),
+        partitionsPendingRevocation: withEpochs(value, value.revoking),
+      },
+      VALUE,
+    )
+  else expressionValues.writeConsumerGroupRegularExpressionValue(w, {topics: value}, VALUE)
+}
+
+function withEpochs(standing: Standing, places: Places): currentValues.TopicPartitions[] {
+  return byTopic(places).map(topic => ({
+    ...topic,
+    assignmentEpochs: topic.partitions.map(partition => assignmentEpoch(standing, placeOf(topic.topicId, partition))),
+  }))
+}
+
+/** Undefined: a record of something else. `k`: the key behind its version. */
+export function readConsumerRecord(
+  version: number,
+  k: WireReader,
+  value: Uint8Array | undefined,
+): {group: string; record: ConsumerRecord} | undefined {
+  const kind = KIND.get(version)
+  if (!kind) return undefined
+  const r = value && new WireReader(value)
+  r?.int16()
+  if (kind === 'group') {
+    const {groupId: group} = groupKeys.readConsumerGroupMetadataKey(k, VALUE)
+    return {group, record: {kind, id: '', value: r && groupValues.readConsumerGroupMetadataValue(r, VALUE)}}
+  }
+  if (kind === 'targetEpoch') {
+    const {groupId: group} = epochKeys.readConsumerGroupTargetAssignmentMetadataKey(k, VALUE)
+    const epoch = r && epochValues.readConsumerGroupTargetAssignmentMetadataValue(r, VALUE).assignmentEpoch
+    return {group, record: {kind, id: '', value: epoch}}
+  }
+  if (kind === 'expression') {
+    const {groupId: group, regularExpression: id} = expressionKeys.readConsumerGroupRegularExpressionKey(k, VALUE)
+    const topics = r && expressionValues.readConsumerGroupRegularExpressionValue(r, VALUE).topics
+    return {group, record: {kind, id, value: topics}}
+  }
+  if (kind === 'member') {
+    const {groupId: group, memberId: id} = memberKeys.readConsumerGroupMemberMetadataKey(k, VALUE)
+    return {group, record: {kind, id, value: r && readMember(r)}}
+  }
+  if (kind === 'standing') {
+    const {groupId: group, memberId: id} = currentKeys.readConsumerGroupCurrentMemberAssignmentKey(k, VALUE)
+    return {group, record: {kind, id, value: r && readStanding(r)}}
+  }
+  const {groupId: group, memberId: id} = targetKeys.readConsumerGroupTargetAssignmentMemberKey(k, VALUE)
+  const target = r && targetValues.readConsumerGroupTargetAssignmentMemberValue(r, VALUE).topicPartitions
+  return {group, record: {kind, id, value: target && placesOf(target)}}
+}
+
+function readMember(r: WireReader): StoredMember {
+  const {subscribedTopicNames, subscribedTopicRegex, serverAssignor, classicMemberMetadata, ...same} =
+    memberValues.readConsumerGroupMemberMetadataValue(r, VALUE)
+  const member = {...same, topics: subscribedTopicNames, expression: subscribedTopicRegex, assignor: serverAssignor}
+  if (!classicMemberMetadata) return member
+  const {sessionTimeoutMs, supportedProtocols} = classicMemberMetadata
+  // Copied, because a view would keep all that was read with it in memory.
+  const protocols = supportedProtocols.map(({metadata, name}) => ({name, metadata: metadata.slice()}))
+  return {...member, classic: {sessionTimeoutMs, protocols}}
+}
+
+function readStanding(r: WireReader): Standing {
+  const v = currentValues.readConsumerGroupCurrentMemberAssignmentValue(r, VALUE)
+  const epochs = [...v.assignedPartitions, ...v.partitionsPendingRevocation].flatMap(
+    t => t.assignmentEpochs?.map((epoch, at) => [placeOf(t.topicId, t.partitions[at]), epoch] as const) ?? [],
+  )
+  return {
+    assignmentEpochs: new Map(epochs),
+    epoch: v.memberEpoch,
+    previousEpoch: v.previousMemberEpoch,
+    state: v.state,
+    assigned: placesOf(v.assignedPartitions),
+    revoking: placesOf(v.partitionsPendingRevocation),
+  }
+}

@@ -1,0 +1,47 @@
+import type {Io} from '../../../../../io/ports.ts'
+
+/** Expressions that are kept. */
+const PATTERNS_MAX = 100
+/** Names whose answer is kept, for each expression. */
+const NAMES_MAX = 5_000
+
+export interface TopicPattern {
+  matches(name: string): boolean
+}
+
+/**
+ * Regular expressions for whole names of topics, in RE2's syntax, as Kafka's brokers have it. None of them takes for
+ * ever, as JavaScript's own may.
+ */
+export class TopicPatterns {
+  readonly #known = new Map<string, TopicPattern>()
+  #compile: ((expression: string) => TopicPattern) | undefined
+
+  /** To be waited for before the first use. What no other client needs is no part of a node's start. */
+  async ready(loaded?: Io['re2']): Promise<void> {
+    if (this.#compile) return
+    const {RE2JS} = loaded ?? (await import('re2js'))
+    this.#compile = expression => {
+      const compiled = RE2JS.compile(expression)
+      const answers = new Map<string, boolean>()
+      return {matches: name => kept(answers, NAMES_MAX, name, () => compiled.matches(name))}
+    }
+  }
+
+  /** Throws an error that says what is wrong with the expression. */
+  of(expression: string): TopicPattern {
+    const compile = this.#compile
+    if (!compile) throw new Error('the patterns are not ready')
+    return kept(this.#known, PATTERNS_MAX, expression, () => compile(expression))
+  }
+}
+
+function kept<V>(known: Map<string, V>, max: number, key: string, make: () => V): V {
+  let value = known.get(key)
+  if (value === undefined) {
+    value = make()
+    if (known.size >= max) known.clear()
+    known.set(key, value)
+  }
+  return value
+}

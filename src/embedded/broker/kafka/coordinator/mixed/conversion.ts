@@ -1,0 +1,98 @@
+import {KafkaError} from '../../../../../formats/kafka/errors.ts'
+import type {MemberMetadata} from '../../../../../formats/kafka/generated/group-metadata-value.ts'
+import {
+  CONSUMER_TYPE,
+  encodeAssignment,
+  type NamedPartitions,
+  readAssignment,
+  readSubscription,
+} from '../classic/consumer-protocol.ts'
+import type {ClassicGroup} from '../classic/group.ts'
+import {protocolOf, sharedProtocols} from '../classic/member.ts'
+import {metadataHash, type Refused, refused, type Surroundings} from '../consumer/decisions.ts'
+import {byTopic, type Places, placesOf} from '../consumer/places.ts'
+import {MEMBER_STATE} from '../consumer/standing.ts'
+import type {Draft, GroupState} from '../consumer/state.ts'
+import type {Generation} from '../records.ts'
+
+/**
+ * A group changes its protocol while its members go on reading (KIP-848, "online migration"). It does so only when it
+ * is stable, in both directions: then all members have one generation, which is also their epoch, and the coordinator
+ * knows what each of them reads.
+ */
+
+type Topics = Surroundings['metadata']
+
+/** Takes the members of a classic group into the empty state of the consumer protocol, or says why it cannot. */
+export function upgrade(draft: Draft, classic: ClassicGroup, topics: Topics): Refused | undefined {
+  if (classic.protocolType !== CONSUMER_TYPE) return cannotChange(`its members are of the type ${classic.protocolType}`)
+  const {generation: epoch} = classic
+  const stable = classic.stableMembers()
+  // Clients ask again after this error.
+  if (!stable) return refused(KafkaError.COORDINATOR_LOAD_IN_PROGRESS, 'its classic members are rebalancing')
+  for (const member of stable) {
+    const {clientHost, clientId, instanceId, memberId: id, protocols, rebalanceTimeoutMs, sessionTimeoutMs} = member
+    const subscription = readSubscription(protocols[0].metadata)
+    const assignment = readAssignment(member.assignment)
+    if (!subscription || !assignment) return cannotChange(`its member ${id} is not a consumer`)
+    if (assignment.hasUserData) return cannotChange('its members have an assignor of their own, which sends user data')
+    const who = {instanceId, rackId: subscription.rackId, clientId, clientHost, rebalanceTimeoutMs}
+    const wants = {topics: [...new Set(subscription.topics)].sort(), expression: null, assignor: null}
+    const assigned = placesNamed(assignment.topics, topics)
+    // A cooperative member may still read what this generation has taken from it, until it joins again.
+    const revoking = new Set([...placesNamed(subscription.owned, topics)].filter(place => !assigned.has(place)))
+    const state = revoking.size > 0 ? MEMBER_STATE.UNREVOKED : MEMBER_STATE.STABLE
+    const standing = {epoch, previousEpoch: epoch, state, assigned, revoking}
+    draft.put({kind: 'member', id, value: {...who, ...wants, classic: {sessionTimeoutMs, protocols}}})
+    draft.put({kind: 'target', id, value: assigned})
+    draft.put({kind: 'standing', id, value: standing})
+  }
+  draft.put({kind: 'group', id: '', value: {epoch, metadataHash: metadataHash(draft.state, {metadata: topics})}})
+  draft.put({kind: 'targetEpoch', id: '', value: epoch})
+  return undefined
+}
+
+/** The group as a classic generation; undefined unless it is stable, and all its members speak the classic protocol. */
+export function downgraded(state: GroupState, topics: Topics): Generation | undefined {
+  const offers = [...state.members.values()].flatMap(({classic}) => classic ?? [])
+  if (offers.length < state.members.size || state.word !== 'Stable') return undefined
+  const [protocol] = sharedProtocols(offers)
+  const members = [...state.members].map(
+    ([memberId, member], n): MemberMetadata => ({
+      memberId,
+      groupInstanceId: member.instanceId,
+      clientId: member.clientId,
+      clientHost: member.clientHost,
+      rebalanceTimeout: member.rebalanceTimeoutMs,
+      sessionTimeout: offers[n].sessionTimeoutMs,
+      subscription: protocolOf(offers[n], protocol),
+      assignment: assignmentOf(state.standing(memberId).assigned, topics),
+    }),
+  )
+  return {protocol, leader: members[0].memberId, members}
+}
+
+/** Classic members know topics by name, the consumer protocol by id. Topics that are gone are left out. */
+export function placesNamed(named: readonly NamedPartitions[], topics: Topics): Places {
+  return placesOf(
+    named.flatMap(({partitions, topic}) => {
+      const topicId = topics.topic(topic)?.id
+      return topicId === undefined ? [] : {topicId, partitions}
+    }),
+  )
+}
+
+/** What SyncGroup gives to a classic member that has these partitions. */
+export function assignmentOf(places: Places, topics: Topics): Uint8Array {
+  return encodeAssignment(
+    byTopic(places).flatMap(({partitions, topicId}) => {
+      const topic = topics.topicById(topicId)?.name
+      return topic === undefined ? [] : {topic, partitions}
+    }),
+  )
+}
+
+/** With Kafka's code for it, which ends a client. */
+function cannotChange(why: string): Refused {
+  return refused(KafkaError.GROUP_ID_NOT_FOUND, `the group cannot change to the consumer protocol: ${why}`)
+}

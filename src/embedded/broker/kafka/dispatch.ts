@@ -1,0 +1,213 @@
+import {shortLivedBytes} from '../../../base/bytes.ts'
+import {messageOf} from '../../../base/errors.ts'
+import {SUPER_USERS} from '../../../contracts/security.ts'
+import {KafkaError} from '../../../formats/kafka/errors.ts'
+import * as versionRequests from '../../../formats/kafka/generated/api-versions-request.ts'
+import * as versionResponses from '../../../formats/kafka/generated/api-versions-response.ts'
+import {WireError, WireReader, WireWriter} from '../../../formats/kafka/wire.ts'
+import type {Backend} from '../backend.ts'
+import {type Answer, type Api, api, CLOSE} from './api.ts'
+import type {GroupCoordinator} from './coordinator/coordinator.ts'
+import {type CoordinatorRules, defaultCoordinatorRules} from './coordinator/rules.ts'
+import {passOn, wasPassedOn} from './forwarding.ts'
+import {mayOf, OPERATION} from './guards/guard.ts'
+import {aclApis} from './handlers/acls.ts'
+import {alterConfigs, incrementalAlterConfigs} from './handlers/alter-configs.ts'
+import {describeCluster} from './handlers/cluster.ts'
+import {describeConfigs, listConfigResources} from './handlers/configs.ts'
+import {credentialApis} from './handlers/credentials.ts'
+import {electLeaders} from './handlers/elections.ts'
+import {featuresOf, updateFeatures} from './handlers/features.ts'
+import {fetch} from './handlers/fetch.ts'
+import {groupDeletions} from './handlers/group-deletions.ts'
+import {groupApis} from './handlers/groups.ts'
+import {alterReplicaLogDirs, describeLogDirs} from './handlers/log-dirs.ts'
+import {metadata} from './handlers/metadata.ts'
+import {listOffsets, offsetForLeaderEpoch} from './handlers/offsets.ts'
+import {alterPartitionReassignments, createPartitions, listPartitionReassignments} from './handlers/partitions.ts'
+import {produceApi} from './handlers/produce.ts'
+import {describeQuorum} from './handlers/quorum.ts'
+import {quotaApis} from './handlers/quotas.ts'
+import {deleteRecords} from './handlers/records.ts'
+import {SASL_AUTHENTICATE, SASL_HANDSHAKE, saslApis} from './handlers/sasl.ts'
+import {describeTopicPartitions} from './handlers/topic-partitions.ts'
+import {createTopics, deleteTopics} from './handlers/topics.ts'
+import {transactionReads} from './handlers/transaction-reads.ts'
+import {txnOffsetCommit} from './handlers/transactional-offsets.ts'
+import {transactionApis} from './handlers/transactions.ts'
+import {Login} from './login.ts'
+import {TransactionCoordinator} from './transactions/coordinator.ts'
+import {Markers} from './transactions/markers.ts'
+import {Verification} from './transactions/verification.ts'
+
+const API_VERSIONS = 18
+const LOGIN_FAILED = 'its login failed'
+/** What a client may ask before it has logged in. */
+const BEFORE_LOGIN: readonly number[] = [API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE]
+/**
+ * How many array elements one request may have: a frame full of empty strings would not fit into memory when decoded.
+ */
+const REQUEST_ITEMS_MAX = 200_000
+/** KIP-511. */
+const SOFTWARE_NAME = /^[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?$/
+
+/** The result of one request. With neither `bytes` nor `close` there is no answer (acks=0). */
+export interface Reply {
+  /** The complete frame of the answer. */
+  bytes?: Uint8Array
+  /** The connection closes after this answer, for this reason. */
+  close?: string
+}
+
+/** Decodes requests by their API key, handles them, and encodes the answers. */
+export class Dispatch {
+  readonly #backend: Backend
+  readonly #apis = new Map<number, Api>()
+
+  constructor(backend: Backend, coordinator: GroupCoordinator, rules: CoordinatorRules = defaultCoordinatorRules) {
+    this.#backend = backend
+    const markers = new Markers(backend, coordinator)
+    const transactions = new TransactionCoordinator(backend, markers, rules)
+    const verification = new Verification(backend, transactions)
+    const versions = api<versionRequests.ApiVersionsRequest, versionResponses.ApiVersionsResponseInit>({
+      key: API_VERSIONS,
+      name: 'ApiVersions',
+      versions: versionRequests.apiVersionsRequestVersions,
+      flexible: versionRequests.apiVersionsRequestFlexible,
+      read: versionRequests.readApiVersionsRequest,
+      write: versionResponses.writeApiVersionsResponse,
+      answer: async (request, {version}) => {
+        const {clientSoftwareName, clientSoftwareVersion} = request
+        const named = SOFTWARE_NAME.test(clientSoftwareName) && SOFTWARE_NAME.test(clientSoftwareVersion)
+        if (version >= 3 && !named) return {errorCode: KafkaError.INVALID_REQUEST}
+        // KIP-1242: a client that takes this node for another one has to look up the cluster again.
+        const meant =
+          (request.clusterId === null || request.clusterId === backend.clusterId) &&
+          (request.nodeId < 0 || request.nodeId === backend.node)
+        return meant
+          ? {apiKeys: this.#advertised(), ...featuresOf(version)}
+          : {errorCode: KafkaError.REBOOTSTRAP_REQUIRED}
+      },
+    })
+    const all = [
+      versions,
+      produceApi(verification),
+      fetch,
+      metadata,
+      listOffsets,
+      offsetForLeaderEpoch,
+      createTopics,
+      deleteTopics,
+      deleteRecords,
+      describeCluster,
+      describeConfigs,
+      alterConfigs,
+      incrementalAlterConfigs,
+      listConfigResources,
+      describeLogDirs,
+      alterReplicaLogDirs,
+      describeTopicPartitions,
+      updateFeatures,
+      createPartitions,
+      alterPartitionReassignments,
+      listPartitionReassignments,
+      electLeaders,
+      describeQuorum,
+      ...saslApis,
+      ...credentialApis,
+      ...aclApis,
+      ...quotaApis,
+      ...groupApis(coordinator, transactions),
+      ...groupDeletions(coordinator),
+      ...transactionApis(transactions, coordinator, markers),
+      ...transactionReads(transactions),
+      txnOffsetCommit(coordinator, verification),
+    ]
+    for (const one of all) this.#apis.set(one.key, one)
+  }
+
+  #advertised(): versionResponses.ApiVersionInit[] {
+    return [...this.#apis.values()]
+      .sort((a, b) => a.key - b.key)
+      .map(a => ({apiKey: a.key, minVersion: a.advertisedFirst ?? a.first, maxVersion: a.last}))
+  }
+
+  /** For a new connection. */
+  login(): Login {
+    return new Login(this.#backend)
+  }
+
+  /**
+   * Answers one frame (without its length). Throws a WireError when the bytes are not a request: then the connection
+   * cannot be trusted any more.
+   */
+  async handle(frame: Uint8Array, remote: string, login = this.login()): Promise<Reply> {
+    if (login.isBare) {
+      const {error, bytes} = await login.authenticate(frame)
+      if (error !== KafkaError.NONE) return {close: LOGIN_FAILED}
+      const w = new WireWriter(64)
+      w.bytes(bytes ?? new Uint8Array(0), false)
+      return {bytes: w.written()}
+    }
+    const r = new WireReader(frame, 0, {left: REQUEST_ITEMS_MAX})
+    const key = r.int16()
+    const version = r.int16()
+    const correlationId = r.int32()
+    const found = this.#apis.get(key)
+    if (!found || version < found.first || version > found.last) {
+      // KIP-511: clients understand this answer whatever version they asked for.
+      if (key === API_VERSIONS)
+        return respond(correlationId, false, w =>
+          versionResponses.writeApiVersionsResponse(
+            w,
+            {errorCode: KafkaError.UNSUPPORTED_VERSION, apiKeys: this.#advertised()},
+            0,
+          ),
+        )
+      // As with Kafka, the connection closes without an answer: no answer could be read by a client that asks for what
+      // was not advertised.
+      return {close: `UNSUPPORTED_VERSION: API ${found ? `${found.name} ` : ''}${key} version ${version}`}
+    }
+    if (!BEFORE_LOGIN.includes(key)) {
+      if (login.principal === undefined) return {close: `${found.name} before a login`}
+      if (login.hasExpired) return {close: `${found.name} after its login has expired`}
+    }
+    const clientId = r.nullableString(false)
+    const {principal = ''} = login
+    const isGuarded = this.#backend.authorizes && !SUPER_USERS.includes(principal)
+    const may = isGuarded ? mayOf(this.#backend, principal, remote) : undefined
+    const isElsewhere = found.answeredBy && found.answeredBy(this.#backend) !== this.#backend.node
+    // What is passed on is asked in this node's own name, so it is refused here.
+    if (found.answeredBy && isElsewhere && !wasPassedOn(clientId) && (!may || may.cluster(OPERATION.DESCRIBE))) {
+      const {answeredBy} = found
+      const body = frame.subarray(frame.length - r.left)
+      const bytes = await passOn(this.#backend, () => answeredBy(this.#backend), {key, version, correlationId, body})
+      if (bytes) return {bytes}
+    }
+    const flexible = version >= found.flexible
+    if (flexible) r.tagged()
+    let answer: Answer
+    try {
+      answer = await found.handle({version, correlationId, clientId, body: r, remote, login, may}, this.#backend)
+    } catch (error) {
+      if (error instanceof WireError) throw error
+      this.#backend.io.log('ERROR', `${found.name} v${version} of ${remote} failed: ${messageOf(error)}`)
+      throw error
+    }
+    if (answer === CLOSE) return {close: `${found.name} without an answer failed`}
+    // The header of an ApiVersions response never has tagged fields, because its reader may not know them.
+    const reply = answer ? respond(correlationId, flexible && key !== API_VERSIONS, answer) : {}
+    return login.failed ? {...reply, close: LOGIN_FAILED} : reply
+  }
+}
+
+function respond(correlationId: number, tagged: boolean, body: (w: WireWriter) => void): Reply {
+  const w = new WireWriter(shortLivedBytes(256))
+  w.int32(0)
+  w.int32(correlationId)
+  if (tagged) w.tagged()
+  body(w)
+  const bytes = w.written()
+  new DataView(bytes.buffer, bytes.byteOffset).setInt32(0, bytes.length - 4)
+  return {bytes}
+}

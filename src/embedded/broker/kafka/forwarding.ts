@@ -1,0 +1,125 @@
+import {viewOf} from '../../../base/bytes.ts'
+import {isLoginRefused, loginFrames} from '../../../formats/kafka/login.ts'
+import {WireReader, WireWriter} from '../../../formats/kafka/wire.ts'
+import {pause} from '../../../io/pause.ts'
+import {ByteQueue} from '../../io/byte-queue.ts'
+import type {Backend, BrokerView} from '../backend.ts'
+
+/** The client id of a request that another broker passes on. It is not passed on again, so it cannot go round. */
+const PASSED_ON = 'chronik-passed-on'
+/** How long a leader is looked for. Clients repeat requests that nobody could answer. */
+const WITHIN_MS = 3_000
+const AGAIN_MS = 50
+const ANSWER_BYTES_MAX = 16 * 1024 * 1024
+
+export function wasPassedOn(clientId: string | null): boolean {
+  return clientId === PASSED_ON
+}
+
+/**
+ * Asks the broker that `leader` names, as any client would, and returns the frame of its answer. Undefined when that is
+ * this node, or nobody answers in time. `body` is what follows the client id of the request.
+ */
+export async function passOn(
+  backend: Backend,
+  leader: () => number,
+  request: {key: number; version: number; correlationId: number; body: Uint8Array},
+  withinMs: number = WITHIN_MS,
+): Promise<Uint8Array | undefined> {
+  const frame = frameOf(request, w => w.raw(request.body))
+  const {clock} = backend.io
+  const deadline = clock.monotonicMs() + withinMs
+  for (;;) {
+    const node = leader()
+    const broker = backend.metadata.brokers().find(b => b.node === node)
+    const left = deadline - clock.monotonicMs()
+    if (node === backend.node || left <= 0) return undefined
+    const answer = broker && (await ask(backend, broker, frame, left))
+    if (answer) return answer
+    await pause(clock, AGAIN_MS)
+  }
+}
+
+/** One request of this broker to another one, in the version in which both write it. Undefined: no answer. */
+export async function askBroker<Q, P>(
+  backend: Backend,
+  broker: BrokerView,
+  api: {
+    key: number
+    version: number
+    flexible: number
+    write(w: WireWriter, request: Q, version: number): void
+    read(r: WireReader, version: number): P
+  },
+  request: Q,
+  withinMs: number,
+): Promise<P | undefined> {
+  const {flexible, key, version} = api
+  const frame = frameOf({key, version, correlationId: 1}, w => {
+    if (version >= flexible) w.tagged()
+    api.write(w, request, version)
+  })
+  const answer = await ask(backend, broker, frame, withinMs)
+  if (!answer) return undefined
+  const r = new WireReader(answer, 8)
+  if (version >= flexible) r.tagged()
+  return api.read(r, version)
+}
+
+/** A request with its length before it. `body` writes what follows the client id. */
+function frameOf(
+  {key, version, correlationId}: {key: number; version: number; correlationId: number},
+  body: (w: WireWriter) => void,
+): Uint8Array {
+  const w = new WireWriter(256)
+  w.int32(0)
+  w.int16(key)
+  w.int16(version)
+  w.int32(correlationId)
+  w.string(PASSED_ON, false)
+  body(w)
+  const frame = w.written()
+  viewOf(frame).setInt32(0, frame.length - 4)
+  return frame
+}
+
+/** One request on a connection of its own. Undefined: no answer. */
+function ask(
+  backend: Backend,
+  {host, port}: BrokerView,
+  frame: Uint8Array,
+  withinMs: number,
+): Promise<Uint8Array | undefined> {
+  return new Promise(resolve => {
+    const connection = backend.io.network.connect({host, port})
+    const queue = new ByteQueue()
+    const frames = [...(backend.logins ? loginFrames(backend.logins.own) : []), frame]
+    let step = 0
+    const end = (answer?: Uint8Array): void => {
+      timer.cancel()
+      void resolve(answer)
+      connection.reset()
+    }
+    const timer = backend.io.clock.after(withinMs, () => end())
+    connection.on({
+      open: () => connection.write([frames[0]]),
+      data: bytes => {
+        queue.push(bytes)
+        const size = queue.peek(4)
+        const length = size ? viewOf(size).getInt32(0) : 0
+        if (length < 0 || length > ANSWER_BYTES_MAX) end()
+        else if (size) {
+          const answer = queue.take(4 + length)
+          if (!answer) return
+          if (step === frames.length - 1) end(answer)
+          else if (isLoginRefused(answer.subarray(4), step)) end()
+          else connection.write([frames[++step]])
+        }
+      },
+      closed: () => {
+        timer.cancel()
+        void resolve(undefined)
+      },
+    })
+  })
+}

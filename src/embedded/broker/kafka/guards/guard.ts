@@ -1,0 +1,109 @@
+import {
+  ANYTHING,
+  CLUSTER_NAME,
+  isAllowed,
+  isAllowedSomewhere,
+  isListed,
+  OPERATION,
+  RESOURCE_TYPE,
+} from '../../../../formats/acl.ts'
+import {KafkaError} from '../../../../formats/kafka/errors.ts'
+import type {Backend} from '../../backend.ts'
+
+/** What one client may do. */
+export interface May {
+  topic(operation: number, name: string): boolean
+  group(operation: number, id: string): boolean
+  transaction(operation: number, id: string): boolean
+  cluster(operation: number): boolean
+  /** With at least one topic. */
+  someTopic(operation: number): boolean
+  /** It was asked for something that they may not do. */
+  hasRefused: boolean
+}
+
+/** What becomes of a request: the part of it that is carried out, and what its answer is made of. */
+export interface Guarded<Q, P> {
+  /** Absent: nothing of it. */
+  request?: Q
+  /** It is refused by the end of the connection, because no answer is expected. */
+  closes?: true
+  /** Gets the answer to `request`, and gives the one that is sent. */
+  answer?(response: P | undefined): P
+}
+
+/**
+ * Takes out of a request what a client may not do, and puts that into its answer. Everything but this asks as if there
+ * were no access control lists.
+ */
+export type Guard<Q, P> = (request: Q, may: May, context: {backend: Backend; version: number}) => Guarded<Q, P>
+
+export function mayOf(backend: Backend, principal: string, remote: string): May {
+  const access = {principal, host: hostOf(remote)}
+  const noted = (isSo: boolean): boolean => {
+    if (!isSo) may.hasRefused = true
+    return isSo
+  }
+  const isOpen = (resourceType: number, name: string): boolean =>
+    backend.allowsUnlisted && !isListed(backend.acls(), resourceType, name)
+  const of =
+    (resourceType: number) =>
+    (operation: number, resourceName: string): boolean =>
+      isOpen(resourceType, resourceName) ||
+      noted(isAllowed(backend.acls(), {...access, operation, resourceType, resourceName}))
+  const cluster = of(RESOURCE_TYPE.CLUSTER)
+  const may: May = {
+    hasRefused: false,
+    topic: of(RESOURCE_TYPE.TOPIC),
+    group: of(RESOURCE_TYPE.GROUP),
+    transaction: of(RESOURCE_TYPE.TRANSACTIONAL_ID),
+    cluster: operation => cluster(operation, CLUSTER_NAME),
+    someTopic: operation =>
+      isOpen(RESOURCE_TYPE.TOPIC, ANYTHING) ||
+      noted(isAllowedSomewhere(backend.acls(), {...access, operation, resourceType: RESOURCE_TYPE.TOPIC})),
+  }
+  return may
+}
+
+/** Whom a relay brings has dialled loopback: the relay listens nowhere else. */
+export function hostOf(remote: string): string {
+  const host = remote.slice(0, remote.lastIndexOf(':')).replace(/^::ffff:/, '')
+  return host === 'unix' ? '127.0.0.1' : host
+}
+
+/** All of it, or this answer. */
+function allOr<Q, P>(allowed: boolean, request: Q, refused: () => P): Guarded<Q, P> {
+  return allowed ? {request} : {answer: refused}
+}
+
+/** For requests that ask for something of the whole cluster. */
+export function ofCluster<Q, P>(operation: number, refused: (request: Q, errorCode: number) => P): Guard<Q, P> {
+  return (request, may) =>
+    allOr(may.cluster(operation), request, () => refused(request, KafkaError.CLUSTER_AUTHORIZATION_FAILED))
+}
+
+/** The answer to what was allowed, with what was refused behind it in the same field. */
+export function withRefused<P extends object, K extends keyof P>(
+  field: K,
+  refused: NonNullable<P[K]>,
+): (response: P | undefined) => P {
+  const all = (items: unknown): readonly unknown[] => (items ?? []) as readonly unknown[]
+  return response => ({...response, [field]: [...all(response?.[field]), ...all(refused)]}) as P
+}
+
+export function parted<T>(items: readonly T[], allowed: (item: T) => boolean): [allowed: T[], denied: T[]] {
+  const kept: T[] = []
+  const denied: T[] = []
+  for (const item of items) (allowed(item) ? kept : denied).push(item)
+  return [kept, denied]
+}
+
+/** Later versions name topics by their ids alone. An id that nobody has is for the request's own answer to tell. */
+export function topicNameOf(backend: Backend, {name, topicId}: {name?: string | null; topicId?: string}): string {
+  return name || (topicId && backend.metadata.topicById(topicId)?.name) || ''
+}
+
+export const isUnknownId = (backend: Backend, topic: {name?: string | null; topicId?: string}): boolean =>
+  topicNameOf(backend, topic) === ''
+
+export {OPERATION}

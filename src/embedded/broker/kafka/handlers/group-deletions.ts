@@ -1,0 +1,44 @@
+import * as groupRequests from '../../../../formats/kafka/generated/delete-groups-request.ts'
+import * as groupResponses from '../../../../formats/kafka/generated/delete-groups-response.ts'
+import * as offsetRequests from '../../../../formats/kafka/generated/offset-delete-request.ts'
+import * as offsetResponses from '../../../../formats/kafka/generated/offset-delete-response.ts'
+import {type Api, api} from '../api.ts'
+import type {GroupCoordinator} from '../coordinator/coordinator.ts'
+
+export function groupDeletions(coordinator: GroupCoordinator): Api[] {
+  const deleteGroups = api<groupRequests.DeleteGroupsRequest, groupResponses.DeleteGroupsResponseInit>({
+    key: 42,
+    name: 'DeleteGroups',
+    versions: groupRequests.deleteGroupsRequestVersions,
+    flexible: groupRequests.deleteGroupsRequestFlexible,
+    read: groupRequests.readDeleteGroupsRequest,
+    write: groupResponses.writeDeleteGroupsResponse,
+    async answer({groupsNames}) {
+      const results = groupsNames.map(async groupId => ({groupId, errorCode: await coordinator.delete(groupId)}))
+      return {results: await Promise.all(results)}
+    },
+  })
+
+  const deleteOffsets = api<offsetRequests.OffsetDeleteRequest, offsetResponses.OffsetDeleteResponseInit>({
+    key: 47,
+    name: 'OffsetDelete',
+    versions: offsetRequests.offsetDeleteRequestVersions,
+    flexible: offsetRequests.offsetDeleteRequestFlexible,
+    read: offsetRequests.readOffsetDeleteRequest,
+    write: offsetResponses.writeOffsetDeleteResponse,
+    async answer({groupId, topics}) {
+      const places = topics.flatMap(t => t.partitions.map(p => ({topic: t.name, partition: p.partitionIndex})))
+      const errors = await coordinator.deleteOffsets(groupId, places)
+      if (typeof errors === 'number') return {errorCode: errors}
+      let next = 0
+      return {
+        topics: topics.map(({name, partitions}) => ({
+          name,
+          partitions: partitions.map(({partitionIndex}) => ({partitionIndex, errorCode: errors[next++]})),
+        })),
+      }
+    },
+  })
+
+  return [deleteGroups, deleteOffsets]
+}

@@ -1,0 +1,121 @@
+import {OFFSETS_TOPIC, splitGroupName, TRANSACTIONS_TOPIC} from '../../../../base/ids.ts'
+import {KafkaError} from '../../../../formats/kafka/errors.ts'
+import {
+  type WriteTxnMarkersRequestInit,
+  writeTxnMarkersRequestFlexible,
+  writeWriteTxnMarkersRequest,
+} from '../../../../formats/kafka/generated/write-txn-markers-request.ts'
+import {readWriteTxnMarkersResponse} from '../../../../formats/kafka/generated/write-txn-markers-response.ts'
+import {encodeMarker, type TransactionMarker} from '../../../../formats/transaction-marker.ts'
+import type {Backend, BrokerView} from '../../backend.ts'
+import type {GroupCoordinator} from '../coordinator/coordinator.ts'
+import {askBroker} from '../forwarding.ts'
+import {byTopic} from './records.ts'
+
+const WRITE_MARKERS = {
+  key: 27,
+  version: 1,
+  flexible: writeTxnMarkersRequestFlexible,
+  write: writeWriteTxnMarkersRequest,
+  read: readWriteTxnMarkersResponse,
+}
+const ANSWER_MS = 5_000
+
+/** Is there such a partition, as far as this node knows? */
+export function exists(place: string, {metadata}: Backend): boolean {
+  const {partition, topic} = splitGroupName(place)
+  return metadata.topic(topic)?.partitions[partition] !== undefined
+}
+
+/** Writes the markers that end a transaction into the logs of its partitions. */
+export class Markers {
+  readonly #backend: Backend
+  readonly #groups: GroupCoordinator
+
+  constructor(backend: Backend, groups: GroupCoordinator) {
+    this.#backend = backend
+    this.#groups = groups
+  }
+
+  /** Into a partition that this node leads. Settles to the error, or to 0 when it is committed. */
+  async writeHere(place: string, marker: TransactionMarker): Promise<number> {
+    const {partition, topic} = splitGroupName(place)
+    if (marker.producerId < 0 || marker.producerEpoch < 0 || marker.coordinatorEpoch < -1)
+      return KafkaError.INVALID_REQUEST
+    // Coordinators do not write there in transactions.
+    if (topic === TRANSACTIONS_TOPIC) return KafkaError.INVALID_TOPIC
+    const log = this.#backend.partition(topic, partition)
+    if (!log) {
+      const known = exists(place, this.#backend)
+      return known ? KafkaError.NOT_LEADER_OR_FOLLOWER : KafkaError.UNKNOWN_TOPIC_OR_PARTITION
+    }
+    const batch = encodeMarker(marker, Math.round(this.#backend.io.clock.wallMs()))
+    if (topic === OFFSETS_TOPIC) return this.#groups.appendInTransaction(partition, batch)
+    const done = await log.append(batch, -1, {internal: true})
+    return 'error' in done ? done.error : 0
+  }
+
+  /**
+   * Into all these partitions, each by its leader. Returns those that have no marker yet as far as is known. `unsure`:
+   * a leader did not answer, and may still write the marker at any time.
+   */
+  async write(places: readonly string[], marker: TransactionMarker): Promise<{left: string[]; unsure: boolean}> {
+    const {metadata} = this.#backend
+    const byLeader = new Map<number, string[]>()
+    for (const place of places) {
+      const {partition, topic} = splitGroupName(place)
+      const leader = metadata.topic(topic)?.partitions[partition]?.leader ?? 0
+      byLeader.set(leader, [...(byLeader.get(leader) ?? []), place])
+    }
+    const left: string[] = []
+    let unsure = false
+    const keep = async (place: string, error: number): Promise<void> => {
+      if (!(await this.#isOver(place, error))) left.push(place)
+      // Whoever fenced this marker knows a newer one: perhaps an earlier attempt that was not answered.
+      if (error === KafkaError.TRANSACTION_COORDINATOR_FENCED) unsure = true
+    }
+    const writes = [...byLeader].map(async ([leader, own]) => {
+      if (leader === this.#backend.node) {
+        await Promise.all(own.map(async place => keep(place, await this.writeHere(place, marker))))
+        return
+      }
+      const broker = metadata.brokers().find(b => b.node === leader)
+      const errors = broker && (await this.#ask(broker, own, marker))
+      if (broker && !errors) unsure = true
+      const missing = broker ? KafkaError.REQUEST_TIMED_OUT : KafkaError.LEADER_NOT_AVAILABLE
+      await Promise.all(own.map(place => keep(place, errors?.get(place) ?? missing)))
+    })
+    await Promise.all(writes)
+    return {left, unsure}
+  }
+
+  /** Is nothing left to write there? */
+  async #isOver(place: string, error: number): Promise<boolean> {
+    // A newer epoch of the producer has been there, for which this transaction had to be over.
+    if (error === 0 || error === KafkaError.INVALID_PRODUCER_EPOCH) return true
+    const known = (): boolean => exists(place, this.#backend)
+    // The topic was deleted, unless this node has not heard of it yet.
+    return !known() && (await this.#backend.metadata.caughtUp()) && !known()
+  }
+
+  async #ask(
+    broker: BrokerView,
+    places: readonly string[],
+    marker: TransactionMarker,
+  ): Promise<Map<string, number> | undefined> {
+    const {committed: transactionResult, coordinatorEpoch, producerEpoch, producerId} = marker
+    const topics = byTopic(places).map(({partitions, topic}) => ({name: topic, partitionIndexes: partitions}))
+    const request: WriteTxnMarkersRequestInit = {
+      markers: [{producerId, producerEpoch, transactionResult, topics, coordinatorEpoch}],
+    }
+    const answer = await askBroker(this.#backend, broker, WRITE_MARKERS, request, ANSWER_MS)
+    return (
+      answer &&
+      new Map(
+        answer.markers.flatMap(m =>
+          m.topics.flatMap(t => t.partitions.map(p => [`${t.name}/${p.partitionIndex}`, p.errorCode] as const)),
+        ),
+      )
+    )
+  }
+}

@@ -1,0 +1,71 @@
+import {groupName, splitGroupName} from '../../../../base/ids.ts'
+import {readTransactionLogKey, writeTransactionLogKey} from '../../../../formats/kafka/generated/transaction-log-key.ts'
+import {
+  readTransactionLogValue,
+  writeTransactionLogValue,
+} from '../../../../formats/kafka/generated/transaction-log-value.ts'
+import {WireReader, WireWriter} from '../../../../formats/kafka/wire.ts'
+import type {KeyAndValue} from '../coordinator/key-and-value.ts'
+import {endedItsEpoch, formerIdentity, STATES, type Transaction} from './transaction.ts'
+
+/** Records of `__transaction_state`, in Kafka's own formats. */
+const KEY = 0
+/** The first version with the previous producer id. */
+const VALUE = 1
+/** The version of a transaction whose epoch ends with it. */
+const OWN_EPOCH = 2
+
+export function transactionRecord(id: string, transaction: Transaction, nowMs: number): KeyAndValue {
+  const key = new WireWriter(64)
+  key.int16(KEY)
+  writeTransactionLogKey(key, {transactionalId: id}, KEY)
+  const {places, previousProducerId, producerEpoch, producerId, startedMs, state, timeoutMs} = transaction
+  const w = new WireWriter(128)
+  w.int16(VALUE)
+  const fields = {
+    producerId,
+    previousProducerId,
+    producerEpoch,
+    transactionTimeoutMs: timeoutMs,
+    transactionStatus: STATES.indexOf(state),
+    transactionPartitions: byTopic(places).map(({topic, partitions}) => ({topic, partitionIds: partitions})),
+    transactionLastUpdateTimestampMs: Math.round(nowMs),
+    transactionStartTimestampMs: Math.round(startedMs),
+    clientTransactionVersion: endedItsEpoch(transaction) ? OWN_EPOCH : 0,
+  }
+  writeTransactionLogValue(w, fields, VALUE)
+  return {key: key.written(), value: w.written()}
+}
+
+/** Undefined: a record of something else. Without a transaction, the id was forgotten. */
+export function readTransactionRecord(
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+): {id: string; transaction: Transaction | undefined} | undefined {
+  const k = new WireReader(key)
+  if (k.int16() !== KEY) return undefined
+  const id = readTransactionLogKey(k, KEY).transactionalId
+  if (!value) return {id, transaction: undefined}
+  const r = new WireReader(value)
+  const v = readTransactionLogValue(r, r.int16())
+  const transaction = {
+    producerId: v.producerId,
+    producerEpoch: v.producerEpoch,
+    previousProducerId: v.previousProducerId,
+    lastEpoch: v.clientTransactionVersion === OWN_EPOCH ? formerIdentity(v).producerEpoch : -1,
+    timeoutMs: v.transactionTimeoutMs,
+    state: STATES[v.transactionStatus] ?? 'Dead',
+    places: (v.transactionPartitions ?? []).flatMap(t => t.partitionIds.map(p => groupName(t.topic, p))),
+    startedMs: v.transactionStartTimestampMs,
+  }
+  return {id, transaction}
+}
+
+export function byTopic(places: readonly string[]): Array<{topic: string; partitions: number[]}> {
+  const topics = new Map<string, number[]>()
+  for (const place of places) {
+    const {partition, topic} = splitGroupName(place)
+    topics.set(topic, [...(topics.get(topic) ?? []), partition])
+  }
+  return [...topics].map(([topic, partitions]) => ({topic, partitions}))
+}

@@ -1,0 +1,39 @@
+import {ChronikError, EXIT} from '../../../base/errors.ts'
+import type {NodeConfig} from '../../../contracts/node-config.ts'
+import type {MembersOrder} from '../../../contracts/node-control.ts'
+import type {Groups} from '../group/groups.ts'
+import type {MetadataMachine, NewCommand} from '../metadata/machine.ts'
+import type {Peers} from '../peers/peers.ts'
+
+/** How long the metadata may take to accept a change of the members. */
+const WITHIN_MS = 10_000
+
+/**
+ * Carries out the lab's orders about the members, from the control socket. Rejects when the metadata does not accept
+ * them.
+ */
+export async function orderMembers(
+  order: MembersOrder,
+  node: {config: NodeConfig; groups: Groups; machine: MetadataMachine; peers: Peers},
+): Promise<unknown> {
+  const {config, groups, machine, peers} = node
+  if (order.call === 'peers') {
+    config.peers = order.peers
+    peers.changed()
+    groups.peers(config.peers.map(p => p.node))
+    return {}
+  }
+  if (order.call === 'hand-over') {
+    await groups.handOver()
+    return {}
+  }
+  const command: NewCommand =
+    order.call === 'admit'
+      ? {do: 'admit-broker', node: order.node, directoryId: order.directoryId}
+      : {do: 'retire-broker', node: order.node, returns: order.returns, directoryId: order.directoryId}
+  const applied = await machine.propose(command, WITHIN_MS)
+  if (applied?.done) return {}
+  const why = applied ? `refused (${applied.why})` : 'the metadata group did not commit it in time'
+  const reason = applied ? 'refused' : 'not committed'
+  throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, `${order.call} n${order.node}: ${why}.`, {reason})
+}

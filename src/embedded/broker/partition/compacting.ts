@@ -1,0 +1,158 @@
+import type {Index} from '../../../base/ids.ts'
+import type {ConfState} from '../../../formats/eraftpb.ts'
+import {type CompactionState, decodePartitionState, encodePartitionState} from '../../../formats/partition-state.ts'
+import type {Unpack} from '../../../io/ports.ts'
+import type {Group} from '../group/group.ts'
+import type {AppliedState} from './applied.ts'
+import {type CompactableLog, compactLog} from './compact-log.ts'
+import {type ClosedSegment, type CompactionPolicy, wantedCompaction} from './compaction-rule.ts'
+import type {Newer} from './newest-records.ts'
+
+/** How much of the log is read at a time; clients and other nodes come first in between. */
+const READ_BYTES = 256 * 1024
+
+/** What compacting uses of its node. */
+export interface CompactingHost {
+  /** Lets everything else that waits have its turn. */
+  pause(): Promise<void>
+  unpack: Unpack
+  log(line: string): void
+}
+
+/**
+ * Compacts the log of a partition as far as the newest order in it says. The result becomes the snapshot with which the
+ * log then begins; clients read what it has kept from memory.
+ */
+export class Compacting {
+  readonly #at: {topic: string; partition: number}
+  readonly #applied: AppliedState
+  readonly #group: () => Group
+  readonly #host: CompactingHost
+  readonly #newer: Newer
+  #running = false
+  /** The last order that was carried out here, or given up. */
+  #done: Index = 0
+  /** There was no room on the disk for what remained. */
+  #lackedRoom = false
+  /** The members after these entries, until the next one. */
+  #members: Array<{after: Index; confState: ConfState}> = []
+
+  constructor(
+    at: {topic: string; partition: number},
+    applied: AppliedState,
+    group: () => Group,
+    host: CompactingHost,
+    newer: Newer,
+  ) {
+    this.#at = at
+    this.#applied = applied
+    this.#group = group
+    this.#host = host
+    this.#newer = newer
+  }
+
+  /** To be called before entries are applied, beginning with this index. */
+  before(index: Index): void {
+    const confState = this.#group().configuration
+    if (this.#members[this.#members.length - 1]?.confState !== confState)
+      this.#members.push({after: index - 1, confState})
+  }
+
+  /** To be called when a start has read the states at the ends of segments from their sidecars. */
+  resumed(ends: ReadonlyArray<{index: Index; confState: ConfState}>): void {
+    for (const {confState, index} of ends) this.#members.push({after: index, confState})
+  }
+
+  /** There is an order that this replica has neither carried out nor given up. */
+  get pending(): boolean {
+    const order = this.#applied.compaction
+    return order !== undefined && order.index > this.#done && order.index >= this.#group().log.firstIndex()
+  }
+
+  /** The compaction that the leader should order now. */
+  wanted(lastStableOffset: number, policy: CompactionPolicy, nowMs: number): ReturnType<typeof wantedCompaction> {
+    if (this.pending) return undefined
+    const {compaction: before, kept} = this.#applied
+    return wantedCompaction({closed: this.#closed(), keptBytes: kept.bytes, lastStableOffset, before}, policy, nowMs)
+  }
+
+  /** A segment that was ended to shorten the log still counts as the one that is written to. */
+  #closed(): ClosedSegment[] {
+    const {applied, log} = this.#group()
+    const {batches, nextOffset} = this.#applied
+    const begins = log
+      .segments()
+      .filter(({shortened}, i) => i === 0 || !shortened)
+      .map(({first}) => first)
+    const closed: ClosedSegment[] = []
+    for (const [i, next] of begins.slice(1).entries()) {
+      if (next - 1 > applied) break
+      const first = begins[i]
+      closed.push({
+        lastIndex: next - 1,
+        bytes: log.bytesOf(first, next),
+        firstTimestampMs: batches.firstTimestampMs(first),
+        ...batches.within(first, next, nextOffset),
+      })
+    }
+    return closed
+  }
+
+  /** To be called from time to time: there may be room now. */
+  again(): void {
+    if (this.#lackedRoom) this.#done = 0
+    this.#lackedRoom = false
+    this.run()
+  }
+
+  /** To be called when something was applied or synced. */
+  run(): void {
+    const order = this.#applied.compaction
+    if (!order || this.#running || !this.pending) return
+    const group = this.#group()
+    if (!group.closed && group.log.syncedIndex >= order.index) void this.#run(group, order)
+  }
+
+  async #run(group: Group, order: CompactionState): Promise<void> {
+    this.#running = true
+    const why = await this.#carryOut(group, order)
+    this.#running = false
+    this.#done = order.index
+    if (why !== undefined && !group.closed) this.#host.log(`${group.name} stays as long as it is: ${why}`)
+    // The next order may have come meanwhile, and a group that sleeps gets no turn.
+    this.run()
+  }
+
+  /** Returns why the log is not compacted; undefined when it is. */
+  async #carryOut(group: Group, order: CompactionState): Promise<string | undefined> {
+    const {log} = group
+    const snapshot = log.snapshot()
+    const begun = snapshot === 'pending' ? undefined : snapshot
+    const {index} = order
+    const view: CompactableLog = {
+      state: begun?.data,
+      firstIndex: (begun?.metadata.index ?? 0) + 1,
+      applied: group.applied,
+      read: async (low, high) => {
+        await this.#host.pause()
+        return group.closed ? [] : log.read(low, high + 1, READ_BYTES)
+      },
+    }
+    const found = await compactLog(this.#at, view, order, this.#host.unpack, this.#newer)
+    if (typeof found === 'string') return found
+    const {changed, state} = found
+    const known = this.#members.findLast(({after}) => after <= index && after >= changed)
+    const confState = known?.confState ?? (changed === 0 ? begun?.metadata.confState : undefined)
+    const term = log.term(index)
+    if (group.closed || !confState || typeof term !== 'number') return 'its members at that time are not known'
+    const data = encodePartitionState(state)
+    if (!(await log.compact({data, metadata: {index, term, confState}}))) {
+      this.#lackedRoom = true
+      return 'there is no room for what would remain'
+    }
+    // Views of the snapshot, which is in memory anyway.
+    if (!group.closed) this.#applied.compacted(index, decodePartitionState(data))
+    this.#host.log(`${group.name} is compacted up to index ${index}: ${data.length} bytes are left of that`)
+    return undefined
+  }
+}

@@ -1,0 +1,66 @@
+import {EMPTY} from '../../../base/bytes.ts'
+import type {PartitionState} from '../../../formats/partition-state.ts'
+import {iterateRecords, readBatchHeader} from '../../../formats/record-batch.ts'
+import {readMarker} from '../../../formats/transaction-marker.ts'
+
+interface Keyed {
+  key: Uint8Array
+  value: Uint8Array | undefined
+}
+
+/**
+ * Gives the records of a coordinator's topic as they come into force: at once, or when their transaction is committed,
+ * after everything that was in the log by then. Compressed batches do not occur: coordinators write none.
+ */
+export class DecidedRecords {
+  readonly #give: (key: Uint8Array, value: Uint8Array | undefined) => void
+  readonly #wait: boolean
+  /** By producer id. */
+  readonly #undecided = new Map<number, Keyed[]>()
+
+  /** `wait`: those of a transaction wait for its outcome. */
+  constructor(give: (key: Uint8Array, value: Uint8Array | undefined) => void, wait = true) {
+    this.#give = give
+    this.#wait = wait
+  }
+
+  take(batch: Uint8Array): void {
+    const {attributes, control, producerId, transactional} = readBatchHeader(batch)
+    if ((attributes & 7) !== 0) return
+    if (control) {
+      const records = this.#undecided.get(producerId) ?? []
+      this.#undecided.delete(producerId)
+      if (readMarker(batch)?.committed) for (const {key, value} of records) this.#give(key, value)
+      return
+    }
+    for (const {key, value} of iterateRecords(batch)) {
+      if (!key) continue
+      if (!transactional || !this.#wait) this.#give(key, value)
+      else {
+        const records = this.#undecided.get(producerId)
+        const record = {key: key.slice(), value: value?.slice()}
+        if (records) records.push(record)
+        else this.#undecided.set(producerId, [record])
+      }
+    }
+  }
+
+  /** Sorted by producer id. */
+  undecided(): PartitionState['undecided'] {
+    return [...this.#undecided]
+      .sort(([a], [b]) => a - b)
+      .map(([producerId, records]) => ({
+        producerId,
+        records: records.map(({key, value}) => ({key, value: value ?? EMPTY})),
+      }))
+  }
+
+  restore(undecided: PartitionState['undecided']): void {
+    this.#undecided.clear()
+    for (const {producerId, records} of undecided)
+      this.#undecided.set(
+        producerId,
+        records.map(({key, value}) => ({key: key.slice(), value: value.slice()})),
+      )
+  }
+}

@@ -1,0 +1,123 @@
+import {keepsValues} from '../../../base/ids.ts'
+import type {NodeSettings} from '../../../contracts/node-config.ts'
+import type {Io} from '../../../io/ports.ts'
+import type {Configs} from '../backend.ts'
+import {CLEANER_BACKOFF_MS, type CompactionPolicy, compactionPolicy, compacts} from './compaction-rule.ts'
+import type {PartitionReplica} from './partition.ts'
+import {deletesOld, type RetentionPolicy} from './retention-rule.ts'
+
+/**
+ * Between two checks, the wall clock may be ahead of the monotonic clock by at most this. If it jumps further, it is
+ * not trusted.
+ */
+const JUMP_MS_MAX = 60_000
+
+/** Nothing is compacted, and no tombstone goes, because it is old. */
+const AGELESS = {maxLagMs: Number.POSITIVE_INFINITY, deleteRetentionMs: Number.POSITIVE_INFINITY}
+
+/**
+ * The bounds of `log.cleaner.backoff.ms`. With 0 a node would do nothing else. A change counts when the rest under way
+ * is over, so that must not take for ever.
+ */
+const BACKOFF_MS = {min: 50, max: 300_000}
+
+/** What a node holds, and how it is configured, at the moment of the call. */
+export interface Holdings {
+  /** Undefined: the topic does not exist any more. */
+  topicConfigs(topic: string): Configs | undefined
+  brokerConfigs(): Configs
+  replicas(): Iterable<PartitionReplica>
+}
+
+/**
+ * Regularly removes the records that a topic is not to keep from the partitions that this node leads. There are two
+ * timers, as in Kafka: the retention check goes by age and size, the cleaner by key. The retention check compacts, too,
+ * so one setting of the cluster is enough to hurry both.
+ */
+export class Retention {
+  readonly #io: Pick<Io, 'clock' | 'log'>
+  readonly #settings: NodeSettings
+  readonly #holdings: Holdings
+  /** How far the wall clock was ahead of the monotonic clock at the last check. */
+  #aheadMs: number
+  /** The last check found that the wall clock had jumped. */
+  #hadJumped = false
+  #stopped = false
+
+  constructor(io: Pick<Io, 'clock' | 'log'>, settings: NodeSettings, holdings: Holdings) {
+    this.#io = io
+    this.#settings = settings
+    this.#holdings = holdings
+    this.#aheadMs = io.clock.wallMs() - io.clock.monotonicMs()
+    this.#repeat(
+      () => settings['log.retention.check.interval.ms'],
+      () => this.#check(),
+    )
+    this.#repeat(
+      () => this.#backoffMs(),
+      () => this.#clean(),
+    )
+  }
+
+  stop(): void {
+    this.#stopped = true
+  }
+
+  #repeat(afterMs: () => number, work: () => void): void {
+    this.#io.clock.after(afterMs(), () => {
+      if (this.#stopped) return
+      work()
+      this.#repeat(afterMs, work)
+    })
+  }
+
+  #backoffMs(): number {
+    const wanted = Number(this.#holdings.brokerConfigs()['log.cleaner.backoff.ms'] ?? CLEANER_BACKOFF_MS)
+    return Math.min(Math.max(wanted, BACKOFF_MS.min), BACKOFF_MS.max)
+  }
+
+  /** How far the wall clock has moved ahead since the last check. */
+  #jumpMs(): number {
+    return this.#io.clock.wallMs() - this.#io.clock.monotonicMs() - this.#aheadMs
+  }
+
+  #check(): void {
+    const jumpMs = this.#jumpMs()
+    this.#aheadMs += jumpMs
+    this.#hadJumped = jumpMs > JUMP_MS_MAX
+    if (this.#hadJumped) {
+      const nextMs = this.#settings['log.retention.check.interval.ms']
+      const until = `nothing is deleted for its age until the next look, ${nextMs} ms from now`
+      this.#io.log('WARN', `the clock went ${Math.round(jumpMs / 1_000)} s ahead at once: ${until}`)
+    }
+    const nowMs = this.#io.clock.wallMs()
+    for (const replica of this.#holdings.replicas()) {
+      const policy = this.#policy(replica.topic)
+      if (policy) replica.retain(this.#hadJumped ? {...policy, retentionMs: -1} : policy, nowMs)
+    }
+    this.#clean()
+  }
+
+  #clean(): void {
+    const trustsClock = !this.#hadJumped && this.#jumpMs() <= JUMP_MS_MAX
+    const nowMs = this.#io.clock.wallMs()
+    for (const replica of this.#holdings.replicas()) {
+      const policy = this.#compaction(replica.topic)
+      if (policy) replica.compact(trustsClock ? policy : {...policy, ...AGELESS}, nowMs)
+    }
+  }
+
+  #compaction(topic: string): CompactionPolicy | undefined {
+    const configs = this.#holdings.topicConfigs(topic)
+    return configs && !keepsValues(topic) && compacts(configs) ? compactionPolicy(configs) : undefined
+  }
+
+  #policy(topic: string): RetentionPolicy | undefined {
+    const configs = this.#holdings.topicConfigs(topic)
+    if (!configs || keepsValues(topic) || !deletesOld(configs)) return undefined
+    return {
+      retentionMs: Number(configs['retention.ms'] ?? this.#settings['retention.ms']),
+      retentionBytes: Number(configs['retention.bytes'] ?? this.#settings['retention.bytes']),
+    }
+  }
+}

@@ -1,0 +1,115 @@
+import type {Index, Term} from '../../../base/ids.ts'
+import type {ConfState, Entry} from '../../../formats/eraftpb.ts'
+import {encodePartitionState, type PartitionState} from '../../../formats/partition-state.ts'
+import type {Group} from '../group/group.ts'
+import type {AppliedState} from './applied.ts'
+import {beginning} from './compact-log.ts'
+import type {SegmentContent} from './retention-rule.ts'
+
+/** When there are more states, every other one is forgotten: then segments are removed later, and more at once. */
+const STATES_MAX = 64
+
+/** The state at the end of a segment. */
+interface AtSegmentEnd {
+  index: Index
+  term: Term
+  confState: ConfState
+  state: PartitionState
+}
+
+/**
+ * Removes segments whose records lie below the log start. A log can only begin after an entry at which the state is
+ * known. So the state is remembered at the end of each segment, and becomes a small snapshot with which the log then
+ * begins.
+ */
+export class Trimming {
+  readonly #applied: AppliedState
+  readonly #group: () => Group
+  /** Is the log to be compacted first? Then other replicas begin theirs with what that leaves. */
+  readonly #waits: () => boolean
+  #ends: AtSegmentEnd[] = []
+  #running = false
+
+  constructor(applied: AppliedState, group: () => Group, waits: () => boolean = () => false) {
+    this.#waits = waits
+    this.#applied = applied
+    this.#group = group
+  }
+
+  /** To be called before an entry is applied. */
+  before(entry: Entry): void {
+    const {log} = this.#group()
+    if (log.beginsSegment(entry.index)) this.#note(entry.index - 1, log.term(entry.index - 1))
+  }
+
+  #note(index: Index, term: Term | string): void {
+    if (typeof term !== 'number' || this.#ends[this.#ends.length - 1]?.index === index) return
+    const {log, raft} = this.#group()
+    const {confState} = raft.status()
+    const state = this.#applied.state()
+    log.keepState({data: encodePartitionState(state), metadata: {index, term, confState}}, low =>
+      this.#applied.batches.table(low, index),
+    )
+    this.#keep({index, term, confState, state})
+  }
+
+  #keep({confState, index, state, term}: AtSegmentEnd): void {
+    this.#ends.push({index, term, confState, state})
+    if (this.#ends.length > STATES_MAX) this.#ends = this.#ends.filter((_, i) => i % 2 === 1)
+  }
+
+  /** The states at the ends of segments that a start has read from their sidecars. */
+  resumed(ends: readonly AtSegmentEnd[]): void {
+    for (const end of ends) this.#keep(end)
+  }
+
+  /** To be called when a leader's snapshot has replaced the log. */
+  restored(): void {
+    this.#ends = []
+  }
+
+  /**
+   * The content of the segments whose entries are all applied; oldest first. What compactions have kept counts as one.
+   */
+  segments(): SegmentContent[] {
+    const {applied, log} = this.#group()
+    const layout = log.segments()
+    const {batches, kept, nextOffset} = this.#applied
+    const {bytes, maxTimestampMs} = kept
+    const found: SegmentContent[] =
+      kept.length === 0 ? [] : [{bytes, endOffset: batches.firstOffset ?? nextOffset, maxTimestampMs}]
+    for (const [i, {bytes, first}] of layout.entries()) {
+      const next = layout[i + 1]?.first ?? log.lastIndex() + 1
+      if (next - 1 > applied) break
+      found.push({bytes, ...batches.within(first, next, nextOffset)})
+    }
+    return found
+  }
+
+  /** To be called when the log start may have moved, after all committed entries at hand were applied. */
+  async trim(): Promise<void> {
+    const group = this.#group()
+    const to = this.#running || group.closed || this.#waits() ? undefined : this.#newestBelowStart(group)
+    if (!to) return
+    const {confState, index, term} = to
+    const state = beginning(to.state, this.#applied.logStartOffset)
+    this.#running = true
+    const taken = await group.log.compact({data: encodePartitionState(state), metadata: {index, term, confState}})
+    this.#running = false
+    if (!taken || group.closed) return
+    this.#applied.dropped(index)
+    this.#ends = this.#ends.filter(end => end.index > index)
+    // The log start may have moved on meanwhile.
+    return this.trim()
+  }
+
+  #newestBelowStart({applied, appliedTerm, log, raft}: Group): AtSegmentEnd | undefined {
+    const {batches, logStartOffset, nextOffset} = this.#applied
+    if (logStartOffset === nextOffset && batches.length > 0)
+      return {index: applied, term: appliedTerm, confState: raft.status().confState, state: this.#applied.state()}
+    let found: AtSegmentEnd | undefined
+    for (const end of this.#ends)
+      if (end.state.nextOffset <= logStartOffset && end.index >= log.firstIndex()) found = end
+    return found
+  }
+}

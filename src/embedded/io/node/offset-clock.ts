@@ -1,0 +1,28 @@
+import type {Clock} from '../../../io/ports.ts'
+
+/** A clock whose wall time can be moved. The monotonic time stays, as on a real machine. */
+export class MovedClock implements Clock {
+  readonly #clock: Clock
+  /** How far (ms) the wall time is from that of the clock below. */
+  byMs = 0
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  monotonicMs(): number {
+    return this.#clock.monotonicMs()
+  }
+
+  wallMs(): number {
+    return this.#clock.wallMs() + this.byMs
+  }
+
+  after(ms: number, run: () => void): ReturnType<Clock['after']> {
+    return this.#clock.after(ms, run)
+  }
+
+  soon(run: () => void): void {
+    this.#clock.soon(run)
+  }
+}

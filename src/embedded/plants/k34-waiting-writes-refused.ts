@@ -1,0 +1,12 @@
+import {KafkaError} from '../../formats/kafka/errors.ts'
+import type {Plant} from './plant.ts'
+
+/** But the next leader may have them. */
+export const k34: Plant = {
+  id: 'K34',
+  name: 'waiting-writes-refused',
+  change: 'pending writes fail with a definite error when their leader steps down',
+  caughtBy: 'H8',
+  scenarios: ['elections', 'leader-churn'],
+  parts: {partition: {deposed: () => KafkaError.INVALID_RECORD}},
+}

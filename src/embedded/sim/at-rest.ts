@@ -1,0 +1,212 @@
+import type {NodeId} from '../../base/ids.ts'
+import {METADATA_GROUP, TRANSACTIONS_TOPIC} from '../../base/ids.ts'
+import {oneOf, type Random} from '../../base/random.ts'
+import type {Asker} from '../../workload/conformance/asker.ts'
+import {SCENES, type Scene, sceneNamed, visit} from '../../workload/conformance/visit.ts'
+import type {Nodes} from '../../workload/conformance/visited.ts'
+import {readTransactionRecord} from '../broker/kafka/transactions/records.ts'
+import {isEnding} from '../broker/kafka/transactions/transaction.ts'
+import {Progress} from '../raft/progress.ts'
+import type {RawNode} from '../raft/types.ts'
+import type {Clients} from './clients.ts'
+import type {SimCluster} from './cluster.ts'
+import {type Drill, type OverBudget, sceneOf} from './drills/drill.ts'
+import {idleWaste} from './drills/idle.ts'
+import {DRILLS} from './drills/index.ts'
+import {wasMovedAway} from './settled.ts'
+import {chance} from './streams.ts'
+import {Watcher} from './watcher.ts'
+
+/** How long the replicas may take to agree again, µs. */
+const SETTLED_WITHIN = 3_000_000
+/** When nobody asks for anything any more, every group has done all that it had to, and sleeps, after this time, µs. */
+const ASLEEP_WITHIN = 2_000_000
+/**
+ * A coordinator aborts a transaction that its producer has left open after 2 s. It waits 5 s for the answer to a marker
+ * that a fault has swallowed, and then sends it again. µs.
+ */
+const TRANSACTIONS_END_WITHIN = 7_000_000
+const SCENE_MS = 3_000
+const LOOK_EVERY = 20_000
+/** Logs that take no batch for so long have come to rest: the idle mark behind the last one takes 50 ms. */
+const STILL_FOR = 150_000
+
+/** In so many of a thousand seeds the visitor plays a drill. */
+const DRILL_PERMILLE = 400
+
+/** What the visitor may play in a simulated cluster. */
+export type Play = Scene | Drill
+export const PLAYS: readonly Play[] = [...SCENES, ...DRILLS]
+
+export function playNamed(name: string): Play {
+  return DRILLS.find(drill => drill.name === name) ?? sceneNamed(name)
+}
+
+export interface AtRestHost {
+  cluster: SimCluster
+  clients: Clients
+  /** Planted bugs and harmless changes may change what things cost, so that is only measured in the broker as it is. */
+  isAsShipped: boolean
+  isOver(): boolean
+  /** What keeps the cluster from rest. */
+  unsettled(): string | undefined
+  count(what: string): void
+  overBudget: OverBudget
+  /** Called before the visitor comes. */
+  endFaults(): void
+}
+
+/**
+ * What holds in a cluster that has nothing to do: the visitor gets the right answers at once, and when it is gone all
+ * groups fall asleep and write no more. Settles to what is wrong. `scenes`: what the visitor does; by default the seed
+ * draws one.
+ */
+export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): Promise<string | undefined> {
+  const {clients, cluster, count, isOver} = host
+  const unsettled = (): string | undefined => host.unsettled() ?? leftOfFaults(cluster)
+  const {machines, streams, world} = cluster
+  const until = async (within: number, fact: () => boolean): Promise<boolean> => {
+    for (const end = world.now + within; !fact(); ) {
+      if (world.now >= end || isOver()) return false
+      await world.run(world.now + LOOK_EVERY, isOver)
+    }
+    return true
+  }
+  const isSettled = (): boolean => unsettled() === undefined
+  if (!(await until(TRANSACTIONS_END_WITHIN, () => unfinishedTransaction(cluster) === undefined)))
+    return isOver() ? undefined : `the transaction of ${unfinishedTransaction(cluster)} never completes`
+  const asker = clients.asker(
+    machines.map(m => m.id),
+    Math.min(3, machines.length),
+  )
+  const user = clients.client('visitor')
+  const watchers = machines.map(machine => {
+    const lab = cluster.network.port(user, machine)
+    return {life: machine.life, watcher: new Watcher(lab.connect({path: machine.config.controlPath}))}
+  })
+  const random = streams.of('visitor')
+  const nodes = nodesOf(cluster, asker)
+  const clocksAgree = new Set(machines.map(machine => machine.wallOffsetMs)).size === 1
+  const keepsAcls = machines[0].config.settings.acls === 'kept'
+  for (const [n, play] of (scenes ?? [drawPlay(host, random)]).entries()) {
+    const scene = 'play' in play ? sceneOf(play, cluster, host.overBudget) : play
+    if (!(await until(SETTLED_WITHIN, isSettled))) return isOver() ? undefined : unsettled()
+    host.endFaults()
+    let ended: {wrong: string | undefined} | undefined
+    world.schedule(0, user, 'visit', scene.name, 0, () => {
+      void visit(asker, scene, {topic: `visited-${n}`, nodes, keepsAcls, clocksAgree, random}).then(wrong => {
+        ended = {wrong}
+      })
+    })
+    await world.run(world.now + 1_000 * (scene.withinMs ?? SCENE_MS), () => isOver() || ended !== undefined)
+    if (isOver()) return undefined
+    if (!ended) return `${scene.name} never completes`
+    if (ended.wrong !== undefined) return `${scene.name}: ${ended.wrong}`
+    count(`at rest: ${scene.name}`)
+  }
+  const notAtRest = (): string[] =>
+    machines.flatMap(({life}) =>
+      [...(life?.look?.groups() ?? [])].flatMap(group => {
+        if (wasMovedAway(life, group.name)) return []
+        const waits = waitsFor(group)
+        if (waits !== undefined) return `${life?.name} leads ${group.name}, and waits for n${waits}`
+        // Observers are told of their leader by its heartbeats.
+        if (group.name === METADATA_GROUP && life?.look?.image.observers.length) return []
+        return group.asleep ? [] : `${life?.name} ${group.name} is not quiescent`
+      }),
+    )
+  if (!(await until(ASLEEP_WITHIN, () => notAtRest().length === 0)))
+    return isOver() ? undefined : `${ASLEEP_WITHIN / 1e6} s after the last request ${notAtRest().join('; ')}`
+  let last = {batches: -1, since: 0}
+  const isStill = (): boolean => {
+    const batches = batchesOf(cluster)
+    if (batches !== last.batches) last = {batches, since: world.now}
+    return world.now - last.since >= STILL_FOR
+  }
+  if (!(await until(ASLEEP_WITHIN, isStill)))
+    return isOver() ? undefined : 'quiescent groups keep writing to their logs'
+  const wasteful = host.isAsShipped ? await idleWaste(cluster, isOver) : undefined
+  if (wasteful) host.overBudget(`when idle, ${wasteful}`)
+  let told: Array<string | undefined> | undefined
+  world.schedule(0, user, 'watched', '', 0, () => {
+    void Promise.all(watchers.map(({life, watcher}) => (life?.alive ? watcher.wrong() : undefined))).then(all => {
+      told = all
+    })
+  })
+  await world.run(world.now + SETTLED_WITHIN, () => isOver() || told !== undefined)
+  for (const {watcher} of watchers) watcher.close()
+  if (isOver()) return undefined
+  return told ? told.find(wrong => wrong !== undefined) : 'a node does not report its state'
+}
+
+function drawPlay({cluster: {machines, streams}, isAsShipped}: AtRestHost, random: Random): Play {
+  const drills = streams.of('drills')
+  return isAsShipped && machines.length >= 3 && chance(drills, DRILL_PERMILLE)
+    ? oneOf(drills, DRILLS)
+    : oneOf(random, SCENES)
+}
+
+function nodesOf(cluster: SimCluster, {kafka}: Asker): Nodes {
+  return {
+    kill: async node => cluster.machine(node).kill(false),
+    stop: async node => {
+      const machine = cluster.machine(node)
+      machine.stop()
+      while (machine.life) await kafka.pause(1)
+    },
+    start: async node => cluster.machine(node).start(),
+    restartAll: async () => {
+      for (const machine of cluster.machines) machine.kill(true)
+      for (const machine of cluster.machines) machine.start()
+    },
+  }
+}
+
+/** A transactional id whose transaction is open, or is decided and lacks some of its markers. */
+function unfinishedTransaction({machines}: SimCluster): string | undefined {
+  for (const replica of machines.flatMap(({life}) => [...(life?.look?.replicas() ?? [])])) {
+    if (replica.topic !== TRANSACTIONS_TOPIC || !replica.leading) continue
+    for (const {key, value} of replica.compacted().values) {
+      const record = readTransactionRecord(key, value)
+      if (!record?.transaction) continue
+      if (record.transaction.state === 'Ongoing' || isEnding(record.transaction)) return record.id
+    }
+  }
+  return undefined
+}
+
+/** How many batches the nodes have written to their logs in their present lives. */
+function batchesOf({machines}: SimCluster): number {
+  const groups = machines.flatMap(({life}) => [...(life?.look?.groups() ?? [])])
+  return groups.reduce((sum, {log}) => sum + log.figures().batches, 0)
+}
+
+/** The member whose answer a leader waits for, or to which it has something left to send. */
+export function waitsFor({
+  raft: {lastIndex, progress},
+}: {
+  raft: Pick<RawNode, 'lastIndex' | 'progress'>
+}): NodeId | undefined {
+  for (const [node, member] of progress) {
+    const {match, next, paused} = member
+    const underWay = member instanceof Progress ? member.inflights.count : 0
+    if (paused || underWay > 0 || match !== lastIndex || next !== lastIndex + 1) return node
+  }
+  return undefined
+}
+
+/** What may be left of a healed fault, although every group is served and all replicas have applied the same. */
+function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string | undefined {
+  if (world.now < network.heldUpUntil) return 'data delayed by a fault is still in flight'
+  const full = machines.find(({life}) => life?.look?.isDiskFull())
+  if (full) return `${full.life?.name} still treats its disk as full`
+  for (const {life} of machines) {
+    const alive = life?.look?.alive()
+    const unheard = machines.find(({id}) => !alive?.has(id))
+    if (unheard) return `${life?.name} has not heard from ${unheard.name}`
+  }
+  for (const {life} of machines)
+    for (const group of life?.look?.groups() ?? [])
+      if (group.leader === 0 && !wasMovedAway(life, group.name)) return `${life?.name} knows no leader of ${group.name}`
+  return undefined
+}

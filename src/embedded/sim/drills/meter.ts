@@ -1,0 +1,64 @@
+import type {GroupName, NodeId} from '../../../base/ids.ts'
+import {eachFrame, FrameKind} from '../../broker/peers/frame.ts'
+import {decodeMessage} from '../../raft/codec.ts'
+import type {Message, MessageType} from '../../raft/types.ts'
+import type {SimCluster} from '../cluster.ts'
+import {nameOf} from '../group-identity.ts'
+import {Life} from '../machine.ts'
+import {eachRaftMessage} from '../peer-frames.ts'
+import type {Step} from '../world.ts'
+
+export type Sent = Message & {group: GroupName}
+
+/** Notes what the nodes of a cluster do with their disks and links, until it is stopped. */
+export class Meter {
+  readonly messages: Sent[] = []
+  /** Heartbeats between nodes, which stand in for those of sleeping groups. */
+  readonly beats: Array<{from: NodeId; to: NodeId}> = []
+  /** The links over which a connection was asked for: `n1>n2`. */
+  readonly dialled = new Set<string>()
+  readonly stop: () => void
+  readonly #steps: Array<{node: NodeId; kind: string; about: string}> = []
+
+  constructor({all, network, world}: SimCluster) {
+    const {after} = world
+    const {sniffer} = network
+    world.after = step => {
+      this.#happened(step)
+      after(step)
+    }
+    network.sniffer = (from, bytes, to) => {
+      const receiver = all.find(machine => machine.name === to)
+      if (from instanceof Life && receiver) this.#sent(from.machine.id, receiver.id, bytes)
+      sniffer?.(from, bytes, to)
+    }
+    this.stop = () => {
+      world.after = after
+      network.sniffer = sniffer
+    }
+  }
+
+  #happened({about, kind, owner}: Step): void {
+    if (kind === 'connect') this.dialled.add(about)
+    if (owner instanceof Life) this.#steps.push({node: owner.machine.id, kind, about})
+  }
+
+  #sent(from: NodeId, to: NodeId, bytes: Uint8Array): void {
+    eachFrame(bytes, (kind, body) => {
+      if (kind === FrameKind.Heartbeat) this.beats.push({from, to})
+      if (kind === FrameKind.Raft)
+        eachRaftMessage(body, (message, group) => {
+          this.messages.push({...decodeMessage(message), group: nameOf(group())})
+        })
+    })
+  }
+
+  /** How many events of this kind a node had: `sync`, `read`, `timer`. `about`: a part of the path. */
+  events(node: NodeId, kind: string, about = ''): number {
+    return this.#steps.filter(step => step.node === node && step.kind === kind && step.about.includes(about)).length
+  }
+
+  sent(group: GroupName, type: MessageType, to?: NodeId): Sent[] {
+    return this.messages.filter(m => m.group === group && m.type === type && m.to === (to ?? m.to))
+  }
+}

@@ -1,0 +1,48 @@
+import type {NodeId, Term} from '../../../base/ids.ts'
+import {messageName} from '../../raft/messages.ts'
+import {type Message, MessageType} from '../../raft/types.ts'
+
+const {MsgApp, MsgAppResp, MsgHeartbeat, MsgHeartbeatResp, MsgPreVote, MsgPreVoteResp, MsgSnap, MsgVote, MsgVoteResp} =
+  MessageType
+
+const ANSWERS: readonly MessageType[] = [MsgAppResp, MsgHeartbeatResp, MsgPreVoteResp, MsgVoteResp]
+
+interface Request {
+  from: NodeId
+  answer: MessageType
+  /** The answer has to come, and has not yet. */
+  isOwed: boolean
+}
+
+/** The requests that a replica has got since it last sent messages. Every answer belongs to one of them. */
+export class Requests {
+  readonly #requests: Request[] = []
+
+  /** `term`: that of the replica before this message. */
+  got(m: Message, term: Term): void {
+    const add = (answer: MessageType, isOwed: boolean): void => void this.#requests.push({from: m.from, answer, isOwed})
+    if (m.type === MsgApp) add(MsgAppResp, true)
+    // A leader of an old term learns of the new one from the answer.
+    else if (m.type === MsgHeartbeat) add(m.term < term ? MsgAppResp : MsgHeartbeatResp, true)
+    else if (m.type === MsgSnap && m.term >= term) add(MsgAppResp, true)
+    // A replica that hears its leader ignores candidates.
+    else if (m.type === MsgVote) add(MsgVoteResp, false)
+    else if (m.type === MsgPreVote) add(MsgPreVoteResp, false)
+  }
+
+  /** Says what is wrong with a message for another node. */
+  sends(m: Message): string | undefined {
+    if (!ANSWERS.includes(m.type)) return undefined
+    const at = this.#requests.findIndex(({answer, from}) => from === m.to && answer === m.type)
+    if (at < 0) return `sends n${m.to} an unsolicited ${messageName(m.type)}`
+    this.#requests.splice(at, 1)
+    return undefined
+  }
+
+  /** The replica has sent all that it wants to. Says which answer is missing. */
+  end(): string | undefined {
+    if (this.#requests.length === 0) return undefined
+    const owed = this.#requests.splice(0).find(({isOwed}) => isOwed)
+    return owed && `has not sent n${owed.from} the required ${messageName(owed.answer)}`
+  }
+}

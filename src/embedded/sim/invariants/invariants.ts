@@ -1,0 +1,70 @@
+import type {GroupName} from '../../../base/ids.ts'
+import type {RaftOptions, RawNode} from '../../raft/types.ts'
+import type {Doing} from '../disk.ts'
+import type {Life} from '../machine.ts'
+import {CheckedMember} from './checked-member.ts'
+import {folderOfLog} from './durable.ts'
+import {FULL_EVERY, fullPass} from './full-pass.ts'
+import type {Known} from './known.ts'
+import {OnDisk} from './on-disk.ts'
+import {Running} from './running.ts'
+import {ToPeers} from './to-peers.ts'
+import {orderOutlivesRebuild, outOfOrder} from './write-order.ts'
+
+/**
+ * Everything that must hold after every event, over all nodes and all their processes. Only the node that the event was
+ * about is checked, and from time to time all of them.
+ */
+export class Invariants {
+  readonly #known: Known
+  readonly #toPeers: ToPeers
+  readonly #running: Running
+
+  constructor(known: Known) {
+    this.#known = known
+    new OnDisk(known)
+    this.#toPeers = new ToPeers(known)
+    this.#running = new Running(known)
+  }
+
+  /** Called for every change of role. */
+  set became(heard: (life: Life, role: string, group: GroupName) => void) {
+    this.#running.became = heard
+  }
+
+  /** A Raft core for a node, each of whose steps is checked. */
+  member(options: RaftOptions): RawNode {
+    const machine = this.#known.machines[options.id - 1]
+    const name = machine.life?.name
+    return new CheckedMember(options, text => this.#known.fail('S2', `${name} ${text}`))
+  }
+
+  /** Checks everything that a node writes to a peer, before it can arrive. Each write has complete frames. */
+  sent(life: Life, bytes: Uint8Array): void {
+    this.#toPeers.sent(life, bytes)
+  }
+
+  /** Checks each call of a node to its disk, before it begins. */
+  calls(life: Life, doing: Doing<unknown>): void {
+    const wrong = outOfOrder(life, doing)
+    if (wrong) this.#known.fail('S1', `${life.name} begins to ${doing.call} ${doing.path}; ${wrong}`)
+  }
+
+  /** A node says that it has rebuilt the log of this group. */
+  rebuilt(life: Life, group: GroupName): void {
+    const replica = life.look?.group(group)
+    if (replica && orderOutlivesRebuild(life.machine.disk, folderOfLog(replica)))
+      this.#known.fail('S1', `${life.name} votes in ${group} again before the removal of its rebuild marker is synced`)
+  }
+
+  /** To be called after each event; `life` is the process that it was about. */
+  after(life: Life | undefined): void {
+    if (life) this.#running.touched(life)
+    if (this.#known.event() % FULL_EVERY === 0) this.full()
+  }
+
+  /** Checks everything; called from time to time and at the end. */
+  full(): void {
+    fullPass(this.#known)
+  }
+}

@@ -1,0 +1,41 @@
+import type {Term} from '../../../base/ids.ts'
+import type {Group} from '../../broker/group/group.ts'
+import type {GroupIdentity} from '../group-identity.ts'
+import type {Life} from '../machine.ts'
+import type {Known} from './known.ts'
+
+/**
+ * A leader with a lease answers readers without asking anybody. So its lease must be over before a later leader can
+ * acknowledge a write, whether a reader happens to ask just then or not.
+ */
+export class Leases {
+  readonly #known: Known
+  /** The latest leader of each group that has got so far. */
+  readonly #latest = new Map<GroupIdentity, {term: Term; name: string}>()
+
+  constructor(known: Known) {
+    this.#known = known
+  }
+
+  /** To be called after each event that may have changed a group that leads. */
+  leads(life: Life, group: Group, is: GroupIdentity): void {
+    if (group.term <= (this.#latest.get(is)?.term ?? 0)) {
+      this.#mustBeOver(life, group, is)
+      return
+    }
+    this.#latest.set(is, {term: group.term, name: life.name})
+    for (const machine of this.#known.machines) {
+      const other = this.#known.open(machine, is)
+      if (other && machine.life?.alive) this.#mustBeOver(machine.life, other, is)
+    }
+  }
+
+  #mustBeOver(life: Life, group: Group, is: GroupIdentity): void {
+    const latest = this.#latest.get(is)
+    if (latest && group.term < latest.term && group.serving)
+      this.#known.fail(
+        'H10',
+        `${life.name} would serve reads of ${group.name} under its lease from term ${group.term}; ${latest.name} leads term ${latest.term}`,
+      )
+  }
+}

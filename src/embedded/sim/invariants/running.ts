@@ -1,0 +1,401 @@
+import {type GroupName, type Index, METADATA_GROUP, type NodeId, splitGroupName, type Term} from '../../../base/ids.ts'
+import {membersInWords} from '../../../base/members-in-words.ts'
+import type {ConfState} from '../../../formats/eraftpb.ts'
+import type {Group} from '../../broker/group/group.ts'
+import type {NodeLook} from '../../broker/node.ts'
+import {PartitionReplica} from '../../broker/partition/partition.ts'
+import {type GroupIdentity, groupIdentity, identityOf, idOf, topicKey} from '../group-identity.ts'
+import type {Life} from '../machine.ts'
+import {CheckedMember} from './checked-member.ts'
+import {decides, sameMembers} from './configurations.ts'
+import {notDurable} from './durable.ts'
+import type {Known} from './known.ts'
+import {Leases} from './leases.ts'
+import {leftUndone} from './sleep.ts'
+import type {LogMirror} from './wal-mirror.ts'
+
+interface Seen {
+  group: Group
+  is: GroupIdentity
+  term: Term
+  role: string
+  commit: Index
+  applied: Index
+  asleep: boolean
+  /** It was waiting for its turn at the last check. */
+  queued: boolean
+  configuration: ConfState | undefined
+  /** A new leader whose log must still be compared with what is committed. */
+  newLeader: boolean
+}
+
+/**
+ * May the group have changed since the last check? Whatever changes a group schedules a turn for it, so one that
+ * neither waits for its turn nor has just had it is the same.
+ */
+function mayHaveMoved(group: Group, seen: Seen): boolean {
+  return group.queued || seen.queued || seen.newLeader || group.asleep !== seen.asleep || group.applied !== seen.applied
+}
+
+/**
+ * What must hold for the state of a running node, after each event that was about it: terms, commits, leaders, members
+ * and what was applied.
+ */
+export class Running {
+  readonly #known: Known
+  readonly #leases: Leases
+  /** The groups of each process in order, for the check after every event. */
+  readonly #seen = new WeakMap<Life, Seen[]>()
+  /** What each leader showed at the last check. */
+  readonly #shown = new WeakMap<PartitionReplica, {epoch: Term; offset: number}>()
+  /** The topic that each process knew by each name at the last check. */
+  readonly #knows = new WeakMap<Life, Map<string, string>>()
+  /**
+   * By topic id, the replicas of topics that each process knew to have leaders from the beginning. A topic may be
+   * deleted or reassigned while a slow disk still creates its logs.
+   */
+  readonly #ledFirst = new WeakMap<Life, Map<string, ReadonlyArray<readonly NodeId[]>>>()
+  /** Called for every change of role. */
+  became: (life: Life, role: string, group: GroupName) => void = () => {}
+
+  constructor(known: Known) {
+    this.#known = known
+    this.#leases = new Leases(known)
+  }
+
+  touched(life: Life): void {
+    const {look} = life
+    if (!look || !life.alive) return
+    this.#knowsNow(life, look)
+    if (this.#known.bad.isWiped(life.machine)) {
+      for (const {name, raft} of look.groups())
+        if (raft.role === 'leader')
+          this.#known.fail('L5', `${life.name} leads ${name}; its disk was replaced by an empty one`)
+      return
+    }
+    const all = this.#seenIn(life)
+    let at = 0
+    for (const group of look.groups()) {
+      const seen = all[at]?.group === group ? all[at] : this.#putAt(all, at, life, group)
+      at++
+      if (!mayHaveMoved(group, seen)) continue
+      seen.queued = group.queued
+      this.#group(life, group, seen)
+      // Until the turn of its group, a deposed leader still has a leader's state, but shows it to nobody.
+      if (group.raft.role !== 'leader') continue
+      if (group.leading) this.#leases.leads(life, group, seen.is)
+      const {machine} = group
+      if (machine instanceof PartitionReplica && machine.leading && group.leading) this.#highWatermark(life, machine)
+    }
+  }
+
+  #noteFirstLeaders(life: Life): void {
+    if (!this.#ledFirst.has(life)) this.#ledFirst.set(life, new Map())
+    const known = this.#ledFirst.get(life)
+    for (const {id, led, born, replicas} of life.look?.image.topics.values() ?? [])
+      if (led && !born) known?.set(id, replicas)
+  }
+
+  /** Who leads the group from its beginning, as the metadata said; undefined: its members elect somebody. */
+  #firstLeaderOf(life: Life, {name, topicId}: Group): NodeId | undefined {
+    return this.#ledFirst.get(life)?.get(topicId)?.[splitGroupName(name).partition]?.[0]
+  }
+
+  /** A node only answers for the topic that it knows by the name. */
+  #knowsNow(life: Life, {image}: NodeLook): void {
+    if (this.#known.again.size === 0) return
+    const before = this.#knows.get(life) ?? new Map<string, string>()
+    this.#knows.set(life, before)
+    for (const name of this.#known.again) {
+      const topic = image.topics.get(name)
+      const key = topic && topicKey(name, topic.id)
+      const last = before.get(name)
+      // It may have answered during the event in which it learned of the new one.
+      if (last !== undefined && last !== key) this.#known.lastKnown.set(last, this.#known.now())
+      if (key !== undefined) this.#known.lastKnown.set(key, this.#known.now())
+      if (key !== undefined) before.set(name, key)
+      else before.delete(name)
+    }
+  }
+
+  #group(life: Life, group: Group, seen: Seen): void {
+    const {raft, applied} = group
+    const {term, role, commit} = raft
+    if (term !== seen.term) {
+      if (term < seen.term)
+        this.#known.fail('L2', `${life.name} ${group.name}: the term decreases from ${seen.term} to ${term}`)
+      seen.term = term
+    }
+    if (commit !== seen.commit) {
+      if (commit < seen.commit)
+        this.#known.fail(
+          'L3',
+          `${life.name} ${group.name}: the commit index decreases from ${seen.commit} to ${commit}`,
+        )
+      else if (role === 'leader' && seen.role === 'leader') this.#ledCommit(life, group)
+      seen.commit = commit
+    }
+    if (group.asleep !== seen.asleep) {
+      if (group.asleep) this.#known.count('asleep')
+      seen.asleep = group.asleep
+    }
+    if (role !== seen.role) {
+      this.#known.count(role)
+      this.became(life, role, group.name)
+      if (role === 'leader') this.#leads(life, group, seen)
+      else if (role !== 'follower' && group.state().rebuilding)
+        this.#known.fail('S2', `${life.name} campaigns in ${group.name}, whose log it is rebuilding`)
+      seen.role = role
+    }
+    if (applied !== seen.applied) {
+      this.#applied(life, group, seen)
+      seen.applied = applied
+      this.#configured(life, group, seen)
+    }
+    if (seen.newLeader) this.#complete(life, group, seen)
+    const undone = group.asleep && !group.queued ? leftUndone(group) : undefined
+    if (undone) this.#known.fail('L8', `${life.name} ${group.name} is quiescent ${undone}`)
+  }
+
+  #seenIn(life: Life): Seen[] {
+    let all = this.#seen.get(life)
+    if (!all) {
+      all = []
+      this.#seen.set(life, all)
+    }
+    return all
+  }
+
+  /** The group now has this position among the groups of its process: it is new, or an earlier one was closed. */
+  #putAt(all: Seen[], at: number, life: Life, group: Group): Seen {
+    const elsewhere = all.findIndex(s => s.group === group)
+    const [seen] = elsewhere < 0 ? [this.#first(life, group)] : all.splice(elsewhere, 1)
+    all.splice(at, 0, seen)
+    return seen
+  }
+
+  #first(life: Life, group: Group): Seen {
+    const is = identityOf(group)
+    const mirror = this.#known.mirrors.get(life.machine.id)?.groups.get(is)
+    const {term, commit} = group.raft
+    if (group.raft instanceof CheckedMember) group.raft.group = group
+    this.#known.truth(is).configurations.born(group.configuration)
+    if (mirror && term < mirror.hardState.term)
+      this.#known.fail(
+        'L2',
+        `${life.name} ${group.name} starts in term ${term}; the synced term was ${mirror.hardState.term}`,
+      )
+    if (mirror && commit < mirror.hardState.commit)
+      this.#known.fail(
+        'L3',
+        `${life.name} ${group.name} starts with commit ${commit}; the synced commit was ${mirror.hardState.commit}`,
+      )
+    const lacks = notDurable(life.machine.disk, group)
+    if (lacks) this.#known.fail('S1', `${life.name} has opened ${group.name}; ${lacks} is not synced`)
+    // A node that leads from its first moment on counts as a new leader.
+    return {
+      group,
+      is,
+      term,
+      role: 'follower',
+      commit,
+      applied: 0,
+      newLeader: false,
+      asleep: false,
+      queued: true,
+      configuration: undefined,
+    }
+  }
+
+  #leads(life: Life, group: Group, seen: Seen): void {
+    const {leaders} = this.#known.truth(seen.is)
+    const {term} = group.raft
+    const other = leaders.get(term)
+    if (other !== undefined && other !== life.name)
+      this.#known.fail('L1', `${other} and ${life.name} both lead ${group.name} in term ${term}`)
+    leaders.set(term, life.name)
+    seen.newLeader = true
+    this.#elected(life, group, seen.is)
+  }
+
+  /** A leader has votes from a majority of its configuration, and of both halves in a joint one. */
+  #elected(life: Life, group: Group, is: GroupIdentity): void {
+    const {machine, name} = life
+    const {term} = group.raft
+    const {votes} = this.#known.truth(is)
+    const has = (voter: NodeId): boolean => {
+      for (let disk = this.#known.machines[voter - 1]?.disks ?? 0; disk > 0; disk--)
+        if (votes.get(`${voter}.${disk} ${term}`) === machine.id) return true
+      return false
+    }
+    // Every log of the group begins with this vote, also one that is not there yet: another vote of that term is D5.
+    if (term === 1 && this.#firstLeaderOf(life, group) === machine.id)
+      for (const voter of group.voters)
+        this.#known.vote(this.#known.machines[voter - 1], is, term, machine.id, 'as it begins')
+    if (!decides(group.configuration, has))
+      this.#known.fail(
+        'L7q',
+        `${name} leads ${group.name} in term ${term} by the votes of ${group.voters.filter(has).join(' ')} of ${membersInWords(group.configuration)}`,
+      )
+  }
+
+  /**
+   * Leader completeness. It is checked when the leader's first entry is in its log, because then everything of earlier
+   * terms has to be there, too.
+   */
+  #complete(life: Life, group: Group, seen: Seen): void {
+    if (group.raft.role !== 'leader') {
+      seen.newLeader = false
+      return
+    }
+    const written = this.#known.mirrors.get(life.machine.id)?.groups.get(seen.is)?.written
+    if (!written || written.term(written.last) !== group.raft.term) return
+    seen.newLeader = false
+    if (this.#known.isDeleted(seen.is)) return
+    const {committed, committedBy} = this.#known.truth(seen.is)
+    for (let at = committed.length - 1; at > Math.max(0, written.base); at--) {
+      const is = committed[at]
+      // A leader that was paused may not know yet that others have led and committed entries since. It only needs what
+      // was committed before its term.
+      if (is === undefined || committedBy[at] >= group.raft.term || written.term(at) === is) continue
+      this.#known.fail(
+        'L5',
+        `${life.name} leads ${group.name} in term ${group.raft.term}; its entry ${at} has term ${written.term(at) ?? 'none'}, but the committed entry has term ${is}`,
+      )
+      return
+    }
+  }
+
+  #applied(life: Life, group: Group, seen: Seen): void {
+    const truth = this.#known.truth(seen.is)
+    const mirror = this.#known.mirrors.get(life.machine.id)?.groups.get(seen.is)
+    const {applied} = group
+    if (applied < seen.applied)
+      this.#known.fail(
+        'L3',
+        `${life.name} ${group.name}: the applied index decreases from ${seen.applied} to ${applied}`,
+      )
+    for (let at = seen.applied + 1; at <= applied; at++) {
+      const term = mirror?.synced.term(at) ?? mirror?.written.term(at)
+      if (term === undefined) {
+        if (at > (mirror?.written.base ?? 0))
+          this.#known.fail('D7', `${life.name} applies entry ${at} of ${group.name}, which is not on its disk`)
+        continue
+      }
+      const is = truth.committed[at]
+      if (is === undefined) {
+        truth.committed[at] = term
+        truth.committedBy[at] = group.raft.term
+        this.#onQuorum(life, group, seen.is, at, term)
+        truth.configurations.committed(at, term)
+      } else if (is !== term)
+        this.#known.fail(
+          'L3',
+          `${life.name} applies entry ${at} of ${group.name} with term ${term}; the committed entry has term ${is}`,
+        )
+    }
+    if (group.name === METADATA_GROUP) {
+      this.#deletions(life)
+      this.#noteFirstLeaders(life)
+    }
+    const hash = group.machine.stateHash()
+    const known = truth.states.get(applied)
+    if (!known) truth.states.set(applied, {hash, by: life.name})
+    else if (known.hash !== hash)
+      this.#known.fail(
+        'L4',
+        `${life.name} and ${known.by} have different states of ${group.name} at applied index ${applied}`,
+      )
+  }
+
+  /** A deletion that one node has applied is committed. */
+  #deletions({look}: Life): void {
+    for (const id of look?.image.deleted ?? []) {
+      const digits = idOf(groupIdentity('', id))
+      if (this.#known.deleted.has(digits)) continue
+      this.#known.deleted.add(digits)
+      this.#known.count('topic deleted')
+    }
+  }
+
+  /** Paper 5.4.2: a leader counts replicas only for entries of its own term; earlier ones are committed with them. */
+  #ledCommit(life: Life, group: Group): void {
+    const {term, commit} = group.raft
+    const is = this.#known.mirrors.get(life.machine.id)?.groups.get(identityOf(group))?.written.term(commit)
+    if (is !== undefined && is !== term)
+      this.#known.fail(
+        'L5',
+        `${life.name} leads ${group.name} in term ${term} and commits entry ${commit} of term ${is}`,
+      )
+  }
+
+  /** An entry is committed only when a majority has synced it. */
+  #onQuorum(life: Life, group: Group, is: GroupIdentity, at: Index, term: Term): void {
+    // A node that knows of the topic's deletion keeps nothing of it, and the others may go on without it.
+    if (this.#known.isDeleted(is)) return
+
+    const holds = (log: LogMirror | undefined): boolean => log?.synced.term(at) === term
+    // A log that was moved aside still counts. Its entries are in the order to rebuild it: they were acknowledged, and
+    // the acknowledgement may be on its way.
+    const has = (voter: NodeId): boolean =>
+      holds(this.#known.mirrors.get(voter)?.groups.get(is)) ||
+      (this.#known.bad.isDamaged(voter, group.name) && holds(this.#known.asideOf(voter, is)))
+    const deciding = this.#known.truth(is).configurations.deciding(at)
+    if (deciding.some(state => decides(state, has))) return
+    const holders = group.voters.filter(has).length
+    this.#known.fail(
+      'D7',
+      `${life.name} applies entry ${at} of ${group.name}, term ${term}: it is synced on ${holders} of ${group.voters.length} nodes`,
+    )
+  }
+
+  /**
+   * The configuration must be the one that results from the log up to the applied index, and the leader must be one of
+   * its voters.
+   */
+  #configured(life: Life, {name, applied, configuration, voters, raft}: Group, seen: Seen): void {
+    const {configurations} = this.#known.truth(seen.is)
+    const is = configurations.at(applied)
+    if (is && !sameMembers(is, configuration))
+      this.#known.fail(
+        'L7',
+        `${life.name} ${name}: the members at applied index ${applied} are ${membersInWords(configuration)}; the log specifies ${membersInWords(is)}`,
+      )
+    if (seen.configuration !== configuration) {
+      seen.configuration = configuration
+      // The core may already have accepted a newer snapshot that is not stored yet.
+      const {confState} = raft.status()
+      if (is && !configurations.isFrom(applied, confState))
+        this.#known.fail(
+          'L7',
+          `${life.name} ${name}: the Raft core uses ${membersInWords(confState)} at applied index ${applied}; the log specifies ${membersInWords(is)}`,
+        )
+    }
+    if (raft.role === 'leader' && !voters.includes(life.machine.id))
+      this.#known.fail(
+        'L7',
+        `${life.name} leads ${name} in term ${raft.term}; its voters are ${membersInWords(configuration)}`,
+      )
+  }
+
+  /** Leaders of later terms never show a lower high watermark than those of earlier terms. */
+  #highWatermark(life: Life, replica: PartitionReplica): void {
+    const {highWatermark: offset, epoch} = replica
+    const last = this.#shown.get(replica)
+    if (last && last.epoch === epoch && last.offset === offset) return
+    this.#shown.set(replica, {epoch, offset})
+    const {name} = replica.group
+    const {highWatermarks: shown} = this.#known.truth(identityOf(replica.group))
+    for (const other of shown) {
+      const fell = other.epoch <= epoch ? other.offset > offset : other.offset < offset
+      if (fell)
+        this.#known.fail(
+          'L3',
+          `${life.name} shows high watermark ${offset} of ${name} in epoch ${epoch}; ${other.by} had shown ${other.offset} in epoch ${other.epoch}`,
+        )
+    }
+    const own = shown.find(s => s.epoch === epoch)
+    if (own) own.offset = Math.max(own.offset, offset)
+    else shown.push({epoch, offset, by: life.name})
+  }
+}

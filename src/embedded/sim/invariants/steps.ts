@@ -1,0 +1,96 @@
+// Raft repairs much of what a node gets wrong: a lost answer is asked for again, an entry is sent once more. Such a bug
+// shows in no result, so each step is compared with the protocol. Each function says what is wrong, or undefined.
+import type {Index, Term} from '../../../base/ids.ts'
+import {entrySize} from '../../../formats/eraftpb.ts'
+import {Progress} from '../../raft/progress.ts'
+import {type Message, MessageType, type ProgressStatus, type RaftOptions, type RawNode} from '../../raft/types.ts'
+
+const {MsgApp, MsgPreVote, MsgPreVoteResp, MsgVote} = MessageType
+
+/** What a leader knows of a member. */
+export type Place = Pick<ProgressStatus, 'match' | 'next' | 'state' | 'paused'>
+
+export function placeOf({match, next, state, paused}: Place): Place {
+  return {match, next, state, paused}
+}
+
+function inWords({match, next, state, paused}: Place): string {
+  return `${state}, match ${match}, next ${next}${paused ? ', paused' : ''}`
+}
+
+/** Paper 5.1: a node joins a later term. Only candidates may be ignored, and a pre-vote begins no term (thesis 9.6). */
+export function wrongTerm(m: Message, before: Term, after: Term): string | undefined {
+  if (m.term <= before || after >= m.term) return undefined
+  if (m.type === MsgVote || m.type === MsgPreVote || (m.type === MsgPreVoteResp && !m.reject)) return undefined
+  return `stays in term ${after} after a message of term ${m.term}`
+}
+
+/** The last index up to which an append repeats what the follower has stored; 0: it brings only other entries. */
+export function repeatedBy(m: Message, raft: RawNode, {storage}: RaftOptions): Index {
+  let last = 0
+  for (const {index, term} of m.entries) {
+    if (index > raft.stableIndex || storage.term(index) !== term) break
+    last = index
+  }
+  return last
+}
+
+/** What a leader has concluded from the answer `m` to an append. */
+export function wrongConclusion(m: Message, before: Place, after: Place, options: RaftOptions): string | undefined {
+  if (isOutdated(m, before))
+    return inWords(before) === inWords(after)
+      ? undefined
+      : `goes from ${inWords(before)} to ${inWords(after)} on a stale response from n${m.from} about entry ${m.index}`
+  if (m.reject) return undefined
+  const isInLog = m.index + 1 >= options.storage.firstIndex()
+  if (isInLog && before.state !== 'replicate' && after.state !== 'replicate')
+    return `knows that n${m.from} has entry ${m.index}, but does not continue from there: ${inWords(after)}`
+  const lacksSnapshot = after.next < options.storage.firstIndex() && after.state === 'replicate' && !after.paused
+  return lacksSnapshot && options.storage.snapshot() !== 'pending'
+    ? `no longer has entry ${after.next} for n${m.from}, and sends no snapshot`
+    : undefined
+}
+
+/** Answers overtake each other, and arrive twice. */
+function isOutdated({index, reject}: Message, {match, next, state}: Place): boolean {
+  if (reject) return state === 'replicate' ? index <= match : index !== next - 1
+  return index < match || (index === match && state !== 'probe')
+}
+
+/** A new process of a member has probably lost nothing, so its leader asks for what it knew of the old one. */
+export function wrongProbe(node: number, before: Place, after: Place): string | undefined {
+  const next = before.state === 'probe' ? before.next : before.match + 1
+  return after.state === 'probe' && after.next !== next
+    ? `asks the new process of n${node} for entry ${after.next - 1}, after ${inWords(before)}`
+    : undefined
+}
+
+/** The node may say what became of a snapshot when the member no longer waits for it. */
+export function wrongAfterSnapshot(node: number, before: Place, after: Place): string | undefined {
+  return before.state === 'snapshot' || inWords(before) === inWords(after)
+    ? undefined
+    : `goes from ${inWords(before)} to ${inWords(after)} for a snapshot that n${node} no longer needs`
+}
+
+/** An append fits the limits of its leader. */
+export function wrongAppend(m: Message, raft: RawNode, options: RaftOptions): string | undefined {
+  if (m.type !== MsgApp || m.entries.length === 0) return undefined
+  const member = raft.progress.get(m.to)
+  if (member instanceof Progress && member.inflights.count > options.maxInflightMessages)
+    return `has ${member.inflights.count} appends in flight to n${m.to}; the limit is ${options.maxInflightMessages}`
+  if (m.entries.length === 1) return undefined
+  const bytes = m.entries.reduce((sum, entry) => sum + entrySize(entry), 0)
+  return bytes > options.maxSizePerMessage
+    ? `sends n${m.to} an append of ${bytes} bytes; the limit is ${options.maxSizePerMessage}`
+    : undefined
+}
+
+/** Thesis 4.3: a candidate asks every voter, of both halves in a joint configuration. */
+export function wrongCampaign(messages: readonly Message[], raft: RawNode): string | undefined {
+  if (raft.role !== 'candidate' && raft.role !== 'pre-candidate') return undefined
+  const asked = messages.filter(({type}) => type === MsgVote || type === MsgPreVote).map(({to}) => to)
+  if (asked.length === 0) return undefined
+  const {confState, id} = raft.status()
+  const forgotten = [...confState.voters, ...confState.votersOutgoing].find(v => v !== id && !asked.includes(v))
+  return forgotten === undefined ? undefined : `campaigns, and does not ask n${forgotten} for its vote`
+}

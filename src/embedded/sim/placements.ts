@@ -1,0 +1,86 @@
+import type {NodeId} from '../../base/ids.ts'
+import type {Topic} from '../broker/metadata/image.ts'
+import type {Random} from './fault-makers.ts'
+import type {Operation, Scheduled} from './schedule.ts'
+import {between, chance} from './streams.ts'
+
+/** The topic that gets more partitions, and whose partitions are moved to other nodes. */
+export const MOVED = 'moved'
+const PARTITIONS_MAX = 3
+const REPLICAS_MAX = 4
+
+/** An order that changes which partitions a topic has, or on which nodes they are. */
+export type Placement = Extract<Operation, {do: 'add-partitions' | 'reassign'}>
+
+export interface GivenOrder {
+  order: Placement
+  givenAtMs: number
+  /** Absent: it was refused or not answered, and may be carried out at any time all the same. */
+  acknowledgedAtMs?: number
+}
+
+/**
+ * Orders to add and move partitions, some of them before the last one is carried out. Clients write to each partition
+ * and read it from the moment at which it is ordered.
+ */
+export function* placements(r: Random, nodes: number, forMs: number): Generator<Scheduled> {
+  let count = 1
+  let orderMs = between(r, 400, 1_200)
+  for (let atMs = between(r, 300, 600); atMs < forMs; atMs += between(r, 1, 70)) {
+    const about = {atMs, client: `c${between(r, 1, 3)}`, topic: MOVED}
+    const partition = r.below(count)
+    if (atMs < orderMs) {
+      if (chance(r, 700)) yield {...about, do: 'send', partition, acks: -1, idempotent: chance(r, 500)}
+      else yield {...about, do: 'read', partition}
+      continue
+    }
+    if (count < PARTITIONS_MAX && chance(r, 250)) yield {...about, do: 'add-partitions', count: ++count}
+    else yield {...about, do: 'reassign', partition, replicas: chance(r, 150) ? null : someOf(r, nodes)}
+    orderMs = atMs + (chance(r, 400) ? between(r, 1, 100) : between(r, 200, 1_500))
+  }
+}
+
+function someOf(r: Random, nodes: number): NodeId[] {
+  const left = Array.from({length: nodes}, (_, n) => n + 1)
+  const length = between(r, 1, Math.min(nodes, REPLICAS_MAX))
+  return Array.from({length}, () => left.splice(r.below(left.length), 1)[0])
+}
+
+/** The acknowledged orders that are not in force in the end, in words. `replicasOf` gives those of each partition. */
+export function* forgottenOrders(
+  given: readonly GivenOrder[],
+  replicasOf: (topic: string) => ReadonlyArray<readonly NodeId[]>,
+): Generator<string> {
+  for (const {acknowledgedAtMs, givenAtMs, order} of given) {
+    if (acknowledgedAtMs === undefined) continue
+    const replicas = replicasOf(order.topic)
+    if (order.do === 'add-partitions') {
+      if (replicas.length < order.count)
+        yield `${order.topic} has ${replicas.length} partitions; ${order.count} were acknowledged`
+      continue
+    }
+    const now = replicas[order.partition]?.join(' ')
+    // This order, or one that may have been carried out after it. A cancellation does not name its replicas.
+    const isExplained = given.some(
+      ({acknowledgedAtMs: endedAtMs = Infinity, order: other}) =>
+        other.do === 'reassign' &&
+        other.topic === order.topic &&
+        other.partition === order.partition &&
+        endedAtMs >= givenAtMs &&
+        (other.replicas === null || other.replicas.join(' ') === now),
+    )
+    if (!isExplained)
+      yield `${order.topic}/${order.partition} is on the nodes ${now}; a move to ${order.replicas?.join(' ')} was acknowledged`
+  }
+}
+
+/** Nodes that come and go never leave a partition with more replicas than it was created with, or reassigned to. */
+export function* surplusReplicas(
+  topics: ReadonlyArray<Pick<Topic, 'born' | 'name' | 'replicas' | 'sizes'>>,
+): Generator<string> {
+  for (const {name, replicas, born = replicas, sizes} of topics)
+    for (const [partition, {length}] of replicas.entries()) {
+      const ordered = sizes?.find(([p]) => p === partition)?.[1] ?? born[partition].length
+      if (length > ordered) yield `${name}/${partition} has ${length} replicas; ${ordered} were requested`
+    }
+}

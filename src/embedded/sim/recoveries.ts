@@ -1,0 +1,158 @@
+import {type GroupName, splitGroupName} from '../../base/ids.ts'
+import type {NodeLive} from '../../contracts/node-state.ts'
+import {readNode} from '../../inspect/node.ts'
+import type {GroupReading} from '../../inspect/reading.ts'
+import {type EvidenceSet, emptyEvidence} from '../../judge/evidence.ts'
+import type {NodeLook} from '../broker/node.ts'
+import type {BadCopies} from './bad-copies.ts'
+import {type GroupIdentity, groupIdentity, identityOf, topicIdOn} from './group-identity.ts'
+import type {Known} from './invariants/known.ts'
+import type {Life, Machine} from './machine.ts'
+import {hasOrder} from './members.ts'
+import type {Verdicts} from './verdicts.ts'
+import type {World} from './world.ts'
+
+/** The checks of a disk as a crash has left it. */
+export const AFTER_CRASH = ['D1', 'D2', 'D3', 'D4', 'D5', 'D6']
+
+/** A group on a disk, with the topic whose directory it was in. */
+type Imaged = GroupReading & {is: GroupIdentity}
+
+/** Compares what each process recovers with what the independent reader found on its disk before it began. */
+export class Recoveries {
+  readonly #world: World
+  readonly #bad: BadCopies
+  readonly #known: Known
+  readonly #verdicts: Verdicts
+  /** What the independent reader found on the disk when each process began. */
+  readonly #images = new Map<Life, {groups: Imaged[]; unreadable: string[]}>()
+
+  constructor(world: World, bad: BadCopies, known: Known, verdicts: Verdicts) {
+    this.#world = world
+    this.#bad = bad
+    this.#known = known
+    this.#verdicts = verdicts
+  }
+
+  /** To be called before the process reads its disk. */
+  begins(machine: Machine, life: Life): void {
+    const groups = readNode(machine.disk.readOnly(), '.')
+    // A log that is being rebuilt begins with an order, even if an earlier process left something, or nothing is
+    // written yet.
+    const kept = groups.filter(
+      g => !this.#bad.isRebuilding(machine, g.group) && (g.hardState || !hasOrder(machine, g.group)),
+    )
+    const imaged = kept.map(g => ({...g, is: identityOn(machine, g.group)}))
+    this.#images.set(life, {groups: imaged, unreadable: this.#bad.unreadable(machine)})
+    this.#countImage(groups)
+    this.#bad.seen(machine, groups)
+    const mirror = this.#known.mirrors.get(machine.id)
+    if (machine.lostPower && !this.#bad.isWiped(machine)) {
+      // A log that is being rebuilt has no damage: what a power loss has left of it is all there is.
+      const damaged = (group: GroupName): boolean =>
+        this.#bad.isDamaged(machine.id, group) && !this.#bad.isRebuilding(machine, group)
+      mirror?.rebuild(groups, damaged)
+      mirror?.listing(machine.disk.file('groups.log'))
+    }
+    machine.lostPower = false
+    if (life.first || this.#bad.isWiped(machine)) return
+    const evidence = emptyEvidence()
+    const sound = groups.filter(g => !this.#bad.isDamaged(machine.id, g.group))
+    if (sound.length === 0) return
+    evidence.disks = [this.#diskOf(machine, life, sound)]
+    for (const id of AFTER_CRASH) this.#verdicts.judge(id, evidence, `the image that ${life.name} starts from`)
+  }
+
+  /** D8: this process must have recovered what the independent reader found before it began. */
+  recovered(life: Life, settled: boolean): void {
+    const image = this.#images.get(life)
+    const {look, machine} = life
+    if (!image || !look || life.first) return
+    this.#images.delete(life)
+    if (this.#bad.isWiped(machine)) return
+    // A deleted topic is not open any more, but another one of the same name may be.
+    const isOpen = ({group, is}: Imaged): boolean => {
+      const open = look.group(group)
+      return open !== undefined && identityOf(open) === is
+    }
+    const known = image.groups.filter(g => isOpen(g) || !this.#known.isDeleted(g.is))
+    for (const {group, damage} of known)
+      if (damage.length > 0 && look.group(group))
+        this.#verdicts.violate(
+          'P2',
+          `${life.name} opened ${group}, which is damaged at ${damage[0].file}@${damage[0].at}: ${damage[0].why}`,
+        )
+    for (const group of image.unreadable)
+      if (look.group(group))
+        this.#verdicts.violate('P2', `${life.name} opened ${group}, a part of which cannot be read`)
+    for (const {group} of look.refused)
+      this.#known.count(`refused ${group.startsWith('__raft') ? 'metadata' : 'a partition'}`)
+    const evidence = emptyEvidence()
+    // A bit that flipped after the disk was read does not show in that reading.
+    const told = known.filter(
+      ({group, damage}) =>
+        (damage.length > 0 || !this.#bad.isDamaged(machine.id, group)) &&
+        !(life.failed.has('read') && look.refused.some(r => r.group === group)),
+    )
+    if (told.length === 0) return
+    evidence.disks = [this.#diskOf(machine, life, told)]
+    const nowMs = this.#world.now / 1_000
+    evidence.readings = [readingOf(life, look, nowMs)]
+    evidence.starts = [
+      {
+        node: machine.id,
+        incarnation: life.name,
+        previous: `n${machine.id}.${life.number - 1}`,
+        orderedAtMs: nowMs,
+        caughtUpAtMs: settled ? nowMs : undefined,
+      },
+    ]
+    // A recovery that finds no room is tried again, and then finds what the first try has written.
+    const tried = machine.disk.refused > life.refusedBefore
+    for (const id of tried ? ['D8'] : ['D8', 'D8e']) this.#verdicts.judge(id, evidence, life.name)
+  }
+
+  /** Counts states that only show in the bytes. */
+  #countImage(groups: readonly GroupReading[]): void {
+    for (const {torn, damage, holes} of groups) {
+      if (torn.length > 0) this.#known.count('image with a torn tail')
+      if (damage.length > 0) this.#known.count('image with damage')
+      if (holes.length > 0) this.#known.count('image with a hole')
+    }
+  }
+
+  #diskOf(machine: Machine, life: Life, groups: GroupReading[]): EvidenceSet['disks'][number] {
+    return {
+      node: machine.id,
+      dir: machine.name,
+      after: life.number === 1 ? '' : `n${machine.id}.${life.number - 1}`,
+      copiedAtMs: this.#world.now / 1_000,
+      groups,
+      records: [],
+    }
+  }
+}
+
+/** The answer on its control socket, as far as checks need it. */
+export function readingOf({machine, name}: Life, look: NodeLook, nowMs: number): EvidenceSet['readings'][number] {
+  const live = {
+    node: machine.id,
+    incarnation: name,
+    groups: [...look.groups()].map(g => g.state()),
+    partitions: [],
+    refused: look.refused,
+  } as unknown as NodeLive
+  return {
+    node: machine.id,
+    source: 'control',
+    pushed: false,
+    incarnation: name,
+    monotonicMs: nowMs,
+    wallMs: nowMs,
+    live,
+  }
+}
+
+function identityOn(machine: Machine, group: GroupName): GroupIdentity {
+  return groupIdentity(group, topicIdOn(machine.disk, splitGroupName(group).topic))
+}

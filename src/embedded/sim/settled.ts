@@ -1,0 +1,90 @@
+import {type GroupName, groupName, splitGroupName} from '../../base/ids.ts'
+import type {BadCopies} from './bad-copies.ts'
+import type {Clients} from './clients.ts'
+import {groupIdentity, identityOf, nameOf, topicKey} from './group-identity.ts'
+import type {Known} from './invariants/known.ts'
+import type {Life, Machine} from './machine.ts'
+import type {SimMembers} from './members.ts'
+import type {Schedule} from './schedule.ts'
+
+export const OTHER_TOPICS = 'knows the topics'
+
+export interface SettledHost {
+  machines: readonly Machine[]
+  bad: BadCopies
+  known: Known
+  members: SimMembers
+  clients: Clients
+  topics: Schedule['topics']
+}
+
+/**
+ * What keeps the cluster from rest, in words. At rest every group has a leader that serves, and all replicas have
+ * applied the same.
+ */
+export function unsettled({machines, bad, known, members, clients, topics: wanted}: SettledHost): string | undefined {
+  const applied = new Map<string, Set<number>>()
+  const serving = new Set<string>()
+  let image: string | undefined
+  for (const machine of machines) {
+    if (bad.isOut(machine)) {
+      // Damage is noticed when it is read. Until then, the node may lead.
+      for (const group of machine.life?.look?.groups() ?? []) if (group.serving) serving.add(identityOf(group))
+      continue
+    }
+    const {look, node} = machine.life ?? {}
+    if (!look || !node || machine.life?.stopping) return `${machine.name} is not up`
+    if (machine.life?.stalledCalls) return `the disk of ${machine.name} still stalls`
+    const open = new Set<string>()
+    for (const group of look.groups()) {
+      const is = identityOf(group)
+      if (known.isDeleted(is)) return `${machine.name} has not put ${is} aside`
+      open.add(is)
+      if (group.serving) serving.add(is)
+      if (bad.isDamaged(machine.id, group.name) || wasMovedAway(machine.life, group.name)) continue
+      const at = applied.get(is) ?? new Set()
+      applied.set(is, at.add(group.applied))
+    }
+    const topics = [...look.image.topics.values()]
+      .map(t => topicKey(t.name, t.id))
+      .sort()
+      .join(' ')
+    image ??= topics
+    if (image !== topics) return `${machine.name} ${OTHER_TOPICS} ${topics}, others ${image}`
+    for (const {moving, name} of look.image.topics.values())
+      if (moving) return `${name}/${moving[0][0]} is still being reassigned`
+    for (const t of look.image.topics.values())
+      for (const [p, replicas] of t.replicas.entries())
+        if (
+          replicas.includes(machine.id) &&
+          !open.has(groupIdentity(groupName(t.name, p), t.id)) &&
+          !bad.isDamaged(machine.id, `${t.name}/${p}`)
+        )
+          return `${machine.name} has not opened ${t.name}/${p}: ${JSON.stringify(look.refused)}`
+  }
+  if (!members.idle) return 'a membership change is in progress'
+  if (applied.size === 0) return 'there is no group'
+  // What is still under way could be acknowledged after everything was read.
+  if (clients.ordering > 0) return 'a topic request is in flight'
+  if (clients.belonging > 0) return 'a client still belongs to a consumer group'
+  const underWay = clients.history.find(o => o.result === 'open')
+  if (underWay) return `operation ${underWay.number} is still in flight`
+  const put = clients.tables.written.find(p => p.result === 'open')
+  if (put) return `a write of key ${put.key} to ${put.at} is still in flight`
+  const names = new Set([...applied.keys()].map(nameOf))
+  for (const {topic, partitions} of wanted)
+    for (let p = 0; p < partitions; p++) if (!names.has(`${topic}/${p}`)) return `${topic}/${p} does not exist`
+  for (const [group, at] of applied) {
+    if (!serving.has(group)) return `no node serves ${group}`
+    if (at.size > 1) return `${group} is applied up to ${[...at].join(' and ')}`
+  }
+  return undefined
+}
+
+/** Does this process hold a replica that, by its metadata, a reassignment took away? That gets no more entries. */
+export function wasMovedAway(life: Life | undefined, group: GroupName): boolean {
+  if (!life?.look?.group(group)) return false
+  const {topic, partition} = splitGroupName(group)
+  const {replicas = [], sizes = []} = life.look.image.topics.get(topic) ?? {}
+  return sizes.some(([p]) => p === partition) && !replicas[partition].includes(life.machine.id)
+}

@@ -1,0 +1,66 @@
+import {majorityOf} from '../../base/majority.ts'
+import {runCheck} from '../../judge/check.ts'
+import {CHECKS} from '../../judge/checks/index.ts'
+import type {About, EvidenceSet} from '../../judge/evidence.ts'
+import type {Violation} from './invariants/truth.ts'
+import type {Schedule} from './schedule.ts'
+import type {World} from './world.ts'
+
+/** When the faults are over, everything has to work again within this time, µs. */
+export const HEALED_WITHIN = 15_000_000
+
+export interface VerdictsHost {
+  world: World
+  /** The nodes of the cluster as it is now. */
+  nodes(): number[]
+  schedule: Schedule
+  /** A violation for which this is false does not end the run. */
+  stopAt: ((violation: Violation) => boolean) | undefined
+  count(what: string): void
+}
+
+/** What did not hold in this run, by its own invariants and by the checks of `chronik verify`. */
+export class Verdicts {
+  readonly #host: VerdictsHost
+  readonly violations: Violation[] = []
+  /** The run has to end. */
+  isOver = false
+
+  constructor(host: VerdictsHost) {
+    this.#host = host
+  }
+
+  violate(check: string, text: string): void {
+    const {world} = this.#host
+    this.violated({check, text, event: world.steps, at: world.now})
+  }
+
+  violated(violation: Violation): void {
+    // Only the first violation of each kind is reported, because others mostly follow from it.
+    if (this.violations.some(v => v.check === violation.check)) return
+    this.violations.push(violation)
+    if (this.#host.stopAt?.(violation) ?? true) this.isOver = true
+  }
+
+  /** Runs one check of `chronik verify`. */
+  judge(id: string, evidence: EvidenceSet, what: string): void {
+    const check = CHECKS.get(id)
+    if (!check) throw new Error(`no check ${id}`)
+    const {nodes, topics} = this.#host.schedule
+    const about: About = {
+      nodes: this.#host.nodes(),
+      quorum: majorityOf(nodes),
+      replicas: topics[0]?.replicationFactor ?? nodes,
+      leaderWithinMs: HEALED_WITHIN / 1_000,
+      losesUnsynced: true,
+      faultsUnrecorded: true,
+    }
+    const verdict = runCheck(check, evidence, about, '')
+    this.#host.count(`judged ${id} ${verdict.result}`)
+    if (verdict.result === 'fail')
+      this.violate(
+        id,
+        `${what}: ${verdict.seen}; expected ${verdict.expected}${verdict.because ? `; ${verdict.because}` : ''}`,
+      )
+  }
+}

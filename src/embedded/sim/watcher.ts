@@ -1,0 +1,99 @@
+import {utf8} from '../../base/bytes.ts'
+import {LineReader} from '../../base/line-reader.ts'
+import type {NodeReply, NodeRequest} from '../../contracts/node-control.ts'
+import type {GroupChange, GroupState, NodeLive} from '../../contracts/node-state.ts'
+import {LINE_BYTES_MAX} from '../../contracts/rpc.ts'
+import type {Connection} from '../../io/ports.ts'
+
+/** What every change tells. */
+const TOLD = [
+  'role',
+  'leader',
+  'term',
+  'vote',
+  'commit',
+  'applied',
+  'lastIndex',
+  'lastTerm',
+  'synced',
+  'syncedTerm',
+  'serving',
+  'voters',
+] as const satisfies ReadonlyArray<keyof GroupState>
+
+/** A node also tells when it begins or ends to lead, which need not show in what it tells. */
+const SAME_NEWS_MAX = 2
+
+/**
+ * Watches a node over its control socket, as a lab does: it begins with the state of all groups, and then knows them by
+ * the changes that it is told.
+ */
+export class Watcher {
+  readonly #connection: Connection
+  readonly #waiting = new Map<number, (state: NodeLive) => void>()
+  readonly #groups = new Map<string, Partial<GroupState>>()
+  #asked = 0
+  #isClosed = false
+  /** The last change of each group, without its number and time, and how often it was told in a row. */
+  readonly #last = new Map<string, {news: string; times: number}>()
+  /** A group of which the same was told again and again. */
+  #repeated: string | undefined
+
+  constructor(connection: Connection) {
+    this.#connection = connection
+    const lines = new LineReader(line => this.#told(JSON.parse(line) as NodeReply), LINE_BYTES_MAX)
+    const begin = async (): Promise<void> => {
+      for (const group of (await this.#ask('watch')).groups) this.#groups.set(group.group, group)
+    }
+    connection.on({
+      open: () => void begin(),
+      data: bytes => void lines.push(bytes),
+      closed: () => {
+        this.#isClosed = true
+      },
+    })
+  }
+
+  #ask(call: 'watch' | 'state'): Promise<NodeLive> {
+    const id = ++this.#asked
+    const request: NodeRequest = {id, call}
+    return new Promise(settle => {
+      this.#waiting.set(id, settle)
+      this.#connection.write([utf8(`${JSON.stringify(request)}\n`)])
+    })
+  }
+
+  #told(reply: NodeReply): void {
+    if ('change' in reply) this.#changed(reply.change)
+    else if ('ok' in reply) this.#waiting.get(reply.id)?.(reply.ok as NodeLive)
+  }
+
+  #changed(change: GroupChange): void {
+    const news = JSON.stringify({...change, sequence: 0, monotonicMs: 0, wallMs: 0})
+    const last = this.#last.get(change.group)
+    const times = last?.news === news ? last.times + 1 : 1
+    this.#last.set(change.group, {news, times})
+    if (times > SAME_NEWS_MAX) this.#repeated = change.group
+    this.#groups.set(change.group, {...this.#groups.get(change.group), ...change, ...change.members})
+  }
+
+  /** Asks for the state of all groups, and settles to the first of which it was told something else. */
+  async wrong(): Promise<string | undefined> {
+    if (this.#isClosed) return "a running node closed its monitor's connection"
+    if (this.#repeated) return `a monitor repeatedly receives the same state for ${this.#repeated}`
+    const {groups, node} = await this.#ask('state')
+    for (const group of groups) {
+      const told = this.#groups.get(group.group)
+      if (!told) return `n${node} reported nothing for ${group.group}`
+      // The members of a group that is new since then are only in the whole state.
+      for (const name of TOLD)
+        if (told[name] !== undefined && `${told[name]}` !== `${group[name]}`)
+          return `n${node} reported that ${name} of ${group.group} is ${told[name]}; it is ${group[name]}`
+    }
+    return undefined
+  }
+
+  close(): void {
+    this.#connection.close()
+  }
+}

@@ -1,0 +1,128 @@
+import {isDiskFull} from '../../base/errors.ts'
+import type {Disk, DiskFile} from '../../io/ports.ts'
+
+export const RESERVE_FILE = 'reserve'
+export const RESERVE_BYTES = 1 << 20
+/** How much is released at once: room for about 128 votes. */
+const PIECE_BYTES = 64 * 1024
+
+/**
+ * Disk space that a node keeps free of its own entries, so that it can store terms and votes even when the disk is
+ * full.
+ */
+export interface Reserve {
+  /**
+   * Is all of the reserve in place? While it is not, entries wait as on a full disk, so that they never use the room
+   * that was released for votes.
+   */
+  readonly whole: boolean
+  /** Releases a piece to the disk. Settles to false when nothing is left. */
+  give(): Promise<boolean>
+  /** Takes the released room back. Rejects with ENOSPC while the disk has no room for all of it. */
+  refill(): Promise<void>
+}
+
+/** For logs without votes: a full disk takes nothing. */
+export const NO_RESERVE: Reserve = {whole: true, give: async () => false, refill: async () => {}}
+
+/**
+ * Does work that has to succeed on a full disk, too: releases a piece of the reserve whenever there is no room. `work`
+ * must leave nothing behind when it rejects.
+ */
+export async function withReserve<T>(reserve: Reserve, work: () => Promise<T>): Promise<T> {
+  for (;;)
+    try {
+      return await work()
+    } catch (error) {
+      if (!isDiskFull(error) || !(await reserve.give())) throw error
+    }
+}
+
+/**
+ * The reserve as a file, `reserve` in the data directory: 1 MiB of random bytes, because zeros take no room on a disk
+ * that compresses. Its content has no meaning, and whatever length a crash leaves is filled up again, so the order of
+ * its writes does not matter.
+ */
+export class ReserveFile implements Reserve {
+  readonly #file: DiskFile
+  #bytes: number
+  #given = false
+  #turn: Promise<unknown> = Promise.resolve()
+
+  private constructor(file: DiskFile, bytes: number) {
+    this.#file = file
+    this.#bytes = bytes
+  }
+
+  /** Opens the file as it is; `fill` makes it complete. */
+  static async open(disk: Disk): Promise<ReserveFile> {
+    const there = (await disk.list('.')).includes(RESERVE_FILE)
+    const file = await disk.open(RESERVE_FILE, there ? 'append' : 'create')
+    return new ReserveFile(file, await file.size())
+  }
+
+  get whole(): boolean {
+    return !this.#given
+  }
+
+  /** For the start of a node: on a disk without room for the whole reserve, it takes what there is. */
+  async fill(): Promise<void> {
+    try {
+      await this.refill()
+    } catch (error) {
+      if (!isDiskFull(error)) throw error
+    }
+  }
+
+  give(): Promise<boolean> {
+    return this.#next(async () => {
+      if (this.#bytes === 0) return false
+      this.#given = true
+      const left = Math.max(0, this.#bytes - PIECE_BYTES)
+      await this.#file.truncate(left)
+      this.#bytes = left
+      // Until the truncation is synced, its room may not be free.
+      await this.#file.sync()
+      return true
+    })
+  }
+
+  refill(): Promise<void> {
+    return this.#next(async () => {
+      if (this.#bytes < RESERVE_BYTES) {
+        try {
+          await this.#file.append([noise(RESERVE_BYTES - this.#bytes)])
+        } finally {
+          // A full disk may have taken a part of it.
+          this.#bytes = await this.#file.size()
+        }
+        await this.#file.sync()
+      }
+      this.#given = false
+    })
+  }
+
+  #next<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(work)
+    this.#turn = done.catch(() => {})
+    return done
+  }
+
+  async close(): Promise<void> {
+    await this.#turn
+    await this.#file.close()
+  }
+}
+
+/** Bytes that do not compress (xorshift, Marsaglia 2003). */
+function noise(bytes: number): Uint8Array {
+  const words = new Uint32Array(Math.ceil(bytes / 4))
+  let x = bytes
+  for (let i = 0; i < words.length; i++) {
+    x ^= x << 13
+    x ^= x >>> 17
+    x ^= x << 5
+    words[i] = x
+  }
+  return new Uint8Array(words.buffer, 0, bytes)
+}

@@ -1,0 +1,243 @@
+import {isDiskFull} from '../../base/errors.ts'
+import type {Index} from '../../base/ids.ts'
+import {merged} from '../../base/merged.ts'
+import type {HardState} from '../../formats/eraftpb.ts'
+import {BatchEncoder} from './batch-encoder.ts'
+import type {EntryIndex} from './entry-index.ts'
+import type {BatchContent} from './parts.ts'
+import {RESERVE_FILE, withReserve} from './reserve.ts'
+import {countBatch, type HeadState, sealBytes, writeHead} from './segment-ends.ts'
+import type {Segment} from './segment-scan.ts'
+import {noteEntries} from './sidecars.ts'
+import type {GroupLogOptions} from './types.ts'
+
+/** The head of a segment that changes where the log begins. */
+export interface NewHead extends HeadState {
+  installed: boolean
+}
+
+/**
+ * The segments of one log: batches at the end of the last one, the next one, and the seal of the one before. One call
+ * at a time. All of them reject when the disk is full, and then leave nothing behind. Any other error is final, and was
+ * reported by `options.fail` when a call rejects with it.
+ *
+ * The index says what is synced, and nothing more.
+ */
+export class SegmentFiles {
+  readonly figures = {batches: 0, writes: 0, bytes: 0, syncMs: 0}
+  readonly #options: GroupLogOptions
+  readonly #logId: Uint8Array
+  readonly #index: EntryIndex
+  readonly #encoder: BatchEncoder
+  readonly #segments: Segment[]
+  #synced: HeadState
+  #hasFailed = false
+  /** When the last segment began, or this process opened it. */
+  #begunMs: number
+  /** Segments of lower numbers hold no entry of the log. */
+  #firstLiveSegment = 0
+
+  constructor(
+    options: GroupLogOptions,
+    logId: Uint8Array,
+    {head, index, segments}: {head: HeadState; index: EntryIndex; segments: Segment[]},
+  ) {
+    this.#options = options
+    this.#logId = logId
+    this.#index = index
+    this.#encoder = new BatchEncoder(options.topic, options.partition, logId, options.parts.records)
+    this.#segments = segments
+    this.#synced = head
+    this.#begunMs = options.clock.monotonicMs()
+    this.#noteUseless()
+  }
+
+  /** Oldest first. */
+  get all(): readonly Segment[] {
+    return this.#segments
+  }
+
+  get #last(): Segment {
+    return this.#segments[this.#segments.length - 1]
+  }
+
+  get synced(): HeadState {
+    return this.#synced
+  }
+
+  /** Index of the last entry whose bytes are synced. */
+  get syncedIndex(): Index {
+    return this.#index.last
+  }
+
+  get hasFailed(): boolean {
+    return this.#hasFailed
+  }
+
+  /** The last segment is large or old enough. */
+  get isFinished(): boolean {
+    const {clock} = this.#options
+    const {bytes: segmentBytesMax, ms: segmentMsMax} = this.#options.segmentLimits()
+    const isOld = segmentMsMax !== undefined && clock.monotonicMs() - this.#begunMs > segmentMsMax
+    return this.#last.size >= segmentBytesMax || isOld
+  }
+
+  /** Takes the oldest segment out of the log when it holds no entry of it; its files are the caller's to remove. */
+  releaseUseless(): Segment | undefined {
+    return this.#segments[0].number < this.#firstLiveSegment ? this.#segments.shift() : undefined
+  }
+
+  /**
+   * A sealed segment and the table of its entries, for a sidecar that the caller writes now; undefined: it needs none.
+   */
+  beginSidecar(number: number): {segment: Segment; entries: Uint8Array} | undefined {
+    const segment = this.#segments.find(s => s.number === number)
+    const entries = segment?.entries
+    if (!segment || !entries) return undefined
+    segment.entries = undefined
+    segment.hasSidecar = true
+    return {segment, entries}
+  }
+
+  /** What was synced says the same as this HardState. */
+  noteHardState(hardState: HardState): void {
+    this.#synced = merged(this.#synced, {hardState})
+  }
+
+  /** Writes one batch at the end of the last segment and syncs it. `atAnyCost`: the reserve may be used. */
+  async append(content: BatchContent, atAnyCost = false): Promise<void> {
+    const {clock} = this.#options
+    const {entries, hardState} = content
+    if (!atAnyCost && !this.#options.reserve.whole) await this.refillReserve()
+    const segment = this.#last
+    const {number, size} = segment
+    const {bytes, places} = this.#encoder.encode(content, size, this.#index.last)
+    const begunMs = clock.monotonicMs()
+    const records = entries.length + (hardState ? 2 : 1)
+    if (atAnyCost) await this.#fromReserve(() => this.#appendTo(segment, bytes, records))
+    else await this.#appendTo(segment, bytes, records)
+    if (entries.length > 0) this.#index.truncate(entries[0].index)
+    for (let i = 0; i < entries.length; i++)
+      this.#index.push(entries[i].term, number, size + places[2 * i], places[2 * i + 1])
+    if (hardState) this.noteHardState(hardState)
+    const {figures} = this
+    figures.batches++
+    figures.writes += entries.length
+    figures.syncMs += clock.monotonicMs() - begunMs
+    figures.bytes += bytes.length
+  }
+
+  /**
+   * The first step to the next segment: its head is synced, then its name in the directory. `seal` and `switchTo`
+   * follow. Recovery completes what a crash leaves between them.
+   */
+  async createNext(head: NewHead): Promise<Segment> {
+    const options = this.#options
+    const {number, path, size} = this.#last
+    const {installed, ...state} = head
+    const about = {head: state, installed, lastIndex: this.#index.last, predecessorBytes: size}
+    await this.refillReserve()
+    let next: Segment
+    try {
+      next = await writeHead(options, this.#logId, number + 1, about)
+    } catch (error) {
+      if (!isDiskFull(error)) throw this.failed(error, path)
+      // If the power failed, the head might come back and name a length that the segment before it has outgrown by
+      // then.
+      await this.#durable(() => options.disk.syncDir(options.dir), options.dir)
+      throw error
+    }
+    await this.#durable(() => next.file.sync(), next.path)
+    await this.#durable(() => options.disk.syncDir(options.dir), next.path)
+    return next
+  }
+
+  /** Seals the last segment, with room of the reserve if need be. */
+  async seal(): Promise<void> {
+    const segment = this.#last
+    const sealAt = segment.size
+    const bytes = sealBytes(this.#options, this.#logId, segment, this.#index.last)
+    await this.#fromReserve(() => this.#appendTo(segment, bytes, 1))
+    segment.sealAt = sealAt
+  }
+
+  switchTo(next: Segment): void {
+    if (this.#options.sidecars) noteEntries(this.#last, this.#index)
+    this.#segments.push(next)
+    this.#begunMs = this.#options.clock.monotonicMs()
+  }
+
+  /**
+   * The head of the last segment says that the log begins after its marker; with `drops`, that it holds nothing else.
+   */
+  startAfter(head: HeadState, drops: boolean): void {
+    const {index} = head.marker
+    this.#synced = head
+    if (drops) this.#index.restart(index)
+    else this.#index.dropTo(index)
+    this.#noteUseless()
+  }
+
+  /** Only called while nothing is being written: an entry that is being replaced still counts. */
+  #noteUseless(): void {
+    const index = this.#index
+    this.#firstLiveSegment = index.count > 0 ? index.place(index.first).segment : this.#last.number
+  }
+
+  /** Entries must not use the room that was released for votes. */
+  async refillReserve(): Promise<void> {
+    const {reserve} = this.#options
+    if (reserve.whole) return
+    try {
+      await reserve.refill()
+    } catch (error) {
+      throw this.failed(error, RESERVE_FILE)
+    }
+  }
+
+  async #fromReserve(work: () => Promise<void>): Promise<void> {
+    try {
+      await withReserve(this.#options.reserve, work)
+    } catch (error) {
+      throw this.#hasFailed ? error : this.failed(error, RESERVE_FILE)
+    }
+  }
+
+  async #appendTo(segment: Segment, bytes: Uint8Array, records: number): Promise<void> {
+    try {
+      await segment.file.append([bytes])
+    } catch (error) {
+      if (!isDiskFull(error)) throw this.failed(error, segment.path)
+      // None of it was acknowledged: the file goes back to its synced length.
+      await this.#durable(() => segment.file.truncate(segment.size), segment.path)
+      await this.#durable(() => segment.file.sync(), segment.path)
+      throw error
+    }
+    await this.#durable(() => segment.file.sync(), segment.path)
+    countBatch(segment, bytes, records)
+  }
+
+  /**
+   * A failed sync is final, whatever the error says: nobody knows what is on the disk then, and another try might only
+   * seem to succeed.
+   */
+  async #durable(sync: () => Promise<void>, path: string): Promise<void> {
+    try {
+      await sync()
+    } catch (error) {
+      this.#fail(error, path)
+      throw error
+    }
+  }
+
+  /** Returns the error. Everything but a full disk ends the node. */
+  failed(error: unknown, path: string): unknown {
+    if (!isDiskFull(error)) this.#fail(error, path)
+    return error
+  }
+
+  #fail(error: unknown, file: string): void {
+    this.#hasFailed = true
+    this.#options.fail(error, file)
+  }
+}

@@ -1,0 +1,155 @@
+import {EMPTY} from '../../base/bytes.ts'
+import type {Index} from '../../base/ids.ts'
+import {type Entry, EntryType, entrySize} from '../../formats/eraftpb.ts'
+
+/** About what an entry takes without its payload. */
+const ENTRY_BYTES = 100
+/** So much stays after a release: a follower that becomes leader sends its newest entries first. */
+const BYTES_NOT_RELEASED = 64 * 1024
+/** From this size on there is room for so many entries, in up to so many times the usual memory. */
+const LARGE_BYTES = 64 * 1024
+const ON_THEIR_WAY = 32
+const LARGE_TIMES = 4
+const GONE: Entry = {type: EntryType.Normal, term: 0, index: 0, data: EMPTY, context: EMPTY}
+
+/**
+ * Limits the memory for the newest entries of all logs of a node. When there is too much, the log that was written to
+ * longest ago drops its entries first.
+ */
+export class TailBudget {
+  readonly #usualBytes: number
+  #bytesMax: number
+  /** Ordered by their last append. */
+  readonly #tails = new Set<TailCache>()
+  #bytes = 0
+
+  constructor(usualBytes: number) {
+    this.#usualBytes = usualBytes
+    this.#bytesMax = usualBytes
+  }
+
+  /** While entries are large there is more room, so that those on their way need not be read back to be applied. */
+  expect(entryBytes: number): void {
+    const wanted = Math.min(ON_THEIR_WAY * entryBytes, LARGE_TIMES * this.#usualBytes)
+    this.#bytesMax = entryBytes < LARGE_BYTES ? this.#usualBytes : Math.max(wanted, this.#usualBytes)
+  }
+
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** `tail` takes `more` bytes than before (fewer when negative). */
+  took(tail: TailCache, more: number): void {
+    this.#tails.delete(tail)
+    this.#tails.add(tail)
+    this.#bytes += more
+    for (const oldest of this.#tails) {
+      if (this.#bytes <= this.#bytesMax) return
+      // The newest entry of the log that was just written stays, whatever its size.
+      this.#bytes -= oldest.give(this.#bytes - this.#bytesMax, oldest === tail ? 1 : 0)
+      if (oldest.bytes === 0) this.#tails.delete(oldest)
+    }
+  }
+
+  /** Called when a log is closed. */
+  gone(tail: TailCache): void {
+    if (this.#tails.delete(tail)) this.#bytes -= tail.bytes
+  }
+}
+
+/** The newest entries of one log with their payload, for followers and consumers that read at the end of the log. */
+export class TailCache {
+  readonly #budget: TailBudget
+  #entries: Entry[] = []
+  /** How many entries at the beginning of the array were dropped. */
+  #head = 0
+  #first: Index
+  #bytes = 0
+
+  constructor(budget: TailBudget, next: Index) {
+    this.#budget = budget
+    this.#first = next
+  }
+
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  append(entries: readonly Entry[]): void {
+    const before = this.#bytes
+    const next = this.#first + this.#entries.length - this.#head
+    const begin = entries[0].index
+    if (begin < this.#first || begin > next) {
+      this.#entries = []
+      this.#head = 0
+      this.#bytes = 0
+      this.#first = begin
+    } else if (begin < next) {
+      const dropped = this.#entries.splice(this.#head + begin - this.#first)
+      for (const entry of dropped) this.#bytes -= costOf(entry)
+    }
+    for (const entry of entries) {
+      this.#entries.push(entry)
+      this.#bytes += costOf(entry)
+    }
+    this.#budget.expect(entries[entries.length - 1].data.length)
+    this.#budget.took(this, this.#bytes - before)
+  }
+
+  /**
+   * Drops the oldest entries until `wanted` bytes are free, but keeps the newest `keep`. Returns how many bytes were
+   * freed.
+   */
+  give(wanted: number, keep: number): number {
+    const before = this.#bytes
+    while (before - this.#bytes < wanted && this.#entries.length - this.#head > keep) {
+      this.#bytes -= costOf(this.#entries[this.#head])
+      this.#entries[this.#head++] = GONE
+      this.#first++
+    }
+    if (this.#head === this.#entries.length || this.#head > 256) {
+      this.#entries = this.#entries.slice(this.#head)
+      this.#head = 0
+    }
+    return before - this.#bytes
+  }
+
+  /** Drops entries up to `index`, but not the newest few. */
+  release(index: Index): void {
+    if (this.#bytes <= BYTES_NOT_RELEASED) return
+    const last = this.#first + this.#entries.length - this.#head - 1
+    this.#budget.took(this, -this.give(this.#bytes - BYTES_NOT_RELEASED, Math.max(1, last - index)))
+  }
+
+  /** The log begins anew after a snapshot. */
+  restart(first: Index): void {
+    const before = this.#bytes
+    this.#entries = []
+    this.#head = 0
+    this.#bytes = 0
+    this.#first = first
+    this.#budget.took(this, -before)
+  }
+
+  close(): void {
+    this.#budget.gone(this)
+  }
+
+  /** Entries low … high - 1, up to `bytesMax` but at least one; undefined when `low` is not in memory. */
+  slice(low: Index, high: Index, bytesMax: number): Entry[] | undefined {
+    const count = this.#entries.length - this.#head
+    if (low < this.#first || low >= this.#first + count) return undefined
+    const from = this.#head + low - this.#first
+    const to = Math.min(from + high - low, this.#entries.length)
+    let size = 0
+    for (let i = from; i < to; i++) {
+      size += entrySize(this.#entries[i])
+      if (size > bytesMax && i > from) return this.#entries.slice(from, i)
+    }
+    return this.#entries.slice(from, to)
+  }
+}
+
+function costOf(entry: Entry): number {
+  return entry.data.length + ENTRY_BYTES
+}

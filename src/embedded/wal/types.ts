@@ -1,0 +1,148 @@
+import type {GroupName, Index} from '../../base/ids.ts'
+import type {RecoveryReport} from '../../contracts/node-state.ts'
+import type {ConfState, Entry, HardState, Snapshot, SnapshotMetadata} from '../../formats/eraftpb.ts'
+import type {SegmentState} from '../../formats/sidecar.ts'
+import type {Clock, Disk} from '../../io/ports.ts'
+import type {EntriesWanted, RaftStorage, Ready} from '../raft/types.ts'
+import type {CommitTurns} from './commit-turns.ts'
+import type {WalParts} from './parts.ts'
+import type {Reserve} from './reserve.ts'
+import type {SegmentChecks} from './segment-checks.ts'
+import type {TailBudget} from './tail-cache.ts'
+
+/** Damage that keeps a node from starting. */
+export interface Damage {
+  file: string
+  /** Where the sound part of the file ends, or the mark of the batch that contradicts the others. */
+  at: number
+  why: string
+}
+
+export type WriteUnit = NonNullable<Ready['append']>
+
+/**
+ * The log of one group on a Disk. It answers the Raft core from memory, and writes everything that waits as one batch
+ * with one sync.
+ */
+export interface GroupLog extends RaftStorage {
+  /**
+   * Settles when the unit is synced, in the order of the calls. A snapshot in it replaces the whole log. After a failed
+   * sync it never settles, because the node exits with code 74. On a full disk it waits, and `voted` is called once at
+   * least the term and vote are synced.
+   */
+  append(unit: WriteUnit, voted?: () => void): Promise<void>
+  /**
+   * Takes this node's own snapshot of what it applied: stores it, begins the log after it, and removes segments that
+   * are no longer needed. Settles when the head that names the snapshot is synced; to false when there is no room for
+   * it, or the log begins after it already.
+   */
+  compact(snapshot: Snapshot): Promise<boolean>
+  /** The snapshot after which the log began when it was opened. */
+  readonly recovered: Snapshot | undefined
+  /**
+   * Entries low … high - 1, up to `bytesMax` but at least one, from memory if they are there. None when the log begins
+   * after `low` by now.
+   */
+  read(low: Index, high: Index, bytesMax: number): Promise<Entry[]>
+  /** The entries up to `index` are synced, and will hardly be read again: they need not stay in memory. */
+  release(index: Index): void
+  /**
+   * The segments, oldest first: their size, and the index of the first entry in each, or of the next later one when it
+   * holds none. `shortened`: it was begun to shorten the log, not because the one before was full or old.
+   */
+  segments(): Array<{bytes: number; first: Index; shortened: boolean}>
+  /** How many bytes the records of the entries `low` … `high` - 1 take. */
+  bytesOf(low: Index, high: Index): number
+  /** Is this entry the first of its segment? */
+  beginsSegment(index: Index): boolean
+  /** What was applied at the ends of the oldest segments, in order, by their sidecars. All of it is committed. */
+  readonly states: readonly SegmentState[]
+  /** The state machine continues from the newest of `states`. To be called before the Raft core is made of this log. */
+  resume(): void
+  /** The state that `resume` used: applying continues after it. */
+  readonly resumed: SnapshotMetadata | undefined
+  /**
+   * Keeps in the sidecar of a segment what was applied at its end, which is index `state.metadata.index`. `batches` is
+   * called at once, for the batches from index `low` to that one.
+   */
+  keepState(state: Snapshot, batches: (low: Index) => SegmentState['batches']): void
+  /** Index of the last entry whose bytes are synced. */
+  readonly syncedIndex: Index
+  /** The HardState that is synced. */
+  readonly syncedHardState: HardState
+  readonly report: RecoveryReport
+  /** So much waits to be written that clients have to wait, too. */
+  readonly backpressured: boolean
+  figures(): LogFigures
+  /** Waits for what is queued, writes the idle mark, syncs, closes the files. */
+  close(): Promise<void>
+}
+
+export interface LogFigures {
+  /**
+   * Since the start: batches written, each with one sync; units, entries and bytes in them; and how long (ms) their
+   * writes and syncs took.
+   */
+  batches: number
+  units: number
+  writes: number
+  bytes: number
+  syncMs: number
+  /** Entries that wait for the next batch. */
+  waiting: number
+  segments: number
+}
+
+/** How to open a log. Paths are relative to the Disk. */
+export interface GroupLogOptions {
+  group: GroupName
+  topic: string
+  partition: number
+  /** Where the segments are. */
+  dir: string
+  snapshotDir: string
+  /** The log's id in groups.log; undefined when the group is not listed. */
+  logId?: Uint8Array
+  /** 8 random bytes, the id of a log that is created. */
+  newLogId: Uint8Array
+  /** The configuration in the first head of a new log. */
+  birthConfState: ConfState
+  /** The HardState there; all 0 when absent. */
+  birthHardState?: HardState
+  /**
+   * A segment that is larger or older is closed, and a new one begins; without `ms`, segments do not age. Asked before
+   * each batch, because a topic's settings may change at any time.
+   */
+  segmentLimits(): {bytes: number; ms?: number}
+  /**
+   * Limits the memory for the newest entries, which followers and fetches then read without the disk; shared by all
+   * logs of a node.
+   */
+  tails: TailBudget
+  parts: WalParts
+  disk: Disk
+  clock: Clock
+  /**
+   * Do sealed segments get sidecars? Only useful where the state machine hands over its states; other logs are read
+   * again to be applied.
+   */
+  sidecars: boolean
+  /** Checks sealed segments after the start; shared by all logs of a node. */
+  checks: SegmentChecks
+  /** Decides which log writes next; shared by all logs of a node. */
+  turns: CommitTurns
+  /** Do other groups of the node wait for a turn to elect their leader? Absent: never. */
+  electionsWait?(): boolean
+  /** Room for terms and votes on a full disk; shared by all logs of a node. */
+  reserve: Reserve
+  /**
+   * Called when the first head is synced, before the log is used. When it settles, the group has to be listed durably.
+   */
+  listed(logId: Uint8Array): Promise<void>
+  /** Called after a failed write or sync: the node has to end. */
+  fail(error: unknown, file: string): void
+  /** Called when the disk has no room (true), and when it has room again (false). */
+  full(full: boolean): void
+  /** Called when entries that were answered with `pending` are in memory. */
+  fetched(want: EntriesWanted): void
+}

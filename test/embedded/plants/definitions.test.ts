@@ -1,0 +1,21 @@
+import {describe, expect, it} from 'vitest'
+import {PLANTS} from '../../../src/embedded/plants/index.ts'
+import {ALL_SCENARIOS} from '../../../src/embedded/sim/aimed-scenarios.ts'
+import {SIM_CHECKS} from '../../../src/embedded/sim/checks.ts'
+import {namedFor} from '../../../src/embedded/sim/task.ts'
+
+describe('planted bugs', () => {
+  it('plants: every scenario and check that one names exists', () => {
+    for (const plant of PLANTS) {
+      for (const name of plant.scenarios)
+        expect(
+          ALL_SCENARIOS.map(s => s.name),
+          plant.id,
+        ).toContain(name)
+      for (const id of namedFor(plant)) expect([...SIM_CHECKS.map(c => c.id), ...OWED], plant.id).toContain(id)
+    }
+  })
+})
+
+/** Checks of the table that fire in the simulator under another name, or not yet. */
+const OWED = ['P4']

@@ -1,0 +1,86 @@
+import {describe, expect, it} from 'vitest'
+import {fromUtf8, utf8} from '../../../src/base/bytes.ts'
+import {planted, plantOf} from '../../../src/embedded/plants/index.ts'
+import {Inflights} from '../../../src/embedded/raft/inflights.ts'
+import {Progress} from '../../../src/embedded/raft/progress.ts'
+import {scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
+import {waitsFor} from '../../../src/embedded/sim/at-rest.ts'
+import {generate} from '../../../src/embedded/sim/generate.ts'
+import {runSchedule} from '../../../src/embedded/sim/run.ts'
+import type {Fault, Schedule} from '../../../src/embedded/sim/schedule.ts'
+import {Watcher} from '../../../src/embedded/sim/watcher.ts'
+import type {Connection, ConnectionHandlers} from '../../../src/io/ports.ts'
+import {SCENES, sceneNamed} from '../../../src/workload/conformance/visit.ts'
+
+const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
+
+describe('a cluster at rest', () => {
+  it('sim: a new user gets the right answers at once, and when it is gone every group falls asleep', async () => {
+    const {reached, violations} = await runSchedule({schedule, scenes: SCENES})
+    expect(violations).toEqual([])
+    for (const {name} of SCENES) expect(reached.get(`at rest: ${name}`), name).toBe(1)
+  }, 120_000)
+
+  const withFaults = (atMs: number, faultOf: (node: number) => Fault): Schedule => {
+    const faults = Array.from({length: schedule.nodes}, (_, i) => ({atMs, ...faultOf(i + 1)}))
+    return {...schedule, list: [...schedule.list, ...faults].sort((a, b) => a.atMs - b.atMs)}
+  }
+
+  it('sim: its records do not expire on nodes whose clocks are a day ahead', async () => {
+    const ahead = withFaults(1_000, who => ({do: 'clock-jump', who, byMs: 86_400_000}))
+    const settings = {...ahead.settings, 'log.retention.check.interval.ms': 10}
+    expect((await runSchedule({schedule: {...ahead, settings}, scenes: SCENES})).violations).toEqual([])
+  }, 120_000)
+
+  it('sim: a broker that appends a repeated batch again is seen (L8)', async () => {
+    const plant = plantOf('K12')
+    if (!plant) throw new Error('no K12')
+    const scenes = [sceneNamed('batches are repeated')]
+    const {violations} = await runSchedule({schedule, scenes, parts: planted(plant)})
+    expect(violations.map(v => `${v.check} ${v.text}`)).toEqual([
+      'L8 at rest: batches are repeated: the first one again: "at 4" instead of "at 0"',
+    ])
+  }, 120_000)
+
+  it('sim: a scene that does not exist is refused', () => {
+    expect(() => sceneNamed('batches are repeatd')).toThrow('Unknown conformance test case "batches are repeatd".')
+  })
+
+  it('sim: a leader that waits for an answer, or has something left to send, is told from one at rest', () => {
+    const member = (match: number, next: number, underWay = 0): Progress => {
+      const progress = new Progress(2, next, false, new Inflights(9, 0))
+      progress.becomeReplicate()
+      Object.assign(progress, {match, next})
+      for (let n = 0; n < underWay; n++) progress.inflights.add(match, 1)
+      return progress
+    }
+    const waits = (progress: Progress) => waitsFor({raft: {lastIndex: 7, progress: new Map([[2, progress]])}})
+    expect(waits(member(7, 8))).toBeUndefined()
+    expect([member(6, 8), member(7, 7), member(7, 8, 1)].map(waits)).toEqual([2, 2, 2])
+  })
+
+  it('sim: a node that tells its watchers something else than its state is seen', async () => {
+    const group = {group: 'orders/0', role: 'leader', commit: 3, voters: [1, 2, 3]}
+    let say = (_reply: object): void => {}
+    let close = (): void => {}
+    const connection = {
+      on: ({closed, data, open}: ConnectionHandlers) => {
+        close = closed
+        say = reply => data(utf8(`${JSON.stringify(reply)}\n`))
+        open?.()
+      },
+      write: ([line]: readonly Uint8Array[]) => {
+        const {id} = JSON.parse(fromUtf8(line)) as {id: number}
+        queueMicrotask(() => say({id, ok: {node: 1, groups: [group]}}))
+      },
+    } as unknown as Connection
+    const watcher = new Watcher(connection)
+    expect(await watcher.wrong()).toBeUndefined()
+    say({change: {group: 'orders/0', role: 'follower', commit: 3}})
+    expect(await watcher.wrong()).toBe('n1 reported that role of orders/0 is follower; it is leader')
+    for (const _ of [2, 3]) say({change: {group: 'orders/0', role: 'follower', commit: 3}})
+    expect(await watcher.wrong()).toBe('a monitor repeatedly receives the same state for orders/0')
+    close()
+    expect(await watcher.wrong()).toBe("a running node closed its monitor's connection")
+  })
+})

@@ -1,0 +1,69 @@
+import {describe, expect, it} from 'vitest'
+import {type BrokerParts, defaultBrokerParts} from '../../../src/embedded/broker/parts.ts'
+import {scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
+import type {Drill} from '../../../src/embedded/sim/drills/drill.ts'
+import {DEAD_LEADER} from '../../../src/embedded/sim/drills/failovers.ts'
+import {DRILLS} from '../../../src/embedded/sim/drills/index.ts'
+import {CATCH_UP, CHEAP_WRITES, SLOW_FOLLOWERS} from '../../../src/embedded/sim/drills/writes.ts'
+import {generate} from '../../../src/embedded/sim/generate.ts'
+import {runSchedule} from '../../../src/embedded/sim/run.ts'
+import type {Schedule} from '../../../src/embedded/sim/schedule.ts'
+
+const scheduleOf = (nodes: number): Schedule =>
+  generate({seed: 3, scenario: scenarioNamed('standard'), forMs: 600, nodes})
+
+async function wrongIn(drill: Drill, differs: Partial<Schedule>, parts?: BrokerParts): Promise<string[]> {
+  const {violations} = await runSchedule({schedule: {...scheduleOf(3), ...differs}, scenes: [drill], parts})
+  return violations.map(({check, text}) => `${check} ${text.replace(`at rest: ${drill.name}: `, '')}`)
+}
+
+describe('drills', () => {
+  for (const nodes of [3, 5, 9])
+    it(`sim: a correct cluster of ${nodes} nodes passes all of them`, {tags: nodes > 3 ? 'long' : []}, async () => {
+      const {reached, violations} = await runSchedule({schedule: scheduleOf(nodes), scenes: DRILLS})
+      expect(violations).toEqual([])
+      for (const {name} of DRILLS) expect(reached.get(`at rest: ${name}`), name).toBe(1)
+    })
+
+  it('sim: a schedule with settings of its own meets no drill', async () => {
+    for (let seed = 1; seed <= 4; seed++) {
+      const {reached, violations} = await runSchedule({
+        schedule: {...scheduleOf(3), seed, settings: {'replica.lag.time.max.ms': 50_000}},
+      })
+      expect(violations).toEqual([])
+      expect(DRILLS.filter(({name}) => reached.has(`at rest: ${name}`))).toEqual([])
+    }
+  })
+
+  it('sim: a broker that reads its newest entries from the disk is seen', async () => {
+    const parts = {...defaultBrokerParts, group: {...defaultBrokerParts.group, tailBytesMax: () => 1}}
+    expect(await wrongIn(CHEAP_WRITES, {}, parts)).toEqual([expect.stringMatching(/^S3 reads of n\d for the newest/)])
+  })
+
+  it('sim: a leader that waits for each answer is seen', async () => {
+    const wrong = await wrongIn(SLOW_FOLLOWERS, {core: {maxInflightMessages: 1}})
+    expect(wrong).toEqual([expect.stringMatching(/^S3 entries held back from n\d: 2; the budget is 0/)])
+  })
+
+  it('sim: appends that are too large are seen', async () => {
+    const wrong = await wrongIn(CATCH_UP, {core: {maxSizePerMessage: 4 * 1024 * 1024}})
+    expect(wrong).toEqual([expect.stringMatching(/^S3 bytes in an append to n\d: \d+; the budget is 1048576/)])
+  })
+
+  it.each([
+    [50, []],
+    [500, [expect.stringMatching(/^S3 ms until it happens: \d+; the budget is 100$/)]],
+    [Infinity, ['L8 not within 5100 ms: it happens']],
+  ])('sim: late is inefficient, and only never is a liveness failure (%d ms)', async (afterMs, expected) => {
+    const play: Drill['play'] = on => {
+      const atMs = on.nowMs + afterMs
+      return on.until('it happens', () => on.nowMs >= atMs, 100)
+    }
+    expect(await wrongIn({name: 'waiting', play}, {})).toEqual(expected)
+  })
+
+  it('sim: nodes that wait five times as long for a leader are seen', async () => {
+    const wrong = await wrongIn(DEAD_LEADER, {settings: {timing: 'calm'}})
+    expect(wrong).toEqual([expect.stringMatching(/^L8 not within \d+ ms: the election timeout is 150 ms/)])
+  })
+})

@@ -1,0 +1,142 @@
+import {describe, expect, it} from 'vitest'
+import {EMPTY} from '../../../src/base/bytes.ts'
+import type {Group} from '../../../src/embedded/broker/group/group.ts'
+import {r10} from '../../../src/embedded/plants/r10-truncates-on-every-append.ts'
+import {emptyMessage} from '../../../src/embedded/raft/messages.ts'
+import {defaultRaftParts} from '../../../src/embedded/raft/parts.ts'
+import {type Message, MessageType, type RaftOptions} from '../../../src/embedded/raft/types.ts'
+import {Requests} from '../../../src/embedded/sim/invariants/answers.ts'
+import {CheckedMember} from '../../../src/embedded/sim/invariants/checked-member.ts'
+import {Probes} from '../../../src/embedded/sim/invariants/probes.ts'
+import {leftUndone} from '../../../src/embedded/sim/invariants/sleep.ts'
+import {
+  type Place,
+  wrongAfterSnapshot,
+  wrongAppend,
+  wrongCampaign,
+  wrongConclusion,
+  wrongProbe,
+  wrongTerm,
+} from '../../../src/embedded/sim/invariants/steps.ts'
+import {type Entry, EntryType, NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
+import {CoreNode} from '../../helpers/raft-cores.ts'
+
+const {MsgApp, MsgAppResp, MsgHeartbeat, MsgHeartbeatResp, MsgPreVote, MsgPreVoteResp, MsgVote, MsgVoteResp} =
+  MessageType
+const VOTERS = {voters: [1, 2, 3]}
+
+const message = (type: MessageType, m: Partial<Message> = {}): Message => ({
+  ...emptyMessage(type),
+  from: 2,
+  to: 1,
+  term: 1,
+  ...m,
+})
+const entry = (index: number): Entry => ({type: EntryType.Normal, term: 1, index, data: EMPTY, context: EMPTY})
+const place = (state: Place['state'], match: number, next: number): Place => ({state, match, next, paused: false})
+
+describe('the steps of a replica (S2)', () => {
+  it('a later term is joined, unless a candidate names it', () => {
+    expect(wrongTerm(message(MsgApp, {term: 3}), 2, 3)).toBeUndefined()
+    expect(wrongTerm(message(MsgApp, {term: 3}), 2, 2)).toBe('stays in term 2 after a message of term 3')
+    for (const type of [MsgVote, MsgPreVote, MsgPreVoteResp])
+      expect(wrongTerm(message(type, {term: 3}), 2, 2)).toBeUndefined()
+    expect(wrongTerm(message(MsgPreVoteResp, {term: 3, reject: true}), 2, 2)).toMatch(/^stays in term 2/)
+  })
+
+  it('a leader gets one answer to each message; a candidate may get none', () => {
+    const requests = new Requests()
+    for (const type of [MsgApp, MsgHeartbeat, MsgPreVote]) requests.got(message(type), 1)
+    expect(requests.sends(message(MsgAppResp, {to: 2}))).toBeUndefined()
+    expect(requests.sends(message(MsgAppResp, {to: 2}))).toBe('sends n2 an unsolicited MsgAppResp')
+    expect(requests.sends(message(MsgVoteResp, {to: 2}))).toMatch(/an unsolicited/)
+    expect(requests.sends(message(MsgHeartbeatResp, {to: 3}))).toMatch(/an unsolicited/)
+    expect(requests.end()).toBe('has not sent n2 the required MsgHeartbeatResp')
+    requests.got(message(MsgVote), 1)
+    expect(requests.end()).toBeUndefined()
+  })
+
+  it('a snapshot of an old term is ignored, and the next answer is not taken for its own', () => {
+    const requests = new Requests()
+    for (const type of [MessageType.MsgSnap, MsgHeartbeat]) requests.got(message(type), 2)
+    expect(requests.sends(message(MsgAppResp, {to: 2})) ?? requests.end()).toBeUndefined()
+  })
+
+  it('a leader ignores outdated answers, and goes on from new ones', () => {
+    const options = {storage: {firstIndex: () => 5, snapshot: () => ({})}} as unknown as RaftOptions
+    const concluded = (index: number, before: Place, now: Place): string | undefined =>
+      wrongConclusion(message(MsgAppResp, {index}), before, now, options)
+    expect(concluded(6, place('replicate', 7, 9), place('replicate', 7, 9))).toBeUndefined()
+    expect(concluded(6, place('replicate', 7, 9), place('replicate', 6, 9))).toMatch(/on a stale response from n2/)
+    expect(concluded(6, place('probe', 0, 7), place('replicate', 6, 7))).toBeUndefined()
+    expect(concluded(6, place('probe', 0, 7), place('probe', 6, 7))).toMatch(/does not continue from there/)
+    expect(concluded(2, place('probe', 0, 3), place('replicate', 2, 3))).toMatch(/sends no snapshot$/)
+  })
+
+  it('a leader probes with one append at a time', () => {
+    const probes = new Probes()
+    const waiting = {...place('probe', 0, 7), paused: true, learner: false, recentActive: true, pendingSnapshot: 0}
+    const send = (term: number): string | undefined =>
+      probes.sends([message(MsgApp, {to: 2, term})], {progress: new Map([[2, waiting]])})
+    expect([1, 1, 2].map(send)).toEqual([undefined, 'sends n2 another append before its probe is answered', undefined])
+    probes.end(2)
+    expect(send(2)).toBeUndefined()
+  })
+
+  it('a new process is asked for the last entry that the old one had', () => {
+    expect(wrongProbe(2, place('replicate', 7, 9), place('probe', 0, 8))).toBeUndefined()
+    expect(wrongProbe(2, place('replicate', 7, 9), place('probe', 0, 1))).toMatch(
+      /^asks the new process of n2 for entry 0/,
+    )
+  })
+
+  it('late news of a snapshot changes nothing', () => {
+    expect(wrongAfterSnapshot(2, place('snapshot', 0, 8), place('probe', 0, 8))).toBeUndefined()
+    expect(wrongAfterSnapshot(2, place('replicate', 7, 8), place('probe', 7, 8))).toMatch(/no longer needs$/)
+  })
+
+  it('only a single entry may be larger than an append', () => {
+    const {raft} = new CoreNode(1, VOTERS)
+    const wrongWith = (...entries: Entry[]): string | undefined =>
+      wrongAppend(message(MsgApp, {entries}), raft, {maxSizePerMessage: 1} as RaftOptions)
+    expect(wrongWith(entry(2))).toBeUndefined()
+    expect(wrongWith(entry(2), entry(3))).toMatch(/an append of \d+ bytes/)
+  })
+
+  it('a candidate asks both halves of a joint configuration', () => {
+    const node = new CoreNode(1, {voters: [1, 2], votersOutgoing: [1, 3]})
+    node.raft.campaign()
+    const sent = node.turn()
+    expect(wrongCampaign(sent, node.raft)).toBeUndefined()
+    expect(
+      wrongCampaign(
+        sent.filter(({to}) => to === 2),
+        node.raft,
+      ),
+    ).toBe('campaigns, and does not ask n3 for its vote')
+  })
+
+  it.each([
+    ['a sound follower', {}, []],
+    [
+      'one that cuts its log after every append',
+      r10.parts.raft,
+      ['a new group rewrites entry 2, which is already stored'],
+    ],
+  ])('an append comes twice to %s', (_who, changed, expected) => {
+    const found: string[] = []
+    const checked = (options: RaftOptions): CheckedMember => new CheckedMember(options, text => found.push(text))
+    const node = new CoreNode(1, VOTERS, {parts: {...defaultRaftParts, ...changed}}, [entry(2)], checked)
+    node.raft.step(message(MsgApp, {index: 1, logTerm: 1, entries: [entry(2)]}))
+    node.turn()
+    expect(found).toEqual(expected)
+  })
+})
+
+it('a group may not sleep with entries that are not committed, or with a learner', () => {
+  const left = (commit: number, learners: number[]): string | undefined =>
+    leftUndone({raft: {commit, lastIndex: 4}, configuration: {...NO_CONF_STATE, learners}} as unknown as Group)
+  expect(left(4, [])).toBeUndefined()
+  expect(left(3, [])).toBe('with entries up to 4 but commit index 3')
+  expect(left(4, [5])).toBe('during a membership change')
+})

@@ -1,0 +1,39 @@
+import {describe, expect, it} from 'vitest'
+import {runTask} from '../../../src/embedded/sim/task.ts'
+import {lostValues, type Put} from '../../../src/judge/tables.ts'
+
+let times = 0
+
+/** The next write to a key: acknowledged at this offset, unless it says otherwise. */
+function put(value: string | undefined, offset?: number, more: Partial<Put> = {}): Put {
+  const invokedAtMs = 2 * times++
+  return {at: 't/0', key: 'k', value, offset, invokedAtMs, endedAtMs: invokedAtMs + 1, result: 'ok', ...more}
+}
+
+const saw = (written: Put[], value?: string, offset = 0): string[] =>
+  lostValues({written, read: new Map([['t/0', new Map(value === undefined ? [] : [['k', {value, offset}]])]])})
+
+describe('a compacted topic', () => {
+  it('sim: the newest value of a key, or one that may be it, is right', () => {
+    const [one, two] = [put('1', 0), put('2', 5)]
+    expect(saw([one, two], '2', 5)).toEqual([])
+    expect(saw([one, two, put(undefined, 6)])).toEqual([])
+    expect(saw([one, put('late', undefined, {result: 'info'}), two], 'late', 7)).toEqual([])
+    expect(saw([one, put(undefined, undefined, {result: 'info'})])).toEqual([])
+    expect(saw([put('1', undefined, {result: 'info'})])).toEqual([])
+  })
+
+  it('sim: an older value, none, and one that was refused are told', () => {
+    const [one, two] = [put('1', 0), put('2', 5)]
+    expect(saw([one, two], '1', 0)).toEqual(['t/0 k was read as 1; its latest value is 2'])
+    expect(saw([one, two])).toEqual(['t/0 k was read as nothing; its latest value is 2'])
+    expect(saw([one, put('no', undefined, {result: 'fail'})], 'no', 1)[0]).toMatch(/read as no; its latest value is 1/)
+    expect(saw([one, put('late', undefined, {result: 'info'}), two], 'late', 3)[0]).toMatch(/read as late; .* 2$/)
+  })
+
+  it('sim: a topic that is compacted all the time keeps the newest value of each key, whatever dies meanwhile', async () => {
+    const done = await runTask({number: 1, seed: 4, scenario: 'keys', forMs: 5_000}, () => {})
+    expect(done.violations).toEqual([])
+    expect(new Map(done.reached).get('compacted by key')).toBeGreaterThan(10)
+  }, 300_000)
+})

@@ -1,0 +1,132 @@
+import {describe, expect, it} from 'vitest'
+import {utf8} from '../../../src/base/bytes.ts'
+import {type DiskCallName, type Doing, SimDisk} from '../../../src/embedded/sim/disk.ts'
+import {orderOutlivesRebuild, outOfOrder} from '../../../src/embedded/sim/invariants/write-order.ts'
+import {Life, type Machine} from '../../../src/embedded/sim/machine.ts'
+import {RESERVE_BYTES, RESERVE_FILE} from '../../../src/embedded/wal/reserve.ts'
+import {WalKind, walRecordSize, writeWalRecord} from '../../../src/formats/wal-record.ts'
+
+const DIR = 'wal/orders/0'
+const segment = (number: number): string => `${DIR}/wal_0_${number}.log`
+const doing = (call: DiskCallName, path: string, bytes = 0): Doing<void> => ({call, path, bytes, whole: () => {}})
+
+/** A process whose disk has a topic with so many segments, all of it durable. */
+function withSegments(count: number): {disk: SimDisk; life: Life; syncDir(dir?: string): void} {
+  const disk = new SimDisk()
+  disk.put('wal/orders/topic.json', utf8('{}'))
+  for (let number = 0; number < count; number++) disk.put(segment(number), utf8('head and batch'))
+  const syncDir = (dir = DIR): void => disk.folder(dir)?.synced(Number.POSITIVE_INFINITY)
+  return {disk, life: new Life({id: 1, disk} as Machine, 1, 0), syncDir}
+}
+
+describe('the order of calls to the disk', () => {
+  it('a file is not synced while an append to it is under way; it may be read', () => {
+    const {life} = withSegments(1)
+    life.underWay.add(doing('append', segment(0)))
+    expect(outOfOrder(life, doing('sync', segment(0)))).toBe('its append has not ended')
+    expect(outOfOrder(life, doing('read', segment(0)))).toBeUndefined()
+  })
+
+  it('a log is created when the name of its topic is durable', () => {
+    const {disk, life, syncDir} = withSegments(0)
+    disk.makeDir('wal/new')
+    disk.create('wal/new/topic.json')
+    const create = (): string | undefined => outOfOrder(life, doing('create', 'wal/new/0/wal_0_0.log'))
+    expect(create()).toBe('the name wal/new is not synced')
+    syncDir('wal')
+    expect(create()).toBe('the name wal/new/topic.json is not synced')
+    syncDir('wal/new')
+    expect(create()).toBeUndefined()
+  })
+
+  it('a segment is created after the one before is synced, which is sealed when the new name is', () => {
+    const {disk, life, syncDir} = withSegments(1)
+    const first = disk.file(segment(0))
+    first?.append(utf8('more'))
+    expect(outOfOrder(life, doing('create', segment(1)))).toBe('the one before is not synced')
+    first?.synced(first.mark())
+    expect(outOfOrder(life, doing('create', segment(1)))).toBeUndefined()
+    disk.create(segment(1))
+    expect(outOfOrder(life, doing('append', segment(0)))).toBe(`the name ${segment(1)} is not synced`)
+    syncDir()
+    expect(outOfOrder(life, doing('append', segment(0)))).toBeUndefined()
+  })
+
+  it('a torn end is cut when its copy is complete', () => {
+    for (const [copied, wrong] of [
+      ['bat', `${DIR}/cut/wal_0_0.log@9 has 3 of the 5 bytes to be truncated`],
+      ['batch', undefined],
+    ] as const) {
+      const {disk, life} = withSegments(1)
+      disk.put(`${DIR}/cut/wal_0_0.log@9`, utf8(copied))
+      life.created.add(`${DIR}/cut/wal_0_0.log@9`)
+      expect(outOfOrder(life, doing('truncate', segment(0), 9))).toBe(wrong)
+    }
+  })
+
+  it('a segment is removed after its sidecar, and when the one before cannot come back', () => {
+    const {disk, life, syncDir} = withSegments(3)
+    disk.put(`${DIR}/wal_0_1.idx`, utf8('sidecar'))
+    disk.remove(segment(0))
+    const remove = (): string | undefined => outOfOrder(life, doing('remove', segment(1)))
+    expect(remove()).toBe('its sidecar is still there')
+    disk.remove(`${DIR}/wal_0_1.idx`)
+    expect(remove()).toBe('the one before it would come back after a power loss')
+    syncDir()
+    expect(remove()).toBeUndefined()
+  })
+
+  it('the folder of a topic is renamed when its files are closed', () => {
+    const {life} = withSegments(1)
+    life.openFiles.add({path: 'wal/orders-2/0/wal_0_0.log'})
+    expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBeUndefined()
+    life.openFiles.add({path: segment(0)})
+    expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBe(`${segment(0)} is still open`)
+  })
+
+  it('the folder of a topic is renamed when its groups are not listed, and `wal` is synced after that', () => {
+    const {disk, life} = withSegments(1)
+    disk.put('groups.log', utf8('crc + id orders/0\n'))
+    expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBe('groups.log still lists orders/0')
+    disk.file('groups.log')?.append(utf8('crc - id orders/0\n'))
+    expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBeUndefined()
+    life.underWay.add(doing('rename', 'wal/orders'))
+    expect(outOfOrder(life, doing('syncDir', 'wal'))).toBe('the rename of wal/orders has not ended')
+  })
+
+  it('the name of a segment is synced after its head', () => {
+    const {disk, life} = withSegments(1)
+    const next = disk.create(segment(1))
+    life.created.add(segment(1))
+    next.append(utf8('head'))
+    expect(outOfOrder(life, doing('syncDir', DIR))).toBe('the head of wal_0_1.log is not synced')
+    next.synced(next.mark())
+    expect(outOfOrder(life, doing('syncDir', DIR))).toBeUndefined()
+  })
+
+  it('the room of the reserve takes votes, and no entries', () => {
+    const {disk, life} = withSegments(1)
+    const append = (kind: WalKind): string | undefined => {
+      const data = new Uint8Array(walRecordSize(1, 1))
+      writeWalRecord(data, 0, kind, utf8('t'), 0, utf8('d'), 0, 1)
+      return outOfOrder(life, {...doing('append', segment(0)), data})
+    }
+    life.hasUsedReserve = true
+    disk.put(RESERVE_FILE, new Uint8Array(RESERVE_BYTES))
+    expect(append(WalKind.Entry)).toBeUndefined()
+    disk.file(RESERVE_FILE)?.truncate(0)
+    expect([WalKind.HardState, WalKind.Entry].map(append)).toEqual([
+      undefined,
+      'its reserved space has not been restored',
+    ])
+  })
+
+  it('an order to rebuild is gone when its folder is synced', () => {
+    const {disk, syncDir} = withSegments(1)
+    disk.put(`${DIR}/rebuild.json`, utf8('{}'))
+    disk.remove(`${DIR}/rebuild.json`)
+    expect(orderOutlivesRebuild(disk, DIR)).toBe(true)
+    syncDir()
+    expect(orderOutlivesRebuild(disk, DIR)).toBe(false)
+  })
+})
