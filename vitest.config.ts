@@ -22,7 +22,7 @@ export default defineConfig({
       {name: 'e2e', include: E2E, exclude: LONG},
       {name: 'long', include: LONG, setupFiles: ['test/helpers/shard.ts']},
     ].map(project => ({
-      resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/verify/lab/entry.ts', import.meta.url))}},
+      resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/lab/entry.ts', import.meta.url))}},
       test: {
         ...project,
         pool: 'forks',

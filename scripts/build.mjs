@@ -112,7 +112,7 @@ if (only.length === 0 || only.includes('cli')) {
     chunkNames: 'chunks/[name]-[hash]',
     entryPoints: {
       ...(programs.includes('cli') ? {cli: 'src/programs/cli.ts'} : {}),
-      ...(existsSync('src/verify/lab/entry.ts') ? {lab: 'src/verify/lab/entry.ts'} : {}),
+      ...(existsSync('src/lab/entry.ts') ? {lab: 'src/lab/entry.ts'} : {}),
       ...(existsSync('src/library/index.ts') ? {index: 'src/library/index.ts'} : {}),
       engine: 'src/engines/api.ts',
       ...Object.fromEntries(commands.map(f => [f.slice('src/'.length).replace(/\.tsx?$/, ''), f])),
@@ -126,7 +126,7 @@ if (only.length === 0 || only.includes('cli')) {
   if (labs.length > 0)
     await build({...common, entryPoints: labs, outdir: 'dist/labs', external: [...external, 'chronik/lab']})
   await buildReportPage()
-  if (existsSync('src/verify/lab/entry.ts')) writeTypes()
+  if (existsSync('src/lab/entry.ts')) writeTypes()
   if (programs.includes('cli')) await writeManifest()
 }
 if (only.length === 0) {
@@ -185,7 +185,7 @@ async function buildReportPage() {
     logLevel: 'warning',
     outdir: 'dist/report',
   }
-  const from = 'src/verify/report/html'
+  const from = 'src/report/html'
   await build({
     ...page,
     entryPoints: {page: `${from}/browser/main.ts`},
@@ -228,7 +228,7 @@ function writeTypes() {
     '--target es2023 --allowImportingTsExtensions --verbatimModuleSyntax --strict --skipLibCheck --types node --jsx react-jsx --ignoreConfig'
   execFileSync(
     process.execPath,
-    [tsc, ...`${flags} ${more}`.split(' '), 'src/verify/lab/entry.ts', 'src/library/index.ts', 'src/engines/api.ts'],
+    [tsc, ...`${flags} ${more}`.split(' '), 'src/lab/entry.ts', 'src/library/index.ts', 'src/engines/api.ts'],
     {
       stdio: ['ignore', 'inherit', 'inherit'],
     },
@@ -237,7 +237,7 @@ function writeTypes() {
     const text = readFileSync(file, 'utf8')
     writeFileSync(file, text.replace(/(from |import\()(['"])(\.[^'"]*)\.tsx?\2/g, '$1$2$3.js$2'))
   }
-  writeFileSync('dist/lab.d.ts', "export * from './types/verify/lab/entry.js'\n")
+  writeFileSync('dist/lab.d.ts', "export * from './types/lab/entry.js'\n")
   writeFileSync('dist/engine.d.ts', "export * from './types/engines/api.js'\n")
   // Both module systems can import CommonJS declarations.
   writeFileSync('dist/types/package.json', '{"type": "commonjs"}\n')

@@ -39,7 +39,7 @@ export default async function history() {
 
 const JUDGE = `
 import {readHistory} from './src/judge/history.ts'
-import {readHistoryFile} from './src/verify/evidence/read-history.ts'
+import {readHistoryFile} from './src/evidence/read-history.ts'
 const begun = performance.now()
 const operations = readHistoryFile(process.argv[2])
 const read = performance.now()

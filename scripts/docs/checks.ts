@@ -2,7 +2,7 @@ import {SIM_CHECKS} from '../../src/embedded/sim/checks.ts'
 import {CHECK_IDS, type CheckName} from '../../src/judge/check-ids.ts'
 import {CHECK_NEEDS} from '../../src/judge/check-needs.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
-import {SUITES} from '../../src/verify/run/suites.ts'
+import {SUITES} from '../../src/runner/suites.ts'
 import {CONDITIONS} from './check-conditions.ts'
 import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 

@@ -1,7 +1,7 @@
 import {CONTROLS} from '../../src/embedded/plants/controls.ts'
 import {PLANTS} from '../../src/embedded/plants/index.ts'
 import {namedFor} from '../../src/embedded/sim/task.ts'
-import {SOUGHT} from '../../src/verify/run/sought.ts'
+import {SOUGHT} from '../../src/runner/self-test-plan.ts'
 import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 
 export function plantedBugsPage(): string {

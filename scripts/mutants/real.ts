@@ -3,8 +3,8 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {execa, type ResultPromise} from 'execa'
 import {EXIT} from '../../src/base/errors.ts'
-import type {Report} from '../../src/verify/report/report.ts'
-import {SUITES, UPGRADE} from '../../src/verify/run/suites.ts'
+import type {Report} from '../../src/report/report.ts'
+import {SUITES, UPGRADE} from '../../src/runner/suites.ts'
 
 /** What the suites say of a broker. */
 export type RealOutcome =

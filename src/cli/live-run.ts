@@ -1,8 +1,7 @@
 import {join} from 'node:path'
 import {oneLine} from '../base/one-line.ts'
 import {wrapWords} from '../base/wrap.ts'
-import {runsRoot} from '../supervisor/registry.ts'
-import type {Report} from '../verify/report/report.ts'
+import type {Report} from '../report/report.ts'
 import {
   afterSteps,
   errorLine,
@@ -13,9 +12,10 @@ import {
   reportWords,
   settingLines,
   stepLines,
-} from '../verify/report/tty.ts'
-import type {HostLine} from '../verify/run/host-protocol.ts'
-import type {RunRequest} from '../verify/run/run.ts'
+} from '../report/tty.ts'
+import type {HostLine} from '../runner/host-protocol.ts'
+import type {RunRequest} from '../runner/run.ts'
+import {runsRoot} from '../supervisor/registry.ts'
 import {withInvocation} from './spelling.ts'
 import {tildePath} from './status-table.ts'
 import {painted, terminalColumns, WIDTH} from './terminal.ts'

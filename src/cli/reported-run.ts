@@ -1,6 +1,6 @@
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
-import type {Report} from '../verify/report/report.ts'
-import {findRun, type RunEntry} from '../verify/run/runs.ts'
+import type {Report} from '../report/report.ts'
+import {findRun, type RunEntry} from '../runner/runs.ts'
 import {tildePath} from './status-table.ts'
 
 /**

@@ -5,9 +5,9 @@ import {UsageError} from '../base/errors.ts'
 import {chooseEngine, DEFAULT_ENGINE, releaseOf} from '../engines/index.ts'
 import {isOlder} from '../engines/releases.ts'
 import type {EngineChoice} from '../engines/settings.ts'
-import {INCIDENTS, incidentTitles} from '../verify/durability/incidents.ts'
-import type {RunRequest} from '../verify/run/run.ts'
-import type {LabModule} from '../verify/run/suites.ts'
+import {INCIDENTS, incidentTitles} from '../lab/incidents.ts'
+import type {RunRequest} from '../runner/run.ts'
+import type {LabModule} from '../runner/suites.ts'
 
 export const suiteFlags = {
   acks: Flags.option({options: ['all', '1'] as const, summary: "durability: the producer's acks (default: all)"})(),

@@ -14,9 +14,9 @@ import {FAULT_KINDS} from '../explore/fault-kinds.ts'
 import {LabRunner, type Subject} from '../explore/runner.ts'
 import {Search} from '../explore/search.ts'
 import {searchSpace} from '../explore/space.ts'
-import {defaultJobs, parseShard} from '../verify/batch/schedule.ts'
-import {plantNamed} from '../verify/run/plants.ts'
-import {drawSeed} from '../verify/run/run.ts'
+import {defaultJobs, parseShard} from '../runner/batch/schedule.ts'
+import {plantNamed} from '../runner/plants.ts'
+import {drawSeed} from '../runner/run.ts'
 
 type ExploreFlags = Interfaces.InferredFlags<typeof Explore.flags>
 

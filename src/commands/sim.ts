@@ -15,7 +15,7 @@ import {readUserJson} from '../cli/user-file.ts'
 import type {Pool} from '../embedded/sim/pool.ts'
 import type {Schedule} from '../embedded/sim/schedule.ts'
 import type {Task, TaskDone} from '../embedded/sim/task.ts'
-import {plantNamed} from '../verify/run/plants.ts'
+import {plantNamed} from '../runner/plants.ts'
 
 const SEEDS = 20
 const SEED_MAX = 4_294_967_295

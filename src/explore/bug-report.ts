@@ -1,6 +1,6 @@
-import {failuresIn} from '../verify/report/findings.ts'
-import {codeBlock, codeSpan, text} from '../verify/report/markdown-text.ts'
-import {type Report, verdictsOf} from '../verify/report/report.ts'
+import {failuresIn} from '../report/findings.ts'
+import {codeBlock, codeSpan, text} from '../report/markdown-text.ts'
+import {type Report, verdictsOf} from '../report/report.ts'
 import {counted, shortened} from './describe.ts'
 import {losesPower, type TestCase} from './test-case.ts'
 

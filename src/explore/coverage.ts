@@ -1,5 +1,5 @@
-import {isFault} from '../verify/lab/schedule/model.ts'
-import {verdictsOf} from '../verify/report/report.ts'
+import {isFault} from '../lab/schedule/model.ts'
+import {verdictsOf} from '../report/report.ts'
 import {kindOf} from './fault-kinds.ts'
 import type {RunResult} from './runner.ts'
 import type {TestCase} from './test-case.ts'

@@ -11,7 +11,7 @@ import {
   type ScheduleStep,
   type Trigger,
   targetOf,
-} from '../verify/lab/schedule/model.ts'
+} from '../lab/schedule/model.ts'
 
 const SEEN_MAX = 160
 

@@ -1,7 +1,7 @@
 import {UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {type Lacks, type Need, unmetNeed} from '../contracts/capabilities.ts'
-import type {ScheduleStep} from '../verify/lab/schedule/model.ts'
+import type {ScheduleStep} from '../lab/schedule/model.ts'
 
 const NEEDS = {
   kill: [],

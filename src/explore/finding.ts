@@ -1,6 +1,6 @@
 import {existsSync, writeFileSync} from 'node:fs'
 import {basename, isAbsolute, join} from 'node:path'
-import type {Report} from '../verify/report/report.ts'
+import type {Report} from '../report/report.ts'
 import {bugReport} from './bug-report.ts'
 import {describeSchedule} from './describe.ts'
 import {labSource} from './lab-source.ts'

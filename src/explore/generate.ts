@@ -1,8 +1,8 @@
 // Swarm testing (Groce et al., ISSTA 2012): each run omits some faults and workloads, so the others occur more often.
 import {oneOf, type Random} from '../base/random.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
-import type {LoadSpec} from '../verify/lab/api.ts'
-import type {Incident} from '../verify/lab/schedule/model.ts'
+import type {LoadSpec} from '../lab/api.ts'
+import type {Incident} from '../lab/schedule/model.ts'
 import type {FaultKind} from './fault-kinds.ts'
 import {drawIncident, isOutage, type Swarm} from './incident.ts'
 import type {SearchSpace} from './space.ts'

@@ -1,6 +1,6 @@
 import {oneLine} from '../base/one-line.ts'
-import type {LabOptions} from '../verify/lab/api.ts'
-import {type Incident, isDamage} from '../verify/lab/schedule/model.ts'
+import type {LabOptions} from '../lab/api.ts'
+import {type Incident, isDamage} from '../lab/schedule/model.ts'
 import {describeStep} from './describe.ts'
 import {losesPower, type TestCase} from './test-case.ts'
 

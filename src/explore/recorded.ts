@@ -2,7 +2,7 @@
 import type {NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
 import type {ActionRecord} from '../contracts/action-record.ts'
-import {type Incident, isFault, type ScheduleStep, type Target} from '../verify/lab/schedule/model.ts'
+import {type Incident, isFault, type ScheduleStep, type Target} from '../lab/schedule/model.ts'
 import {normalized, stepName} from './test-case.ts'
 
 /** A fault that may still be in force. Its nodes are in the order of the replay: the leader first. */

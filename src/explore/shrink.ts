@@ -1,6 +1,6 @@
 import {minimize} from '../base/minimize.ts'
-import type {LoadSpec} from '../verify/lab/api.ts'
-import {type Incident, type ScheduleStep, type StepResult, targetOf} from '../verify/lab/schedule/model.ts'
+import type {LoadSpec} from '../lab/api.ts'
+import {type Incident, type ScheduleStep, type StepResult, targetOf} from '../lab/schedule/model.ts'
 import {normalized, type TestCase} from './test-case.ts'
 
 export interface ShrinkOptions {

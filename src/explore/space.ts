@@ -1,6 +1,6 @@
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import {contractOf, maxNodesOf} from '../engines/index.ts'
-import {lackedForSync} from '../verify/run/promise.ts'
+import {lackedForSync} from '../runner/promise.ts'
 import {chooseFaults, type FaultKind} from './fault-kinds.ts'
 import type {Subject} from './runner.ts'
 

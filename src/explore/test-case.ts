@@ -1,5 +1,5 @@
-import type {LabOptions} from '../verify/lab/api.ts'
-import {type Incident, isFault, referenceOf, type Schedule, type ScheduleStep} from '../verify/lab/schedule/model.ts'
+import type {LabOptions} from '../lab/api.ts'
+import {type Incident, isFault, referenceOf, type Schedule, type ScheduleStep} from '../lab/schedule/model.ts'
 
 /** A schedule and the cluster that it runs on: the contents of a generated lab. */
 export interface TestCase extends Schedule {

@@ -2,8 +2,8 @@
 import {createInterface} from 'node:readline'
 import {printError, printUncaughtErrors} from '../base/source-lines.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
-import type {HostRequest} from '../verify/run/host-protocol.ts'
-import {runSuite} from '../verify/run/suite-host.ts'
+import type {HostRequest} from '../runner/host-protocol.ts'
+import {runSuite} from '../runner/suite-host.ts'
 
 optimiseLater({forMs: 20_000})
 printUncaughtErrors()

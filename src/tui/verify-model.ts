@@ -1,5 +1,5 @@
 import {oneLine} from '../base/one-line.ts'
-import type {HostLine, NumberedVerdict} from '../verify/run/host-protocol.ts'
+import type {HostLine, NumberedVerdict} from '../runner/host-protocol.ts'
 import type {VerifyStep, VerifyView} from './model.ts'
 
 export function verifyStarted(runPath: string, of: number | undefined): VerifyView {

@@ -1,6 +1,6 @@
 import type {NodeId} from '../base/ids.ts'
+import type {HostLine} from '../runner/host-protocol.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
-import type {HostLine} from '../verify/run/host-protocol.ts'
 import type {Tone} from './lines.ts'
 
 /** Gives the rows that came since the last call. */

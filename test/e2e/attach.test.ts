@@ -2,7 +2,7 @@ import {execFileSync} from 'node:child_process'
 import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {type Report, verdictsOf} from '../../src/verify/report/report.ts'
+import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 
 // A cluster of the lab's own, of which `attach` is told nothing but an address, where files lie, and commands.

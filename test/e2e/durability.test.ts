@@ -1,6 +1,6 @@
 import {afterAll, expect, it} from 'vitest'
 import {Home} from '../helpers/chronik.ts'
-import {reportSchema} from '../verify/report-schema.ts'
+import {reportSchema} from '../report/report-schema.ts'
 
 const home = new Home()
 afterAll(() => home.remove())

@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
-import type {Report} from '../../src/verify/report/report.ts'
+import type {Report} from '../../src/report/report.ts'
 import {Home} from '../helpers/chronik.ts'
 
 let home: Home

@@ -4,8 +4,8 @@ import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {kafka} from '../../src/engines/built-in.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
-import type {Report} from '../../src/verify/report/report.ts'
-import {verdictsOf} from '../../src/verify/report/report.ts'
+import type {Report} from '../../src/report/report.ts'
+import {verdictsOf} from '../../src/report/report.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 
 // Three Java processes for some minutes: part of `npm run test:long -- --part kafka`, which sets CHRONIK_KAFKA.

@@ -3,7 +3,7 @@ import {mkdirSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
-import type {Report} from '../../src/verify/report/report.ts'
+import type {Report} from '../../src/report/report.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {installedKafka} from '../helpers/installed-kafka.ts'
 

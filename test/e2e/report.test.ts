@@ -2,7 +2,7 @@ import {appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeF
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {Home} from '../helpers/chronik.ts'
-import {reportSchema} from '../verify/report-schema.ts'
+import {reportSchema} from '../report/report-schema.ts'
 
 let home: Home
 let first: string

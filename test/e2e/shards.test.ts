@@ -1,7 +1,7 @@
 import {existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import type {SummaryReport} from '../../src/verify/report/report.ts'
+import type {SummaryReport} from '../../src/report/report.ts'
 import {Home, outcome} from '../helpers/chronik.ts'
 
 let home: Home

@@ -1,8 +1,8 @@
 import {existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import type {Report} from '../../src/verify/report/report.ts'
-import {SUITES} from '../../src/verify/run/suites.ts'
+import type {Report} from '../../src/report/report.ts'
+import {SUITES} from '../../src/runner/suites.ts'
 import {Home, outcome} from '../helpers/chronik.ts'
 
 const SEED = '7f3a91'

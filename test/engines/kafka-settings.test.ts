@@ -5,9 +5,9 @@ import {kafka} from '../../src/engines/built-in.ts'
 import {chooseEngine, resolveEngine} from '../../src/engines/index.ts'
 import {configure} from '../../src/engines/kafka/configure.ts'
 import {configuredEngine} from '../../src/engines/settings.ts'
+import {lacksOfSettings, unsafeSettings} from '../../src/runner/settings-in-force.ts'
 import type {ClusterSpec} from '../../src/supervisor/files/spec.ts'
 import {otherOption} from '../../src/supervisor/files/stored-options.ts'
-import {lacksOfSettings, unsafeSettings} from '../../src/verify/run/settings-in-force.ts'
 
 const withFile = (text: string | Buffer, set = {}) =>
   configure({set, file: {path: 'server.properties', bytes: Buffer.from(text)}})

@@ -1,8 +1,8 @@
 import type {Runner, RunResult} from '../../src/explore/runner.ts'
 import {symptomsOf} from '../../src/explore/symptoms.ts'
 import type {TestCase} from '../../src/explore/test-case.ts'
-import type {Report} from '../../src/verify/report/report.ts'
-import type {NumberedVerdict} from '../../src/verify/run/host-protocol.ts'
+import type {Report} from '../../src/report/report.ts'
+import type {NumberedVerdict} from '../../src/runner/host-protocol.ts'
 
 export const WHO = {name: 'test', pid: 1}
 export const LOST: Partial<NumberedVerdict> = {check: 'H1', loss: {permitted: false, summary: 'LOST 3 of 9'}}

@@ -7,9 +7,9 @@ import {labSource} from '../../src/explore/lab-source.ts'
 import type {Subject} from '../../src/explore/runner.ts'
 import {searchSpace} from '../../src/explore/space.ts'
 import type {TestCase} from '../../src/explore/test-case.ts'
-import {ABOUT} from '../../src/verify/lab/rules.ts'
-import {isDamage, isFault, ROLES, type Schedule, TRIGGERS, targetOf} from '../../src/verify/lab/schedule/model.ts'
-import {scheduleError} from '../../src/verify/lab/schedule/validate.ts'
+import {ABOUT} from '../../src/lab/argument-schemas.ts'
+import {isDamage, isFault, ROLES, type Schedule, TRIGGERS, targetOf} from '../../src/lab/schedule/model.ts'
+import {scheduleError} from '../../src/lab/schedule/validate.ts'
 import {WHO} from './fakes.ts'
 
 function drawn(subject: Partial<Subject>, faults = 'default', count = 200): TestCase[] {

@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import {abstractState, groupView, nodesWithRole} from '../../src/contracts/group-view.ts'
 import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import type {LabContext} from '../../src/verify/lab/api.ts'
-import type {Trigger} from '../../src/verify/lab/schedule/model.ts'
-import {triggerCondition} from '../../src/verify/lab/schedule/triggers.ts'
+import type {LabContext} from '../../src/lab/api.ts'
+import type {Trigger} from '../../src/lab/schedule/model.ts'
+import {triggerCondition} from '../../src/lab/schedule/triggers.ts'
 
 function snapshot(nodes: object[], isolated: number[] = []): ClusterSnapshot {
   const faults = [{kind: 'partition', nodes: isolated}]

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {asExecuted, shrink} from '../../src/explore/shrink.ts'
 import type {TestCase} from '../../src/explore/test-case.ts'
-import {scheduleError} from '../../src/verify/lab/schedule/validate.ts'
+import {scheduleError} from '../../src/lab/schedule/validate.ts'
 
 const ORIGINAL: TestCase = {
   cluster: {settings: {'segment.bytes': 4_096, 'snapshot.interval.entries': 5}},

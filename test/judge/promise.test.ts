@@ -4,7 +4,7 @@ import {nats} from '../../src/engines/built-in.ts'
 import {coordinatorPartition} from '../../src/judge/promise/coordinator-partition.ts'
 import {recordCounts, recordCountsLine} from '../../src/judge/record-counts.ts'
 import {outcomeOf} from '../../src/judge/verdict.ts'
-import {lackedForSync, promiseOf, rulesUnder} from '../../src/verify/run/promise.ts'
+import {lackedForSync, promiseOf, rulesUnder} from '../../src/runner/promise.ts'
 import {about, disk} from './evidence.ts'
 import {Incident, KAFKA} from './incident.ts'
 

@@ -1,6 +1,6 @@
 import {SeededRandom} from '../../src/base/random.ts'
 import {contractOf} from '../../src/engines/index.ts'
-import {SUITES, TRIALS, UPGRADE, whyNotFor} from '../../src/verify/run/suites.ts'
+import {SUITES, TRIALS, UPGRADE, whyNotFor} from '../../src/runner/suites.ts'
 
 /** One ordinary use of chronik: what is run, and on which cluster. */
 export interface Use {

@@ -1,5 +1,5 @@
 import {afterAll, describe, expect, it} from 'vitest'
-import {type Report, verdictsOf} from '../../src/verify/report/report.ts'
+import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {Home} from '../helpers/chronik.ts'
 
 describe('smoke tests on real processes', () => {

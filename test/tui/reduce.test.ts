@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import type {Fact} from '../../src/contracts/fact.ts'
 import {inBrief, inWords} from '../../src/contracts/facts-in-words.ts'
+import type {HostLine, NumberedVerdict} from '../../src/runner/host-protocol.ts'
 import {pressed} from '../../src/tui/keys.ts'
 import type {Model} from '../../src/tui/model.ts'
-import type {HostLine, NumberedVerdict} from '../../src/verify/run/host-protocol.ts'
 import {drawn, empty, event, figure, killedLeader, killedNode, NOW, snapshot, told, upNode} from './sample.ts'
 
 const SMALL = {columns: 80, rows: 24}

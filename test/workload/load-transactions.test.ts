@@ -1,7 +1,7 @@
 import {performance} from 'node:perf_hooks'
 import {afterEach, expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/judge/transactions.ts'
-import {WaitLimits} from '../../src/verify/lab/wait-limits.ts'
+import {WaitLimits} from '../../src/lab/wait-limits.ts'
 import {type TransactionsWorld, TransactionWorkload} from '../../src/workload/transactions/transactions.ts'
 
 afterEach(() => {

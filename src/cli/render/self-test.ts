@@ -1,6 +1,6 @@
 import {oneLine} from '../../base/one-line.ts'
-import {type SelfTest, selfTestFailed} from '../../verify/run/self-test.ts'
-import type {Place} from '../../verify/run/sought.ts'
+import {type SelfTest, selfTestFailed} from '../../runner/self-test.ts'
+import type {Place} from '../../runner/self-test-plan.ts'
 import {columns, painted} from '../terminal.ts'
 
 /** What is known of a self-test that was interrupted: the runs that it cut short say nothing about the verdicts. */

@@ -12,12 +12,12 @@ import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {contractOf, engineWord} from '../../engines/index.ts'
+import {plantNamed} from '../../runner/plants.ts'
 import {exposureWarning} from '../../supervisor/files/client-host.ts'
 import {readCluster} from '../../supervisor/registry.ts'
 import {FIRST_START_MS} from '../../supervisor/start-limit.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {dryRun, scratch, type UpRequest, type UpResult, up} from '../../supervisor/up.ts'
-import {plantNamed} from '../../verify/run/plants.ts'
 
 export default class ClusterUp extends BaseCommand {
   static override summary =

@@ -6,7 +6,7 @@ import {BaseCommand, whole} from '../../cli/base.ts'
 import {engineFlags, optionsOf} from '../../cli/engine-choice.ts'
 import {columns} from '../../cli/terminal.ts'
 import {chooseEngine} from '../../engines/index.ts'
-import {checkEngine} from '../../verify/engine-check/check.ts'
+import {checkEngine} from '../../runner/engine-check/check.ts'
 
 export default class EngineCheck extends BaseCommand {
   static override summary =

@@ -6,7 +6,7 @@ import {scaffold} from '../../cli/scaffold.ts'
 import {DEFAULT_ENGINE} from '../../engines/index.ts'
 import {labSource} from '../../explore/lab-source.ts'
 import {sessionTestCase} from '../../explore/session.ts'
-import {againCommand, drawSeed} from '../../verify/run/run.ts'
+import {againCommand, drawSeed} from '../../runner/run.ts'
 
 export default class LabNew extends BaseCommand {
   static override summary =

@@ -5,7 +5,7 @@ import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {reportedRun} from '../../cli/reported-run.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {pack} from '../../verify/run/bundle.ts'
+import {pack} from '../../runner/bundle.ts'
 
 export default class ReportBundle extends BaseCommand {
   static override summary =

@@ -3,8 +3,8 @@ import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {columns} from '../../cli/terminal.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
-import {countsLine, runOutcome, seconds} from '../../verify/report/text.ts'
-import {listRuns, readSummary} from '../../verify/run/runs.ts'
+import {countsLine, runOutcome, seconds} from '../../report/text.ts'
+import {listRuns, readSummary} from '../../runner/runs.ts'
 
 export default class ReportLs extends BaseCommand {
   static override summary = 'List stored runs, newest first.'

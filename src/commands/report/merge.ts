@@ -6,9 +6,9 @@ import {BaseCommand} from '../../cli/base.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {columns} from '../../cli/terminal.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
-import {mergeShards} from '../../verify/batch/merge.ts'
-import {totalsLine} from '../../verify/batch/summary.ts'
-import {resultLine} from '../../verify/report/text.ts'
+import {resultLine} from '../../report/text.ts'
+import {mergeShards} from '../../runner/batch/merge.ts'
+import {totalsLine} from '../../runner/batch/summary.ts'
 
 export default class ReportMerge extends BaseCommand {
   static override summary = 'Merge the --out folders of verify --shard into one report and exit code.'

@@ -5,7 +5,7 @@ import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {reportedRun} from '../../cli/reported-run.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {writeReports} from '../../verify/report/json.ts'
+import {writeReports} from '../../report/json.ts'
 
 export default class ReportOpen extends BaseCommand {
   static override summary = "Open a run's report in the browser, or print its path if there is no desktop."

@@ -3,9 +3,9 @@ import {basename, join} from 'node:path'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
+import {unpack} from '../../runner/bundle.ts'
+import {RUN_ID, readReport, stampOf} from '../../runner/runs.ts'
 import {runsRoot} from '../../supervisor/registry.ts'
-import {unpack} from '../../verify/run/bundle.ts'
-import {RUN_ID, readReport, stampOf} from '../../verify/run/runs.ts'
 import {judgeAgain, rejudgedJson, rejudgedLines} from './check.ts'
 
 export default class ReportReplay extends BaseCommand {

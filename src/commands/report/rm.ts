@@ -1,7 +1,7 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {findRun, removeRun} from '../../verify/run/runs.ts'
+import {findRun, removeRun} from '../../runner/runs.ts'
 
 export default class ReportRm extends BaseCommand {
   static override summary = 'Delete stored runs. Asks for confirmation unless --yes is given.'

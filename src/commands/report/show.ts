@@ -4,7 +4,7 @@ import {reportedRun} from '../../cli/reported-run.ts'
 import {withInvocation} from '../../cli/spelling.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
-import {reportLines} from '../../verify/report/tty.ts'
+import {reportLines} from '../../report/tty.ts'
 
 export default class ReportShow extends BaseCommand {
   static override summary = 'Print a run\'s report. RUN is "latest", a run id or id prefix, or a folder.'

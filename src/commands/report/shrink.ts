@@ -12,9 +12,9 @@ import {asExecuted} from '../../explore/shrink.ts'
 import {storedTestCase} from '../../explore/stored-run.ts'
 import {symptomsOf} from '../../explore/symptoms.ts'
 import type {TestCase} from '../../explore/test-case.ts'
-import type {Report} from '../../verify/report/report.ts'
-import {setupOf} from '../../verify/run/failed-runs.ts'
-import {plantNamed} from '../../verify/run/plants.ts'
+import type {Report} from '../../report/report.ts'
+import {setupOf} from '../../runner/failed-runs.ts'
+import {plantNamed} from '../../runner/plants.ts'
 
 const ATTEMPTS = 3
 

@@ -12,19 +12,19 @@ import {requireSuitesFor, type SuiteFlags, suiteFlags, suiteOptions} from '../..
 import {columns} from '../../cli/terminal.ts'
 import {contractOf, DEFAULT_ENGINE, ENGINE_NAMES} from '../../engines/index.ts'
 import {plannedSize} from '../../engines/layout.ts'
+import {writeSummary} from '../../report/json.ts'
+import {writeManifest} from '../../runner/batch/manifest.ts'
+import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
+import {engineTables, summaryOf, totalsLine} from '../../runner/batch/summary.ts'
+import {failedRuns} from '../../runner/failed-runs.ts'
+import {plantNamed} from '../../runner/plants.ts'
+import {isOfEngine, PROMISES} from '../../runner/promise.ts'
+import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../runner/run.ts'
+import {makeRunDir} from '../../runner/runs.ts'
+import {selfTest, selfTestFailed} from '../../runner/self-test.ts'
+import {several} from '../../runner/several.ts'
+import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, UPGRADE, whyNotFor} from '../../runner/suites.ts'
 import {notUp, readCluster} from '../../supervisor/registry.ts'
-import {writeManifest} from '../../verify/batch/manifest.ts'
-import {assignShards, defaultJobs, longestFirst, parseShard} from '../../verify/batch/schedule.ts'
-import {engineTables, summaryOf, totalsLine} from '../../verify/batch/summary.ts'
-import {writeSummary} from '../../verify/report/json.ts'
-import {failedRuns} from '../../verify/run/failed-runs.ts'
-import {plantNamed} from '../../verify/run/plants.ts'
-import {isOfEngine, PROMISES} from '../../verify/run/promise.ts'
-import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../verify/run/run.ts'
-import {makeRunDir} from '../../verify/run/runs.ts'
-import {selfTest, selfTestFailed} from '../../verify/run/self-test.ts'
-import {several} from '../../verify/run/several.ts'
-import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, UPGRADE, whyNotFor} from '../../verify/run/suites.ts'
 
 export default class Verify extends BaseCommand {
   static override summary =
@@ -257,7 +257,7 @@ export default class Verify extends BaseCommand {
     if (other !== undefined || flags['rerun-failed'] || this.placeTyped)
       throw new UsageError(`--from only reads directories, so ${other ? `--${other}` : 'that'} does not apply`)
     // Only here does this process read disks and judge; a lab has a process of its own.
-    const {judgeElsewhere, parseLog} = await import('../../verify/evidence/elsewhere.ts')
+    const {judgeElsewhere, parseLog} = await import('../../runner/imported-run.ts')
     const logs = new Map((flags.log ?? []).map(parseLog))
     const live = new LiveRun(
       this.screen,

@@ -6,8 +6,8 @@ import {engineFlags} from '../../cli/engine-choice.ts'
 import {columns} from '../../cli/terminal.ts'
 import {type Lacks, unmetNeed} from '../../contracts/capabilities.ts'
 import {resolveEngine} from '../../engines/index.ts'
-import {listPlants} from '../../verify/run/plants.ts'
-import {isBuiltIn, SUITES, type Suite, whyNotFor} from '../../verify/run/suites.ts'
+import {listPlants} from '../../runner/plants.ts'
+import {isBuiltIn, SUITES, type Suite, whyNotFor} from '../../runner/suites.ts'
 
 export default class VerifyLs extends BaseCommand {
   static override summary = 'List the suites, or with --plants the planted bugs.'

@@ -1,0 +1,36 @@
+import type {NodeId} from '../base/ids.ts'
+import {sameJson} from '../base/same-json.ts'
+import type {GroupState, NodeLive} from '../contracts/node-state.ts'
+import type {NodeReading} from '../contracts/supervisor-protocol.ts'
+
+/**
+ * Nodes are asked many times a second, and most of an answer is what the answer before said: what recovery found,
+ * topics, partitions at rest. Each such part is kept once.
+ */
+export class EqualParts {
+  readonly #last = new Map<NodeId, NodeLive>()
+
+  /** Lets the answer point to the equal parts of the one before it. */
+  share(reading: NodeReading): void {
+    const {live, node} = reading
+    if (!live) return
+    const before = this.#last.get(node)
+    this.#last.set(node, live)
+    if (!before) return
+    const groups = new Map(before.groups.map(g => [g.group, g]))
+    live.groups = live.groups.map(g => shareGroup(groups.get(g.group), g))
+    const partitions = new Map(before.partitions.map(p => [`${p.topic}/${p.partition}`, p]))
+    live.partitions = live.partitions.map(p => equalOr(partitions.get(`${p.topic}/${p.partition}`), p))
+    live.topics = equalOr(before.topics, live.topics)
+  }
+}
+
+function shareGroup(before: GroupState | undefined, now: GroupState): GroupState {
+  if (!before) return now
+  if (now.recovery) now.recovery = equalOr(before.recovery, now.recovery)
+  return equalOr(before, now)
+}
+
+function equalOr<T>(before: T | undefined, now: T): T {
+  return before !== undefined && sameJson(before, now) ? before : now
+}

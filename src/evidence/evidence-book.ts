@@ -1,0 +1,361 @@
+import {EXIT} from '../base/errors.ts'
+import type {GroupName, NodeId} from '../base/ids.ts'
+import {merged} from '../base/merged.ts'
+import type {Action, ActionResult} from '../contracts/action.ts'
+import type {JournalEvent} from '../contracts/journal.ts'
+import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
+import {type ClusterSnapshot, type NodeReading, PORT_TAKEN} from '../contracts/supervisor-protocol.ts'
+import {
+  type DiskReading,
+  type Evidence,
+  type EvidenceSet,
+  emptyEvidence,
+  type MetadataReading,
+  type StartRecord,
+  type TopicOrder,
+  type WindowRecord,
+} from '../judge/evidence.ts'
+import {EqualParts} from './equal-parts.ts'
+import {NodesDown} from './nodes-down.ts'
+
+/** How many elements of each kind there were: what came after belongs to the step that is running. */
+export type Mark = Record<keyof EvidenceSet, number>
+
+/** The faults that change a node's files. */
+export const DAMAGE_FAULTS: ReadonlySet<string> = new Set([
+  'damage',
+  'cut',
+  'tear',
+  'wipe',
+  'lost file',
+  'flip',
+  'replace',
+  'repair',
+])
+
+const DEAD = ['killed', 'stopped', 'CRASHED']
+const STILL: ReadonlySet<string> = new Set([...DEAD, 'paused'])
+
+/** Collects what checks judge. All times are of the lab's monotonic clock. */
+export class EvidenceBook {
+  readonly evidence: EvidenceSet = emptyEvidence()
+  readonly now: () => number
+  readonly #crashes = new Set<string>()
+  readonly #lives = new Map<NodeId, string[]>()
+  readonly #firstAnswers = new Set<string>()
+  readonly #parts = new EqualParts()
+  readonly #down = new NodesDown()
+  /** Since when each node is seen dead or paused. */
+  readonly #stillMs = new Map<NodeId, number>()
+  readonly #hopeless = new Map<WindowRecord, string>()
+  /** Disks fail by an order: a node whose sync or write fails has to end. */
+  #disksFail = false
+  #wasDisturbed = false
+  /** By incarnation: the leaders and ISRs that it reported last. */
+  readonly #replication = new Map<string, string>()
+
+  constructor(now: () => number) {
+    this.now = now
+  }
+
+  event(e: JournalEvent): void {
+    this.evidence.events.push(e)
+    this.#followRequestFault(e)
+  }
+
+  change(g: GroupChange & {node: NodeId; incarnation: string}): void {
+    this.#live(g.node, g.incarnation)
+    this.evidence.changes.push(merged(g, {number: this.evidence.changes.length + 1, atMs: this.now()}))
+  }
+
+  /** A new picture of the supervisor: crashes, the first answer of each life, and changes of leaders and ISRs. */
+  picture(s: ClusterSnapshot): void {
+    this.#down.picture(s, this.now())
+    for (const node of s.nodes) {
+      const {live} = node
+      if (!STILL.has(node.state)) this.#stillMs.delete(node.id)
+      else if (!this.#stillMs.has(node.id)) this.#stillMs.set(node.id, this.now())
+      if (live) {
+        this.#live(node.id, live.incarnation)
+        if (this.#replicationChanged(live) || !this.#firstAnswers.has(live.incarnation)) {
+          this.#firstAnswers.add(live.incarnation)
+          this.evidence.readings.push({
+            node: node.id,
+            source: s.attached ? 'kafka' : 'control',
+            pushed: true,
+            incarnation: live.incarnation,
+            monotonicMs: this.now(),
+            wallMs: node.asOfWallMs ?? node.sinceWallMs,
+            live,
+          })
+        }
+      }
+      const silent = s.attached !== undefined && node.state === 'unknown'
+      if (node.state !== 'CRASHED' && !silent) continue
+      const key = `${node.id} ${node.sinceWallMs}`
+      if (this.#crashes.has(key)) continue
+      this.#crashes.add(key)
+      const how = `${silent ? 'is silent' : 'CRASHED'}${node.detail ? ` (${node.detail})` : ''}`
+      const asked = this.#disksFail && node.detail === `exit ${EXIT.diskFailed}`
+      this.evidence.exits.push({
+        node: node.id,
+        incarnation: node.incarnation ?? this.lastLife(node.id),
+        how,
+        asked,
+        ...(silent ? {silent} : {}),
+        ...(node.detail === PORT_TAKEN ? {portTaken: true} : {}),
+      })
+    }
+  }
+
+  /** Only for nodes whose partitions are not Raft groups: the others push every change. */
+  #replicationChanged({groups, incarnation, partitions}: NodeLive): boolean {
+    if (groups.length > 1 || partitions.length === 0) return false
+    const now = partitions.map(p => `${p.leader} ${p.epoch} ${p.isr}`).join(';')
+    const before = this.#replication.get(incarnation)
+    this.#replication.set(incarnation, now)
+    return now !== before
+  }
+
+  /** Has the lab injected a fault, or changed the cluster in another way? */
+  get wasDisturbed(): boolean {
+    return this.#wasDisturbed
+  }
+
+  readings(readings: readonly NodeReading[]): NodeReading[] {
+    const own = readings.map(r => ({...r, monotonicMs: this.now()}))
+    for (const r of own) {
+      this.#parts.share(r)
+      if (r.live) {
+        this.#live(r.node, r.live.incarnation)
+        this.#firstAnswers.add(r.live.incarnation)
+      }
+      this.evidence.readings.push(r)
+    }
+    return own
+  }
+
+  topics(answers: readonly MetadataReading[]): void {
+    this.evidence.metadata.push(...answers)
+  }
+
+  disk(d: DiskReading): void {
+    this.evidence.disks.push(d)
+  }
+
+  window(w: WindowRecord): void {
+    this.evidence.windows.push(w)
+    const why = this.#down.noMajoritySince(w.fromMs)
+    if (why !== undefined && this.#wasDisturbed) this.#hopeless.set(w, why)
+  }
+
+  /** Why nothing could be written in all of this time: the lab's own orders left no majority. */
+  whyHopeless(w: WindowRecord): string | undefined {
+    return this.#hopeless.get(w)
+  }
+
+  /** Why nothing can be written or read now, when the lab's own orders left no majority. */
+  get noMajority(): string | undefined {
+    return this.#down.noMajoritySince(this.now())
+  }
+
+  started(s: StartRecord): void {
+    this.evidence.starts.push(s)
+  }
+
+  caughtUp(node: NodeId, incarnation: string): void {
+    for (const s of this.evidence.starts)
+      if (s.node === node && s.incarnation === incarnation) s.caughtUpAtMs ??= this.now()
+  }
+
+  /** An order is about to be given. A node may die of it before it has answered. */
+  orders(action: Action): void {
+    if (action.do !== 'mark') this.#wasDisturbed = true
+    if (action.do === 'disk' && action.trouble.eio) this.#disksFail = true
+  }
+
+  /** What an order did: the fault, the exits that it caused. */
+  acted(
+    action: Action,
+    result: ActionResult,
+    o: {atMs: number; doneAtMs: number; before: ReadonlyMap<NodeId, string>; snapshot: ClusterSnapshot},
+  ): void {
+    if (action.do === 'heal') {
+      this.#healed(result, o.doneAtMs, !action.who && !action.faults)
+      this.#disksFail &&= o.snapshot.faults?.some(f => f.kind === 'disk') ?? false
+    }
+    if (action.do === 'resume')
+      for (const fault of this.evidence.faults)
+        if (fault.what === 'pause' && fault.nodes.every(n => !this.#stillMs.has(n))) fault.healedAtMs ??= o.doneAtMs
+    if (action.do === 'partition' || action.do === 'link') this.#cutOff(action, result, o)
+    if (action.do === 'request') this.#armed(result, o.atMs)
+    if (action.do !== 'kill' && action.do !== 'stop' && action.do !== 'pause' && action.do !== 'restart') return
+    const nodes = result.did.map(d => d.node)
+    // One that was started to die may have had a life that nobody has asked anything.
+    if (action.do === 'kill' && (action.at ?? action.afterStartMs) !== undefined)
+      for (const {id, incarnation} of o.snapshot.nodes) if (nodes.includes(id)) this.#live(id, incarnation ?? '')
+    const states = new Map(o.snapshot.nodes.map(n => [n.id, n.state]))
+    // Dead is what was asked for; a node that had died before the order is as dead, and its own death is another
+    // matter.
+    const wanted = action.do === 'pause' ? ['paused'] : DEAD
+    const lives = new Map(o.snapshot.nodes.map(n => [n.id, n.incarnation]))
+    const landed = (node: NodeId): boolean =>
+      action.do === 'restart' ? lives.get(node) !== o.before.get(node) : wanted.includes(states.get(node) ?? '')
+    const missed = nodes.filter(n => !landed(n))
+    const ended = action.do === 'pause' ? [] : nodes.filter(landed).map(n => o.before.get(n) ?? '')
+    const seenMs = nodes.map(n => this.#stillMs.get(n) ?? o.doneAtMs)
+    this.evidence.faults.push({
+      what: action.do === 'kill' && action.powerLoss ? 'power loss' : action.do,
+      nodes,
+      atMs: o.atMs,
+      landed: nodes.length > 0 && missed.length === 0,
+      // Not sooner: the order may have waited for its turn, and what lived until then answered.
+      landedAtMs: Math.min(o.doneAtMs, Math.max(o.atMs, ...seenMs)),
+      doneAtMs: o.doneAtMs,
+      ended,
+      forMs: action.do === 'pause' ? action.forMs : undefined,
+      ...(result.did[0]?.event === undefined ? {} : {event: result.did[0].event}),
+      ...(missed.length > 0 ? {why: missed.map(n => `n${n} is ${states.get(n) ?? 'unknown'}`).join(', ')} : {}),
+    })
+    if (action.do === 'pause') return
+    for (const did of result.did)
+      if (landed(did.node))
+        this.evidence.exits.push({
+          node: did.node,
+          incarnation: o.before.get(did.node) ?? '',
+          how: did.effect,
+          asked: true,
+          ...(did.event === undefined ? {} : {event: did.event}),
+        })
+  }
+
+  #cutOff(
+    action: Extract<Action, {do: 'partition' | 'link'}>,
+    result: ActionResult,
+    o: {atMs: number; doneAtMs: number},
+  ): void {
+    const nodes = result.did.map(d => d.node)
+    const event = result.did[0]?.event
+    const landed = nodes.length > 0 && result.did.every(d => d.note === undefined)
+    this.evidence.faults.push({
+      what: action.do,
+      nodes,
+      atMs: o.atMs,
+      landed,
+      landedAtMs: o.doneAtMs,
+      forMs: action.forMs,
+      ...(action.do === 'partition' && action.who ? {cutOff: nodes} : {}),
+      ...(event === undefined ? {} : {event}),
+      ...(landed ? {} : {why: result.lines.at(-1) ?? 'not seen in force'}),
+    })
+  }
+
+  #armed({did}: ActionResult, atMs: number): void {
+    const [{event = 0}] = did
+    const nodes = did.map(d => d.node)
+    this.evidence.faults.push({what: 'request', nodes, atMs, landed: false, event, why: 'no message matched'})
+    // A message may have matched before the action returned.
+    for (const e of this.evidence.events) if (e.number > event) this.#followRequestFault(e)
+  }
+
+  /** A request fault takes effect, and may end, some time after its action. Only the journal says when. */
+  #followRequestFault({kind, node, data}: JournalEvent): void {
+    if (data?.fault === undefined) return
+    const fault = this.evidence.faults.findLast(f => f.what === 'request' && `f${f.event}` === data.fault)
+    if (!fault) return
+    if (kind === 'proven') Object.assign(fault, {nodes: [node], landed: true, landedAtMs: this.now(), why: undefined})
+    if (kind === 'healed') fault.healedAtMs ??= this.now()
+  }
+
+  #healed(result: ActionResult, atMs: number, isAll: boolean): void {
+    const events = new Set(result.did.map(d => d.event))
+    for (const fault of this.evidence.faults)
+      if ((isAll && !fault.ended?.length) || (fault.event !== undefined && events.has(fault.event)))
+        fault.healedAtMs ??= atMs
+  }
+
+  topicOrder(o: TopicOrder): void {
+    this.evidence.topicOrders.push(o)
+  }
+
+  /** Files of a dead node were changed by the lab. */
+  damaged(what: string, node: NodeId, why: string): void {
+    const atMs = this.now()
+    this.evidence.faults.push({what, nodes: [node], atMs, landed: true, landedAtMs: atMs, ended: [], why})
+  }
+
+  /** The newest incarnation of a node that was heard of; empty when none. */
+  lastLife(node: NodeId): string {
+    return this.#lives.get(node)?.at(-1) ?? ''
+  }
+
+  /** The life that followed `previous`, when one was heard of. */
+  lifeAfter(node: NodeId, previous: string): string | undefined {
+    const lives = this.#lives.get(node) ?? []
+    const at = lives.indexOf(previous)
+    return at < 0 ? undefined : lives[at + 1]
+  }
+
+  mark(): Mark {
+    const counts = {} as Mark
+    for (const key of Object.keys(this.evidence) as Array<keyof EvidenceSet>) counts[key] = this.evidence[key].length
+    return counts
+  }
+
+  /**
+   * What checks of a step may look at: faults, copies, starts, windows and topic lists of this step; changes, answers,
+   * exits and history of the whole run.
+   */
+  since(mark: Mark | undefined): Evidence {
+    if (!mark) return {...this.evidence}
+    const {disks, faults, starts, windows, metadata} = this.evidence
+    return {
+      ...this.evidence,
+      runFaults: faults,
+      disks: disks.slice(mark.disks),
+      faults: faults.slice(mark.faults),
+      starts: starts.slice(mark.starts),
+      windows: windows.slice(mark.windows),
+      metadata: metadata.slice(mark.metadata),
+    }
+  }
+
+  /** HardState of the metadata group, on the newest copy of each node and in the life that followed it. */
+  beforeAfter(nodes: readonly NodeId[], metadata: GroupName) {
+    return nodes.flatMap(node => {
+      const disk = this.evidence.disks.findLast(d => d.node === node && d.after !== '')
+      if (!disk) return []
+      const found = disk.groups.find(g => g.group === metadata)?.hardState
+      const next = this.evidence.starts.find(s => s.node === node && s.previous === disk.after)?.incarnation
+      const life = this.evidence.readings.filter(r => (r.live?.incarnation ?? (r.told && r.incarnation)) === next)
+      const group = life.find(r => r.live)?.live?.groups.find(g => g.group === metadata)
+      const report: {term: number; vote?: NodeId; commit?: number} | undefined =
+        life.find(r => r.told?.hardState)?.told?.hardState ?? group?.recovery ?? group?.firstObserved
+      return [
+        {
+          node,
+          ...(found
+            ? {
+                before: {
+                  term: found.term,
+                  vote: found.vote,
+                  commit: found.commit,
+                  file: `${disk.dir}/${found.file}`,
+                  at: found.at,
+                  bytes: found.bytes,
+                },
+              }
+            : {}),
+          ...(report ? {after: {term: report.term, vote: report.vote, commit: report.commit}} : {}),
+        },
+      ]
+    })
+  }
+
+  #live(node: NodeId, incarnation: string): void {
+    if (!incarnation) return
+    const lives = this.#lives.get(node)
+    if (!lives) this.#lives.set(node, [incarnation])
+    else if (!lives.includes(incarnation)) lives.push(incarnation)
+  }
+}

@@ -1,0 +1,39 @@
+import type {NodeId} from '../base/ids.ts'
+import {majorityOf} from '../base/majority.ts'
+import {brokersOf} from '../contracts/layout.ts'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+
+/** States that a node has by an order alone. */
+const BY_ORDER: ReadonlySet<string> = new Set(['killed', 'stopped', 'paused'])
+
+/**
+ * The nodes that orders keep down. Without a majority of nodes nothing is written, however long a lab waits: that is no
+ * question of a slow machine.
+ */
+export class NodesDown {
+  readonly #down = new Map<NodeId, {state: string; sinceMs: number}>()
+  #brokers: NodeId[] = []
+  #noun = 'nodes'
+
+  picture({nodes, controllers}: ClusterSnapshot, atMs: number): void {
+    // Partitions keep their leaders while separate controllers are down.
+    this.#brokers = brokersOf({nodes, controllers}).map(n => n.id)
+    this.#noun = controllers ? 'brokers' : 'nodes'
+    const states = new Map(nodes.map(n => [n.id, n.state as string]))
+    for (const id of this.#down.keys()) if (!BY_ORDER.has(states.get(id) ?? '')) this.#down.delete(id)
+    for (const [id, state] of states)
+      if (BY_ORDER.has(state)) this.#down.set(id, {state, sinceMs: this.#down.get(id)?.sinceMs ?? atMs})
+  }
+
+  /** `n1 killed, n3 paused: 1 of 3 nodes is no majority`, when that has been so since then. */
+  noMajoritySince(ms: number): string | undefined {
+    const down = [...this.#down]
+      .filter(([id, {sinceMs}]) => this.#brokers.includes(id) && sinceMs <= ms)
+      .sort(([a], [b]) => a - b)
+    const {length} = this.#brokers
+    const left = length - down.length
+    if (down.length === 0 || left >= majorityOf(length)) return undefined
+    const who = down.map(([id, {state}]) => `n${id} ${state}`).join(', ')
+    return `${who}: ${left} of ${length} ${this.#noun} ${left === 1 ? 'is' : 'are'} not a majority`
+  }
+}

@@ -1,0 +1,96 @@
+import {createHash} from 'node:crypto'
+import type {GroupName, Index, NodeId} from '../base/ids.ts'
+import type {NodeLive} from '../contracts/node-state.ts'
+import type {GroupReading} from '../inspect/reading.ts'
+import {replicasOf} from '../judge/replicas.ts'
+
+/** What one disk holds. */
+export interface DiskLogs {
+  groups: readonly Pick<GroupReading, 'group' | 'lastIndex' | 'terms'>[]
+  eachRecord(
+    group: GroupName,
+    range: {from: Index; to: Index},
+    begin: () => (record: {index: Index; offset: number; value: unknown}) => void,
+  ): void
+}
+
+/** The entries of one log that every node which tells of it holds, committed and synced. */
+interface SharedPart {
+  from: Index
+  to: Index
+  toldBy: NodeId[]
+}
+
+/**
+ * The committed part of every log of a cluster, to be compared between disks. These make no difference: a node may know
+ * that an entry is committed before its own disk has it (the others are a majority), it may have compacted what others
+ * still hold, and of most logs of a large cluster it has no replica.
+ */
+export class SharedLogs {
+  readonly #parts = new Map<GroupName, SharedPart>()
+  readonly #nodes: readonly Pick<NodeLive, 'node' | 'groups'>[]
+  /** By node, a hash of each log on its disk. */
+  readonly #disks = new Map<NodeId, ReadonlyMap<GroupName, string>>()
+  readonly #read: (node: NodeId) => DiskLogs
+
+  /** `read` gives what the disk of a node holds; it is asked once for each disk that is needed. */
+  constructor(nodes: readonly Pick<NodeLive, 'node' | 'groups'>[], read: (node: NodeId) => DiskLogs) {
+    this.#nodes = nodes
+    this.#read = read
+    for (const {node, groups} of nodes)
+      for (const {group, commit, synced, firstIndex} of groups.filter(g => !g.former)) {
+        const part: SharedPart = this.#parts.get(group) ?? {from: 0, to: Number.POSITIVE_INFINITY, toldBy: []}
+        part.from = Math.max(part.from, firstIndex)
+        part.to = Math.min(part.to, commit, synced)
+        part.toldBy.push(node)
+        this.#parts.set(group, part)
+      }
+  }
+
+  /**
+   * SHA-256 (hex) over terms and values of clients' records. Equal for all nodes as long as the replicas of every log
+   * are: a log of which this node has no replica counts as most of its replicas hold it.
+   */
+  hashOf(node: NodeId): string {
+    const hash = createHash('sha256')
+    const live = this.#nodes.map(({groups}) => ({live: {groups, partitions: []}}))
+    for (const [group, {from, to, toldBy}] of [...this.#parts].sort(([a], [b]) => (a < b ? -1 : 1))) {
+      if (to < from) continue
+      const holds = toldBy.includes(node) || replicasOf(live, group)?.includes(node)
+      const log = holds ? this.#logsOf(node).get(group) : mostFrequent(toldBy.map(n => this.#logsOf(n).get(group)))
+      hash.update(`${group} ${log ?? 'none'}\n`)
+    }
+    return hash.digest('hex')
+  }
+
+  #logsOf(node: NodeId): ReadonlyMap<GroupName, string> {
+    const known = this.#disks.get(node)
+    if (known) return known
+    const disk = this.#read(node)
+    const logs = new Map(disk.groups.map(log => [log.group, this.#hashOfLog(log, disk)]))
+    this.#disks.set(node, logs)
+    return logs
+  }
+
+  #hashOfLog({group, lastIndex, terms}: DiskLogs['groups'][number], disk: DiskLogs): string {
+    const {from, to} = this.#parts.get(group) ?? {from: 0, to: 0}
+    const hash = createHash('sha256').update(`${Math.min(lastIndex, to)}\n`)
+    terms.forEach((run, i) => {
+      const next = terms[i + 1]?.from ?? Number.POSITIVE_INFINITY
+      if (run.from <= to && next > from) hash.update(`${Math.max(run.from, from)} ${run.term}\n`)
+    })
+    let records = createHash('sha256')
+    disk.eachRecord(group, {from, to}, () => {
+      records = createHash('sha256')
+      return r => void records.update(`${r.index} ${r.offset} ${r.value}\n`)
+    })
+    return hash.update(records.digest('hex')).digest('hex')
+  }
+}
+
+/** Of several that are equally frequent, the first in order: every node has to get the same one. */
+function mostFrequent(hashes: readonly (string | undefined)[]): string | undefined {
+  const times = new Map<string | undefined, number>()
+  for (const hash of [...hashes].sort()) times.set(hash, (times.get(hash) ?? 0) + 1)
+  return [...times].sort((a, b) => b[1] - a[1])[0]?.[0]
+}

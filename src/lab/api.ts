@@ -1,0 +1,683 @@
+/**
+ * `chronik/lab`: the API for verification scripts. A lab is a module that default-exports the result of `lab()`.
+ * `chronik verify ./my-lab.ts` runs it on a temporary cluster.
+ */
+
+import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
+import type {Action, ActionResult, LinkShape, RequestFault, Selector} from '../contracts/action.ts'
+import type {Need} from '../contracts/capabilities.ts'
+import type {EngineContract} from '../contracts/engine.ts'
+import type {LinkView} from '../contracts/faults.ts'
+import type {NodeSettings} from '../contracts/node-config.ts'
+import type {GroupState, NodeLive} from '../contracts/node-state.ts'
+import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {CheckName, CheckId as ShortId} from '../judge/check-ids.ts'
+import type {DiskReading, Operation, PushedChange} from '../judge/evidence.ts'
+import type {Verdict} from '../judge/verdict.ts'
+import type {NemesisFault} from '../supervisor/nemesis.ts'
+import {OPERATION_TYPES, type OperationType} from '../workload/background/operation-types.ts'
+import type {TransactionCall, TransactionHeld} from '../workload/transactions/calls.ts'
+import type {Impact} from './incidents.ts'
+import type {DamageableFile, LogExtent, Logs} from './logs-api.ts'
+import type {LateRequests} from './requests-api.ts'
+import type {Writer} from './writer-api.ts'
+
+export type {
+  Action,
+  ActionResult,
+  CheckName,
+  ClusterSnapshot,
+  DamageableFile,
+  DiskReading,
+  GroupName,
+  GroupState,
+  Impact,
+  Index,
+  LateRequests,
+  LinkShape,
+  LinkView,
+  LogExtent,
+  Logs,
+  Need,
+  NemesisFault,
+  NodeId,
+  NodeLive,
+  NodeReading,
+  Operation,
+  OperationType,
+  PushedChange,
+  RequestFault,
+  Selector,
+  Term,
+  TransactionCall,
+  TransactionHeld,
+  Verdict,
+  Writer,
+}
+
+/** The name or id of a check. Any string is accepted, so ids can be computed; an unknown one fails at run time. */
+export type CheckId = CheckName | ShortId | (string & Record<never, never>)
+
+/** Restricts string literals to known check names and ids. */
+type Known<T extends string> = string extends T ? string : CheckName | ShortId
+
+export type {AppConfig} from '../app/config.ts'
+export {APP_STEPS} from '../app/steps.ts'
+export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../judge/check-ids.ts'
+export {INCIDENTS, type IncidentName} from './incidents.ts'
+export {OPERATION_TYPES}
+
+export interface LabOptions {
+  name: string
+  /** The suite's phase number, if any. */
+  phase?: number
+  /** One sentence that describes what the lab verifies. */
+  proves: string
+  /** The lab corrupts node files, so it cannot run on an existing cluster (`-c`). */
+  damages?: boolean
+  /** Fail if one node's power or disk costs an acks=all record, even where the broker's settings permit that. */
+  survivesOneNode?: boolean
+  /** The capabilities and faults that the whole lab needs. If one is missing, the lab is skipped as n/a. */
+  needs?: readonly Need[]
+  /**
+   * Continue with the next step after a timeout or a failed node start. Use it when the steps are independent. Faults
+   * are healed and stopped nodes are started first. Applies only to temporary clusters. If the cluster stalls after a
+   * failed check, timeouts are shortened and steps that need a leader are skipped.
+   */
+  continueOnFailure?: boolean
+  /** @deprecated Use `continueOnFailure`. */
+  goesOn?: boolean
+  /** The number of steps, if known in advance. Used to show progress. */
+  steps?: number
+  /** Time limit for the whole lab. Default: 3 minutes; maximum: 1 hour. `--timeout` overrides it. */
+  withinMs?: number
+  /** The cluster to create. Command-line flags take precedence. */
+  cluster?: {
+    nodes?: number
+    /**
+     * Separate controllers, numbered after the `nodes` brokers. An engine without separate controllers runs `nodes`
+     * combined nodes instead.
+     */
+    controllers?: number
+    /** The minimum number of brokers. On a smaller cluster the lab does not run. */
+    nodesMin?: number
+    settings?: Partial<NodeSettings>
+    /** Makes every kill a simulated power loss, like `--power-loss`. */
+    disk?: 'lossy'
+    /** Run without `power-loss` if it is unsupported. `true`: also if the broker may lose whole topics by it. */
+    powerLossOptional?: boolean | 'if-unsupported'
+  }
+}
+
+export interface Lab {
+  readonly chronikLab: 1
+  readonly about: LabOptions
+  run(context: LabContext): Promise<void>
+}
+
+/** Defines a lab. `run` receives a running cluster, and its checks determine the result. */
+export function lab(nameOrOptions: string | LabOptions, run: (context: LabContext) => Promise<void>): Lab {
+  const options: LabOptions =
+    typeof nameOrOptions === 'string' ? {name: nameOrOptions, proves: nameOrOptions} : nameOrOptions
+  const {name, proves, goesOn, continueOnFailure = goesOn} = options
+  return {chronikLab: 1, about: {...options, proves: proves ?? name, continueOnFailure}, run}
+}
+
+/** The cluster at one point in time: the supervisor's snapshot and the state of each node that responded. */
+export interface ClusterState {
+  /** Time on the lab's monotonic clock, which also timestamps actions, changes and operations. */
+  atMs: number
+  snapshot: ClusterSnapshot
+  readings: readonly NodeReading[]
+  /**
+   * A node's state for a group (default: `__raft_metadata/0`). Undefined if the node did not respond or has no replica
+   * of the group.
+   */
+  of(node: NodeId, group?: GroupName): GroupState | undefined
+  /** All state changes that nodes have reported since the lab started, in arrival order. */
+  changes: readonly PushedChange[]
+}
+
+/** A condition to wait for. It is met when it returns anything other than `undefined` or `false`. */
+export type Condition<T> = (state: ClusterState) => T | undefined | false
+
+/** The result of an action, with timestamps from the lab's clock. */
+export interface CompletedAction extends ActionResult {
+  /** When the action was requested. */
+  atMs: number
+  /** When its effect was confirmed. */
+  doneAtMs: number
+}
+
+export interface Undoable extends CompletedAction {
+  undo(): Promise<CompletedAction>
+}
+
+/** `undo` disarms the fault, or releases the held message and waits up to 5 s for the response to a request. */
+export interface ArmedFault extends Undoable {
+  /** Waits until a message has matched. Returns false on timeout, or if the fault was healed first. */
+  triggered(o: {withinMs: number}): Promise<boolean>
+}
+
+export interface NodeHandle {
+  readonly id: NodeId
+  /** Sends SIGKILL. */
+  kill(): Promise<CompletedAction>
+  /**
+   * Crashes the node when it reaches a crash point (see `cluster.crashPoints`). A stopped node is started first, so
+   * points in recovery can be reached. Returns undefined on timeout; the node then keeps running and the crash point is
+   * disarmed.
+   */
+  dieAt(point: string, o: {withinMs: number}): Promise<CompletedAction | undefined>
+  /** Sends SIGTERM, then SIGKILL after a grace period. */
+  stop(): Promise<CompletedAction>
+  pause(): Promise<Undoable>
+  resume(): Promise<CompletedAction>
+  /** Isolates the node from all other nodes. See `Cluster.partition`. */
+  isolate(how?: PartitionOptions): Promise<Undoable>
+  start(): Promise<CompletedAction>
+  /** Queries the node's current state. */
+  state(): Promise<NodeReading>
+  /** Copies the data directory and parses it with the independent WAL reader. The node must be down. */
+  disk(): Promise<DiskReading>
+  /** Inspects and corrupts the node's files. The node must be down. */
+  readonly files: NodeFiles
+  /**
+   * SHA-256 of the committed part of every log on this node's disk. For a log that the node does not replicate, the
+   * most common copy is used, so all nodes return the same hash when their logs match. Hashes are comparable until the
+   * next action.
+   */
+  logHash(): Promise<string>
+  /**
+   * Met when each of the node's replicas has fsynced every entry that was committed when the wait began. On Apache
+   * Kafka and attached brokers, the node must also be in the ISR of all its partitions.
+   */
+  readonly caughtUp: Condition<ClusterState>
+  /**
+   * Met when the node has opened or rejected every group in its latest `disk()` copy, so that recovery results are
+   * available for all of them.
+   */
+  readonly opened: Condition<NodeLive>
+}
+
+/** A named location in the broker where a crash can be injected, such as `metadata-wal.sync.before`. */
+export interface CrashPoint {
+  name: string
+  means: string
+}
+
+export interface PartitionOptions {
+  /** Block only inbound or only outbound traffic. Default: both. */
+  oneWay?: 'in' | 'out'
+  /** Also block client traffic. */
+  clients?: boolean
+}
+
+/** A valid record in a log file. */
+export interface FileRecord {
+  group: GroupName
+  /** Path relative to the node's data directory. */
+  file: string
+  /** Zero-based position of the file among the group's segments. */
+  segment: number
+  at: number
+  bytes: number
+  kind: 'BatchMark' | 'Entry' | 'HardState' | 'ConfState' | 'SnapshotMarker' | 'other'
+  /** The Raft index, for an Entry. */
+  index?: Index
+}
+
+/** The data directory of a node that is down. Every modification is recorded as a fault. */
+export interface NodeFiles {
+  /** Backs up the whole directory, or only the logs of `groups`. `restore` reverts to the backup. */
+  save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}>
+  /** Lists every file that recovery reads or lists. */
+  all(): Array<{file: string; bytes: number}>
+  /** Lists the non-empty files that match the engine's `damage` patterns. */
+  damageable(): DamageableFile[]
+  /** The byte position of the first occurrence of a text in a file, or -1. */
+  indexOf(file: string, text: string): number
+  /** Saves one file. `restore` writes it back, and leaves all other files as they are. */
+  saveFile(file: string): Promise<{restore(): Promise<void>}>
+  /** Lists every valid log record, by group and in file order. */
+  records(): FileRecord[]
+  /** Truncates the file to `at` bytes. This can remove fsynced, acknowledged data. */
+  cut(file: string, at: number): Promise<void>
+  /**
+   * Simulates a torn write by appending `bytes` bytes of a batch to the group's last segment. Returns false if the log
+   * does not end cleanly.
+   */
+  tear(group: GroupName, bytes: number): Promise<boolean>
+  /** Deletes all files. The node restarts with an empty disk and an identity that its peers do not know. */
+  wipe(): Promise<void>
+  /** Deletes the file. */
+  drop(file: string): Promise<void>
+  /** Flips one bit of the byte at position `at`. */
+  flip(file: string, at: number): Promise<void>
+}
+
+/** A random fault schedule. The same seed gives the same faults at the same times. */
+export interface NemesisSpec {
+  faults: readonly NemesisFault[]
+  /** Interval between faults. Each fault ends before the next begins. */
+  everyMs: number
+  /** Total duration. */
+  forMs: number
+}
+
+export interface NemesisResult {
+  /** The faults in injection order. `landed` is true if the fault was observed to take effect. */
+  faults: Array<{fault: string; command: string; landed: boolean; lines: string[]}>
+  /** The final action, which heals all faults and starts all nodes. */
+  healed: CompletedAction
+}
+
+export interface Cluster {
+  readonly nodes: readonly NodeHandle[]
+  /** The nodes that hold partitions and serve clients. In combined mode: all. */
+  readonly brokers: readonly NodeHandle[]
+  /** The voters of the metadata quorum. In combined mode: all. */
+  readonly controllers: readonly NodeHandle[]
+  /** True if the cluster was created for this run. A lab must leave an existing cluster (`-c`) as it found it. */
+  readonly isScratch: boolean
+  /** How long to allow for an operation that needs an election. Depends on the engine: 5 s for the embedded broker. */
+  readonly failoverTimeoutMs: number
+  /** @deprecated Use `failoverTimeoutMs`. */
+  readonly patienceMs: number
+  /**
+   * True if an isolated node keeps advertising the last leaders it knew, as Kafka brokers do. Clients that use its
+   * metadata may be unable to write until the partition heals.
+   */
+  readonly servesStaleMetadata: boolean
+  /** @deprecated Use `servesStaleMetadata`. */
+  readonly cutOffNodesMislead: boolean
+  /** True if a leader steps down when it loses contact with a majority (CheckQuorum). Raft does not require this. */
+  readonly checksQuorum: boolean
+  /** The same as `has('raft-state')`. */
+  readonly showsElections: boolean
+  /** Faults that the engine does not support, with reasons. `nemesis` skips them. */
+  readonly cannot: EngineContract['cannot']
+  /** The default `acks` for this engine. A chronik-server 2.5.0 cluster does not respond to acks=all. */
+  readonly acks: '1' | 'all'
+  /** True if every kill simulates a power loss (`--power-loss` or `disk: 'lossy'`), which can discard unsynced data. */
+  readonly losesPower: boolean
+  /**
+   * With power loss: the setting that the cluster needs to fsync before it acknowledges, such as `flush.messages=1`.
+   * Undefined if it already does.
+   */
+  readonly syncsOnlyWith?: string | undefined
+  /** The `min.insync.replicas` in force. Undefined if the engine acknowledges with a majority instead of an ISR. */
+  readonly inSyncMin?: number | undefined
+  /** All crash points, as listed by `chronik fault points`. Empty for external engines. */
+  readonly crashPoints: readonly CrashPoint[]
+  /** Whether this cluster offers a capability or supports a fault. Do not wait for something that it does not offer. */
+  has(need: Need): boolean
+  /** The reason why `has(need)` is false; undefined if it is true. */
+  whyNot(need: Need): string | undefined
+  node(id: NodeId): NodeHandle
+  /**
+   * Waits for a serving leader of a group (default: `__raft_metadata/0`) that is not in `except`. If the engine does
+   * not report it, returns the node that leads most partitions; among equals, the one longest without a fault.
+   */
+  leader(group?: GroupName, except?: readonly NodeHandle[]): Promise<NodeHandle>
+  /**
+   * Picks a broker that follows, using the seed; never a separate controller. If clients have only one bootstrap node,
+   * that node is not picked.
+   */
+  follower(group?: GroupName): Promise<NodeHandle>
+  /**
+   * The nodes that replicate a group. The default group, `__raft_metadata/0`, is on every node. A topic partition has
+   * three replicas by default.
+   */
+  replicas(group?: GroupName): Promise<NodeHandle[]>
+  act(action: Action): Promise<CompletedAction>
+  /** Sends SIGKILL. With `losesAll`, a power loss discards all unsynced data instead of a random part. */
+  kill(who: Selector, how?: {losesAll?: boolean}): Promise<CompletedAction>
+  start(who?: Selector): Promise<CompletedAction>
+  restart(who: Selector): Promise<CompletedAction>
+  /**
+   * Isolates nodes, or splits the cluster into sides such as `[[1, 2], [3]]`, where clients reach only the first side.
+   * Resolves once traffic is confirmed to be blocked.
+   */
+  partition(who: Selector | readonly NodeId[][], how?: PartitionOptions): Promise<Undoable>
+  /** Adds latency, loss or a bandwidth limit to one direction of a link. */
+  link(from: NodeId, to: NodeId, shape: LinkShape): Promise<Undoable>
+  /** Arms a fault that holds, delays, duplicates or drops the next matching Kafka request or response. */
+  request(fault: RequestFault): Promise<ArmedFault>
+  /** Measures every node-to-node and client-to-node link. */
+  links(): Promise<LinkView[]>
+  /** Delays every fsync on these nodes by `byMs`, until they exit or the fault is undone. */
+  slowDisks(who: Selector, byMs: number): Promise<Undoable>
+  /** Injects random faults one at a time, then heals them and starts all stopped nodes. */
+  nemesis(spec: NemesisSpec): Promise<NemesisResult>
+  /** Heals all faults. Does not start killed or stopped nodes. */
+  heal(): Promise<CompletedAction>
+  /** Copies the data directories of all nodes, which must be down. */
+  disks(): Promise<DiskReading[]>
+  snapshot(): ClusterSnapshot
+  ask(id: NodeId): Promise<NodeReading>
+  /**
+   * Records each node's topic list as evidence for L9. Waits up to `failoverTimeoutMs` for earlier changes to
+   * propagate.
+   */
+  topics(): Promise<void>
+  /** Waits for a condition. On timeout, the step fails and reports the last observed state. */
+  until<T>(condition: Condition<T>, o: {withinMs: number}): Promise<T>
+  /** Like `until`, but returns undefined on timeout, so that a check can decide the result. */
+  seen<T>(condition: Condition<T>, o: {withinMs: number}): Promise<T | undefined>
+}
+
+/** What `load.start` runs. Workloads that the broker does not support are left out. */
+export interface LoadSpec {
+  /** Writes per second over all producers. Default: 600. `--rate` overrides it. */
+  rate?: number
+  /**
+   * Default: `all`. With `mixed`, each partition has an idempotent and a plain producer with acks=all, one with acks=1
+   * and one with acks=0, and `load.acknowledged` counts only acks=all. An engine's own client ignores this option.
+   */
+  acks?: 'all' | '1' | '0' | 'mixed'
+  topic?: string
+  /** Default: 3. */
+  partitions?: number
+  /** Producers of each kind per partition, each with one write in flight. Default: 1. */
+  producers?: number
+  /**
+   * Consumer groups, for check H11. Each has one member that commits what it has read, while another client polls the
+   * committed offsets. Default: 0.
+   */
+  groups?: number
+  /** Keys in an additional compacted topic. They are continually overwritten and sometimes deleted. Default: 0. */
+  keys?: number
+  /**
+   * Transactional producers. In each transaction, a producer reads from the topic, writes to several partitions of a
+   * second topic, and commits its group's offset. One transaction in four is aborted. Consumers read the second topic
+   * at both isolation levels. Default: 0.
+   */
+  transactions?: number
+  /**
+   * How long each transaction stays open, so that faults hit open transactions. While `load.committed` waits, they
+   * commit at once. Default: 0.
+   */
+  transactionOpenMs?: number
+  /** Use only idempotent producers, which retry until they get a response. Without broker support they are plain. */
+  idempotent?: true
+  /** Replication factor, limited to the number of nodes. Default: the cluster's, usually 3. */
+  replicas?: number
+  /**
+   * Also run the background workload. It creates, extends and deletes topics, joins a group and commits offsets, writes
+   * single records and large batches, and deletes records. See `Load.whyNoBackground`.
+   */
+  background?: boolean
+  /** @deprecated Use `background`. */
+  crowd?: boolean
+}
+
+/** Every client operation, including the final read. */
+export interface History {
+  topic: string
+  operations: readonly Operation[]
+  acknowledged: number
+  readBack: number
+  /** Acknowledged records that the final read lacks, whether or not the engine's promise permits that. */
+  lost: number
+  /** For a step's note: `948 acknowledged: 0 lost, 0 duplicated, 0 reordered`. */
+  summary: string
+  /** It has only the operations on `topic`, and `check.history` checks only those. */
+  singleTopic?: true
+  /** The checks that the background workload needs in addition to `HISTORY_CHECKS`. Empty if it did not run. */
+  backgroundChecks: readonly CheckName[]
+  /** @deprecated Use `backgroundChecks`. */
+  crowdChecks: readonly CheckName[]
+}
+
+export interface NodeReader {
+  /** Fetches the next records and adds the read to the history. Returns a description of the response. */
+  read(o: {withinMs: number}): Promise<string>
+}
+
+export interface Load {
+  /** Why the background workload cannot run on this cluster; undefined if it can. */
+  readonly whyNoBackground: string | undefined
+  /** @deprecated Use `whyNoBackground`. */
+  readonly whyNoCrowd: string | undefined
+  /** The operations of the background workload that this cluster supports. */
+  readonly operationTypes: readonly OperationType[]
+  /** The Raft group of a partition of the load's topic (default: 0), for `cluster.leader`. */
+  group(partition?: number): GroupName
+  /** The Raft group of the compacted topic. */
+  table(): GroupName
+  /** The current coordinator of the first consumer group. */
+  coordinator(): Promise<NodeId>
+  /** Starts the workloads. By default, each partition gets an idempotent producer, a plain producer and a reader. */
+  start(spec?: LoadSpec): Promise<void>
+  /**
+   * Waits for `n` more acknowledged writes, at least one on each partition, and returns how many arrived in time. If
+   * there are too few, the result is unknown, or a failure if the lab has left no majority running. That does not apply
+   * if the step runs check L8w or compares the number itself.
+   */
+  acknowledged(n: number, o: {withinMs: number; what?: string}): Promise<number>
+  /** The number of acknowledged writes so far, by partition. */
+  progress(): number[]
+  /** Makes every producer send its next `writes` records without pausing. Returns at once. */
+  burst(writes: number): void
+  /** Opens a reader that is connected only to this node, whether or not it is the leader. */
+  readerOf(node: NodeHandle, partition?: number): Promise<NodeReader>
+  /** Waits until `n` more writes with acks=all have been sent, whatever their outcome. Returns how many were. */
+  tried(n: number, o: {withinMs: number}): Promise<number>
+  /**
+   * Suspends the next transaction that reaches this call until `run` has finished, so that a fault lands between two
+   * calls. Returns false on timeout.
+   */
+  before(call: TransactionCall, run: (at: TransactionHeld) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
+  /**
+   * Calls `run` with the next node that acknowledges a background operation of this type. That client waits until `run`
+   * has finished. Returns false on timeout, or if the type is not in `operationTypes`.
+   */
+  after(type: OperationType, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
+  /**
+   * Starts a new producer with the transactional id of one that is about to commit. Returns the old producer's result,
+   * an error or `committed`; undefined on timeout.
+   */
+  fence(o: {withinMs: number}): Promise<string | undefined>
+  /** Writes to every partition in a new transaction and abandons it. Returns true if the writes succeeded. */
+  leaveOpen(): Promise<boolean>
+  /** Waits for `n` more committed transactions, and returns how many were committed in time. */
+  committed(n: number, o: {withinMs: number}): Promise<number>
+  /** The time from `sinceMs` until every partition had acknowledged a write again; undefined if one has not. */
+  stoodMs(sinceMs: number): number | undefined
+  /** Stops the producers and readers of the load's topic. The other workloads continue until `stop`. */
+  stopSteady(): Promise<void>
+  /**
+   * Stops all workloads, reads every partition to its high watermark, and searches the disks for missing records. A
+   * read that makes no progress for `withinMs` (default: `cluster.failoverTimeoutMs`, at least 8 s) leaves its records
+   * unknown. The timeout of an abandoned transaction is added to that.
+   */
+  stop(o?: {withinMs: number}): Promise<History>
+}
+
+export interface Check {
+  /** Runs built-in checks on the evidence collected in this step. docs/checks.md lists them. */
+  <T extends string>(...checks: Array<T & Known<T>>): Promise<Verdict[]>
+  /** Asserts that the actual value `a` equals the expected value `b`. */
+  equal(title: string, a: unknown, b: unknown): Verdict
+  /** Asserts a condition. Pass undefined if it could not be observed; the result is then unknown. */
+  that(title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}): Verdict
+  /** Records that a check does not apply to this cluster, and why. A run with no applicable check does not pass. */
+  notApplicable(title: string, because: string): Verdict
+  /** Runs all client history checks and combines them into one verdict. */
+  history(title: string, h: Omit<History, 'backgroundChecks' | 'crowdChecks' | 'lost' | 'summary'>): Verdict
+}
+
+/** Topic administration. Each request goes to the given node and is recorded as evidence for L9a. */
+export interface Topics {
+  /** The replication factor of new topics. */
+  readonly replicas: number
+  /**
+   * Creates a topic with `partitions` partitions (default: 1) and `replicas` replicas of each. `configs`
+   * takes Kafka topic settings, such as `{'flush.messages': '1'}`. `on` places a replica of each partition on that
+   * node. Returns true if the request was acknowledged.
+   */
+  create(
+    name: string,
+    through: NodeHandle,
+    o?: {partitions?: number; replicas?: number; configs?: Record<string, string>; on?: NodeHandle},
+  ): Promise<boolean>
+  /** Increases the partition count to `partitions`. Returns true if the request was acknowledged. */
+  addPartitions(name: string, through: NodeHandle, partitions: number): Promise<boolean>
+  /** @deprecated Use `addPartitions`. */
+  enlarge(name: string, through: NodeHandle, partitions: number): Promise<boolean>
+  remove(name: string, through: NodeHandle): Promise<boolean>
+  /** True if the lab or its background workload has requested deletion of this topic, whatever the response. */
+  wasAskedToRemove(name: string): boolean
+  /**
+   * Writes `records` 1 KiB records (default: 100) to partition 0, then removes them with DeleteRecords. Returns true if
+   * that was acknowledged.
+   */
+  writeAndTrim(name: string, o?: {records?: number}): Promise<boolean>
+  /** @deprecated Use `writeAndTrim`. */
+  shorten(name: string, o?: {records?: number}): Promise<boolean>
+  /**
+   * Writes `records` records to partition 0 with acks=all. Returns the offset of the first, or undefined if not all
+   * were acknowledged in time. With `tracked`, the records are unique and are added to the client history for
+   * `readBack`. Do not mix tracked and untracked writes in one topic.
+   */
+  write(name: string, o: {records: number; withinMs: number; tracked?: boolean}): Promise<number | undefined>
+  /** Starts a producer with 100 writes per second (`--rate`) and acks=all. */
+  writer(name: string): Writer
+  /** Reads back what `write` or `writer` tracked in this topic. Pass the result to `check.history`. */
+  readBack(name: string, o: {withinMs: number}): Promise<History>
+  /** Whether this node's Metadata response lists the topic. Undefined if the node did not respond. */
+  listedBy(node: NodeHandle, name: string): Promise<boolean | undefined>
+  /** @deprecated Use `listedBy`. */
+  toldBy(node: NodeHandle, name: string): Promise<boolean | undefined>
+}
+
+/**
+ * Tests protocol conformance. It creates its own topics, groups and transactions, sends valid and invalid requests, and
+ * compares each response with the expected one.
+ */
+export interface ConformanceClient {
+  /** Why it cannot test this cluster; undefined if it can. */
+  readonly whyNot: string | undefined
+  /** The names of its test cases. Some of them kill and restart nodes. */
+  readonly testCases: readonly string[]
+  /** Starts stopped nodes, waits until all have caught up, runs the test case, and records its verdict. */
+  run(testCase: string): Promise<void>
+  /** @deprecated Use `testCases`. */
+  readonly scenes: readonly string[]
+  /** @deprecated Use `run`. */
+  visit(testCase: string): Promise<void>
+}
+
+/** The service that `chronik verify app` tests. */
+export interface App {
+  /** Its first input topic and its first output topic. */
+  readonly input: string | undefined
+  readonly output: string | undefined
+  /** The partitions that it has written to (`invoices/1`), each with the acks of the last write. */
+  readonly written: ReadonlyArray<{partition: string; acks: number}>
+  /** The outputs that only `compareFinalValues` can judge. */
+  readonly aggregates: readonly string[]
+  /** The random faults of `--faults` and `--for`. */
+  readonly nemesis: NemesisSpec | undefined
+  /** The value of `--outage`. */
+  readonly outageMs: number | undefined
+  /** The numbers of the running instances, from 1. */
+  readonly instances: readonly number[]
+  /** The running instance that worked most recently. */
+  readonly active: number
+  /** Creates the topics, starts every instance, and learns the baseline. */
+  start(): Promise<void>
+  /** Sends inputs before, during and after `run`, waits for the service to finish, and runs every check. */
+  judge(run: () => Promise<unknown>): Promise<void>
+  /** Replays all inputs to a fresh service without faults, and compares the aggregates. No step can follow it. */
+  compareFinalValues(): Promise<void>
+  /** Waits until this many more inputs are processed. False: the time ran out. */
+  done(inputs: number, o: {withinMs: number}): Promise<boolean>
+  /** Sends SIGKILL to an instance and its children, just before or (by default) just after it commits offsets. */
+  kill(instance: number, o?: {commit: 'before' | 'after'}): Promise<void>
+  /** Sends SIGSTOP to an instance, and waits until its group has rebalanced without it. */
+  pause(instance: number): Promise<{undo(): Promise<void>}>
+  /** Starts a new instance or restarts one, and waits until it takes part in the work. */
+  add(instance: number): Promise<void>
+  /** Cuts the network between the service and the brokers. */
+  cut(o: {forMs: number}): Promise<void>
+  /** Refuses its writes with NOT_ENOUGH_REPLICAS. An instance that commits their inputs anyway is killed. */
+  refuseWrites(o: {forMs: number}): Promise<void>
+  /** Drops the response to a produce request that the broker has handled. */
+  loseResponse(): Promise<void>
+  /** Delays each request and each response. */
+  slow(o: {byMs: number}): Promise<{undo(): Promise<void>}>
+}
+
+/** The argument passed to a lab. */
+export interface LabContext {
+  cluster: Cluster
+  /** Available in labs run by `chronik verify app`. */
+  app: App
+  topics: Topics
+  conformance: ConformanceClient
+  /** @deprecated Use `conformance`. */
+  visitor: ConformanceClient
+  lateRequests: LateRequests
+  logs: Logs
+  load: Load
+  check: Check
+  /**
+   * Runs a numbered step, which groups the checks made inside it. With `continueOnFailure`, the step is skipped if an
+   * earlier failure left the cluster without a leader, unless `needsLeader` is false.
+   */
+  step(
+    title:
+      | string
+      | {
+          title: string
+          /** If the cluster lacks one of these, the step is reported as n/a and does not run. */
+          needs?: readonly Need[]
+          needsLeader?: boolean
+        },
+    run: () => Promise<unknown>,
+  ): Promise<void>
+  /** Derived from `--seed`. */
+  seed: number
+  /** Aborted when the run is interrupted. */
+  signal: AbortSignal
+  /** Adds a short note to the step's output line. */
+  note(text: string): void
+  /** Gives the current step a row in the report's table of incidents. */
+  impact(measured: Impact): void
+  /** Records a duration in the report. */
+  time(name: string, ms: number | undefined): void
+  /** Reads the lab's monotonic clock, in milliseconds. */
+  now(): number
+}
+
+/** @deprecated Use `LabContext`. */
+export type Trial = LabContext
+
+/** @deprecated Use `LabOptions`. */
+export type About = LabOptions
+
+/** @deprecated Use `CompletedAction`. */
+export type Ordered = CompletedAction
+
+/** @deprecated Use `Condition`. */
+export type Fact<T> = Condition<T>
+
+/** @deprecated Use `PartitionOptions`. */
+export type CutHow = PartitionOptions
+
+/** @deprecated Use `NemesisResult`. */
+export type NemesisDone = NemesisResult
+
+/** @deprecated Use `ConformanceClient`. */
+export type Visitor = ConformanceClient
+
+/** @deprecated Use `OperationType`. */
+export type Deed = OperationType
+
+/**
+ * @deprecated Use `OPERATION_TYPES`.
+ * @alias
+ */
+export const DEEDS = OPERATION_TYPES

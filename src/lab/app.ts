@@ -1,0 +1,257 @@
+import {writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {AppWorkload} from '../app/app-workload.ts'
+import * as faults from '../app/faults.ts'
+import {loadFunctions} from '../app/load-config.ts'
+import {Serde} from '../app/serde/serde.ts'
+import type {Session} from '../app/session.ts'
+import {cannotTest, PARTITIONS} from '../app/spec.ts'
+import {Templates} from '../app/templates.ts'
+import {ChronikError, EXIT} from '../base/errors.ts'
+import {formatCount} from '../base/units.ts'
+import type {EngineContract} from '../contracts/engine.ts'
+import {brokersOf} from '../contracts/layout.ts'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {allCodecs} from '../formats/kafka/codecs.ts'
+import {given} from '../io/node/given-time.ts'
+import type {AppCase} from '../judge/app/app-case.ts'
+import {describeBaseline} from '../judge/app/baseline.ts'
+import {appChecks} from '../judge/app/checks.ts'
+import {finalValuesMatch} from '../judge/app/final-values.ts'
+import {longestPauseMs} from '../judge/app/longest-pause.ts'
+import {blindSpotsOf, risksOf} from '../judge/app/notes.ts'
+import {WRITER_CHECKS} from '../judge/app/writer-checks.ts'
+import type {FaultRecord} from '../judge/evidence.ts'
+import {type Judgement, unknown} from '../judge/verdict.ts'
+import type {HostRequest} from '../runner/host-protocol.ts'
+import {freePorts} from '../supervisor/files/ports.ts'
+import {partitionOfKey} from '../workload/clients/kafka-tools.ts'
+import type {App, NemesisSpec} from './api.ts'
+
+/** How broker faults appear in the history of an input. */
+const WORDS: Readonly<Record<string, string>> = {kill: 'killed', stop: 'stopped', restart: 'restarted', pause: 'paused'}
+
+export interface LabAppWorld {
+  /** Undefined: the lab was started without a service. */
+  spec: HostRequest['app']
+  contract: EngineContract
+  runDir: string
+  snapshot(): ClusterSnapshot
+  /** Converts a time of the lab's clock to milliseconds since the start of the run. */
+  sinceRunBegan(atMs: number): number
+  /** The broker faults so far. */
+  faults(): readonly FaultRecord[]
+  judged(title: string, judgement: Judgement): void
+  note(text: string): void
+  time(name: string, ms: number | undefined): void
+}
+
+/** The service under test, as a lab sees it. */
+export class LabApp implements App {
+  readonly #world: LabAppWorld
+  #started: AppWorkload | undefined
+  /** How many broker faults have been copied into the service's evidence. */
+  #copied = 0
+
+  constructor(world: LabAppWorld) {
+    this.#world = world
+  }
+
+  get #spec(): NonNullable<HostRequest['app']> {
+    if (this.#world.spec) return this.#world.spec
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'there is no service under test: chronik verify app starts one')
+  }
+
+  get #workload(): AppWorkload {
+    if (this.#spec && this.#started) return this.#started
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'call app.start() first')
+  }
+
+  get #session(): Session {
+    return this.#workload.session
+  }
+
+  get instances(): readonly number[] {
+    return this.#started?.session.service.instances ?? []
+  }
+
+  get active(): number {
+    const {reads, writes} = this.#session.seen
+    const runs = ({instance}: {instance: number}): boolean => this.instances.includes(instance)
+    return (reads.findLast(runs) ?? writes.findLast(runs))?.instance ?? this.instances[0] ?? 1
+  }
+
+  get input(): string | undefined {
+    return this.#spec.inputs[0]
+  }
+
+  get output(): string | undefined {
+    return this.#spec.outputs[0]
+  }
+
+  get written(): App['written'] {
+    return [...this.#session.progress.written].map(([partition, {acks}]) => ({partition, acks}))
+  }
+
+  get aggregates(): readonly string[] {
+    return this.#session.seen.baseline?.aggregates ?? []
+  }
+
+  get nemesis(): NemesisSpec | undefined {
+    return this.#spec.nemesis
+  }
+
+  get outageMs(): number | undefined {
+    return this.#spec.outageMs
+  }
+
+  /** For the report: the baseline, the risks, and what was not checked. */
+  get findings(): string[] {
+    if (!this.#started?.isSetUp) return []
+    const {seen, spec, discovered, outputs} = this.#session
+    const blind = blindSpotsOf(seen, {
+      discovered,
+      ignored: spec.ignoredTopics,
+      withoutIds: [...outputs.withoutIds],
+      hasSent: spec.sent !== undefined,
+    })
+    return [...this.#learned, ...risksOf(seen), ...blind]
+  }
+
+  get #learned(): string[] {
+    const {seen, spec} = this.#session
+    return seen.baseline
+      ? [
+          `Baseline: ${describeBaseline(
+            seen.baseline,
+            spec.kinds.map(k => k.topic),
+          )}.`,
+        ]
+      : []
+  }
+
+  async start(): Promise<void> {
+    const spec = this.#spec
+    const {contract, runDir, snapshot, sinceRunBegan, note} = this.#world
+    const lacking = contract.lacks?.['kafka-protocol']
+    if (lacking !== undefined) throw cannotTest(`it needs an engine with Kafka's protocol (${lacking})`, EXIT.usage)
+    const functions = await loadFunctions(spec)
+    const nodeOf = (id: number) => snapshot().nodes.find(n => n.id === id)
+    this.#started = new AppWorkload({
+      spec,
+      functions,
+      runDir,
+      templates: new Templates(spec),
+      serde: await Serde.load(spec, functions),
+      codecs: await allCodecs(),
+      brokers: {
+        nodes: brokersOf(snapshot()).map(n => n.id),
+        addressOf: id => nodeOf(id)?.kafka ?? {host: '127.0.0.1', port: 0},
+        isUp: id => nodeOf(id)?.state === 'up',
+      },
+      freePort: async () => (await freePorts(1))[0],
+      partitionOf: key => partitionOfKey(Buffer.from(key), PARTITIONS),
+    })
+    await this.#started.setup()
+    this.#session.seen.sinceRunBegan = sinceRunBegan
+    for (const text of this.#learned) note(text)
+  }
+
+  done(inputs: number, o: {withinMs: number}): Promise<boolean> {
+    return this.#workload.processed(inputs, o.withinMs)
+  }
+
+  async judge(run: () => Promise<unknown>): Promise<void> {
+    const workload = this.#workload
+    const {seen, spec} = this.#session
+    // Instances that exited in the step before have been reported there.
+    for (let n = 1; n <= spec.instances; n++) if (!this.instances.includes(n)) await this.add(n)
+    const stop = new AbortController()
+    const running = workload.run(stop.signal)
+    await workload.processed(workload.few, spec.standsMs)
+    const faultMs = given.now()
+    await run()
+    stop.abort()
+    await running
+    await workload.finalRead()
+    this.#copyBrokerFaults()
+    const about = workload.takeCase()
+    for (const {title, check} of seen.source === 'none' ? WRITER_CHECKS : appChecks(seen))
+      this.#world.judged(title, check(about))
+    this.#summarize(about, faultMs)
+    // The next step restarts them, so that each hang is reported once.
+    for (const instance of new Set(about.dropouts?.instances.map(d => d.instance)))
+      await faults.kill(this.#session, instance)
+  }
+
+  async compareFinalValues(): Promise<void> {
+    const judgement = finalValuesMatch(await this.#workload.rerun())
+    this.#world.judged('final values match a fault-free run', judgement)
+    this.#world.note(judgement.seen)
+  }
+
+  kill(instance: number, o?: {commit: 'before' | 'after'}): Promise<void> {
+    return faults.crash(this.#session, instance, o?.commit ?? 'after')
+  }
+
+  async pause(instance: number): Promise<{undo(): Promise<void>}> {
+    return {undo: await faults.pause(this.#session, instance)}
+  }
+
+  add(instance: number): Promise<void> {
+    return faults.add(this.#session, instance)
+  }
+
+  cut({forMs}: {forMs: number}): Promise<void> {
+    return faults.cut(this.#session, forMs)
+  }
+
+  refuseWrites({forMs}: {forMs: number}): Promise<void> {
+    return faults.refuseWrites(this.#session, forMs)
+  }
+
+  async loseResponse(): Promise<void> {
+    if (await faults.loseResponse(this.#session)) return
+    const found = {expected: 'a produce response to drop', seen: 'none', because: 'the service wrote nothing'}
+    this.#world.judged('the fault is injected', unknown(found))
+  }
+
+  async slow({byMs}: {byMs: number}): Promise<{undo(): Promise<void>}> {
+    faults.slow(this.#session, byMs)
+    return {undo: async () => faults.heal(this.#session, 'network restored')}
+  }
+
+  /** Stops the service, and writes the evidence to the run folder. */
+  async end(): Promise<void> {
+    if (!this.#started) return
+    await this.#started.stop()
+    writeFileSync(join(this.#world.runDir, 'app.json'), `${JSON.stringify(this.#session.seen)}\n`, {mode: 0o600})
+  }
+
+  #copyBrokerFaults(): void {
+    const all = this.#world.faults()
+    for (const {what, nodes, atMs} of all.slice(this.#copied))
+      this.#session.seen.faults.push({text: `${nodes.map(n => `n${n}`).join(' ')} ${WORDS[what] ?? what}`, atMs})
+    this.#copied = all.length
+  }
+
+  #summarize({seen, first}: AppCase, faultMs: number): void {
+    const {note, time} = this.#world
+    const outputs = seen.outputs.filter(o => o.number >= first)
+    if (seen.source !== 'none')
+      note(`${formatCount(seen.inputs.slice(first).filter(input => input.result === 'ok').length)} in`)
+    if (this.aggregates.length > 0) note('values are compared at the end')
+    if (outputs.length === 0) return
+    note(`${formatCount(outputs.length)} out`)
+    if (seen.faults.some(f => f.atMs >= faultMs)) {
+      const pauseMs = Math.round(longestPauseMs([faultMs, ...outputs.map(o => o.atMs).filter(ms => ms > faultMs)]))
+      note(`longest pause ${pauseMs} ms`)
+      time('outputStoodMs', pauseMs)
+      return
+    }
+    const latencies = outputs.map(o => o.atMs - seen.inputs[o.number].sentAtMs).sort((a, b) => a - b)
+    const median = Math.round(latencies[latencies.length >> 1])
+    note(`median latency ${median} ms`)
+    time('onTheWayMs', median)
+  }
+}

@@ -1,0 +1,334 @@
+import * as z from 'zod'
+import {SELECTOR_ROLES} from '../contracts/action.ts'
+import {NEED_NAMES} from '../contracts/capabilities.ts'
+import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
+import {NEMESIS_FAULTS} from '../supervisor/nemesis.ts'
+import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
+import {SCENES} from '../workload/conformance/visit.ts'
+import type {
+  About,
+  App,
+  ArmedFault,
+  Cluster,
+  ConformanceClient,
+  LateRequests,
+  Load,
+  Logs,
+  NodeFiles,
+  NodeHandle,
+  NodeReader,
+  Topics,
+  TransactionCall,
+  Trial,
+  Writer,
+} from './api.ts'
+
+/** What a method of `chronik/lab` takes: its arguments by name, in their order. */
+export type Arguments = Readonly<Record<string, z.ZodType>>
+
+/** Timers take no more: they fire at once instead. */
+const MS_MAX = 2_147_483_647
+
+const text = z.string('must be a string')
+const number = z.number('must be a number')
+const count = z.int('must be an integer').min(0, 'must be at least 0').max(Number.MAX_SAFE_INTEGER)
+const some = z.int('must be an integer').min(1, 'must be at least 1')
+const ms = z.number('must be a number of milliseconds').min(0, 'must be at least 0').max(MS_MAX, 'is too long')
+const flag = z.boolean('must be true or false')
+const nodeId = z.int('must be a node id').min(1, 'must be a node id')
+const call = z.custom(v => typeof v === 'function', 'must be a function')
+const handle = z.custom(
+  v => typeof v === 'object' && v !== null && 'logHash' in v,
+  'must be a node handle, such as cluster.node(1)',
+)
+const within = z.strictObject({withinMs: ms}, 'must be {withinMs: MS}')
+const who = z.union(
+  [
+    z.strictObject({nodes: z.array(nodeId), group: text.optional()}),
+    z.strictObject({
+      role: z.enum(SELECTOR_ROLES),
+      group: text.optional(),
+    }),
+  ],
+  'must be a selector, such as {nodes: [1, 2]} or {role: "leader"}',
+)
+const need = z.enum(NEED_NAMES, `must be one of ${NEED_NAMES.join(' ')}`)
+const needs = z.array(need, 'must be an array').optional()
+const cut = z.strictObject({oneWay: z.enum(['in', 'out']).optional(), clients: flag.optional()})
+const CALLS = ['begin', 'send', 'sendOffsets', 'commit', 'abort'] as const satisfies readonly TransactionCall[]
+const share = z.number('must be a number').min(0, 'must be between 0 and 100').max(100, 'must be between 0 and 100')
+
+/** What a lab says of itself in front. */
+export const ABOUT = z.strictObject({
+  name: text,
+  proves: text,
+  phase: count.optional(),
+  damages: flag.optional(),
+  survivesOneNode: flag.optional(),
+  needs,
+  goesOn: flag.optional(),
+  continueOnFailure: flag.optional(),
+  steps: count.optional(),
+  withinMs: ms.optional(),
+  cluster: z
+    .strictObject({
+      nodes: z
+        .int('must be between 1 and 9')
+        .min(1, 'must be between 1 and 9')
+        .max(9, 'must be between 1 and 9')
+        .optional(),
+      controllers: count.optional(),
+      nodesMin: some.optional(),
+      settings: z.partialRecord(z.enum(Object.keys(DEFAULT_SETTINGS)), z.unknown()).optional(),
+      powerLossOptional: flag.or(z.literal('if-unsupported')).optional(),
+      disk: z.literal('lossy', 'must be "lossy"').optional(),
+    })
+    .optional(),
+}) satisfies z.ZodType<About>
+
+/** Methods; facts that a node has are functions too, and no lab calls them. */
+type MethodOf<T> = Exclude<
+  {[K in keyof T]: T[K] extends (...given: never[]) => unknown ? K : never}[keyof T],
+  'caughtUp' | 'opened'
+>
+type Rules<T> = Record<MethodOf<T>, Arguments>
+
+const cluster: Rules<Cluster> = {
+  has: {need},
+  whyNot: {need},
+  node: {id: nodeId},
+  leader: {group: text.optional(), except: z.array(handle, 'must be an array of nodes').optional()},
+  follower: {group: text.optional()},
+  replicas: {group: text.optional()},
+  act: {action: z.looseObject({do: text}, 'must be an action, such as {do: "kill", who: {role: "leader"}}')},
+  kill: {who, how: z.strictObject({losesAll: flag.optional()}).optional()},
+  start: {who: who.optional()},
+  restart: {who},
+  partition: {
+    who: z.union([who, z.array(z.array(nodeId))], 'must be a selector, or groups such as [[1, 2], [3]]'),
+    how: cut.optional(),
+  },
+  link: {
+    from: nodeId,
+    to: nodeId,
+    shape: z.strictObject({
+      latencyMs: ms.optional(),
+      jitterMs: ms.optional(),
+      lossPercent: share.optional(),
+      bytesPerSecond: some.optional(),
+    }),
+  },
+  request: {
+    fault: z.strictObject({
+      how: z.enum(['hold', 'delay', 'duplicate', 'drop'], 'must be "hold", "delay", "duplicate" or "drop"'),
+      api: text,
+      who: who.optional(),
+      from: z.union([z.enum(['clients', 'nodes']), nodeId], 'must be "clients", "nodes" or a node id').optional(),
+      response: flag.optional(),
+      clientId: text.optional(),
+      skip: count.optional(),
+      byMs: ms.optional(),
+      forMs: ms.optional(),
+    }),
+  },
+  links: {},
+  slowDisks: {who, byMs: ms},
+  nemesis: {
+    spec: z.strictObject({
+      faults: z.array(z.enum(NEMESIS_FAULTS, `must be one of ${NEMESIS_FAULTS.join(' ')}`)).min(1, 'must not be empty'),
+      everyMs: ms.min(1, 'must be at least 1'),
+      forMs: ms,
+    }),
+  },
+  heal: {},
+  disks: {},
+  snapshot: {},
+  ask: {id: nodeId},
+  topics: {},
+  until: {condition: call, o: within},
+  seen: {condition: call, o: within},
+}
+
+const node: Rules<NodeHandle> = {
+  kill: {},
+  dieAt: {point: text, o: within},
+  stop: {},
+  pause: {},
+  resume: {},
+  isolate: {how: cut.optional()},
+  start: {},
+  state: {},
+  disk: {},
+  logHash: {},
+}
+
+const files: Rules<NodeFiles> = {
+  save: {groups: z.array(text, 'must be an array of groups').optional()},
+  all: {},
+  damageable: {},
+  indexOf: {file: text, text},
+  saveFile: {file: text},
+  records: {},
+  cut: {file: text, at: count},
+  tear: {group: text, bytes: some},
+  wipe: {},
+  drop: {file: text},
+  flip: {file: text, at: count},
+}
+
+const load: Rules<Load> = {
+  group: {partition: count.optional()},
+  table: {},
+  start: {
+    spec: z
+      .strictObject({
+        rate: z.number('must be a number').positive('must be greater than 0').optional(),
+        acks: z.enum(['all', '1', '0', 'mixed'], 'must be "all", "1", "0" or "mixed"').optional(),
+        topic: text.optional(),
+        partitions: some.optional(),
+        producers: some.optional(),
+        groups: count.optional(),
+        idempotent: flag.optional(),
+        transactions: count.optional(),
+        transactionOpenMs: count.optional(),
+        keys: count.optional(),
+        replicas: some.optional(),
+        background: flag.optional(),
+        crowd: flag.optional(),
+      })
+      .optional(),
+  },
+  acknowledged: {n: count, o: within.extend({what: text.optional()})},
+  progress: {},
+  burst: {writes: count},
+  readerOf: {node: handle, partition: count.optional()},
+  tried: {n: count, o: within},
+  before: {
+    call: z.enum(CALLS, `must be one of ${CALLS.join(' ')}`),
+    run: call,
+    o: within,
+  },
+  after: {type: z.enum(OPERATION_TYPES, `must be one of ${OPERATION_TYPES.join(' ')}`), run: call, o: within},
+  fence: {o: within},
+  leaveOpen: {},
+  committed: {n: count, o: within},
+  stoodMs: {sinceMs: number},
+  coordinator: {},
+  stopSteady: {},
+  stop: {o: within.optional()},
+}
+
+const topics: Rules<Topics> = {
+  create: {
+    name: text,
+    through: handle,
+    o: z
+      .strictObject({
+        partitions: some.optional(),
+        replicas: some.optional(),
+        configs: z.record(text, text).optional(),
+        on: handle.optional(),
+      })
+      .optional(),
+  },
+  addPartitions: {name: text, through: handle, partitions: some},
+  enlarge: {name: text, through: handle, partitions: some},
+  remove: {name: text, through: handle},
+  wasAskedToRemove: {name: text},
+  writeAndTrim: {name: text, o: z.strictObject({records: some.optional()}).optional()},
+  shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},
+  write: {name: text, o: within.extend({records: some, tracked: flag.optional()})},
+  writer: {name: text},
+  readBack: {name: text, o: within},
+  listedBy: {node: handle, name: text},
+  toldBy: {node: handle, name: text},
+}
+
+const partition = text.regex(/^.+\/\d+$/, 'must be TOPIC/PARTITION')
+const logs: Rules<Logs> = {
+  extent: {node: nodeId, group: text},
+  compacted: {group: partition, o: within.extend({after: count})},
+  forceSnapshot: {node: nodeId, o: within},
+  upgradeFeatures: {o: within},
+  transferLeadership: {group: partition, node: nodeId, o: within},
+}
+
+const app: Rules<App> = {
+  start: {},
+  judge: {run: call},
+  done: {inputs: some, o: within},
+  compareFinalValues: {},
+  loseResponse: {},
+  kill: {instance: some, o: z.strictObject({commit: z.enum(['before', 'after'])}).optional()},
+  pause: {instance: some},
+  add: {instance: some},
+  cut: {o: z.strictObject({forMs: ms}, 'must be {forMs: MS}')},
+  refuseWrites: {o: z.strictObject({forMs: ms}, 'must be {forMs: MS}')},
+  slow: {o: z.strictObject({byMs: ms}, 'must be {byMs: MS}')},
+}
+
+const trial: Omit<Rules<Trial>, 'check'> = {
+  step: {
+    title: z.preprocess(
+      given => (typeof given === 'string' ? {title: given} : given),
+      z.strictObject({title: text, needs, needsLeader: flag.optional()}, 'must be a string'),
+    ),
+    run: call,
+  },
+  note: {text},
+  impact: {
+    measured: z.strictObject({
+      acknowledged: count,
+      lost: count.optional(),
+      offsetLost: flag.optional(),
+      unavailableMs: ms.optional(),
+    }),
+  },
+  time: {name: text, ms: number.optional()},
+  now: {},
+}
+
+const testCase = z.enum(
+  SCENES.map(({name}) => name),
+  'must be one of conformance.testCases',
+)
+
+/** Every method that a lab can call. */
+export const RULES = {
+  cluster,
+  node,
+  files,
+  load,
+  logs,
+  topics,
+  app,
+  trial,
+  conformance: {run: {testCase}, visit: {testCase}} satisfies Rules<ConformanceClient>,
+  writer: {
+    acknowledged: {n: count, o: within},
+    commit: {o: within},
+    committed: {o: within},
+    stop: {},
+  } satisfies Rules<Writer>,
+  reader: {read: {o: within}} satisfies Rules<NodeReader>,
+  lateRequests: {
+    run: {
+      api: z.enum(['EndTxn', 'Produce'], 'must be "EndTxn" or "Produce"'),
+      protocol: z.enum(['old', 'KIP-890'], 'must be "old" or "KIP-890"'),
+    },
+  } satisfies Rules<LateRequests>,
+  fault: {undo: {}, triggered: {o: within}} satisfies Rules<ArmedFault>,
+  saved: {restore: {}},
+  check: {
+    equal: {title: text, a: z.unknown(), b: z.unknown()},
+    that: {title: text, holds: z.unknown(), o: z.unknown()},
+    notApplicable: {title: text, because: text},
+    history: {
+      title: text,
+      h: z.custom(
+        v => Array.isArray((v as {operations?: unknown} | null)?.operations),
+        'must be the result of load.stop()',
+      ),
+    },
+  },
+} as const satisfies Record<string, Record<string, Arguments>>

@@ -1,0 +1,115 @@
+import {ChronikError, EXIT} from '../base/errors.ts'
+import type {GroupAddress, GroupName, Index, NodeId} from '../base/ids.ts'
+import type {Need} from '../contracts/capabilities.ts'
+import {type GroupState, isInSync, type NodeLive} from '../contracts/node-state.ts'
+import type {NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {EvidenceBook} from '../evidence/evidence-book.ts'
+import type {GroupReading} from '../judge/evidence.ts'
+import {addressOf, replicasOfEach} from '../judge/replicas.ts'
+import {wasDeleted} from '../judge/topic-orders.ts'
+import {lacksTopicOf} from '../judge/topics-gone.ts'
+import type {ClusterState, Fact} from './api.ts'
+import type {ClusterObserver} from './cluster-observer.ts'
+import {leaderOf} from './leaders.ts'
+
+/** The conditions `caughtUp` and `opened` of a node, as far as its engine shows them. */
+export class CatchUp {
+  readonly #observer: ClusterObserver
+  readonly #book: EvidenceBook
+  readonly #has: (need: Need) => boolean
+  readonly #catchesUpByIsr: boolean
+
+  constructor(o: {observer: ClusterObserver; book: EvidenceBook; has(need: Need): boolean; catchesUpByIsr: boolean}) {
+    this.#observer = o.observer
+    this.#book = o.book
+    this.#has = o.has
+    this.#catchesUpByIsr = o.catchesUpByIsr
+  }
+
+  /**
+   * The target is what was committed anywhere at the first look: under load the log never stands still. It has to hold
+   * the groups of which it is a replica, and who that is may change meanwhile: a topic is deleted, a replica is moved.
+   */
+  caughtUp(id: NodeId): Fact<ClusterState> {
+    if (!this.#has('raft-state'))
+      return state => {
+        const own = state.readings.find(r => r.node === id)?.live
+        if (!own || !this.#isInIsr(own) || this.#observer.view(id).state !== 'up') return undefined
+        this.#book.caughtUp(id, own.incarnation)
+        return state
+      }
+    // When all were dead nobody has opened a topic yet: what it held itself it must have opened too.
+    const held = this.#copied(id)?.filter(g => g.entries > 0) ?? []
+    let target: Map<GroupAddress, Index> | undefined
+    return state => {
+      if (!target) {
+        if (leaderOf(state.readings, state.snapshot.group) === undefined) return undefined
+        target = commits(state.readings)
+      }
+      const {live: own, source} = state.readings.find(r => r.node === id) ?? {}
+      // A log names no leader: who is in the leader's term follows it.
+      const {leaderTerm} = state.snapshot
+      const follows = (g: GroupState): boolean => g.leader !== 0 || (source === 'log' && g.term === leaderTerm)
+      const replicas = replicasOfEach(state.readings)
+      if (!own || !speaksOf(own, stillThere(held, state), replicas)) return undefined
+      if (!this.#isInIsr(own)) return undefined
+      for (const [address, index] of target) {
+        const here = own.groups.find(g => addressOf(g) === address)
+        if ((!here || here.former) && !replicas.get(address)?.includes(id)) continue
+        if (!here || Math.min(here.synced, here.commit, here.applied) < index || !follows(here)) return undefined
+      }
+      this.#book.caughtUp(id, own.incarnation)
+      return state
+    }
+  }
+
+  /** A node opens its groups one after the other, those of topics some time after it has answered first. */
+  opened(id: NodeId): Fact<NodeLive> {
+    const copy = this.#has('disk-reader') && this.#has('raft-state') ? this.#copied(id) : []
+    if (!copy)
+      throw new ChronikError('CHRONIK_LAB', EXIT.usage, `no copy of n${id} was taken: n${id}.disk() comes first`)
+    return state => {
+      const live = state.readings.find(r => r.node === id)?.live
+      return live && speaksOf(live, stillThere(copy, state), replicasOfEach(state.readings)) && live
+    }
+  }
+
+  /**
+   * The groups on the newest copy of a node that it will tell of: not of topics that were deleted, nor of any where
+   * they are no groups.
+   */
+  #copied(id: NodeId): GroupReading[] | undefined {
+    const {disks, topicOrders} = this.#book.evidence
+    const silent = (group: GroupName): boolean =>
+      (!this.#has('partition-raft') && group !== this.#observer.snapshot.group) || wasDeleted(group, topicOrders)
+    return disks.findLast(d => d.node === id)?.groups.filter(g => !silent(g.group))
+  }
+
+  #isInIsr(live: NodeLive): boolean {
+    return !this.#catchesUpByIsr || !this.#has('partition-leaders') || isInSync(live)
+  }
+}
+
+/** The node has opened or refused each of these groups, but for those that have other replicas by now. */
+function speaksOf(
+  live: NodeLive,
+  groups: readonly GroupReading[],
+  replicas: ReadonlyMap<GroupAddress, readonly NodeId[]>,
+): boolean {
+  const told = new Set([...live.groups, ...live.refused].map(g => g.group))
+  return groups.every(g => told.has(g.group) || replicas.get(addressOf(g))?.includes(live.node) === false)
+}
+
+/** Without those whose topic somebody else has deleted: whoever leads the metadata does not know it any more. */
+function stillThere(held: readonly GroupReading[], {readings, snapshot}: ClusterState): readonly GroupReading[] {
+  const leader = leaderOf(readings, snapshot.group)
+  const live = readings.find(r => r.node === leader)?.live
+  return live ? held.filter(g => !lacksTopicOf(live, g)) : held
+}
+
+function commits(readings: readonly NodeReading[]): Map<GroupAddress, Index> {
+  const found = new Map<GroupAddress, Index>()
+  for (const r of readings)
+    for (const g of r.live?.groups ?? []) found.set(addressOf(g), Math.max(found.get(addressOf(g)) ?? 0, g.commit))
+  return found
+}

@@ -1,0 +1,265 @@
+import {ChronikError, EXIT} from '../base/errors.ts'
+import type {NodeId} from '../base/ids.ts'
+import {brokersOf} from '../contracts/layout.ts'
+import {outOfSync} from '../contracts/node-state.ts'
+import type {ClusterSnapshot, NodeReading, NodeView} from '../contracts/supervisor-protocol.ts'
+import type {EvidenceBook} from '../evidence/evidence-book.ts'
+import type {MetadataReading} from '../judge/evidence.ts'
+import {disagreements, notCarriedOut, wasDeleted} from '../judge/topic-orders.ts'
+import {some} from '../judge/words.ts'
+import type {SupervisorClient} from '../supervisor/client.ts'
+import type {ClusterState, Fact} from './api.ts'
+import type {WaitLimits} from './wait-limits.ts'
+
+/** A fact was not seen in time. */
+export class NotSeen extends ChronikError {
+  constructor(withinMs: number, last: string) {
+    super('CHRONIK_NOT_SEEN', EXIT.failed, `not seen within ${withinMs} ms; last seen: ${last}`)
+  }
+}
+
+export const POLL_MS = 30
+export const ANSWER_WITHIN_MS = 1_500
+const ANSWERS: ReadonlySet<string> = new Set(['up', 'starting', 'refused'])
+
+/** Follows the state of a cluster, records it as evidence, and waits for conditions on it. */
+export class ClusterObserver {
+  readonly #client: SupervisorClient
+  readonly #book: EvidenceBook
+  readonly #signal: AbortSignal
+  readonly #waits: WaitLimits
+  readonly #catchesUpByIsr: boolean
+  readonly #waiting = new Set<() => void>()
+  #snapshot: ClusterSnapshot
+  #lastLook: Promise<void> = Promise.resolve()
+  #nextLook: Promise<ClusterState> | undefined
+
+  constructor(o: {
+    client: SupervisorClient
+    snapshot: ClusterSnapshot
+    book: EvidenceBook
+    signal: AbortSignal
+    waits: WaitLimits
+    catchesUpByIsr: boolean
+  }) {
+    this.#client = o.client
+    this.#snapshot = o.snapshot
+    this.#book = o.book
+    this.#signal = o.signal
+    this.#waits = o.waits
+    this.#catchesUpByIsr = o.catchesUpByIsr
+  }
+
+  get snapshot(): ClusterSnapshot {
+    return this.#snapshot
+  }
+
+  view(id: NodeId): NodeView {
+    const view = this.#snapshot.nodes.find(n => n.id === id)
+    if (!view) throw new ChronikError('CHRONIK_LAB', EXIT.usage, `the cluster has no n${id}`)
+    return view
+  }
+
+  /** Records every event and state change from now on. */
+  async subscribe(): Promise<void> {
+    this.#changed(
+      await this.#client.subscribe({
+        event: e => this.#book.event(e),
+        changed: s => this.#changed(s),
+        group: g => {
+          this.#book.change(g)
+          this.#wake()
+        },
+      }),
+    )
+  }
+
+  async refresh(): Promise<void> {
+    this.#changed(await this.#client.snapshot())
+  }
+
+  #changed(snapshot: ClusterSnapshot): void {
+    this.#snapshot = snapshot
+    this.#book.picture(snapshot)
+    this.#wake()
+  }
+
+  /** Does a working cluster deny that this topic exists, although the lab has not asked to delete it? */
+  async isTopicMissing(topic: string): Promise<boolean> {
+    const {health} = this.#snapshot
+    if (health !== 'HEALTHY' && health !== 'DEGRADED') return false
+    if (wasDeleted(`${topic}/0`, this.#book.evidence.topicOrders)) return false
+    const readings = await this.ask(brokersOf(this.#snapshot).flatMap(n => (n.state === 'up' ? [n.id] : [])))
+    return readings.every(({live}) => live && !live.topicsUnknown && !live.topics.some(t => t.name === topic))
+  }
+
+  /** After a start that failed: records the nodes that did start. One that crashed may have logged its recovery. */
+  async recordPartialStart(before: ReadonlyMap<NodeId, string>, orderedAtMs: number): Promise<void> {
+    await this.refresh()
+    const begun = this.#snapshot.nodes.flatMap(n => (n.incarnation === before.get(n.id) ? [] : [n.id]))
+    await this.recordStarts(begun, before, orderedAtMs)
+  }
+
+  /** Records the first response of each new process, which has the result of its recovery. */
+  async recordStarts(
+    nodes: readonly NodeId[],
+    before: ReadonlyMap<NodeId, string>,
+    orderedAtMs: number,
+  ): Promise<void> {
+    let open = nodes.filter(n => this.#snapshot.nodes.some(v => v.id === n && v.state !== 'stopped'))
+    const untilMs = this.#book.now() + ANSWER_WITHIN_MS
+    while (open.length > 0 && this.#book.now() < untilMs && !this.#signal.aborted) {
+      const readings = await this.ask(open)
+      const left: NodeId[] = []
+      for (const node of open) {
+        const reading = readings.find(r => r.node === node)
+        const written = reading?.told ? reading.incarnation : undefined
+        const incarnation = reading?.live?.incarnation ?? written ?? this.#book.lifeAfter(node, before.get(node) ?? '')
+        if (incarnation !== undefined && incarnation !== before.get(node))
+          this.#book.started({
+            node,
+            incarnation,
+            previous: before.get(node) ?? '',
+            orderedAtMs,
+            readyAtMs: this.#book.now(),
+          })
+        else left.push(node)
+      }
+      open = left
+      if (open.length > 0) await this.#pause(POLL_MS)
+    }
+  }
+
+  /** Records the topics of every node, once they agree or `withinMs` has passed. */
+  async recordTopics(withinMs: number): Promise<void> {
+    const askedAtMs = this.#book.now()
+    const {topicOrders: orders} = this.#book.evidence
+    const ask = async (limitMs: number): Promise<boolean> => {
+      for (;;) {
+        const readings = await this.ask(brokersOf(this.#snapshot).map(n => n.id))
+        const answers = topicsIn(readings, askedAtMs)
+        const differences = notCarriedOut(orders, answers).length + disagreements(orders, answers).length
+        const isSettled = differences === 0 && !readings.some(r => r.live?.topicsUnknown)
+        // A node hears of a change a moment after another one has acknowledged it. What differs for longer is judged.
+        if (isSettled || this.#book.now() >= askedAtMs + limitMs || this.#signal.aborted) {
+          this.#book.topics(answers)
+          return isSettled
+        }
+        await this.#pause(POLL_MS)
+      }
+    }
+    await this.#waits.wait(withinMs, ask, isSettled => isSettled)
+  }
+
+  async until<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T> {
+    let last: ClusterState | undefined
+    const found = await this.#watchFor(fact, o.withinMs, s => {
+      last = s
+    })
+    if (found === undefined) throw new NotSeen(o.withinMs, last ? inWords(last, this.#catchesUpByIsr) : 'nothing')
+    return found
+  }
+
+  seen<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T | undefined> {
+    return this.#watchFor(fact, o.withinMs, () => undefined)
+  }
+
+  async ask(nodes: readonly NodeId[]): Promise<NodeReading[]> {
+    const readings = await this.#client.ask([...nodes])
+    return this.#book.readings(readings)
+  }
+
+  #watchFor<T>(fact: Fact<T>, withinMs: number, look: (s: ClusterState) => void): Promise<T | undefined> {
+    return this.#waits.wait(
+      withinMs,
+      limitMs => this.#poll(fact, limitMs, look),
+      found => found !== undefined,
+    )
+  }
+
+  async #poll<T>(fact: Fact<T>, withinMs: number, look: (s: ClusterState) => void): Promise<T | undefined> {
+    const untilMs = this.#book.now() + withinMs
+    for (;;) {
+      const state = await this.#look()
+      look(state)
+      const found = fact(state)
+      if (found !== undefined && found !== false) return found
+      const left = untilMs - this.#book.now()
+      if (left <= 0 || this.#signal.aborted) return undefined
+      await this.#pause(Math.min(left, POLL_MS))
+    }
+  }
+
+  /**
+   * The cluster as it is now. Whoever asks while a look is under way gets the next one, together with all who ask
+   * meanwhile: many wait at once (each node for itself, when all were restarted), and each look asks every node.
+   */
+  #look(): Promise<ClusterState> {
+    this.#nextLook ??= this.#lastLook.then(() => {
+      this.#nextLook = undefined
+      const look = this.#askAll()
+      this.#lastLook = look.then(
+        () => undefined,
+        () => undefined,
+      )
+      return look
+    })
+    return this.#nextLook
+  }
+
+  async #askAll(): Promise<ClusterState> {
+    const readings = await this.ask(this.#snapshot.nodes.filter(n => ANSWERS.has(n.state)).map(n => n.id))
+    const answered = readings.filter(r => r.live)
+    return {
+      atMs: this.#book.now(),
+      snapshot: this.#snapshot,
+      readings: answered,
+      of: (node, group = this.#snapshot.group) =>
+        answered.find(r => r.node === node)?.live?.groups.find(g => g.group === group),
+      changes: this.#book.evidence.changes,
+    }
+  }
+
+  /** Waits, or until something was told. */
+  #pause(ms: number): Promise<void> {
+    return new Promise(resolve => {
+      const end = (): void => {
+        clearTimeout(timer)
+        this.#waiting.delete(soon)
+        resolve()
+      }
+      const timer = setTimeout(end, ms)
+      // Several changes arrive together: one look for all of them.
+      const soon = (): void => {
+        this.#waiting.delete(soon)
+        setTimeout(end, 2)
+      }
+      this.#waiting.add(soon)
+    })
+  }
+
+  #wake(): void {
+    for (const soon of [...this.#waiting]) soon()
+  }
+}
+
+function topicsIn(readings: readonly NodeReading[], askedAtMs: number): MetadataReading[] {
+  return readings.flatMap(({live, monotonicMs: atMs, node}) => {
+    if (!live || live.topicsUnknown) return []
+    const topics = Object.fromEntries(live.topics.map(({id, name, partitions}) => [name, {id, partitions}]))
+    return {node, askedAtMs, atMs, topics}
+  })
+}
+
+function inWords(state: ClusterState, withIsr: boolean): string {
+  const words = state.snapshot.nodes.map(n => {
+    const live = state.readings.find(r => r.node === n.id)?.live
+    const group = live?.groups.find(g => g.group === state.snapshot.group)
+    return group ? `n${n.id} ${group.role} at term ${group.term}, commit ${group.commit}` : `n${n.id} ${n.state}`
+  })
+  const behind = state.readings.flatMap(({live, node}) => {
+    const partitions = live && withIsr ? outOfSync(live).map(p => `${p.topic}/${p.partition}`) : []
+    return partitions.length > 0 ? `n${node} outside the ISR of ${some(partitions)}` : []
+  })
+  return [...behind, ...words].join('; ')
+}

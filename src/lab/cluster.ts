@@ -1,0 +1,442 @@
+import {ChronikError, EXIT} from '../base/errors.ts'
+import type {GroupName, NodeId} from '../base/ids.ts'
+import {SeededRandom} from '../base/random.ts'
+import {
+  type Action,
+  type ActionResult,
+  faultNames,
+  hadEffect,
+  type LinkShape,
+  type RequestFault,
+  type Selector,
+} from '../contracts/action.ts'
+import {type ActionRecord, actionRecord} from '../contracts/action-record.ts'
+import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../contracts/capabilities.ts'
+import type {LinkView} from '../contracts/faults.ts'
+import {brokersOf, controllersOf} from '../contracts/layout.ts'
+import type {NodeLive} from '../contracts/node-state.ts'
+import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+import {contractOf} from '../engines/index.ts'
+import type {EvidenceBook} from '../evidence/evidence-book.ts'
+import {lacks, lacksOfAttached} from '../evidence/lacking.ts'
+import {DeadNodeFiles} from '../evidence/node-files.ts'
+import type {Codecs} from '../formats/kafka/codecs.ts'
+import {CRASH_POINTS, type CrashPoint} from '../io/crash-points.ts'
+import {given} from '../io/node/given-time.ts'
+import type {DiskReading} from '../judge/evidence.ts'
+import {replicasOf} from '../judge/replicas.ts'
+import type {SupervisorClient} from '../supervisor/client.ts'
+import {after} from '../workload/after.ts'
+import type {
+  ArmedFault,
+  Cluster,
+  ClusterState,
+  CutHow,
+  Fact,
+  NemesisDone,
+  NemesisSpec,
+  NodeHandle,
+  Ordered,
+  Undoable,
+} from './api.ts'
+import {CatchUp} from './catch-up.ts'
+import {ANSWER_WITHIN_MS, ClusterObserver, NotSeen, POLL_MS} from './cluster-observer.ts'
+import {leaderOf, leaderOfPartition, majorityCrashed, presumedLeader} from './leaders.ts'
+import {nemesis} from './nemesis.ts'
+import {NodeDisks} from './node-disks.ts'
+import {ClusterUnusable} from './unusable.ts'
+import {WaitLimits} from './wait-limits.ts'
+
+/** The cluster as a lab sees it: actions go to the supervisor, and their results become evidence. */
+export class LabCluster implements Cluster {
+  readonly acks: '1' | 'all'
+  readonly isScratch: boolean
+  readonly failoverTimeoutMs: number
+  readonly servesStaleMetadata: boolean
+  readonly patienceMs: number
+  readonly cutOffNodesMislead: boolean
+  readonly checksQuorum: boolean
+  readonly cannot: Cluster['cannot']
+  readonly losesPower: boolean
+  readonly syncsOnlyWith: string | undefined
+  readonly inSyncMin: number | undefined
+  readonly crashPoints: readonly CrashPoint[]
+  readonly waits: WaitLimits
+  readonly nodeDisks: NodeDisks
+  /** For `report shrink`. */
+  readonly actions: ActionRecord[] = []
+  readonly #observer: ClusterObserver
+  readonly #catchUp: CatchUp
+  readonly #handles = new Map<NodeId, NodeHandle>()
+  readonly #client: SupervisorClient
+  readonly #book: EvidenceBook
+  readonly #seed: number
+  readonly #random: SeededRandom
+  readonly #signal: AbortSignal
+  readonly #brokerLacks: Lacks
+
+  constructor(o: {
+    client: SupervisorClient
+    snapshot: ClusterSnapshot
+    book: EvidenceBook
+    runDir: string
+    seed: number
+    signal: AbortSignal
+    /** It is the lab's own: its files may be damaged. */
+    isScratch: boolean
+    /** Every kill is a power loss. */
+    powerLoss?: boolean
+    syncsOnlyWith?: string
+    inSyncMin?: number
+    codecs?: Codecs
+  }) {
+    this.#client = o.client
+    this.isScratch = o.isScratch
+    this.#book = o.book
+    this.#seed = o.seed
+    this.#random = new SeededRandom(o.seed)
+    this.#signal = o.signal
+    this.losesPower = o.powerLoss ?? false
+    this.syncsOnlyWith = o.syncsOnlyWith
+    this.inSyncMin = o.inSyncMin
+    const contract = contractOf(o.snapshot)
+    const {cannot, rules} = contract
+    this.#brokerLacks = lacksOfEngine(contract)
+    const {controllerQuorum, nodes} = o.snapshot
+    if (controllerQuorum && controllerQuorum.voters.length < 3 && nodes.some(n => !n.observer)) {
+      const reason = 'some brokers are voters, and the quorum cannot lose one'
+      this.addLacks({failover: reason, 'broker-failover': reason})
+    }
+    this.crashPoints = cannot['crash-points'] === undefined ? CRASH_POINTS : []
+    this.cannot = cannot
+    this.failoverTimeoutMs = rules.leaderWithinMs
+    this.servesStaleMetadata = rules.cutOffNodesMislead
+    this.patienceMs = rules.leaderWithinMs
+    this.cutOffNodesMislead = rules.cutOffNodesMislead
+    this.checksQuorum = !rules.leadsWithoutQuorum
+    this.waits = new WaitLimits(rules.leaderWithinMs)
+    this.acks = rules.loadAcks
+    const {catchesUpByIsr = false, opaqueTopics} = rules
+    const observer = new ClusterObserver({...o, waits: this.waits, catchesUpByIsr})
+    this.#observer = observer
+    this.#catchUp = new CatchUp({observer, book: o.book, has: need => this.has(need), catchesUpByIsr})
+    // No lab damages the files of a named cluster, but a power loss may truncate them.
+    const linksSealed = !o.isScratch && !this.#brokerLacks.internals && o.snapshot.disk !== 'lossy'
+    this.nodeDisks = new NodeDisks({...o, observer, opaqueTopics, linksSealed, whyNot: need => this.whyNot(need)})
+  }
+
+  /** What the cluster does not offer now. A lab may add and remove nodes. */
+  get lacks(): Lacks {
+    const {attached, controllers} = this.#snapshot
+    const onlyUnknownFiles = this.nodeDisks.hasUnknownFiles && this.#book.evidence.disks.length === 0
+    return {
+      ...this.#brokerLacks,
+      ...lacksOfAttached(attached, onlyUnknownFiles),
+      ...lacksOfSize(this.brokers.length, controllers?.length),
+    }
+  }
+
+  /** Adds what the brokers turn out not to support, from their ApiVersions response. */
+  addLacks(found: Lacks): void {
+    for (const need of NEED_NAMES) this.#brokerLacks[need] ??= found[need]
+  }
+
+  has(need: Need): boolean {
+    return this.whyNot(need) === undefined
+  }
+
+  whyNot(need: Need): string | undefined {
+    return unmetNeed(this.lacks, [need])?.reason
+  }
+
+  get showsElections(): boolean {
+    return this.has('raft-state')
+  }
+
+  get #snapshot(): ClusterSnapshot {
+    return this.#observer.snapshot
+  }
+
+  /** Those that there are now: orders may add and remove some. */
+  get nodes(): readonly NodeHandle[] {
+    return this.#snapshot.nodes.map(({id}) => {
+      const handle = this.#handles.get(id) ?? this.#handle(id)
+      this.#handles.set(id, handle)
+      return handle
+    })
+  }
+
+  get brokers(): readonly NodeHandle[] {
+    return brokersOf(this.#snapshot).map(({id}) => this.node(id))
+  }
+
+  get controllers(): readonly NodeHandle[] {
+    return controllersOf(this.#snapshot).map(({id}) => this.node(id))
+  }
+
+  /** Starts to record evidence. */
+  async watch(): Promise<void> {
+    await this.#observer.subscribe()
+    await this.nodeDisks.markStart()
+  }
+
+  snapshot(): ClusterSnapshot {
+    return this.#snapshot
+  }
+
+  node(id: NodeId): NodeHandle {
+    const found = this.nodes.find(n => n.id === id)
+    if (!found) throw new ChronikError('CHRONIK_LAB', EXIT.usage, `the cluster has no n${id}`)
+    return found
+  }
+
+  async leader(group?: GroupName, except: readonly NodeHandle[] = []): Promise<NodeHandle> {
+    const others = (r: NodeReading): boolean => !except.some(n => n.id === r.node)
+    const find = this.#leaderFinder(group ?? this.#snapshot.group)
+    // Nobody but the lab starts a node of its own cluster that has crashed.
+    const isHopeless = this.isScratch && majorityCrashed(this.#snapshot)
+    const withinMs = isHopeless && group === undefined ? ANSWER_WITHIN_MS : this.patienceMs
+    try {
+      return this.node(await this.until(s => find(s.readings.filter(others)), {withinMs}))
+    } catch (error) {
+      if (!(error instanceof NotSeen) || this.#book.wasDisturbed || except.length > 0) throw error
+      throw new ClusterUnusable(`a leader of ${group ?? this.#snapshot.group} was ${error.message}`)
+    }
+  }
+
+  /** Uses the best source that the engine offers: Raft state, then partition metadata, then a guess. */
+  #leaderFinder(group: GroupName): (readings: readonly NodeReading[]) => NodeId | undefined {
+    const isPartition = group !== this.#snapshot.group
+    if (this.has(isPartition ? 'partition-raft' : 'raft-state')) return readings => leaderOf(readings, group)
+    if (isPartition && this.has('partition-leaders')) return readings => leaderOfPartition(readings, group)
+    return readings => presumedLeader(readings, this.#book.evidence.faults)
+  }
+
+  async follower(group: GroupName = this.#snapshot.group): Promise<NodeHandle> {
+    const leader = await this.leader(group)
+    const up = new Set(brokersOf(this.#snapshot).flatMap(n => (n.state === 'up' ? [n.id] : [])))
+    const others = (await this.replicas(group)).filter(n => n !== leader && up.has(n.id))
+    if (others.length === 0) throw new ChronikError('CHRONIK_LAB', EXIT.unknown, `no follower of ${group} is up`)
+    // Without the only node that clients know, writes would stop for a reason that is not the broker's.
+    const spare = others.filter(n => !this.#isOnlyAddress(n.id))
+    const drawn = spare.length > 0 ? spare : others
+    return drawn[this.#random.below(drawn.length)]
+  }
+
+  #isOnlyAddress(id: NodeId): boolean {
+    const {bootstrap, nodes} = this.#snapshot
+    return bootstrap.length === 1 && nodes.some(n => n.id === id && `${n.kafka.host}:${n.kafka.port}` === bootstrap[0])
+  }
+
+  async replicas(group: GroupName = this.#snapshot.group): Promise<NodeHandle[]> {
+    const isReported = group === this.#snapshot.group ? this.has('raft-state') : this.has('partition-leaders')
+    if (!isReported) return [...(group === this.#snapshot.group ? this.nodes : this.brokers)]
+    const {members, readings} = await this.until(
+      s => {
+        const members = replicasOf(s.readings, group)
+        return members && {members, readings: s.readings}
+      },
+      {withinMs: this.patienceMs},
+    )
+    // Kafka's brokers follow the metadata without being members of its group.
+    const follows = (id: NodeId): boolean =>
+      readings.some(r => r.node === id && r.live?.groups.some(g => g.group === group && !g.former))
+    return this.nodes.filter(n => members.includes(n.id) || follows(n.id))
+  }
+
+  kill(who: Selector, how: {losesAll?: boolean} = {}): Promise<Ordered> {
+    // Another engine may never elect a leader again: it is not waited for longer than its contract allows.
+    const patience = this.has('internals') ? {} : {patienceMs: this.has('raft-state') ? this.patienceMs : 0}
+    if (!this.losesPower) return this.act({do: 'kill', who, ...patience})
+    return this.act({
+      do: 'kill',
+      who,
+      ...patience,
+      powerLoss: true,
+      ...(how.losesAll ? {losesAll: true} : {seed: this.#random.u32().toString(16)}),
+    })
+  }
+
+  async #dieAt(who: Selector, at: string, waitMs: number): Promise<Ordered | undefined> {
+    if (!CRASH_POINTS.some(p => p.name === at))
+      throw new ChronikError('CHRONIK_LAB', EXIT.usage, `there is no point ${at}`)
+    const untilMs = this.#book.now() + waitMs
+    // The supervisor waits by the clock on the wall; on a busy machine that is not yet the time that was given.
+    for (let leftMs = waitMs; leftMs > POLL_MS; leftMs = Math.round(untilMs - this.#book.now()))
+      try {
+        return await this.act({do: 'kill', who, at, waitMs: leftMs})
+      } catch (error) {
+        if ((error as Partial<ChronikError>).code !== 'CHRONIK_NOT_REACHED') throw error
+        await this.#observer.refresh()
+      }
+    return undefined
+  }
+
+  start(who?: Selector): Promise<Ordered> {
+    // What lies on the disks and whether they catch up is judged here: the order is done when the nodes are up.
+    return this.act({do: 'start', patienceMs: 0, ...(who ? {who} : {})})
+  }
+
+  restart(who: Selector): Promise<Ordered> {
+    return this.act({do: 'restart', who})
+  }
+
+  partition(who: Selector | readonly NodeId[][], how: CutHow = {}): Promise<Undoable> {
+    const whom = 'length' in who ? {groups: who.map(g => [...g])} : {who}
+    return this.#undoable({do: 'partition', ...whom, ...how})
+  }
+
+  link(from: NodeId, to: NodeId, shape: LinkShape): Promise<Undoable> {
+    return this.#undoable({do: 'link', from, to, shape})
+  }
+
+  async request(fault: RequestFault): Promise<ArmedFault> {
+    const armed = await this.#undoable({do: 'request', ...fault})
+    const record = this.#book.evidence.faults.findLast(f => f.event === armed.did[0].event)
+    const isDecided = (): boolean => !record || record.landed || record.healedAtMs !== undefined || this.#signal.aborted
+    return {
+      ...armed,
+      triggered: async ({withinMs}) => {
+        await given.until(isDecided, {withinMs, everyMs: POLL_MS})
+        return record?.landed === true
+      },
+    }
+  }
+
+  slowDisks(who: Selector, byMs: number): Promise<Undoable> {
+    return this.#undoable({do: 'disk', who, trouble: {syncDelayMs: byMs}})
+  }
+
+  links(): Promise<LinkView[]> {
+    return this.#client.links()
+  }
+
+  nemesis(spec: NemesisSpec): Promise<NemesisDone> {
+    return nemesis(spec, this.#seed.toString(16), {
+      nodes: this.nodes.map(n => n.id),
+      cannot: {links: this.whyNot('peers'), ...this.cannot},
+      now: this.#book.now,
+      pause: ms => after(ms, this.#signal),
+      over: () => this.#signal.aborted,
+      act: action => this.act(action),
+    })
+  }
+
+  heal(): Promise<Ordered> {
+    return this.act({do: 'heal'})
+  }
+
+  /** A fault with a name of its own: it is undone by that. */
+  async #undoable(action: Action): Promise<Undoable> {
+    const ordered = await this.act(action)
+    return {...ordered, undo: () => this.act({do: 'heal', faults: faultNames(ordered)})}
+  }
+
+  /** The supervisor selects a leader by its Raft state. Without that, the node is named here. */
+  async #withLeaderNamed(action: Action): Promise<Action> {
+    const who = 'who' in action ? action.who : undefined
+    if (!who || !('role' in who) || who.role !== 'leader') return action
+    return {...action, who: {nodes: [(await this.leader(who.group)).id]}} as Action
+  }
+
+  async act(requested: Action): Promise<Ordered> {
+    const action = this.has('raft-state') ? requested : await this.#withLeaderNamed(requested)
+    this.nodeDisks.resetHashes()
+    const before = new Map(this.#snapshot.nodes.map(n => [n.id, n.incarnation ?? n.live?.incarnation ?? '']))
+    const atMs = this.#book.now()
+    const snapshot = this.#snapshot
+    this.#book.orders(action)
+    const result = await this.#send(action).catch(async error => {
+      // What the others recovered is judged all the same.
+      if (action.do === 'start' || action.do === 'restart') await this.#observer.recordPartialStart(before, atMs)
+      throw error
+    })
+    await this.#observer.refresh()
+    const doneAtMs = this.#book.now()
+    const record = actionRecord(action, snapshot, result, {atMs, doneAtMs})
+    if (record) this.actions.push(record)
+    const nodes = result.did.filter(hadEffect).map(d => d.node)
+    this.#book.acted(action, result, {atMs, doneAtMs, before, snapshot: this.#snapshot})
+    if (action.do === 'start' || action.do === 'restart') await this.#observer.recordStarts(nodes, before, atMs)
+    if (action.do === 'start' && nodes.length === this.nodes.length) this.waits.restartedAll()
+    return {...result, atMs, doneAtMs}
+  }
+
+  /** The supervisor waits for an election after a kill, and for a restarted node. A failing run limits both. */
+  async #send(action: Action): Promise<ActionResult> {
+    if (!this.waits.hasFailed || (action.do !== 'kill' && action.do !== 'restart') || action.patienceMs === 0)
+      return this.#client.act(action)
+    const send = async (patienceMs: number): Promise<{result: ActionResult; isLate: boolean}> => {
+      const beganMs = this.#book.now()
+      const result = await this.#client.act({...action, patienceMs})
+      const tookMs = this.#book.now() - beganMs
+      const hasSlowNode = action.do === 'kill' || result.did.some(d => (d.afterMs ?? 0) >= patienceMs)
+      return {result, isLate: tookMs >= patienceMs && hasSlowNode}
+    }
+    return (await this.waits.wait(action.patienceMs ?? this.patienceMs, send, done => !done.isLate)).result
+  }
+
+  async ask(id: NodeId): Promise<NodeReading> {
+    const [reading] = await this.#observer.ask([id])
+    return reading
+  }
+
+  /** Does a working cluster deny that this topic exists, although the lab has not deleted it? */
+  async isTopicMissing(topic: string): Promise<boolean> {
+    return this.has('kafka-protocol') && this.#observer.isTopicMissing(topic)
+  }
+
+  async topics(): Promise<void> {
+    if (this.has('kafka-protocol')) await this.#observer.recordTopics(this.patienceMs)
+  }
+
+  until<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T> {
+    return this.#observer.until(fact, o)
+  }
+
+  seen<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T | undefined> {
+    return this.#observer.seen(fact, o)
+  }
+
+  async disks(): Promise<DiskReading[]> {
+    return Promise.all(this.nodes.map(n => n.disk()))
+  }
+
+  #handle(id: NodeId): NodeHandle {
+    const one: Selector = {nodes: [id]}
+    const caughtUp = (): Fact<ClusterState> => this.#catchUp.caughtUp(id)
+    const opened = (): Fact<NodeLive> => this.#catchUp.opened(id)
+    return {
+      id,
+      kill: () => this.kill(one),
+      dieAt: (point, o) => this.#dieAt(one, point, o.withinMs),
+      stop: () => this.act({do: 'stop', who: one}),
+      start: () => this.start(one),
+      resume: () => this.act({do: 'resume', who: one}),
+      pause: () => this.#undoable({do: 'pause', who: one}),
+      isolate: how => this.partition(one, how),
+      state: () => this.ask(id),
+      disk: async () => this.nodeDisks.read(id),
+      files: new DeadNodeFiles({
+        node: id,
+        dataDir: () => {
+          const view = this.nodeDisks.dead(id)
+          if (this.#snapshot.attached)
+            throw lacks(`n${id} belongs to an attached cluster: chronik does not change its files`)
+          return view.dataDir
+        },
+        may: this.isScratch,
+        patterns: contractOf(this.#snapshot).damage,
+        damaged: (what, why) => this.#book.damaged(what, id, why),
+      }),
+      logHash: () => this.nodeDisks.logHash(id),
+      // Each waiting begins with a target of its own.
+      get caughtUp() {
+        return caughtUp()
+      },
+      get opened() {
+        return opened()
+      },
+    }
+  }
+}

@@ -1,0 +1,142 @@
+import type {NodeId} from '../base/ids.ts'
+import {SeededRandom} from '../base/random.ts'
+import {KafkaCluster} from '../client/metadata.ts'
+import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
+import {contractOf} from '../engines/index.ts'
+import {type Access, clientPorts} from '../io/node/client-ports.ts'
+import {nodeClock} from '../io/node/clock.ts'
+import {given} from '../io/node/given-time.ts'
+import type {Address, Clock} from '../io/ports.ts'
+import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from '../judge/conformance.ts'
+import type {Evidence} from '../judge/evidence.ts'
+import {type Judgement, notApplicable} from '../judge/verdict.ts'
+import {readSpec} from '../supervisor/files/spec.ts'
+import {Asker} from '../workload/conformance/asker.ts'
+import {Sessions} from '../workload/conformance/sessions.ts'
+import {SCENES, type Scene, sceneNamed, visit} from '../workload/conformance/visit.ts'
+import type {Nodes} from '../workload/conformance/visited.ts'
+import type {Cluster, ConformanceClient} from './api.ts'
+import {tidyUp} from './continue-on-failure.ts'
+
+/** Of the visitor's partitions: with fewer, none could lose its leader. */
+const REPLICAS = 3
+/** The right answers are those of brokers with the defaults of these settings. */
+const ASSUMED = ['retention.ms', 'retention.bytes', 'message.max.bytes', 'min.insync.replicas'] as const
+
+/** A JVM that has just started can take seconds over a request, and sessions must outlast that. */
+const FOREIGN_TIMEOUT_FACTOR = 3
+const REPORTED_MS = 300
+
+/** Limits count the time that the machine gives. */
+export const givenClock: Clock = {
+  ...nodeClock,
+  monotonicMs: () => given.now(),
+  after: (ms, run) => ({cancel: given.after(ms, run)}),
+}
+
+export interface VisitorWorld {
+  cluster: Cluster
+  access: Access
+  addressOf(node: NodeId): Address
+  seed: number
+  evidence: Evidence
+  judged(title: string, judgement: Judgement): void
+  note(text: string): void
+}
+
+/** Runs the conformance test cases, which the simulator runs too, on a cluster of real processes. */
+export class LabVisitor implements ConformanceClient {
+  readonly testCases = SCENES.map(({name}) => name)
+  // Deprecated names in `chronik/lab`.
+  readonly scenes = this.testCases
+  readonly visit = this.run
+  readonly #world: VisitorWorld
+  /** Each visit has a topic of its own. */
+  #visits = 0
+
+  constructor(world: VisitorWorld) {
+    this.#world = world
+  }
+
+  get whyNot(): string | undefined {
+    const {cluster} = this.#world
+    const {dir, settings} = cluster.snapshot()
+    if (!cluster.has('conformance')) return cluster.whyNot('conformance')
+    if (!cluster.isScratch)
+      return 'the conformance tests leave groups and transactions behind, so they need a temporary cluster'
+    if (cluster.brokers.length < REPLICAS) return `the conformance tests need ${REPLICAS} nodes`
+    const properties = readSpec(dir)?.engineOptions?.properties
+    for (const [name, value] of Object.entries(contractOf(cluster.snapshot()).rules.conformsWith ?? {}))
+      if (properties?.[name] !== value)
+        return `the expected responses assume ${name}=${value}; declare needs: ['conformance']`
+    const other = ASSUMED.find(name => settings[name] !== DEFAULT_SETTINGS[name])
+    return other && `the expected responses assume ${other}=${DEFAULT_SETTINGS[other]}`
+  }
+
+  async run(name: string): Promise<void> {
+    const {judged, note} = this.#world
+    const title = 'every response is as expected'
+    const {whyNot} = this
+    if (whyNot !== undefined) return judged(title, notApplicable(whyNot))
+    const visits: Visit[] = []
+    do {
+      await this.#comeToRest()
+      visits.push(await this.#visitOnce(sceneNamed(name), 2 ** visits.length))
+    } while (visits.length < VISITS_MAX && visits.at(-1)?.explained !== undefined)
+    const judgement = judgeVisits(visits)
+    judged(title, judgement)
+    if (judgement.result === 'pass') note(judgement.seen)
+  }
+
+  async #comeToRest(): Promise<void> {
+    const {cluster} = this.#world
+    if (cluster.snapshot().nodes.some(({state}) => state !== 'up')) await tidyUp(cluster)
+    const within = {withinMs: 2 * cluster.patienceMs}
+    await Promise.all(cluster.nodes.map(node => cluster.until(node.caughtUp, within)))
+  }
+
+  /** `timeoutFactor`: how many times as long as in the simulator its sessions are. */
+  async #visitOnce(scene: Scene, timeoutFactor: number): Promise<Visit> {
+    const {access, addressOf, cluster, evidence, seed} = this.#world
+    const nodes = cluster.brokers.map(({id}) => id)
+    const ports = {...clientPorts(access), clock: givenClock}
+    const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
+    const foreign = !cluster.has('internals')
+    const factor = timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1)
+    const leeway = {graceMs: (factor * cluster.patienceMs) / 2, timeoutFactor: factor}
+    const sessions = new Sessions()
+    const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway, sessions, foreign})
+    const topic = `visited-${++this.#visits}`
+    const beganMs = given.now()
+    try {
+      const wrong = await visit(asker, scene, {
+        topic,
+        nodes: nodesOf(cluster),
+        keepsAcls: foreign || cluster.snapshot().settings.acls === 'kept',
+        clocksAgree: true,
+        // A visit that is repeated draws the same.
+        random: new SeededRandom(`${seed} ${scene.name}`),
+      })
+      if (wrong === undefined) return {right: asker.right, wrong, explained: undefined}
+      const {expired} = sessions
+      // A response can arrive before the node's report of the election that caused it.
+      const election = (): string | undefined => unplannedElection(evidence, topic, beganMs)
+      return {right: asker.right, wrong, explained: expired ?? (await cluster.seen(election, {withinMs: REPORTED_MS}))}
+    } finally {
+      for (const client of clients) client.close()
+    }
+  }
+}
+
+function nodesOf(cluster: Cluster): Nodes {
+  return {
+    kill: id => cluster.node(id).kill(),
+    stop: id => cluster.node(id).stop(),
+    start: id => cluster.node(id).start(),
+    restartAll: async () => {
+      await cluster.kill({role: 'all'})
+      await cluster.disks()
+      await cluster.start({role: 'all'})
+    },
+  }
+}

@@ -1,0 +1,47 @@
+// How a lab with `goesOn` gets from a step that failed to the next one.
+import {ChronikError} from '../base/errors.ts'
+import {CHECK_IDS} from '../judge/check-ids.ts'
+import type {Verdict} from '../judge/verdict.ts'
+import type {StepReport} from '../runner/host-protocol.ts'
+import type {Cluster, ClusterState} from './api.ts'
+import {majorityCrashed} from './leaders.ts'
+
+/** A wait that ran out, a node that does not start, an order for a leader that is not there. */
+const OF_THE_CLUSTER: readonly string[] = ['CHRONIK_NOT_SEEN', 'CHRONIK_NODE_FAILED', 'CHRONIK_NO_LEADER']
+
+/** Did the brokers cause this? The lab, the machine and the user may end a step, too. */
+export function isOfTheCluster(thrown: unknown): boolean {
+  return thrown instanceof ChronikError && OF_THE_CLUSTER.includes(thrown.code)
+}
+
+/**
+ * Undoes what a step that failed has left behind: its faults, and nodes that are dead. One that crashes at its start is
+ * left to the checks.
+ */
+export async function tidyUp(cluster: Cluster): Promise<void> {
+  await cluster.heal()
+  await cluster.start().catch((error: Partial<ChronikError>) => {
+    if (error.code !== 'CHRONIK_NODE_FAILED') throw error
+  })
+}
+
+/** The title of the verdict on a wait that ran out. */
+export const SEEN_IN_TIME = 'the condition is met in time'
+
+/** Has this step waited in vain, for an election or for something else? */
+export function waitedInVain(step: StepReport): boolean {
+  const isWait = (c: Verdict): boolean => c.check === CHECK_IDS['leader-elected'] || c.title === SEEN_IN_TIME
+  return step.checks.some(c => isWait(c) && c.result === 'fail')
+}
+
+/**
+ * Does a node lead the metadata group? Without Raft state: does a majority respond? Not waiting cannot cause a false
+ * positive, because a step that is left out is unknown.
+ */
+export async function hasLeader(cluster: Cluster, {waits}: {waits: boolean}): Promise<boolean> {
+  const leads = (s: ClusterState): boolean =>
+    cluster.has('raft-state') ? s.readings.some(r => s.of(r.node)?.serving) : s.readings.length >= s.snapshot.quorum
+  // Nobody starts a node that has crashed again while this waits.
+  const outcome = (s: ClusterState) => (majorityCrashed(s.snapshot) ? 'no majority' : leads(s))
+  return (await cluster.seen(outcome, {withinMs: waits ? cluster.patienceMs : 0})) === true
+}

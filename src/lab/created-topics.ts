@@ -1,0 +1,91 @@
+import {appendFileSync, readFileSync, rmSync} from 'node:fs'
+import {join} from 'node:path'
+import type {Admin} from 'kafkajs'
+import {given} from '../io/node/given-time.ts'
+import type {KafkaClients} from '../workload/clients/kafkajs.ts'
+
+/** In the folder of a cluster: the topics of verifications that the next one may take away, a name a line. */
+const FILE = 'verify-topics'
+const WITHIN_MS = 10_000
+const AGAIN_MS = 100
+
+/**
+ * The topics that a verification makes on a cluster of somebody's own, and takes away at its end. What was there before
+ * is never touched. A verification that is killed leaves its topics to the next one: those with its seed in their
+ * name, which nobody else chooses, are written down before they are created. A topic `orders` that a lab of somebody's
+ * own made stays in that case, for it may have been put to use since.
+ */
+export class MadeTopics {
+  readonly #path: string
+  readonly #clients: KafkaClients
+  readonly #before: ReadonlySet<string>
+  readonly #seeds: readonly string[]
+  readonly #made = new Set<string>()
+
+  private constructor(path: string, clients: KafkaClients, before: ReadonlySet<string>, seeds: readonly string[]) {
+    this.#path = path
+    this.#clients = clients
+    this.#before = before
+    this.#seeds = seeds
+  }
+
+  /** Takes away what earlier verifications left. `seeds`: this one's, in each form in which names have it. */
+  static async begin(clusterDir: string, clients: KafkaClients, seeds: readonly string[]): Promise<MadeTopics> {
+    const path = join(clusterDir, FILE)
+    const left = namesIn(path)
+    const before = await deleteThose(clients, name => left.has(name))
+    rmSync(path, {force: true})
+    return new MadeTopics(path, clients, new Set(before), seeds)
+  }
+
+  /** A topic is about to be created. */
+  creates(name: string): void {
+    if (this.#before.has(name) || this.#made.has(name)) return
+    this.#made.add(name)
+    if (this.#seeds.some(seed => name.endsWith(`-${seed}`) || name.includes(`-${seed}-`)))
+      appendFileSync(this.#path, `${name}\n`, {mode: 0o600})
+  }
+
+  /** Takes away what is still there of them. */
+  async remove(): Promise<void> {
+    if (this.#made.size === 0) return
+    await deleteThose(this.#clients, name => this.#made.has(name))
+    rmSync(this.#path, {force: true})
+  }
+}
+
+function namesIn(path: string): Set<string> {
+  try {
+    return new Set(readFileSync(path, 'utf8').split('\n').filter(Boolean))
+  } catch {
+    return new Set()
+  }
+}
+
+/**
+ * Deletes those of these topics that are there, and gives the names of the others. A cluster that just came back may
+ * need a moment for a leader.
+ */
+async function deleteThose(clients: KafkaClients, which: (name: string) => boolean): Promise<string[]> {
+  let why: unknown
+  const others = await given.until(
+    async () => {
+      let admin: Admin | undefined
+      try {
+        admin = await clients.admin('topics')
+        const there = await admin.listTopics()
+        const topics = there.filter(which)
+        if (topics.length > 0) await admin.deleteTopics({topics, timeout: WITHIN_MS})
+        return there.filter(name => !which(name))
+      } catch (error) {
+        why = error
+        return undefined
+      } finally {
+        if (admin) await clients.drop(admin)
+      }
+    },
+    {withinMs: WITHIN_MS, everyMs: AGAIN_MS},
+  )
+  if (!others) throw why
+  return others
+}

@@ -1,0 +1,32 @@
+import {runCheck} from '../judge/check.ts'
+import {type CheckName, HISTORY_CHECKS} from '../judge/check-ids.ts'
+import {findCheck} from '../judge/checks/index.ts'
+import type {About, Evidence, Operation} from '../judge/evidence.ts'
+import {readHistory} from '../judge/history.ts'
+import {recordCounts, recordCountsLine} from '../judge/record-counts.ts'
+import {type Verdict, worstLoss, worstOfStep} from '../judge/verdict.ts'
+import type {History} from './api.ts'
+
+/** Every check of a client history in one verdict, which is that of the worst. */
+export function historyVerdict(title: string, all: Evidence, about: About, again: string): Verdict {
+  const evidence = about.topic === undefined ? all : {...all, history: all.history.filter(o => o.topic === about.topic)}
+  // Groups are asked for only where a load has some.
+  const groups: CheckName[] = evidence.history.some(o => o.do === 'committed') ? ['group-offsets-kept'] : []
+  const parts = [...HISTORY_CHECKS, ...groups]
+    .map(findCheck)
+    .flatMap(c => (c ? [runCheck(c, evidence, about, again)] : []))
+  const result = worstOfStep(parts)
+  const worst = parts.find(p => p.result === result) as Verdict
+  return {...worst, check: 'H', title, loss: worstLoss(parts)}
+}
+
+/** A history as a lab gets it. */
+export function labHistory(
+  topic: string,
+  operations: readonly Operation[],
+  backgroundChecks: readonly CheckName[] = [],
+): History {
+  const {acknowledged, lost, readBack} = readHistory(operations)
+  const summary = recordCountsLine(recordCounts(operations))
+  return {topic, operations, acknowledged, lost, readBack, summary, backgroundChecks, crowdChecks: backgroundChecks}
+}

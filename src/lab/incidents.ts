@@ -1,0 +1,58 @@
+import {UsageError} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
+import type {SafeSetting} from '../contracts/engine.ts'
+
+/** Something that a user can change: the unsafe settings that protect this, the fsync setting, or the release. */
+export type Remedy = SafeSetting['protects'] | 'fsync' | 'release'
+
+/**
+ * The incidents of `verify durability`, mildest first. After a loss, the `remedies` are tried list by list, each in
+ * addition to those before it. They play no part in the verdict.
+ */
+export const INCIDENTS = {
+  kill: {title: 'one node is killed', remedies: [['records'], ['release']]},
+  power: {title: 'one node loses power', remedies: [['records'], ['fsync'], ['release']]},
+  disk: {title: 'one node loses its disk', remedies: [['records'], ['release']]},
+  isolate: {title: 'the leader is isolated', remedies: [['records', 'last-replica'], ['release']]},
+  'last-kill': {title: 'last replica is killed', remedies: [['records', 'last-replica'], ['release']]},
+  'last-power': {title: 'last replica loses power', remedies: [['records', 'last-replica'], ['release'], ['fsync']]},
+  'crash-power': {title: 'crashes, then a power loss', remedies: [['records', 'last-replica', 'fsync'], ['release']]},
+  'last-disk': {title: 'last replica loses its disk', remedies: [['records', 'last-replica'], ['release']]},
+  coordinator: {title: 'coordinator loses its disk', remedies: [['records', 'offsets'], ['release']]},
+  snapshot: {title: 'power loss after a snapshot', remedies: [['release'], ['records', 'fsync']]},
+  'all-power': {title: 'all nodes lose power', remedies: [['fsync'], ['release']]},
+} as const satisfies Record<string, {title: string; remedies: ReadonlyArray<readonly Remedy[]>}>
+
+export type IncidentName = keyof typeof INCIDENTS
+
+/** What a step has cost the clients: one row of the report's table of incidents. */
+export interface Impact {
+  acknowledged: number
+  /** Absent: the records could not be read back. */
+  lost?: number
+  offsetLost?: boolean
+  /** The longest time without an acknowledgement. Absent: writes did not resume. */
+  unavailableMs?: number
+}
+
+/** Changes that may prevent a loss, and what happened when the incident was run with them. */
+export interface Advice {
+  changes: string[]
+  result: 'prevented' | 'not prevented' | 'untested'
+  /** `0 of 212 lost`, or why it is untested. */
+  detail: string
+  /** The folder of that run, relative to this one. */
+  run?: string
+}
+
+/** The step titles for `--incidents kill,disk`. */
+export function incidentTitles(list: string): string[] {
+  return list.split(',').map(name => {
+    if (Object.hasOwn(INCIDENTS, name)) return INCIDENTS[name as IncidentName].title
+    throw new UsageError(`--incidents ${oneLine(name)}: choose from ${Object.keys(INCIDENTS).join(', ')}`)
+  })
+}
+
+export function incidentNamed(title: string): IncidentName | undefined {
+  return (Object.keys(INCIDENTS) as IncidentName[]).find(name => INCIDENTS[name].title === title)
+}

@@ -1,0 +1,562 @@
+import {ChronikError, EXIT} from '../base/errors.ts'
+import {type Need, type UnmetNeed, unmetNeed} from '../contracts/capabilities.ts'
+import {DAMAGE_FAULTS, type EvidenceBook, type Mark} from '../evidence/evidence-book.ts'
+import {LACKS} from '../evidence/lacking.ts'
+import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
+import {runCheck, WOULD_NEED} from '../judge/check.ts'
+import {CHECK_IDS, type CheckName} from '../judge/check-ids.ts'
+import {findCheck} from '../judge/checks/index.ts'
+import type {About, WindowRecord} from '../judge/evidence.ts'
+import {lostRecords} from '../judge/promise/assess.ts'
+import {
+  fail,
+  type Judgement,
+  NOT_OBSERVED,
+  notApplicable,
+  notOffered,
+  STALLED,
+  unknown,
+  type Verdict,
+  worstLoss,
+  worstOfStep,
+} from '../judge/verdict.ts'
+import type {HostLine, NumberedVerdict, StepReport} from '../runner/host-protocol.ts'
+import type {App, Check, Cluster, Impact, LateRequests, Load, Logs, Topics, Trial, Visitor} from './api.ts'
+import {NotSeen} from './cluster-observer.ts'
+import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './continue-on-failure.ts'
+import {historyVerdict} from './history-verdict.ts'
+import {LoadNotBegun} from './load.ts'
+import {inPlace, messageInPlace} from './source-location.ts'
+import {ClusterUnusable} from './unusable.ts'
+import {compared, notAValue, shown} from './values.ts'
+import type {WaitLimits} from './wait-limits.ts'
+
+/** The lab is over before its end: interrupted, or `--fail-fast` and something failed. */
+export class LabStopped extends ChronikError {
+  constructor(why: string) {
+    super('CHRONIK_LAB_STOPPED', EXIT.interrupted, why)
+  }
+}
+
+type OpenStep = StepReport & {
+  beganMs: number
+  /** Of the clock on the wall, as the length of the whole run. */
+  beganWallMs: number
+  mark: Mark
+  /** How many waits had run out when it began. */
+  ranOut: WaitLimits['ranOut']
+  /** Begun by a check that a lab made outside of its steps; the next step ends it. */
+  betweenSteps: boolean
+}
+
+/** What holds in every moment of a sound cluster, whatever is done to it. */
+const ALWAYS_HOLD: readonly CheckName[] = [
+  'nobody-died-alone',
+  'one-leader-a-term',
+  'term-never-falls',
+  'commit-never-falls',
+  'leader-has-committed',
+]
+/** What a restart gives back, unless somebody damaged the disks. */
+const RESTARTS_HOLD: readonly CheckName[] = ['hard-state-recovered', 'entries-recovered']
+/** What the disks of a sound cluster hold in every moment, unless somebody damaged them. */
+const DISKS_HOLD: readonly CheckName[] = [
+  'records-sound',
+  'log-without-holes',
+  'hard-state-fits-log',
+  'one-vote-a-term',
+  'logs-match',
+]
+/** Checks that fail when something has not happened yet. */
+const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
+
+/** Steps, checks, figures: what a lab says about what it did. Everything is told on at once. */
+export class TrialRun implements Trial {
+  readonly cluster: Cluster
+  readonly app: App
+  readonly load: Load
+  readonly topics: Topics
+  readonly conformance: Visitor
+  readonly logs: Logs
+  readonly lateRequests: LateRequests
+  readonly visitor: Visitor
+  readonly seed: number
+  readonly signal: AbortSignal
+  readonly times: Record<string, number> = {}
+  readonly check: Check
+  readonly judged: Judged[] = []
+  readonly #book: EvidenceBook
+  readonly #about: () => About
+  readonly #again: string
+  readonly #failFast: boolean
+  readonly #goesOn: boolean
+  readonly #limits: WaitLimits | undefined
+  /** Of a lab without steps: the name of its only one. */
+  readonly #title: string
+  readonly #beganMs: number
+  readonly #beganWallMs = performance.now()
+  readonly #say: (line: HostLine) => void
+  readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
+  readonly #steps: StepReport[] = []
+  /** Waits for acknowledged writes before this one are judged. */
+  #waits = 0
+  readonly #judgedWaits = new Set<WindowRecord>()
+  #over = false
+  readonly #only: readonly string[] | undefined
+  readonly #busy: () => string | undefined
+  #open: OpenStep | undefined
+  /** Said between steps: it belongs to the checks there, if there are any. */
+  #noted: string[] = []
+  /** What ended a step may end the lab as well, and is told once. */
+  #failure: unknown
+  /** The number of the step that `#failure` ended. */
+  #failedStep = 0
+  /** The last step that was not left out. */
+  #lastRun: StepReport | undefined
+  #tidiedAfter: StepReport | undefined
+
+  constructor(o: {
+    cluster: Cluster
+    app: App
+    load: Load
+    topics: Topics
+    logs: Logs
+    lateRequests: LateRequests
+    visitor: Visitor
+    seed: number
+    signal: AbortSignal
+    book: EvidenceBook
+    about: () => About
+    again: string
+    title: string
+    failFast: boolean
+    /** As `goesOn` of a lab. */
+    goesOn?: boolean
+    /** Told of failures, so that it can shorten the waits after them. */
+    limits?: WaitLimits
+    /** Only these steps, by title. */
+    only?: readonly string[]
+    /** Why it may be the machine's fault when something could not be seen; undefined: it is not. */
+    busy?: () => string | undefined
+    say: (line: HostLine) => void
+    stepOver?: (step: {passed: boolean}) => void
+  }) {
+    this.cluster = o.cluster
+    this.app = o.app
+    this.load = o.load
+    this.topics = o.topics
+    this.conformance = o.visitor
+    this.logs = o.logs
+    this.lateRequests = o.lateRequests
+    this.visitor = o.visitor
+    this.seed = o.seed
+    this.signal = o.signal
+    this.#book = o.book
+    this.#about = o.about
+    this.#again = o.again
+    this.#failFast = o.failFast
+    this.#goesOn = o.goesOn ?? false
+    this.#limits = o.limits
+    this.#only = o.only
+    this.#busy = o.busy ?? (() => undefined)
+    this.#title = o.title
+    this.#beganMs = o.book.now()
+    this.#say = o.say
+    this.#stepOver = o.stepOver
+    this.check = this.#checks()
+    // Labs take the trial apart: `async ({step, note}) => …`.
+    this.step = this.step.bind(this)
+    this.note = this.note.bind(this)
+    this.impact = this.impact.bind(this)
+    this.time = this.time.bind(this)
+    this.now = this.now.bind(this)
+  }
+
+  now(): number {
+    return this.#book.now()
+  }
+
+  /** How the checks made so far ended. */
+  get verdicts(): NumberedVerdict[] {
+    return [...this.#steps, ...(this.#open ? [this.#open] : [])].flatMap(s => s.checks)
+  }
+
+  step(named: Parameters<Trial['step']>[0], run: () => Promise<unknown>): Promise<void> {
+    const {title, needs = [], needsLeader = true} = typeof named === 'string' ? {title: named} : named
+    if (this.#open?.betweenSteps) this.#finish(this.#open)
+    if (!this.#open) return this.#run(title, run, needs, needsLeader)
+    const open = `"${this.#open.title}" is still running`
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `step "${title}" was started while ${open}: await each step`)
+  }
+
+  async #run(title: string, run: () => Promise<unknown>, needs: readonly Need[], needsLeader: boolean): Promise<void> {
+    this.#throwIfStopped()
+    if (this.#only && !this.#only.includes(title)) return
+    const unmet = unmetNeed(this.#about().lacks, needs)
+    if (unmet) return this.skip(title, unmet)
+    if (this.#limits?.isStalled && needsLeader) return this.#leaveOut(title, 'the step was skipped', STALLED)
+    const failed =
+      this.#goesOn && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled) ? this.#lastRun : undefined
+    if (failed && !(await this.#mayFollow(failed, needsLeader)))
+      return this.#leaveOut(title, `no leader since step ${failed.number}`, 'the step was skipped')
+    const step = this.#begin(title)
+    try {
+      await run()
+    } catch (thrown) {
+      this.failed(thrown)
+      const isLacking = thrown instanceof ChronikError && thrown.code === LACKS
+      const goesOn =
+        this.#goesOn &&
+        isOfTheCluster(thrown) &&
+        (this.#limits?.isStalled || step.checks.some(c => c.result === 'fail'))
+      if (!isLacking && !goesOn) throw thrown
+    } finally {
+      this.#judgeWaits()
+      this.#finish(step)
+      this.#lastRun = this.#steps.at(-1)
+    }
+  }
+
+  /** Gets the cluster ready for the step after one that failed. False: that step would lack its leader. */
+  async #mayFollow(failed: StepReport, needsLeader: boolean): Promise<boolean> {
+    const isFirstAfter = failed !== this.#tidiedAfter
+    this.#tidiedAfter = failed
+    if (isFirstAfter) await tidyUp(this.cluster)
+    return !needsLeader || hasLeader(this.cluster, {waits: isFirstAfter && !waitedInVain(failed)})
+  }
+
+  /** Reports a step that needs something that the cluster does not offer. */
+  skip(title: string, unmet: UnmetNeed): void {
+    const step = this.#begin(title)
+    this.#add({...this.#own(title), ...notOffered(unmet)})
+    this.#finish(step)
+  }
+
+  #leaveOut(title: string, seen: string, because: string): void {
+    const step = this.#begin(title)
+    const judgement = unknown({expected: 'a leader at the start of the step', seen, because})
+    this.#add({...this.#own(title), ...judgement, onAnyMachine: true})
+    this.#finish(step)
+  }
+
+  note(text: string): void {
+    if (this.#open) {
+      this.#open.note = this.#open.note ? `${this.#open.note}, ${text}` : text
+      return
+    }
+    this.#noted.push(text)
+    this.#say({say: 'progress', text})
+  }
+
+  impact(measured: Impact): void {
+    if (!this.#open) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'impact must be called inside a step')
+    this.#open.impact = measured
+  }
+
+  time(name: string, ms: number | undefined): void {
+    if (ms !== undefined) this.times[name] = Math.round(ms)
+  }
+
+  /**
+   * What was thrown in the lab becomes a verdict: not seen in time fails, anything else is unknown. The cause comes
+   * first: a crash, or two leaders, explains why a wait ran out.
+   */
+  failed(thrown: unknown): void {
+    if (thrown instanceof LabStopped || (thrown !== undefined && thrown === this.#failure)) return
+    this.#failure = thrown
+    this.#failedStep = this.#steps.length + 1
+    this.#judgeWaits()
+    if (!isMistakeOfLab(thrown)) this.#addFailed(this.#wasDamaged() ? ALWAYS_HOLD : [...ALWAYS_HOLD, ...RESTARTS_HOLD])
+    const seen = messageInPlace(thrown)
+    const {noMajority} = this.#book
+    const judgement =
+      thrown instanceof NotSeen
+        ? fail({expected: 'the awaited condition is met', seen, because: 'the wait timed out'})
+        : thrown instanceof LoadNotBegun && noMajority !== undefined && this.#book.wasDisturbed
+          ? fail({expected: 'the workload starts', seen: `${seen}; ${noMajority}`, because: noMajority})
+          : unknown({expected: 'the lab runs to its end', seen, because: 'the lab could not continue'})
+    this.#add({
+      check: 'E',
+      title:
+        thrown instanceof NotSeen
+          ? SEEN_IN_TIME
+          : this.#goesOn
+            ? 'the step runs to its end'
+            : 'the lab runs to its end',
+      again: this.#again,
+      ...judgement,
+      onAnyMachine: isMistakeOfLab(thrown),
+    })
+  }
+
+  /**
+   * A lab that could not go on is judged by what is there: every node is killed, and every disk is read. Not where the
+   * lab has damaged files itself, or has gone on to read the disks.
+   */
+  async judgeDisks(): Promise<void> {
+    if (this.#failure === undefined || isMistakeOfLab(this.#failure) || this.#wasDamaged()) return
+    if (this.#failure instanceof ClusterUnusable && !this.verdicts.some(v => v.result === 'fail')) return
+    if (this.#lacks('disk-reader') && this.#lacks('raft-state')) return
+    const since = this.#steps.slice(this.#failedStep).flatMap(s => s.checks)
+    if (since.some(c => c.check === CHECK_IDS['records-sound'])) return
+    await this.step({title: 'disks checked after the lab was aborted', needsLeader: false}, async () => {
+      await this.cluster.kill({role: 'all'})
+      await this.cluster.disks()
+      const wasLoaded = this.#book.evidence.history.some(o => o.do === 'send' && o.result === 'ok')
+      await this.check(...DISKS_HOLD, ...(wasLoaded ? (['acknowledged-on-quorum'] as const) : []))
+      // Another broker may be so broken that no lab gets as far as the restart of all.
+      if (this.#about().engine) await this.#judgeRestart()
+    })
+  }
+
+  async #judgeRestart(): Promise<void> {
+    const {cluster} = this
+    const orderedMs = this.now()
+    await tidyUp(cluster)
+    if (!this.#lacks('raft-state'))
+      await cluster.seen(s => s.changes.some(c => c.role === 'leader' && c.atMs > orderedMs), {
+        withinMs: cluster.patienceMs,
+      })
+    await this.check(...RESTARTS_HOLD, 'leader-elected')
+  }
+
+  #lacks(need: Need): boolean {
+    return unmetNeed(this.#about().lacks, [need]) !== undefined
+  }
+
+  #wasDamaged(): boolean {
+    return this.#book.evidence.faults.some(f => DAMAGE_FAULTS.has(f.what))
+  }
+
+  /** Makes these checks, and tells only those that fail. */
+  #addFailed(names: readonly CheckName[]): void {
+    const about = this.#about()
+    const evidence = this.#book.since(this.#open?.mark)
+    for (const check of names.map(findCheck)) {
+      if (!check || this.#open?.checks.some(c => c.check === check.id && c.result === 'fail')) continue
+      const verdict = runCheck(check, evidence, about, this.#again)
+      if (verdict.result === 'fail') this.#judged(this.#add(verdict), about)
+    }
+  }
+
+  /** The lab is over, and never waited for these of its orders: what came of them is not known. */
+  forgot(orders: readonly string[]): void {
+    if (orders.length === 0) return
+    this.#add({
+      ...this.#own('every action of the lab was awaited'),
+      ...unknown({
+        expected: 'an await for each',
+        seen: orders.join(', '),
+        because: 'its outcome is unknown: await it',
+      }),
+      onAnyMachine: true,
+    })
+  }
+
+  /** Ends what is open, for a lab that made checks outside of steps or was cut short. */
+  close(): void {
+    this.#judgeWaits()
+    this.#judgeUncheckedLoss()
+    if (this.#open) this.#finish(this.#open)
+    // A lab that was cut short may still be on its way to its next check: what it says from here on is not of this run.
+    this.#over = true
+  }
+
+  /** A run does not pass over lost records because its lab did not ask for that check. */
+  #judgeUncheckedLoss(): void {
+    const about = this.#about()
+    const evidence = this.#book.since(this.#open?.mark)
+    const loss = lostRecords(evidence, about)
+    if (!loss || this.verdicts.some(v => v.loss && (loss.permitted || !v.loss.permitted))) return
+    for (const check of ['no-lost-write', 'nothing-vanished'].flatMap(name => findCheck(name) ?? [])) {
+      const verdict = runCheck(check, evidence, about, this.#again)
+      if (verdict.loss) this.#judged(this.#add(verdict), about)
+    }
+  }
+
+  /** Would this failure need a longer wait than its step was given? */
+  #isPremature({check, result}: Verdict): boolean {
+    const [now, before] = [this.#limits?.ranOut, this.#open?.ranOut]
+    if (result !== 'fail' || !now || !before || now.shortened === before.shortened) return false
+    return check === 'L8' ? now.full === before.full : AFTER_A_WAIT.has(check)
+  }
+
+  #checks(): Check {
+    const byIds = async (...ids: string[]): Promise<Verdict[]> => {
+      const verdicts: Verdict[] = []
+      const about = this.#about()
+      const evidence = this.#book.since(this.#open?.mark)
+      for (const id of ids) {
+        const check = findCheck(id)
+        if (!check)
+          throw new ChronikError(
+            'CHRONIK_LAB',
+            EXIT.usage,
+            `unknown check ${id}; available: ${Object.keys(CHECK_IDS).join(' ')}`,
+          )
+        const verdict = runCheck(check, evidence, about, this.#again)
+        verdicts.push(this.#judged(this.#add(verdict), about))
+      }
+      return verdicts
+    }
+    return Object.assign(byIds, {
+      equal: (title: string, a: unknown, b: unknown) => {
+        this.#waitJudged(n => n === a || n === b)
+        const found = compared(a, b)
+        const because = found.because && `${found.because}${inPlace()}`
+        const isMistake = (notAValue(a) ?? notAValue(b)) !== undefined
+        return this.#add({...this.#own(title), ...found, because, onAnyMachine: isMistake})
+      },
+      that: (title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}) => {
+        const expected = shown(o?.expected ?? 'true')
+        const seen = shown(o?.seen ?? holds)
+        // As a number of its own: that it is back after 0.4 s says nothing of 0 writes.
+        this.#waitJudged(n => new RegExp(`(?<!\\w|\\d[.,])${n}(?!\\w|[.,]\\d)`).test(seen))
+        const unfit = Array.isArray(holds) ? 'was given an array: pass a boolean condition' : notAValue(holds)
+        const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? NOT_OBSERVED : ''
+        const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
+        return this.#add({...this.#own(title), result, expected, seen, because, onAnyMachine: unfit !== undefined})
+      },
+      notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
+      history: (title: string, h: Parameters<Check['history']>[1]) => {
+        const about = h.singleTopic ? {...this.#about(), topic: h.topic} : this.#about()
+        const evidence = this.#book.since(this.#open?.mark)
+        return this.#judged(this.#add(historyVerdict(title, evidence, about, this.#again)), about)
+      },
+    })
+  }
+
+  /** What was found by a check that has evidence of its own. */
+  found(title: string, judgement: Judgement): void {
+    this.#add({...this.#own(title), ...judgement})
+  }
+
+  /** A verdict of the lab's own, still without what was found. */
+  #own(title: string): Omit<Verdict, 'result' | 'expected' | 'seen' | 'because'> {
+    return {check: 'E', title, again: this.#again, nodes: [], lines: [], cites: []}
+  }
+
+  /** The lab looks itself at how many writes were acknowledged while it waited. */
+  #waitJudged(named: (acknowledged: number) => boolean): void {
+    for (const wait of this.#book.evidence.windows.slice(this.#waits))
+      if (named(wait.acknowledged)) this.#judgedWaits.add(wait)
+  }
+
+  /** A wait for writes that ended without them is not a pass: L8w judges it, or the lab itself; else it is unknown. */
+  #judgeWaits(): void {
+    const {windows} = this.#book.evidence
+    const waits = windows.slice(this.#waits)
+    this.#waits = windows.length
+    if (this.signal.aborted || this.#open?.checks.some(c => c.check === 'L8w')) return
+    for (const wait of waits) {
+      if (wait.acknowledged >= wait.wanted || this.#judgedWaits.has(wait)) continue
+      const hopeless = this.#book.whyHopeless(wait)
+      const got = `${wait.acknowledged} of ${wait.wanted} in ${Math.round(wait.toMs - wait.fromMs)} ms`
+      this.#add({
+        ...this.#own(`writes are acknowledged ${wait.what}`),
+        ...(hopeless === undefined
+          ? unknown({
+              expected: `${wait.wanted} acknowledged`,
+              seen: got,
+              because: 'load.acknowledged timed out, and the lab ignored the result',
+            })
+          : fail({expected: `${wait.wanted}`, seen: `${got} (${hopeless})`, because: hopeless})),
+      })
+    }
+  }
+
+  /** Remembers what a verdict was judged on, so that it can be judged again. */
+  #judged<T extends Verdict>(verdict: T, about: About): T {
+    const step = this.#open
+    if (step)
+      this.judged.push({
+        number: step.checks[step.checks.length - 1].number,
+        check: verdict.check,
+        from: fromOf(step.mark),
+        to: countsOfKinds(this.#book.evidence),
+        atMs: this.now(),
+        about,
+      })
+    return verdict
+  }
+
+  /** `onAnyMachine`: a busy machine is not why it is unknown. A mistake in the lab is such a case. */
+  #add({onAnyMachine = false, ...found}: Verdict & {onAnyMachine?: boolean}): Verdict {
+    if (this.#isPremature(found)) Object.assign(found, {result: 'unknown', because: STALLED})
+    if (found.result === 'fail') this.#limits?.checkFailed()
+    // Checks of chronik's own say themselves what they lacked.
+    const noMajority = found.check === 'E' || found.check === 'H' ? this.#book.noMajority : undefined
+    const why =
+      found.result === 'unknown' && !onAnyMachine && !hasOwnCause(found) ? (noMajority ?? this.#busy()) : undefined
+    const verdict = why === undefined ? found : {...found, because: `${found.because}; ${why}`}
+    if (this.#over) return verdict
+    const step = this.#open ?? this.#begin(this.#title, true)
+    const numbered: NumberedVerdict = {...verdict, number: `${step.number}.${step.checks.length + 1}`}
+    step.checks.push(numbered)
+    this.#say({say: 'verdict', step: step.number, verdict: numbered})
+    return verdict
+  }
+
+  #begin(title: string, betweenSteps = false): OpenStep {
+    const number = this.#steps.length + 1
+    const step = {
+      number,
+      title,
+      result: 'unknown' as const,
+      tookMs: 0,
+      note: betweenSteps ? this.#noted.join(', ') : '',
+      checks: [],
+      betweenSteps,
+      ranOut: {full: 0, shortened: 0, ...this.#limits?.ranOut},
+      beganMs: betweenSteps && number === 1 ? this.#beganMs : this.now(),
+      beganWallMs: betweenSteps && number === 1 ? this.#beganWallMs : performance.now(),
+      // A lab without steps: everything that was collected belongs to its one.
+      mark: betweenSteps ? emptyMark(this.#book.mark()) : this.#book.mark(),
+    }
+    this.#noted = []
+    this.#open = step
+    this.#say({say: 'step', number, title, atMs: Math.round(step.beganMs)})
+    return step
+  }
+
+  #finish(step: OpenStep): void {
+    if (this.#open !== step) return
+    this.#open = undefined
+    const {beganMs, beganWallMs, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step
+    const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
+    report.result = worstOfStep(report.checks)
+    report.loss = worstLoss(report.checks)
+    // The checks that it did not get to might have failed.
+    if (report.result === 'pass' && this.signal.aborted) report.result = 'unknown'
+    this.#steps.push(report)
+    this.#say({say: 'stepDone', step: report})
+    this.#stepOver?.({passed: report.result === 'pass'})
+  }
+
+  #throwIfStopped(): void {
+    if (this.signal.aborted || this.#over) throw new LabStopped('interrupted')
+    if (this.#failFast && this.verdicts.some(v => v.result === 'fail')) throw new LabStopped('a check failed')
+  }
+}
+
+/** It would be unknown on a quiet machine, too. */
+function hasOwnCause({because}: Verdict): boolean {
+  return because === STALLED || because.includes(WOULD_NEED)
+}
+
+/** Checks look at the faults, copies, restarts and windows of their step, and at everything else of the whole run. */
+function fromOf(mark: Mark): Judged['from'] {
+  const {disks, faults, starts, windows, metadata} = mark
+  return {disks, faults, starts, windows, metadata, topicOrders: 0, readings: 0, changes: 0, events: 0, exits: 0}
+}
+
+function emptyMark(mark: Mark): Mark {
+  for (const key of Object.keys(mark) as Array<keyof Mark>) mark[key] = 0
+  return mark
+}
+
+/** An order that chronik does not take, or a program that no machine could run: the cluster has no part in it. */
+function isMistakeOfLab(thrown: unknown): boolean {
+  if (thrown instanceof ChronikError) return thrown.code === 'CHRONIK_LAB' || thrown.code === 'CHRONIK_APP_NOT_READY'
+  return thrown instanceof TypeError || thrown instanceof ReferenceError || thrown instanceof RangeError
+}

@@ -1,0 +1,421 @@
+import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
+import type {GroupName, NodeId} from '../base/ids.ts'
+import {SeededRandom} from '../base/random.ts'
+import {lacks} from '../evidence/lacking.ts'
+import type {Operation, WindowRecord} from '../judge/evidence.ts'
+import {readHistory} from '../judge/history.ts'
+import type {LoadReport} from '../runner/host-protocol.ts'
+import {after} from '../workload/after.ts'
+import {BackgroundWorkload, type BackgroundWorld, operationTypesOf} from '../workload/background/background.ts'
+import {type BasicSpec, BasicWorkload} from '../workload/basic.ts'
+import type {LogDriver} from '../workload/clients/driver.ts'
+import {KafkaDriver} from '../workload/clients/kafka-driver.ts'
+import {OneNodeReader} from '../workload/clients/node-reader.ts'
+import {CompactionWorkload} from '../workload/compaction.ts'
+import {GroupWorkload} from '../workload/groups/group.ts'
+import type {Recorder} from '../workload/recorder.ts'
+import type {Unsupported, WorkloadFeature} from '../workload/support.ts'
+import {TransactionWorkload} from '../workload/transactions/transactions.ts'
+import {Workloads} from '../workload/workload.ts'
+import type {History, Load, LoadSpec, NodeHandle, OperationType, TransactionCall, TransactionHeld} from './api.ts'
+import type {LabClients} from './clients.ts'
+import {labHistory} from './history-verdict.ts'
+import {ClusterUnusable, whyNoWrites} from './unusable.ts'
+import type {WaitLimits} from './wait-limits.ts'
+
+/** No client of the load was served, or its topic could not be created. */
+export class LoadNotBegun extends ChronikError {
+  constructor(cause: unknown) {
+    super('CHRONIK_LOAD_NOT_BEGUN', EXIT.unknown, `the load could not begin: ${messageOf(cause)}`, {cause})
+  }
+}
+
+const DEFAULT_RATE = 600
+const DRAIN_WITHIN_MS = 8_000
+const CLOSE_WITHIN_MS = 2_000
+const STOP_WITHIN_MS = 5_000
+/** A cluster is unusable if it acknowledges no write to a partition for this long, before any fault. */
+const UNUSABLE_AFTER_MS = 5_000
+
+export interface LoadWorld {
+  history: Recorder
+  clients: LabClients
+  /** Appears in every value, so that values of two runs never meet. */
+  tag: string
+  rate: number | undefined
+  /** The cluster's replication factor for new topics. */
+  defaultReplicas: number
+  seed: number
+  /** A new leader may take so long, ms. */
+  patienceMs: number
+  now(): number
+  replicas(): number
+  /** Told before a topic is created. */
+  creates(topic: string): void
+  signal: AbortSignal
+  background: Pick<BackgroundWorld, 'topics' | 'addresses' | 'askTopics'>
+  window(w: WindowRecord): void
+  waits: WaitLimits
+  /** Has the lab injected a fault yet? */
+  wasDisturbed(): boolean
+  /** Copies the disks of the nodes as evidence. */
+  search(): void
+}
+
+/** Which producers a partition has; the first says what counts as acknowledged. */
+const PRODUCERS: Record<NonNullable<LoadSpec['acks']>, BasicSpec['producers']> = {
+  all: [
+    {acks: -1, idempotent: true},
+    {acks: -1, idempotent: false},
+  ],
+  '1': [{acks: 1, idempotent: false}],
+  '0': [{acks: 0, idempotent: false}],
+  mixed: [
+    {acks: -1, idempotent: true},
+    {acks: -1, idempotent: false},
+    {acks: 1, idempotent: false},
+    {acks: 0, idempotent: false},
+  ],
+}
+
+/** A lab's `load`: starts the workloads that the lab asks for and the broker supports, and waits for their progress. */
+export class LabLoad implements Load {
+  readonly #unsupported: Unsupported
+  readonly operationTypes: readonly OperationType[]
+  readonly whyNoBackground: string | undefined
+  readonly whyNoCrowd: string | undefined
+  /** What `start` was called with. */
+  spec: LoadSpec | undefined
+  readonly #world: LoadWorld
+  readonly #driver: LogDriver
+  readonly #workloads = new Workloads()
+  #topic = ''
+  #replicas: number | undefined
+  #stopping = false
+  #basic: BasicWorkload | undefined
+  #groups: GroupWorkload[] = []
+  #transactions: TransactionWorkload | undefined
+  #compaction: CompactionWorkload | undefined
+  #background: BackgroundWorkload | undefined
+  readonly #nodeReaders: OneNodeReader[] = []
+  readonly #waiting = new Set<() => void>()
+
+  constructor(world: LoadWorld) {
+    this.#world = world
+    this.#driver = world.clients.driver()
+    this.#unsupported = world.clients.unsupported
+    this.operationTypes = operationTypesOf(this.#unsupported)
+    this.whyNoBackground = this.#unsupported.background
+    this.whyNoCrowd = this.whyNoBackground
+  }
+
+  group(partition = 0): GroupName {
+    return `${this.#topic}/${partition}`
+  }
+
+  get replicas(): number {
+    return Math.min(this.#replicas ?? this.#world.defaultReplicas, this.#world.replicas())
+  }
+
+  get #acknowledgedOn(): readonly number[] {
+    return this.#basic?.acknowledged ?? []
+  }
+
+  async start(spec: LoadSpec = {}): Promise<void> {
+    if (this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
+    const {clients, rate, tag} = this.#world
+    this.spec = spec
+    this.#topic = spec.topic ?? `verify-${tag}`
+    this.#replicas = spec.replicas
+    this.#basic = new BasicWorkload(this.#worldWith(this.#driver), {
+      topic: this.#topic,
+      // A topic that is created automatically may have only one.
+      partitions: this.#unsupported['create-topics'] ? 1 : (spec.partitions ?? 3),
+      replicas: this.replicas,
+      rate: rate ?? spec.rate ?? DEFAULT_RATE,
+      producers: producersOf(spec, this.#unsupported),
+      secondClient: clients.platformatic,
+      tag,
+      progressed: () => this.#wake(),
+    })
+    try {
+      await Promise.all([this.#begin(this.#basic, spec), (spec.background ?? spec.crowd) && this.#beginBackground()])
+    } catch (error) {
+      throw error instanceof ChronikError && error.code !== 'CHRONIK_NO_LEADER' ? error : new LoadNotBegun(error)
+    }
+  }
+
+  async #begin(basic: BasicWorkload, spec: LoadSpec): Promise<void> {
+    const {creates, seed, tag} = this.#world
+    const {partitions, replicas, topic} = basic.spec
+    creates(topic)
+    await basic.setup()
+    if (!(this.#driver instanceof KafkaDriver)) return this.#workloads.run(basic)
+    const world = this.#worldWith(this.#driver)
+    // A group of an earlier load may have committed offsets of the same topic.
+    const prefix = basic.isNewTopic ? topic : `${topic}-${tag}`
+    this.#groups = Array.from(
+      {length: this.#unsupported.groups ? 0 : (spec.groups ?? 0)},
+      (_, n) =>
+        new GroupWorkload(`${prefix}-group-${n}`, {...world, topic, partitions, fromBeginning: basic.isNewTopic}),
+    )
+    if (spec.transactions && !this.#unsupported.transactions) {
+      const output = {topic: `${topic}-moved-${tag}`, partitions, replicas}
+      creates(output.topic)
+      this.#transactions = new TransactionWorkload({
+        ...world,
+        movers: spec.transactions,
+        openMs: spec.transactionOpenMs ?? 0,
+        input: {topic, begins: basic.begins},
+        output,
+      })
+    }
+    // The consumers of the topic are ready before its first record is written.
+    await Promise.all([...this.#groups, this.#transactions].map(w => w && this.#workloads.start(w)))
+    this.#workloads.run(basic)
+    if (spec.keys && !this.#unsupported.compaction) {
+      const table = {topic: `${topic}-table-${tag}`, keys: spec.keys, replicas}
+      creates(table.topic)
+      this.#compaction = new CompactionWorkload({...world, ...table, random: new SeededRandom(`${seed} keys`)})
+      await this.#workloads.start(this.#compaction)
+    }
+  }
+
+  async #beginBackground(): Promise<void> {
+    if (this.#unsupported.background || !(this.#driver instanceof KafkaDriver)) return
+    const world = {...this.#worldWith(this.#driver), ...this.#world.background, replicas: this.replicas}
+    this.#background = new BackgroundWorkload(world)
+    await this.#workloads.start(this.#background)
+  }
+
+  #worldWith<Driver extends LogDriver>(clients: Driver): Omit<LoadWorld, 'clients'> & LabClients & {clients: Driver} {
+    return {...this.#world, ...this.#world.clients, clients}
+  }
+
+  /** The workload that a method needs. `option` of `load.start` starts it. */
+  #needs<T>(workload: T | undefined, feature: WorkloadFeature, option: string): T {
+    if (workload) return workload
+    const why = this.#unsupported[feature]
+    if (why !== undefined) throw lacks(why)
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `this call needs load.start({${option}})`)
+  }
+
+  async after(type: OperationType, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean> {
+    const background = this.#needs(this.#background, 'background', 'background: true')
+    return this.operationTypes.includes(type) && background.after(type, run, o.withinMs)
+  }
+
+  table(): GroupName {
+    return this.#needs(this.#compaction, 'compaction', 'keys: 8').group
+  }
+
+  async coordinator(): Promise<NodeId> {
+    return this.#needs(this.#groups[0], 'groups', 'groups: 1').coordinator()
+  }
+
+  #transactional(): TransactionWorkload {
+    return this.#needs(this.#transactions, 'transactions', 'transactions: 1')
+  }
+
+  async before(
+    call: TransactionCall,
+    run: (at: TransactionHeld) => Promise<unknown>,
+    o: {withinMs: number},
+  ): Promise<boolean> {
+    return this.#transactional().before(call, run, o)
+  }
+
+  async fence(o: {withinMs: number}): Promise<string | undefined> {
+    return this.#transactional().fence(o)
+  }
+
+  async leaveOpen(): Promise<boolean> {
+    return this.#transactional().leaveOpen()
+  }
+
+  async committed(n: number, o: {withinMs: number}): Promise<number> {
+    const transactions = this.#transactional()
+    return this.#world.waits.wait(
+      o.withinMs,
+      withinMs => transactions.committed(n, {withinMs}),
+      seen => seen >= n,
+    )
+  }
+
+  async acknowledged(n: number, o: {withinMs: number; what?: string}): Promise<number> {
+    const fromMs = this.#world.now()
+    const before = [...this.#acknowledgedOn]
+    const seen = (): number => this.#acknowledgedOn.reduce((sum, have, p) => sum + have - before[p], 0)
+    const enough = (): boolean => seen() >= n && this.#acknowledgedOn.every((have, p) => have > before[p])
+    const {history, signal, waits} = this.#world
+    const limitMs = await waits.wait(o.withinMs, ms => this.#waitFor(enough, ms).then(() => ms), enough)
+    // Enough in number, and one partition without any: that is not enough.
+    const acknowledged = enough() ? seen() : Math.min(seen(), n - 1)
+    const idle = this.#acknowledgedOn.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
+    const unserved = this.#acknowledgedOn.flatMap((have, p) => (have > 0 ? [] : this.group(p)))
+    const awaitsAcks = this.#basic?.spec.producers[0]?.acks !== 0
+    const isUnserved = awaitsAcks && unserved.length > 0 && this.#world.now() - fromMs >= UNUSABLE_AFTER_MS
+    if (isUnserved && !this.#world.wasDisturbed() && !signal.aborted)
+      throw new ClusterUnusable(whyNoWrites(history.operations, unserved))
+    const window: WindowRecord = {
+      what: o.what ?? 'in the window',
+      fromMs,
+      toMs: this.#world.now(),
+      acknowledged,
+      wanted: n,
+    }
+    if (limitMs < o.withinMs) window.shortened = true
+    this.#world.window(acknowledged < seen() ? {...window, idle} : window)
+    return acknowledged
+  }
+
+  progress(): number[] {
+    return [...this.#acknowledgedOn]
+  }
+
+  burst(writes: number): void {
+    if (!this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
+    this.#basic.burst(writes)
+  }
+
+  /** Opened and asked once: what it is asked later is at the node as soon as it is sent. */
+  async readerOf(node: NodeHandle, partition = 0): Promise<OneNodeReader> {
+    const {clients, history} = this.#world
+    const name = `reader-${partition}-of-n${node.id}-${this.#nodeReaders.length}`
+    const log = {topic: this.#topic, partition}
+    const from = this.#basic?.begins[partition] ?? 0
+    const reader = new OneNodeReader(clients.nodeFetcher(node.id, name), history, {process: name, ...log}, from)
+    this.#nodeReaders.push(reader)
+    await reader.read({withinMs: 5_000})
+    return reader
+  }
+
+  async tried(n: number, o: {withinMs: number}): Promise<number> {
+    const tried = (): number => this.#basic?.tried ?? 0
+    const before = tried()
+    await this.#waitFor(() => tried() - before >= n, o.withinMs)
+    return tried() - before
+  }
+
+  stoodMs(sinceMs: number): number | undefined {
+    const first: Array<number | undefined> = this.#acknowledgedOn.map(() => undefined)
+    for (const o of this.#world.history.operations)
+      if (
+        o.do === 'send' &&
+        o.result === 'ok' &&
+        o.endedAtMs !== undefined &&
+        o.endedAtMs > sinceMs &&
+        o.topic === this.#topic
+      )
+        first[o.partition] = Math.min(first[o.partition] ?? Number.POSITIVE_INFINITY, o.endedAtMs)
+    let longest = 0
+    for (const at of first) {
+      if (at === undefined) return undefined
+      longest = Math.max(longest, at - sinceMs)
+    }
+    return longest
+  }
+
+  async stopSteady(): Promise<void> {
+    this.#stopping = true
+    this.#wake()
+    await this.#workloads.stop(this.#basic, this.#world.waits.forCleanup(STOP_WITHIN_MS))
+  }
+
+  async stop(o?: {withinMs: number}): Promise<History> {
+    const {history, patienceMs, waits} = this.#world
+    const withinMs = waits.forFinalRead(o?.withinMs ?? Math.max(DRAIN_WITHIN_MS, patienceMs))
+    const endMs = waits.forCleanup(withinMs)
+    const workloads = this.#workloads
+    await Promise.all([
+      workloads.stop(this.#basic, 0),
+      workloads.stop(this.#transactions),
+      workloads.stop(this.#compaction, endMs),
+      workloads.stop(this.#background, endMs),
+    ])
+    await this.stopSteady()
+    await Promise.all(this.#groups.map(group => workloads.stop(group)))
+    history.giveUp()
+    if (this.#basic) {
+      const read = workloads.finalRead(withinMs)
+      // A request to a stalled cluster may take longer than the whole final read is given.
+      await (waits.isStalled ? Promise.race([read, after(withinMs + endMs)]) : read)
+      const lost = readHistory(history.operations).anomalies.filter(a => a.lost?.acknowledged)
+      if (lost.some(a => history.operations[a.operations[0] - 1].acks !== 1)) this.#world.search()
+      await this.#closeAll()
+    }
+    return labHistory(this.#topic, history.operations, this.#background?.checks)
+  }
+
+  /** Ends the clients without reading back: the run is over. */
+  async abandon(): Promise<void> {
+    this.#stopping = true
+    await this.#closeAll()
+  }
+
+  report(): LoadReport | undefined {
+    if (!this.#basic) return undefined
+    const {operations} = this.#world.history
+    const reading = readHistory(operations)
+    const sends = operations.filter(o => o.do === 'send')
+    return {
+      topic: this.#topic,
+      rate: this.#basic.spec.rate,
+      ...measuredRate(sends),
+      sent: sends.length,
+      acknowledged: reading.acknowledged,
+      failed: reading.failed,
+      undecided: reading.undecided,
+      readBack: reading.readBack,
+    }
+  }
+
+  async #closeAll(): Promise<void> {
+    for (const reader of this.#nodeReaders) reader.close()
+    this.#workloads.close()
+    // A client whose node does not answer may take long to close.
+    await Promise.race([this.#driver.closeAll(), after(this.#world.waits.forCleanup(CLOSE_WITHIN_MS))])
+  }
+
+  async #waitFor(done: () => boolean, withinMs: number): Promise<void> {
+    if (done()) return
+    await new Promise<void>(resolve => {
+      const end = (): void => {
+        clearTimeout(timer)
+        this.#waiting.delete(look)
+        this.#world.signal.removeEventListener('abort', end)
+        resolve()
+      }
+      const look = (): void => {
+        if (done() || this.#stopping) end()
+      }
+      // The clock of the run may go slower than that of timers.
+      const untilMs = this.#world.now() + withinMs
+      const late = (): void => {
+        const leftMs = untilMs - this.#world.now()
+        if (leftMs <= 0) end()
+        else timer = setTimeout(late, leftMs)
+      }
+      let timer = setTimeout(late, withinMs)
+      this.#waiting.add(look)
+      this.#world.signal.addEventListener('abort', end, {once: true})
+    })
+  }
+
+  #wake(): void {
+    for (const look of [...this.#waiting]) look()
+  }
+}
+
+/** Without a choice of acks, every write gets the broker's strongest acknowledgement. */
+function producersOf(spec: LoadSpec, unsupported: Unsupported): BasicSpec['producers'] {
+  const kinds = PRODUCERS[unsupported.acks ? 'all' : (spec.acks ?? 'all')]
+    .filter(kind => kind.idempotent || !spec.idempotent)
+    .map(kind => ({...kind, idempotent: kind.idempotent && !unsupported.idempotence}))
+  return Array.from({length: spec.producers ?? 1}, () => kinds).flat()
+}
+
+function measuredRate(sends: readonly Operation[]): {sentPerSecond?: number} {
+  const ms = sends.length < 2 ? 0 : sends[sends.length - 1].invokedAtMs - sends[0].invokedAtMs
+  return ms > 0 ? {sentPerSecond: Math.round(((sends.length - 1) * 1_000) / ms)} : {}
+}

@@ -1,0 +1,171 @@
+import {join} from 'node:path'
+import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
+import type {NodeId} from '../base/ids.ts'
+import type {Need} from '../contracts/capabilities.ts'
+import type {NodeView} from '../contracts/supervisor-protocol.ts'
+import type {DiskReader} from '../engines/disk-reader.ts'
+import {ownDiskReader} from '../engines/index.ts'
+import {collectDisk} from '../evidence/collect.ts'
+import {Copies} from '../evidence/copies.ts'
+import {ownReadings} from '../evidence/engine-disk.ts'
+import type {EvidenceBook} from '../evidence/evidence-book.ts'
+import {DAMAGE_FAULTS} from '../evidence/evidence-book.ts'
+import {lacks, whyUnreadable} from '../evidence/lacking.ts'
+import {LogsBefore} from '../evidence/logs-before.ts'
+import {type DiskLogs, SharedLogs} from '../evidence/shared-log.ts'
+import type {Codecs} from '../formats/kafka/codecs.ts'
+import {recordsByLog} from '../inspect/client-records.ts'
+import {readNode} from '../inspect/node.ts'
+import {nodeFiles} from '../io/node/read-only-files.ts'
+import type {DiskReading} from '../judge/evidence.ts'
+import type {ClusterObserver} from './cluster-observer.ts'
+
+const DEAD: ReadonlySet<string> = new Set(['killed', 'stopped', 'CRASHED'])
+
+/** Copies the data directories of a cluster into the run folder, and records what they hold as evidence. */
+export class NodeDisks {
+  /** A directory of an attached node held no log that chronik can decode. */
+  hasUnknownFiles = false
+  /** The first error of the engine's own reader on a disk that no step has damaged. */
+  readerError: string | undefined
+  #ownReader: DiskReader | undefined
+  readonly #observer: ClusterObserver
+  readonly #book: EvidenceBook
+  readonly #runDir: string
+  readonly #codecs: Codecs | undefined
+  readonly #copies: Copies
+  readonly #opaqueTopics: boolean
+  readonly #whyNot: (need: Need) => string | undefined
+  #before = new LogsBefore([], false)
+  /** Until the next action: the part of the logs that is compared, and what the disks hold of it. */
+  #shared: SharedLogs | undefined
+
+  constructor(o: {
+    observer: ClusterObserver
+    book: EvidenceBook
+    runDir: string
+    codecs?: Codecs
+    opaqueTopics: boolean
+    /** Sealed segments never change, so they are linked instead of copied. */
+    linksSealed: boolean
+    whyNot(need: Need): string | undefined
+  }) {
+    this.#observer = o.observer
+    this.#book = o.book
+    this.#runDir = o.runDir
+    this.#codecs = o.codecs
+    this.#opaqueTopics = o.opaqueTopics
+    this.#whyNot = o.whyNot
+    this.#copies = new Copies(o.runDir, o)
+  }
+
+  /** Notes where the logs end now: earlier entries do not belong to this run. */
+  async markStart(): Promise<void> {
+    this.#ownReader = await ownDiskReader(this.#observer.snapshot)
+    const readings = await this.#observer.ask(this.#observer.snapshot.nodes.map(n => n.id))
+    this.#before = new LogsBefore(readings, this.#opaqueTopics)
+  }
+
+  /** Call before each action: `logHash` then compares a new range. */
+  resetHashes(): void {
+    this.#shared = undefined
+  }
+
+  /** Copies and reads the disk of a dead node. One that cannot be read gives an empty result, and no evidence. */
+  read(id: NodeId): DiskReading {
+    const view = this.dead(id)
+    if (this.#whyUnreadable(view) === undefined) return this.#copy(view, this.#book.lastLife(id))
+    return {node: id, dir: '', after: '', copiedAtMs: this.#book.now(), groups: [], records: []}
+  }
+
+  /** Copies every disk as it is now, so that a verdict can say where a lost record still is. */
+  search(): void {
+    if (this.#ownReader) return
+    for (const view of this.#observer.snapshot.nodes) {
+      if (this.#whyUnreadable(view) !== undefined) continue
+      const after = DEAD.has(view.state) ? (view.incarnation ?? '') : ''
+      this.#copy(view, after)
+    }
+  }
+
+  #whyUnreadable(view: NodeView): string | undefined {
+    // Decoding is tried again each time: one node's empty directory says nothing about the format.
+    const noReader = this.hasUnknownFiles ? undefined : this.#whyNot('disk-reader')
+    return noReader ?? whyUnreadable(this.#observer.snapshot, view)
+  }
+
+  #copyWith(read: DiskReader, {id: node, dataDir}: NodeView, after: string): DiskReading {
+    const dir = this.#copies.take(node, dataDir)
+    const undecoded = [{why: "the engine's disk reader does not decode records"}]
+    const reading: DiskReading = {node, dir, after, copiedAtMs: this.#book.now(), groups: [], records: [], undecoded}
+    const {disks, faults} = this.#book.evidence
+    const wasDamaged = faults.some(f => DAMAGE_FAULTS.has(f.what) && f.nodes.includes(node))
+    const earlier = wasDamaged ? [] : disks.findLast(d => d.node === node)?.groups
+    try {
+      reading.groups = ownReadings(read(join(this.#runDir, dir)), earlier)
+      this.#book.disk(reading)
+    } catch (error) {
+      if (!wasDamaged) this.readerError ??= `n${node}: ${messageOf(error)}`
+    }
+    return reading
+  }
+
+  #copy(view: NodeView, after: string): DiskReading {
+    if (this.#ownReader) return this.#copyWith(this.#ownReader, view, after)
+    const written = new Set(this.#opaqueTopics ? this.#book.evidence.history.map(o => o.topic) : [])
+    const reading = collectDisk({
+      node: view.id,
+      dataDir: view.dataDir,
+      runDir: this.#runDir,
+      copies: this.#copies,
+      after,
+      atMs: this.#book.now(),
+      codecs: this.#codecs,
+      above: (group, topicId) => this.#before.lastOf(group, topicId, written),
+      before: this.#book.evidence.disks.findLast(d => d.node === view.id),
+    })
+    const why = this.#whyNot('disk-records')
+    if (why !== undefined) reading.undecoded = [{why}]
+    // A running broker has logs. If none is found in its directory, that is not evidence of an empty disk.
+    if (this.#observer.snapshot.attached && reading.groups.length === 0) this.hasUnknownFiles = true
+    else this.#book.disk(reading)
+    return reading
+  }
+
+  /** Keeps what lies on the disks in the end: `nodes/nN-end`. */
+  keep(): void {
+    for (const {id, dataDir} of this.#observer.snapshot.nodes) this.#copies.take(id, dataDir, `nodes/n${id}-end`)
+  }
+
+  /** A step is over: copies that nothing rests on go. */
+  stepOver(o: {passed: boolean}): void {
+    this.#copies.stepOver(o)
+  }
+
+  dead(id: NodeId): NodeView {
+    const view = this.#observer.view(id)
+    if (DEAD.has(view.state)) return view
+    throw new ChronikError(
+      'CHRONIK_LAB',
+      EXIT.usage,
+      `n${id} is ${view.state}: kill or stop it before you use its files`,
+    )
+  }
+
+  async logHash(id: NodeId): Promise<string> {
+    if (!this.#shared) {
+      const up = this.#observer.snapshot.nodes.filter(n => n.state === 'up').map(n => n.id)
+      const lives = (await this.#observer.ask(up)).flatMap(r => r.live ?? [])
+      this.#shared = new SharedLogs(lives, node => this.#logsOf(node))
+    }
+    return this.#shared.hashOf(id)
+  }
+
+  #logsOf(id: NodeId): DiskLogs {
+    const view = this.#observer.view(id)
+    const why = this.#whyNot('disk-entries') ?? this.#whyUnreadable(view)
+    if (why !== undefined) throw lacks(why)
+    const {dataDir} = view
+    return {groups: readNode(nodeFiles, dataDir), eachRecord: recordsByLog(nodeFiles, dataDir, this.#codecs)}
+  }
+}

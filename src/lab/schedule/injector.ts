@@ -1,0 +1,212 @@
+import {messageOf} from '../../base/errors.ts'
+import type {NodeId} from '../../base/ids.ts'
+import {oneOf, SeededRandom} from '../../base/random.ts'
+import {type Action, faultNames, hadEffect} from '../../contracts/action.ts'
+import {isDown, nodesWithRole} from '../../contracts/group-view.ts'
+import type {LabContext} from '../api.ts'
+import {actionOf, isDamage, type ScheduleStep, type StepResult, type Target, targetOf} from './model.ts'
+import type {ScheduleMonitor} from './monitor.ts'
+import {type Baseline, type Fired, triggerCondition} from './triggers.ts'
+
+/** A trigger is awaited for this share of the engine's failover timeout, but no less than the minimum. */
+const TRIGGER_SHARE = 0.25
+const TRIGGER_MS_MIN = 2_000
+
+type Effect = Omit<StepResult, 'incident' | 'step'>
+
+/** Carries out the steps of one incident. */
+export class Injector {
+  /** The nodes whose files were changed. */
+  readonly damaged = new Set<NodeId>()
+  /** The nodes whose disks were copied before they were started. */
+  readonly restarted = new Set<NodeId>()
+  readonly #context: LabContext
+  readonly #monitor: ScheduleMonitor
+  readonly #number: number
+  readonly #withinMs: number
+  readonly #named = new Map<string, {nodes: NodeId[]; faults: string[]}>()
+  readonly #requests: Array<Promise<unknown>> = []
+  readonly #failedDisks = new Set<NodeId>()
+  #baseline: Baseline
+  #mayExitAgain = false
+
+  constructor(context: LabContext, monitor: ScheduleMonitor, incident: number) {
+    this.#context = context
+    this.#monitor = monitor
+    this.#number = incident
+    this.#withinMs = Math.round(Math.max(TRIGGER_MS_MIN, TRIGGER_SHARE * context.cluster.failoverTimeoutMs))
+    this.#baseline = {atMs: context.now(), snapshot: monitor.snapshot(), started: []}
+  }
+
+  async run(step: ScheduleStep, later: readonly ScheduleStep[]): Promise<Effect> {
+    this.#mayExitAgain = later.some(next => ['kill', 'stop', 'restart'].includes(next.do))
+    const {load} = this.#context
+    const {on, operation, partition} = step
+    if (on === undefined) return this.#perform(step, undefined)
+    if (on === 'acknowledged' && operation && load.operationTypes.includes(operation)) {
+      let effect: Effect | undefined
+      const perform = async (node: NodeId): Promise<void> => {
+        effect = await this.#perform(step, {node})
+      }
+      await load.after(operation, perform, {withinMs: this.#withinMs})
+      return effect ?? {...(await this.#perform(step, undefined)), timedOutMs: this.#withinMs}
+    }
+    const condition = triggerCondition({on, partition}, this.#baseline, this.#context, this.#monitor)
+    const fired = await this.#monitor.until(condition, this.#withinMs)
+    return {...(await this.#perform(step, fired)), timedOutMs: fired ? undefined : this.#withinMs}
+  }
+
+  /** Heals all faults and starts all nodes. A node that fails to start is left to the checks. */
+  async end(): Promise<void> {
+    const {cluster} = this.#context
+    // A node may exit while its disk fault is being healed.
+    await cluster.heal().catch(() => cluster.heal())
+    await this.#start(cluster.nodes.map(n => n.id)).catch((error: {code?: string}) => {
+      if (error.code !== 'CHRONIK_NODE_FAILED') throw error
+    })
+    await Promise.all(this.#requests)
+  }
+
+  async #perform(step: ScheduleStep, fired: Fired | undefined): Promise<Effect> {
+    if (step.afterMs) await this.#monitor.until(() => false, step.afterMs)
+    const who = targetOf(step)
+    const nodes = who && this.#resolve(who, step.partition, fired)
+    if (nodes?.length === 0) return {nodes, skipped: 'no node has that role'}
+    if (step.do !== 'burst')
+      this.#baseline = {...this.#baseline, atMs: this.#context.now(), snapshot: this.#monitor.snapshot()}
+    try {
+      const {faults = [], ...effect} = await this.#act(step, nodes)
+      if (step.name !== undefined) this.#named.set(step.name, {nodes: effect.nodes, faults})
+      if (isDamage(step)) for (const node of effect.nodes) this.damaged.add(node)
+      return effect
+    } catch (error) {
+      const {code} = error as {code?: string}
+      if (code === 'CHRONIK_PROTOCOL') throw new TypeError(`runSchedule: invalid step ${JSON.stringify(step)}`)
+      if (code === undefined || code === 'CHRONIK_LAB' || code.startsWith('CHRONIK_SUPERVISOR')) throw error
+      return {nodes: nodes ?? [], skipped: messageOf(error)}
+    } finally {
+      this.#monitor.recordStates()
+    }
+  }
+
+  #resolve(who: Target, partition: number | undefined, fired: Fired | undefined): NodeId[] {
+    if (typeof who === 'object') {
+      if ('nodes' in who) return who.nodes
+      const nodes = this.#named.get(who.of)?.nodes ?? []
+      return who.nth === undefined ? nodes : nodes.slice(who.nth, who.nth + 1)
+    }
+    const view = this.#monitor.view(partition)
+    if (who === 'observed') return fired?.node ? [fired.node] : nodesWithRole('leader', view)
+    if (who !== 'all') return nodesWithRole(who, view)
+    return [...new Set([...nodesWithRole('replicas', view), ...this.#context.cluster.nodes.map(n => n.id)])]
+  }
+
+  async #act(step: ScheduleStep, nodes: NodeId[] | undefined): Promise<Effect & {faults?: string[]}> {
+    const {cluster} = this.#context
+    switch (step.do) {
+      case 'wait':
+        return {nodes: []}
+      case 'burst':
+        this.#burst(step.writes, step.topics ?? 0)
+        return {nodes: []}
+      case 'start':
+        return {nodes: await this.#start(nodes ?? cluster.nodes.map(n => n.id))}
+      case 'undo': {
+        const fault = this.#named.get(step.step)
+        if (!fault) return {nodes: [], skipped: 'that step was skipped'}
+        const faults = fault.faults.filter(name => cluster.snapshot().faults?.some(f => f.name === name))
+        await (faults.length > 0 ? cluster.act({do: 'heal', faults}) : this.#start(fault.nodes))
+        return {nodes: fault.nodes}
+      }
+      case 'wipe':
+      case 'corrupt':
+        return this.#damage(step.do, nodes ?? [])
+      default: {
+        const action = {...actionOf(step), ...(nodes && {who: {nodes}})} as Action
+        await this.#reboot()
+        return action.do === 'disk' && action.trouble.eio ? this.#failDisks(action, nodes ?? []) : this.#inject(action)
+      }
+    }
+  }
+
+  async #inject(action: Action): Promise<Effect & {faults: string[]}> {
+    // The next step's trigger decides whether an election is awaited.
+    const result = await this.#context.cluster.act(
+      action.do === 'kill' ? {patienceMs: 0, ...(action.at && {waitMs: this.#withinMs}), ...action} : action,
+    )
+    const nodes = [...new Set(result.did.map(d => d.node))]
+    const isVoid = nodes.length > 0 && !result.did.some(hadEffect) && !(action.do === 'kill' && action.powerLoss)
+    return {nodes, faults: faultNames(result), ...(isVoid && {skipped: result.did[0].effect})}
+  }
+
+  /** Waits for the nodes to exit, which is expected only while the fault lasts. They may do so before responding. */
+  async #failDisks(action: Action, nodes: NodeId[]): Promise<Effect> {
+    for (const node of nodes) this.#failedDisks.add(node)
+    const injecting = this.#inject(action)
+    await injecting.catch(() => undefined)
+    const exited = await this.#monitor.until(() => this.#down(nodes).length === nodes.length, this.#withinMs)
+    return exited ? {nodes} : injecting
+  }
+
+  /**
+   * After a failed fsync, the page cache may hold data that never reaches the disk. The broker requires a restart of
+   * the machine then (docs/formats.md), which a power loss stands for.
+   */
+  async #reboot(): Promise<void> {
+    const {cluster} = this.#context
+    const nodes = this.#down([...this.#failedDisks])
+    if (nodes.length === 0 || cluster.snapshot().disk !== 'lossy') return
+    for (const node of nodes) this.#failedDisks.delete(node)
+    await cluster.act({do: 'kill', who: {nodes}, powerLoss: true, losesAll: true, patienceMs: 0})
+  }
+
+  #down(nodes: readonly NodeId[]): NodeId[] {
+    const views = this.#context.cluster.snapshot().nodes
+    return nodes.filter(id => views.some(n => n.id === id && isDown(n)))
+  }
+
+  async #start(wanted: readonly NodeId[]): Promise<NodeId[]> {
+    const {cluster} = this.#context
+    const nodes = this.#down(wanted)
+    if (nodes.length === 0) return nodes
+    await this.#reboot()
+    // A process that exits during its recovery reports nothing to compare the copy with.
+    for (const id of this.#mayExitAgain ? [] : nodes) {
+      await cluster.node(id).disk()
+      this.restarted.add(id)
+    }
+    this.#baseline = {...this.#baseline, started: nodes}
+    await cluster.start({nodes})
+    return nodes
+  }
+
+  #burst(writes: number, count: number): void {
+    const {cluster, load, seed, topics} = this.#context
+    load.burst(writes)
+    const brokers = nodesWithRole('replicas', this.#monitor.view(0))
+    if (brokers.length === 0 || !cluster.has('kafka-protocol') || !cluster.has('create-topics')) return
+    for (let n = 0; n < count; n++) {
+      const name = `burst-${this.#number}-${this.#requests.length}-${seed.toString(36)}`
+      const request = topics.create(name, cluster.node(brokers[n % brokers.length]))
+      // `end` reports the error.
+      request.catch(() => undefined)
+      this.#requests.push(request)
+    }
+  }
+
+  async #damage(how: 'wipe' | 'corrupt', nodes: NodeId[]): Promise<Effect> {
+    const {cluster, seed} = this.#context
+    const random = new SeededRandom(seed)
+    await cluster.act({do: 'kill', who: {nodes}, patienceMs: 0})
+    for (const {files} of nodes.map(id => cluster.node(id))) {
+      if (how === 'wipe') {
+        await files.wipe()
+        continue
+      }
+      const target = oneOf(random, files.damageable())
+      if (!target) return {nodes, skipped: 'the node has no file to damage'}
+      await files.flip(target.file, random.below(target.bytes))
+    }
+    return {nodes}
+  }
+}

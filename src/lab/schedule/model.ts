@@ -1,0 +1,108 @@
+// A schedule is plain data: the actions of the command line and of `nemesis`, with roles as targets and observed
+// events as triggers.
+import type {NodeId} from '../../base/ids.ts'
+import type {Action} from '../../contracts/action.ts'
+import type {LoadSpec, OperationType} from '../api.ts'
+
+export const ROLES = ['leader', 'follower', 'followers', 'stalest', 'majority', 'replicas', 'all', 'observed'] as const
+
+/**
+ * A role in the step's partition, or in the metadata group. Except for `all` and `observed` (the node on which the
+ * trigger fired), it selects only replicas that are not down, paused or isolated.
+ */
+export type Role = (typeof ROLES)[number]
+
+/** A role, node ids, or the nodes of an earlier step. `nth` picks one of those, from 0; a leader comes first. */
+export type Target = Role | {nodes: NodeId[]} | {of: string; nth?: number}
+
+export const TRIGGERS = [
+  'writes',
+  'acknowledged',
+  'election',
+  'leader-changed',
+  'isr-changed',
+  'snapshot',
+  'recovering',
+  'caught-up',
+] as const
+
+/** An event since the previous step. If it does not occur in time, the step runs anyway. */
+export type Trigger = (typeof TRIGGERS)[number]
+
+type Targeted<A> = A extends unknown ? ('who' extends keyof A ? Omit<A, 'who'> & {who?: Target} : A) : never
+
+export type StepAction =
+  | Targeted<Action>
+  /** Ends the fault of the step with this name, and starts those of its nodes that are down. */
+  | {do: 'undo'; step: string}
+  /** Every producer sends `writes` records without pausing, while `topics` topics are created concurrently. */
+  | {do: 'burst'; writes: number; topics?: number}
+  /** Kills the node, then deletes its files or flips a bit in one of them. */
+  | {do: 'wipe' | 'corrupt'; who: Target}
+  | {do: 'wait'}
+
+export interface StepOptions {
+  /** Later steps of the incident refer to it by this name. */
+  name?: string
+  /** The partition of the workload's topic that roles and triggers refer to. Default: the metadata group. */
+  partition?: number
+  on?: Trigger
+  /** With `on: 'acknowledged'`: an operation of the background workload, instead of a write. */
+  operation?: OperationType
+  /** A delay after the trigger, or after the previous step. */
+  afterMs?: number
+}
+
+export type ScheduleStep = StepAction & StepOptions
+
+/** Steps whose faults overlap. After the last one, all faults are healed and the cluster must recover. */
+export type Incident = readonly ScheduleStep[]
+
+export interface Schedule {
+  load?: LoadSpec
+  incidents: readonly Incident[]
+}
+
+/** What became of a step. Incidents and steps are counted from 0. */
+export interface StepResult {
+  incident: number
+  step: number
+  nodes: NodeId[]
+  /** Why it had no effect. */
+  skipped?: string
+  /** Its trigger did not fire within this time. */
+  timedOutMs?: number
+}
+
+export interface ScheduleListener {
+  step?(result: StepResult): void
+  /** Called once for each abstract state that the run reaches. */
+  state?(state: string): void
+}
+
+const NOT_FAULTS: ReadonlySet<string> = new Set(['undo', 'start', 'resume', 'heal', 'repair', 'mark', 'burst', 'wait'])
+
+export function isFault(step: Pick<ScheduleStep, 'do'>): boolean {
+  return !NOT_FAULTS.has(step.do)
+}
+
+/** Does the step change or discard a node's files? */
+export function isDamage(step: ScheduleStep): boolean {
+  return ['wipe', 'corrupt', 'damage', 'replace', 'repair'].includes(step.do)
+}
+
+export function targetOf(step: ScheduleStep): Target | undefined {
+  return 'who' in step ? step.who : undefined
+}
+
+/** The name of the earlier step that this one refers to. */
+export function referenceOf(step: ScheduleStep): string | undefined {
+  if (step.do === 'undo') return step.step
+  const who = targetOf(step)
+  return typeof who === 'object' && 'of' in who ? who.of : undefined
+}
+
+export function actionOf(step: ScheduleStep): StepAction {
+  const {name: _name, partition: _partition, on: _on, operation: _operation, afterMs: _afterMs, ...action} = step
+  return action
+}

@@ -1,0 +1,80 @@
+import {setTimeout as sleep} from 'node:timers/promises'
+import type {GroupName} from '../../base/ids.ts'
+import {abstractState, type GroupView, groupView} from '../../contracts/group-view.ts'
+import type {ClusterSnapshot, ClusterState, LabContext} from '../api.ts'
+
+const QUERY_EVERY_MS = 200
+const POLL_MS = 10
+
+/** Queries the nodes in the background, so that a node that does not respond delays no trigger. */
+export class ScheduleMonitor {
+  /** The result of the last query. Its `changes` are always current. */
+  latest: ClusterState | undefined
+  readonly #context: LabContext
+  readonly #onState: (state: string) => void
+  readonly #states = new Set<string>()
+  readonly #querying: Promise<void>
+  #isStopped = false
+
+  constructor(context: LabContext, onState: (state: string) => void) {
+    this.#context = context
+    this.#onState = onState
+    this.#querying = this.#query()
+    // `stop` reports the error.
+    this.#querying.catch(() => undefined)
+  }
+
+  async #query(): Promise<void> {
+    const {cluster, signal} = this.#context
+    while (!this.#isStopped && !signal.aborted) {
+      this.latest = await cluster.seen(state => state, {withinMs: 0})
+      this.recordStates()
+      await sleep(QUERY_EVERY_MS)
+    }
+  }
+
+  stop(): Promise<void> {
+    this.#isStopped = true
+    return this.#querying
+  }
+
+  recordStates(): void {
+    const snapshot = this.snapshot()
+    for (const partition of [undefined, ...this.#context.load.progress().keys()]) {
+      const kind = partition === undefined ? 'metadata' : 'partition'
+      const state = `${kind}: ${abstractState(groupView(snapshot, this.group(partition)))}`
+      if (!this.#states.has(state)) this.#onState(state)
+      this.#states.add(state)
+    }
+  }
+
+  /** The supervisor's snapshot, with the responses that are newer. */
+  snapshot(): ClusterSnapshot {
+    const snapshot = this.#context.cluster.snapshot()
+    const nodes = snapshot.nodes.map(node => {
+      const reading = this.latest?.readings.find(r => r.node === node.id)
+      return reading && reading.wallMs > (node.asOfWallMs ?? 0) ? {...node, live: reading.live} : node
+    })
+    return {...snapshot, nodes}
+  }
+
+  group(partition: number | undefined): GroupName {
+    const {cluster, load} = this.#context
+    // A broker that creates topics automatically may have fewer partitions than were requested.
+    return partition === undefined ? cluster.snapshot().group : load.group(partition % load.progress().length)
+  }
+
+  view(partition: number | undefined): GroupView {
+    return groupView(this.snapshot(), this.group(partition))
+  }
+
+  /** Returns undefined on timeout. */
+  async until<T>(condition: () => T | undefined | false, withinMs: number): Promise<T | undefined> {
+    const {now, signal} = this.#context
+    for (const untilMs = now() + withinMs; ; await sleep(POLL_MS, undefined, {signal})) {
+      const found = condition()
+      if (found !== undefined && found !== false) return found
+      if (now() >= untilMs) return undefined
+    }
+  }
+}

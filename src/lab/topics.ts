@@ -1,0 +1,305 @@
+import {utf8} from '../base/bytes.ts'
+import type {NodeId} from '../base/ids.ts'
+import {addPartitions, createTopic, deleteRecords, deleteTopic, surelyNotDone} from '../client/admin.ts'
+import {KafkaCluster} from '../client/metadata.ts'
+import {Producer} from '../client/producer.ts'
+import {lacks} from '../evidence/lacking.ts'
+import {clientPorts} from '../io/node/client-ports.ts'
+import {nodeClock} from '../io/node/clock.ts'
+import type {Address, Clock} from '../io/ports.ts'
+import type {TopicOrder} from '../judge/evidence.ts'
+import {after} from '../workload/after.ts'
+import {Appender} from '../workload/appender.ts'
+import {type DrainWorld, drain} from '../workload/drain.ts'
+import {Recorder} from '../workload/recorder.ts'
+import {RecordingClient} from '../workload/recording-client.ts'
+import {SteadyWriter} from '../workload/steady-writer.ts'
+import type {WorkloadFeature} from '../workload/support.ts'
+import type {History, NodeHandle, Topics, Writer} from './api.ts'
+import type {LabClients} from './clients.ts'
+import {labHistory} from './history-verdict.ts'
+
+const ANSWER_WITHIN_MS = 5_000
+const RETRY_MS = 20
+const WRITER_RATE = 100
+const RECORDS = 100
+const RECORD_BYTES = 1_024
+const BATCH_VALUE_BYTES = 100
+
+/** The node that is given an order. */
+type Through = Pick<NodeHandle, 'id'>
+
+/**
+ * Orders about topics, each sent to the node that is named and to no other: kafkajs would look for the controller by
+ * itself.
+ */
+export class LabTopics implements Topics {
+  readonly #clients: LabClients
+  /** Those that may be asked now. */
+  readonly nodes: () => NodeId[]
+  readonly #addressOf: (node: NodeId) => Address
+  readonly #replicas: () => number
+  readonly #now: () => number
+  readonly #creates: (topic: string) => void
+  readonly #keep: (order: TopicOrder) => void
+  readonly #reading: DrainWorld
+  /** By topic: the offset of the first tracked record. */
+  readonly #trackedFrom = new Map<string, number>()
+  readonly #askedToRemove = new Set<string>()
+  readonly #writing: {acks?: 'all' | '1'; rate?: number; brokers(): Address[]}
+  readonly #writers: Writer[] = []
+  #values = 0
+  // Deprecated names in `chronik/lab`.
+  readonly enlarge = this.addPartitions
+  readonly shorten = this.writeAndTrim
+  readonly toldBy = this.listedBy
+
+  constructor(o: {
+    clients: LabClients
+    /** Those that may be asked. */
+    nodes(): NodeId[]
+    replicas(): number
+    now(): number
+    /** Told before a topic is created. */
+    creates(topic: string): void
+    keep(order: TopicOrder): void
+    history: Recorder
+    signal: AbortSignal
+    /** All of them, up or not. */
+    brokers(): Address[]
+    acks?: 'all' | '1'
+    rate?: number
+  }) {
+    this.#writing = o
+    this.#clients = o.clients
+    this.nodes = o.nodes
+    this.#addressOf = o.clients.addressOf
+    this.#replicas = o.replicas
+    this.#now = o.now
+    this.#creates = o.creates
+    this.#keep = o.keep
+    this.#reading = {...o, ...o.clients, clients: o.clients.driver()}
+  }
+
+  get replicas(): number {
+    return this.#replicas()
+  }
+
+  create(
+    name: string,
+    through: Through,
+    o: {partitions?: number; replicas?: number; configs?: Record<string, string>; on?: NodeHandle} = {},
+  ): Promise<boolean> {
+    const partitions = o.partitions ?? 1
+    const count = o.replicas ?? this.#replicas()
+    const replicas = o.on && this.#replicasWith(o.on.id, count)
+    this.#creates(name)
+    const {'create-topics': noCreate, 'kafka-protocol': noKafka} = this.#clients.unsupported
+    // A log client takes no settings, so none are recorded: they would change what an acknowledgement promises.
+    if (noKafka ?? noCreate)
+      return this.#order('create', name, noCreate ? 1 : partitions, through, async () => {
+        await this.#reading.clients.createTopic(name, partitions, count)
+        return 0
+      })
+    return this.#order(
+      'create',
+      name,
+      partitions,
+      through,
+      cluster =>
+        createTopic(
+          cluster,
+          {topic: name, partitions, replicationFactor: count, replicas, configs: o.configs},
+          ANSWER_WITHIN_MS,
+        ),
+      o.configs,
+    )
+  }
+
+  /** This node and the next ones that are up. Undefined when the brokers have no choice anyway. */
+  #replicasWith(node: NodeId, count: number): NodeId[] | undefined {
+    const up = this.nodes()
+    const inTurn = [node, ...up.filter(n => n > node), ...up.filter(n => n < node)]
+    return inTurn.length > count ? inTurn.slice(0, count).sort((a, b) => a - b) : undefined
+  }
+
+  async addPartitions(name: string, through: Through, partitions: number): Promise<boolean> {
+    this.#require('create-partitions')
+    return this.#order('enlarge', name, partitions, through, cluster =>
+      addPartitions(cluster, {topic: name, count: partitions}, ANSWER_WITHIN_MS),
+    )
+  }
+
+  async remove(name: string, through: Through): Promise<boolean> {
+    this.#require('delete-topics')
+    this.#askedToRemove.add(name)
+    return this.#order('delete', name, 0, through, cluster => deleteTopic(cluster, name, ANSWER_WITHIN_MS))
+  }
+
+  wasAskedToRemove(name: string): boolean {
+    return this.#askedToRemove.has(name)
+  }
+
+  async writeAndTrim(name: string, o: {records?: number} = {}): Promise<boolean> {
+    this.#require('delete-records')
+    const cluster = this.#cluster(this.nodes().map(this.#addressOf))
+    try {
+      const producer = this.#producer(cluster, ANSWER_WITHIN_MS)
+      for (let n = 0; n < (o.records ?? RECORDS); n++)
+        if ((await producer.send(name, 0, `${n} `.padEnd(RECORD_BYTES, '.'))).result !== 'ok') return false
+      return 'logStart' in (await deleteRecords(cluster, {topic: name, partition: 0, withinMs: ANSWER_WITHIN_MS}, -1))
+    } catch {
+      return false
+    } finally {
+      cluster.close()
+    }
+  }
+
+  async write(name: string, {records, tracked, withinMs}: Parameters<Topics['write']>[1]): Promise<number | undefined> {
+    if (this.#clients.unsupported.idempotence) return this.#writeSingly(name, {records, tracked, withinMs})
+    // As long as that takes of the time that the machine gives.
+    const clock: Clock = {...nodeClock, monotonicMs: this.#now}
+    const cluster = this.#cluster(this.nodes().map(this.#addressOf), clock)
+    const value = utf8('.'.repeat(BATCH_VALUE_BYTES))
+    try {
+      const producer = this.#producer(cluster, withinMs)
+      const client = new RecordingClient(cluster, this.#reading.history, ANSWER_WITHIN_MS)
+      const at = {process: `writer-of-${name}`, topic: name, partition: 0}
+      let first: number | undefined
+      for (let left = records; left > 0; left -= RECORDS) {
+        const count = Math.min(left, RECORDS)
+        const sent = await (tracked
+          ? client.send(
+              at,
+              producer,
+              Array.from({length: count}, () => this.#nextValue(name)),
+            )
+          : producer.sendAll(name, 0, Array(count).fill({value})))
+        if (sent.result !== 'ok') return undefined
+        first ??= sent.offset
+        if (tracked) this.#track(name, sent.offset)
+      }
+      return first
+    } finally {
+      cluster.close()
+    }
+  }
+
+  /** Without idempotence a write cannot be retried, so a record that is not acknowledged is followed by a new one. */
+  async #writeSingly(topic: string, o: Parameters<Topics['write']>[1]): Promise<number | undefined> {
+    const {clients, history, signal} = this.#reading
+    const spec = {name: `writer-of-${topic}`, kind: 'plain', topic, partition: 0, acks: -1} as const
+    const appender = new Appender(clients, o.tracked ? history : new Recorder(this.#now), spec)
+    let first: number | undefined
+    let left = o.records
+    for (let untilMs = this.#now() + o.withinMs; left > 0 && this.#now() < untilMs && !signal.aborted; ) {
+      const offset = (await appender.append(this.#nextValue(topic)))?.offset
+      if (offset === undefined) {
+        await after(RETRY_MS)
+        continue
+      }
+      first ??= offset
+      if (o.tracked) this.#track(topic, offset)
+      // As with batches, the time limit applies to each hundred records.
+      if (--left % RECORDS === 0) untilMs = this.#now() + o.withinMs
+    }
+    await appender.close()
+    return left === 0 ? first : undefined
+  }
+
+  writer(topic: string): Writer {
+    const {acks, brokers, rate = WRITER_RATE} = this.#writing
+    const {access, unsupported} = this.#clients
+    const noKafka = unsupported['kafka-protocol']
+    if (acks === '1' && noKafka) throw lacks(`--acks 1 needs Kafka's protocol`)
+    const writer = new SteadyWriter(this.#reading, {
+      topic,
+      acks: acks === '1' ? 1 : -1,
+      rate,
+      kafka: noKafka ? undefined : new KafkaCluster(clientPorts(access), brokers, 'chronik-verify', {asksAll: true}),
+      nextValue: () => this.#nextValue(topic),
+      onAcknowledged: offset => this.#track(topic, offset),
+    })
+    this.#writers.push(writer)
+    return writer
+  }
+
+  /** Stops the writers that the lab has left running. */
+  async close(): Promise<void> {
+    await Promise.all(this.#writers.map(writer => writer.stop()))
+  }
+
+  #nextValue(topic: string): string {
+    return `${topic}.${this.#values++}`
+  }
+
+  #track(topic: string, offset: number): void {
+    this.#trackedFrom.set(topic, Math.min(offset, this.#trackedFrom.get(topic) ?? Infinity))
+  }
+
+  async readBack(topic: string, {withinMs}: {withinMs: number}): Promise<History> {
+    const {history} = this.#reading
+    const clients = this.#clients.driver()
+    const from = this.#trackedFrom.get(topic)
+    if (from !== undefined) await drain({...this.#reading, clients}, {topic, partition: 0, from}, {withinMs})
+    await clients.closeAll()
+    return {
+      ...labHistory(
+        topic,
+        history.operations.filter(o => o.topic === topic),
+      ),
+      singleTopic: true,
+    }
+  }
+
+  async listedBy(node: NodeHandle, name: string): Promise<boolean | undefined> {
+    this.#require('kafka-protocol')
+    const cluster = this.#cluster([this.#addressOf(node.id)])
+    try {
+      return (await cluster.refresh([name], ANSWER_WITHIN_MS)).length > 0
+    } catch {
+      return undefined
+    } finally {
+      cluster.close()
+    }
+  }
+
+  #require(feature: WorkloadFeature): void {
+    const why = this.#clients.unsupported[feature]
+    if (why !== undefined) throw lacks(why)
+  }
+
+  #producer(cluster: KafkaCluster, deliveryMs: number): Producer {
+    const idempotent = !this.#clients.unsupported.idempotence
+    return new Producer(cluster, {acks: -1, idempotent, requestMs: ANSWER_WITHIN_MS, deliveryMs})
+  }
+
+  #cluster(addresses: readonly Address[], clock = nodeClock): KafkaCluster {
+    return new KafkaCluster({...clientPorts(this.#clients.access), clock}, addresses, 'chronik-verify')
+  }
+
+  async #order(
+    what: TopicOrder['do'],
+    name: string,
+    partitions: number,
+    through: Through,
+    ask: (cluster: KafkaCluster) => Promise<number>,
+    configs?: Record<string, string>,
+  ): Promise<boolean> {
+    const atMs = this.#now()
+    const cluster = this.#cluster([this.#addressOf(through.id)])
+    const kept = {do: what, name, partitions, configs, through: through.id, atMs}
+    this.#keep({...kept, endedAtMs: atMs, result: 'open'})
+    try {
+      const code = await ask(cluster)
+      const result = code === 0 ? 'ok' : surelyNotDone(what, code) ? 'fail' : 'info'
+      this.#keep({...kept, endedAtMs: this.#now(), result, ...(code === 0 ? {} : {error: `error ${code}`})})
+      return result === 'ok'
+    } catch (error) {
+      this.#keep({...kept, endedAtMs: this.#now(), result: 'info', error: (error as Error).message})
+      return false
+    } finally {
+      cluster.close()
+    }
+  }
+}

@@ -1,0 +1,28 @@
+import {formatCount} from '../base/units.ts'
+import {outcomeOf} from '../judge/verdict.ts'
+import type {Impact} from '../lab/incidents.ts'
+import type {StepReport} from '../runner/host-protocol.ts'
+import {seconds, WORD} from './text.ts'
+
+export const INCIDENT_COLUMNS = ['incident', 'result', 'records lost', 'unavailable', 'prevented by']
+
+/** One row for each step that measured its impact. */
+export function incidentRows(steps: readonly StepReport[]): string[][] {
+  return steps.flatMap(step => {
+    const {impact, title} = step
+    if (!impact) return []
+    const unavailable = impact.unavailableMs === undefined ? 'to the end' : seconds(impact.unavailableMs)
+    return [[title, WORD[outcomeOf(step)], lossWords(impact), unavailable, adviceWords(step)]]
+  })
+}
+
+export function lossWords({acknowledged, lost, offsetLost}: Impact): string {
+  return `${lost === undefined ? '?' : formatCount(lost)} of ${formatCount(acknowledged)}${offsetLost ? ', 1 offset' : ''}`
+}
+
+function adviceWords({advice, loss, result}: StepReport): string {
+  if (!advice) return loss || result === 'fail' ? 'no known setting' : ''
+  const changes = advice.changes.join(', ')
+  if (advice.result === 'not prevented') return `no known setting (rerun with ${changes}: ${advice.detail})`
+  return `${changes} (${advice.result === 'untested' ? 'untested' : 'rerun'}: ${advice.detail})`
+}

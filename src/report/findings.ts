@@ -1,0 +1,50 @@
+// Groups the verdicts of a run into distinct findings, for the terminal. The report keeps every verdict.
+
+import {WOULD_NEED} from '../judge/check.ts'
+import {NOT_OBSERVED} from '../judge/verdict.ts'
+import type {NumberedVerdict} from '../runner/host-protocol.ts'
+
+/** Verdicts that say the same, in the order of the run. */
+export type Finding = [NumberedVerdict, ...NumberedVerdict[]]
+
+/** Checks that fail when acknowledged or committed data is gone, although they count no lost records. */
+const DATA_IS_GONE: ReadonlySet<string> = new Set(['D7', 'D7o', 'D9', 'H1', 'H11', 'H12'])
+
+/** The distinct failures: data loss first, then in the order of the run. */
+export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
+  // A lab may use one title for different things, so its own checks differ by what was seen, numbers aside.
+  const keyOf = ({check, loss, seen, title}: NumberedVerdict): string =>
+    loss?.summary ?? (check === 'E' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
+  const rank = ([{check, loss}]: Finding): number => (loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2)
+  const failed = verdicts.filter(v => v.result === 'fail')
+  return grouped(failed, keyOf).sort((a, b) => rank(a) - rank(b))
+}
+
+/** The unknown verdicts, by their cause. */
+export function unknownsIn(verdicts: readonly NumberedVerdict[]): Finding[] {
+  const unknown = verdicts.filter(v => v.result === 'unknown')
+  // A lab's own check has a general reason, and its cause in what was seen.
+  return grouped(unknown, v => (v.because.startsWith(NOT_OBSERVED) ? `${v.title} ${v.seen}` : causeOf(v)))
+}
+
+/** The checks that need something that the cluster lacks, by reason. A skipped step gives its reason itself. */
+export function notOfferedIn(verdicts: readonly NumberedVerdict[]): Finding[] {
+  const checks = verdicts.filter(v => v.lacks && v.check !== 'E')
+  return grouped(checks, v => v.because)
+}
+
+/** What is missing, or else the reason without what was added about the machine. */
+export function causeOf({because}: NumberedVerdict): string {
+  const need = because.indexOf(WOULD_NEED)
+  return need < 0 ? because.split('; ')[0] : because.slice(need)
+}
+
+function grouped(verdicts: readonly NumberedVerdict[], keyOf: (v: NumberedVerdict) => string): Finding[] {
+  const groups = new Map<string, Finding>()
+  for (const v of verdicts) {
+    const group = groups.get(keyOf(v))
+    if (group) group.push(v)
+    else groups.set(keyOf(v), [v])
+  }
+  return [...groups.values()]
+}

@@ -1,0 +1,96 @@
+import {existsSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import type {AppEvidence} from '../../judge/app/evidence.ts'
+import {cut} from '../text.ts'
+import type {TimelineData} from './data.ts'
+
+const APP_FILE = 'app.json'
+const POINTS_MAX = 4_000
+const BINS = 240
+
+/** What a program on trial did, for the timeline; nothing where there was none. */
+export function appLanes(
+  dir: string,
+  time: (ms: number) => number,
+  toMs: number,
+): Pick<TimelineData, 'instances' | 'faults' | 'sends' | 'acknowledged'> | undefined {
+  const path = join(dir, APP_FILE)
+  if (!existsSync(path)) return undefined
+  const seen = JSON.parse(readFileSync(path, 'utf8')) as AppEvidence
+  const numbers = [...new Set(seen.lives.map(l => l.instance))].sort((a, b) => a - b)
+  return {
+    instances: numbers.map(number => ({number, bars: barsOf(number, seen, time, toMs)})),
+    faults: faultsOf(seen, time, toMs),
+    ...flowOf(seen, time, toMs),
+  }
+}
+
+type Bar = NonNullable<TimelineData['instances']>[number]['bars'][number]
+
+/** From one assignment of partitions to the next, within each life; its pauses, and its end if nobody asked for it. */
+function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number, toMs: number): Bar[] {
+  return seen.lives
+    .filter(l => l.instance === number)
+    .flatMap((life, n, lives) => {
+      const endMs = life.endedAtMs ?? Number.POSITIVE_INFINITY
+      const isOfLife = (atMs: number): boolean => atMs >= life.beganAtMs && atMs < endMs
+      const changes = [
+        {atMs: life.beganAtMs, role: 'starting', words: 'starting'},
+        ...seen.assignments
+          .filter(a => a.instance === number && isOfLife(a.atMs))
+          .map(a => ({atMs: a.atMs, role: 'follower', words: `reads ${a.partitions.join(' ') || 'nothing'}`})),
+        ...seen.faults
+          .filter(f => f.instance === number && isOfLife(f.atMs) && / (paused|resumed|goes on)$/.test(f.text))
+          .map(f => ({atMs: f.atMs, role: f.isEnd ? 'starting' : 'paused', words: f.isEnd ? 'goes on' : 'PAUSED'})),
+      ].sort((a, b) => a.atMs - b.atMs)
+      const next = lives[n + 1]?.beganAtMs ?? Number.POSITIVE_INFINITY
+      if (life.alone) changes.push({atMs: endMs, role: 'down', words: `ENDED: ${life.alone.how}`})
+      return changes.map(({atMs, role, words}, i) => {
+        const end = changes[i + 1]?.atMs ?? (life.alone ? next : endMs)
+        return {from: time(atMs), to: Number.isFinite(end) ? time(end) : toMs, role, words: cut(words)}
+      })
+    })
+}
+
+/** What was done to the program or its network; faults of brokers are told by the cluster. */
+function faultsOf({faults}: AppEvidence, time: (ms: number) => number, toMs: number): TimelineData['faults'] {
+  return faults.flatMap((fault, i) => {
+    if (fault.isEnd || !/^(instance|network|writes)/.test(fault.text)) return []
+    const end = faults.slice(i + 1).find(f => f.isEnd && f.instance === fault.instance)
+    const to = end ? time(end.atMs) : toMs
+    return [{from: time(fault.atMs), to, text: cut(fault.text), nodes: [], landed: true}]
+  })
+}
+
+/** Outputs a second, and how long each input was on its way. */
+function flowOf(
+  seen: AppEvidence,
+  time: (ms: number) => number,
+  toMs: number,
+): Pick<TimelineData, 'sends' | 'acknowledged'> {
+  const everyMs = Math.max(20, Math.ceil(toMs / BINS / 10) * 10)
+  const counts = new Array<number>(Math.ceil(toMs / everyMs)).fill(0)
+  const first = new Map<number, number>()
+  for (const {number, atMs} of seen.outputs) {
+    if (!first.has(number)) first.set(number, atMs)
+    const bin = Math.floor(time(atMs) / everyMs)
+    if (bin >= 0 && bin < counts.length) counts[bin]++
+  }
+  // An input that is filtered or aggregated has no output of its own.
+  const inputs = seen.inputs.filter(input => seen.baseline?.yields[input.kind].length !== 0)
+  const every = Math.max(1, Math.ceil(inputs.length / POINTS_MAX))
+  const shown = inputs.filter((input, i) => i % every === 0 || !first.has(input.number))
+  const tookMs = shown.map(({number, sentAtMs}) => {
+    const atMs = first.get(number)
+    return atMs === undefined ? -1 : Math.max(0, Math.round(time(atMs) - time(sentAtMs)))
+  })
+  return {
+    acknowledged: {everyMs, counts},
+    sends: {
+      at: shown.map(i => time(i.sentAtMs)),
+      took: tookMs,
+      end: tookMs.map(ms => (ms < 0 ? 2 : 0)),
+      total: inputs.length,
+    },
+  }
+}

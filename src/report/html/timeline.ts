@@ -1,0 +1,282 @@
+import {existsSync, readdirSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {logLines} from '../../engines/log-lines.ts'
+import {wallAt} from '../../evidence/clock-track.ts'
+import type {StoredEvidence} from '../../evidence/stored-evidence.ts'
+import type {EvidenceSet, Operation} from '../../judge/evidence.ts'
+import {isMetadata} from '../../judge/words.ts'
+import type {Report} from '../report.ts'
+import {cut} from '../text.ts'
+import {appLanes} from './app-lanes.ts'
+import type {TimelineData} from './data.ts'
+
+const LOG_LINES_MAX = 1_500
+const LOG_BYTES_MAX = 4 << 20
+const SENDS_MAX = 4_000
+const EVENTS_MAX = 3_000
+const BINS = 240
+
+export interface LogLine {
+  at: number
+  text: string
+}
+
+/** What happened when, from report and run folder. Parts whose evidence is missing stay empty. */
+export function timelineOf(report: Report, dir: string, stored: StoredEvidence | undefined): TimelineData {
+  const startWallMs = Date.parse(report.startedAt)
+  const at = runTime(stored, startWallMs)
+  const evidence = stored?.evidence
+  const logs = logsOf(dir, startWallMs)
+  const nodes = nodesOf(report, evidence)
+  const toMs = Math.max(report.tookMs, 1)
+  const app = appLanes(dir, at, toMs)
+  return {
+    nodes,
+    fromMs: 0,
+    toMs,
+    steps: report.steps.flatMap(s =>
+      s.atMs === undefined
+        ? []
+        : [
+            {
+              number: s.number,
+              title: cut(s.title),
+              result: s.result,
+              from: at(s.atMs),
+              to: at(s.atMs) + s.tookMs,
+            },
+          ],
+    ),
+    roles: evidence ? nodes.flatMap(n => rolesOf(n, evidence, {time: at, startWallMs, toMs})) : [],
+    faults: [...(evidence ? faultsOf(evidence, at, toMs) : []), ...(app?.faults ?? [])],
+    hardStates: hardStatesOf(nodes, logs, evidence, startWallMs),
+    events: (evidence?.events ?? []).slice(0, EVENTS_MAX).map(e => ({
+      at: e.wallMs - startWallMs,
+      ...(e.node === undefined ? {} : {node: e.node}),
+      kind: cut(e.kind),
+      text: cut(e.text),
+      number: e.number,
+    })),
+    logs: [...logs].map(([node, lines]) => ({
+      node,
+      lines: lines.slice(0, LOG_LINES_MAX).map(l => [Math.round(l.at), l.text]),
+      left: Math.max(0, lines.length - LOG_LINES_MAX),
+    })),
+    ...(app
+      ? {instances: app.instances, sends: app.sends, acknowledged: app.acknowledged}
+      : operationsOf(evidence?.history ?? [], at, toMs)),
+    marks: marksOf(report, stored, at),
+  }
+}
+
+/** From the lab's clock to milliseconds after the run began. */
+type RunTime = (ms: number) => number
+
+export function runTime(stored: StoredEvidence | undefined, startWallMs: number): RunTime {
+  return ms => tenth(stored && stored.clock.length > 0 ? wallAt(stored.clock, ms) - startWallMs : ms)
+}
+
+function nodesOf(report: Report, evidence: EvidenceSet | undefined): number[] {
+  const known = new Set<number>()
+  for (let n = 1; n <= Math.min(report.cluster?.nodes ?? 0, 64); n++) known.add(n)
+  for (const c of evidence?.changes ?? []) known.add(c.node)
+  return [...known].sort((a, b) => a - b)
+}
+
+/** What one node was: its own words, cut at the ends of its lives. */
+function rolesOf(
+  node: number,
+  e: EvidenceSet,
+  o: {time: RunTime; startWallMs: number; toMs: number},
+): TimelineData['roles'] {
+  const points: Array<{at: number; role: string; term?: number}> = []
+  for (const c of e.changes)
+    if (c.node === node && isMetadata(c.group)) points.push({at: c.wallMs - o.startWallMs, role: c.role, term: c.term})
+  // What was asked when the lab began to look: the first word of each life.
+  for (const r of e.readings) {
+    const group = r.live?.groups.find(g => isMetadata(g.group))
+    if (r.node === node && group) points.push({at: o.time(r.monotonicMs), role: group.role, term: group.term})
+  }
+  for (const f of e.faults) {
+    if (!f.nodes.includes(node) || !f.landed) continue
+    const at = o.time(f.landedAtMs ?? f.atMs)
+    if (f.what === 'pause') points.push({at, role: 'paused'})
+    else if (f.what !== 'restart' && f.ended) points.push({at, role: 'down'})
+  }
+  for (const x of e.exits)
+    if (x.node === node && !x.asked) {
+      const event = e.events.find(v => v.number === x.event)
+      if (event) points.push({at: event.wallMs - o.startWallMs, role: 'down'})
+    }
+  for (const s of e.starts) if (s.node === node) points.push({at: o.time(s.orderedAtMs), role: 'starting'})
+  points.sort((a, b) => a.at - b.at)
+  const found: TimelineData['roles'] = []
+  let dead = false
+  for (const p of points) {
+    const last = found[found.length - 1]
+    // Words of a node that is dead already arrived late.
+    if (dead && p.role !== 'starting') continue
+    dead = p.role === 'down'
+    if (last && last.role === p.role && last.term === p.term) continue
+    if (last) last.to = p.at
+    found.push({node, from: p.at, to: o.toMs, role: p.role, ...(p.term === undefined ? {} : {term: p.term})})
+  }
+  return found
+}
+
+function faultsOf(e: EvidenceSet, time: RunTime, toMs: number): TimelineData['faults'] {
+  return e.faults.map(f => {
+    const back = f.nodes.map(node => {
+      const start = e.starts.find(s => s.node === node && s.orderedAtMs >= f.atMs)
+      return start?.readyAtMs ?? start?.orderedAtMs
+    })
+    const ends = back.filter(at => at !== undefined)
+    const to = ends.length === f.nodes.length && ends.length > 0 ? time(Math.max(...ends)) : toMs
+    return {
+      from: time(f.atMs),
+      to:
+        f.healedAtMs !== undefined
+          ? time(f.healedAtMs)
+          : f.what === 'pause'
+            ? resumed(e, f.nodes, f.atMs, time, toMs)
+            : to,
+      text: cut(`${f.what} ${f.nodes.map(n => `n${n}`).join(' ')}${f.landed ? '' : ' (did not take effect)'}`),
+      nodes: f.nodes,
+      landed: f.landed,
+    }
+  })
+}
+
+function resumed(e: EvidenceSet, nodes: readonly number[], atMs: number, time: RunTime, toMs: number): number {
+  for (const c of e.changes) if (nodes.includes(c.node) && c.atMs > atMs + 50) return time(c.atMs)
+  return toMs
+}
+
+const PERSISTED = /Persisted HardState: term=(\d+), vote=(\d+), commit=(\d+)/
+
+/** As the nodes printed them; where no log was kept, as they told them: each new term or vote is a write. */
+function hardStatesOf(
+  nodes: readonly number[],
+  logs: ReadonlyMap<number, LogLine[]>,
+  e: EvidenceSet | undefined,
+  startWallMs: number,
+): TimelineData['hardStates'] {
+  const found: TimelineData['hardStates'] = []
+  for (const node of nodes) {
+    const places = placesOf(node, e)
+    const lines = logs.get(node)
+    if (lines) {
+      for (const {at, text} of lines) {
+        const match = PERSISTED.exec(text)
+        if (!match) continue
+        const [term, vote, commit] = match.slice(1).map(Number)
+        found.push({node, at, term, vote, commit, ...where(places, term, vote)})
+      }
+      continue
+    }
+    let before = ''
+    for (const c of e?.changes ?? []) {
+      const {term, vote, commit} = c
+      if (c.node !== node || !isMetadata(c.group) || vote === undefined || before === `${term} ${vote}`) continue
+      before = `${term} ${vote}`
+      found.push({node, at: c.wallMs - startWallMs, term, vote, commit, ...where(places, term, vote)})
+    }
+  }
+  return found
+}
+
+function placesOf(node: number, e: EvidenceSet | undefined): Map<string, string> {
+  const places = new Map<string, string>()
+  for (const d of e?.disks ?? [])
+    if (d.node === node)
+      for (const v of d.groups.find(g => isMetadata(g.group))?.votes ?? [])
+        places.set(`${v.term} ${v.vote}`, `${d.dir}/${v.file}@${v.at}`)
+  return places
+}
+
+function where(places: ReadonlyMap<string, string>, term: number, vote: number): {where?: string} {
+  const place = places.get(`${term} ${vote}`)
+  return place === undefined ? {} : {where: cut(place)}
+}
+
+function operationsOf(
+  history: readonly Operation[],
+  time: RunTime,
+  toMs: number,
+): Pick<TimelineData, 'sends' | 'acknowledged'> {
+  const everyMs = Math.max(20, Math.ceil(toMs / BINS / 10) * 10)
+  const counts = new Array<number>(Math.ceil(toMs / everyMs)).fill(0)
+  const sends = history.filter(o => o.do === 'send')
+  const telling = sends.filter(o => o.result !== 'ok')
+  const ok = sends.filter(o => o.result === 'ok')
+  for (const o of ok) {
+    const bin = Math.floor(time(o.endedAtMs ?? o.invokedAtMs) / everyMs)
+    if (bin >= 0 && bin < counts.length) counts[bin]++
+  }
+  const keep = [...telling.slice(0, SENDS_MAX / 2), ...slowest(ok, SENDS_MAX / 2)].sort(
+    (a, b) => a.invokedAtMs - b.invokedAtMs,
+  )
+  return {
+    acknowledged: {everyMs, counts},
+    sends: {
+      at: keep.map(o => time(o.invokedAtMs)),
+      took: keep.map(o => (o.endedAtMs === undefined ? -1 : tenth(time(o.endedAtMs) - time(o.invokedAtMs)))),
+      end: keep.map(o => (o.result === 'ok' ? 0 : o.result === 'fail' ? 1 : 2)),
+      total: sends.length,
+    },
+  }
+}
+
+/** Of many, the slowest of each of so many stretches, and others evenly. */
+function slowest(ok: readonly Operation[], most: number): Operation[] {
+  if (ok.length <= most) return [...ok]
+  const stretch = Math.ceil((2 * ok.length) / most)
+  const kept: Operation[] = []
+  const took = (o: Operation): number => (o.endedAtMs ?? o.invokedAtMs) - o.invokedAtMs
+  for (let from = 0; from < ok.length; from += stretch) {
+    const some = ok.slice(from, from + stretch)
+    const worst = some.reduce((a, b) => (took(b) > took(a) ? b : a))
+    kept.push(worst)
+    if (some[0] !== worst) kept.push(some[0])
+  }
+  return kept
+}
+
+function marksOf(report: Report, stored: StoredEvidence | undefined, time: RunTime): TimelineData['marks'] {
+  return report.steps.flatMap(s =>
+    s.checks
+      .filter(c => c.result === 'fail' || c.result === 'unknown')
+      .flatMap(c => {
+        const judgedAt = stored?.judged.find(j => j.number === c.number)?.atMs
+        const from = s.atMs === undefined ? undefined : time(s.atMs)
+        const at = judgedAt === undefined ? from && from + s.tookMs : time(judgedAt)
+        if (at === undefined) return []
+        return [{number: cut(c.number), title: cut(c.title), result: c.result, at, from: from ?? at}]
+      }),
+  )
+}
+
+/**
+ * The lines of `nodes/nN.log`, with the time that stands in front of each; lines without one belong to the one before.
+ */
+export function logsOf(dir: string, startWallMs: number): Map<number, LogLine[]> {
+  const logs = new Map<number, LogLine[]>()
+  const folder = join(dir, 'nodes')
+  if (!existsSync(folder)) return logs
+  for (const name of readdirSync(folder)) {
+    const node = /^n(\d{1,3})\.log$/.exec(name)?.[1]
+    if (node === undefined) continue
+    const lines: LogLine[] = []
+    let at = 0
+    for (const {text, wallMs} of logLines(readFileSync(join(folder, name)).subarray(0, LOG_BYTES_MAX))) {
+      if (wallMs !== undefined) at = wallMs - startWallMs
+      if (text !== '') lines.push({at, text: cut(text)})
+    }
+    logs.set(Number(node), lines)
+  }
+  return logs
+}
+
+function tenth(ms: number): number {
+  return Math.round(ms * 10) / 10
+}

@@ -1,0 +1,131 @@
+import {sizeInWords} from '../contracts/layout.ts'
+import {recordCountsLine} from '../judge/record-counts.ts'
+import {outcomeOf} from '../judge/verdict.ts'
+import {hardStateWords} from '../judge/words.ts'
+import {INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
+import {codeBlock, codeCell, codeSpan, labelledCommand, text} from './markdown-text.ts'
+import type {Report, SummaryReport} from './report.ts'
+import {verdictsOf} from './report.ts'
+import {subjectOf} from './service-name.ts'
+import {
+  atRun,
+  engineWords,
+  machineWords,
+  notPassed,
+  resultLine,
+  runOutcome,
+  seconds,
+  TIME_WORDS,
+  WORD,
+  whereWords,
+} from './text.ts'
+
+const IN_TABLE = {...WORD, fail: '**FAIL**', lost: '**LOST**'} as const
+
+/** `report.md`: for people, and for the summary of a CI job. */
+export function markdownReport(report: Report): string {
+  const out: string[] = []
+  const {cluster} = report
+  out.push(`# ${text(subjectOf(report))}: ${runOutcome(report)}`, '')
+  out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
+  if (report.basis) out.push(`Based on ${text(report.basis.summary)}.`, '')
+  const {records} = report
+  if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
+  const facts = [
+    cluster
+      ? `${text(whereWords(cluster))}, ${sizeInWords(cluster.nodes, cluster.controllers)}, ${text(engineWords(cluster))}`
+      : 'no cluster',
+    ...(cluster?.directories ? [] : [`seed ${codeSpan(report.seed)}`]),
+    ...(report.powerLoss ? ['power loss on every kill'] : []),
+    ...(report.plant ? [`planted bug ${codeSpan(report.plant)}`] : []),
+    `chronik ${text(report.chronik)}, ${text(machineWords(report))}`,
+    report.startedAt,
+  ]
+  out.push(facts.join(' · '), '')
+  for (const warning of cluster?.warnings ?? []) out.push(`**Unsafe setting:** ${text(warning)}`, '')
+  for (const finding of report.findings ?? []) out.push(text(finding), '')
+  if (report.error) out.push(`The run ended early: ${text(report.error.message)}`, '')
+
+  const incidents = incidentRows(report.steps).map(row => `| ${row.map(text).join(' | ')} |`)
+  if (incidents.length > 0)
+    out.push(`| ${INCIDENT_COLUMNS.join(' | ')} |`, `|${'---|'.repeat(INCIDENT_COLUMNS.length)}`, ...incidents, '')
+
+  const bad = notPassed(verdictsOf(report))
+  for (const v of bad) {
+    const nodes = v.nodes.length > 0 ? ` (${v.nodes.map(n => `n${n}`).join(' ')})` : ''
+    out.push(`## ${WORD[outcomeOf(v)]} ${v.number} ${text(v.title)}${nodes}`, '')
+    out.push(`- expected: ${text(v.expected)}`, `- seen: ${text(v.seen)}`)
+    if (v.because) out.push(`- because: ${text(v.because)}`)
+    if (v.lines.length > 0) out.push('', codeBlock(v.lines.map(l => `${l.label.padEnd(6)} ${atRun(l.text, '.')}`)))
+    out.push('')
+  }
+
+  out.push('| | step | checks | took | |', '|---|---|---|---|---|')
+  for (const s of report.steps)
+    out.push(
+      `| ${IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text(s.loss?.summary ?? s.note)} |`,
+    )
+  out.push('')
+
+  if (report.table.length > 0) {
+    out.push('| node | before (disk) | where | after (node) |', '|---|---|---|---|')
+    for (const {node, before, after} of report.table) {
+      const where = before ? codeCell(`${before.file}@${before.at}`) : ''
+      out.push(
+        `| n${node} | ${before ? hardStateWords(before) : 'none'} | ${where} | ${after ? hardStateWords(after) : 'not queried'} |`,
+      )
+    }
+    out.push('')
+  }
+
+  const times = Object.entries(report.times)
+  if (times.length > 0) {
+    out.push('| time | ms |', '|---|---|')
+    for (const [name, ms] of times) out.push(`| ${text(TIME_WORDS[name] ?? name)} | ${ms} |`)
+    out.push('')
+  }
+  if (report.load) {
+    const l = report.load
+    out.push(
+      `Workload: ${l.sent} writes sent (${l.rate}/s target${l.sentPerSecond === undefined ? '' : `, ${l.sentPerSecond}/s measured`}), ${l.acknowledged} acknowledged, ${l.failed} rejected, ${l.undecided} indeterminate, ${l.readBack} read back.`,
+      '',
+    )
+  }
+  if (cluster?.settings) {
+    out.push(
+      '<details><summary>Settings in force</summary>',
+      '',
+      ...(cluster.notes ?? []).flatMap(note => [text(note), '']),
+    )
+    out.push(codeBlock(Object.entries(cluster.settings).map(pair => pair.join('='))), '', '</details>', '')
+  }
+  out.push('<details><summary>All checks</summary>', '', '| | check | | seen |', '|---|---|---|---|')
+  // What a lab compares itself has no check of chronik's behind it.
+  const idOf = ({check}: {check: string}): string => (check === 'E' || check === 'H' ? '' : `${text(check)}: `)
+  for (const v of verdictsOf(report))
+    out.push(`| ${IN_TABLE[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
+  out.push('', '</details>', '', labelledCommand('Again:', report.again), '')
+  return out.join('\n')
+}
+
+/** Of several runs: one line each. */
+export function markdownSummary(summary: SummaryReport): string {
+  const out = [
+    `# ${summary.runs.length} runs: ${outcomeOf(summary)}`,
+    '',
+    '| | run | seed | checks | took |',
+    '|---|---|---|---|---|',
+  ]
+  for (const r of summary.runs)
+    out.push(
+      `| ${IN_TABLE[outcomeOf(r)]} | [${text(r.dir)}](${encodeURI(r.dir)}/report.md) ${text(r.suite)} | ${codeCell(r.seed)} | ${text(resultLine(r))} | ${seconds(r.tookMs)} |`,
+    )
+  for (const run of summary.missing ?? []) out.push(`| ${IN_TABLE.unknown} | ${text(run)} | | no report | |`)
+  out.push('')
+  for (const {columns, rows} of summary.engines ?? []) {
+    out.push(`| | ${columns.map(text).join(' | ')} |`, `|---|${columns.map(() => '---|').join('')}`)
+    for (const row of rows) out.push(`| ${row.map(text).join(' | ')} |`)
+    out.push('')
+  }
+  return out.join('\n')
+}

@@ -1,0 +1,90 @@
+import {oneLine} from '../base/one-line.ts'
+import {type Outcome, outcomeOf} from '../judge/verdict.ts'
+import type {ClusterReport, NumberedVerdict} from '../runner/host-protocol.ts'
+import type {Report} from './report.ts'
+
+export const WORD = {pass: 'PASS', fail: 'FAIL', lost: 'LOST', unknown: '????', 'not applicable': 'n/a'} as const
+
+/** How a run ended, as people are shown it. */
+export function runOutcome(report: Report): Outcome | 'interrupted' {
+  return report.interrupted ? 'interrupted' : outcomeOf(report)
+}
+
+/** `RUN/` in a command stands for the run folder: filled in by whoever prints it. */
+export function atRun(text: string, runPath: string): string {
+  return text.replaceAll('RUN/', `${runPath}/`)
+}
+
+/** In a page that lies in the run folder: places are those of the folder itself. */
+export function seeCommandOf(text: string): string {
+  return atRun(text, '.')
+}
+
+/** The failing ones first, then permitted losses, then those that could not be seen, in the order of the run. */
+export function notPassed(verdicts: readonly NumberedVerdict[]): NumberedVerdict[] {
+  return ['fail', 'lost', 'unknown'].flatMap(outcome => verdicts.filter(v => outcomeOf(v) === outcome))
+}
+
+/** What the times of a report are called. */
+export const TIME_WORDS: Readonly<Record<string, string>> = {
+  upMs: 'cluster up',
+  electionMs: 'election',
+  writesStoodMs: 'writes blocked',
+  rejoinMs: 'rejoin',
+  restartMs: 'full restart until a leader is elected',
+  totalMs: 'total run time',
+}
+
+export function seconds(ms: number): string {
+  return `${(ms / 1_000).toFixed(1)} s`
+}
+
+export function countsLine(counts: Report['counts']): string {
+  const applicable = counts.notApplicable > 0 ? `, ${counts.notApplicable} n/a` : ''
+  return `${counts.passed} passed, ${counts.failed} failed, ${counts.unknown} unknown${applicable}`
+}
+
+/** The counts of a run, after what it lost. */
+export function resultLine({counts, loss}: Pick<Report, 'counts' | 'loss'>): string {
+  return loss ? `${oneLine(loss.summary)}; ${countsLine(counts)}` : countsLine(counts)
+}
+
+const TEXT_MAX = 300
+
+/** Foreign text: on one line, and no longer than a line should be. */
+export function cut(text: string, most = TEXT_MAX): string {
+  const line = oneLine(text.length > most ? text.slice(0, most) : text)
+  return text.length > most ? `${line}… (${text.length.toLocaleString('en')} characters)` : line
+}
+
+/** `Node.js 20.1.0, linux x64, 2 CPUs`, and how long the run had to wait for them where that was long. */
+export function machineWords({machine, tookMs}: Pick<Report, 'machine' | 'tookMs'>): string {
+  const {withheldMs = 0} = machine
+  const busy = withheldMs > tookMs / 5 ? `, busy: waited for CPU for ${seconds(withheldMs)} of ${seconds(tookMs)}` : ''
+  return `Node.js ${machine.node}, ${machine.platform} ${machine.arch}, ${machine.cpus} CPUs${busy}`
+}
+
+/** What was looked at: a scratch cluster, one that was named, or directories. */
+export function whereWords(cluster: ClusterReport): string {
+  if (cluster.directories) return 'copied data directories'
+  return cluster.scratch ? 'a temporary cluster' : `cluster ${cluster.name}`
+}
+
+interface StateSaid {
+  term: number
+  vote?: number
+  commit?: number
+}
+
+/** Whether both say the same of all that both say anything of; undefined when one says nothing. */
+export function sameState(before: StateSaid | undefined, after: StateSaid | undefined): boolean | undefined {
+  if (!before || !after) return undefined
+  return (['term', 'vote', 'commit'] as const).every(
+    field => before[field] === undefined || after[field] === undefined || before[field] === after[field],
+  )
+}
+
+/** `kafka 4.3.1` */
+export function engineWords({engine, release}: {engine: string; release?: string}): string {
+  return release ? `${engine} ${release}` : engine
+}

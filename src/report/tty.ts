@@ -1,0 +1,307 @@
+import {beforeTry} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
+import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
+import {sizeInWords} from '../contracts/layout.ts'
+import {WOULD_NEED} from '../judge/check.ts'
+import {CHECK_IDS} from '../judge/check-ids.ts'
+import {recordCountsLine} from '../judge/record-counts.ts'
+import {type Outcome, outcomeOf} from '../judge/verdict.ts'
+import {count, hardStateWords} from '../judge/words.ts'
+import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../runner/host-protocol.ts'
+import {INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
+import {causeOf, type Finding, failuresIn, notOfferedIn, unknownsIn} from './findings.ts'
+import {type Report, verdictsOf} from './report.ts'
+import {topicsOfService} from './service-name.ts'
+import {atRun, engineWords, resultLine, sameState, seconds, whereWords} from './text.ts'
+
+/** Letters of what was found, in the line of a check after the first that failed. */
+const SHORT = 100
+
+const INDENT = '      '
+
+export type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong'
+
+/** How a run looks on a terminal. Pure: the same lines come live and from `report show`. */
+export interface Look {
+  paint(text: string, tone: Tone): string
+  /** The run folder as it is typed. */
+  runPath: string
+  /** How wide the terminal is. Undefined for a file or a pipe, where each finding stays on one line. */
+  columns?: number
+  /** Spells a command so that it runs in this terminal. */
+  spell?(command: string): string
+}
+
+const WORD: Record<Outcome, [string, Tone]> = {
+  pass: ['PASS', 'good'],
+  fail: ['FAIL', 'bad'],
+  lost: ['LOST', 'warn'],
+  unknown: ['????', 'warn'],
+  'not applicable': ['n/a ', 'dim'],
+}
+
+/** `recovery on a temporary cluster: 3 nodes, embedded, seed 7f3a91 (default is not touched)` */
+export function headLine(o: {
+  suite: string
+  cluster: ClusterReport
+  seed: string
+  plant?: string
+  powerLoss?: boolean
+}): string {
+  const {cluster} = o
+  if (cluster.directories)
+    return oneLine(
+      `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${engineWords(cluster)}`,
+    )
+  const planted = o.plant ? `, planted ${o.plant}` : ''
+  const {program} = cluster
+  const programs = program
+    ? `, ${program.instances} ${program.instances === 1 ? 'instance' : 'instances'} of \`${program.command}\`${topicsOfService(program)}`
+    : ''
+  const untouched = cluster.scratch ? ' (default is not touched)' : ''
+  return oneLine(
+    `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${engineWords(cluster)}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
+  )
+}
+
+/** What the user should know about the cluster's settings before the first step. */
+export function settingLines({notes = [], warnings = []}: ClusterReport, look: Look): string[] {
+  const lines = (word: string, texts: string[]): string[] =>
+    texts.flatMap(text => hanging(`${word}  `, oneLine(text), look.columns))
+  return [...lines(look.paint('NOTE', 'dim'), notes), ...lines(look.paint('WARN', 'warn'), warnings)]
+}
+
+/** One line for a step, when it ends. What its checks found follows the last step, each finding once. */
+export function stepLines(step: StepReport, look: Look): string[] {
+  const outcome = outcomeOf(step)
+  const [word, tone] = WORD[outcome]
+  const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  `
+  if (outcome === 'not applicable')
+    return besideOrBelow(head, oneLine(step.checks.find(v => v.result === outcome)?.because ?? ''), look)
+  const of = (result: Outcome, name: string): string[] => {
+    const n = step.checks.filter(v => v.result === result).length
+    return n > 0 ? [`${n} ${name}`] : []
+  }
+  const note = [...of('fail', 'failed'), ...of('unknown', 'unknown')].join(', ') || oneLine(step.note)
+  const totals = `${count(step.checks.filter(v => !v.lacks).length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
+  const loss = outcome === 'lost' && step.loss ? hanging(INDENT, oneLine(step.loss.summary), look.columns) : []
+  const rest = loss.length > 0 ? '' : note
+  const lines = fits(head + totals, look)
+    ? besideOrBelow(head + totals, rest, look)
+    : besideOrBelow(head, totals + rest, look)
+  return [...lines, ...loss]
+}
+
+/**
+ * Each distinct finding once. Lost records and the first failure of the run come with their evidence. A crash does not
+ * say why it happened, so the other failures of its step do, too.
+ */
+function findingLines(report: Report, look: Look): string[] {
+  const verdicts = verdictsOf(report)
+  const first = verdicts.find(v => v.result === 'fail')
+  const isCrash = first?.check === CHECK_IDS['nobody-died-alone']
+  const inFull = (isCrash && report.steps.find(s => s.checks.includes(first))?.checks) || [first]
+  const failures = failuresIn(verdicts).flatMap(finding => {
+    const [v] = finding
+    // Several checks report the same loss.
+    const times = finding.filter(other => other.check === v.check).length
+    const title = `${v.title}${v.loss ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
+    return v.loss || inFull.includes(v) ? verdictLines({...v, title}, look) : verdictLine({...v, title}, look, true)
+  })
+  // A service's set-up error is also recorded as an unknown verdict. `errorLine` prints it.
+  const setUpError = report.error?.code === 'CHRONIK_APP_NOT_READY' ? report.error.message : undefined
+  const unknowns = unknownsIn(verdicts.filter(v => setUpError === undefined || !v.seen.includes(setUpError)))
+  return [...failures, ...unknowns.flatMap(finding => unknownLines(finding, look, first !== undefined))]
+}
+
+/** One line for each thing that the cluster lacks, with the checks that need it. */
+function notOfferedLines(report: Report, look: Look): string[] {
+  return notOfferedIn(verdictsOf(report)).flatMap(finding => {
+    const ids = Object.values(CHECK_IDS).filter(id => finding.some(v => v.check === id))
+    const head = `${look.paint(...WORD['not applicable'])}  `
+    return hanging(head, `${ids.join(' ')}: ${oneLine(finding[0].because)}`, look.columns)
+  })
+}
+
+function unknownLines([v, ...others]: Finding, look: Look, isShort: boolean): string[] {
+  if (others.length === 0) return verdictLine(v, look, isShort)
+  const isSameSeen = !v.because.includes(WOULD_NEED) && others.every(other => other.seen === v.seen)
+  return headed(v, `and ${others.length} more: ${oneLine(isSameSeen ? foundWords(v) : causeOf(v))}`, look)
+}
+
+/** What became of the records, unless a step's line has said just that. */
+function recordLines({records, steps}: Report, look: Look): string[] {
+  if (!records) return []
+  const line = recordCountsLine(records)
+  if (steps.some(s => outcomeOf(s) === 'pass' && s.note === line)) return []
+  return [line, ...records.examples].flatMap((text, n) =>
+    hanging(n === 0 ? 'DATA  ' : '      ', oneLine(text), look.columns),
+  )
+}
+
+function fits(line: string, {columns = Infinity}: Look): boolean {
+  return visibleLength(line.trimEnd()) <= columns
+}
+
+function besideOrBelow(head: string, text: string, look: Look): string[] {
+  if (fits(head + text, look)) return [(head + text).trimEnd()]
+  return [...wrapWords(head.trimEnd(), look.columns), ...hanging(INDENT, text.trimEnd(), look.columns)]
+}
+
+function spelled(command: string, {spell}: Pick<Look, 'spell'>): string {
+  return spell?.(command) ?? command
+}
+
+function foundWords({because, check, expected, result, seen}: NumberedVerdict): string {
+  if (result === 'unknown') return `${seen}: ${because}`
+  // What a lab compares itself is described nowhere else.
+  return check === 'E' && result === 'fail' && expected !== '' ? `${seen}, expected ${expected}` : seen || because
+}
+
+function verdictLines(v: NumberedVerdict, look: Look): string[] {
+  if (v.lines.length === 0) return verdictLine(v, look, false)
+  return [...headed(v, titleAndNodes(v), look), ...v.lines.flatMap(l => detailLines(l, look))]
+}
+
+/** `isShort`: something failed before, so that this one is only named. */
+function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string[] {
+  if (v.result === 'fail' && v.lines.length > 0) return headed(v, titleAndNodes(v), look)
+  const found = isShort ? shortened(foundWords(v)) : oneLine(foundWords(v))
+  const title = oneLine(v.title)
+  const beside = `${title.padEnd(44)} ${found}`
+  const indent = indentOf(v)
+  if (indent + beside.length <= (look.columns ?? Infinity)) return headed(v, beside, look)
+  return [...headed(v, title, look), ...hanging(' '.repeat(indent), found, look.columns)]
+}
+
+/** Ends behind a whole word; the report has the rest. */
+function shortened(text: string): string {
+  if (text.length <= SHORT) return oneLine(text)
+  return `${oneLine(text.slice(0, text.lastIndexOf(' ', SHORT)).slice(0, SHORT))} …`
+}
+
+function headed(v: NumberedVerdict, text: string, look: Look): string[] {
+  const [word, tone] = WORD[v.result]
+  return hanging(`${look.paint(word, tone)}  ${v.number}  `, text, look.columns)
+}
+
+function indentOf(v: NumberedVerdict): number {
+  return `FAIL  ${v.number}  `.length
+}
+
+function titleAndNodes(v: NumberedVerdict): string {
+  // What has no node to name says how much there was of it.
+  if (v.check === 'E' && v.lines.length > 0) return `${oneLine(v.title).padEnd(44)} ${oneLine(v.seen)}`
+  return `${oneLine(v.title)}${v.nodes.length > 0 ? `   ${v.nodes.map(n => `n${n}`).join(' ')}` : ''}`
+}
+
+/** One labelled line of a verdict's evidence. */
+export function detailLines({label, text}: NumberedVerdict['lines'][number], look: Omit<Look, 'paint'>): string[] {
+  const head = `      ${oneLine(label).padEnd(5)} `
+  const shown = oneLine(atRun(text, look.runPath))
+  // A command stays whole, so that it can be copied.
+  return label === 'see' ? [`${head}${spelled(shown, look)}`] : hanging(head, shown, look.columns)
+}
+
+/** Before (disk) and after (node): every node's HardState of the metadata group. */
+function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
+  if (table.length === 0) return []
+  const cell = (h: {term: number; vote?: number; commit?: number} | undefined, none: string): string =>
+    (h ? hardStateWords(h) : none).padEnd(26)
+  return [
+    `      ${'BEFORE (disk)'.padEnd(26)}AFTER (node)`,
+    ...table.map(({node, before, after}) => {
+      const same = sameState(before, after)
+      const word = same === undefined ? look.paint('not seen', 'warn') : same ? 'same' : look.paint('DIFFERS', 'bad')
+      return `${`n${node}`.padEnd(6)}${cell(before, 'none')}${cell(after, 'not queried')}${word}`
+    }),
+  ]
+}
+
+/** Advice that does not fit into its column goes below the row. */
+function incidentLines({steps}: Report, look: Look): string[] {
+  const rows = [
+    INCIDENT_COLUMNS.map(name => name.toUpperCase()),
+    ...incidentRows(steps).map(row => row.map(cell => oneLine(cell))),
+  ]
+  if (rows.length === 1) return []
+  const widths = INCIDENT_COLUMNS.slice(0, -1).map((_, at) => Math.max(...rows.map(row => row[at].length)) + 2)
+  const parts = rows.map(row => [widths.map((width, at) => row[at].padEnd(width)).join(''), row[widths.length]])
+  if (parts.every(part => fits(part.join(''), look))) return ['', ...parts.map(part => part.join('').trimEnd()), '']
+  const below = (advice: string): string[] => (advice ? hanging('  prevented by ', advice, look.columns) : [])
+  return ['', ...parts.flatMap(([cells, advice], at) => [cells.trimEnd(), ...(at > 0 ? below(advice) : [])]), '']
+}
+
+/** What follows the last step. */
+export function afterSteps(report: Report, look: Look): string[] {
+  const findings = (report.findings ?? []).flatMap(text =>
+    hanging(`${look.paint('NOTE', 'warn')}  `, oneLine(text), look.columns),
+  )
+  return [
+    ...tableLines(report.table, look),
+    ...notOfferedLines(report, look),
+    ...recordLines(report, look),
+    ...findings,
+    ...findingLines(report, look),
+    ...incidentLines(report, look),
+  ]
+}
+
+/** The page that a person reads, and how to open it. */
+export function reportWords(look: Look): string {
+  const open = look.runPath.endsWith('/latest') ? `(${spelled('chronik report open', look)})` : undefined
+  return withCommand(`report ${look.runPath}/report.html`, open, look.columns)
+}
+
+/** Why a run ended early, and what to do about it. */
+export function errorLine({message, next}: NonNullable<Report['error']>, look: Look): string {
+  return withCommand(
+    next ? beforeTry(oneLine(message)) : oneLine(message),
+    next && spelled(oneLine(next), look),
+    look.columns,
+  )
+}
+
+/** The counts, and what a pass rests on or how to repeat any other result. */
+export function lastLine(report: Report, look: Look): string {
+  const counts = resultLine(report)
+  if (report.result === 'pass') {
+    const totals = `${look.paint(counts, report.loss ? 'warn' : 'good')}    ${seconds(report.tookMs)}`
+    const parts = report.basis ? [totals, `based on ${oneLine(report.basis.summary)}`] : [totals]
+    const line = parts.join('    ')
+    return fits(line, look) ? line : parts.map(part => wrapText(part, look.columns)).join('\n')
+  }
+  const totals = look.paint(counts, report.result === 'fail' ? 'bad' : 'warn')
+  return withCommand(`${totals}    rerun:`, spelled(oneLine(report.again), look), look.columns)
+}
+
+/** `Interrupted in step 3. Temporary cluster removed, 3 processes stopped. Report (interrupted): …` */
+export function interruptedLine(report: Report, look: Look): string {
+  const step = report.interruptedIn === undefined ? '' : ` in step ${report.interruptedIn}`
+  const scratch =
+    report.stopped === undefined
+      ? ' The test process was killed; its temporary cluster stops automatically (the doctor command lists leftovers).'
+      : ` Temporary cluster removed, ${report.stopped} processes stopped.`
+  const early = report.stopped === undefined ? scratch : ' Startup was cancelled; nothing was left running.'
+  const left = report.error
+    ? ` ${oneLine(report.error.message)}`
+    : ' The cluster is still running; all faults are healed.'
+  const cluster = report.cluster?.scratch ? scratch : left
+  const text = `Interrupted${step}.${report.cluster ? cluster : early} Report (interrupted): ${look.runPath}/report.html`
+  const next = report.error?.next
+  return withCommand(next ? `${text}\nTry:` : text, next && spelled(oneLine(next), look), look.columns)
+}
+
+/** The whole report, as it looked when it ran. */
+export function reportLines(report: Report, look: Look): string[] {
+  const lines: string[] = []
+  if (report.cluster) lines.push(...wrapWords(headLine({...report, cluster: report.cluster}), look.columns))
+  if (report.cluster) lines.push(...settingLines(report.cluster, look))
+  for (const step of report.steps) lines.push(...stepLines(step, look))
+  lines.push(...afterSteps(report, look))
+  if (report.error) lines.push(errorLine(report.error, look))
+  lines.push(reportWords(look))
+  if (report.interrupted) lines.push(interruptedLine(report, look))
+  lines.push(lastLine(report, look))
+  return lines.flatMap(line => line.split('\n'))
+}

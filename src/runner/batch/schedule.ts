@@ -1,0 +1,77 @@
+// How the runs of one `verify` command are spread over jobs and shards.
+import {totalmem} from 'node:os'
+import {UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {cpusAllowed} from '../../io/node/cpus-allowed.ts'
+import type {LabModule} from '../suites.ts'
+
+/** Shard `index` of `count`, counted from 1. */
+export interface Shard {
+  index: number
+  count: number
+}
+
+interface Run {
+  lab: Pick<LabModule, 'name' | 'foreign'>
+}
+
+/** Rough durations. Only their proportions matter, and only for balance: a wrong one never drops a run. */
+const SECONDS: ReadonlyMap<string, number> = new Map([
+  ['crash-points', 120],
+  ['cut-points', 50],
+  ['chaos', 40],
+  ['durability', 30],
+  ['answers', 30],
+  ['storage', 22],
+  ['metadata', 15],
+  ['replication', 15],
+  ['snapshots', 12],
+])
+const OTHER_SECONDS = 7
+
+/** What one run needs. Suites are mostly CPU-bound, so more jobs than CPUs gain nothing. */
+const PER_JOB = {
+  bundled: {cpus: 1, bytes: 2 ** 30},
+  /** These runs mostly wait for the broker's timeouts. */
+  lightweight: {cpus: 0.6, bytes: 2 ** 30},
+  other: {cpus: 2, bytes: 2 * 2 ** 30},
+}
+
+export function defaultJobs(
+  engine: keyof typeof PER_JOB,
+  cpus: number = cpusAllowed(),
+  memoryBytes: number = Math.min(totalmem(), process.constrainedMemory() || Infinity),
+): number {
+  const needs = PER_JOB[engine]
+  return Math.max(1, Math.floor(Math.min(cpus / needs.cpus, memoryBytes / needs.bytes)))
+}
+
+export function parseShard(text: string): Shard {
+  const [, index, count] = /^(\d{1,4})\/(\d{1,4})$/.exec(text)?.map(Number) ?? []
+  if (!(index >= 1 && index <= count))
+    throw new UsageError(`Invalid --shard "${oneLine(text)}": use I/N with I from 1 to N, such as 2/4.`)
+  return {index, count}
+}
+
+/** In this order, no long run is left alone at the end. */
+export function longestFirst<T extends Run>(runs: readonly T[]): T[] {
+  return runs.toSorted((a, b) => secondsOf(b) - secondsOf(a))
+}
+
+/** Returns the shard of each run. It depends on the arguments alone, so that all machines agree. */
+export function assignShards(runs: readonly Run[], count: number): number[] {
+  if (count > runs.length)
+    throw new UsageError(`More shards (${count}) than runs (${runs.length}): use fewer shards, or --repeat.`)
+  const totals = new Array<number>(count).fill(0)
+  const shards: number[] = []
+  for (const run of longestFirst(runs.map(({lab}, at) => ({lab, at})))) {
+    const shortest = totals.indexOf(Math.min(...totals))
+    totals[shortest] += secondsOf(run)
+    shards[run.at] = shortest + 1
+  }
+  return shards
+}
+
+function secondsOf({lab}: Run): number {
+  return lab.foreign ? OTHER_SECONDS : (SECONDS.get(lab.name) ?? OTHER_SECONDS)
+}

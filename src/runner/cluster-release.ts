@@ -1,0 +1,69 @@
+import {messageOf} from '../base/errors.ts'
+import type {Asker} from '../contracts/action.ts'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {given} from '../io/node/given-time.ts'
+import {type ClusterPlace, connect} from '../supervisor/registry.ts'
+
+/** A heal waits for links, a start for a leader and for nodes that catch up. */
+const WITHIN_MS = 90_000
+const LOOK_EVERY_MS = 200
+
+/**
+ * What became of a cluster whose verification ended without giving it back: `whole` when its nodes run and no fault is
+ * in force.
+ */
+export interface GivenBack {
+  whole: boolean
+  words: string
+  /** The command to run if the cluster was not restored. */
+  next?: string
+}
+
+/** Its supervisor undoes what was left: waits until that is over, and tells how it ended. */
+export async function givenBack(place: ClusterPlace, who: Asker, withinMs = WITHIN_MS): Promise<GivenBack> {
+  try {
+    const client = await connect(place, who)
+    try {
+      let snapshot = await client.snapshot()
+      const isFree = async (): Promise<boolean> => {
+        snapshot = await client.snapshot()
+        return snapshot.heldBy === undefined
+      }
+      if (snapshot.heldBy !== undefined) await given.until(isFree, {withinMs, everyMs: LOOK_EVERY_MS})
+      if (snapshot.heldBy !== undefined)
+        return {
+          whole: false,
+          words: `${place.name} is still locked by ${snapshot.heldBy}.`,
+          next: `chronik status -c ${place.name}`,
+        }
+      return stateInWords(snapshot, `-c ${place.name}`)
+    } finally {
+      client.close()
+    }
+  } catch (error) {
+    return {whole: false, words: `${place.name} could not be restored: ${messageOf(error)}`}
+  }
+}
+
+function stateInWords(
+  {
+    cluster,
+    nodes,
+    faults = [],
+  }: Pick<ClusterSnapshot, 'cluster' | 'faults'> & {
+    nodes: ReadonlyArray<Pick<ClusterSnapshot['nodes'][number], 'id' | 'state'>>
+  },
+  here: string,
+): GivenBack {
+  const left = [
+    ...nodes.filter(n => n.state !== 'up').map(n => `n${n.id} is ${n.state}`),
+    ...faults.map(f => `${f.name} (${f.kind}) is still active`),
+  ]
+  return left.length === 0
+    ? {whole: true, words: `${cluster} was restored by its supervisor: all nodes are up and no fault is active`}
+    : {
+        whole: false,
+        words: `${cluster} was not fully restored: ${left.join(', ')}.`,
+        next: `chronik heal --start ${here}`,
+      }
+}

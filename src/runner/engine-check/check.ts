@@ -1,0 +1,107 @@
+// `chronik engine check`: uses each part of an engine once. It tests the engine file; the suites test the broker.
+import {ChronikError, messageOf} from '../../base/errors.ts'
+import type {Asker} from '../../contracts/action.ts'
+import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../../contracts/capabilities.ts'
+import {contractOf} from '../../engines/index.ts'
+import {checksAddedBy} from '../../judge/check-needs.ts'
+import {startLimitMs} from '../../supervisor/start-limit.ts'
+import {takeDown} from '../../supervisor/take-down.ts'
+import {scratch, type UpRequest} from '../../supervisor/up.ts'
+import {SUITES} from '../suites.ts'
+import {EngineProbes} from './probes.ts'
+
+export interface PartResult {
+  part: string
+  /** `absent`: the engine does not offer it. `skipped`: a part that it depends on has failed. */
+  result: 'ok' | 'fail' | 'absent' | 'skipped'
+  detail: string
+  /** What an absent part would add. */
+  adds?: {checks: string[]; suites: string[]}
+}
+
+interface Part {
+  name: string
+  /** The first one decides whether the engine has this part. */
+  offers?: readonly Need[]
+  after?: string
+  /** Returns what it observed, or throws. */
+  probe(probes: EngineProbes): Promise<string> | string
+}
+
+const DOWN_MS = 30_000
+const listed = (): string => 'listed in ApiVersions'
+
+const PARTS: readonly Part[] = [
+  {name: 'client', probe: p => p.appendAndRead()},
+  {name: 'proxies', offers: ['links'], probe: p => p.proxies()},
+  {name: 'state', offers: ['raft-state', 'recovered-state', 'replica-state'], probe: p => p.state()},
+  {name: 'partitions', offers: ['partition-leaders'], after: 'client', probe: p => p.partitions()},
+  {name: 'pause', probe: p => p.pause()},
+  {name: 'restart', after: 'client', probe: p => p.restart()},
+  {name: 'power loss', offers: ['power-loss'], after: 'restart', probe: p => p.powerLoss()},
+  {name: 'disk', offers: ['disk-reader'], probe: p => p.disk()},
+  {name: 'damage', offers: ['damage'], after: 'client', probe: p => p.damage()},
+  {name: 'groups', offers: ['groups'], probe: listed},
+  {name: 'transactions', offers: ['transactions', 'idempotence'], probe: listed},
+]
+
+type Request = Pick<UpRequest, 'engine' | 'engineOptions' | 'nodes'>
+
+/** Throws if the cluster does not start. */
+export async function checkEngine(request: Request, who: Asker, begins: (part: string) => void): Promise<PartResult[]> {
+  const lacks = lacksOfEngine(contractOf(request))
+  const withinMs = startLimitMs({...request, nodes: request.nodes ?? 3})
+  begins('start')
+  const {client, snapshot} = await scratch({...request, withinMs, disk: 'lossy'}, who).catch((error: unknown) => {
+    if (!isNotApplicable(error)) throw error
+    lacks['power-loss'] = messageOf(error)
+    return scratch({...request, withinMs}, who)
+  })
+  try {
+    const probes = new EngineProbes(client, snapshot)
+    const {length} = snapshot.nodes
+    Object.assign(lacks, lacksOfSize(length), lacks['kafka-protocol'] ? {} : await probes.lackedApis())
+    const results: PartResult[] = [{part: 'start', result: 'ok', detail: `${length} of ${length} nodes ready`}]
+    for (const part of PARTS) {
+      const unmet = unmetNeed(lacks, part.offers?.slice(0, 1))
+      if (unmet) results.push(absent(part, unmet.reason, lacks))
+      else if (results.some(r => r.part === part.after && r.result !== 'ok'))
+        results.push({part: part.name, result: 'skipped', detail: `needs ${part.after}`})
+      else {
+        begins(part.name)
+        results.push(await tried(part, probes, lacks))
+      }
+    }
+    await probes.close()
+    return results
+  } finally {
+    await takeDown(client, 'kill', DOWN_MS)
+  }
+}
+
+async function tried(part: Part, probes: EngineProbes, lacks: Lacks): Promise<PartResult> {
+  try {
+    return {part: part.name, result: 'ok', detail: await part.probe(probes)}
+  } catch (error) {
+    const detail = messageOf(error)
+    return isNotApplicable(error) ? absent(part, detail, lacks) : {part: part.name, result: 'fail', detail}
+  }
+}
+
+function isNotApplicable(error: unknown): boolean {
+  return error instanceof ChronikError && error.code === 'CHRONIK_NOT_APPLICABLE'
+}
+
+/** Lists what depends on this part, given all the other parts that an engine can add. */
+function absent({name, offers = []}: Part, reason: string, lacks: Lacks): PartResult {
+  const addable = PARTS.flatMap(part => part.offers ?? [])
+  const rest = Object.fromEntries(Object.entries(lacks).filter(([need]) => !addable.includes(need as Need)))
+  const without = {...rest, ...Object.fromEntries(offers.map(need => [need, reason]))}
+  const checks = checksAddedBy(offers, rest)
+  const suites = SUITES.filter(s => unmetNeed(without, s.requires) && !unmetNeed(rest, s.requires)).map(s => s.name)
+  const gains = Object.entries({suites, checks}).flatMap(([kind, names]) =>
+    names.length > 0 ? `Would add ${kind}: ${names.join(', ')}.` : [],
+  )
+  const detail = [reason.replace(/\.?$/, '.'), ...gains].join(' ')
+  return {part: name, result: 'absent', detail, adds: {checks, suites}}
+}

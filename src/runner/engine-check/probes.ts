@@ -1,0 +1,160 @@
+import {formatDuration} from '../../base/units.ts'
+import type {Lacks} from '../../contracts/capabilities.ts'
+import type {EngineContract} from '../../contracts/engine.ts'
+import {BYPASSED} from '../../contracts/faults.ts'
+import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {contractOf, logClientOf, ownDiskReader} from '../../engines/index.ts'
+import {damageableFiles} from '../../evidence/node-files.ts'
+import {readNode} from '../../inspect/node.ts'
+import {clientPorts} from '../../io/node/client-ports.ts'
+import {given} from '../../io/node/given-time.ts'
+import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {hasJournal, readHeader} from '../../io/node/undo-journal/journal.ts'
+import {count, hardStateWords} from '../../judge/words.ts'
+import {MalformedAnswers} from '../../lab/malformed-responses.ts'
+import {accessTo} from '../../supervisor/access.ts'
+import type {SupervisorClient} from '../../supervisor/client.ts'
+import {type CheckedClient, LogClientSource} from '../../workload/clients/checked-client.ts'
+import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
+
+const LOG = {topic: 'engine-check', partition: 0}
+const ALL = {role: 'all'} as const
+const RETRY_MS = 100
+
+/** Each probe returns what it observed, or throws the reason why the part does not work. */
+export class EngineProbes {
+  readonly #supervisor: SupervisorClient
+  readonly #cluster: ClusterSnapshot
+  readonly #contract: EngineContract
+  readonly #malformed = new MalformedAnswers()
+  #source: LogClientSource | undefined
+  #written: {client: CheckedClient; offset: number; value: string} | undefined
+
+  constructor(supervisor: SupervisorClient, cluster: ClusterSnapshot) {
+    this.#supervisor = supervisor
+    this.#cluster = cluster
+    this.#contract = contractOf(cluster)
+  }
+
+  async lackedApis(): Promise<Lacks> {
+    const ports = clientPorts(accessTo(this.#cluster))
+    return (await this.#malformed.tryApiVersions(ports, this.#cluster.nodes[0].kafka))?.unsupported ?? {}
+  }
+
+  async appendAndRead(): Promise<string> {
+    const {nodes} = this.#cluster
+    const own = await logClientOf(this.#cluster)
+    const access = accessTo(this.#cluster, {malformed: this.#malformed.add})
+    this.#source = new LogClientSource(own ?? kafkaLogClient(access), () => nodes.map(n => ({id: n.id, ...n.kafka})))
+    const client = this.#source.open()
+    await this.#retry('create', () => client.create(LOG.topic, {partitions: 1, replicas: Math.min(3, nodes.length)}, 0))
+    await this.#retry('append', async () => {
+      const value = `record-${Date.now()}`
+      const sent = await client.append(LOG, value)
+      if (sent.result !== 'ok') return sent.error
+      this.#written = {client, offset: sent.offset, value}
+      return undefined
+    })
+    await this.#readBack()
+    const findings = this.#malformed.findings.join(' ')
+    return `create, append and read over ${own ? "the engine's client" : "Kafka's protocol"}${findings && `. ${findings}`}`
+  }
+
+  async proxies(): Promise<string> {
+    const all = await this.#supervisor.links()
+    const links = all.filter(link => link.from !== 'clients' || !this.#contract.cannot['client-links'])
+    const bad = links.find(link => link.bypassed || link.seen !== 'passes')
+    if (!bad) return `${count(links.length, 'link')} can be cut or slowed`
+    const from = bad.from === 'clients' ? bad.from : `n${bad.from}`
+    throw new Error(`${from} to n${bad.to}: ${bad.bypassed ? BYPASSED : bad.seen}`)
+  }
+
+  async state(): Promise<string> {
+    let seen = ''
+    await this.#retry('state', async () => {
+      const {nodes, leader, leaderTerm} = await this.#supervisor.snapshot()
+      seen = `n${leader} is the leader of term ${leaderTerm}`
+      const leaders = nodes.filter(n => n.role === 'leader').length
+      return leaders === 1 ? undefined : `${leaders} nodes report that they lead`
+    })
+    return seen
+  }
+
+  async partitions(): Promise<string> {
+    let seen = ''
+    await this.#retry('partitions', async () => {
+      const readings = await this.#supervisor.ask(this.#cluster.nodes.map(n => n.id))
+      const led = readings.flatMap(r => r.live?.partitions ?? []).find(p => p.topic === LOG.topic && p.leader > 0)
+      seen = `n${led?.leader} leads ${LOG.topic}/0`
+      return led ? undefined : `no node reports a leader of ${LOG.topic}/0`
+    })
+    return seen
+  }
+
+  async pause(): Promise<string> {
+    const who = {nodes: [this.#cluster.nodes.length]}
+    await this.#supervisor.act({do: 'pause', who})
+    await this.#supervisor.act({do: 'resume', who})
+    return `n${who.nodes[0]} was paused and resumed`
+  }
+
+  async restart(): Promise<string> {
+    await this.#supervisor.act({do: 'kill', who: ALL})
+    const beganMs = performance.now()
+    await this.#supervisor.act({do: 'start'})
+    await this.#readBack()
+    return `all nodes were killed; the record was read back after ${formatDuration(performance.now() - beganMs)}`
+  }
+
+  async powerLoss(): Promise<string> {
+    await this.#supervisor.act({do: 'kill', who: {nodes: [this.#cluster.nodes.length]}, powerLoss: true, patienceMs: 0})
+    const side = `${this.#cluster.nodes[0].dataDir}.unsynced`
+    if (!hasJournal(side)) return 'the broker tracks its unsynced writes itself'
+    return `chronik sees the broker's writes and fsyncs by ${readHeader(side).mechanism === 'ptrace' ? 'ptrace' : 'LD_PRELOAD'}`
+  }
+
+  async disk(): Promise<string> {
+    await this.#supervisor.act({do: 'kill', who: ALL})
+    const [{dataDir}] = this.#cluster.nodes
+    const own = (await ownDiskReader(this.#cluster))?.(dataDir)[0]
+    const {hardState} = own ?? readNode(nodeFiles, dataDir).find(g => g.group === this.#cluster.group) ?? {}
+    if (!hardState) throw new Error('no HardState was found on the disk of n1')
+    const entries = own
+      ? `, ${count([...own.items].filter(item => item.kind === 'Entry').length, 'entry', 'entries')}`
+      : ''
+    return `n1: ${hardStateWords(hardState)} in ${hardState.file}${entries}`
+  }
+
+  damage(): string {
+    const patterns = this.#contract.damage ?? []
+    const matches = this.#cluster.nodes.flatMap(n => damageableFiles(n.dataDir, patterns))
+    if (matches.length === 0) throw new Error(`no file matches ${patterns.join(', ')}`)
+    return `${count(matches.length, 'file')} may be damaged`
+  }
+
+  async close(): Promise<void> {
+    await this.#written?.client.close()
+  }
+
+  async #readBack(): Promise<void> {
+    if (!this.#written) throw new Error('no record was written')
+    const {client, offset, value} = this.#written
+    await this.#retry('read', async () => {
+      const read = await client.read(LOG, offset)
+      if ('error' in read) return read.error
+      const found = read.records.some(record => record.offset === offset && record.value === value)
+      return found ? undefined : `the record that was acknowledged at offset ${offset} is not there`
+    })
+  }
+
+  /** `attempt` returns its error, or undefined on success. */
+  async #retry(what: string, attempt: () => Promise<string | undefined>): Promise<void> {
+    let error: string | undefined
+    const isOver = async (): Promise<boolean> => {
+      error = await attempt()
+      return error === undefined || this.#source?.violation !== undefined
+    }
+    await given.until(isOver, {withinMs: this.#contract.rules.leaderWithinMs, everyMs: RETRY_MS})
+    if (error !== undefined) throw new Error(`${what} failed: ${error}`)
+  }
+}

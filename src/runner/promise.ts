@@ -1,0 +1,45 @@
+// The promise that a run holds its cluster to: the engine's own, or the one named by `--promise`.
+import type {EngineRules} from '../contracts/engine.ts'
+import {contractOf} from '../engines/index.ts'
+import type {DurabilityPromise, TopicOrder} from '../judge/evidence.ts'
+
+export const PROMISES = ['synced', 'kafka'] as const
+export type PromiseName = (typeof PROMISES)[number]
+
+/** Every promise except `synced` is that of the engine with its name. */
+export function isOfEngine(name: PromiseName | undefined): boolean {
+  return name !== undefined && name !== 'synced'
+}
+
+/** `--promise kafka` grants a broker that chronik does not recognise the exceptions of Apache Kafka. */
+export function rulesUnder(name: PromiseName | undefined, rules: EngineRules): EngineRules {
+  return isOfEngine(name) ? {...contractOf({engine: name}).rules, leaderWithinMs: rules.leaderWithinMs} : rules
+}
+
+/** The setting that this cluster lacks to fsync before it acknowledges; undefined: it does fsync first. */
+export function lackedForSync(
+  {syncsOnlyWith, acksBeforeFsync}: EngineRules,
+  settings: Readonly<Record<string, string>>,
+): string | undefined {
+  if (!syncsOnlyWith) return acksBeforeFsync ? 'an fsync' : undefined
+  const {name, brokerName = name, value} = syncsOnlyWith
+  return [name, brokerName].some(key => settings[key] === value) ? undefined : `${name}=${value}`
+}
+
+export function promiseOf(o: {
+  name: PromiseName | undefined
+  rules: EngineRules
+  /** From `lackedForSync`. */
+  lacked: string | undefined
+  inSyncMin: number
+  survivesOneNode?: boolean
+  topicOrders: readonly TopicOrder[]
+}): DurabilityPromise {
+  if (o.name === 'synced') return {coversAcks1: true}
+  const {acksFromIsr, syncsOnlyWith: sync} = o.rules
+  const promise: DurabilityPromise = acksFromIsr ? {inSyncMin: o.inSyncMin} : {}
+  if (o.survivesOneNode) promise.survivesOneNode = true
+  if (o.lacked === undefined) return promise
+  const synced = o.topicOrders.filter(t => sync && t.result === 'ok' && t.configs?.[sync.name] === sync.value)
+  return {...promise, unsynced: {setting: o.lacked, exceptTopics: synced.map(t => t.name)}}
+}

@@ -1,0 +1,42 @@
+import {asJudged, type StoredEvidence} from '../evidence/stored-evidence.ts'
+import {runCheck} from '../judge/check.ts'
+import {CHECKS} from '../judge/checks/index.ts'
+import {STALLED, type Verdict} from '../judge/verdict.ts'
+import {historyVerdict} from '../lab/history-verdict.ts'
+import {type Report, verdictsOf} from '../report/report.ts'
+import type {NumberedVerdict} from './host-protocol.ts'
+
+/** One verdict of a stored run, judged again. */
+export interface Rejudged {
+  was: NumberedVerdict
+  /** Undefined: it cannot be judged again, because the lab compared something itself, or its evidence was not kept. */
+  now?: Verdict
+  /** Why not. */
+  why?: string
+  same: boolean
+}
+
+/**
+ * Judges every verdict of a report again, on the evidence that the run left behind. Pure checks, so the same evidence
+ * gives the same verdict.
+ */
+export function rejudge(report: Report, stored: StoredEvidence): Rejudged[] {
+  return verdictsOf(report).map((was): Rejudged => {
+    if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
+    if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}
+    const judged = stored.judged.find(j => j.number === was.number)
+    const check = CHECKS.get(was.check)
+    if (!judged || (!check && was.check !== 'H')) return {was, why: 'its evidence was not stored', same: true}
+    const evidence = asJudged(stored, judged)
+    const now =
+      was.check === 'H' || !check
+        ? historyVerdict(was.title, evidence, judged.about, was.again)
+        : runCheck(check, evidence, judged.about, was.again)
+    return {was, now, same: now.result === was.result && figuresOf(now) === figuresOf(was)}
+  })
+}
+
+/** The counts, offsets and node ids of a verdict. Unlike its wording, they are comparable between releases. */
+function figuresOf({seen}: Verdict): string {
+  return (seen.match(/\d+/g) ?? []).sort().join(' ')
+}

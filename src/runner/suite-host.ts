@@ -1,0 +1,542 @@
+import {mkdirSync, writeFileSync, writeSync} from 'node:fs'
+import {copyFile} from 'node:fs/promises'
+import {createRequire} from 'node:module'
+import {basename, extname, join} from 'node:path'
+import {performance} from 'node:perf_hooks'
+import {pathToFileURL} from 'node:url'
+import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import {nodeNames} from '../base/node-names.ts'
+import {SeededRandom} from '../base/random.ts'
+import {shellWord} from '../base/shell-word.ts'
+import {busyWords} from '../base/units.ts'
+import {lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
+import type {EngineOptions} from '../contracts/engine.ts'
+import {brokersOf} from '../contracts/layout.ts'
+import type {NodeSettings} from '../contracts/node-config.ts'
+import {contractOf, maxNodesOf} from '../engines/index.ts'
+import {EvidenceBook} from '../evidence/evidence-book.ts'
+import {Story} from '../evidence/evidence-writer.ts'
+import {lackingOf} from '../evidence/lacking.ts'
+import {allCodecs} from '../formats/kafka/codecs.ts'
+import {given} from '../io/node/given-time.ts'
+import {importUserModule} from '../io/node/user-module.ts'
+import type {Address} from '../io/ports.ts'
+import type {About} from '../judge/evidence.ts'
+import {lostRecords} from '../judge/promise/assess.ts'
+import {recordCounts} from '../judge/record-counts.ts'
+import {type Judgement, notApplicable, notOffered, unknown, worst} from '../judge/verdict.ts'
+import type {Lab} from '../lab/api.ts'
+import {LabBorder, misfit} from '../lab/api-guard.ts'
+import {LabApp} from '../lab/app.ts'
+import {ABOUT} from '../lab/argument-schemas.ts'
+import {labClients} from '../lab/clients.ts'
+import {LabCluster} from '../lab/cluster.ts'
+import {LabVisitor} from '../lab/conformance.ts'
+import {MadeTopics} from '../lab/created-topics.ts'
+import {LabStopped, TrialRun} from '../lab/lab-run.ts'
+import {LabLateRequests} from '../lab/late-requests.ts'
+import {LabLoad} from '../lab/load.ts'
+import {LabLogs} from '../lab/logs.ts'
+import {messageInPlace, showPlaces} from '../lab/source-location.ts'
+import {LabTopics} from '../lab/topics.ts'
+import type {SupervisorClient} from '../supervisor/client.ts'
+import {connect} from '../supervisor/registry.ts'
+import {startLimitMs} from '../supervisor/start-limit.ts'
+import {takeDown} from '../supervisor/take-down.ts'
+import {scratch} from '../supervisor/up.ts'
+import {KafkaClients} from '../workload/clients/kafkajs.ts'
+import {HistoryFile} from '../workload/history-file.ts'
+import {withDisks} from './disks.ts'
+import type {HostLine, HostRequest, NumberedVerdict} from './host-protocol.ts'
+import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
+import {lacksOfSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
+
+/** Every time and every limit of a run is of this clock: what a busy machine withholds accuses nobody. */
+const now = (): number => given.now()
+const WITHHELD_TOLD_EVERY_MS = 1_000
+
+/** Runs one lab to its end and says everything on file descriptor 3. Never rejects. */
+export async function runSuite(request: HostRequest, signal: AbortSignal): Promise<void> {
+  given.watch()
+  const times: Record<string, number> = {}
+  let end: Omit<Extract<HostLine, {say: 'end'}>, 'say'> = {times, table: [], interrupted: false, stopped: 0}
+  const telling = setInterval(() => say({say: 'withheld', ms: Math.round(given.withheldMs)}), WITHHELD_TOLD_EVERY_MS)
+  try {
+    const lab = await loadLab(request.module)
+    say({say: 'lab', ...lab.about})
+    if (request.cluster && lab.about.damages)
+      throw new UsageError(`${lab.about.name} damages files, so it needs a temporary cluster: omit -c`)
+    const {nodes, controllers} = await sizeOf(request, lab)
+    const {nodesMin = 1} = lab.about.cluster ?? {}
+    const tooFew = `needs ${nodesMin} ${controllers ? 'brokers' : 'nodes'}; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
+    const unmet = unmetNeed(lacksOfSize(nodes, controllers), needsOf(request, lab))
+    if (nodes < nodesMin) sayTooFew(lab.about.name, notApplicable(tooFew))
+    else if (unmet) sayTooFew(lab.about.name, notOffered(unmet))
+    else end = await onCluster(request, lab, signal, times)
+  } catch (thrown) {
+    end = {...end, error: errorOf(thrown)}
+  }
+  clearInterval(telling)
+  say({say: 'end', ...end, interrupted: end.interrupted || signal.aborted})
+}
+
+async function onCluster(
+  request: HostRequest,
+  lab: Lab,
+  signal: AbortSignal,
+  times: Record<string, number>,
+): Promise<Omit<Extract<HostLine, {say: 'end'}>, 'say'>> {
+  const beganMs = now()
+  const start = (powerLoss: boolean): ReturnType<typeof cluster> => cluster({...request, powerLoss}, lab, signal)
+  const [{up, powerLoss, whyNot}, codecs] = await Promise.all([withDisks(request, lab.about, start), allCodecs()])
+  times.upMs = Math.round(now() - beganMs)
+  const {client, snapshot} = up
+  const contract = contractOf(snapshot)
+  const seed = new SeededRandom(request.seed).u32()
+  const rules = rulesUnder(request.promise, contract.rules)
+  const inForce = await settingsInForce(snapshot, rules)
+  const lacked = lackedForSync(rules, inForce.values)
+  const book = new EvidenceBook(now)
+  const history = new HistoryFile(join(request.runDir, 'history.jsonl'), now)
+  const labCluster = new LabCluster({
+    client,
+    snapshot,
+    book,
+    runDir: request.runDir,
+    seed,
+    signal,
+    isScratch: !request.cluster,
+    powerLoss,
+    syncsOnlyWith: powerLoss ? lacked : undefined,
+    inSyncMin: rules.acksFromIsr ? inForce.inSyncMin : undefined,
+    codecs,
+  })
+  const clients = await labClients(labCluster)
+  labCluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': whyNot})
+  const {access, addressOf} = clients
+  /** Of a cluster of somebody's own, once it is held. */
+  let made: MadeTopics | undefined
+  const creates = (topic: string): void => made?.creates(topic)
+  const addresses = (): Address[] => brokersOf(labCluster.snapshot()).map(n => n.kafka)
+  const topics: LabTopics = new LabTopics({
+    clients,
+    nodes: () => brokersOf(labCluster.snapshot()).flatMap(n => (n.state === 'up' ? [n.id] : [])),
+    replicas: () => load.replicas,
+    now,
+    creates,
+    brokers: addresses,
+    acks: request.acks,
+    rate: request.rate,
+    keep: order => book.topicOrder(order),
+    history,
+    signal,
+  })
+  const load = new LabLoad({
+    history,
+    tag: `${request.seed}-${Math.floor(Date.now() / 1_000).toString(36)}`,
+    rate: request.rate,
+    defaultReplicas: inForce.replicas,
+    seed,
+    patienceMs: labCluster.patienceMs,
+    now,
+    clients,
+    replicas: () => labCluster.snapshot().bootstrap.length,
+    creates,
+    signal,
+    background: {
+      topics,
+      addresses,
+      askTopics: () => labCluster.topics(),
+    },
+    window: w => book.window(w),
+    waits: labCluster.waits,
+    wasDisturbed: () => book.wasDisturbed,
+    search: () => labCluster.nodeDisks.search(),
+  })
+  book.evidence.history = history.operations
+  const app = new LabApp({
+    sinceRunBegan: atMs => story.wallAt(atMs) - request.startedWallMs,
+    spec: request.app,
+    contract,
+    runDir: request.runDir,
+    snapshot: () => labCluster.snapshot(),
+    faults: () => book.evidence.faults,
+    judged: (title, judgement) => trial.found(title, judgement),
+    note: text => trial.note(text),
+    time: (name, ms) => trial.time(name, ms),
+  })
+  const visitor = new LabVisitor({
+    cluster: labCluster,
+    access,
+    addressOf,
+    seed,
+    evidence: book.evidence,
+    judged: (title, judgement) => trial.found(title, judgement),
+    note: text => trial.note(text),
+  })
+  const lateRequests = new LabLateRequests({
+    cluster: labCluster,
+    topics,
+    access,
+    seed,
+    judged: (title, judgement) => trial.found(title, judgement),
+    note: text => trial.note(text),
+  })
+  // The members that there are now: a lab may add and remove some.
+  const about = (): About => ({
+    nodes: labCluster.snapshot().nodes.map(n => n.id),
+    controllers: snapshot.controllers,
+    quorum: labCluster.snapshot().quorum,
+    replicas: load.replicas,
+    leaderWithinMs: labCluster.patienceMs,
+    losesUnsynced: powerLoss,
+    promise: promiseOf({
+      name: request.promise,
+      rules,
+      lacked,
+      inSyncMin: inForce.inSyncMin,
+      survivesOneNode: lab.about.survivesOneNode,
+      topicOrders: book.evidence.topicOrders,
+    }),
+    lacks: labCluster.lacks,
+    lacking: lackingOf(snapshot, labCluster.nodeDisks.hasUnknownFiles),
+    engine: labCluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
+  })
+  const trial: TrialRun = new TrialRun({
+    cluster: labCluster,
+    app,
+    load,
+    logs: new LabLogs({...clients, cluster: labCluster, now, signal}),
+    topics,
+    visitor,
+    lateRequests,
+    seed,
+    signal,
+    book,
+    about,
+    again: '',
+    title: lab.about.name,
+    failFast: request.failFast,
+    // On a cluster of somebody's own, what failed stays as it is, to be looked at.
+    goesOn: lab.about.continueOnFailure === true && !request.cluster,
+    limits: lab.about.continueOnFailure ? labCluster.waits : undefined,
+    only: request.only,
+    busy: () => busyWords(performance.now(), given.withheldMs),
+    say: line => {
+      // What a step was judged on is there when it is told.
+      if (line.say === 'stepDone') story.write()
+      say(line)
+    },
+    stepOver: step => {
+      if (!request.keepAlways) labCluster.nodeDisks.stepOver(step)
+    },
+  })
+  let error: unknown
+  given.waitsFor(snapshot.supervisorPid)
+  const story = new Story(request.runDir, {evidence: book.evidence, judged: trial.judged})
+  const replay = (): object => ({actions: labCluster.actions, load: load.spec, cluster: lab.about.cluster})
+  const writePlan = (): void =>
+    writeFileSync(
+      join(request.runDir, 'plan.json'),
+      `${JSON.stringify({...plan(request, labCluster), replay: replay()}, null, 2)}\n`,
+      {
+        mode: 0o600,
+      },
+    )
+  const judgeDisks = async (): Promise<void> => {
+    if (!request.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
+  }
+  try {
+    writePlan()
+    await labCluster.watch()
+    const {
+      cluster: scratchy,
+      name,
+      nodes,
+      engine,
+    } = {
+      cluster: request.cluster === undefined,
+      name: snapshot.cluster,
+      nodes: snapshot.nodes.length,
+      engine: snapshot.engine,
+    }
+    const {command, instances = 0, inputs, outputs} = request.app ?? {}
+    const program = command && {program: {command: command.map(shellWord).join(' '), instances, inputs, outputs}}
+    const controllers = snapshot.controllers?.length ?? request.controllers
+    say({
+      say: 'cluster',
+      cluster: {scratch: scratchy, name, nodes, controllers, engine, ...program, ...settingsReport(inForce)},
+    })
+    if (request.cluster) {
+      await client.hold(`verify ${lab.about.name}`)
+      const seeds = [request.seed, seed.toString(36)]
+      if (clients.kafkajs && !clients.unsupported['delete-topics'])
+        made = await MadeTopics.begin(request.cluster.dir, new KafkaClients(clients.bootstrap, access), seeds)
+    }
+    if (signal.aborted) throw new LabStopped('interrupted')
+    const border = new LabBorder()
+    const unmet = unmetNeed(labCluster.lacks, needsOf(request, lab))
+    if (unmet) trial.skip(lab.about.name, unmet)
+    else await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
+    trial.forgot(border.forgotten())
+    if (lab.about.continueOnFailure) await judgeDisks()
+  } catch (thrown) {
+    if (!signal.aborted) trial.failed(thrown)
+    error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
+    await judgeDisks()
+  }
+  await topics.close()
+  const violation = clients.violation()
+  if (violation) trial.found('the log client returns valid results', violation)
+  const {readerError: seen} = labCluster.nodeDisks
+  if (seen)
+    trial.found("the engine's disk reader decodes every disk", unknown({expected: 'no error', seen, because: seen}))
+  trial.close()
+  const records = history.operations.length > 0 ? recordCounts(history.operations) : undefined
+  const loss = lostRecords(book.evidence, about())
+  await load.abandon().catch(() => undefined)
+  await app.end().catch(() => undefined)
+  const result = worst(trial.verdicts.map(v => v.result))
+  const left = request.cluster
+    ? // What failed stays to be looked at, until the next verification of this cluster.
+      await giveBack(client, result === 'fail' ? undefined : made)
+    : {
+        stopped: await leave(request, client, labCluster, {
+          keep: result !== 'pass' || loss !== undefined || request.keepAlways || signal.aborted,
+        }),
+      }
+  history.close()
+  story.end()
+  writePlan()
+  const sync = rules.syncsOnlyWith
+  Object.assign(times, trial.times)
+  return {
+    times,
+    withheldMs: Math.round(given.withheldMs),
+    load: load.report(),
+    records,
+    loss,
+    remedies: {unsafe: inForce.unsafe, fsync: lacked && sync && `${sync.brokerName ?? sync.name}=${sync.value}`},
+    findings: [...app.findings, ...lateRequests.findings, ...clients.findings(history.operations)],
+    table: book.beforeAfter(
+      snapshot.nodes.map(n => n.id),
+      snapshot.group,
+    ),
+    interrupted: signal.aborted,
+    ...left,
+    ...(error === undefined || signal.aborted ? {} : {error: errorOf(error)}),
+  }
+}
+
+function engineOptionsOf(request: HostRequest, lab: Lab): EngineOptions {
+  const {engineOptions = {}} = request
+  if (!needsOf(request, lab).includes('conformance')) return engineOptions
+  return {...engineOptions, properties: {...contractOf(request).rules.conformsWith, ...engineOptions.properties}}
+}
+
+function needsOf(request: HostRequest, lab: Lab): Need[] {
+  return [...(request.requires ?? []), ...(lab.about.needs ?? [])]
+}
+
+/** The number of brokers, and of separate controllers. */
+type Size = {nodes: number; controllers: number}
+
+function sizeOfScratch(request: HostRequest, lab: Lab): Size {
+  const {nodes = 3, controllers: wanted = 0} = lab.about.cluster ?? {}
+  const controllers = request.controllers ?? (contractOf(request).separateControllers ? wanted : 0)
+  return {nodes: request.nodes ?? Math.min(nodes, Math.max(1, maxNodesOf(request) - controllers)), controllers}
+}
+
+async function sizeOf(request: HostRequest, lab: Lab): Promise<Size> {
+  if (!request.cluster) return sizeOfScratch(request, lab)
+  const client = await connect(request.cluster, request.who)
+  try {
+    const {attached, cluster, nodes, controllers} = await client.snapshot()
+    const down = nodes.flatMap(n => (attached && n.state !== 'up' ? n.id : []))
+    if (down.length > 0) {
+      const message = `Suites need every broker of ${cluster} to be up, or one more fault could stop it. Not up: ${nodeNames(down)}.`
+      throw new ChronikError('CHRONIK_NOT_UP', EXIT.labState, message, {
+        next: `chronik heal --start${request.cluster.here ?? ''}`,
+      })
+    }
+    const observers = nodes.filter(n => n.observer).length
+    if (controllers) return {nodes: nodes.length - controllers.length, controllers: controllers.length}
+    if (observers === 0 || attached?.separateControllers) return {nodes: nodes.length, controllers: 0}
+    throw new UsageError(`Suites require every node to be a voter; ${cluster} has ${observers} observers.`)
+  } finally {
+    client.close()
+  }
+}
+
+/** The only step of a lab for which the cluster is too small. */
+function sayTooFew(title: string, judgement: Judgement): void {
+  const verdict: NumberedVerdict = {
+    check: 'E',
+    title: 'the cluster has enough nodes',
+    number: '1.1',
+    again: '',
+    ...judgement,
+  }
+  say({say: 'step', number: 1, title})
+  say({say: 'verdict', step: 1, verdict})
+  const step = {number: 1, title, result: verdict.result, tookMs: 0, note: '', checks: [verdict]}
+  say({say: 'stepDone', step})
+}
+
+/** The lab's own failure is already a verdict; only what is no verdict ends the run with an error. */
+function isVerdict(thrown: unknown): boolean {
+  const codes = ['CHRONIK_NOT_SEEN', 'CHRONIK_LAB', 'CHRONIK_LOAD_NOT_BEGUN', 'CHRONIK_UNUSABLE']
+  return thrown instanceof ChronikError && codes.includes(thrown.code)
+}
+
+async function cluster(request: HostRequest, lab: Lab, signal: AbortSignal) {
+  if (request.cluster) {
+    const client = await connect(request.cluster, request.who)
+    return {client, snapshot: await client.snapshot()}
+  }
+  const {nodes, controllers} = sizeOfScratch(request, lab)
+  return scratch(
+    {
+      nodes,
+      controllers,
+      withinMs: startLimitMs({...request, nodes: nodes + controllers, typedMs: request.withinMs}),
+      ...(request.engine ? {engine: request.engine, engineOptions: engineOptionsOf(request, lab)} : {}),
+      ...(request.plant ? {plant: request.plant} : {}),
+      ...(request.powerLoss ? {disk: 'lossy' as const} : {}),
+      settings: {...lab.about.cluster?.settings, ...(request.settings as Partial<NodeSettings>)},
+      seed: request.seed,
+      wait: true,
+      onProgress: text => say({say: 'progress', text}),
+      signal,
+    },
+    request.who,
+  )
+}
+
+/** For a scratch cluster to be gone with its folder; it goes on ending by itself after that. */
+const LEAVE_MS = 60_000
+
+const RUNNING: ReadonlySet<string> = new Set(['starting', 'up', 'paused', 'refused'])
+
+/**
+ * A cluster of somebody's own: whole. One that cannot be healed from here is not released: its supervisor heals it
+ * then, as when this process dies.
+ */
+async function giveBack(client: SupervisorClient, made?: MadeTopics): Promise<{stopped: number; notGivenBack?: true}> {
+  try {
+    await client.act({do: 'heal', start: true})
+    // What stays now the next verification takes away.
+    await made?.remove().catch(() => undefined)
+    await client.release()
+    return {stopped: 0}
+  } catch {
+    return {stopped: 0, notGivenBack: true}
+  } finally {
+    client.close()
+  }
+}
+
+/** Ends a scratch cluster, with its logs and data kept when they are wanted. */
+async function leave(
+  request: HostRequest,
+  client: SupervisorClient,
+  cluster: LabCluster,
+  o: {keep: boolean},
+): Promise<number> {
+  try {
+    const running = cluster.snapshot().nodes.filter(n => RUNNING.has(n.state)).length
+    await keepLogs(request.runDir, cluster)
+    if (o.keep) {
+      // Ended without warning: what lies there then is what a crash would have left.
+      await client.act({do: 'kill', who: {role: 'all'}}).catch(() => undefined)
+      await keepLogs(request.runDir, cluster)
+      try {
+        cluster.nodeDisks.keep()
+      } catch {
+        // A disk without room for them takes no verdict along.
+      }
+    }
+    await takeDown(client, 'kill', LEAVE_MS).catch(() => undefined)
+    return running
+  } catch {
+    client.close()
+    return 0
+  }
+}
+
+/** What the nodes printed: the reports show it. Of a passed run it goes again when they are written. */
+async function keepLogs(runDir: string, cluster: LabCluster): Promise<void> {
+  mkdirSync(join(runDir, 'nodes'), {recursive: true, mode: 0o700})
+  for (const node of cluster.snapshot().nodes)
+    await copyFile(node.logFile, join(runDir, 'nodes', `n${node.id}.log`)).catch(() => undefined)
+}
+
+function plan(request: HostRequest, cluster: LabCluster) {
+  const {settings, nodes, quorum, engine, cluster: name} = cluster.snapshot()
+  return {
+    suite: basename(request.module, extname(request.module)),
+    seed: request.seed,
+    cluster: name,
+    scratch: request.cluster === undefined,
+    engine,
+    quorum,
+    settings,
+    nodes: nodes.map(n => ({id: n.id, kafka: n.kafka, raft: n.raft})),
+  }
+}
+
+/** A built-in lab, or one of a user: code that runs because it was named. TypeScript is taken as it is. */
+async function loadLab(module: string): Promise<Lab> {
+  showPlaces()
+  const isNative = /\.mjs$/.test(module) && findsPackage(module)
+  const loaded: unknown = isNative ? (await import(pathToFileURL(module).href)).default : await importUserModule(module)
+  const lab = loaded as Partial<Lab> | undefined
+  if (lab?.chronikLab !== 1 || typeof lab.run !== 'function')
+    throw new ChronikError(
+      'CHRONIK_NO_LAB',
+      EXIT.usage,
+      `${module} must default-export the result of lab() from chronik/lab`,
+    )
+  const why = misfit({lab: ABOUT}, [lab.about])
+  if (why !== undefined)
+    throw new ChronikError('CHRONIK_NO_LAB', EXIT.usage, `${module}: invalid lab() options: ${why}`)
+  return lab as Lab
+}
+
+/** Can Node.js itself resolve `chronik/lab` from that file? */
+function findsPackage(module: string): boolean {
+  try {
+    createRequire(module).resolve('chronik/lab')
+    return true
+  } catch {
+    return false
+  }
+}
+
+function aborted(signal: AbortSignal): Promise<never> {
+  return new Promise((_, reject) => {
+    const stop = (): void => reject(new LabStopped('interrupted'))
+    if (signal.aborted) stop()
+    else signal.addEventListener('abort', stop, {once: true})
+  })
+}
+
+function errorOf(thrown: unknown): {code: string; message: string; exitCode: number; next?: string} {
+  if (thrown instanceof ChronikError) return thrown.toShape()
+  return {code: 'CHRONIK_LAB_FAILED', message: messageInPlace(thrown), exitCode: EXIT.unknown}
+}
+
+/** Synchronous: what was said is out, whatever happens next. */
+function say(line: HostLine): void {
+  const bytes = Buffer.from(`${JSON.stringify(line)}\n`)
+  for (let at = 0; at < bytes.length; ) {
+    try {
+      at += writeSync(3, bytes, at)
+    } catch (error) {
+      const {code} = error as NodeJS.ErrnoException
+      if (code === 'EAGAIN') continue
+      if (code === 'EPIPE' || code === 'EBADF') return
+      throw error
+    }
+  }
+}

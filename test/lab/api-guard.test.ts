@@ -1,0 +1,304 @@
+import {describe, expect, it} from 'vitest'
+import type {ClusterSnapshot, NodeStateWord} from '../../src/contracts/supervisor-protocol.ts'
+import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
+import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../../src/lab/api.ts'
+import {LabBorder} from '../../src/lab/api-guard.ts'
+import {TrialRun} from '../../src/lab/lab-run.ts'
+import {LoadNotBegun} from '../../src/lab/load.ts'
+import type {NumberedVerdict} from '../../src/runner/host-protocol.ts'
+import {about} from '../judge/evidence.ts'
+
+/** A node whose orders are done at once. */
+function node(id: number): NodeHandle {
+  const done = async (): Promise<unknown> => ({undo: done})
+  return {id, kill: done, pause: done, start: done, logHash: async () => `log of n${id}`} as unknown as NodeHandle
+}
+
+/** Runs a lab against a cluster that is not there, as the suite host does; gives what it said. */
+async function judged(
+  run: (trial: Trial, book: EvidenceBook) => Promise<unknown>,
+  host: Partial<ConstructorParameters<typeof TrialRun>[0]> = {},
+): Promise<NumberedVerdict[]> {
+  const nodes = [node(1), node(2), node(3)]
+  const book = new EvidenceBook(() => performance.now())
+  const cluster = {
+    nodes,
+    node: (id: number) => nodes[id - 1],
+    leader: async () => nodes[0],
+    kill: async () => ({}),
+    until: async (fact: (state: unknown) => unknown) => fact({}),
+  }
+  const load = {
+    start: async () => undefined,
+    stop: async () => ({operations: []}),
+    acknowledged: async (wanted: number, {what = 'in the window'}) => {
+      book.window({what, fromMs: book.now(), toMs: book.now() + 5_000, acknowledged: 7, wanted})
+      return 7
+    },
+  }
+  const trial = new TrialRun({
+    cluster: cluster as unknown as Cluster,
+    app: {} as App,
+    load: load as unknown as Load,
+    topics: {create: async () => true} as unknown as Topics,
+    lateRequests: {} as never,
+    logs: {} as never,
+    visitor: {visit: async () => undefined} as unknown as Visitor,
+    seed: 1,
+    signal: new AbortController().signal,
+    book,
+    about: () => about,
+    again: '',
+    title: 'a lab',
+    failFast: false,
+    busy: () => 'this machine is busy',
+    say: () => undefined,
+    ...host,
+  })
+  const border = new LabBorder()
+  try {
+    await run(border.trial(trial), book)
+    trial.forgot(border.forgotten())
+  } catch (thrown) {
+    trial.failed(thrown)
+  }
+  trial.close()
+  return trial.verdicts
+}
+
+/** What the supervisor says once orders have brought its nodes there. */
+function states(...nodes: NodeStateWord[]): ClusterSnapshot {
+  return {nodes: nodes.map((state, i) => ({id: i + 1, state})), quorum: 2} as unknown as ClusterSnapshot
+}
+
+/** What a program without types may do. */
+// biome-ignore lint/suspicious/noExplicitAny: that is the point
+type Untyped = any
+
+const HERE = /\(lab-border\.test\.ts:\d+\)/
+
+describe('the border between a lab and chronik', () => {
+  it.each<[string, (t: Untyped) => unknown, string]>([
+    ['note(5)', t => t.note(5), 'text must be a string, got 5'],
+    ['note(undefined)', t => t.note(), 'text is missing'],
+    ['a step without a title', t => t.step(undefined, async () => undefined), 'title is missing'],
+    [
+      'a step that was called already',
+      t => t.step('x', (async () => undefined)()),
+      'run was given a promise: await it',
+    ],
+    [
+      'a duration with a unit',
+      t => t.cluster.until(() => 1, {withinMs: '5s'}),
+      'withinMs must be a number of milliseconds, got 5s',
+    ],
+    ['a wait without its end', t => t.load.acknowledged(50), 'o is missing'],
+    [
+      'a wait without end',
+      t => t.load.acknowledged(50, {withinMs: Number.POSITIVE_INFINITY}),
+      'withinMs must be a number',
+    ],
+    ['an option that does not exist', t => t.load.start({ack: 'all'}), 'unknown option "ack"'],
+    ['a selector that selects nobody', t => t.cluster.kill({node: 1}), 'who must be a selector'],
+    [
+      'a node that is still to come',
+      t => t.topics.create('x', t.cluster.leader()),
+      'through was given a promise: await it',
+    ],
+    ['a fact that gives a promise', t => t.cluster.until(async () => false, {withinMs: 5}), 'it must be synchronous'],
+    ['a history that is still to come', t => t.check.history('x', t.load.stop()), 'h was given a promise: await it'],
+    ['a scene that does not exist', t => t.visitor.visit('dinner'), 'testCase must be one of conformance.testCases'],
+    ['a check without a title', t => t.check.equal(3, 3), 'title must be a string'],
+    ['a check that has no name', t => t.check(undefined), 'unknown check undefined'],
+  ])('%s: unknown, with the line of the lab', async (_, wrong, why) => {
+    const verdicts = await judged(async t => wrong(t))
+    expect(verdicts.map(v => v.result)).toEqual(['unknown'])
+    expect(verdicts[0].seen).toContain(why)
+    expect(verdicts[0].seen).toMatch(HERE)
+  })
+
+  it.each<[string, (t: Untyped) => unknown, string]>([
+    ['two promises', t => t.check.equal('x', t.cluster.nodes[0].logHash(), t.cluster.nodes[1].logHash()), 'await it'],
+    [
+      'promises in lists',
+      t => t.check.equal('x', [t.now(), Promise.resolve()], [t.now(), Promise.resolve()]),
+      'await it',
+    ],
+    ['a promise', t => t.check.that('x', t.cluster.leader()), 'await it'],
+    ['a function', t => t.check.that('x', () => false), 'call it'],
+    ['a list', t => t.check.that('nothing is missing', ['a record']), 'pass a boolean condition'],
+    ['undefined twice', t => t.check.equal('x', undefined, undefined), 'nothing was compared'],
+    ['lists of undefined', t => t.check.equal('x', [undefined], [undefined]), 'nothing was compared'],
+  ])('a check that is given %s is unknown, never passed', async (_, check, why) => {
+    const [verdict] = await judged(async t => check(t))
+    expect(verdict).toMatchObject({result: 'unknown', because: expect.stringContaining(why)})
+    expect(verdict.because).toMatch(HERE)
+  })
+
+  it('a check that fails shows what was got and what was expected, also where long values differ late', async () => {
+    const long = 'x'.repeat(5_000)
+    const verdicts = await judged(async ({check}) => {
+      check.equal('numbers', 2, 3)
+      check.equal('number and text', 3, '3')
+      check.equal('long', `${long}a`, `${long}b`)
+      check.equal('no JSON', new Map([[1, 2n]]), new Map([[1, 3n]]))
+      check.that('without words', false)
+    })
+    expect(verdicts.map(v => [v.result, v.seen, v.expected])).toEqual([
+      ['fail', '2', '3'],
+      ['fail', '3', "'3'"],
+      ['fail', `…${'x'.repeat(40)}a`, `…${'x'.repeat(40)}b`],
+      ['fail', 'Map(1) { 1 => 2n }', 'Map(1) { 1 => 3n }'],
+      ['fail', 'false', 'true'],
+    ])
+  })
+
+  it.each<[string, (t: Trial) => Promise<unknown>, RegExp]>([
+    ['an order', async t => void t.cluster.node(1).kill(), /^node\.kill \(lab-border\.test\.ts:\d+\)$/],
+    ['the last step', async t => void t.step('last', async () => undefined), /^step \(/],
+    ['what undoes a fault', async t => void (await t.cluster.node(1).pause()).undo(), /^fault\.undo \(/],
+  ])('%s that nobody waited for is unknown', async (_, run, seen) => {
+    const verdicts = await judged(run)
+    expect(verdicts.map(v => v.result)).toEqual(['unknown'])
+    expect(verdicts[0].seen).toMatch(seen)
+  })
+
+  it('a step that begins before the one in front of it is over is refused', async () => {
+    const verdicts = await judged(async t => {
+      t.step('one', () => new Promise(() => undefined))
+      await t.step('two', async () => undefined)
+    })
+    expect(verdicts[0].seen).toContain('step "two" was started while "one" is still running: await each step')
+  })
+
+  it('orders that are waited for together or later are fine, and a node is the same each time', async () => {
+    const verdicts = await judged(async ({cluster, check, load, step}) => {
+      const later = load.start()
+      await Promise.all(cluster.nodes.map(n => n.kill()))
+      await step('a step', async () => {
+        await later
+        check.equal('the same node', cluster.node(1) === (await cluster.leader()), true)
+      })
+      await check('P0')
+    })
+    expect(verdicts.map(v => v.result)).toEqual(['pass', 'unknown'])
+  })
+
+  it('a check between steps does not keep the next step from beginning', async () => {
+    const verdicts = await judged(async ({check, step}) => {
+      check.that('in front', true)
+      await step('a step', async () => check.that('inside', true))
+      check.that('behind', true)
+    })
+    expect(verdicts.map(v => `${v.number} ${v.title} ${v.result}`)).toEqual([
+      '1.1 in front pass',
+      '2.1 inside pass',
+      '3.1 behind pass',
+    ])
+  })
+
+  describe('a wait for acknowledged writes that ends without them', () => {
+    it('is unknown, and says what was waited for', async () => {
+      const verdicts = await judged(async ({load, check, step}) => {
+        await step('two nodes are dead', () => load.acknowledged(50, {withinMs: 5_000, what: 'without two nodes'}))
+        check.that('the rest is fine', true)
+      })
+      expect(verdicts.map(v => v.result)).toEqual(['unknown', 'pass'])
+      expect(verdicts[0]).toMatchObject({
+        title: 'writes are acknowledged without two nodes',
+        seen: '7 of 50 in 5000 ms',
+      })
+    })
+
+    it('fails when the lab has left no majority: no machine is so quick that it could be written', async () => {
+      const verdicts = await judged(async ({load}, book) => {
+        book.orders({do: 'kill', who: {nodes: [1]}})
+        book.picture(states('killed', 'up', 'paused'))
+        await load.acknowledged(50, {withinMs: 5_000})
+        book.picture(states('killed', 'up', 'up'))
+        await load.acknowledged(60, {withinMs: 5_000})
+      })
+      expect(verdicts.map(v => [v.result, v.seen, v.expected])).toEqual([
+        ['fail', '7 of 50 in 5000 ms (n1 killed, n3 paused: 1 of 3 nodes is not a majority)', '50'],
+        ['unknown', '7 of 60 in 5000 ms', '60 acknowledged'],
+      ])
+      expect(verdicts[1].because).toContain('this machine is busy')
+    })
+
+    it('is unknown when the nodes were down before the lab began', async () => {
+      const verdicts = await judged(async ({load}, book) => {
+        book.picture(states('killed', 'killed', 'up'))
+        await load.acknowledged(50, {withinMs: 5_000})
+        throw new LoadNotBegun(new Error('timed out'))
+      })
+      expect(verdicts.map(v => v.result)).toEqual(['unknown', 'unknown'])
+      expect(verdicts[1].because).toContain('n1 killed, n2 killed')
+    })
+
+    it('comes before what the lab could not go on with', async () => {
+      const verdicts = await judged(async ({load}, book) => {
+        book.orders({do: 'kill', who: {nodes: [1, 2]}})
+        book.picture(states('killed', 'killed', 'up'))
+        await load.acknowledged(50, {withinMs: 5_000})
+        throw new LoadNotBegun(new Error('timed out'))
+      })
+      expect(verdicts.map(v => [v.result, v.title])).toEqual([
+        ['fail', 'writes are acknowledged in the window'],
+        ['fail', 'the lab runs to its end'],
+      ])
+    })
+
+    it('is not excused by a part of another number', async () => {
+      const verdicts = await judged(async ({load, check}) => {
+        await load.acknowledged(50, {withinMs: 5_000})
+        check.that('it is back', true, {seen: 'after 0.7 s, or 7.5, or 1,007'})
+      })
+      expect(verdicts.map(v => v.result)).toEqual(['pass', 'unknown'])
+    })
+
+    it('is the business of a lab that compares the number itself', async () => {
+      const verdicts = await judged(async ({load, check}) => {
+        check.equal('as many as there can be', await load.acknowledged(50, {withinMs: 5_000}), 7)
+        const got = await load.acknowledged(50, {withinMs: 5_000})
+        check.that('and again', got === 7, {seen: `acknowledged: ${got}, of 50.`})
+      })
+      expect(verdicts.map(v => v.result)).toEqual(['pass', 'pass'])
+    })
+  })
+})
+
+it('a step that is cut off has not passed, though its checks so far have', async () => {
+  const limit = new AbortController()
+  const steps: string[] = []
+  await judged(
+    async ({step, check}) => {
+      await step('whole', async () => check.that('it holds', true))
+      await step('cut off', async () => {
+        check.that('it holds', true)
+        limit.abort()
+      })
+    },
+    {signal: limit.signal, say: line => void (line.say === 'stepDone' && steps.push(line.step.result))},
+  )
+  expect(steps).toEqual(['pass', 'unknown'])
+})
+
+describe('a step with needs', () => {
+  const host = {about: () => ({...about, lacks: {links: 'no proxies'}})}
+
+  it('runs only if the cluster offers all of them', async () => {
+    const verdicts = await judged(async ({check, step}) => {
+      await step({title: 'cut', needs: ['raft-state', 'client-links']}, async () => check.that('ran', false))
+      await step({title: 'kill', needs: ['raft-state']}, async () => check.that('ran', true))
+    }, host)
+    expect(verdicts).toMatchObject([
+      {result: 'not applicable', because: 'no proxies', lacks: 'links'},
+      {result: 'pass'},
+    ])
+  })
+
+  it('rejects a misspelled need and lists the valid ones', async () => {
+    const [verdict] = await judged(({step}) => step({title: 'cut', needs: ['link' as Untyped]}, async () => {}), host)
+    expect(verdict).toMatchObject({result: 'unknown', seen: expect.stringMatching(/needs\.0 .*raft-state.*link/)})
+  })
+})

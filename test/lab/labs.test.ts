@@ -1,0 +1,129 @@
+import {describe, expect, it} from 'vitest'
+import metadata from '../../labs/metadata.ts'
+import network from '../../labs/network.ts'
+import raft from '../../labs/raft.ts'
+import type {ClusterState, Fact, Lab, Trial} from '../../src/lab/api.ts'
+import {change, METADATA} from '../judge/evidence.ts'
+
+/**
+ * Runs one step on a cluster in which n1 led when it was asked for, and n2 had taken over when it was cut off or
+ * paused. Nothing changes any more. Gives what the lab compared itself.
+ */
+async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Promise<Record<string, unknown>> {
+  const changes = [
+    change(1, {role: 'leader', term: 3, atMs: 10}),
+    change(2, {role: 'leader', term: 4, atMs: 80}),
+    change(1, {role: 'follower', term: 4, atMs: 90}),
+  ]
+  const state = {changes, readings: [], snapshot: {group: METADATA, nodes: []}} as unknown as ClusterState
+  const ordered = {atMs: 100, doneAtMs: 101, did: [], lines: [], next: [], undo: async () => ordered}
+  const order = async () => ordered
+  const node = {id: 1, isolate: order, pause: order, resume: order}
+  const found: Record<string, unknown> = {}
+  const seen = async <T>(fact: Fact<T>) => (typeof fact === 'function' ? fact(state) : undefined) || undefined
+  const trial = {
+    cluster: {
+      patienceMs: 1,
+      checksQuorum,
+      has: () => true,
+      nodes: [node],
+      leader: async () => node,
+      seen,
+      until: seen,
+      snapshot: () => state.snapshot,
+    },
+    load: {start: order, acknowledged: async () => 60, stop: async () => ({acknowledged: 0, readBack: 0})},
+    check: Object.assign(async () => [], {
+      that: (what: string, holds: boolean | undefined) => {
+        found[what] = holds
+      },
+      notApplicable: (what: string) => {
+        found[what] = 'n/a'
+      },
+    }),
+    step: async (name: string | {title: string}, step: () => Promise<unknown>) => {
+      if ((typeof name === 'string' ? name : name.title) === title) await step()
+    },
+    note: () => undefined,
+    time: () => undefined,
+  }
+  await run(trial as unknown as Trial)
+  return found
+}
+
+describe('suites whose leader changed between the question for it and what was done to it', () => {
+  it('network: one that led no more when it was cut off has not failed to step down', async () => {
+    expect(await judged(network, 'leader isolated from peers')).toEqual({
+      'the isolated leader steps down': true,
+    })
+  })
+
+  it('raft: another led already when it was paused', async () => {
+    expect(await judged(raft, 'leader paused, replaced, resumed')).toEqual({
+      'a new leader is elected during the pause': true,
+    })
+  })
+})
+
+describe('network, on an engine whose leaders do not check their quorum', () => {
+  it.each([
+    ['leader isolated from peers', 'the isolated leader steps down'],
+    ['leader cannot receive', 'the isolated leader steps down'],
+  ])('%s: it need not step down', async (step, check) => {
+    expect(await judged(network, step, {checksQuorum: false})).toEqual({[check]: 'n/a'})
+  })
+})
+
+describe('metadata, made anew under its name', () => {
+  /** Its verdict when the topic holds so many records in the end. */
+  async function verdictOf(o: {isMadeAnew: boolean; highWatermark: number}): Promise<boolean | undefined> {
+    const ids = [1, 2, 3]
+    const order = async () => ({undo: order})
+    const nodes = ids.map(id => ({id, kill: order, start: order, disk: order, isolate: order}))
+    let name = ''
+    let made = 0
+    const topics = {
+      create: async (topic: string) => {
+        name = topic
+        return ++made === 1 || o.isMadeAnew
+      },
+      remove: async () => o.isMadeAnew,
+      writeAndTrim: async () => true,
+    }
+    const state = () => {
+      const partitions = [{topic: name, partition: 0, leader: 1, replicas: ids, highWatermark: o.highWatermark}]
+      const readings = ids.map(node => ({node, live: {partitions, topics: [{name}]}}))
+      return {changes: [], readings, snapshot: {nodes: ids.map(id => ({id, state: 'up'}))}}
+    }
+    let found: boolean | undefined
+    const trial = {
+      cluster: {
+        has: () => true,
+        nodes,
+        brokers: nodes,
+        leader: async () => nodes[0],
+        replicas: async () => nodes,
+        seen: async (fact: unknown) => (typeof fact === 'function' ? fact(state()) : undefined) || undefined,
+        topics: order,
+      },
+      topics,
+      seed: 1,
+      check: Object.assign(async () => [], {
+        that: (_what: string, holds: boolean | undefined) => {
+          found = holds
+        },
+      }),
+      step: async ({title}: {title?: string}, step: () => Promise<unknown>) => {
+        if (title?.startsWith('topic recreated')) await step()
+      },
+    }
+    await metadata.run(trial as unknown as Trial)
+    return found
+  }
+
+  it('what is left in the new topic fails; records of one that nobody deleted accuse nobody', async () => {
+    expect(await verdictOf({isMadeAnew: true, highWatermark: 0})).toBe(true)
+    expect(await verdictOf({isMadeAnew: true, highWatermark: 20})).toBe(false)
+    expect(await verdictOf({isMadeAnew: false, highWatermark: 20})).toBeUndefined()
+  })
+})

@@ -1,0 +1,92 @@
+import {describe, expect, it} from 'vitest'
+import storage from '../../labs/storage.ts'
+import type {ClusterState, Fact, Trial} from '../../src/lab/api.ts'
+
+interface Story {
+  /** When a client deletes the topic of the damaged log. */
+  deleted: 'before the start' | 'before the repair' | 'never'
+  /** The topic vanishes at that time although no client asked for it. */
+  unasked?: true
+  /** n2 opens the damaged log as if it were whole. */
+  opens?: true
+  /** Whether n2 refuses the log while its topic exists. */
+  refuses: boolean
+  repair: 'repaired' | 'nothing to repair'
+}
+
+/** n1 leads. Zeros at the end of n2's groups.log take the line of a log away. Gives the results of the lab's checks. */
+async function judged({deleted, unasked, opens, refuses, repair}: Story): Promise<unknown[]> {
+  const damage = {file: 'wal/t/0/wal_0_0.log', at: 512}
+  let topics = deleted === 'before the start' ? [] : [{name: 't', id: 'id of t'}]
+  const log = {group: 't/0', topicId: 'id of t'}
+  const state = () => ({
+    readings: [
+      {node: 1, live: {topics, refused: []}},
+      {node: 2, live: {topics: [], groups: opens ? [log] : [], refused: refuses && topics.length > 0 ? [damage] : []}},
+    ],
+    of: (node: number) => ({serving: node === 1}),
+  })
+  const seen = async <T>(fact: Fact<T>) => fact(state() as unknown as ClusterState) || undefined
+  const nothing = async () => undefined
+  const node = {
+    id: 2,
+    kill: nothing,
+    start: nothing,
+    caughtUp: () => true,
+    files: {all: () => [{file: 'groups.log', bytes: 100}]},
+    disk: async () => ({groups: [{...log, damage: [damage]}]}),
+  }
+  const act = async (action: {do: string}) => {
+    if (action.do === 'repair' && deleted === 'before the repair') topics = []
+    return {did: [{effect: repair}], lines: []}
+  }
+  const results: unknown[] = []
+  const that = (what: string, holds: unknown) => what.startsWith('list of groups') && results.push(holds)
+  const trial = {
+    seed: 1,
+    cluster: {
+      failoverTimeoutMs: 1,
+      has: () => true,
+      nodes: [node],
+      brokers: [node],
+      follower: async () => node,
+      seen,
+      until: seen,
+      act,
+    },
+    load: {start: nothing, stopSteady: nothing, acknowledged: nothing, group: nothing},
+    topics: {create: nothing, remove: nothing, wasAskedToRemove: (name: string) => name === 't' && !unasked},
+    check: Object.assign(async () => [], {that, notApplicable: (what: string) => that(what, 'n/a')}),
+    step: async (title: unknown, step: () => Promise<unknown>) => String(title).includes('zeros') && step(),
+    note: nothing,
+  }
+  await storage.run(trial as unknown as Trial)
+  return results
+}
+
+describe('verify storage, while clients delete topics', () => {
+  it('does not expect a node to refuse the log of a deleted topic', async () => {
+    expect(await judged({deleted: 'before the start', refuses: true, repair: 'nothing to repair'})).toEqual(['n/a'])
+  })
+
+  it('does not expect the repair of a log whose topic was deleted after it was refused', async () => {
+    const results = await judged({deleted: 'before the repair', refuses: true, repair: 'nothing to repair'})
+    expect(results).toEqual([true, 'n/a'])
+  })
+
+  it.each([
+    ['a topic that is gone although nobody deleted it', {unasked: true}],
+    ['a node that has opened the damaged log before it heard of the deletion', {opens: true}],
+  ] as const)('does not excuse %s', async (_, wrong) => {
+    const results = await judged({deleted: 'before the start', refuses: false, repair: 'nothing to repair', ...wrong})
+    expect(results).toContain(false)
+  })
+
+  it('passes a log that is refused and repaired', async () => {
+    expect(await judged({deleted: 'never', refuses: true, repair: 'repaired'})).toEqual([true, true])
+  })
+
+  it('fails a node that does not refuse the log of a topic that the leader knows', async () => {
+    expect(await judged({deleted: 'never', refuses: false, repair: 'nothing to repair'})).toEqual([undefined, false])
+  })
+})

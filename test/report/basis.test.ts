@@ -1,0 +1,55 @@
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {expect, it} from 'vitest'
+import type {Need} from '../../src/contracts/capabilities.ts'
+import {notOffered, pass} from '../../src/judge/verdict.ts'
+import {basisOf} from '../../src/report/basis.ts'
+import {htmlReport} from '../../src/report/html/page.ts'
+import {markdownReport} from '../../src/report/markdown.ts'
+import {countsOf, type Report} from '../../src/report/report.ts'
+import {reportLines} from '../../src/report/tty.ts'
+import {summaryOf, totalsLine} from '../../src/runner/batch/summary.ts'
+import type {NumberedVerdict} from '../../src/runner/host-protocol.ts'
+import {sample} from './sample-report.ts'
+
+function verdict(check: NumberedVerdict['check'], need?: Need): NumberedVerdict {
+  const judgement = need ? notOffered({need, reason: `reason for ${need}`}) : pass({expected: '', seen: ''})
+  return {check, number: '1.1', title: check, again: '', ...judgement}
+}
+
+function reportOf(...checks: NumberedVerdict[]): Report {
+  const report = sample('pass')
+  return {...report, steps: [{...report.steps[0], checks}], counts: countsOf(checks), basis: basisOf(checks)}
+}
+
+it('the basis lists only evidence on which a check reached a verdict', () => {
+  const summary = (...checks: NumberedVerdict[]) => basisOf(checks)?.summary
+  expect(summary(verdict('D8'), verdict('L1'), verdict('H'))).toBe('client history, Raft state and disk contents')
+  expect(summary(verdict('H1'), {...verdict('D8'), result: 'unknown'})).toBe('client history only')
+  expect(summary(verdict('E'), verdict('P0'))).toBe("the lab's own checks only")
+  expect(summary(verdict('D8', 'disk-reader'))).toBeUndefined()
+})
+
+it('every format states the basis, and the terminal gives each reason once', () => {
+  const report = reportOf(verdict('H1'), ...(['D8', 'D1', 'D8'] as const).map(id => verdict(id, 'disk-reader')))
+  const lines = reportLines(report, {paint: text => text, runPath: 'run'})
+  expect(lines.filter(line => line.includes('reason for'))).toEqual(['n/a   D1 D8: reason for disk-reader'])
+  expect(lines[1]).toContain(' 1 check ')
+  const html = htmlReport(report, join(tmpdir(), 'chronik-no-such-run'))
+  for (const text of [lines.at(-1), markdownReport(report), html])
+    expect(text).toContain('client history only; no disk reader')
+})
+
+it('a suite that does not apply leaves the result to the other runs, and is no pass by itself', () => {
+  const skipped: Report = {...reportOf(verdict('E', 'transactions')), result: 'unknown', exitCode: 3}
+  const of = (...reports: Report[]) =>
+    summaryOf(
+      '.',
+      reports.map(report => ({dir: '.', report})),
+      [],
+    )
+  expect(of(skipped, sample('pass'))).toMatchObject({result: 'pass', exitCode: 0})
+  expect(totalsLine(of(skipped, sample('pass')))).toBe('2 runs: 1 passed, 0 failed, 0 unknown, 1 n/a')
+  expect(of(skipped)).toMatchObject({result: 'unknown', exitCode: 3})
+  expect(of({...skipped, error: {code: 'X', message: '', exitCode: 3}}, sample('pass')).exitCode).toBe(3)
+})

@@ -1,0 +1,132 @@
+import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {writeManifest} from '../../src/runner/batch/manifest.ts'
+import {mergeShards} from '../../src/runner/batch/merge.ts'
+import {assignShards, defaultJobs, longestFirst, parseShard} from '../../src/runner/batch/schedule.ts'
+import {totalsLine} from '../../src/runner/batch/summary.ts'
+import {makeRunDir, readReport} from '../../src/runner/runs.ts'
+import {SUITES} from '../../src/runner/suites.ts'
+import {sample} from '../report/sample-report.ts'
+
+const GB = 2 ** 30
+const runsOf = (...names: string[]) => names.map(name => ({lab: {name}}))
+
+describe('scheduling', () => {
+  it('default jobs follow the CPUs, the memory and the engine', () => {
+    expect([0.25, 1, 2, 8].map(cpus => defaultJobs('bundled', cpus, 64 * GB))).toEqual([1, 1, 2, 8])
+    expect([1, 2, 8].map(cpus => defaultJobs('other', cpus, 64 * GB))).toEqual([1, 1, 4])
+    expect([1, 2].map(cpus => defaultJobs('lightweight', cpus, 64 * GB))).toEqual([1, 3])
+    expect(defaultJobs('bundled', 64, 2 * GB)).toBe(2)
+  })
+
+  it('every run is in one shard, and no shard is empty', () => {
+    const runs = runsOf(...SUITES.map(suite => suite.name))
+    for (let count = 1; count <= runs.length; count++) {
+      const shards = assignShards(runs, count)
+      expect(new Set(runs.map((_, at) => shards[at]))).toEqual(new Set(Array.from({length: count}, (_, n) => n + 1)))
+    }
+    expect(() => assignShards(runs, runs.length + 1)).toThrow('More shards')
+  })
+
+  it('a long suite starts first, and gets a shard of its own', () => {
+    const runs = runsOf('raft', 'recovery', 'crash-points', 'wal')
+    expect(longestFirst(runs)[0].lab.name).toBe('crash-points')
+    expect(assignShards(runs, 2)).toEqual([2, 2, 1, 2])
+  })
+
+  it.each(['', '2', '0/2', '3/2', '1/0', '-1/2', '1.5/2', '1/2/3'])('--shard "%s" is refused', text => {
+    expect(() => parseShard(text)).toThrow('Invalid --shard')
+  })
+})
+
+describe('merging shards', () => {
+  const PLAN = [
+    {id: '1-wal', shard: 1},
+    {id: '2-raft', shard: 2},
+    {id: '3-chaos', shard: 1},
+  ]
+  let root: string
+  let out: string
+  beforeEach(() => {
+    root = mkdtempSync(join(tmpdir(), 'chronik-merge-'))
+    out = join(root, 'merged')
+  })
+  afterEach(() => rmSync(root, {recursive: true, force: true}))
+
+  function shard(index: number, report: object = sample('pass'), flags: object = {}): string {
+    const dir = mkdtempSync(join(root, 'shard-'))
+    writeManifest(dir, {index, count: 2}, PLAN, flags)
+    for (const {id} of PLAN.filter(run => run.shard === index)) {
+      mkdirSync(join(dir, 'runs', id), {recursive: true})
+      writeFileSync(join(dir, 'runs', id, 'report.json'), JSON.stringify(report))
+    }
+    return dir
+  }
+
+  it('passes when all runs passed, and copies them in the planned order', () => {
+    const summary = mergeShards([shard(2, sample('pass'), {jobs: 8}), shard(1)], out)
+    expect(summary).toMatchObject({result: 'pass', exitCode: 0, missing: undefined})
+    expect(summary.runs.map(run => run.dir)).toEqual(['runs/1-wal', 'runs/2-raft', 'runs/3-chaos'])
+    expect(readReport(join(out, 'runs/2-raft'))).toEqual(sample('pass'))
+  })
+
+  it('shows a permitted loss, and does not count that run as passed', () => {
+    const loss = {permitted: true, summary: 'LOST 5 of 9'}
+    const summary = mergeShards([shard(1), shard(2, {...sample('pass'), loss})], out)
+    expect(summary).toMatchObject({exitCode: 0, loss})
+    expect(totalsLine(summary)).toBe('3 runs: 1 LOST data (permitted), 2 passed, 0 failed, 0 unknown')
+    expect(readFileSync(join(out, 'report.md'), 'utf8')).toContain(loss.summary)
+  })
+
+  it('fails when one run failed, even if others are missing', () => {
+    const failed = shard(2, sample('fail'))
+    for (const dirs of [[shard(1), failed], [failed]])
+      expect(mergeShards(dirs, out)).toMatchObject({result: 'fail', exitCode: 1})
+  })
+
+  it('is unknown without a shard, and every format names what is missing', () => {
+    expect(mergeShards([shard(1)], out)).toMatchObject({result: 'unknown', exitCode: 3})
+    for (const format of ['json', 'md', 'html'])
+      expect(readFileSync(join(out, `report.${format}`), 'utf8')).toContain('2-raft (shard 2/2)')
+  })
+
+  it('is unknown when a shard was killed, whose folder can then be reused', () => {
+    const killed = shard(1)
+    rmSync(join(killed, 'runs/3-chaos/report.json'))
+    expect(mergeShards([killed, shard(2)], out)).toMatchObject({exitCode: 3, missing: ['3-chaos (shard 1/2)']})
+    expect(makeRunDir('all', {out: killed, atWallMs: 0})).toBe(killed)
+  })
+
+  it.each([
+    ['has no steps', {schema: 1}],
+    ['has no counts', {...sample('pass'), counts: undefined}],
+    ['passes with a failed check', {...sample('fail'), result: 'pass', exitCode: 0}],
+  ])('does not count a report that %s', (_, report) => {
+    expect(mergeShards([shard(1), shard(2, report)], out)).toMatchObject({result: 'unknown', exitCode: 3})
+  })
+
+  it.each([
+    [{index: 1}, 'both shard 1'],
+    [{count: 3}, 'the number of shards'],
+    [{chronik: '0.0.1'}, 'the version'],
+    [{flags: {nodes: 5}}, 'differ in --nodes'],
+    [{runs: PLAN.slice(1)}, 'their suites'],
+    [{runs: [{id: '../x', shard: 2}]}, 'corrupt'],
+  ])('refuses a shard with %j', (change, message) => {
+    const other = shard(2)
+    const file = join(other, 'shard.json')
+    writeFileSync(file, JSON.stringify({...JSON.parse(readFileSync(file, 'utf8')), ...change}))
+    expect(() => mergeShards([shard(1), other], out)).toThrow(message)
+    expect(existsSync(out)).toBe(false)
+  })
+
+  it('never writes over an input', () => {
+    const first = shard(1)
+    symlinkSync(first, out)
+    for (const target of [first, out, join(out, 'runs/1-wal'), join(first, 'new'), root])
+      expect(() => mergeShards([first], target)).toThrow('overlaps')
+    expect(readReport(join(first, 'runs/1-wal'))?.result).toBe('pass')
+  })
+})

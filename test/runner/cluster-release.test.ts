@@ -1,0 +1,32 @@
+import {describe, expect, it, vi} from 'vitest'
+import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
+import {givenBack} from '../../src/runner/cluster-release.ts'
+import type {ClusterPlace} from '../../src/supervisor/registry.ts'
+
+const held: Array<string | undefined> = []
+vi.mock('../../src/supervisor/registry.ts', () => ({
+  connect: async () => ({
+    snapshot: async () =>
+      ({cluster: 'mine', nodes: [{id: 1, state: 'up'}], heldBy: held.length > 1 ? held.shift() : held[0]}) as unknown as
+        | ClusterSnapshot
+        | undefined,
+    close: () => undefined,
+  }),
+}))
+
+const ended = (...by: Array<string | undefined>) => {
+  held.splice(0, held.length, ...by)
+  return givenBack({name: 'mine'} as ClusterPlace, {name: 'test', pid: 1}, 300)
+}
+
+describe('a cluster whose verification ended without giving it back', () => {
+  it('is whole once its supervisor holds it for nobody any more', async () => {
+    expect(await ended('verify', 'verify', undefined)).toMatchObject({whole: true})
+  })
+
+  it('is not, as long as that is not over, however well it looks', async () => {
+    const {whole, words} = await ended('verify')
+    expect(whole).toBe(false)
+    expect(words).toContain('still locked')
+  })
+})

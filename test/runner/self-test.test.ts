@@ -1,0 +1,98 @@
+import {readdirSync, readFileSync} from 'node:fs'
+import {describe, expect, it} from 'vitest'
+import {interruptedText, selfTestText} from '../../src/cli/render/self-test.ts'
+import {CONTROLS} from '../../src/embedded/plants/controls.ts'
+import {PLANTS} from '../../src/embedded/plants/index.ts'
+import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../src/judge/check-ids.ts'
+import {CHECKS, findCheck} from '../../src/judge/checks/index.ts'
+import {type SelfTest, selfTestFailed} from '../../src/runner/self-test.ts'
+import {CONTROL, placesOf, SOUGHT} from '../../src/runner/self-test-plan.ts'
+
+/** The checks that a lab makes, or one step of it. */
+function made(lab: string, step: string | undefined): string[] {
+  const source = readFileSync(`labs/${lab}.ts`, 'utf8')
+  const parts =
+    step === undefined
+      ? [source]
+      : source.split(/await step\((?:\{title: )?/).filter(part => part.startsWith(`'${step}'`))
+  expect(parts, `${lab}: ${step}`).toHaveLength(1)
+  const groups = Object.entries({DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS}).flatMap(
+    ([name, ids]): readonly string[] => (parts[0].includes(`...${name}`) ? ids : []),
+  )
+  const written = [...parts[0].matchAll(/'([a-z-]+)'/g)].map(match => match[1])
+  const ofClients = parts[0].includes('judgeClients(') ? HISTORY_CHECKS : []
+  return [...written, ...groups, ...ofClients].flatMap(name => findCheck(name)?.id ?? [])
+}
+
+describe('verify --self-test', () => {
+  it('each row names a bug, a lab, a step in which the check is made, and the check named for the bug is among its own', () => {
+    for (const {plant, lab, step, checks} of SOUGHT) {
+      const known = PLANTS.find(p => p.id === plant)
+      expect(known, plant).toBeDefined()
+      expect(checks.includes(known?.caughtBy ?? ''), `${plant}: ${known?.caughtBy}`).toBe(true)
+      expect(
+        checks.every(id => CHECKS.has(id)),
+        plant,
+      ).toBe(true)
+      expect(
+        made(lab, step).filter(id => checks.includes(id)),
+        `${plant}: ${lab} ${step ?? ''}`,
+      ).not.toEqual([])
+    }
+    expect(new Set(SOUGHT.map(r => r.plant)).size).toBe(SOUGHT.length)
+    expect(made(CONTROL.lab, CONTROL.step)).toContain('D7')
+  })
+
+  it('every scenario of labs/trials has a row', () => {
+    const scenarios = readdirSync('labs/trials').map(file => `trials/${file.replace(/\.ts$/, '')}`)
+    expect(scenarios.filter(lab => !SOUGHT.some(row => row.lab === lab))).toEqual([])
+  })
+
+  it('where several bugs are sought the broker without one is looked at once', () => {
+    expect(placesOf(SOUGHT).length).toBeLessThan(SOUGHT.length)
+    expect(placesOf([...SOUGHT, ...SOUGHT])).toEqual(placesOf(SOUGHT))
+  })
+
+  it('there are 20 harmless changes, none of which is called as a bug is', () => {
+    expect(CONTROLS.length).toBeGreaterThanOrEqual(20)
+    for (const {name} of CONTROLS)
+      expect(
+        PLANTS.some(p => p.name === name || p.id === name),
+        name,
+      ).toBe(false)
+  })
+
+  const sound: SelfTest = {
+    plants: [{...SOUGHT[0], name: 'ignore-hardstate', caught: true, runs: 1, by: ['D8'], also: ['L8']}],
+    controls: [{...CONTROL, name: 'synced-twice', change: 'every file is synced twice', result: 'pass'}],
+    vacuous: [],
+    notSought: ['R05 commit-old-term-by-counting'],
+  }
+
+  it.each<[string, Partial<SelfTest>, RegExp]>([
+    ['a bug that escaped', {plants: [{...sound.plants[0], caught: false}]}, /R01 .*ESCAPED/],
+    [
+      'a control that is accused',
+      {controls: [{...sound.controls[0], result: 'fail', accused: {check: 'D1', seen: 'x\u001b[2J'}}]},
+      /synced-twice caused a false positive in recovery: D1 x/,
+    ],
+    [
+      'a control that could not be seen',
+      {controls: [{...sound.controls[0], result: 'unknown'}]},
+      /synced-twice .*unknown/,
+    ],
+    ['a vacuous check', {vacuous: ['D1']}, /VACUOUS {2}D1: no planted bug made it fail/],
+  ])('%s fails, and is told', (_, change, told) => {
+    expect(selfTestFailed(sound)).toBe(false)
+    expect(selfTestText(sound, false)).toMatch(/^PASS {2}1 of 1 planted bugs caught/m)
+    const bad = {...sound, ...change}
+    expect(selfTestFailed(bad)).toBe(true)
+    expect(selfTestText(bad, false)).toMatch(told)
+    expect(selfTestText(bad, false)).not.toContain('\u001b')
+    expect(selfTestText(bad, false)).toMatch(/^FAIL {2}/m)
+  })
+
+  it('that is interrupted has not failed, though no bug made a check fail so far', () => {
+    expect(interruptedText({...sound, vacuous: ['D1']})).toMatch(/^INTERRUPTED {2}so far: 1 planted bugs caught/)
+  })
+})

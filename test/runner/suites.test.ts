@@ -1,0 +1,39 @@
+import {readdirSync, readFileSync} from 'node:fs'
+import {describe, expect, it} from 'vitest'
+import {contractOf} from '../../src/engines/index.ts'
+import {findLab, findRuns, SUITES, whyNotFor} from '../../src/runner/suites.ts'
+
+describe('a suite', () => {
+  it('is run on every broker of which it says something', () => {
+    const on = (engine: string) =>
+      SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
+    expect(on('embedded')).toEqual(SUITES.map(s => s.name))
+    expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual(['crash-points', 'cut-points', 'trials'])
+    expect(on('chronik-server')).toEqual(['recovery', 'upgrade', 'network', 'chaos'])
+  })
+
+  it("of somebody's own is always run, whatever it is called", () => {
+    expect(whyNotFor(findLab('labs/crash-points.ts'), contractOf({engine: 'kafka'}))).toBeUndefined()
+  })
+})
+
+it('trials are every lab in their folder, each with the word that runs it again', () => {
+  const inFolder = readdirSync('labs/trials').map(file => `trials/${file.replace(/\.ts$/, '')}`)
+  expect(findRuns('trials').map(({lab}) => lab.typed)).toEqual(inFolder.sort())
+})
+
+it('a trial that asks for --power-loss gets it among all trials, and by itself runs on the disks that it is given', () => {
+  for (const {lab, powerLoss = false} of findRuns('trials')) {
+    const source = readFileSync(`labs/${lab.typed}.ts`, 'utf8')
+    expect(powerLoss, lab.typed).toBe(/(with|needs) --power-loss\.'/i.test(source))
+    expect(source).not.toContain("disk: 'lossy'")
+    expect(findRuns(lab.typed)).toEqual([{lab}])
+  }
+})
+
+it('every suite and trial starts the background workload, unless it counts the losses of each fault', () => {
+  const labs = SUITES.flatMap(({name}) => findRuns(name)).map(({lab}) => `labs/${lab.typed}.ts`)
+  expect(
+    labs.filter(file => !/(crowd|background): true|startWith(Crowd|Background)\(/.test(readFileSync(file, 'utf8'))),
+  ).toEqual(['labs/durability.ts'])
+})
