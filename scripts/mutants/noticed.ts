@@ -114,13 +114,13 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/embedded/broker/group/lease.test.ts',
   },
   {
-    file: 'src/embedded/broker/group/patience.ts',
+    file: 'src/embedded/broker/group/adaptive-timeout.ts',
     code: 'if (this.#stalls.length < TIMES) return 0',
     change: '< becomes <= after this.#stalls.length',
     noticedBy: 'test/embedded/broker/group/patience.test.ts',
   },
   {
-    file: 'src/embedded/broker/group/patience.ts',
+    file: 'src/embedded/broker/group/adaptive-timeout.ts',
     code: 'return quickest[Math.min(others, quickest.length) - 1] ?? 0',
     change: '- 1 is dropped after h.min(others, quickest.length)',
     noticedBy: 'test/embedded/broker/group/patience.test.ts',

@@ -5,7 +5,7 @@ import {isCommittedEarly} from '../judge/app/checks.ts'
 import {DONE_ROWS} from '../judge/app/evidence.ts'
 import {joined} from './readiness.ts'
 import type {Session} from './session.ts'
-import type {CommitMoment} from './witness.ts'
+import type {CommitMoment} from './traffic-observer.ts'
 
 const MOMENT_MS = 1_500
 /** The default `auto.commit.interval.ms`, with a margin. */

@@ -7,7 +7,7 @@ import {Instance} from './instance.ts'
 import {fill} from './placeholders.ts'
 import {type Brokers, InstanceProxy} from './proxy.ts'
 import type {AppSpec} from './spec.ts'
-import type {Witness} from './witness.ts'
+import type {Witness} from './traffic-observer.ts'
 
 /** The variables in which services commonly look for their brokers. */
 export const ADDRESS_NAMES = [

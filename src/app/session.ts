@@ -18,7 +18,7 @@ import type {Serde} from './serde/serde.ts'
 import {Service} from './service.ts'
 import {type AppSpec, cannotTest, PARTITIONS, POLL_MS} from './spec.ts'
 import type {Templates} from './templates.ts'
-import {Witness} from './witness.ts'
+import {Witness} from './traffic-observer.ts'
 
 /** Longer than the default `transaction.timeout.ms`: a killed instance may leave a transaction open. */
 const READ_TO_END_MS = 120_000

@@ -1,5 +1,5 @@
 import type {Random} from '../base/random.ts'
-import type {Kept} from './platter.ts'
+import type {Kept} from './durable-image.ts'
 
 interface NameChange<T> {
   number: number

@@ -4,7 +4,7 @@ import {NEED_NAMES} from '../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import {NEMESIS_FAULTS} from '../supervisor/nemesis.ts'
 import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
-import {SCENES} from '../workload/conformance/visit.ts'
+import {SCENES} from '../workload/conformance/scenarios.ts'
 import type {
   About,
   App,

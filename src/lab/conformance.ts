@@ -11,10 +11,10 @@ import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from '../judge/c
 import type {Evidence} from '../judge/evidence.ts'
 import {type Judgement, notApplicable} from '../judge/verdict.ts'
 import {readSpec} from '../supervisor/files/spec.ts'
-import {Asker} from '../workload/conformance/asker.ts'
+import {Asker} from '../workload/conformance/client.ts'
+import {SCENES, type Scene, sceneNamed, visit} from '../workload/conformance/scenarios.ts'
 import {Sessions} from '../workload/conformance/sessions.ts'
-import {SCENES, type Scene, sceneNamed, visit} from '../workload/conformance/visit.ts'
-import type {Nodes} from '../workload/conformance/visited.ts'
+import type {Nodes} from '../workload/conformance/target.ts'
 import type {Cluster, ConformanceClient} from './api.ts'
 import {tidyUp} from './continue-on-failure.ts'
 

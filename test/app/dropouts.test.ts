@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
 import {dropoutsAmong} from '../../src/app/dropouts.ts'
 import {Progress} from '../../src/app/progress.ts'
-import {Witness} from '../../src/app/witness.ts'
+import {Witness} from '../../src/app/traffic-observer.ts'
 import {plainCodecs} from '../../src/formats/kafka/codecs.ts'
 import {faultFree, judged, relayEvidence} from '../helpers/app.ts'
 

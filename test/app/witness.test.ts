@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {Progress} from '../../src/app/progress.ts'
 import type {ApiKey} from '../../src/app/protocol.ts'
-import {Witness} from '../../src/app/witness.ts'
+import {Witness} from '../../src/app/traffic-observer.ts'
 import {plainCodecs} from '../../src/formats/kafka/codecs.ts'
 import {encodeBatch} from '../../src/formats/record-batch.ts'
 import {accountsOf} from '../../src/judge/app/account.ts'

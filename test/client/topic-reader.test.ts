@@ -8,8 +8,8 @@ import {encodeMarker} from '../../src/formats/transaction-marker.ts'
 import {openOldMessage} from '../../src/inspect/kafka/old-messages.ts'
 import {nodeClock} from '../../src/io/node/clock.ts'
 import {nodeNetwork} from '../../src/io/node/network.ts'
+import {batchHolding, PACK, type Packer, packedBatch} from '../helpers/compressed-batch.ts'
 import {type Answers, type FakeBroker, fakeBroker} from '../helpers/fake-broker.ts'
-import {batchHolding, PACK, type Packer, packedBatch} from '../helpers/packed-batch.ts'
 
 const brokers: FakeBroker[] = []
 afterEach(() => {

@@ -1,6 +1,6 @@
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import answers from '../../labs/answers.ts'
-import {SCENES} from '../../src/workload/conformance/visit.ts'
+import {SCENES} from '../../src/workload/conformance/scenarios.ts'
 import {Home} from '../helpers/chronik.ts'
 
 describe('verify answers', {timeout: 600_000}, () => {

@@ -10,7 +10,7 @@ import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import {projectRoot} from '../helpers/chronik.ts'
-import {PACK, type Packer, packedBatch} from '../helpers/packed-batch.ts'
+import {PACK, type Packer, packedBatch} from '../helpers/compressed-batch.ts'
 import {disk, evidence} from '../judge/evidence.ts'
 import {KAFKA} from '../judge/incident.ts'
 

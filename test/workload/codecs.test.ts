@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
+import {batchHolding, PACK, type Packer, packedBatch} from '../helpers/compressed-batch.ts'
 import {type Answers, fakeBroker} from '../helpers/fake-broker.ts'
-import {batchHolding, PACK, type Packer, packedBatch} from '../helpers/packed-batch.ts'
 
 /** What the load's reader, which is kafkajs, finds in a partition that holds this batch. */
 async function read(batch: Uint8Array): Promise<string[]> {

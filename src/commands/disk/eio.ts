@@ -1,6 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
-import {SickDiskCommand} from '../../cli/sick-disk.ts'
+import {SickDiskCommand} from '../../cli/disk-fault.ts'
 
 export default class DiskEio extends SickDiskCommand {
   static override summary = "Make a running node's disk operations fail with EIO."

@@ -1,6 +1,6 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
-import {SickDiskCommand} from '../../cli/sick-disk.ts'
+import {SickDiskCommand} from '../../cli/disk-fault.ts'
 
 export default class DiskFull extends SickDiskCommand {
   static override summary = 'Simulate a full disk on a running node: writes fail with ENOSPC.'

@@ -1,7 +1,7 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
 import {duration} from '../../cli/base.ts'
-import {SickDiskCommand} from '../../cli/sick-disk.ts'
+import {SickDiskCommand} from '../../cli/disk-fault.ts'
 
 const SLOW_MS = 200
 

@@ -5,7 +5,7 @@ import {oneOf} from '../../base/random.ts'
 import {decodeBatchMark} from '../../formats/batch-mark.ts'
 import {scanWalRecord, WalKind} from '../../formats/wal-record.ts'
 import type {GroupReading} from '../../inspect/reading.ts'
-import type {Platter} from '../../io/platter.ts'
+import type {Platter} from '../../io/durable-image.ts'
 import type {Machine} from './machine.ts'
 import {between, chance, type Streams} from './streams.ts'
 

@@ -1,8 +1,8 @@
 import {concat} from '../../base/bytes.ts'
 import {systemError} from '../../base/errors.ts'
 import type {Random} from '../../base/random.ts'
+import {drawKept, Platter} from '../../io/durable-image.ts'
 import {Names} from '../../io/names.ts'
-import {drawKept, Platter} from '../../io/platter.ts'
 import type {Disk, DiskFile, ReadOnlyFiles} from '../../io/ports.ts'
 
 type Entry = Platter | Folder

@@ -4,9 +4,9 @@ import type {AttachedOptions, ExecVerb} from '../../contracts/attached.ts'
 import type {EngineOptions} from '../../contracts/engine.ts'
 import type {AttachedEngine} from '../engine.ts'
 import {trackingPrefix} from '../write-tracking/index.ts'
-import {ForeignAttendance} from './attendance.ts'
 import {commandFor, lossyProgram, runCommand} from './command.ts'
 import {commandEnvironment, withoutSecrets} from './environment.ts'
+import {ForeignAttendance} from './monitor.ts'
 
 const WITHIN_MS = 60_000
 /** There may be many files. */

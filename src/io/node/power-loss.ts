@@ -15,8 +15,8 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import type {Random} from '../../base/random.ts'
+import {drawKept, type Kept, Platter, SECTOR} from '../durable-image.ts'
 import {Names} from '../names.ts'
-import {drawKept, type Kept, Platter, SECTOR} from '../platter.ts'
 import {type FileEvent, type Id, keptDir, logPath, readSideLog, type Tracked, type Unsynced} from './unsynced.ts'
 
 /** What a power loss did to one file or name. */

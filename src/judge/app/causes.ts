@@ -2,7 +2,7 @@
 import type {VerdictLine} from '../verdict.ts'
 import {type Account, isAcknowledged, isUndone, missingOn, readsOf, yieldOn} from './account.ts'
 import {type AppEvidence, DONE_ROWS} from './evidence.ts'
-import {SHOWN_MAX} from './life-of-input.ts'
+import {SHOWN_MAX} from './input-history.ts'
 
 /** The distinct causes for the inputs that a verdict lists. */
 export function causesOf(accounts: readonly Account[], why: (account: Account) => string | undefined): VerdictLine[] {

@@ -4,7 +4,7 @@ import {type Account, lacksWrites, missingOn, needsCommit, overtakenAmong, reads
 import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {type AppEvidence, partitionName, timeIn} from './evidence.ts'
-import {livesOf, SHOWN_MAX} from './life-of-input.ts'
+import {livesOf, SHOWN_MAX} from './input-history.ts'
 import {inOrderForEachKey} from './order.ts'
 
 const NO_IDS = 'no observed output carries an id'

@@ -3,7 +3,7 @@ import {fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.
 import {isAcknowledged} from './account.ts'
 import {cause} from './causes.ts'
 import {type AppEvidence, partitionName, type Read, timeIn} from './evidence.ts'
-import {SHOWN_MAX} from './life-of-input.ts'
+import {SHOWN_MAX} from './input-history.ts'
 
 /** The last value of each key, by `TOPIC "KEY"`. */
 export type FinalValues = ReadonlyMap<string, string>

@@ -4,7 +4,7 @@ import {type Account, isAcknowledged} from './account.ts'
 import {type AppCheck, accountsOfStep} from './app-case.ts'
 import {cause} from './causes.ts'
 import {type Output, partitionName} from './evidence.ts'
-import {livesOf, SHOWN_MAX} from './life-of-input.ts'
+import {livesOf, SHOWN_MAX} from './input-history.ts'
 
 const expected = 'outputs of one key in one partition, in the order of their inputs'
 

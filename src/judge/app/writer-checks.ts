@@ -6,7 +6,7 @@ import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {ALL_ENDED, allEnded, staysUp} from './checks.ts'
 import type {AppEvidence} from './evidence.ts'
-import {livesOf, SHOWN_MAX} from './life-of-input.ts'
+import {livesOf, SHOWN_MAX} from './input-history.ts'
 import {inOrderForEachKey} from './order.ts'
 
 /** An instance that dies this soon after a write may have had no time to retry it. */

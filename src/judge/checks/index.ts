@@ -16,7 +16,7 @@ import {
 } from './client.ts'
 import {damageRefused} from './damage.ts'
 import {framesSound, hardStateFits, logWhole, oneVoteATerm, payloadsDecode} from './disk.ts'
-import {leaderInLogs, nothingTakenBack} from './elsewhere.ts'
+import {leaderInLogs, nothingTakenBack} from './imported.ts'
 import {
   commitNeverFalls,
   leaderElected,

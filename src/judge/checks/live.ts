@@ -6,8 +6,8 @@ import type {Check} from '../check.ts'
 import {type About, type EvidenceSet, type FaultRecord, metadataGroupOf, type PushedChange} from '../evidence.ts'
 import {fail, type Judgement, pass, STALLED, unknown} from '../verdict.ts'
 import {changeCite, changeWords, count, nodeWords, some} from '../words.ts'
-import {deathsOf, quorumAgain, withoutQuorum} from './deaths.ts'
 import {distinct} from './disk.ts'
+import {deathsOf, quorumAgain, withoutQuorum} from './downtime.ts'
 
 export const oneLeaderATerm: Check = {
   id: 'L1',

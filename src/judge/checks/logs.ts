@@ -10,8 +10,8 @@ import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
 import {type Cite, fail, pass, unknown} from '../verdict.ts'
 import {changeCite, count, nodeWords, placeCite, some} from '../words.ts'
-import {deathsOf, withoutQuorum} from './deaths.ts'
 import {distinct, newestCopies, termAt} from './disk.ts'
+import {deathsOf, withoutQuorum} from './downtime.ts'
 
 interface OneLog {
   node: NodeId

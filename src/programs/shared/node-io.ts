@@ -10,9 +10,9 @@ import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
 import {tlsNetwork} from '../../io/node/tls.ts'
 import type {Io} from '../../io/ports.ts'
+import {pack} from './compress.ts'
+import {unpacker} from './decompress.ts'
 import {armAt, crashPoints, injectFault} from './inside.ts'
-import {pack} from './pack.ts'
-import {unpacker} from './unpack.ts'
 
 interface NodeIo {
   io: Io

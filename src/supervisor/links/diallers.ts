@@ -1,7 +1,7 @@
 import {setTimeout as pause} from 'node:timers/promises'
 import {messageOf} from '../../base/errors.ts'
 import type {Connection} from '../processes/port-owner.ts'
-import type {Dialler} from './door.ts'
+import type {Dialler} from './shared-proxy.ts'
 
 /** After a look, the relays get as much time as it took, up to this. */
 const REST_MS_MAX = 50

@@ -9,12 +9,12 @@ import {childrenOf} from '../../io/node/cpu-time.ts'
 import {childrenByPs, processTree} from '../../io/node/process-tree.ts'
 import {type Connection, connectionsTo, whoDialled} from '../processes/port-owner.ts'
 import {Diallers} from './diallers.ts'
-import {type Dialler, Door} from './door.ts'
-import {OwnAddress, type Place} from './entrance.ts'
 import type {Rule} from './interceptor.ts'
 import type {Lane} from './lane.ts'
+import {OwnAddress, type Place} from './listener.ts'
 import {type Probed, probeHttp2, probeKafka, probePeer, probeProxy} from './probe.ts'
 import {Relay} from './relay.ts'
+import {type Dialler, Door} from './shared-proxy.ts'
 
 const PEER_PROBES = {kafka: probeKafka, http2: probeHttp2}
 const PROBE_MS = 400

@@ -1,9 +1,9 @@
 import net from 'node:net'
 import {systemCode} from '../../base/errors.ts'
 import type {Random} from '../../base/random.ts'
-import type {Entrance, Place} from './entrance.ts'
 import {type Flow, Interceptor, type Rule} from './interceptor.ts'
 import {Lane, Pipe, type PipeEnds} from './lane.ts'
+import type {Entrance, Place} from './listener.ts'
 
 /** A target that refuses while its process lives is looked for again after this long, then twice that, … */
 const AGAIN_MS_FIRST = 50

@@ -15,7 +15,7 @@ import {withoutDeleted} from '../deleted-topics.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import {sync, writeOrder} from '../files/node-folder.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
-import {knownBy, type MendWorld, mendListing} from './mend-listing.ts'
+import {knownBy, type MendWorld, mendListing} from './group-list.ts'
 
 const LOOK_MS = 50
 const TOPIC_FILE = 'topic.json'

@@ -2,7 +2,7 @@ import {Kafka, logLevel, Partitioners} from 'kafkajs'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import type {Access} from '../../io/node/client-ports.ts'
 import {UnreadableBatch} from './codecs.ts'
-import {mendKafkajs} from './kafkajs-mends.ts'
+import {mendKafkajs} from './kafkajs-patches.ts'
 import {securedKafkajs} from './secured.ts'
 
 mendKafkajs()

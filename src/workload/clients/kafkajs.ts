@@ -4,7 +4,7 @@ import {Aborted} from '../../client/aborted.ts'
 import type {Access} from '../../io/node/client-ports.ts'
 import {createTopic} from './create-topic.ts'
 import type {Fetched, LogReader} from './driver.ts'
-import {mendKafkajs} from './kafkajs-mends.ts'
+import {mendKafkajs} from './kafkajs-patches.ts'
 import {securedKafkajs} from './secured.ts'
 
 mendKafkajs()

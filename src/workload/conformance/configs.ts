@@ -1,7 +1,7 @@
 import {BROKER, TOPIC} from '../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
+import type {Asker} from './client.ts'
 import {RETENTION_MS} from './topics.ts'
 
 const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]

@@ -2,8 +2,8 @@ import type {NodeId} from '../../base/ids.ts'
 import type {KafkaConnection} from '../../client/connection.ts'
 import type {Coordinator} from '../../client/coordinator.ts'
 import {GROUP} from '../../formats/kafka/config-resources.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 import {
   askCoordinator,
   type Consumer,
@@ -14,7 +14,7 @@ import {
   SESSION_MS,
 } from './consumer.ts'
 import {coordinatorOf, nextCoordinatorOf} from './coordinator.ts'
-import type {Nodes} from './visited.ts'
+import type {Nodes} from './target.ts'
 
 const POLL_EVERY_MS = 20
 /** A rebalance is a few rounds of heartbeats, and each of them may be a write. */

@@ -2,8 +2,8 @@ import type {KafkaConnection} from '../../client/connection.ts'
 import {GroupRequests, type Membership} from '../../client/group-requests.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {WireReader, WireWriter} from '../../formats/kafka/wire.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS, listed, type Named} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 
 /** Long enough for a metadata leader to be elected while members wait for their answers. */
 export const SESSION_MS = 2_000

@@ -1,8 +1,8 @@
 import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
 import {type Coordinator, findCoordinator} from '../../client/coordinator.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 
 /** The first one that is asked for makes a topic. */
 const FIRST_MS = 2_000

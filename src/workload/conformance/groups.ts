@@ -1,8 +1,8 @@
 import type {KafkaConnection} from '../../client/connection.ts'
 import {GroupRequests, type Membership} from '../../client/group-requests.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS, listed} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 import {coordinatorOf} from './coordinator.ts'
 
 const SESSION_MS = 1_000

@@ -1,11 +1,11 @@
 // Scenes in which a partition gets another leader.
 import type {NodeId} from '../../base/ids.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 import {batchOf, Log} from './records.ts'
+import type {Nodes, Visited} from './target.ts'
 import {reassign} from './topics.ts'
-import type {Nodes, Visited} from './visited.ts'
 
 /** Several changes of members are committed one after the other, and a new replica is filled. */
 const MOVED_MS = 3_000

@@ -1,12 +1,12 @@
 import type {NodeId} from '../../base/ids.ts'
 import {oneOf} from '../../base/random.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 import {askCoordinator, ClassicConsumer, type Consumer, NewConsumer, REBALANCE_MS, SESSION_MS} from './consumer.ts'
 import {VisitedGroup} from './consumer-group.ts'
+import type {Visited} from './target.ts'
 import {addPartitions, createTopic} from './topics.ts'
-import type {Visited} from './visited.ts'
 
 /** Kafka requires this version of KIP-848 members. */
 const OFFSET_COMMIT = {...CALLS.OffsetCommit, version: 9}

@@ -4,8 +4,8 @@ import {TOPIC} from '../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {READ_COMMITTED} from '../../formats/kafka/isolation.ts'
 import {BATCH_HEADER_BYTES, encodeBatch, readBatchHeader, repackBatch} from '../../formats/record-batch.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 
 /** How long a reader waits for what is written meanwhile. */
 const WAIT_MS = 2_000

@@ -1,15 +1,15 @@
 import type {NodeId} from '../../base/ids.ts'
 import {Unanswered} from '../../client/connection.ts'
 import {GROUP, TOPIC} from '../../formats/kafka/config-resources.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 import {coordinatorOf} from './coordinator.ts'
 import {committedOffset, GroupCalls} from './groups.ts'
 import {batchOf, Log, newProducer} from './records.ts'
+import type {Visited} from './target.ts'
 import {addPartitions} from './topics.ts'
 import {PARTITION, TransactionFixture} from './transaction-fixture.ts'
 import {User} from './users.ts'
-import type {Visited} from './visited.ts'
 
 /** Every log of the cluster is opened, and gets a leader. */
 const BACK_MS = 10_000

@@ -1,6 +1,6 @@
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
+import type {Asker} from './client.ts'
 
 /** Its creation is committed, then each replica syncs a log for each partition. */
 const CREATED_MS = 1_000

@@ -1,8 +1,8 @@
 import type {KafkaConnection} from '../../client/connection.ts'
 import {TransactionSession} from '../../client/transaction-session.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import type {Asker} from './asker.ts'
 import {CALLS, listed} from './calls.ts'
+import type {Asker} from './client.ts'
 import {coordinatorOf} from './coordinator.ts'
 import {batchOf, Log} from './records.ts'
 

@@ -1,6 +1,6 @@
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
+import type {Asker} from './client.ts'
 import {committedOffset} from './groups.ts'
 import {Log} from './records.ts'
 import {PARTITION, TransactionFixture} from './transaction-fixture.ts'

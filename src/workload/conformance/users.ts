@@ -1,9 +1,9 @@
 // What the metadata holds about users: quotas, passwords and access control lists.
 import {OPERATION, PATTERN_TYPE, PERMISSION, RESOURCE_TYPE} from '../../formats/acl.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
-import type {Asker} from './asker.ts'
 import {CALLS} from './calls.ts'
-import type {Visited} from './visited.ts'
+import type {Asker} from './client.ts'
+import type {Visited} from './target.ts'
 
 const [SHA_256, SHA_512] = [1, 2]
 const [EXACT, DEFAULT, ANY] = [0, 1, 2]

@@ -6,7 +6,7 @@ import type {KafkaClients} from '../clients/kafkajs.ts'
 import type {Recorder} from '../recorder.ts'
 import {rest} from '../rest.ts'
 import {untilAborted, type Workload} from '../workload.ts'
-import {GroupAsker} from './group-asker.ts'
+import {GroupAsker} from './offset-reader.ts'
 
 /** The member rests after each commit. Without that, a commit for every second record would be most of the load. */
 const REST_MS = 100

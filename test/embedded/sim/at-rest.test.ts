@@ -10,7 +10,7 @@ import {runSchedule} from '../../../src/embedded/sim/run.ts'
 import type {Fault, Schedule} from '../../../src/embedded/sim/schedule.ts'
 import {Watcher} from '../../../src/embedded/sim/watcher.ts'
 import type {Connection, ConnectionHandlers} from '../../../src/io/ports.ts'
-import {SCENES, sceneNamed} from '../../../src/workload/conformance/visit.ts'
+import {SCENES, sceneNamed} from '../../../src/workload/conformance/scenarios.ts'
 
 const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
 

@@ -12,7 +12,7 @@ import {GROUP_COMMIT} from '../../../src/embedded/sim/drills/writes.ts'
 import {Pool} from '../../../src/embedded/sim/pool.ts'
 import {runSchedule} from '../../../src/embedded/sim/run.ts'
 import type {Schedule} from '../../../src/embedded/sim/schedule.ts'
-import {sceneNamed} from '../../../src/workload/conformance/visit.ts'
+import {sceneNamed} from '../../../src/workload/conformance/scenarios.ts'
 import {savedSchedule} from '../../helpers/saved-schedule.ts'
 
 const folder = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'regressions')

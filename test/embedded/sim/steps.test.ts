@@ -5,9 +5,9 @@ import {r10} from '../../../src/embedded/plants/r10-truncates-on-every-append.ts
 import {emptyMessage} from '../../../src/embedded/raft/messages.ts'
 import {defaultRaftParts} from '../../../src/embedded/raft/parts.ts'
 import {type Message, MessageType, type RaftOptions} from '../../../src/embedded/raft/types.ts'
-import {Requests} from '../../../src/embedded/sim/invariants/answers.ts'
 import {CheckedMember} from '../../../src/embedded/sim/invariants/checked-member.ts'
 import {Probes} from '../../../src/embedded/sim/invariants/probes.ts'
+import {Requests} from '../../../src/embedded/sim/invariants/responses.ts'
 import {leftUndone} from '../../../src/embedded/sim/invariants/sleep.ts'
 import {
   type Place,

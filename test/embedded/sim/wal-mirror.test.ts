@@ -4,7 +4,7 @@ import {WalMirror} from '../../../src/embedded/sim/invariants/wal-mirror.ts'
 import {BatchEncoder} from '../../../src/embedded/wal/batch-encoder.ts'
 import {defaultWalParts} from '../../../src/embedded/wal/parts.ts'
 import {type Entry, EntryType} from '../../../src/formats/eraftpb.ts'
-import {Platter} from '../../../src/io/platter.ts'
+import {Platter} from '../../../src/io/durable-image.ts'
 
 const PATH = 'wal/orders/0/wal_0_0.log'
 

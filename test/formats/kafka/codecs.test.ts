@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {allCodecs, Oversized, type Unpack} from '../../../src/formats/kafka/codecs.ts'
-import {PACK} from '../../helpers/packed-batch.ts'
+import {PACK} from '../../helpers/compressed-batch.ts'
 
 const codecs = await allCodecs()
 /**

@@ -6,9 +6,9 @@ import {SeededRandom} from '../../../src/base/random.ts'
 import {FaultyDisk} from '../../../src/embedded/io/faulty-disk.ts'
 import {NodeDisk} from '../../../src/embedded/io/node/disk.ts'
 import {LossyDisk} from '../../../src/embedded/io/node/lossy-disk.ts'
+import {SECTOR} from '../../../src/io/durable-image.ts'
 import {nodeClock} from '../../../src/io/node/clock.ts'
 import {cutPower, type PowerLoss} from '../../../src/io/node/power-loss.ts'
-import {SECTOR} from '../../../src/io/platter.ts'
 import type {DiskFile} from '../../../src/io/ports.ts'
 
 let base: string

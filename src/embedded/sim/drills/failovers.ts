@@ -1,8 +1,8 @@
 // How soon a group has a new leader, and who is disturbed by that.
 import {groupName, type NodeId} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
-import {Wrong} from '../../../workload/conformance/asker.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
+import {Wrong} from '../../../workload/conformance/client.ts'
 import {MessageType} from '../../raft/types.ts'
 import {type Drill, ELECTION_MS, type Ground, produce, TIMED_OUT_MS} from './drill.ts'
 

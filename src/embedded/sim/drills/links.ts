@@ -1,6 +1,6 @@
 // What a node does when messages are lost, and when nothing comes for a long time.
 import {groupName, type NodeId} from '../../../base/ids.ts'
-import {Wrong} from '../../../workload/conformance/asker.ts'
+import {Wrong} from '../../../workload/conformance/client.ts'
 import {SERVER_LIMITS} from '../../broker/kafka/limits.ts'
 import {MessageType} from '../../raft/types.ts'
 import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'

@@ -1,7 +1,7 @@
 // Partitions that are moved to other nodes.
 import {groupName, type NodeId} from '../../../base/ids.ts'
-import {Wrong} from '../../../workload/conformance/asker.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
+import {Wrong} from '../../../workload/conformance/client.ts'
 import {MessageType} from '../../raft/types.ts'
 import {type Drill, type Ground, range, TIMED_OUT_MS} from './drill.ts'
 

@@ -1,8 +1,8 @@
 // What a partition does when it lacks room, or a replica.
 import type {NodeId} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
-import {Wrong} from '../../../workload/conformance/asker.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
+import {Wrong} from '../../../workload/conformance/client.ts'
 import {RESERVE_BYTES, RESERVE_FILE} from '../../wal/reserve.ts'
 import {type Drill, ELECTION_MS, produce, TIMED_OUT_MS} from './drill.ts'
 

@@ -1,8 +1,8 @@
 // A client may ask any broker, also the one that is the last to learn of a change.
 import {groupName, METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
 import {TOPIC} from '../../../formats/kafka/config-resources.ts'
-import {Wrong} from '../../../workload/conformance/asker.ts'
 import {CALLS, type Named} from '../../../workload/conformance/calls.ts'
+import {Wrong} from '../../../workload/conformance/client.ts'
 import type {Drill, Ground} from './drill.ts'
 
 const SLOW_SYNC_MS = 25

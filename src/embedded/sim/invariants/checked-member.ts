@@ -2,8 +2,8 @@ import {METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
 import type {Group} from '../../broker/group/group.ts'
 import {Member} from '../../raft/raw-node.ts'
 import {type Message, MessageType, type RaftOptions, type RawNode, type Ready, type Refused} from '../../raft/types.ts'
-import {Requests} from './answers.ts'
 import {Probes} from './probes.ts'
+import {Requests} from './responses.ts'
 import {
   placeOf,
   repeatedBy,

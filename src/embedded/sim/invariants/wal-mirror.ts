@@ -12,7 +12,7 @@ import {
 } from '../../../formats/eraftpb.ts'
 import {scanWalRecord, WalKind} from '../../../formats/wal-record.ts'
 import type {GroupReading} from '../../../inspect/reading.ts'
-import type {Platter} from '../../../io/platter.ts'
+import type {Platter} from '../../../io/durable-image.ts'
 import type {DiskWatcher} from '../disk.ts'
 import {type GroupIdentity, groupIdentity, nameOf} from '../group-identity.ts'
 

@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import {dirname, join} from 'node:path'
 import type {Random} from '../../../base/random.ts'
-import {drawKept, type Kept} from '../../platter.ts'
+import {drawKept, type Kept} from '../../durable-image.ts'
 import type {Lost, PowerLoss} from '../power-loss.ts'
 import {filesBelow} from './files-below.ts'
 import {

@@ -1,5 +1,5 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {Patience} from '../../../../src/embedded/broker/group/patience.ts'
+import {Patience} from '../../../../src/embedded/broker/group/adaptive-timeout.ts'
 import {encodeBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
 import {MessageType} from '../../../../src/embedded/raft/types.ts'
 import {MemoryDisk} from '../../../helpers/memory-disk.ts'

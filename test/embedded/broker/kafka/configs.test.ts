@@ -8,9 +8,9 @@ import {
   iterateRecords,
   readBatchHeader,
 } from '../../../../src/formats/record-batch.ts'
+import {packedBatch} from '../../../helpers/compressed-batch.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
-import {packedBatch} from '../../../helpers/packed-batch.ts'
 
 const TOPIC = 2
 const BROKER = 4

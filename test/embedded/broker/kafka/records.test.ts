@@ -4,11 +4,11 @@ import {crc32c} from '../../../../src/base/crc32c.ts'
 import {startKafkaServer} from '../../../../src/embedded/broker/kafka/server.ts'
 import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
 import {encodeBatch, readBatchHeader} from '../../../../src/formats/record-batch.ts'
+import {batchHolding, PACK, packedBatch} from '../../../helpers/compressed-batch.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {settled} from '../../../helpers/fake-clock.ts'
 import {decodeAnswer, framed, type RequestOf, requestFrame} from '../../../helpers/kafka-apis.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
-import {batchHolding, PACK, packedBatch} from '../../../helpers/packed-batch.ts'
 
 /** A batch of `count` records with `bytes` in each value. */
 function batch(count = 1, bytes = 10, timestamp = 1_000): Uint8Array {

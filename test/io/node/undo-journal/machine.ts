@@ -19,9 +19,9 @@ import type {NodeConfig} from '../../../../src/contracts/node-config.ts'
 import {trackingPrefix} from '../../../../src/engines/write-tracking/index.ts'
 import {whyNoTracing} from '../../../../src/engines/write-tracking/tracer.ts'
 import type {PowerLoss} from '../../../../src/io/node/power-loss.ts'
+import {whyUnwitnessed, writerHasEnded} from '../../../../src/io/node/undo-journal/completeness.ts'
 import {type Mechanism, WRITE_TRACKING} from '../../../../src/io/node/undo-journal/mechanism.ts'
 import {cutPowerOfProgram, type NamesModel} from '../../../../src/io/node/undo-journal/undo.ts'
-import {whyUnwitnessed, writerHasEnded} from '../../../../src/io/node/undo-journal/witness.ts'
 
 const FIND_PYTHON = 'import os, mmap, ctypes, sys; os.copy_file_range; print(sys.executable)'
 const PYTHON = spawnSync('python3', ['-c', FIND_PYTHON], {encoding: 'utf8'}).stdout?.trim()

@@ -1,17 +1,17 @@
 import {UsageError} from '../../base/errors.ts'
 import {WireError} from '../../formats/kafka/wire.ts'
-import {type Asker, Wrong} from './asker.ts'
 import {CALLS} from './calls.ts'
+import {type Asker, Wrong} from './client.ts'
 import {changeConfigs} from './configs.ts'
 import {belong} from './groups.ts'
 import {movePartition, stopLeader, writeWithoutLeader} from './leaders.ts'
 import {changeProtocol, comeAndGo} from './rebalances.ts'
 import {repeat, writeAndRead, writePromptly, writeTooMuch, writeUnanswered, writeUnfit} from './records.ts'
 import {outliveAll} from './restart.ts'
+import type {Visited} from './target.ts'
 import {changeTopic, createTopic, createWrongly, deleteTopic, turnPages} from './topics.ts'
 import {commitOffsets, transact} from './transactions.ts'
 import {changeUsers} from './users.ts'
-import type {Visited} from './visited.ts'
 
 /** What a user may want of a new topic. Each is begun anew, so that a seed can do with one of them. */
 export interface Scene {

@@ -1,6 +1,6 @@
 import type net from 'node:net'
 import type {NodeId} from '../../base/ids.ts'
-import {type Entrance, OwnAddress, type Place} from './entrance.ts'
+import {type Entrance, OwnAddress, type Place} from './listener.ts'
 
 /** Who dials: a node, the lab itself, or anybody else. */
 export type Dialler = NodeId | 'lab' | 'clients'
