@@ -5,51 +5,67 @@ import {describe, expect, it} from 'vitest'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 
-const COMMAND_LINE =
-  'formats io contracts client inspect judge engines supervisor app workload verify explore tui sim'.split(' ')
+const list = (names: string) => names.split(' ')
+const COMMAND_LINE = list(
+  'formats io contracts client inspect judge engines faults supervisor app workload evidence report lab runner explore tui',
+)
 
-/** The law of imports: what each room may import. `base` is open to all. docs/architecture.md says what each is for. */
-const ROOMS: Record<string, readonly string[]> = {
+/**
+ * What each module may import besides `base`. A module may list only modules that come before it, so no two depend on
+ * each other. docs/architecture.md says what each is for.
+ */
+const MODULES: Record<string, readonly string[]> = {
   base: [],
   formats: [],
   io: [],
   contracts: [],
-  raft: ['formats'],
-  wal: ['formats', 'raft', 'io', 'contracts'],
-  client: ['formats', 'io'],
-  broker: ['wal', 'raft', 'formats', 'io', 'contracts'],
-  plants: ['broker', 'wal', 'raft', 'formats', 'io'],
-  inspect: ['formats', 'io'],
-  judge: ['inspect', 'contracts'],
-  workload: ['client', 'judge', 'engines', 'contracts', 'formats', 'io'],
-  sim: ['broker', 'plants', 'workload', 'client', 'inspect', 'judge', 'io', 'contracts', 'raft', 'wal', 'formats'],
-  app: ['workload', 'judge', 'client', 'io', 'formats'],
-  engines: ['client', 'contracts', 'io'],
-  supervisor: ['engines', 'inspect', 'contracts', 'io', 'formats'],
-  verify: ['app', 'workload', 'supervisor', 'engines', 'inspect', 'judge', 'client', 'contracts', 'io', 'formats'],
-  explore: ['verify', 'supervisor', 'engines', 'judge', 'contracts', 'io'],
-  library: ['supervisor', 'engines', 'client', 'contracts', 'io'],
-  tui: ['supervisor', 'verify', 'judge', 'contracts'],
-  cli: COMMAND_LINE,
-  commands: ['cli', ...COMMAND_LINE],
+  client: list('formats io'),
+  inspect: list('formats io'),
+  judge: list('inspect contracts'),
+  engines: list('client contracts io'),
+  faults: list('contracts'),
+  workload: list('client judge engines contracts formats io'),
+  supervisor: list('faults engines inspect contracts io formats'),
+  app: list('workload judge client io formats'),
+  evidence: list('supervisor engines inspect judge contracts io formats'),
+  report: list('evidence engines inspect judge contracts io'),
+  lab: list('report evidence app workload faults supervisor engines inspect judge client contracts io formats'),
+  runner: list('lab report evidence app workload faults supervisor engines inspect judge client contracts io formats'),
+  explore: list('runner lab report evidence faults supervisor engines judge contracts io'),
+  library: list('faults supervisor engines client contracts io'),
+  tui: list('faults supervisor runner report judge contracts'),
+
+  'embedded/formats': list('formats'),
+  'embedded/io': list('io'),
+  'embedded/raft': list('formats'),
+  'embedded/wal': list('formats io contracts embedded/formats embedded/io embedded/raft'),
+  'embedded/broker': list('formats io contracts embedded/formats embedded/io embedded/raft embedded/wal'),
+  'embedded/plants': list('formats io embedded/formats embedded/io embedded/raft embedded/wal embedded/broker'),
+  'embedded/sim': [
+    ...list('workload client inspect judge io contracts formats'),
+    ...list('embedded/formats embedded/io embedded/raft embedded/wal embedded/broker embedded/plants'),
+  ],
+
+  cli: [...COMMAND_LINE, 'embedded/sim'],
+  commands: ['cli', ...COMMAND_LINE, 'embedded/sim'],
   programs: ['*'],
 }
 
-/** Of some rooms only a part may be used from outside. */
-const DOORS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
+/** Imports that are limited to a part of a module. */
+const PARTIAL_IMPORTS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
   {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},
   {from: 'supervisor', into: 'formats', only: /^src\/formats\/kafka\/(request-header|wire)\.ts$/},
   {from: 'tui', into: 'supervisor', only: /^src\/supervisor\/client\.ts$/},
-  {from: 'wal', into: 'raft', only: /^src\/raft\/types\.ts$/},
-  {from: 'wal', into: 'contracts', only: /^src\/contracts\/node-state\.ts$/},
+  {from: 'embedded/wal', into: 'embedded/raft', only: /^src\/embedded\/raft\/types\.ts$/},
+  {from: 'embedded/wal', into: 'contracts', only: /^src\/contracts\/node-state\.ts$/},
 ]
 
-/** Rooms that run unchanged in production and under virtual time: the world reaches them through `io` alone. */
-const PURE = ['formats', 'raft', 'wal', 'client', 'broker', 'judge', 'plants']
+/** Modules that run unchanged in production and under virtual time, and so do all I/O through `io`. */
+const PURE = list('formats client judge embedded/formats embedded/raft embedded/wal embedded/broker embedded/plants')
 /** The part of `workload` that the simulator runs. */
 const PURE_WORKLOAD = /^src\/workload\/(conformance\/|recorder\.ts|recording-client\.ts)/
-const NODE_MODULES_OF_PURE_ROOMS = new Set<string>(['node:buffer', 'node:zlib'])
+const ALLOWED_IN_PURE = new Set<string>(['node:buffer', 'node:zlib'])
 const FORBIDDEN: ReadonlyArray<[string, RegExp]> = [
   ['a timer', /\b(setTimeout|setInterval|setImmediate|queueMicrotask)\s*\(/],
   ['process', /\bprocess\.(nextTick|hrtime|env|exit|on|stdout|stderr)\b/],
@@ -69,35 +85,60 @@ const imports = new Map(files.map(file => [file, importsOf(file)]))
 describe('tidy', () => {
   it('sees the modules it is meant to judge', () => {
     expect(files.length).toBeGreaterThan(40)
-    for (const room of ['base', 'formats', 'io', 'contracts', 'raft', 'wal', 'broker'])
-      expect(files.filter(f => f.startsWith(`src/${room}/`)).length, room).toBeGreaterThan(0)
+    for (const module of [
+      'base',
+      'formats',
+      'io',
+      'contracts',
+      'lab',
+      'embedded/raft',
+      'embedded/wal',
+      'embedded/broker',
+    ])
+      expect(files.filter(f => f.startsWith(`src/${module}/`)).length, module).toBeGreaterThan(0)
   })
 
-  it('rooms import only what the table allows', () => {
+  it('modules import only what the table allows', () => {
     const broken: string[] = []
     for (const [file, targets] of imports) {
-      const room = roomOf(file)
-      const allowed = ROOMS[room]
-      if (!allowed) broken.push(`${file} is in no room of the table`)
+      const module = moduleOf(file)
+      const allowed = MODULES[module]
+      if (!allowed) broken.push(`${file} is in no module of the table`)
       else
         for (const target of targets) {
           if (!target.startsWith('src/')) continue
-          const to = roomOf(target)
-          if (to === room || (to === 'base' && room !== 'base') || allowed.includes('*') || allowed.includes(to))
+          const to = moduleOf(target)
+          if (to === module || (to === 'base' && module !== 'base') || allowed.includes('*') || allowed.includes(to))
             continue
-          broken.push(`${file} imports ${target}: ${room} may not import ${to}`)
+          broken.push(`${file} imports ${target}: ${module} may not import ${to}`)
         }
     }
     expect(broken).toEqual([])
   })
 
-  it('some rooms have one door', () => {
+  it('no two modules may depend on each other', () => {
+    const names = Object.keys(MODULES)
+    const backwards = names.flatMap((name, at) =>
+      MODULES[name].filter(used => used !== '*' && !names.slice(0, at).includes(used)).map(used => `${name} > ${used}`),
+    )
+    expect(backwards).toEqual([])
+  })
+
+  it('only the sim command and the programs import from src/embedded', () => {
+    const users = files.filter(file => !/^src\/(embedded|programs)\//.test(file))
+    expect(users.filter(file => imports.get(file)?.some(target => target.startsWith('src/embedded/')))).toEqual([
+      'src/cli/render/sim-self-test.ts',
+      'src/commands/sim.ts',
+    ])
+  })
+
+  it('some modules expose only a part to others', () => {
     const broken: string[] = []
-    for (const {from, into, only} of DOORS)
+    for (const {from, into, only} of PARTIAL_IMPORTS)
       for (const [file, targets] of imports)
-        if (roomOf(file) === from)
+        if (moduleOf(file) === from)
           for (const target of targets)
-            if (roomOf(target) === into && !only.test(target)) broken.push(`${file} imports ${target}`)
+            if (moduleOf(target) === into && !only.test(target)) broken.push(`${file} imports ${target}`)
     expect(broken).toEqual([])
   })
 
@@ -106,10 +147,10 @@ describe('tidy', () => {
     for (const [file, targets] of imports)
       for (const target of targets) {
         // What two programs share lies beside them.
-        const shared = roomOf(file) === 'programs' && target.startsWith('src/programs/shared/')
-        if (roomOf(target) === 'programs' && !shared) broken.push(`${file} imports ${target}`)
+        const shared = moduleOf(file) === 'programs' && target.startsWith('src/programs/shared/')
+        if (moduleOf(target) === 'programs' && !shared) broken.push(`${file} imports ${target}`)
       }
-    for (const file of files.filter(f => roomOf(f) === 'programs')) {
+    for (const file of files.filter(f => moduleOf(f) === 'programs')) {
       const lines = readFileSync(join(root, file), 'utf8').split('\n').length - 1
       if (lines >= 100) broken.push(`${file} has ${lines} lines`)
     }
@@ -123,7 +164,7 @@ describe('tidy', () => {
       `\\b${engine}\\)? ([!=]==|\\?\\?|=) ${name}|\\bengine: ${name}|[!=]== '(embedded|chronik-server)'`,
     )
     const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/|nats\/)/
-    const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => roomOf(file) !== 'engines')
+    const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => moduleOf(file) !== 'engines')
     expect(outside.filter(file => imports.get(file)?.some(target => particular.test(target)))).toEqual([])
     const code = (file: string) => readFileSync(join(root, file), 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '')
     expect(outside.filter(file => branch.test(code(file)))).toEqual([])
@@ -145,17 +186,16 @@ describe('tidy', () => {
     expect(cycles(imports)).toEqual([])
   })
 
-  it('rooms that run under virtual time reach for nothing but their ports', () => {
+  it('modules that run under virtual time use only the io interfaces', () => {
     const broken: string[] = []
-    for (const file of files.filter(f => PURE.includes(roomOf(f)) || PURE_WORKLOAD.test(f))) {
+    for (const file of files.filter(f => PURE.includes(moduleOf(f)) || PURE_WORKLOAD.test(f))) {
       const code = withoutCommentsAndStrings(readFileSync(join(root, file), 'utf8'))
       for (const [what, pattern] of FORBIDDEN) {
         const hit = pattern.exec(code)
         if (hit) broken.push(`${file}:${code.slice(0, hit.index).split('\n').length} uses ${what}`)
       }
       for (const target of imports.get(file) ?? [])
-        if (target.startsWith('node:') && !NODE_MODULES_OF_PURE_ROOMS.has(target))
-          broken.push(`${file} imports ${target}`)
+        if (target.startsWith('node:') && !ALLOWED_IN_PURE.has(target)) broken.push(`${file} imports ${target}`)
       if (/^(export\s+)?let\s/m.test(code)) broken.push(`${file} keeps state at module level`)
     }
     expect(broken).toEqual([])
@@ -218,8 +258,11 @@ function sourceFiles(dir: string): string[] {
     .sort()
 }
 
-function roomOf(file: string): string {
-  return file.split('/')[1]
+function moduleOf(file: string): string {
+  return file
+    .split('/')
+    .slice(1, file.startsWith('src/embedded/') ? 3 : 2)
+    .join('/')
 }
 
 function importsOf(file: string): string[] {

@@ -2,6 +2,7 @@ import {join} from 'node:path'
 import {oneLine} from '../base/one-line.ts'
 import {wrapWords} from '../base/wrap.ts'
 import type {Report} from '../report/report.ts'
+import type {HostLine} from '../report/run-events.ts'
 import {
   afterSteps,
   errorLine,
@@ -13,7 +14,6 @@ import {
   settingLines,
   stepLines,
 } from '../report/tty.ts'
-import type {HostLine} from '../runner/host-protocol.ts'
 import type {RunRequest} from '../runner/run.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {withInvocation} from './spelling.ts'

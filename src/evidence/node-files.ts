@@ -24,7 +24,7 @@ import type {GroupPlace} from '../inspect/group.ts'
 import {groupPlaces} from '../inspect/node.ts'
 import {walk} from '../inspect/walk.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
-import type {DamageableFile, FileRecord, NodeFiles} from '../lab/api.ts'
+import type {DamageableFile, FileRecord, NodeFiles} from './node-files-api.ts'
 
 /** Blocks are shared where the file system can do that. */
 const CLONE = {recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE}

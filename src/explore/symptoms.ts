@@ -2,7 +2,7 @@ import {busyWords} from '../base/units.ts'
 import {CHECK_IDS} from '../judge/check-ids.ts'
 import {failuresIn} from '../report/findings.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
-import type {NumberedVerdict} from '../runner/host-protocol.ts'
+import type {NumberedVerdict} from '../report/results.ts'
 import {shortened} from './describe.ts'
 
 /** One way in which a run failed. Runs that share a key have the same finding. */

@@ -11,14 +11,15 @@ import type {LinkView} from '../contracts/faults.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {DamageableFile, FileRecord, NodeFiles} from '../evidence/node-files-api.ts'
 import type {CheckName, CheckId as ShortId} from '../judge/check-ids.ts'
 import type {DiskReading, Operation, PushedChange} from '../judge/evidence.ts'
 import type {Verdict} from '../judge/verdict.ts'
+import type {Impact} from '../report/results.ts'
 import type {NemesisFault} from '../supervisor/nemesis.ts'
 import {OPERATION_TYPES, type OperationType} from '../workload/background/operation-types.ts'
 import type {TransactionCall, TransactionHeld} from '../workload/transactions/calls.ts'
-import type {Impact} from './incidents.ts'
-import type {DamageableFile, LogExtent, Logs} from './logs-api.ts'
+import type {LogExtent, Logs} from './logs-api.ts'
 import type {LateRequests} from './requests-api.ts'
 import type {Writer} from './writer-api.ts'
 
@@ -29,6 +30,7 @@ export type {
   ClusterSnapshot,
   DamageableFile,
   DiskReading,
+  FileRecord,
   GroupName,
   GroupState,
   Impact,
@@ -40,6 +42,7 @@ export type {
   Logs,
   Need,
   NemesisFault,
+  NodeFiles,
   NodeId,
   NodeLive,
   NodeReading,
@@ -211,49 +214,6 @@ export interface PartitionOptions {
   oneWay?: 'in' | 'out'
   /** Also block client traffic. */
   clients?: boolean
-}
-
-/** A valid record in a log file. */
-export interface FileRecord {
-  group: GroupName
-  /** Path relative to the node's data directory. */
-  file: string
-  /** Zero-based position of the file among the group's segments. */
-  segment: number
-  at: number
-  bytes: number
-  kind: 'BatchMark' | 'Entry' | 'HardState' | 'ConfState' | 'SnapshotMarker' | 'other'
-  /** The Raft index, for an Entry. */
-  index?: Index
-}
-
-/** The data directory of a node that is down. Every modification is recorded as a fault. */
-export interface NodeFiles {
-  /** Backs up the whole directory, or only the logs of `groups`. `restore` reverts to the backup. */
-  save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}>
-  /** Lists every file that recovery reads or lists. */
-  all(): Array<{file: string; bytes: number}>
-  /** Lists the non-empty files that match the engine's `damage` patterns. */
-  damageable(): DamageableFile[]
-  /** The byte position of the first occurrence of a text in a file, or -1. */
-  indexOf(file: string, text: string): number
-  /** Saves one file. `restore` writes it back, and leaves all other files as they are. */
-  saveFile(file: string): Promise<{restore(): Promise<void>}>
-  /** Lists every valid log record, by group and in file order. */
-  records(): FileRecord[]
-  /** Truncates the file to `at` bytes. This can remove fsynced, acknowledged data. */
-  cut(file: string, at: number): Promise<void>
-  /**
-   * Simulates a torn write by appending `bytes` bytes of a batch to the group's last segment. Returns false if the log
-   * does not end cleanly.
-   */
-  tear(group: GroupName, bytes: number): Promise<boolean>
-  /** Deletes all files. The node restarts with an empty disk and an identity that its peers do not know. */
-  wipe(): Promise<void>
-  /** Deletes the file. */
-  drop(file: string): Promise<void>
-  /** Flips one bit of the byte at position `at`. */
-  flip(file: string, at: number): Promise<void>
 }
 
 /** A random fault schedule. The same seed gives the same faults at the same times. */

@@ -5,7 +5,7 @@ import * as faults from '../app/faults.ts'
 import {loadFunctions} from '../app/load-config.ts'
 import {Serde} from '../app/serde/serde.ts'
 import type {Session} from '../app/session.ts'
-import {cannotTest, PARTITIONS} from '../app/spec.ts'
+import {type AppSpec, cannotTest, PARTITIONS} from '../app/spec.ts'
 import {Templates} from '../app/templates.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {formatCount} from '../base/units.ts'
@@ -23,7 +23,6 @@ import {blindSpotsOf, risksOf} from '../judge/app/notes.ts'
 import {WRITER_CHECKS} from '../judge/app/writer-checks.ts'
 import type {FaultRecord} from '../judge/evidence.ts'
 import {type Judgement, unknown} from '../judge/verdict.ts'
-import type {HostRequest} from '../runner/host-protocol.ts'
 import {freePorts} from '../supervisor/files/ports.ts'
 import {partitionOfKey} from '../workload/clients/kafka-tools.ts'
 import type {App, NemesisSpec} from './api.ts'
@@ -31,9 +30,11 @@ import type {App, NemesisSpec} from './api.ts'
 /** How broker faults appear in the history of an input. */
 const WORDS: Readonly<Record<string, string>> = {kill: 'killed', stop: 'stopped', restart: 'restarted', pause: 'paused'}
 
+export type AppRequest = AppSpec & {nemesis?: NemesisSpec}
+
 export interface LabAppWorld {
   /** Undefined: the lab was started without a service. */
-  spec: HostRequest['app']
+  spec: AppRequest | undefined
   contract: EngineContract
   runDir: string
   snapshot(): ClusterSnapshot
@@ -57,7 +58,7 @@ export class LabApp implements App {
     this.#world = world
   }
 
-  get #spec(): NonNullable<HostRequest['app']> {
+  get #spec(): AppRequest {
     if (this.#world.spec) return this.#world.spec
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'there is no service under test: chronik verify app starts one')
   }

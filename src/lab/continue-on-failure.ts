@@ -2,7 +2,7 @@
 import {ChronikError} from '../base/errors.ts'
 import {CHECK_IDS} from '../judge/check-ids.ts'
 import type {Verdict} from '../judge/verdict.ts'
-import type {StepReport} from '../runner/host-protocol.ts'
+import type {StepReport} from '../report/results.ts'
 import type {Cluster, ClusterState} from './api.ts'
 import {majorityCrashed} from './leaders.ts'
 

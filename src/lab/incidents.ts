@@ -25,26 +25,6 @@ export const INCIDENTS = {
 
 export type IncidentName = keyof typeof INCIDENTS
 
-/** What a step has cost the clients: one row of the report's table of incidents. */
-export interface Impact {
-  acknowledged: number
-  /** Absent: the records could not be read back. */
-  lost?: number
-  offsetLost?: boolean
-  /** The longest time without an acknowledgement. Absent: writes did not resume. */
-  unavailableMs?: number
-}
-
-/** Changes that may prevent a loss, and what happened when the incident was run with them. */
-export interface Advice {
-  changes: string[]
-  result: 'prevented' | 'not prevented' | 'untested'
-  /** `0 of 212 lost`, or why it is untested. */
-  detail: string
-  /** The folder of that run, relative to this one. */
-  run?: string
-}
-
 /** The step titles for `--incidents kill,disk`. */
 export function incidentTitles(list: string): string[] {
   return list.split(',').map(name => {

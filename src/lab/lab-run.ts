@@ -20,7 +20,8 @@ import {
   worstLoss,
   worstOfStep,
 } from '../judge/verdict.ts'
-import type {HostLine, NumberedVerdict, StepReport} from '../runner/host-protocol.ts'
+import type {NumberedVerdict, StepReport} from '../report/results.ts'
+import type {HostLine} from '../report/run-events.ts'
 import type {App, Check, Cluster, Impact, LateRequests, Load, Logs, Topics, Trial, Visitor} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './continue-on-failure.ts'

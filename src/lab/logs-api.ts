@@ -9,16 +9,6 @@ export interface LogExtent {
   segments: number
 }
 
-/** A file that matches one of the engine's `damage` patterns. */
-export interface DamageableFile {
-  /** Relative to the node's data directory. */
-  file: string
-  bytes: number
-  /** The first pattern that it matches. */
-  pattern: string
-  modifiedMs: number
-}
-
 /** Observes and moves single logs, such as `orders/0`. */
 export interface Logs {
   /**

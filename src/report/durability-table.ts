@@ -1,7 +1,6 @@
 import {formatCount} from '../base/units.ts'
 import {outcomeOf} from '../judge/verdict.ts'
-import type {Impact} from '../lab/incidents.ts'
-import type {StepReport} from '../runner/host-protocol.ts'
+import type {Impact, StepReport} from './results.ts'
 import {seconds, WORD} from './text.ts'
 
 export const INCIDENT_COLUMNS = ['incident', 'result', 'records lost', 'unavailable', 'prevented by']

@@ -2,7 +2,7 @@
 
 import {WOULD_NEED} from '../judge/check.ts'
 import {NOT_OBSERVED} from '../judge/verdict.ts'
-import type {NumberedVerdict} from '../runner/host-protocol.ts'
+import type {NumberedVerdict} from './results.ts'
 
 /** Verdicts that say the same, in the order of the run. */
 export type Finding = [NumberedVerdict, ...NumberedVerdict[]]

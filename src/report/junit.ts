@@ -1,6 +1,6 @@
 import {recordCountsLine} from '../judge/record-counts.ts'
-import type {NumberedVerdict} from '../runner/host-protocol.ts'
 import type {Report} from './report.ts'
+import type {NumberedVerdict} from './results.ts'
 
 /** `report.xml`: a step is a test suite, a check a test case. What could not be seen is an error, never a pass. */
 export function junitReport(report: Report): string {

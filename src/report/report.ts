@@ -1,9 +1,9 @@
 import {EXIT, type ExitCode} from '../base/errors.ts'
+import type {PromiseName} from '../judge/promise/names.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
 import {type DataLoss, type Result, worstOfRun} from '../judge/verdict.ts'
-import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from '../runner/host-protocol.ts'
-import type {PromiseName} from '../runner/promise.ts'
 import type {Basis} from './basis.ts'
+import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
 
 /**
  * `report.json`: all that a run has to say. docs/report.md describes it; every other report is made from it and the run

@@ -1,4 +1,4 @@
-import type {ClusterReport} from '../runner/host-protocol.ts'
+import type {ClusterReport} from './results.ts'
 
 /** ` (orders -> invoices)`; empty for a report that does not name the topics. */
 export function topicsOfService({inputs = [], outputs = []}: NonNullable<ClusterReport['program']>): string {

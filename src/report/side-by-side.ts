@@ -1,8 +1,8 @@
 import {DEFAULT_ENGINE, withRelease} from '../engines/index.ts'
 import {outcomeOf, worst} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
-import type {NumberedVerdict} from '../runner/host-protocol.ts'
 import type {Report, SideBySide} from './report.ts'
+import type {NumberedVerdict} from './results.ts'
 import {seconds, TIME_WORDS} from './text.ts'
 
 const NOT_MEASURED = '-'

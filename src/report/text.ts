@@ -1,7 +1,7 @@
 import {oneLine} from '../base/one-line.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
-import type {ClusterReport, NumberedVerdict} from '../runner/host-protocol.ts'
 import type {Report} from './report.ts'
+import type {ClusterReport, NumberedVerdict} from './results.ts'
 
 export const WORD = {pass: 'PASS', fail: 'FAIL', lost: 'LOST', unknown: '????', 'not applicable': 'n/a'} as const
 

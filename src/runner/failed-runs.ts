@@ -1,5 +1,5 @@
+import type {PromiseName} from '../judge/promise/names.ts'
 import type {Report} from '../report/report.ts'
-import type {PromiseName} from './promise.ts'
 import {listRuns} from './runs.ts'
 
 /** A run that has to be done again as it was. */

@@ -2,9 +2,7 @@
 import type {EngineRules} from '../contracts/engine.ts'
 import {contractOf} from '../engines/index.ts'
 import type {DurabilityPromise, TopicOrder} from '../judge/evidence.ts'
-
-export const PROMISES = ['synced', 'kafka'] as const
-export type PromiseName = (typeof PROMISES)[number]
+import type {PromiseName} from '../judge/promise/names.ts'
 
 /** Every promise except `synced` is that of the engine with its name. */
 export function isOfEngine(name: PromiseName | undefined): boolean {

@@ -4,7 +4,7 @@ import {CHECKS} from '../judge/checks/index.ts'
 import {STALLED, type Verdict} from '../judge/verdict.ts'
 import {historyVerdict} from '../lab/history-verdict.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
-import type {NumberedVerdict} from './host-protocol.ts'
+import type {NumberedVerdict} from '../report/results.ts'
 
 /** One verdict of a stored run, judged again. */
 export interface Rejudged {

@@ -15,8 +15,8 @@ import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {savedText} from '../base/saved-text.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import type {Report, SummaryReport} from '../report/report.ts'
+import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import {runsRoot} from '../supervisor/registry.ts'
-import type {NumberedVerdict, StepReport} from './host-protocol.ts'
 
 const KEPT_PASSED = 20
 

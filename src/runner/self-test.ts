@@ -1,6 +1,6 @@
 import {cpusAllowed} from '../io/node/cpus-allowed.ts'
 import type {Report} from '../report/report.ts'
-import type {NumberedVerdict} from './host-protocol.ts'
+import type {NumberedVerdict} from '../report/results.ts'
 import {type Change, listChanges} from './plants.ts'
 import {drawSeed, type RunningSuite, type RunRequest, startSuite} from './run.ts'
 import {removeRun} from './runs.ts'

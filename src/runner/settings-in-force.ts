@@ -8,9 +8,9 @@ import {DEFAULT_SETTINGS, type NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {readBrokerSettings, settingNotes} from '../engines/broker-settings.ts'
 import {releaseOf} from '../engines/index.ts'
+import type {ClusterReport} from '../report/results.ts'
 import {accessTo} from '../supervisor/access.ts'
 import {readSpec} from '../supervisor/files/spec.ts'
-import type {ClusterReport} from './host-protocol.ts'
 
 const REPLICAS = 'default.replication.factor'
 const USUAL_REPLICAS = DEFAULT_SETTINGS[REPLICAS]

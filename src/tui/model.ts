@@ -1,7 +1,7 @@
 import {type GroupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {ClusterHealth, ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import type {NumberedVerdict} from '../runner/host-protocol.ts'
+import type {NumberedVerdict} from '../report/results.ts'
 import type {Tone} from './lines.ts'
 
 export type PaneName = 'events' | 'wal' | 'log' | 'output' | 'verify'

@@ -2,7 +2,7 @@ import {METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import {eventLine, isFigure, type JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange, RoleWord} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
-import type {HostLine} from '../runner/host-protocol.ts'
+import type {HostLine} from '../report/run-events.ts'
 import {focused} from './focused.ts'
 import type {Tone} from './lines.ts'
 import {

@@ -1,5 +1,6 @@
 import {oneLine} from '../base/one-line.ts'
-import type {HostLine, NumberedVerdict} from '../runner/host-protocol.ts'
+import type {NumberedVerdict} from '../report/results.ts'
+import type {HostLine} from '../report/run-events.ts'
 import type {VerifyStep, VerifyView} from './model.ts'
 
 export function verifyStarted(runPath: string, of: number | undefined): VerifyView {

@@ -1,6 +1,6 @@
 import {oneLine} from '../base/one-line.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
-import type {NumberedVerdict} from '../runner/host-protocol.ts'
+import type {NumberedVerdict} from '../report/results.ts'
 import {cells, fitted, type Line, span, type Tone} from './lines.ts'
 import type {VerifyView} from './model.ts'
 import {checksOf} from './verify-model.ts'

@@ -1,5 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
-import type {HostLine} from '../runner/host-protocol.ts'
+import type {HostLine} from '../report/run-events.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {Tone} from './lines.ts'
 

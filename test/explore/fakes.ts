@@ -2,7 +2,7 @@ import type {Runner, RunResult} from '../../src/explore/runner.ts'
 import {symptomsOf} from '../../src/explore/symptoms.ts'
 import type {TestCase} from '../../src/explore/test-case.ts'
 import type {Report} from '../../src/report/report.ts'
-import type {NumberedVerdict} from '../../src/runner/host-protocol.ts'
+import type {NumberedVerdict} from '../../src/report/results.ts'
 
 export const WHO = {name: 'test', pid: 1}
 export const LOST: Partial<NumberedVerdict> = {check: 'H1', loss: {permitted: false, summary: 'LOST 3 of 9'}}

@@ -5,7 +5,7 @@ import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../..
 import {LabBorder} from '../../src/lab/api-guard.ts'
 import {TrialRun} from '../../src/lab/lab-run.ts'
 import {LoadNotBegun} from '../../src/lab/load.ts'
-import type {NumberedVerdict} from '../../src/runner/host-protocol.ts'
+import type {NumberedVerdict} from '../../src/report/results.ts'
 import {about} from '../judge/evidence.ts'
 
 /** A node whose orders are done at once. */

@@ -7,9 +7,9 @@ import {basisOf} from '../../src/report/basis.ts'
 import {htmlReport} from '../../src/report/html/page.ts'
 import {markdownReport} from '../../src/report/markdown.ts'
 import {countsOf, type Report} from '../../src/report/report.ts'
+import type {NumberedVerdict} from '../../src/report/results.ts'
 import {reportLines} from '../../src/report/tty.ts'
 import {summaryOf, totalsLine} from '../../src/runner/batch/summary.ts'
-import type {NumberedVerdict} from '../../src/runner/host-protocol.ts'
 import {sample} from './sample-report.ts'
 
 function verdict(check: NumberedVerdict['check'], need?: Need): NumberedVerdict {

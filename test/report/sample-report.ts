@@ -1,6 +1,6 @@
 import type {Verdict} from '../../src/judge/verdict.ts'
 import {countsOf, type Report} from '../../src/report/report.ts'
-import type {NumberedVerdict} from '../../src/runner/host-protocol.ts'
+import type {NumberedVerdict} from '../../src/report/results.ts'
 
 function verdict(
   number: string,

@@ -2,9 +2,9 @@ import {expect, it} from 'vitest'
 import {kafka} from '../../src/engines/built-in.ts'
 import {INCIDENTS, type IncidentName} from '../../src/lab/incidents.ts'
 import {incidentRows} from '../../src/report/durability-table.ts'
+import type {StepReport} from '../../src/report/results.ts'
 import {afterSteps} from '../../src/report/tty.ts'
 import {addAdvice} from '../../src/runner/durability/advice.ts'
-import type {StepReport} from '../../src/runner/host-protocol.ts'
 import {sample} from '../report/sample-report.ts'
 
 const step = (name: IncidentName, lost: number | undefined): StepReport => ({

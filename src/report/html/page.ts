@@ -5,10 +5,10 @@ import {sizeInWords} from '../../contracts/layout.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
-import type {NumberedVerdict, StepReport} from '../../runner/host-protocol.ts'
 import {INCIDENT_COLUMNS, incidentRows} from '../durability-table.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
+import type {NumberedVerdict, StepReport} from '../results.ts'
 import {subjectOf} from '../service-name.ts'
 import {
   countsLine,

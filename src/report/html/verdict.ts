@@ -1,6 +1,6 @@
 import type {Operation} from '../../judge/evidence.ts'
 import {type Cite, outcomeOf} from '../../judge/verdict.ts'
-import type {NumberedVerdict, StepReport} from '../../runner/host-protocol.ts'
+import type {NumberedVerdict, StepReport} from '../results.ts'
 import {seeCommandOf, WORD} from '../text.ts'
 import {bytesAt, type ShownBytes} from './bytes.ts'
 import {text} from './escape.ts'

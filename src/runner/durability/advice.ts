@@ -1,8 +1,8 @@
 // Finds what prevents each loss of a durability run, by repeating the incident with other settings or another release.
 import type {SafeSetting} from '../../contracts/engine.ts'
-import {type Advice, INCIDENTS, incidentNamed, type Remedy} from '../../lab/incidents.ts'
+import {INCIDENTS, incidentNamed, type Remedy} from '../../lab/incidents.ts'
 import {lossWords} from '../../report/durability-table.ts'
-import type {StepReport} from '../host-protocol.ts'
+import type {Advice, StepReport} from '../../report/results.ts'
 
 /** What could be changed about the cluster that was tested. */
 export interface Options {

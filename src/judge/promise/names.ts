@@ -1,0 +1,2 @@
+export const PROMISES = ['synced', 'kafka'] as const
+export type PromiseName = (typeof PROMISES)[number]

@@ -1,0 +1,82 @@
+import type {HardStateFound} from '../judge/evidence.ts'
+import type {DataLoss, Result, Verdict} from '../judge/verdict.ts'
+
+/** One check as it was judged, with its place in the run: `3.2`. */
+export interface NumberedVerdict extends Verdict {
+  number: string
+}
+
+export interface StepReport {
+  number: number
+  title: string
+  result: Result
+  /** When it began: milliseconds of the lab's clock, as in history.jsonl. */
+  atMs?: number
+  tookMs: number
+  /** Words behind the line: `election 158 ms, writes blocked 190 ms`. */
+  note: string
+  checks: NumberedVerdict[]
+  loss?: DataLoss
+  impact?: Impact
+  advice?: Advice
+}
+
+/** Before (disk) and after (node) of one node's HardState in the metadata group. */
+export interface BeforeAfter {
+  node: number
+  before?: Pick<HardStateFound, 'term' | 'vote' | 'commit' | 'file' | 'at' | 'bytes'>
+  after?: {term: number; vote?: number; commit?: number}
+}
+
+export interface LoadReport {
+  topic: string
+  /** Writes a second that were asked for. */
+  rate: number
+  /** Writes a second that were sent, from the first to the last of them. */
+  sentPerSecond?: number
+  sent: number
+  acknowledged: number
+  failed: number
+  undecided: number
+  readBack: number
+}
+
+export interface ClusterReport {
+  scratch: boolean
+  name: string
+  nodes: number
+  /** How many of the nodes are separate controllers. */
+  controllers?: number
+  engine: string
+  release?: string
+  /** The settings in force that are not defaults, or that affect durability. Secrets are redacted. */
+  settings?: Record<string, string>
+  /** One sentence for each setting that is known to be unsafe. */
+  warnings?: string[]
+  /** What became of the user's settings. */
+  notes?: string[]
+  /** The program that was on trial: as it was typed, and how often it ran. */
+  program?: {command: string; instances: number; inputs?: string[]; outputs?: string[]}
+  /** No cluster at all: directories of a run made elsewhere were judged. */
+  directories?: {before: string; after: string}
+}
+
+/** What a step has cost the clients: one row of the report's table of incidents. */
+export interface Impact {
+  acknowledged: number
+  /** Absent: the records could not be read back. */
+  lost?: number
+  offsetLost?: boolean
+  /** The longest time without an acknowledgement. Absent: writes did not resume. */
+  unavailableMs?: number
+}
+
+/** Changes that may prevent a loss, and what happened when the incident was run with them. */
+export interface Advice {
+  changes: string[]
+  result: 'prevented' | 'not prevented' | 'untested'
+  /** `0 of 212 lost`, or why it is untested. */
+  detail: string
+  /** The folder of that run, relative to this one. */
+  run?: string
+}

@@ -1,0 +1,34 @@
+import type {SafeSetting} from '../contracts/engine.ts'
+import type {RecordCounts} from '../judge/record-counts.ts'
+import type {DataLoss} from '../judge/verdict.ts'
+import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
+
+/** What the suite host says, one JSON line each, on file descriptor 3. */
+export type HostLine =
+  | {say: 'lab'; name: string; phase?: number; proves: string; steps?: number; withinMs?: number}
+  | {say: 'cluster'; cluster: ClusterReport}
+  | {say: 'step'; number: number; title: string; atMs?: number}
+  | {say: 'progress'; text: string}
+  | {say: 'verdict'; step: number; verdict: NumberedVerdict}
+  | {say: 'stepDone'; step: StepReport}
+  /** For how long processes of the run had to wait for a CPU so far. */
+  | {say: 'withheld'; ms: number}
+  | {
+      say: 'end'
+      times: Record<string, number>
+      load?: LoadReport
+      records?: RecordCounts
+      loss?: DataLoss
+      /** The settings that could be changed to prevent a loss. */
+      remedies?: {unsafe: SafeSetting[]; fsync?: string}
+      findings?: string[]
+      table: BeforeAfter[]
+      withheldMs?: number
+      interrupted: boolean
+      /** Processes of the scratch cluster that were ended. */
+      stopped: number
+      /** A named cluster that could not be healed from here: its supervisor does it. */
+      notGivenBack?: true
+      /** Why the run ended before the lab did. */
+      error?: {code: string; message: string; exitCode: number; next?: string}
+    }
