@@ -116,6 +116,11 @@ export interface EngineRules {
    * is healed.
    */
   cutOffNodesMislead: boolean
+  /**
+   * A follower copies the leader's commit index even if its own is higher, as in RabbitMQ's Ra. A leader's commit index
+   * only grows, so a follower's may then fall once in each term.
+   */
+  followerCommitMayFall?: boolean
   /** A leader that hears of no majority goes on leading, as in the Raft paper, until it hears of a higher term. */
   leadsWithoutQuorum?: boolean
   /**

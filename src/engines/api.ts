@@ -69,7 +69,7 @@ export interface EngineNode<Port extends string = never> extends Member<Port> {
 /** A node's state in a Raft group. */
 export interface RaftState {
   role: Role
-  /** The persisted term. A term that is lower after a restart fails a check. */
+  /** Raft's `currentTerm`, not the term of the last entry. A term that is lower after a restart fails a check. */
   term: number
   commit: number
   /** Default: `commit`. */
@@ -77,6 +77,7 @@ export interface RaftState {
   lastIndex: number
   /** `null`: it has not voted in this term. Leave it out if the broker does not report votes. */
   vote?: BrokerId | null
+  /** `null`: it knows no leader. Default: the node that reported being leader in this term. */
   leader?: BrokerId | null
 }
 
@@ -183,7 +184,7 @@ export interface EngineDefinition<Port extends string = never> {
   ready?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<boolean>
   /**
    * The node's state in the Raft group of the cluster's metadata. Polled while the node runs; an exception counts as no
-   * response. Adds the checks of elections and terms.
+   * response, and does not delay the start. Adds the checks of elections and terms.
    */
   state?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<RaftState>
   /** Polled in place of Kafka's Metadata, for an engine with its own `client`. Adds partition leaders and ISRs. */

@@ -47,6 +47,7 @@ const RULES = {
   cutOffNodesMislead: flag,
   cutsAndFetchesAgain: flag,
   describesConfigs: flag,
+  followerCommitMayFall: flag,
   highWatermarkMayLag: flag,
   leaderWithinMs: count,
   leadsWithoutQuorum: flag,

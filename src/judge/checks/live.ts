@@ -136,15 +136,21 @@ export const commitNeverFalls: Check = {
   id: 'L3',
   title: 'the commit index never decreases while a node runs',
   needs: ['changes'],
-  judge: ({changes, disks}) => {
+  judge: ({changes, disks}, {engine}) => {
     const expected = 'the commit index starts at or above its persisted value and is monotonic until the process exits'
     const newest = new Map<string, PushedChange>()
     const falls: PushedChange[] = []
+    /** The terms in which a replica has copied a lower commit index from its leader. */
+    const permitted = new Set<string>()
     for (const change of changes) {
       const key = `${change.node} ${change.incarnation} ${change.group}`
       const before = newest.get(key)
-      if (before && change.commit < before.commit) falls.push(change)
       newest.set(key, change)
+      if (!before || change.commit >= before.commit) continue
+      const inTerm = `${key} ${change.term}`
+      const mayFall = engine?.rules.followerCommitMayFall && change.role === 'follower' && !permitted.has(inTerm)
+      if (mayFall) permitted.add(inTerm)
+      else falls.push(change)
     }
     const short = falls.map(c => `n${c.node} ${c.group}: commit decreased to ${c.commit} at term ${c.term}`)
     if (short.length > 0)
@@ -154,9 +160,11 @@ export const commitNeverFalls: Check = {
         nodes: distinct(falls.map(c => c.node)),
         cites: falls.map(c => changeCite(c)),
       })
+    const allowed =
+      permitted.size > 0 ? `; ${count(permitted.size, 'decrease')} on followers, as the engine declares` : ''
     return pass({
       expected,
-      seen: `${count(newest.size, 'replica incarnation', 'replica incarnations')} observed over ${count(changes.length, 'change')}${disks.length > 0 ? '; initial values are compared with the disks (D8)' : ''}`,
+      seen: `${count(newest.size, 'replica incarnation', 'replica incarnations')} observed over ${count(changes.length, 'change')}${allowed}${disks.length > 0 ? '; initial values are compared with the disks (D8)' : ''}`,
     })
   },
 }
