@@ -8,7 +8,7 @@ import {Home, projectRoot} from '../helpers/chronik.ts'
 import {moveToFreePorts, released, unpack} from '../helpers/released.ts'
 
 /** How many checks passed in the bundled run of each version. */
-const CHECKS_PASSED: Record<string, number> = {'0e96de8': 86, '87b1907f': 91}
+const CHECKS_PASSED: Record<string, number> = {'0e96de8': 86, '87b1907f': 91, '455a41d8': 100}
 
 describe.each(readdirSync(released))('what users of %s have', version => {
   const given = join(released, version)
@@ -40,6 +40,13 @@ describe.each(readdirSync(released))('what users of %s have', version => {
     expect(proved.stdout).toMatch(/\d+ passed, 0 failed, 0 unknown/)
     expect(proved.code).toBe(0)
   })
+
+  if (existsSync(inGiven('user-engine.ts')))
+    it('an engine file passes recovery', {timeout: 200_000}, async () => {
+      for (const name of ['user-engine.ts', 'user-server.mjs']) copyFileSync(inGiven(name), join(home.dir, name))
+      const {stdout, code} = await home.run(['verify', 'recovery', '--engine', './user-engine.ts', '--json'])
+      expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
+    })
 
   if (existsSync(inGiven('user-test.mjs')))
     it('a program that uses startCluster passes', async () => {
