@@ -8,7 +8,8 @@ const BACKGROUND_GROUPS = /^(crowd-|__consumer_offsets\/|__raft_metadata\/)/
 export default lab(
   {
     name: 'answers',
-    steps: 18,
+    needs: ['conformance'],
+    typicalMs: 30_000,
     continueOnFailure: true,
     withinMs: 1_200_000,
     // The metadata comes back from a snapshot then.

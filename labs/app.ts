@@ -16,15 +16,14 @@ const ACKS_ALL = -1
 export default lab(
   {
     name: 'app',
-    steps: Object.keys(STEPS).length,
     withinMs: 3_600_000,
     proves: 'Under broker, network and process faults, the service produces the same results as without them.',
   },
   async ({app, check, cluster, step}) => {
     let hasRun = false
-    const judged = (title: string, fault: () => Promise<unknown>, whyNot?: string | false): Promise<void> =>
-      step(title, async () => {
-        if (whyNot) return check.notApplicable(title, whyNot)
+    const judged = (id: keyof typeof STEPS, fault: () => Promise<unknown>, whyNot?: string | false): Promise<void> =>
+      step({id, title: STEPS[id]}, async () => {
+        if (whyNot) return check.notApplicable(STEPS[id], whyNot)
         hasRun = true
         return app.judge(fault)
       })
@@ -37,9 +36,9 @@ export default lab(
     const partitions = topic ? [0, 1, 2].map(n => `${topic}/${n}`) : written.slice(0, 3).map(w => w.partition)
     const writesNothing = written.length === 0 && 'the service writes to no topic'
 
-    await judged(STEPS.quiet, () => app.done(QUIET, WITHIN))
+    await judged('quiet', () => app.done(QUIET, WITHIN))
 
-    await judged(STEPS.broker, async () => {
+    await judged('broker', async () => {
       const node = cluster.snapshot().controllers ? cluster.brokers[0] : await cluster.leader()
       await node.kill()
       await meanwhile()
@@ -48,7 +47,7 @@ export default lab(
     })
 
     await judged(
-      STEPS.leaders,
+      'leaders',
       async () => {
         for (const partition of partitions) {
           const node = await cluster.leader(partition)
@@ -63,7 +62,7 @@ export default lab(
 
     // Clients still reach the isolated leader. It loses what it acknowledges without its followers.
     await judged(
-      STEPS.isolate,
+      'isolate',
       async () => {
         const weak = written.filter(w => w.acks !== ACKS_ALL)
         for (const {partition} of weak.length > 0 ? weak.slice(0, 3) : written.slice(0, 1)) {
@@ -83,7 +82,7 @@ export default lab(
       writesNothing || cluster.cannot.links || (cluster.brokers.length < 3 && 'needs 3 brokers'),
     )
 
-    await judged(STEPS.rolling, async () => {
+    await judged('rolling', async () => {
       for (const node of cluster.nodes) {
         await node.stop()
         await node.start()
@@ -91,27 +90,27 @@ export default lab(
       }
     })
 
-    await judged(STEPS.all, async () => {
+    await judged('all', async () => {
       await cluster.kill({role: 'all'})
       const endMs = Date.now() + (outageMs ?? 0)
       if (outageMs) await cluster.seen(() => Date.now() >= endMs, {withinMs: outageMs})
       await cluster.start({role: 'all'})
     })
 
-    await judged(STEPS.cut, () => app.cut({forMs: outageMs ?? CUT_MS}))
+    await judged('cut', () => app.cut({forMs: outageMs ?? CUT_MS}))
 
-    await judged(STEPS.refuse, () => app.refuseWrites({forMs: outageMs ?? REFUSED_MS}), writesNothing)
+    await judged('refuse', () => app.refuseWrites({forMs: outageMs ?? REFUSED_MS}), writesNothing)
 
     const noResponses = written.every(w => w.acks === 0) && 'writes with acks=0 have no response'
-    await judged(STEPS.retry, () => app.loseResponse(), writesNothing || noResponses)
+    await judged('retry', () => app.loseResponse(), writesNothing || noResponses)
 
-    await judged(STEPS.slow, async () => {
+    await judged('slow', async () => {
       const slow = await app.slow({byMs: SLOW_MS})
       await meanwhile()
       await slow.undo()
     })
 
-    await judged(STEPS.crash, async () => {
+    await judged('crash', async () => {
       for (const commit of ['before', 'after'] as const) {
         const instance = app.active
         await app.kill(instance, {commit})
@@ -120,18 +119,19 @@ export default lab(
       }
     })
 
-    await judged(STEPS.sleep, async () => {
+    await judged('sleep', async () => {
       const paused = await app.pause(app.active)
       if (app.instances.length > 1) await meanwhile()
       await paused.undo()
     })
 
-    await judged(STEPS.scale, () => app.add(count + 1), count === 1 && 'the service runs as one instance')
+    await judged('scale', () => app.add(count + 1), count === 1 && 'the service runs as one instance')
 
-    if (nemesis) await judged(STEPS.random, () => cluster.nemesis(nemesis))
+    if (nemesis) await judged('random', () => cluster.nemesis(nemesis))
 
-    await judged(STEPS.again, () => app.done(QUIET, WITHIN))
+    await judged('again', () => app.done(QUIET, WITHIN))
 
-    if (hasRun && app.aggregates.length > 0) await step(STEPS.final, () => app.compareFinalValues())
+    if (hasRun && app.aggregates.length > 0)
+      await step({id: 'final', title: STEPS.final}, () => app.compareFinalValues())
   },
 )

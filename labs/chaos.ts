@@ -16,7 +16,7 @@ function oneServes(s: ClusterState): boolean {
 export default lab(
   {
     name: 'chaos',
-    steps: 3,
+    typicalMs: 40_000,
     continueOnFailure: true,
     withinMs: 600_000,
     proves:

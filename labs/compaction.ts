@@ -12,7 +12,7 @@ const SOON_MS = 1_000
 export default lab(
   {
     name: 'compaction',
-    steps: 4,
+    needs: ['compaction'],
     withinMs: 600_000,
     cluster: {nodesMin: 3, settings: {'log.retention.check.interval.ms': LOOKS_MS}},
     proves: 'The latest value of each key survives leader crashes during log compaction.',

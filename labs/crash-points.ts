@@ -24,7 +24,8 @@ type Way = (victim: NodeHandle, point: string) => Promise<Ordered | undefined>
 export default lab(
   {
     name: 'crash-points',
-    steps: 86,
+    needs: ['internals'],
+    typicalMs: 120_000,
     withinMs: 900_000,
     proves: 'A node that crashes at any crash point recovers the state on its disk, and no acknowledged write is lost.',
     cluster: {nodesMin: 3, settings: {'segment.bytes': SEGMENT_BYTES, 'snapshot.interval.entries': INTERVAL}},

@@ -75,7 +75,8 @@ type Outcome = 'unchanged' | 'truncated' | 'refused' | 'wrong' | 'not observed'
 export default lab(
   {
     name: 'cut-points',
-    steps: 4,
+    needs: ['internals'],
+    typicalMs: 50_000,
     withinMs: 600_000,
     proves:
       'A log that is truncated before or inside any record is either recovered up to the previous batch or refused.',

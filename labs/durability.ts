@@ -49,7 +49,8 @@ const PLANS: Record<IncidentName, Plan> = {
 export default lab(
   {
     name: 'durability',
-    steps: Object.keys(PLANS).length,
+    needs: ['acks-all'],
+    typicalMs: 30_000,
     withinMs: 1_800_000,
     proves: 'No acks=all record or committed offset is lost unless several nodes lose their data.',
     survivesOneNode: true,
@@ -67,7 +68,7 @@ export default lab(
     for (const [name, plan] of Object.entries(PLANS)) {
       const {title} = INCIDENTS[name as IncidentName]
       const needs: Need[] = [...(plan.needs ?? []), ...(plan.harm === 'power' ? ['power-loss' as const] : [])]
-      await step({title, needs}, async () => {
+      await step({id: name, title, needs}, async () => {
         const replicas = replicasFor(context, plan)
         const why = whyNot(context, plan, replicas)
         if (why) return void check.notApplicable(SURVIVE, why)

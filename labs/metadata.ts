@@ -23,7 +23,8 @@ export default lab(
   {
     name: 'metadata',
     phase: 6,
-    steps: 8,
+    needs: ['acks-all', 'delete-topics'],
+    typicalMs: 15_000,
     withinMs: 600_000,
     cluster: {nodesMin: 3},
     proves: 'All nodes agree on the topics after crashes, elections and restarts, and membership changes lose nothing.',

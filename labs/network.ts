@@ -36,7 +36,7 @@ function replacedInMetadata(node: number) {
 export default lab(
   {
     name: 'network',
-    steps: 7,
+    needs: ['links', 'peers'],
     continueOnFailure: true,
     withinMs: 600_000,
     proves:

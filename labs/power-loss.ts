@@ -9,7 +9,7 @@ const SYNCED = {'flush.messages': '1'}
 export default lab(
   {
     name: 'power-loss',
-    steps: 5,
+    needs: ['acks-all', 'power-loss'],
     withinMs: 600_000,
     proves: 'Acknowledged records survive crashes and power loss, as far as the engine promises.',
     // No link is touched, and on a busy machine Apache Kafka starts sooner without relays.

@@ -27,10 +27,9 @@ export default lab(
   {
     name: 'raft',
     phase: 2,
-    steps: 5,
+    needs: ['raft-state', 'acks-all', 'failover'],
     withinMs: 600_000,
     cluster: {nodesMin: 3},
-    needs: ['failover'],
     proves:
       'Each term has at most one leader, logs match, elections lose no committed entry, and terms and votes are durable.',
   },

@@ -89,6 +89,7 @@ export default lab(
   {
     name: 'recovery',
     phase: 4,
+    // For the dashboard, which runs this suite.
     steps: 9,
     continueOnFailure: true,
     // A broken cluster lets most waits run out.
@@ -346,7 +347,7 @@ export default lab(
       startMs = Math.max(...started.did.map(node => node.afterMs ?? 0))
       return started
     }
-    await step({title: 'all killed, all restarted', needsLeader: false}, async () => {
+    await step({id: 'kill-all', title: 'all killed, all restarted', needsLeader: false}, async () => {
       if (cluster.losesPower && cluster.has('disk') && cluster.has('peers'))
         await powerLost((await cluster.until(byLed, within))[0])
       await cluster.kill({role: 'all'})

@@ -6,7 +6,8 @@ export default lab(
   {
     name: 'replication',
     phase: 3,
-    steps: 5,
+    needs: ['acks-all'],
+    typicalMs: 15_000,
     withinMs: 600_000,
     cluster: {nodesMin: 3},
     proves:

@@ -15,7 +15,8 @@ export default lab(
   {
     name: 'snapshots',
     phase: 5,
-    steps: 5,
+    needs: ['raft-state', 'disk-entries', 'acks-all', 'delete-topics'],
+    typicalMs: 12_000,
     withinMs: 600_000,
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': INTERVAL, 'segment.ms': SEGMENT_MS}},
     proves:

@@ -52,6 +52,8 @@ const DELETED = 'a client has deleted the damaged topic'
 export default lab(
   {
     name: 'storage',
+    needs: ['acks-all'],
+    typicalMs: 22_000,
     withinMs: 900_000,
     proves:
       'Power loss loses no more than the engine permits, and a node with a damaged or missing file never serves wrong or incomplete data.',

@@ -11,7 +11,7 @@ const COMMITS = 3
 export default lab(
   {
     name: 'transactions',
-    steps: 11,
+    needs: ['transactions'],
     // Apache Kafka takes some ten seconds for each of the fourteen restarts.
     withinMs: 600_000,
     proves: 'Transactions stay atomic when coordinators and leaders crash between their calls.',

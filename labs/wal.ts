@@ -25,7 +25,7 @@ export default lab(
   {
     name: 'wal',
     phase: 1,
-    steps: 4,
+    needs: ['acks-all'],
     withinMs: 600_000,
     proves:
       'Acknowledged records survive a crash across many segments, and a torn or corrupt log is repaired or refused.',
@@ -56,7 +56,7 @@ export default lab(
       })
     }
 
-    await step('segments roll, then all killed', async () => {
+    await step({id: 'kill-all', title: 'segments roll, then all killed'}, async () => {
       await load.acknowledged(400, {withinMs: 3 * cluster.failoverTimeoutMs, what: 'before any fault'})
       if (cluster.has('disk-records')) await cluster.seen(() => segmentCount() > SEGMENTS, within)
       await cluster.kill({role: 'all'})
@@ -85,7 +85,7 @@ export default lab(
       )
     })
 
-    await step({title: 'torn write at the end of a log', needs: ['damage']}, async () => {
+    await step({id: 'torn-write', title: 'torn write at the end of a log', needs: ['damage']}, async () => {
       if (!cluster.has('internals')) return damage.run({how: 'truncate', where: 'last record', after: 'kill'})
       const follower = await cluster.follower(load.group())
       await follower.kill()

@@ -1,7 +1,8 @@
 // Builds everything that runs into dist/. Usage: node scripts/build.mjs [PROGRAM…]
 import {execFileSync} from 'node:child_process'
 import {existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {join} from 'node:path'
+import {basename, join, resolve} from 'node:path'
+import {pathToFileURL} from 'node:url'
 import {build as esbuild} from 'esbuild'
 import {BUILT_FROM, root, sourcesHash} from './setup.mjs'
 
@@ -123,8 +124,8 @@ if (only.length === 0 || only.includes('cli')) {
   })
   await buildCommonJsLibrary()
   const labs = filesUnder('labs')
-  if (labs.length > 0)
-    await build({...common, entryPoints: labs, outdir: 'dist/labs', external: [...external, 'chronik/lab']})
+  await build({...common, entryPoints: labs, outdir: 'dist/labs', external: [...external, 'chronik/lab']})
+  await writeSuiteIndex()
   await buildReportPage()
   if (existsSync('src/lab/entry.ts')) writeTypes()
   if (programs.includes('cli')) await writeManifest()
@@ -205,6 +206,15 @@ function filesUnder(dir) {
 }
 
 // oclif's manifest: with it no command module is imported to print help or to find a command.
+// The options of the built-in labs, so that listing the suites loads none of them.
+async function writeSuiteIndex() {
+  const files = readdirSync('dist/labs').filter(file => file.endsWith('.mjs'))
+  const index = {}
+  for (const file of files.sort())
+    index[basename(file, '.mjs')] = (await import(pathToFileURL(resolve('dist/labs', file)).href)).default.about
+  writeFileSync('dist/labs/index.json', JSON.stringify(index))
+}
+
 async function writeManifest() {
   const {Plugin} = await import('@oclif/core')
   rmSync('oclif.manifest.json', {force: true})

@@ -5,7 +5,7 @@ import {UsageError} from '../base/errors.ts'
 import {chooseEngine, DEFAULT_ENGINE, releaseOf} from '../engines/index.ts'
 import {isOlder} from '../engines/releases.ts'
 import type {EngineChoice} from '../engines/settings.ts'
-import {INCIDENTS, incidentTitles} from '../lab/incidents.ts'
+import {INCIDENTS, parseIncidents} from '../lab/incidents.ts'
 import type {RunRequest} from '../runner/run.ts'
 import type {LabModule} from '../runner/suites.ts'
 
@@ -42,7 +42,7 @@ export async function suiteOptions(
   {acks, incidents, 'no-rerun': noRerun, to}: SuiteFlags,
 ): Promise<Pick<RunRequest, 'acks' | 'only' | 'noRerun' | 'engineOptions'>> {
   if (lab.typed === SUITE_OF.acks)
-    return {acks, noRerun, only: incidents === undefined ? undefined : incidentTitles(incidents)}
+    return {acks, noRerun, only: incidents === undefined ? undefined : parseIncidents(incidents)}
   if (lab.typed !== SUITE_OF.to) return {}
   if (to === undefined || !engineOptions)
     throw new UsageError('verify upgrade needs an old and a new release.', EXAMPLE)

@@ -94,6 +94,8 @@ export interface LabOptions {
   steps?: number
   /** Time limit for the whole lab. Default: 3 minutes; maximum: 1 hour. `--timeout` overrides it. */
   withinMs?: number
+  /** Roughly how long a built-in suite takes. Long suites start first, and shards are balanced by it. */
+  typicalMs?: number
   /** The cluster to create. Command-line flags take precedence. */
   cluster?: {
     nodes?: number
@@ -591,6 +593,8 @@ export interface LabContext {
     title:
       | string
       | {
+          /** A name for programs that stays the same when the title is reworded. It is stored in report.json. */
+          id?: string
           title: string
           /** If the cluster lacks one of these, the step is reported as n/a and does not run. */
           needs?: readonly Need[]

@@ -69,6 +69,7 @@ export const ABOUT = z.strictObject({
   goesOn: flag.optional(),
   continueOnFailure: flag.optional(),
   steps: count.optional(),
+  typicalMs: ms.optional(),
   withinMs: ms.optional(),
   cluster: z
     .strictObject({
@@ -271,7 +272,7 @@ const trial: Omit<Rules<Trial>, 'check'> = {
   step: {
     title: z.preprocess(
       given => (typeof given === 'string' ? {title: given} : given),
-      z.strictObject({title: text, needs, needsLeader: flag.optional()}, 'must be a string'),
+      z.strictObject({id: text.optional(), title: text, needs, needsLeader: flag.optional()}, 'must be a string'),
     ),
     run: call,
   },

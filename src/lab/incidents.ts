@@ -25,14 +25,14 @@ export const INCIDENTS = {
 
 export type IncidentName = keyof typeof INCIDENTS
 
-/** The step titles for `--incidents kill,disk`. */
-export function incidentTitles(list: string): string[] {
-  return list.split(',').map(name => {
-    if (Object.hasOwn(INCIDENTS, name)) return INCIDENTS[name as IncidentName].title
-    throw new UsageError(`--incidents ${oneLine(name)}: choose from ${Object.keys(INCIDENTS).join(', ')}`)
-  })
+export function isIncident(id: string | undefined): id is IncidentName {
+  return id !== undefined && Object.hasOwn(INCIDENTS, id)
 }
 
-export function incidentNamed(title: string): IncidentName | undefined {
-  return (Object.keys(INCIDENTS) as IncidentName[]).find(name => INCIDENTS[name].title === title)
+/** The step ids for `--incidents kill,disk`. */
+export function parseIncidents(list: string): IncidentName[] {
+  return list.split(',').map(name => {
+    if (isIncident(name)) return name
+    throw new UsageError(`--incidents ${oneLine(name)}: choose from ${Object.keys(INCIDENTS).join(', ')}`)
+  })
 }

@@ -32,6 +32,8 @@ import {ClusterUnusable} from './unusable.ts'
 import {compared, notAValue, shown} from './values.ts'
 import type {WaitLimits} from './wait-limits.ts'
 
+type StepName = Pick<StepReport, 'id' | 'title'>
+
 /** The lab is over before its end: interrupted, or `--fail-fast` and something failed. */
 export class LabStopped extends ChronikError {
   constructor(why: string) {
@@ -135,7 +137,7 @@ export class TrialRun implements Trial {
     goesOn?: boolean
     /** Told of failures, so that it can shorten the waits after them. */
     limits?: WaitLimits
-    /** Only these steps, by title. */
+    /** Only these steps, by id. */
     only?: readonly string[]
     /** Why it may be the machine's fault when something could not be seen; undefined: it is not. */
     busy?: () => string | undefined
@@ -183,24 +185,24 @@ export class TrialRun implements Trial {
   }
 
   step(named: Parameters<Trial['step']>[0], run: () => Promise<unknown>): Promise<void> {
-    const {title, needs = [], needsLeader = true} = typeof named === 'string' ? {title: named} : named
+    const {id, title, needs = [], needsLeader = true} = typeof named === 'string' ? {title: named} : named
     if (this.#open?.betweenSteps) this.#finish(this.#open)
-    if (!this.#open) return this.#run(title, run, needs, needsLeader)
+    if (!this.#open) return this.#run({id, title}, run, needs, needsLeader)
     const open = `"${this.#open.title}" is still running`
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, `step "${title}" was started while ${open}: await each step`)
   }
 
-  async #run(title: string, run: () => Promise<unknown>, needs: readonly Need[], needsLeader: boolean): Promise<void> {
+  async #run(name: StepName, run: () => Promise<unknown>, needs: readonly Need[], needsLeader: boolean): Promise<void> {
     this.#throwIfStopped()
-    if (this.#only && !this.#only.includes(title)) return
+    if (this.#only && !this.#only.some(id => id === name.id)) return
     const unmet = unmetNeed(this.#about().lacks, needs)
-    if (unmet) return this.skip(title, unmet)
-    if (this.#limits?.isStalled && needsLeader) return this.#leaveOut(title, 'the step was skipped', STALLED)
+    if (unmet) return this.skip(name, unmet)
+    if (this.#limits?.isStalled && needsLeader) return this.#leaveOut(name, 'the step was skipped', STALLED)
     const failed =
       this.#goesOn && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled) ? this.#lastRun : undefined
     if (failed && !(await this.#mayFollow(failed, needsLeader)))
-      return this.#leaveOut(title, `no leader since step ${failed.number}`, 'the step was skipped')
-    const step = this.#begin(title)
+      return this.#leaveOut(name, `no leader since step ${failed.number}`, 'the step was skipped')
+    const step = this.#begin(name)
     try {
       await run()
     } catch (thrown) {
@@ -227,16 +229,16 @@ export class TrialRun implements Trial {
   }
 
   /** Reports a step that needs something that the cluster does not offer. */
-  skip(title: string, unmet: UnmetNeed): void {
-    const step = this.#begin(title)
-    this.#add({...this.#own(title), ...notOffered(unmet)})
+  skip(name: StepName, unmet: UnmetNeed): void {
+    const step = this.#begin(name)
+    this.#add({...this.#own(name.title), ...notOffered(unmet)})
     this.#finish(step)
   }
 
-  #leaveOut(title: string, seen: string, because: string): void {
-    const step = this.#begin(title)
+  #leaveOut(name: StepName, seen: string, because: string): void {
+    const step = this.#begin(name)
     const judgement = unknown({expected: 'a leader at the start of the step', seen, because})
-    this.#add({...this.#own(title), ...judgement, onAnyMachine: true})
+    this.#add({...this.#own(name.title), ...judgement, onAnyMachine: true})
     this.#finish(step)
   }
 
@@ -491,17 +493,18 @@ export class TrialRun implements Trial {
       found.result === 'unknown' && !onAnyMachine && !hasOwnCause(found) ? (noMajority ?? this.#busy()) : undefined
     const verdict = why === undefined ? found : {...found, because: `${found.because}; ${why}`}
     if (this.#over) return verdict
-    const step = this.#open ?? this.#begin(this.#title, true)
+    const step = this.#open ?? this.#begin({title: this.#title}, true)
     const numbered: NumberedVerdict = {...verdict, number: `${step.number}.${step.checks.length + 1}`}
     step.checks.push(numbered)
     this.#say({say: 'verdict', step: step.number, verdict: numbered})
     return verdict
   }
 
-  #begin(title: string, betweenSteps = false): OpenStep {
+  #begin({id, title}: StepName, betweenSteps = false): OpenStep {
     const number = this.#steps.length + 1
     const step = {
       number,
+      id,
       title,
       result: 'unknown' as const,
       tookMs: 0,

@@ -8,6 +8,8 @@ export interface NumberedVerdict extends Verdict {
 
 export interface StepReport {
   number: number
+  /** The lab's stable name for the step, if it gave one. */
+  id?: string
   title: string
   result: Result
   /** When it began: milliseconds of the lab's clock, as in history.jsonl. */

@@ -9,6 +9,8 @@ export type HostLine =
   | {say: 'cluster'; cluster: ClusterReport}
   | {say: 'step'; number: number; title: string; atMs?: number}
   | {say: 'progress'; text: string}
+  /** A wait has lasted ten seconds. `text` names the condition, and follows the words "waiting for". */
+  | {say: 'waiting'; text: string}
   | {say: 'verdict'; step: number; verdict: NumberedVerdict}
   | {say: 'stepDone'; step: StepReport}
   /** For how long processes of the run had to wait for a CPU so far. */

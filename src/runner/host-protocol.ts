@@ -1,4 +1,3 @@
-import type {Need} from '../contracts/capabilities.ts'
 import type {EngineName, EngineOptions} from '../contracts/engine.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
 import type {AppRequest} from '../lab/app.ts'
@@ -11,8 +10,6 @@ import type {ClusterPlace} from '../supervisor/registry.ts'
 export interface HostRequest {
   /** Path of the lab's module: built-in (.mjs) or a user's (.ts, .js, .mjs). */
   module: string
-  /** What a built-in suite needs from the cluster. */
-  requires?: readonly Need[]
   /** The run folder: history.jsonl and nodes/ are written by the host. */
   runDir: string
   /** When the run began, on the wall: its times are told from there on. */

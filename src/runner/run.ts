@@ -20,7 +20,6 @@ import {given} from '../io/node/given-time.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
 import {worstLoss, worstOfRun} from '../judge/verdict.ts'
-import {incidentNamed} from '../lab/incidents.ts'
 import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, exitCodeOf, type Report} from '../report/report.ts'
@@ -66,7 +65,7 @@ export interface RunRequest {
   acks?: HostRequest['acks']
   /** Advice on a loss is left untested. */
   noRerun?: boolean
-  /** Only these steps of the lab, by title. */
+  /** Only these steps of the lab, by id. */
   only?: string[]
   settings?: HostRequest['settings']
   /** For the command that repeats the run. */
@@ -106,7 +105,6 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
   const heard = new Heard()
   const order: HostRequest = {
     module: request.lab.path,
-    requires: request.lab.requires,
     runDir: dir,
     startedWallMs,
     seed: request.seed,
@@ -389,7 +387,7 @@ export function againCommand(r: RunRequest): string {
   const {upgrade, file} = r.engineOptions ?? {}
   if (upgrade) words.push(`--to ${quoted(engineWord({engine: r.engine, engineOptions: {...upgrade, file}}))}`)
   if (r.acks) words.push(`--acks ${r.acks}`)
-  const incidents = r.app ? [] : (r.only?.flatMap(title => incidentNamed(title) ?? []) ?? [])
+  const incidents = r.app ? [] : (r.only ?? []).filter(() => r.lab.typed === 'durability')
   if (incidents.length > 0) words.push(`--incidents ${incidents.join(',')}`)
   if (r.plant) words.push(`--plant ${r.plant}`)
   if (r.powerLoss) words.push('--power-loss')

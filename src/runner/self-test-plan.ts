@@ -1,7 +1,7 @@
 /** A lab in which the verdicts are on trial: a suite's step, or a scenario of `labs/trials`, which is whole. */
 export interface Place {
   lab: string
-  /** Of a suite: the title of the step that holds the named check. */
+  /** Of a suite: the id of the step that holds the named check. */
   step?: string
   powerLoss?: true
 }
@@ -16,7 +16,7 @@ export interface Sought extends Place {
 export const SOUGHT: readonly Sought[] = [
   // The vote that a new leader counted, beside what is on the voter's disk.
   {plant: 'R01', lab: 'trials/votes', checks: ['D5', 'L1'], powerLoss: true},
-  {plant: 'R04', lab: 'recovery', step: 'all killed, all restarted', checks: ['D8', 'L2']},
+  {plant: 'R04', lab: 'recovery', step: 'kill-all', checks: ['D8', 'L2']},
   {plant: 'R06', lab: 'trials/slow-followers', checks: ['D7', 'H1'], powerLoss: true},
   // Answers wait until the leader has applied, and it applies what it has synced: no client is told too early (H1), but
   // another node is.
@@ -27,22 +27,22 @@ export const SOUGHT: readonly Sought[] = [
   {plant: 'R18', lab: 'trials/votes', checks: ['D5'], powerLoss: true},
   {plant: 'R33', lab: 'trials/older-log', checks: ['L5']},
   {plant: 'R34', lab: 'trials/overwritten', checks: ['L6']},
-  {plant: 'W01', lab: 'recovery', step: 'all killed, all restarted', checks: ['D8', 'D2']},
+  {plant: 'W01', lab: 'recovery', step: 'kill-all', checks: ['D8', 'D2']},
   {plant: 'W02', lab: 'trials/flipped-bit', checks: ['P2', 'D1']},
   {plant: 'W03', lab: 'trials/flipped-bit', checks: ['P2', 'D3']},
-  {plant: 'W04', lab: 'wal', step: 'torn write at the end of a log', checks: ['D1', 'D7']},
+  {plant: 'W04', lab: 'wal', step: 'torn-write', checks: ['D1', 'D7']},
   {plant: 'W05', lab: 'trials/torn-ends', checks: ['L8']},
   {plant: 'W06', lab: 'trials/overwritten', checks: ['D8', 'D8e', 'L5']},
-  {plant: 'W08', lab: 'wal', step: 'segments roll, then all killed', checks: ['D3', 'D7'], powerLoss: true},
+  {plant: 'W08', lab: 'wal', step: 'kill-all', checks: ['D3', 'D7'], powerLoss: true},
   {plant: 'W09', lab: 'trials/failed-sync', checks: ['D7'], powerLoss: true},
   {plant: 'W10', lab: 'trials/full-for-a-while', checks: ['D1']},
-  {plant: 'W12', lab: 'wal', step: 'segments roll, then all killed', checks: ['D3', 'D8', 'D8e']},
-  {plant: 'W16', lab: 'wal', step: 'segments roll, then all killed', checks: ['D7', 'H1']},
-  {plant: 'W17', lab: 'recovery', step: 'all killed, all restarted', checks: ['D8', 'L3']},
-  {plant: 'W20', lab: 'wal', step: 'segments roll, then all killed', checks: ['D7'], powerLoss: true},
+  {plant: 'W12', lab: 'wal', step: 'kill-all', checks: ['D3', 'D8', 'D8e']},
+  {plant: 'W16', lab: 'wal', step: 'kill-all', checks: ['D7', 'H1']},
+  {plant: 'W17', lab: 'recovery', step: 'kill-all', checks: ['D8', 'L3']},
+  {plant: 'W20', lab: 'wal', step: 'kill-all', checks: ['D7'], powerLoss: true},
   {plant: 'W21', lab: 'trials/recovered-not-synced', checks: ['D7', 'L5'], powerLoss: true},
   {plant: 'W24', lab: 'trials/rotations', checks: ['D3', 'D7'], powerLoss: true},
-  {plant: 'W31', lab: 'recovery', step: 'all killed, all restarted', checks: ['D2']},
+  {plant: 'W31', lab: 'recovery', step: 'kill-all', checks: ['D2']},
   {plant: 'S01', lab: 'trials/snapshots', checks: ['D6']},
   {plant: 'S02', lab: 'trials/snapshots', checks: ['D6'], powerLoss: true},
   {plant: 'S03', lab: 'trials/snapshots', checks: ['D6'], powerLoss: true},
@@ -66,7 +66,7 @@ export const SOUGHT: readonly Sought[] = [
 ]
 
 /** Where each harmless change has to stay green: everybody dies, and everybody is looked at. */
-export const CONTROL: Place = {lab: 'recovery', step: 'all killed, all restarted'}
+export const CONTROL: Place = {lab: 'recovery', step: 'kill-all'}
 
 /** Every place once: where a bug is sought, the broker without one has to stay green. */
 export function placesOf(rows: readonly Place[]): Place[] {

@@ -9,11 +9,11 @@ import {nodeNames} from '../base/node-names.ts'
 import {SeededRandom} from '../base/random.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {busyWords} from '../base/units.ts'
-import {lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
+import {lacksOfSize, unmetNeed} from '../contracts/capabilities.ts'
 import type {EngineOptions} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
-import {contractOf, maxNodesOf} from '../engines/index.ts'
+import {contractOf} from '../engines/index.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
 import {Story} from '../evidence/evidence-writer.ts'
 import {lackingOf} from '../evidence/lacking.ts'
@@ -52,6 +52,7 @@ import {withDisks} from './disks.ts'
 import type {HostRequest} from './host-protocol.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import {lacksOfSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
+import {type ClusterSize, scratchSize, tooFewNodes} from './suites.ts'
 
 /** Every time and every limit of a run is of this clock: what a busy machine withholds accuses nobody. */
 const now = (): number => given.now()
@@ -68,11 +69,10 @@ export async function runSuite(request: HostRequest, signal: AbortSignal): Promi
     say({say: 'lab', ...lab.about})
     if (request.cluster && lab.about.damages)
       throw new UsageError(`${lab.about.name} damages files, so it needs a temporary cluster: omit -c`)
-    const {nodes, controllers} = await sizeOf(request, lab)
-    const {nodesMin = 1} = lab.about.cluster ?? {}
-    const tooFew = `needs ${nodesMin} ${controllers ? 'brokers' : 'nodes'}; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
-    const unmet = unmetNeed(lacksOfSize(nodes, controllers), needsOf(request, lab))
-    if (nodes < nodesMin) sayTooFew(lab.about.name, notApplicable(tooFew))
+    const size = await sizeOf(request, lab)
+    const tooFew = tooFewNodes(lab.about, size)
+    const unmet = unmetNeed(lacksOfSize(size.nodes, size.controllers), lab.about.needs)
+    if (tooFew) sayTooFew(lab.about.name, notApplicable(tooFew))
     else if (unmet) sayTooFew(lab.about.name, notOffered(unmet))
     else end = await onCluster(request, lab, signal, times)
   } catch (thrown) {
@@ -277,8 +277,8 @@ async function onCluster(
     }
     if (signal.aborted) throw new LabStopped('interrupted')
     const border = new LabBorder()
-    const unmet = unmetNeed(labCluster.lacks, needsOf(request, lab))
-    if (unmet) trial.skip(lab.about.name, unmet)
+    const unmet = unmetNeed(labCluster.lacks, lab.about.needs)
+    if (unmet) trial.skip({title: lab.about.name}, unmet)
     else await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
     trial.forgot(border.forgotten())
     if (lab.about.continueOnFailure) await judgeDisks()
@@ -332,25 +332,12 @@ async function onCluster(
 
 function engineOptionsOf(request: HostRequest, lab: Lab): EngineOptions {
   const {engineOptions = {}} = request
-  if (!needsOf(request, lab).includes('conformance')) return engineOptions
+  if (!lab.about.needs?.includes('conformance')) return engineOptions
   return {...engineOptions, properties: {...contractOf(request).rules.conformsWith, ...engineOptions.properties}}
 }
 
-function needsOf(request: HostRequest, lab: Lab): Need[] {
-  return [...(request.requires ?? []), ...(lab.about.needs ?? [])]
-}
-
-/** The number of brokers, and of separate controllers. */
-type Size = {nodes: number; controllers: number}
-
-function sizeOfScratch(request: HostRequest, lab: Lab): Size {
-  const {nodes = 3, controllers: wanted = 0} = lab.about.cluster ?? {}
-  const controllers = request.controllers ?? (contractOf(request).separateControllers ? wanted : 0)
-  return {nodes: request.nodes ?? Math.min(nodes, Math.max(1, maxNodesOf(request) - controllers)), controllers}
-}
-
-async function sizeOf(request: HostRequest, lab: Lab): Promise<Size> {
-  if (!request.cluster) return sizeOfScratch(request, lab)
+async function sizeOf(request: HostRequest, lab: Lab): Promise<ClusterSize> {
+  if (!request.cluster) return scratchSize(lab.about, contractOf(request), request)
   const client = await connect(request.cluster, request.who)
   try {
     const {attached, cluster, nodes, controllers} = await client.snapshot()
@@ -396,7 +383,7 @@ async function cluster(request: HostRequest, lab: Lab, signal: AbortSignal) {
     const client = await connect(request.cluster, request.who)
     return {client, snapshot: await client.snapshot()}
   }
-  const {nodes, controllers} = sizeOfScratch(request, lab)
+  const {nodes, controllers} = scratchSize(lab.about, contractOf(request), request)
   return scratch(
     {
       nodes,

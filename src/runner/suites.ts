@@ -1,19 +1,23 @@
-import {existsSync, readdirSync} from 'node:fs'
+// Finds the labs that `verify` can run. A built-in suite is a file in labs/; the build indexes their options.
+import {existsSync, readdirSync, readFileSync} from 'node:fs'
 import {basename, extname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {packageRoot} from '../base/package-root.ts'
-import {lacksOfEngine, type Need, unmetNeed} from '../contracts/capabilities.ts'
+import {lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import type {EngineContract} from '../contracts/engine.ts'
+import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
+import type {LabOptions} from '../lab/api.ts'
 import {SOUGHT} from './self-test-plan.ts'
 
-export interface Suite {
-  name: string
-  phase?: number
-  proves: string
-  /** What it runs on, where a cluster of three nodes is not enough. */
-  needs?: string
-  /** The capabilities and faults without which the suite proves nothing. Its steps may need more. */
+export interface Suite extends Pick<LabOptions, 'name' | 'phase' | 'proves' | 'damages' | 'cluster' | 'typicalMs'> {
+  /** The lab's `needs`: without these, the suite proves nothing. Its steps may need more. */
   requires?: readonly Need[]
+}
+
+/** The number of brokers, and of separate controllers. */
+export interface ClusterSize {
+  nodes: number
+  controllers: number
 }
 
 /** The suite that is a folder of labs, each with a run of its own. One alone is `trials/votes`. */
@@ -22,123 +26,65 @@ export const TRIALS = 'trials'
 /** `verify all` includes this suite only with `--to`. */
 export const UPGRADE = 'upgrade'
 
-/** The suites by name; there are no synonyms. Which of them are built in is seen by `dist/labs`. */
-export const SUITES: readonly Suite[] = [
-  {
-    name: 'wal',
-    phase: 1,
-    proves: 'acknowledged records survive a crash; a torn or corrupt log is repaired or refused',
-    needs: 'a cluster of its own: it damages files',
-    requires: ['acks-all'],
-  },
-  {
-    name: 'raft',
-    phase: 2,
-    proves: 'one leader per term, logs match, HardState never regresses',
-    requires: ['raft-state', 'acks-all'],
-  },
-  {
-    name: 'replication',
-    phase: 3,
-    proves: 'each acks level keeps its promise, and a minority cannot commit',
-    requires: ['acks-all'],
-  },
-  {name: 'recovery', phase: 4, proves: 'nodes recover from crashes, and no acknowledged record is lost'},
-  {
-    name: 'transactions',
-    proves: 'transactions stay atomic when coordinators and leaders crash between their calls',
-    requires: ['transactions'],
-  },
-  {
-    name: 'answers',
-    proves: 'valid and invalid requests get the same responses as from Kafka, also after a failover',
-    needs: 'a cluster of its own: it leaves groups and transactions behind',
-    requires: ['conformance'],
-  },
-  {
-    name: 'snapshots',
-    phase: 5,
-    proves: 'taking, restoring and installing snapshots loses nothing',
-    requires: ['raft-state', 'disk-entries', 'acks-all', 'delete-topics'],
-  },
-  {
-    name: 'compaction',
-    proves: 'the latest value of each key survives leader crashes during compaction',
-    requires: ['compaction'],
-  },
-  {
-    name: 'metadata',
-    phase: 6,
-    proves: 'all nodes agree on the topics after crashes and membership changes',
-    requires: ['acks-all', 'delete-topics'],
-  },
-  {
-    name: 'storage',
-    proves: 'power loss, bit flips and missing files never cause silent data loss',
-    needs: 'a cluster of its own, with disks that lose what was not synced: it damages files',
-    requires: ['acks-all'],
-  },
-  {
-    name: 'power-loss',
-    proves: 'acknowledged records survive crashes and power loss, as far as the engine promises',
-    needs: 'disks that lose what was not synced',
-    requires: ['acks-all', 'power-loss'],
-  },
-  {
-    name: 'durability',
-    proves: 'which incidents lose data with these settings, and what prevents that',
-    requires: ['acks-all'],
-  },
-  {
-    name: UPGRADE,
-    proves: 'a rolling upgrade, with a crash halfway, loses nothing',
-    needs: 'two releases: --engine NAME@OLD --to NAME@NEW',
-  },
-  {
-    name: 'network',
-    proves: 'partitions lose no acknowledged write',
-    needs: 'links that can be cut',
-    requires: ['links', 'peers'],
-  },
-  {
-    name: 'chaos',
-    proves: 'random faults under load cause no anomaly, and the cluster recovers soon after the last one',
-  },
-  {
-    name: 'crash-points',
-    proves: 'a node that dies at any named point of the broker comes back with what lay on its disk',
-    needs: 'a cluster of its own: it damages files',
-    requires: ['internals'],
-  },
-  {
-    name: 'cut-points',
-    proves: 'a log that is cut anywhere is recovered or refused',
-    needs: 'a cluster of its own, of one node: it damages files',
-    requires: ['internals'],
-  },
-  {
-    name: TRIALS,
-    proves: 'a fault at the worst moment loses nothing: short labs, each of which waits for one such moment',
-    needs: 'the clusters that its labs ask for: no -c, -n, -e or --power-loss',
-    requires: ['internals'],
-  },
-]
+/** The lab behind `verify app`. It needs a service, so it is not a suite. */
+const APP = 'app'
+
+const LABS = join(packageRoot(), 'dist', 'labs')
+
+/** The built-in suites, ordered by phase. Empty in a checkout that is not built. */
+export const SUITES: readonly Suite[] = readSuites()
+
+function readSuites(): Suite[] {
+  const file = join(LABS, 'index.json')
+  if (!existsSync(file)) return []
+  const index = JSON.parse(readFileSync(file, 'utf8')) as Record<string, LabOptions>
+  const suites = Object.entries(index).map(([name, {phase, proves, damages, cluster, typicalMs, needs}]): Suite => {
+    return {name, phase, proves, damages, cluster, typicalMs, requires: needs}
+  })
+  const rank = ({phase}: Suite): number => phase ?? Number.MAX_SAFE_INTEGER
+  return [
+    ...suites.filter(suite => suite.name !== APP).sort((a, b) => rank(a) - rank(b)),
+    {
+      name: TRIALS,
+      proves: 'A fault at the worst moment loses nothing. Each of these short labs waits for one such moment.',
+      requires: ['internals'],
+    },
+  ]
+}
 
 function builtInPath(name: string): string {
-  return join(packageRoot(), 'dist', 'labs', `${name}.mjs`)
+  return join(LABS, `${name}.mjs`)
 }
 
-/** Why a suite does not apply to an engine. Needs that depend on the running cluster are checked when it is up. */
-export function whyNotFor({requires}: Pick<Suite, 'requires'>, contract: EngineContract): string | undefined {
-  return unmetNeed(lacksOfEngine(contract), requires)?.reason
+/** The size of a lab's temporary cluster. What the user asked for takes precedence. */
+export function scratchSize(
+  {cluster: {nodes = 3, controllers: wanted = 0} = {}}: Pick<Suite, 'cluster'>,
+  {separateControllers, maxNodes = ALL_VOTE_MAX}: EngineContract,
+  asked: Partial<ClusterSize>,
+): ClusterSize {
+  const controllers = asked.controllers ?? (separateControllers ? wanted : 0)
+  return {nodes: asked.nodes ?? Math.min(nodes, Math.max(1, maxNodes - controllers)), controllers}
 }
 
-export function isBuiltIn(name: string): boolean {
-  return existsSync(name === TRIALS ? trialsFolder() : builtInPath(name))
+/** Why a cluster is below the lab's `nodesMin`, if it is. */
+export function tooFewNodes({cluster}: Pick<Suite, 'cluster'>, {nodes, controllers}: ClusterSize): string | undefined {
+  if (nodes >= (cluster?.nodesMin ?? 1)) return undefined
+  return `needs ${cluster?.nodesMin} ${controllers ? 'brokers' : 'nodes'}; there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`
 }
 
-function trialsFolder(): string {
-  return join(packageRoot(), 'dist', 'labs', TRIALS)
+/**
+ * Why a suite does not apply to an engine, or with `asked` to a temporary cluster of that size. Needs that depend on
+ * the running cluster are checked when it is up.
+ */
+export function whyNotFor(
+  suite: Pick<Suite, 'requires' | 'cluster'>,
+  contract: EngineContract,
+  asked?: Partial<ClusterSize>,
+): string | undefined {
+  const reason = unmetNeed(lacksOfEngine(contract), suite.requires)?.reason
+  if (reason !== undefined || !asked) return reason
+  const size = scratchSize(suite, contract, asked)
+  return tooFewNodes(suite, size) ?? unmetNeed(lacksOfSize(size.nodes, size.controllers), suite.requires)?.reason
 }
 
 /** Some trials wait for a write that is not synced yet, which a kill would leave on the disk. */
@@ -148,20 +94,19 @@ function needsPowerLoss(trial: string): boolean {
 
 /** The runs that a word means. */
 export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
-  if (word !== TRIALS || !isBuiltIn(word)) return [{lab: findLab(word)}]
-  return readdirSync(trialsFolder())
+  if (word !== TRIALS || SUITES.length === 0) return [{lab: findLab(word)}]
+  return readdirSync(join(LABS, TRIALS))
     .filter(file => extname(file) !== '.map')
     .sort()
     .map(file => `${TRIALS}/${basename(file, extname(file))}`)
     .map(trial => ({lab: findLab(trial), ...(needsPowerLoss(trial) ? {powerLoss: true} : {})}))
 }
 
-/** The lab behind `chronik verify app`, which needs a program and is no suite for that. */
 export function appLab(): LabModule {
-  return {name: 'app', path: builtInPath('app'), typed: 'app'}
+  return {name: APP, path: builtInPath(APP), typed: APP}
 }
 
-export interface LabModule {
+export interface LabModule extends Pick<Suite, 'requires' | 'cluster' | 'typicalMs'> {
   /** Suite name, or the file's own name without its end. */
   name: string
   path: string
@@ -169,7 +114,6 @@ export interface LabModule {
   typed: string
   /** Somebody's own: what goes wrong in it is no bug of chronik. */
   foreign?: boolean
-  requires?: Suite['requires']
 }
 
 const FILE = /\.(ts|mts|js|mjs)$/
@@ -183,9 +127,10 @@ export function findLab(word: string, cwd = process.cwd()): LabModule {
     const stem = path.slice(path.lastIndexOf('/') + 1, -extname(path).length)
     return {name: labName(stem), path, typed: word, foreign: true}
   }
-  if (TRIAL.test(word) && isBuiltIn(word)) return {name: labName(word), path: builtInPath(word), typed: word}
+  if (TRIAL.test(word) && existsSync(builtInPath(word)))
+    return {name: labName(word), path: builtInPath(word), typed: word}
   const suite = SUITES.find(s => s.name === word)
-  if (suite && !isBuiltIn(word))
+  if (SUITES.length === 0)
     throw new ChronikError(
       'CHRONIK_NOT_BUILT',
       EXIT.environment,
@@ -194,7 +139,7 @@ export function findLab(word: string, cwd = process.cwd()): LabModule {
         next: 'npm run build',
       },
     )
-  if (suite) return {name: word, path: builtInPath(word), typed: word, requires: suite.requires}
+  if (suite) return {...suite, path: builtInPath(word), typed: word}
   throw new UsageError(
     `No suite "${word}". There is: ${SUITES.map(s => s.name).join(', ')}, or a file such as ./my-lab.ts`,
     'chronik verify ls',

@@ -35,6 +35,8 @@ export function verifyTold(view: VerifyView, line: HostLine): VerifyView {
       }
       return {...view, steps: [...view.steps, step], progress: ''}
     }
+    case 'waiting':
+      return {...view, progress: `waiting for ${oneLine(line.text)}`}
     case 'progress':
       return {...view, progress: oneLine(line.text)}
     case 'withheld':

@@ -49,6 +49,7 @@ const check = z.strictObject({
 
 const step = z.strictObject({
   number: count,
+  id: z.string().optional(),
   title: z.string(),
   result,
   atMs: ms.optional(),

@@ -9,6 +9,7 @@ import {sample} from '../report/sample-report.ts'
 
 const step = (name: IncidentName, lost: number | undefined): StepReport => ({
   number: 1,
+  id: name,
   title: INCIDENTS[name].title,
   result: lost === undefined ? 'unknown' : lost > 0 ? 'fail' : 'pass',
   tookMs: 0,

@@ -11,7 +11,7 @@ import {SUITES} from '../../src/runner/suites.ts'
 import {sample} from '../report/sample-report.ts'
 
 const GB = 2 ** 30
-const runsOf = (...names: string[]) => names.map(name => ({lab: {name}}))
+const runsOf = (...names: string[]) => names.map(name => ({lab: SUITES.find(suite => suite.name === name) ?? {name}}))
 
 describe('scheduling', () => {
   it('default jobs follow the CPUs, the memory and the engine', () => {

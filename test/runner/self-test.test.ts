@@ -14,7 +14,7 @@ function made(lab: string, step: string | undefined): string[] {
   const parts =
     step === undefined
       ? [source]
-      : source.split(/await step\((?:\{title: )?/).filter(part => part.startsWith(`'${step}'`))
+      : source.split(/await step\((?:\s*\{\s*id: )?/).filter(part => part.startsWith(`'${step}'`))
   expect(parts, `${lab}: ${step}`).toHaveLength(1)
   const groups = Object.entries({DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS}).flatMap(
     ([name, ids]): readonly string[] => (parts[0].includes(`...${name}`) ? ids : []),

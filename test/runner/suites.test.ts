@@ -9,7 +9,7 @@ describe('a suite', () => {
       SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
     expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual(['crash-points', 'cut-points', 'trials'])
-    expect(on('chronik-server')).toEqual(['recovery', 'upgrade', 'network', 'chaos'])
+    expect(on('chronik-server')).toEqual(['recovery', 'chaos', 'network', 'upgrade'])
   })
 
   it("of somebody's own is always run, whatever it is called", () => {

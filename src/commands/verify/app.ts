@@ -1,4 +1,4 @@
-import {APP_STEPS, type AppStep} from '../../app/steps.ts'
+import type {AppStep} from '../../app/steps.ts'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {withoutUrlPasswords} from '../../base/secrets.ts'
@@ -45,7 +45,7 @@ export default class VerifyApp extends BaseCommand {
       seed,
       app,
       ...engine,
-      ...(only ? {only: [...only.map(name => APP_STEPS[name]), APP_STEPS.final]} : {}),
+      ...(only ? {only: [...only, 'final']} : {}),
       ...(flags.nodes === undefined ? {} : {nodes: flags.nodes}),
       controllers: flags.controllers,
       ...(flags.out === undefined ? {} : {out: flags.out}),

@@ -24,7 +24,7 @@ import {drawSeed, type RunningSuite, type RunRequest, startSuite} from '../../ru
 import {makeRunDir} from '../../runner/runs.ts'
 import {selfTest, selfTestFailed} from '../../runner/self-test.ts'
 import {several} from '../../runner/several.ts'
-import {findLab, findRuns, isBuiltIn, SUITES, TRIALS, UPGRADE, whyNotFor} from '../../runner/suites.ts'
+import {findLab, findRuns, SUITES, TRIALS, UPGRADE, whyNotFor} from '../../runner/suites.ts'
 import {notUp, readCluster} from '../../supervisor/registry.ts'
 
 export default class Verify extends BaseCommand {
@@ -346,7 +346,7 @@ function chosen(
   {phase, to}: {phase?: number; to?: string},
   clusterFlag: string | undefined,
 ): Job[] {
-  const built = SUITES.filter(s => isBuiltIn(s.name)).map(s => s.name)
+  const built = SUITES.map(s => s.name)
   if (words.length === 0 && phase === undefined)
     throw new UsageError(
       `Specify a suite (${built.join(', ')}) or a file such as ./my-lab.ts`,

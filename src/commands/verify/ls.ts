@@ -1,20 +1,22 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import {BaseCommand} from '../../cli/base.ts'
-import {engineFlags} from '../../cli/engine-choice.ts'
+import {BaseCommand, whole} from '../../cli/base.ts'
+import {controllersFlag, engineFlags} from '../../cli/engine-choice.ts'
 import {columns} from '../../cli/terminal.ts'
 import {type Lacks, unmetNeed} from '../../contracts/capabilities.ts'
-import {resolveEngine} from '../../engines/index.ts'
+import {accepts, resolveEngine} from '../../engines/index.ts'
 import {listPlants} from '../../runner/plants.ts'
-import {isBuiltIn, SUITES, type Suite, whyNotFor} from '../../runner/suites.ts'
+import {SUITES, type Suite, TRIALS, UPGRADE, whyNotFor} from '../../runner/suites.ts'
 
 export default class VerifyLs extends BaseCommand {
-  static override summary = 'List the suites, or with --plants the planted bugs.'
-  static override usage = '[-e ENGINE | --plants]'
+  static override summary = 'List the suites by phase, or with --plants the planted bugs.'
+  static override usage = '[-e ENGINE] [-n N] [--controllers N] | --plants'
   static override examples = ['chronik verify ls', 'chronik verify ls --engine kafka', 'chronik verify ls --plants']
   static override flags = {
     engine: {...engineFlags.engine, summary: 'list only the suites that apply to this engine (a name or a file)'},
+    nodes: whole({char: 'n', min: 1, max: 9, summary: 'list only the suites that apply to this many nodes'}),
+    controllers: controllersFlag,
     plants: Flags.boolean({summary: 'list the planted bugs, and the check that must detect each'}),
   }
 
@@ -31,18 +33,22 @@ export default class VerifyLs extends BaseCommand {
         )
       return EXIT.ok
     }
-    const {contract} = (await resolveEngine(flags.engine)).engine
-    const suites = SUITES.filter(s => whyNotFor(s, contract) === undefined)
+    const {engine} = await resolveEngine(flags.engine)
+    const whyNot = (suite: Suite): string | undefined => {
+      if (suite.name === UPGRADE && !accepts(engine, 'release')) return 'this engine has no releases to choose from'
+      if (suite.name === TRIALS && flags.nodes !== undefined) return 'each of its labs creates its own cluster'
+      return whyNotFor(suite, engine.contract, flags)
+    }
+    const suites = SUITES.filter(suite => whyNot(suite) === undefined)
     if (this.asJson) for (const suite of suites) this.json(asJson(suite))
     else {
-      const rows = suites.map(s => [
-        s.name,
-        String(s.phase ?? '-'),
-        s.needs ? `${s.proves}. Needs ${s.needs}` : s.proves,
-      ])
+      const rows = suites.map(suite => {
+        const needs = setupOf(suite)
+        return [suite.name, String(suite.phase ?? '-'), needs ? `${suite.proves} Needs ${needs}.` : suite.proves]
+      })
       this.out(columns([['SUITE', 'PHASE', 'VERIFIES'], ...rows]))
-      for (const reason of new Set(SUITES.flatMap(s => whyNotFor(s, contract) ?? []))) {
-        const names = SUITES.filter(s => whyNotFor(s, contract) === reason).map(s => s.name)
+      for (const reason of new Set(SUITES.flatMap(suite => whyNot(suite) ?? []))) {
+        const names = SUITES.filter(suite => whyNot(suite) === reason).map(suite => suite.name)
         if (!this.quiet) this.err(`n/a: ${names.join(', ')}: ${reason}.`)
       }
     }
@@ -51,13 +57,25 @@ export default class VerifyLs extends BaseCommand {
   }
 }
 
-/** `embeddedOnly` and `needsAcksAll` are released fields that follow from `requires`. */
+/** What the suite needs from the command line. */
+function setupOf({name, damages}: Suite): string | undefined {
+  if (name === UPGRADE) return 'two releases: --engine NAME@OLD --to NAME@NEW'
+  if (name === TRIALS) return 'its own clusters: no -c, -n, -e or --power-loss'
+  return damages ? 'a temporary cluster, because it damages files' : undefined
+}
+
+/** `embeddedOnly`, `needsAcksAll` and `exists` are released fields that follow from the others. */
 function asJson(suite: Suite): object {
-  const failsWithout = (lacks: Lacks): true | undefined => (unmetNeed(lacks, suite.requires) ? true : undefined)
+  const {name, phase, proves, requires} = suite
+  const failsWithout = (lacks: Lacks): true | undefined => (unmetNeed(lacks, requires) ? true : undefined)
   return {
-    ...suite,
+    name,
+    phase,
+    proves,
+    needs: setupOf(suite),
+    requires,
     embeddedOnly: failsWithout({internals: ''}),
     needsAcksAll: failsWithout({'acks-all': ''}),
-    exists: isBuiltIn(suite.name),
+    exists: true,
   }
 }

@@ -12,22 +12,11 @@ export interface Shard {
 }
 
 interface Run {
-  lab: Pick<LabModule, 'name' | 'foreign'>
+  lab: Pick<LabModule, 'name' | 'typicalMs'>
 }
 
-/** Rough durations. Only their proportions matter, and only for balance: a wrong one never drops a run. */
-const SECONDS: ReadonlyMap<string, number> = new Map([
-  ['crash-points', 120],
-  ['cut-points', 50],
-  ['chaos', 40],
-  ['durability', 30],
-  ['answers', 30],
-  ['storage', 22],
-  ['metadata', 15],
-  ['replication', 15],
-  ['snapshots', 12],
-])
-const OTHER_SECONDS = 7
+/** For labs without `typicalMs`. Durations matter only for balance: a wrong one never drops a run. */
+const TYPICAL_MS = 7_000
 
 /** What one run needs. Suites are mostly CPU-bound, so more jobs than CPUs gain nothing. */
 const PER_JOB = {
@@ -55,7 +44,7 @@ export function parseShard(text: string): Shard {
 
 /** In this order, no long run is left alone at the end. */
 export function longestFirst<T extends Run>(runs: readonly T[]): T[] {
-  return runs.toSorted((a, b) => secondsOf(b) - secondsOf(a))
+  return runs.toSorted((a, b) => durationOf(b) - durationOf(a))
 }
 
 /** Returns the shard of each run. It depends on the arguments alone, so that all machines agree. */
@@ -66,12 +55,12 @@ export function assignShards(runs: readonly Run[], count: number): number[] {
   const shards: number[] = []
   for (const run of longestFirst(runs.map(({lab}, at) => ({lab, at})))) {
     const shortest = totals.indexOf(Math.min(...totals))
-    totals[shortest] += secondsOf(run)
+    totals[shortest] += durationOf(run)
     shards[run.at] = shortest + 1
   }
   return shards
 }
 
-function secondsOf({lab}: Run): number {
-  return lab.foreign ? OTHER_SECONDS : (SECONDS.get(lab.name) ?? OTHER_SECONDS)
+function durationOf({lab}: Run): number {
+  return lab.typicalMs ?? TYPICAL_MS
 }

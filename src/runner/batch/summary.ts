@@ -11,10 +11,12 @@ export interface FinishedRun {
   report: Report
 }
 
-/** The suite needs something that its cluster turned out not to offer, so nothing of it ran. */
+/** No check of the suite applied to its cluster. */
 function wasSkipped(report: Report): boolean {
   const verdicts = verdictsOf(report)
-  return !report.error && !report.interrupted && verdicts.length > 0 && verdicts.every(v => v.lacks)
+  return (
+    !report.error && !report.interrupted && verdicts.length > 0 && verdicts.every(v => v.result === 'not applicable')
+  )
 }
 
 /** The summary for the folder `top`. `missing` names planned runs without a report; each counts as unknown. */

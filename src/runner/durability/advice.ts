@@ -1,6 +1,6 @@
 // Finds what prevents each loss of a durability run, by repeating the incident with other settings or another release.
 import type {SafeSetting} from '../../contracts/engine.ts'
-import {INCIDENTS, incidentNamed, type Remedy} from '../../lab/incidents.ts'
+import {INCIDENTS, isIncident, type Remedy} from '../../lab/incidents.ts'
 import {lossWords} from '../../report/durability-table.ts'
 import type {Advice, StepReport} from '../../report/results.ts'
 
@@ -45,9 +45,9 @@ function wentWrong({impact, loss, result}: StepReport): boolean {
 
 /** Adds `advice` to each incident that failed or lost data. Incidents with the same changes share a run. */
 export async function addAdvice(steps: readonly StepReport[], options: Options, rerun: Rerun): Promise<void> {
-  const open = steps.filter(wentWrong).map(step => {
-    const name = incidentNamed(step.title)
-    return {step, attempts: name ? attemptsFor(INCIDENTS[name].remedies, options) : []}
+  const open = steps.filter(wentWrong).flatMap(step => {
+    const {id} = step
+    return isIncident(id) ? {id, step, attempts: attemptsFor(INCIDENTS[id].remedies, options)} : []
   })
   for (;;) {
     const attempt = open.find(({attempts}) => attempts.length > 0)?.attempts[0]
@@ -55,20 +55,20 @@ export async function addAdvice(steps: readonly StepReport[], options: Options, 
     const batch = open.filter(({attempts}) => JSON.stringify(attempts[0]) === JSON.stringify(attempt))
     const done = await rerun(
       attempt,
-      batch.map(({step}) => step.title),
+      batch.map(({id}) => id),
     )
     for (const one of batch) {
-      const found = outcome(done, one.step.title)
+      const found = outcome(done, one.id)
       one.step.advice = {changes: changesOf(attempt, options), ...found}
       one.attempts = found.result === 'not prevented' ? one.attempts.slice(1) : []
     }
   }
 }
 
-function outcome(done: Awaited<ReturnType<Rerun>>, title: string): Omit<Advice, 'changes'> {
+function outcome(done: Awaited<ReturnType<Rerun>>, id: string): Omit<Advice, 'changes'> {
   if (typeof done === 'string') return {result: 'untested', detail: done}
   const {run, steps} = done
-  const step = steps.find(one => one.title === title)
+  const step = steps.find(one => one.id === id)
   if (!step?.impact || (!wentWrong(step) && step.result !== 'pass'))
     return {result: 'untested', detail: 'the rerun had no verdict', run}
   return {result: wentWrong(step) ? 'not prevented' : 'prevented', detail: `lost ${lossWords(step.impact)}`, run}
