@@ -1,0 +1,11 @@
+// Every action and every fault type.
+export * from './clock.ts'
+export * from './damage.ts'
+export * from './disk.ts'
+export * from './kill.ts'
+export * from './link.ts'
+export * from './members.ts'
+export * from './partition.ts'
+export * from './process.ts'
+export * from './recovery.ts'
+export * from './request.ts'

@@ -1,0 +1,105 @@
+import * as z from 'zod/mini'
+import {oneOf} from '../../base/random.ts'
+import {formatDuration} from '../../base/units.ts'
+import type {Selector} from '../../contracts/action.ts'
+import {durationFlag, selectorFlags} from '../arguments.ts'
+import type {ActionDefinition, FaultType} from '../definition.ts'
+import {integer, matching, maybeFlag, maybeMs, maybeText, who} from '../fields.ts'
+
+/**
+ * A kill of the leader returns when another node leads and serves, or `patienceMs` (30 s) after the request.
+ * `powerLoss`: a random part of what was not synced is lost too, drawn by `seed`; with `losesAll` all of it.
+ */
+export interface KillAction {
+  do: 'kill'
+  who: Selector
+  signal?: string
+  powerLoss?: boolean
+  seed?: string
+  losesAll?: boolean
+  /** Names are durable when their folder was synced, and not before. */
+  strictNames?: boolean
+  forMs?: number
+  repeat?: number
+  patienceMs?: number
+  /** The named point at which the node crashes by itself. */
+  at?: string
+  /** Starts the nodes that are down, and kills all of them this long after, whether or not they are ready. */
+  afterStartMs?: number
+  /** The kill waits until this is true of the node: `hardstate.term>=3`. */
+  when?: string
+  /** How long `at` and `when` may take, 30 s; without them, how long a `signal` other than SIGKILL may, 10 s. */
+  waitMs?: number
+}
+
+export const kill: ActionDefinition<KillAction> & FaultType<KillAction, 'kill'> = {
+  name: 'kill',
+  summary: 'send SIGKILL',
+  effect: 'exit',
+  isPromised: () => true,
+  fields: {
+    who,
+    signal: z.optional(matching(/^SIG[A-Z0-9]{2,10}$/)),
+    powerLoss: maybeFlag,
+    losesAll: maybeFlag,
+    strictNames: maybeFlag,
+    seed: z.optional(matching(/^[0-9a-f]{1,16}$/)),
+    forMs: maybeMs,
+    repeat: z.optional(integer(1, 1_000)),
+    at: maybeText,
+    afterStartMs: maybeMs,
+    when: maybeText,
+    waitMs: maybeMs,
+    patienceMs: maybeMs,
+  },
+  command: action => [
+    'kill',
+    selectorFlags(action.who),
+    action.signal && action.signal !== 'SIGKILL' && `-s ${action.signal}`,
+    action.powerLoss && '--power-loss',
+    action.seed && `--seed ${action.seed}`,
+    action.losesAll && '--lose-all',
+    action.strictNames && '--strict-names',
+    durationFlag('for', action.forMs),
+    action.repeat !== undefined && `--repeat ${action.repeat}`,
+    action.at && `--at ${action.at}`,
+    action.when && `--when '${action.when}'`,
+  ],
+  describe({afterStartMs, at, losesAll, powerLoss, signal = 'SIGKILL'}, nodes) {
+    if (afterStartMs !== undefined) return `start ${nodes}, and kill them ${formatDuration(afterStartMs)} later`
+    if (powerLoss) return `cut the power of ${nodes}, losing ${losesAll ? 'all' : 'some'} unsynced data`
+    return at ? `crash ${nodes} at ${at}` : `kill ${nodes} (${signal})`
+  },
+  next: ({repeat = 1}) => (repeat > 1 ? ['chronik status'] : ['chronik hardstate', 'chronik start']),
+  draw: () => ({do: 'kill'}),
+}
+
+export const crashPoint: FaultType<KillAction, 'crash-point'> = {
+  name: 'crash-point',
+  summary: 'crash a node at a named point in its code',
+  needs: ['crash-points'],
+  effect: 'exit',
+  isPromised: () => true,
+  draw: ({crashPoints, random}) => ({do: 'kill', at: oneOf(random, crashPoints)}),
+}
+
+export const powerLoss: FaultType<KillAction, 'power-loss'> = {
+  name: 'power-loss',
+  summary: 'kill one node and discard unsynced data',
+  needs: ['power-loss'],
+  effect: 'exit',
+  isPromised: ({fsyncsRecords, fsyncsVotes, isReplicated}) => fsyncsRecords || (fsyncsVotes && isReplicated),
+  draw: ({random}) => ({
+    do: 'kill',
+    powerLoss: true,
+    ...(random.below(2) === 0 ? {losesAll: true} : {seed: random.u32().toString(16)}),
+  }),
+}
+
+export const powerLossMany: FaultType<KillAction, 'power-loss-many'> = {
+  ...powerLoss,
+  name: 'power-loss-many',
+  summary: 'the same on several nodes at once',
+  needs: ['power-loss', 'peers'],
+  isPromised: ({fsyncsRecords}) => fsyncsRecords,
+}

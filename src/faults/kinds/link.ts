@@ -1,0 +1,59 @@
+import * as z from 'zod/mini'
+import type {NodeId} from '../../base/ids.ts'
+import type {LinkShape, Selector} from '../../contracts/action.ts'
+import {durationFlag, selectorFlags} from '../arguments.ts'
+import type {ActionDefinition, FaultType} from '../definition.ts'
+import {integer, maybeMs, maybeWho, node} from '../fields.ts'
+
+const LATENCY_MS_MAX = 300
+const LOSS_PERCENT_MAX = 20
+const PERCENT = 'must be between 0 and 100'
+
+/** Shapes the link from one node to another, in that direction only; or every link of `who`, in both directions. */
+export interface LinkAction {
+  do: 'link'
+  from?: NodeId
+  to?: NodeId
+  who?: Selector
+  shape: LinkShape
+  forMs?: number
+}
+
+export const link: ActionDefinition<LinkAction> & FaultType<LinkAction, 'link'> = {
+  name: 'link',
+  summary: 'add latency or packet loss',
+  needs: ['links', 'peers'],
+  effect: 'degraded',
+  isPromised: () => true,
+  fields: {
+    from: z.optional(node),
+    to: z.optional(node),
+    who: maybeWho,
+    shape: z.strictObject({
+      latencyMs: maybeMs,
+      jitterMs: maybeMs,
+      lossPercent: z.optional(z.number('must be a number').check(z.gte(0, PERCENT), z.lte(100, PERCENT))),
+      bytesPerSecond: z.optional(integer(1)),
+    }),
+    forMs: maybeMs,
+  },
+  command: ({forMs, from, shape, to, who}) => [
+    'link set',
+    who ? selectorFlags(who) : `${from}:${to}`,
+    durationFlag('latency', shape.latencyMs),
+    durationFlag('jitter', shape.jitterMs),
+    shape.lossPercent !== undefined && `--loss ${shape.lossPercent}`,
+    shape.bytesPerSecond !== undefined && `--bandwidth ${shape.bytesPerSecond}B/s`,
+    durationFlag('for', forMs),
+  ],
+  next: () => ['chronik link ls', 'chronik heal'],
+  draw: ({link, random}) => ({
+    do: 'link',
+    // A directed link replaces the target.
+    ...(link && {who: undefined, ...link()}),
+    shape:
+      random.below(2) === 0
+        ? {latencyMs: 1 + random.below(LATENCY_MS_MAX)}
+        : {lossPercent: 1 + random.below(LOSS_PERCENT_MAX)},
+  }),
+}

@@ -1,0 +1,53 @@
+import * as z from 'zod/mini'
+import type {NodeId} from '../../base/ids.ts'
+import {nodeNames} from '../../base/node-names.ts'
+import {oneOf} from '../../base/random.ts'
+import type {Selector} from '../../contracts/action.ts'
+import {durationFlag, selectorFlags} from '../arguments.ts'
+import type {ActionDefinition, FaultType} from '../definition.ts'
+import {maybeFlag, maybeMs, maybeWho, nodeGroups} from '../fields.ts'
+
+/** Cuts `who` off from all other nodes, or each of `groups` from the other groups. Unlisted nodes form a group. */
+export interface PartitionAction {
+  do: 'partition'
+  who?: Selector
+  groups?: NodeId[][]
+  /** `in` cuts only what `who` or the first group receives, and `out` only what it sends. */
+  oneWay?: 'in' | 'out'
+  /** Clients do not reach `who`, or any group but the first. */
+  clients?: boolean
+  forMs?: number
+}
+
+export const partition: ActionDefinition<PartitionAction> & FaultType<PartitionAction, 'partition'> = {
+  name: 'partition',
+  aliases: ['isolate'],
+  summary: 'cut nodes off from the others, in one or both directions',
+  needs: ['links', 'peers'],
+  effect: 'unavailable',
+  isPromised: () => true,
+  fields: {
+    who: maybeWho,
+    groups: z.optional(nodeGroups),
+    oneWay: z.optional(z.enum(['in', 'out'])),
+    clients: maybeFlag,
+    forMs: maybeMs,
+  },
+  command: ({clients, forMs, groups, oneWay, who}) => [
+    'partition',
+    groups ? `--groups ${groups.map(group => group.join(',')).join('/')}` : selectorFlags(who),
+    oneWay && `--one-way ${oneWay}`,
+    clients && '--clients',
+    durationFlag('for', forMs),
+  ],
+  describe({clients, groups, oneWay}, nodes) {
+    const what = groups ? `split the network into ${groups.map(nodeNames).join(' | ')}` : `isolate ${nodes}`
+    return `${what}${oneWay ? `, ${oneWay}bound only` : ''}${clients ? ', from clients too' : ''}`
+  },
+  next: () => ['chronik link ls', 'chronik heal'],
+  draw: ({has, random}) => ({
+    do: 'partition',
+    oneWay: oneOf(random, [undefined, 'in', 'out'] as const),
+    clients: (random.below(2) === 0 && has('client-links')) || undefined,
+  }),
+}

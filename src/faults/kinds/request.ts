@@ -1,0 +1,60 @@
+import * as z from 'zod/mini'
+import type {NodeId} from '../../base/ids.ts'
+import {shellWord} from '../../base/shell-word.ts'
+import type {Selector} from '../../contracts/action.ts'
+import {durationFlag, selectorFlags} from '../arguments.ts'
+import type {ActionDefinition} from '../definition.ts'
+import {integer, maybeFlag, maybeMs, maybeText, maybeWho, node, text} from '../fields.ts'
+
+/** A fault on one Kafka request or response: the next one that matches. */
+export interface RequestFault {
+  /** `hold` lasts until the fault is healed, and `delay` for `byMs`. `drop` also closes the connection. */
+  how: 'hold' | 'delay' | 'duplicate' | 'drop'
+  /** A name such as `EndTxn`, or an API key. */
+  api: string
+  /** The nodes that the request may be sent to. Default: all. */
+  who?: Selector
+  /** The sender of the request. Default: `clients`. */
+  from?: 'clients' | 'nodes' | NodeId
+  /** Acts on the response instead of the request. */
+  response?: boolean
+  clientId?: string
+  /** How many matching messages pass first. */
+  skip?: number
+  byMs?: number
+  /** The fault heals itself this long after it was armed. */
+  forMs?: number
+}
+
+/** Returns when the fault is armed. */
+export interface RequestAction extends RequestFault {
+  do: 'request'
+}
+
+export const request: ActionDefinition<RequestAction> = {
+  name: 'request',
+  needs: ['links'],
+  fields: {
+    how: z.enum(['hold', 'delay', 'duplicate', 'drop'], 'must be "hold", "delay", "duplicate" or "drop"'),
+    api: text,
+    who: maybeWho,
+    from: z.optional(z.union([z.enum(['clients', 'nodes']), node], 'must be "clients", "nodes" or a node id')),
+    response: maybeFlag,
+    clientId: maybeText,
+    skip: z.optional(integer(0)),
+    byMs: maybeMs,
+    forMs: maybeMs,
+  },
+  command: action => [
+    `request ${action.how}`,
+    shellWord(action.api),
+    selectorFlags(action.who),
+    action.response && '--response',
+    action.from !== undefined && `--from ${action.from}`,
+    action.clientId !== undefined && `--client-id=${shellWord(action.clientId)}`,
+    Boolean(action.skip) && `--skip ${action.skip}`,
+    durationFlag('by', action.byMs),
+    durationFlag('for', action.forMs),
+  ],
+  next: () => ['chronik fault ls', 'chronik heal'],
+}
