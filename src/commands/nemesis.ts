@@ -2,9 +2,9 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
 import {BaseCommand, duration} from '../cli/base.ts'
+import {NEMESIS_FAULTS, type NemesisFault} from '../faults/nemesis.ts'
 import {nemesis} from '../lab/nemesis.ts'
 import {drawSeed} from '../runner/run.ts'
-import {NEMESIS_FAULTS, type NemesisFault} from '../supervisor/nemesis.ts'
 import {after} from '../workload/after.ts'
 
 const EVERY_MS = 3_000

@@ -1,7 +1,7 @@
 // Turns recorded actions into a schedule. Another cluster elects other leaders, so node ids become roles.
 import type {NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
-import type {ActionRecord} from '../contracts/action-record.ts'
+import type {ActionRecord} from '../faults/action-record.ts'
 import {type Incident, isFault, type ScheduleStep, type Target} from '../lab/schedule/model.ts'
 import {normalized, stepName} from './test-case.ts'
 

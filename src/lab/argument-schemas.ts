@@ -2,7 +2,7 @@ import * as z from 'zod'
 import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {NEED_NAMES} from '../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
-import {NEMESIS_FAULTS} from '../supervisor/nemesis.ts'
+import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
 import {SCENES} from '../workload/conformance/scenarios.ts'
 import type {

@@ -10,7 +10,6 @@ import {
   type RequestFault,
   type Selector,
 } from '../contracts/action.ts'
-import {type ActionRecord, actionRecord} from '../contracts/action-record.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import {brokersOf, controllersOf} from '../contracts/layout.ts'
@@ -20,6 +19,7 @@ import {contractOf} from '../engines/index.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import {lacks, lacksOfAttached} from '../evidence/lacking.ts'
 import {DeadNodeFiles} from '../evidence/node-files.ts'
+import {type ActionRecord, actionRecord} from '../faults/action-record.ts'
 import type {Codecs} from '../formats/kafka/codecs.ts'
 import {CRASH_POINTS, type CrashPoint} from '../io/crash-points.ts'
 import {given} from '../io/node/given-time.ts'

@@ -2,7 +2,7 @@ import {messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {type Action, type ActionResult, actionToCommand, hadEffect} from '../contracts/action.ts'
 import type {EngineContract} from '../contracts/engine.ts'
-import {drawNemesis} from '../supervisor/nemesis.ts'
+import {drawNemesis} from '../faults/nemesis.ts'
 import type {NemesisDone, NemesisSpec} from './api.ts'
 
 export interface NemesisWorld<R extends ActionResult> {

@@ -1,7 +1,7 @@
 // actions.jsonl: the actions that clients requested, for `lab new --from-events`. Times are those of the wall clock.
 import {appendFileSync, existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import type {ActionRecord} from '../contracts/action-record.ts'
+import type {ActionRecord} from '../faults/action-record.ts'
 
 const FILE = 'actions.jsonl'
 

@@ -7,7 +7,7 @@ import {describeSchedule} from '../../src/explore/describe.ts'
 import {drawTestCase} from '../../src/explore/generate.ts'
 import type {Subject} from '../../src/explore/runner.ts'
 import {searchSpace} from '../../src/explore/space.ts'
-import {drawNemesis, type NemesisFault} from '../../src/supervisor/nemesis.ts'
+import {drawNemesis, type NemesisFault} from '../../src/faults/nemesis.ts'
 
 const USUAL: NemesisFault[] = ['kill', 'pause', 'partition', 'link']
 const CHAOS: NemesisFault[] = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk']

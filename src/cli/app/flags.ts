@@ -1,6 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {APP_STEPS} from '../../app/steps.ts'
-import {NEMESIS_FAULTS} from '../../supervisor/nemesis.ts'
+import {NEMESIS_FAULTS} from '../../faults/nemesis.ts'
 import {duration, whole} from '../base.ts'
 import {controllersFlag, engineFlags} from '../engine-choice.ts'
 import {rateFlag} from '../rate.ts'

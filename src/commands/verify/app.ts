@@ -9,10 +9,10 @@ import {appSpecOf, EXAMPLE} from '../../cli/app/spec.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {chosenEngines, engineFlags} from '../../cli/engine-choice.ts'
 import {clearLine, LiveRun} from '../../cli/live-run.ts'
+import {NEMESIS_FAULTS, type NemesisFault} from '../../faults/nemesis.ts'
 import type {NemesisSpec} from '../../lab/api.ts'
 import {drawSeed, type RunRequest, startSuite} from '../../runner/run.ts'
 import {appLab} from '../../runner/suites.ts'
-import {NEMESIS_FAULTS, type NemesisFault} from '../../supervisor/nemesis.ts'
 
 const RANDOM_FOR_MS = 30_000
 const RANDOM_EVERY_MS = 3_000

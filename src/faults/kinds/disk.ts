@@ -26,7 +26,9 @@ export const disk: ActionDefinition<DiskAction> & FaultType<DiskAction, 'disk'> 
     who,
     trouble: z.strictObject({
       roomBytes: z.optional(integer(0)),
-      eio: z.optional(z.strictObject({on: z.enum(['read', 'write', 'sync']), times: z.optional(integer(1, 1_000_000))})),
+      eio: z.optional(
+        z.strictObject({on: z.enum(['read', 'write', 'sync']), times: z.optional(integer(1, 1_000_000))}),
+      ),
       syncDelayMs: maybeMs,
     }),
     forMs: maybeMs,

@@ -1,6 +1,6 @@
 import {setTimeout as sleep} from 'node:timers/promises'
 import type {GroupName} from '../../base/ids.ts'
-import {abstractState, type GroupView, groupView} from '../../contracts/group-view.ts'
+import {abstractState, type GroupView, groupView} from '../../faults/roles.ts'
 import type {ClusterSnapshot, ClusterState, LabContext} from '../api.ts'
 
 const QUERY_EVERY_MS = 200

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {busyWords} from '../../base/units.ts'
-import {isDown} from '../../contracts/group-view.ts'
+import {isDown} from '../../faults/roles.ts'
 import {type CheckName, DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check-ids.ts'
 import type {ClusterState, LabContext, LoadSpec, Verdict} from '../api.ts'
 import {Injector} from './injector.ts'

@@ -1,5 +1,5 @@
 import type {NodeId} from '../../base/ids.ts'
-import {type GroupView, groupView} from '../../contracts/group-view.ts'
+import {type GroupView, groupView} from '../../faults/roles.ts'
 import type {ClusterSnapshot, LabContext} from '../api.ts'
 import type {Trigger} from './model.ts'
 import type {ScheduleMonitor} from './monitor.ts'

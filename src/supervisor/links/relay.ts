@@ -1,7 +1,7 @@
 import net from 'node:net'
 import {systemCode} from '../../base/errors.ts'
 import type {Random} from '../../base/random.ts'
-import {type Flow, Interceptor, type Rule} from './interceptor.ts'
+import {type Flow, Interceptor, type Rule} from '../../faults/interceptor.ts'
 import {Lane, Pipe, type PipeEnds} from './lane.ts'
 import type {Entrance, Place} from './listener.ts'
 

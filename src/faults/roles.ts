@@ -1,8 +1,8 @@
 // One view of a replicated log, whether the engine reports Raft state, Kafka metadata or neither.
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
-import type {GroupState} from './node-state.ts'
-import type {ClusterSnapshot, NodeView} from './supervisor-protocol.ts'
+import type {GroupState} from '../contracts/node-state.ts'
+import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 
 type ReplicaRole = 'leader' | 'follower' | 'followers' | 'stalest' | 'majority' | 'replicas'
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {drawNemesis, NEMESIS_FAULTS} from '../../src/supervisor/nemesis.ts'
+import {drawNemesis, NEMESIS_FAULTS} from '../../src/faults/nemesis.ts'
 import {requestOf} from '../../src/supervisor/request.ts'
 
 const asked = (seed: string, faults = NEMESIS_FAULTS.slice()) => ({

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {abstractState, groupView, nodesWithRole} from '../../src/contracts/group-view.ts'
 import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
+import {abstractState, groupView, nodesWithRole} from '../../src/faults/roles.ts'
 import type {LabContext} from '../../src/lab/api.ts'
 import type {Trigger} from '../../src/lab/schedule/model.ts'
 import {triggerCondition} from '../../src/lab/schedule/triggers.ts'

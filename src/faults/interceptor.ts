@@ -1,7 +1,7 @@
-import {FrameSplitter, LENGTH_BYTES} from '../../base/frame-splitter.ts'
-import {type RequestHeader, readRequestHeader} from '../../formats/kafka/request-header.ts'
-import {WireReader} from '../../formats/kafka/wire.ts'
-import {given} from '../../io/node/given-time.ts'
+import {FrameSplitter, LENGTH_BYTES} from '../base/frame-splitter.ts'
+import {type RequestHeader, readRequestHeader} from '../formats/kafka/request-header.ts'
+import {WireReader} from '../formats/kafka/wire.ts'
+import {given} from '../io/node/given-time.ts'
 
 const REQUEST_CORRELATION_AT = LENGTH_BYTES + 4
 /** The sender is paused when this much waits behind a held message. */

@@ -1,7 +1,7 @@
 import type {NodeId} from '../base/ids.ts'
-import {type Action, type ActionResult, faultNames, hadEffect} from './action.ts'
-import {groupView, statusOf} from './group-view.ts'
-import type {ClusterSnapshot} from './supervisor-protocol.ts'
+import {type Action, type ActionResult, faultNames, hadEffect} from '../contracts/action.ts'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {groupView, statusOf} from './roles.ts'
 
 /** An action that took effect, with the roles that the nodes had before it, so that another cluster can replay it. */
 export interface ActionRecord {
