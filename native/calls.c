@@ -37,15 +37,17 @@ LARGE_FRAME static int open_path(struct call *call, int dir, long address) {
   return call->opened;
 }
 
-/** `placed` for a path of the caller. */
+/** `real_path` for a path of the caller. */
 static int resolve(struct call *call, int dir, long address, char *out) {
   char path[PATH_BYTES];
   if (!read_path(call, address, path)) return 0;
   int from = borrow_fd(call, *path == '/' ? AT_FDCWD : dir);
-  int is_watched = placed(from, path, out);
+  int is_resolved = real_path(from, path, out);
   release_fd(from);
-  return is_watched;
+  return is_resolved;
 }
+
+static int is_inside(const char *path) { return below(path) && !holds_root(path); }
 
 static enum effect changes(struct call *call, int own_fd) {
   if (own_fd < 0 || !begin_change(&call->change, own_fd)) return NO_EFFECT;
@@ -139,16 +141,22 @@ static enum effect begin_name(struct call *call, char what, const char *from, co
 
 LARGE_FRAME static enum effect changes_name(struct call *call, char what, int dir, long address) {
   char path[PATH_BYTES];
-  return resolve(call, dir, address, path) ? begin_name(call, what, path, 0) : NO_EFFECT;
+  return resolve(call, dir, address, path) && is_inside(path) ? begin_name(call, what, path, 0) : NO_EFFECT;
 }
 
 LARGE_FRAME static enum effect renames(struct call *call, int dir, long old_name, int into, long new_name, int flags) {
   char from[PATH_BYTES], to[PATH_BYTES];
-  int was_here = resolve(call, dir, old_name, from), is_here = resolve(call, into, new_name, to);
-  if (was_here && is_here) return begin_name(call, flags & EXCHANGES ? 'e' : 'n', from, to);
-  if (!was_here && !is_here) return NO_EFFECT;
-  if (flags & EXCHANGES) return cannot_see(EXCHANGE), NO_EFFECT;
-  return was_here ? begin_name(call, 'r', from, 0) : begin_name(call, 'i', to, 0);
+  if (!resolve(call, dir, old_name, from) || !resolve(call, into, new_name, to)) return NO_EFFECT;
+  if (!below(from) && !below(to) && !holds_root(from) && !holds_root(to)) return NO_EFFECT;
+  return begin_name(call, flags & EXCHANGES ? 'e' : 'n', from, to);
+}
+
+/** The source matters if it is outside the directory, where its removal is not seen. One in /proc is an open file. */
+LARGE_FRAME static enum effect links(struct call *call, int dir, long old_name, int into, long new_name) {
+  char from[PATH_BYTES], to[PATH_BYTES];
+  if (!resolve(call, into, new_name, to) || !is_inside(to)) return NO_EFFECT;
+  int is_outside = resolve(call, dir, old_name, from) && !below(from) && strncmp(from, "/proc/", 6) != 0;
+  return is_outside ? begin_name(call, 'l', from, to) : begin_name(call, 'c', to, 0);
 }
 
 static enum effect opens(struct call *call, int dir, long path, int flags) {
@@ -219,7 +227,7 @@ static enum effect decode(struct call *call) {
     case SYS_unlinkat: return changes_name(call, a[2] & AT_REMOVEDIR ? 'd' : 'r', a[0], a[1]);
     case SYS_mkdirat: return changes_name(call, 'm', a[0], a[1]);
     case SYS_mknodat: return changes_name(call, 'c', a[0], a[1]);
-    case SYS_linkat: return changes_name(call, 'c', a[2], a[3]);
+    case SYS_linkat: return links(call, a[0], a[1], a[2], a[3]);
     case SYS_symlinkat: return changes_name(call, 'c', a[1], a[2]);
     case SYS_renameat2: return renames(call, a[0], a[1], a[2], a[3], a[4]);
 #ifdef SYS_renameat
@@ -232,7 +240,7 @@ static enum effect decode(struct call *call) {
     case SYS_rmdir: return changes_name(call, 'd', AT_FDCWD, a[0]);
     case SYS_mkdir: return changes_name(call, 'm', AT_FDCWD, a[0]);
     case SYS_mknod: return changes_name(call, 'c', AT_FDCWD, a[0]);
-    case SYS_link:
+    case SYS_link: return links(call, AT_FDCWD, a[0], AT_FDCWD, a[1]);
     case SYS_symlink: return changes_name(call, 'c', AT_FDCWD, a[1]);
     case SYS_rename: return renames(call, AT_FDCWD, a[0], AT_FDCWD, a[1], 0);
 #endif

@@ -6,17 +6,22 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/uio.h>
 #include <time.h>
 
 #define EMPTY_PATH 0x1000
 #define BASIC_STATS 0x7ff
+#define BTRFS 0x9123683e
+#define OVERLAYFS 0x794c7630
 #define NAMES_BYTES (256 * 1024)
 #define SECOND_NS 1000000000ull
 /** The resolution of file times. */
 #define TICK_NS 10000000
 /** One bit for each page of a file of 4 GiB; pages beyond are kept at every write. */
 #define BITS_BYTES (128 * 1024)
+
+#define NO_FILE ((struct file_id){0, 0})
 
 /** What is known of a file besides its slot, in this process alone. */
 struct own {
@@ -61,11 +66,27 @@ static void give_up(enum trouble why) {
   table->trouble = why;
 }
 
-static void in_side(char *out, const char *folder, uint64_t ino, int which) {
-  char *end = number(text(text(out, side), folder), ino);
-  if (which >= 0) *end++ = '.', *end++ = '0' + which;
-  *end = 0;
+uint64_t device_number(uint64_t major, uint64_t minor) {
+  return (major & 0xfffff000) << 32 | (major & 0xfff) << 8 | (minor & 0xffffff00) << 12 | (minor & 0xff);
 }
+
+static uint64_t device_of(const struct file *file) { return device_number(file->dev_major, file->dev_minor); }
+
+struct file_id id_of(const struct file *file) { return (struct file_id){device_of(file), file->ino}; }
+
+static struct file_id slot_id(const struct slot *slot) { return (struct file_id){slot->device, slot->ino}; }
+
+static int is_same(struct file_id a, struct file_id b) { return a.device == b.device && a.ino == b.ino; }
+
+static char *id_text(char *to, struct file_id id) { return number(text(number(to, id.device), "-"), id.ino); }
+
+static void images_path(char *out, struct file_id id, int which) {
+  *number(text(id_text(text(text(out, side), "/images/"), id), "."), which) = 0;
+}
+
+static void kept_path(char *out, struct file_id id) { *id_text(text(text(out, side), "/kept/"), id) = 0; }
+
+static void names_path(char *out, int which) { *number(text(text(out, side), "/names."), which) = 0; }
 
 int watching(void) {
   static int known;
@@ -86,7 +107,12 @@ int below(const char *path) {
   return strncmp(path, root, root_bytes) == 0 && (path[root_bytes] == '/' || path[root_bytes] == 0);
 }
 
-/** The path of an open file; 0 when it has none below the directory. */
+int holds_root(const char *path) {
+  size_t bytes = strlen(path);
+  return strncmp(root, path, bytes) == 0 && (root[bytes] == '/' || root[bytes] == 0);
+}
+
+/** The path of an open file; 0 when it has none. */
 static int path_of(int fd, char *out, int even_unlinked) {
   char link[PROC_BYTES];
   long bytes = sys(SYS_readlinkat, AT_FDCWD, in_proc(link, 0, "fd/", fd), out, PATH_BYTES - 300);
@@ -94,15 +120,15 @@ static int path_of(int fd, char *out, int even_unlinked) {
   out[bytes] = 0;
   static const char gone[] = " (deleted)";
   int is_gone = bytes > 10 && strcmp(out + bytes - 10, gone) == 0;
-  return (even_unlinked || !is_gone) && below(out);
+  return even_unlinked || !is_gone;
 }
 
 LARGE_FRAME static int is_below(int fd, int even_unlinked) {
   char path[PATH_BYTES];
-  return path_of(fd, path, even_unlinked);
+  return path_of(fd, path, even_unlinked) && below(path);
 }
 
-int placed(int dir, const char *path, char *out) {
+int real_path(int dir, const char *path, char *out) {
   size_t bytes = strlen(path);
   while (bytes > 1 && path[bytes - 1] == '/') bytes--;
   size_t name = bytes;
@@ -112,11 +138,11 @@ int placed(int dir, const char *path, char *out) {
   else memcpy(out, path, name), out[name] = 0;
   int folder = sys(SYS_openat, dir, out, O_PATH | O_DIRECTORY | O_CLOEXEC, 0);
   if (folder < 0) return 0;
-  int is_ours = path_of(folder, out, 0);
+  int has_path = path_of(folder, out, 0);
   sys(SYS_close, folder);
-  if (!is_ours) return 0;
+  if (!has_path) return 0;
   char *end = out + strlen(out);
-  *end++ = '/';
+  if (end[-1] != '/') *end++ = '/';
   memcpy(end, path + name, bytes - name);
   end[bytes - name] = 0;
   return 1;
@@ -152,7 +178,8 @@ LARGE_FRAME int claim(void) {
     *ours = sys(SYS_getpid);
     owns = room;
     slots = (void *)((char *)found + PAGE);
-    if (is_second) found->trouble = SECOND_PROCESS;
+    if (found->version != VERSION) found->trouble = OTHER_VERSION;
+    else if (is_second) found->trouble = SECOND_PROCESS;
     else found->pid = *ours;
     __atomic_store_n(&table, found, __ATOMIC_RELEASE);
   }
@@ -190,23 +217,20 @@ static struct slot *find_slot(uint64_t ino, uint64_t device, int make) {
   return free;
 }
 
-static uint64_t device_of(const struct file *file) { return (uint64_t)file->dev_major << 32 | file->dev_minor; }
-
-static struct slot *find(const struct file *file, int make) {
-  uint64_t device = device_of(file);
-  struct slot *slot = find_slot(file->ino, device, 0);
+static struct slot *find(struct file_id id, int make) {
+  struct slot *slot = find_slot(id.ino, id.device, 0);
   if (slot || !make) return slot;
   lock(&table_lock);
-  slot = find_slot(file->ino, device, 1);
+  slot = find_slot(id.ino, id.device, 1);
   unlock(&table_lock);
   return slot;
 }
 
 static struct slot *tracked(int fd, struct file *file) {
   if (look(fd, "", 0, file) != 0 || (file->mode & S_IFMT) != S_IFREG) return 0;
-  struct slot *slot = table && *ours ? find(file, 0) : 0;
+  struct slot *slot = table && *ours ? find(id_of(file), 0) : 0;
   if (slot) return slot;
-  return is_below(fd, 0) && claim() ? find(file, 1) : 0;
+  return is_below(fd, 0) && claim() ? find(id_of(file), 1) : 0;
 }
 
 struct slot *slot_of(int fd) {
@@ -243,7 +267,7 @@ static void begin_generation(struct slot *slot) {
   int other = !it->now;
   if (!it->latest[it->now] || has_images(slot, other)) return;
   char path[PATH_BYTES];
-  in_side(path, "/images/", slot->ino, other);
+  images_path(path, slot_id(slot), other);
   if (sys(SYS_truncate, path, 0) == 0 || errno == ENOENT) it->now = other, it->newest[other] = it->latest[other] = 0;
 }
 
@@ -254,7 +278,7 @@ static int has_bit(struct own *it, uint64_t page) {
 static int open_images(struct slot *slot) {
   struct own *it = own(slot);
   char path[PATH_BYTES];
-  in_side(path, "/images/", slot->ino, it->now);
+  images_path(path, slot_id(slot), it->now);
   it->newest[it->now] = slot->last_generation;
   it->latest[it->now] = seconds();
   return sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
@@ -339,7 +363,7 @@ static struct slot *locked(int fd, struct file *file) {
   struct own *it = own(slot);
   lock(&it->lock);
   /* Its length may be another one by now. */
-  if (look(fd, "", 0, file) != 0 || slot->ino != file->ino) {
+  if (look(fd, "", 0, file) != 0 || !is_same(slot_id(slot), id_of(file))) {
     unlock(&it->lock);
     return 0;
   }
@@ -460,7 +484,7 @@ void end_change(struct change *c, long result) {
   int has_synced = c->syncs && result > 0;
   if (slot->ino == c->ino) {
     /* Another thread may have closed the descriptor. */
-    if (look(c->fd, "", 0, &file) != 0 || file.ino != c->ino) {
+    if (look(c->fd, "", 0, &file) != 0 || !is_same(id_of(&file), slot_id(slot))) {
       uint64_t end = result > 0 ? c->at + result : 0;
       file = (struct file){.size = end > c->size ? end : c->size};
     }
@@ -481,7 +505,7 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to) {
   struct file file;
   *s = (struct sync){.fd = fd};
   if (look(fd, "", 0, &file) == 0 && (file.mode & S_IFMT) == S_IFDIR) {
-    if (!is_below(fd, 0) || !claim()) return 0;
+    if (!(is_below(fd, 0) || (table && *ours && table->has_outside_names)) || !claim()) return 0;
   } else {
     s->slot = locked(fd, &file);
     if (!s->slot) return 0;
@@ -492,7 +516,7 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to) {
   return 1;
 }
 
-static void write_name(char what, uint64_t number, const char *from, uint64_t ino, const char *to, uint64_t replaced);
+static void write_name(char what, uint64_t number, const char *from, struct file_id id, const char *to, struct file_id replaced);
 
 void has_synced(struct sync *s) {
   char folder[PATH_BYTES];
@@ -502,7 +526,7 @@ void has_synced(struct sync *s) {
     unlock(&own(s->slot)->lock);
   } else if (s->names && path_of(s->fd, folder, 0)) {
     lock(&names_lock);
-    write_name('s', s->names, folder, 0, 0, 0);
+    write_name('s', s->names, folder, NO_FILE, 0, NO_FILE);
     unlock(&names_lock);
   }
   names_synced(s->names);
@@ -518,14 +542,23 @@ static struct slot *next_slot(unsigned *at, uint64_t device) {
   return 0;
 }
 
+/** The device that a syncfs covers. 0: all, because the files of one such file system can report different devices. */
+static uint64_t synced_device(int fd, const struct file *file) {
+  struct statfs system;
+  if (fd < 0 || sys(SYS_fstatfs, fd, &system) != 0) return 0;
+  return (uint32_t)system.f_type == BTRFS || system.f_type == OVERLAYFS ? 0 : device_of(file);
+}
+
 int will_sync_all(struct sync_all *s, int fd) {
   struct file file = {0}, top;
   if (look(AT_FDCWD, root, 0, &top) != 0 || (fd >= 0 && look(fd, "", 0, &file) != 0) || !claim()) return 0;
+  uint64_t device = synced_device(fd, &file);
   /* One after the other, for each file has room for what one of them saw. */
   lock(&sync_all_lock);
-  s->names = fd < 0 || device_of(&file) == device_of(&top) ? table->names : 0;
+  int holds_data = !device || device == device_of(&top) || is_below(fd, 0) || next_slot(&(unsigned){0}, device);
+  s->names = holds_data ? table->names : 0;
   struct slot *slot;
-  for (unsigned at = 0; (slot = next_slot(&at, fd < 0 ? 0 : device_of(&file)));) {
+  for (unsigned at = 0; (slot = next_slot(&at, device));) {
     struct own *it = own(slot);
     lock(&it->lock);
     if (slot->ino != GONE) {
@@ -548,7 +581,7 @@ void has_synced_all(struct sync_all *s, long result) {
     unlock(&it->lock);
   }
   lock(&names_lock);
-  if (result == 0 && s->names) write_name('a', s->names, 0, 0, 0, 0);
+  if (result == 0 && s->names) write_name('a', s->names, 0, NO_FILE, 0, NO_FILE);
   if (result == 0 && table->committed < s->names) table->committed = s->names;
   unlock(&names_lock);
   unlock(&sync_all_lock);
@@ -572,16 +605,15 @@ int will_map(int fd, int is_writable) {
   return 1;
 }
 
-int mapped_file(uint64_t ino) {
-  struct slot *slot = table ? find_slot(ino, 0, 0) : 0;
+int mapped_file(struct file_id id) {
+  struct slot *slot = table ? find(id, 0) : 0;
   return slot && own(slot)->is_mapped ? own(slot)->fd : -1;
 }
 
-/** As in an address: what is no letter, digit or one of `._-/` stands in hexadecimal after `%`. */
+/** Relative to the directory, or absolute if outside it. As in a URL, what is no letter, digit or one of `._-/` stands in hexadecimal after `%`. */
 static char *name(char *to, const char *path) {
   static const char hex[] = "0123456789ABCDEF";
-  path += root_bytes;
-  if (*path == '/') path++;
+  if (below(path)) path += root_bytes + (path[root_bytes] == '/');
   if (!*path) path = ".";
   for (; *path; path++) {
     unsigned char c = *path;
@@ -593,44 +625,44 @@ static char *name(char *to, const char *path) {
 }
 
 /**
- * A line: `WHAT NUMBER SECOND FROM INO TO INO`; from `FROM` on, what there is. `WHAT` is that of will_change_name; or s: this
+ * A line: `WHAT NUMBER SECOND FROM ID TO ID`; from `FROM` on, what there is. `WHAT` is that of will_change_name; or s: this
  * folder was synced, a: all of them, x: the change did not happen.
  */
-static void write_name(char what, uint64_t count, const char *from, uint64_t ino, const char *to, uint64_t replaced) {
+static void write_name(char what, uint64_t count, const char *from, struct file_id id, const char *to, struct file_id replaced) {
   static char line[6 * PATH_BYTES + 200];
   char path[PATH_BYTES], *end = line;
   uint64_t now = seconds();
   *end++ = what, *end++ = ' ';
   end = number(end, count), *end++ = ' ';
   end = number(end, now);
-  if (from) *end++ = ' ', end = name(end, from), *end++ = ' ', end = number(end, ino);
-  if (to) *end++ = ' ', end = name(end, to), *end++ = ' ', end = number(end, replaced);
+  if (from) *end++ = ' ', end = name(end, from), *end++ = ' ', end = id_text(end, id);
+  if (to) *end++ = ' ', end = name(end, to), *end++ = ' ', end = id_text(end, replaced);
   *end++ = '\n';
-  in_side(path, "/names.", names_file, -1);
+  names_path(path, names_file);
   int fd = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (fd < 0 || sys(SYS_write, fd, line, end - line) != end - line) give_up(NOT_WRITTEN);
   names_latest[names_file] = now;
   long bytes = fd < 0 ? 0 : sys(SYS_lseek, fd, 0, SEEK_CUR);
   if (fd >= 0) sys(SYS_close, fd);
   if (bytes < NAMES_BYTES || names_latest[!names_file] + AGED >= now) return;
-  in_side(path, "/names.", !names_file, -1);
+  names_path(path, !names_file);
   if (sys(SYS_truncate, path, 0) == 0 || errno == ENOENT) names_file = !names_file;
 }
 
 #define SLOT_KEY_BYTES offsetof(struct slot, generation)
 #define KEPT 4096
 /** Files that lost their names, in order; after a while nothing brings them back. */
-static struct {uint64_t ino, second; struct slot *slot;} kept[KEPT];
+static struct {struct file_id id; uint64_t second; struct slot *slot;} kept[KEPT];
 static unsigned kept_first, kept_end;
 
 /** Frees the slot of a file that no longer exists. */
-static void forget_file(struct slot *slot, uint64_t ino) {
+static void forget_file(struct slot *slot, struct file_id id) {
   struct own *it = own(slot);
   char path[PATH_BYTES];
   lock(&it->lock);
-  if (slot->ino == ino) {
+  if (is_same(slot_id(slot), id)) {
     for (int which = 0; which < 2; which++) {
-      in_side(path, "/images/", ino, which);
+      images_path(path, id, which);
       sys(SYS_unlinkat, AT_FDCWD, path, 0);
     }
     if (it->is_mapped) sys(SYS_close, it->fd);
@@ -647,38 +679,35 @@ static void forget_kept(int all) {
   uint64_t old = seconds() - AGED - 1;
   for (; kept_first != kept_end && (kept[kept_first % KEPT].second < old || all); kept_first++, all = 0) {
     struct slot *slot = kept[kept_first % KEPT].slot;
-    uint64_t ino = kept[kept_first % KEPT].ino;
+    struct file_id id = kept[kept_first % KEPT].id;
     struct file file;
-    in_side(path, "/kept/", ino, -1);
+    kept_path(path, id);
     int is_last = look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) == 0 && file.nlink == 1;
     /* First the slot: after the unlink, a new file can get this inode. */
-    if (is_last && slot) forget_file(slot, ino);
+    if (is_last && slot) forget_file(slot, id);
     sys(SYS_unlinkat, AT_FDCWD, path, 0);
   }
 }
 
 /** A copied file that ends with the running change of a name. */
-static struct {struct slot *slot; uint64_t ino;} ending;
+static struct {struct slot *slot; struct file_id id;} ending;
 
 /** Copies a file with its slot and images, under `id` instead of its inode, which the next new file may get. */
-static struct slot *keep_copy(const char *path, const struct file *file, uint64_t id) {
+static struct slot *keep_copy(const char *path, const struct file *file, struct file_id id) {
   char from[PATH_BYTES], to[PATH_BYTES];
-  struct slot *slot = find(file, 0);
-  struct file as_copy = *file;
-  as_copy.ino = id;
-  struct slot *copy = find(&as_copy, 1);
+  struct slot *slot = find(id_of(file), 0), *copy = find(id, 1);
   if (!copy) return 0;
   if (slot) lock(&own(slot)->lock);
-  in_side(to, "/kept/", id, -1);
+  kept_path(to, id);
   if (copy_file(path, to) != 0) give_up(NOT_WRITTEN);
   for (int which = 0; which < 2; which++) {
-    in_side(from, "/images/", file->ino, which);
-    in_side(to, "/images/", id, which);
+    images_path(from, id_of(file), which);
+    images_path(to, id, which);
     if (copy_file(from, to) != 0) give_up(NOT_WRITTEN);
   }
   if (!slot) return copy;
   memcpy((char *)copy + SLOT_KEY_BYTES, (char *)slot + SLOT_KEY_BYTES, sizeof *slot - SLOT_KEY_BYTES);
-  if (file->nlink == 1) ending.slot = slot, ending.ino = file->ino;
+  if (file->nlink == 1) ending.slot = slot, ending.id = id_of(file);
   unlock(&own(slot)->lock);
   return copy;
 }
@@ -689,38 +718,41 @@ static void keep_file(const char *path, uint64_t count) {
   if (look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) != 0 || (file.mode & S_IFMT) == S_IFDIR) return;
   forget_kept(kept_end - kept_first == KEPT);
   char second[PATH_BYTES];
-  in_side(second, "/kept/", file.ino, -1);
+  kept_path(second, id_of(&file));
   int is_linked = sys(SYS_linkat, AT_FDCWD, path, AT_FDCWD, second, 0) == 0 || errno == EEXIST;
-  kept[kept_end % KEPT].ino = is_linked ? file.ino : COPIES + count;
-  kept[kept_end % KEPT].slot = is_linked ? find(&file, 0) : keep_copy(path, &file, COPIES + count);
+  struct file_id id = is_linked ? id_of(&file) : (struct file_id){COPIES, count};
+  kept[kept_end % KEPT].id = id;
+  kept[kept_end % KEPT].slot = is_linked ? find(id, 0) : keep_copy(path, &file, id);
   kept[kept_end++ % KEPT].second = seconds();
 }
 
-static uint64_t inode_at(const char *path) {
+static struct file_id id_at(const char *path) {
   struct file file;
-  return look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) == 0 ? file.ino : 0;
+  return look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) == 0 ? id_of(&file) : NO_FILE;
 }
 
 uint64_t will_change_name(char what, const char *from, const char *to) {
   if (!claim()) return 0;
   lock(&names_lock);
-  uint64_t ino = inode_at(from), other = to ? inode_at(to) : 0;
+  struct file_id id = id_at(from), other = to ? id_at(to) : NO_FILE;
   int adds = what == 'c' || what == 'm';
   /* The call will fail or do nothing. */
-  if (adds ? ino != 0 : what != 'i' && (ino == 0 || ino == other)) {
+  if (adds ? id.ino != 0 : id.ino == 0 || is_same(id, other)) {
     unlock(&names_lock);
     return 0;
   }
   /* Counted first, so that no later change finds the copy of a process that died here. */
   uint64_t count = ++table->names;
-  if (what == 'r' || what == 'i' || what == 'n') keep_file(what == 'n' ? to : from, count);
-  write_name(what, count, from, ino, to, other);
+  if (to && !(below(from) && below(to))) table->has_outside_names = 1;
+  /* A file that leaves the directory may be deleted there unseen. */
+  if (what == 'r' || what == 'n') keep_file(what == 'n' && below(to) ? to : from, count);
+  write_name(what, count, from, id, to, other);
   return count;
 }
 
 void name_changed(uint64_t count, long result) {
-  if (result < 0 && result != DIED) write_name('x', count, 0, 0, 0, 0);
-  if (result >= 0 && ending.slot) forget_file(ending.slot, ending.ino);
+  if (result < 0 && result != DIED) write_name('x', count, 0, NO_FILE, 0, NO_FILE);
+  if (result >= 0 && ending.slot) forget_file(ending.slot, ending.id);
   ending.slot = 0;
   unlock(&names_lock);
 }
@@ -728,7 +760,7 @@ void name_changed(uint64_t count, long result) {
 void created(int fd) {
   struct file file;
   /* O_TMPFILE creates a file that gets its name later. */
-  if (look(fd, "", 0, &file) != 0 || !is_below(fd, 1) || !claim() || !find(&file, 1)) return;
+  if (look(fd, "", 0, &file) != 0 || !is_below(fd, 1) || !claim() || !find(id_of(&file), 1)) return;
   struct slot *slot = locked(fd, &file);
   if (!slot) return;
   /* A file of before may have had its number. If it is not empty, another thread has already written to it. */

@@ -3,9 +3,11 @@
  * is dead. The folder of the journal lies outside of that directory:
  *
  *   table          a page with what concerns all, then 512 bytes for each file that was changed; mapped into memory
- *   images/INO.0   what stood in a file before it was written over, one record after the other; INO.1 takes turns
+ *   images/ID.0    what stood in a file before it was written over, one record after the other; ID.1 takes turns
  *   names.0        a line for each name that came or went, in order; names.1 takes turns
- *   kept/INO       files that have lost their names, under a second one; on another file system, copies (COPIES)
+ *   kept/ID        files that have lost their names, under a second one; on another file system, copies (COPIES)
+ *
+ * An ID is DEVICE-INODE: several file systems may be mounted below the directory.
  *
  * Rules. Everything is written before the change that it is for: a process that dies in between has changed nothing, and
  * undoing that does nothing. Nothing is synced: the journal has to survive the process, not the machine. What the system
@@ -16,7 +18,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define VERSION 1
+#define VERSION 2
 #define PAGE 4096
 #define PATH_BYTES 4096
 #define SLOTS 32768
@@ -32,6 +34,7 @@ enum trouble {
   SECOND_PROCESS = 1, /* two processes change files here, and each knows half of it */
   FULL = 2,           /* more files than there are slots */
   NOT_WRITTEN = 3,    /* the journal could not be written: `error` says why */
+  OTHER_VERSION = 4,  /* the table was prepared by another version of chronik */
 };
 
 /** What the program has used that cannot be journalled: `unseen` in the table. */
@@ -41,7 +44,7 @@ enum unseen {
   OTHER_ABI = 3,    /* 32-bit system calls */
   NOT_READABLE = 4, /* the tracer may not inspect the process */
   MAPPING = 5,      /* a shared mapping that is not known */
-  EXCHANGE = 6,     /* RENAME_EXCHANGE with a file outside the directory */
+  OLD_JOURNAL = 6,  /* set by the lab when it discards a journal of an earlier version */
 };
 
 struct table {
@@ -58,6 +61,12 @@ struct table {
   uint32_t unseen;
   uint32_t earlier_unseen;  /* that of an earlier process, */
   uint64_t earlier_ended_ns; /* which had ended by this time */
+  uint32_t has_outside_names; /* a name change had a path outside the directory, so directory syncs count there too */
+};
+
+struct file_id {
+  uint64_t device; /* as st_dev */
+  uint64_t ino;
 };
 
 struct sample {
@@ -67,8 +76,8 @@ struct sample {
 
 /** Instead of an inode: the file is gone, and the slot free. */
 #define GONE UINT64_MAX
-/** Instead of an inode: this plus the number of the change that removed the file identifies its copy. */
-#define COPIES (1ull << 52)
+/** The device in the ID of a removed file's copy. Its inode is the number of the change that removed the file. */
+#define COPIES UINT64_MAX
 
 struct slot {
   uint64_t ino;
@@ -121,10 +130,14 @@ struct file {
 int watching(void);
 /** What is `path`, or the open `fd` when it is empty? 0, or -1. */
 int look(int fd, const char *path, int flags, struct file *found);
-/** The real path of what `path` names or would name; 0 when it does not lie below the watched directory. */
-int placed(int dir, const char *path, char *out);
-/** Whether a real path lies below the watched directory. */
+struct file_id id_of(const struct file *file);
+uint64_t device_number(uint64_t major, uint64_t minor);
+/** The real path of what `path` names or would name; 0 when its parent cannot be resolved. */
+int real_path(int dir, const char *path, char *out);
+/** Whether a real path is the watched directory or lies below it. */
 int below(const char *path);
+/** Whether a real path is the watched directory or one of its ancestors. */
+int holds_root(const char *path);
 /** Makes this process the writer of the journal, as its first change does. 0 if the journal is unusable. */
 int claim(void);
 void cannot_see(enum unseen what);
@@ -167,12 +180,13 @@ void has_synced_all(struct sync_all *s, long result);
 
 /** Before a file gets a shared mapping, or such a mapping becomes writable. 0 if it is not watched. */
 int will_map(int fd, int is_writable);
-/** The journal's descriptor of a file that has been mapped, or -1. */
-int mapped_file(uint64_t ino);
+/** The journal's descriptor of a file that has been mapped, or -1. Device 0: any. */
+int mapped_file(struct file_id id);
 
 /**
  * Names change one after the other. `what`: c created, m directory made, r removed, d directory removed, n renamed,
- * e exchanged, i moved in from outside. Unless it is 0, the returned number goes to `name_changed` with the result of the call.
+ * e exchanged, l hard link to a file outside. One path of n or e may be outside the directory.
+ * Unless it is 0, the returned number goes to `name_changed` with the result of the call.
  */
 uint64_t will_change_name(char what, const char *from, const char *to);
 void name_changed(uint64_t number, long result);

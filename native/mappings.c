@@ -7,7 +7,7 @@
 /** Linux's default for vm.max_map_count, rounded up. */
 #define MAPPINGS 65536
 
-static struct mapping {uint64_t start, end, offset, ino;} cache[MAPPINGS];
+static struct mapping {uint64_t start, end, offset; struct file_id id;} cache[MAPPINGS];
 static int cached, cached_thread, cache_lock;
 static uint64_t version, cached_version;
 
@@ -33,11 +33,14 @@ static void add(const char *line) {
   int is_writable = line[1] == 'w';
   line += 5;
   it.offset = field(&line, 16);
-  field(&line, 16), field(&line, 16);
-  it.ino = field(&line, 10);
+  uint64_t major = field(&line, 16);
+  it.id.device = device_number(major, field(&line, 16));
+  it.id.ino = field(&line, 10);
   while (*line == ' ') line++;
   if (!below(line)) return;
-  if (mapped_file(it.ino) >= 0 && cached < MAPPINGS) cache[cached++] = it;
+  if (mapped_file(it.id) < 0)
+    it.id.device = look(AT_FDCWD, line, 0, &file) == 0 && file.ino == it.id.ino ? id_of(&file).device : 0;
+  if (mapped_file(it.id) >= 0 && cached < MAPPINGS) cache[cached++] = it;
   else if (is_writable && look(AT_FDCWD, line, 0, &file) == 0) cannot_see(MAPPING);
 }
 
@@ -71,7 +74,7 @@ int mapped_at(int thread, uint64_t address, uint64_t bytes, struct extent *found
   for (struct mapping *it = cache; it < cache + cached; it++) {
     uint64_t start = it->start > address ? it->start : address, end = it->end < address + bytes ? it->end : address + bytes;
     if (start >= end) continue;
-    struct extent next = {mapped_file(it->ino), it->offset + start - it->start, it->offset + end - it->start};
+    struct extent next = {mapped_file(it->id), it->offset + start - it->start, it->offset + end - it->start};
     if (next.fd < 0) continue;
     if (count > 0 && found[count - 1].fd == next.fd && found[count - 1].to == next.from) found[count - 1].to = next.to;
     else if (count < room) found[count++] = next;

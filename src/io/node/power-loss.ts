@@ -25,6 +25,10 @@ export interface Lost {
   path: string
   /** How many bytes are gone or are the old ones again. */
   bytes: number
+  /** Allocated space that was lost too, but held only zeros. */
+  preallocated?: number
+  /** No change that was undone is older than this. Absent: not known. */
+  ageMs?: number
   /** Where the first of them was. */
   at: number
   what:

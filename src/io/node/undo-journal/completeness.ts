@@ -1,8 +1,9 @@
-import {existsSync, lstatSync, realpathSync} from 'node:fs'
+import {existsSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {filesOfProcess} from '../files-of-process.ts'
 import {given} from '../given-time.ts'
 import {kernelText} from '../kernel-text.ts'
+import {idAt} from './file-id.ts'
 import {filesBelow} from './files-below.ts'
 import {AGED, readHeader, readJournal} from './journal.ts'
 
@@ -29,13 +30,13 @@ export function whyUnwitnessed(root: string, side: string, o: {isAlive: boolean}
   // The tracer has seen all that the program did. A later change, such as injected damage, is not the program's.
   if (!o.isAlive && writer !== 0) return undefined
   const writtenBackMs = Date.now() - AGED * 1_000
-  const unseen = onDisk.find(({path, ino, size, mtimeMs}) => {
-    const file = files.get(ino)
+  const unseen = onDisk.find(({path, id, size, mtimeMs}) => {
+    const file = files.get(id)
     if (file && file.unseenMs >= writtenBackMs) return true
     if (mtimeMs <= beganMs || mtimeMs < writtenBackMs) return false
     if (file) return !file.changing && !file.mapped && mtimeMs > file.seenMs + TICK_MS
     // A file enters the journal just after its creation, and may leave it when it is deleted.
-    return size > 0 && lstatSync(join(root, path), {throwIfNoEntry: false})?.ino === ino
+    return size > 0 && idAt(join(root, path)) === id
   })
   const cause = isTraced ? 'a process that is not traced' : 'a call that the preloaded library cannot see'
   return unseen && `${unseen.path} was changed by ${cause}`

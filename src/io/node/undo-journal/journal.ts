@@ -15,6 +15,7 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
+import {type FileId, idOf} from './file-id.ts'
 import type {Mechanism} from './mechanism.ts'
 
 export interface Header {
@@ -36,15 +37,14 @@ export interface Header {
  * tracer or the preloaded library writes it, and the lab applies it when the program is dead.
  */
 export interface Journal extends Header {
-  /** By inode. */
-  files: Map<number, ChangedFile>
+  files: Map<FileId, ChangedFile>
   names: NameChange[]
   /** Directories that were synced, each with how many changes of names there had been; without `path`: all of them. */
   syncedFolders: Array<{path?: string; upTo: number}>
 }
 
 export interface ChangedFile {
-  ino: number
+  id: FileId
   /** Images of earlier generations are of no use. */
   generation: number
   seenMs: number
@@ -61,15 +61,16 @@ export interface ChangedFile {
 export interface NameChange {
   number: number
   second: number
-  /** c: created, m: directory made, r: removed, d: directory removed, n: renamed, e: exchanged, i: moved in. */
-  what: 'c' | 'm' | 'r' | 'd' | 'n' | 'e' | 'i'
-  /** Relative to the directory. */
+  /** c: created, m: directory made, r: removed, d: directory removed, n: renamed, e: exchanged, l: linked from outside. */
+  what: 'c' | 'm' | 'r' | 'd' | 'n' | 'e' | 'l'
+  /** Relative to the directory, or absolute if it is outside. */
   path: string
-  ino: number
-  /** Of a rename or exchange. */
+  /** What was at `path` before. */
+  id: FileId
+  /** Of a rename, exchange or link. */
   to?: string
-  /** The inode of what stood there before; 0: nothing. */
-  replaced?: number
+  /** What was at `to` before, if anything. */
+  replaced?: FileId
 }
 
 /** What stood in a part of a file before it was written over; without bytes: zeros. */
@@ -85,11 +86,13 @@ export interface Image {
 
 /** After so many seconds the system has written back what was changed. As in native/journal.h. */
 export const AGED = 30
-/** Plus the number of a name change: stands for the inode of the copy that was kept of a removed file. */
-export const COPIES = 2 ** 52
 
 const MAGIC = 'UNSYNCED'
-const VERSION = 1
+const VERSION = 2
+/** It has the same table, but identifies images and names by inode alone. */
+const OLD_VERSION = 1
+const NO_FILE = '0-0'
+const FREE_SLOT = 2n ** 64n - 1n
 const PAGE = 4_096
 const SLOTS = 32_768
 const SLOT_BYTES = 512
@@ -99,6 +102,7 @@ const IMAGE_KIND = {bytes: 0, zeros: 1, synced: 2}
 const IMAGE_HEAD_BYTES = 40
 const IMAGE_MAGIC = 0x31474d49
 const HEAD = {
+  version: 8,
   pid: 12,
   trouble: 16,
   error: 20,
@@ -116,6 +120,7 @@ const TROUBLE = [
   'two processes change its files, and each keeps half of what undoing that needs',
   'it changes more files than can be followed',
   'what undoing needs could not be kept',
+  'its writes are tracked by another version of chronik; restart the node',
 ]
 const UNSEEN = [
   '',
@@ -124,8 +129,10 @@ const UNSEEN = [
   'it makes 32-bit system calls, which chronik does not decode',
   'the tracer may not inspect one of its processes, for example after PR_SET_DUMPABLE',
   'it has a shared mapping that chronik could not track',
-  'it exchanged a file with one outside its data directory',
+  `another version of chronik tracked some of its writes of the last ${AGED} s`,
 ]
+const OTHER_VERSION = 4
+const OLD_JOURNAL = 6
 
 function damaged(message: string): ChronikError {
   return new ChronikError('CHRONIK_DAMAGED_JOURNAL', EXIT.labState, `${message}: what was not synced is not known.`)
@@ -145,12 +152,17 @@ export function beginLife(side: string, mechanism: Mechanism): void {
 
 /** `beganMs`: when the process begins whose changes are kept from now on; 0: there is none yet. */
 function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
+  const oldUntilMs = hasJournal(side) && isOld(firstPage(side)) ? discardOld(side) : undefined
   mkdirSync(join(side, 'images'), {recursive: true, mode: 0o700})
   mkdirSync(join(side, 'kept'), {recursive: true, mode: 0o700})
   if (!hasJournal(side)) {
     const head = Buffer.alloc(PAGE)
     head.write(MAGIC, 0, 'latin1')
-    head.writeUInt32LE(VERSION, 8)
+    head.writeUInt32LE(VERSION, HEAD.version)
+    if (oldUntilMs !== undefined) {
+      head.writeUInt32LE(OLD_JOURNAL, HEAD.earlierUnseen)
+      head.writeBigUInt64LE(BigInt(Math.ceil(oldUntilMs)) * 1_000_000n, HEAD.earlierEnded)
+    }
     writeFileSync(tablePath(side), head, {mode: 0o600})
   }
   forgetOld(side, Date.now())
@@ -176,8 +188,27 @@ function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
 /** Nothing is unsynced from now on. */
 export function forgetAll(side: string): void {
   const {mechanism} = readHeader(side)
-  for (const name of readdirSync(side)) rmSync(join(side, name), {recursive: true, force: true})
+  clear(side)
   prepare(side, 0, mechanism)
+}
+
+function clear(side: string): void {
+  for (const name of readdirSync(side)) rmSync(join(side, name), {recursive: true, force: true})
+}
+
+function isOld(head: Buffer): boolean {
+  return head.readUInt32LE(HEAD.version) === OLD_VERSION
+}
+
+/** Removes a journal of the old version, and returns the time of its last change. */
+function discardOld(side: string): number {
+  const table = readFileSync(tablePath(side))
+  const times = [
+    ...slots(table).map(file => file.seenMs),
+    ...nameLines(side).map(line => Number(line.split(' ')[2]) * 1_000 || 0),
+  ]
+  clear(side)
+  return troubleIn(table) ? Date.now() : times.reduce((a, b) => Math.max(a, b), 0)
 }
 
 /** The process itself forgets what it has seen; what one before it has left is forgotten here. */
@@ -203,19 +234,20 @@ function cutTornImage(path: string): void {
 export function readJournal(side: string): Journal {
   const table = readFileSync(tablePath(side))
   if (table.length !== PAGE + SLOTS * SLOT_BYTES) throw damaged(`${tablePath(side)} is damaged`)
-  return {...readHeader(side), files: new Map(slots(table).map(file => [file.ino, file])), ...readNames(side)}
+  if (isOld(table)) return {...readHeader(side), files: new Map(), names: [], syncedFolders: []}
+  return {...readHeader(side), files: new Map(slots(table).map(file => [file.id, file])), ...readNames(side)}
 }
 
 export function readHeader(side: string): Header {
   const table = firstPage(side)
   if (table.toString('latin1', 0, 8) !== MAGIC) throw damaged(`${tablePath(side)} is damaged`)
-  if (table.readUInt32LE(8) !== VERSION)
-    throw damaged(`${tablePath(side)} is of another version of chronik (${table.readUInt32LE(8)})`)
+  if (table.readUInt32LE(HEAD.version) !== VERSION && !isOld(table))
+    throw damaged(`${tablePath(side)} is of another version of chronik (${table.readUInt32LE(HEAD.version)})`)
   return {
     mechanism: table.readUInt32LE(HEAD.traced) === 0 ? 'preload' : 'ptrace',
     pid: table.readUInt32LE(HEAD.pid),
     writer: table.readUInt32LE(HEAD.writer),
-    trouble: troubleIn(table),
+    trouble: isOld(table) ? TROUBLE[OTHER_VERSION] : troubleIn(table),
     beganMs: number(table, HEAD.began) / 1e6,
     committed: number(table, HEAD.committed),
   }
@@ -247,9 +279,8 @@ function number(from: Buffer, at: number): number {
 function slots(table: Buffer): ChangedFile[] {
   const found: ChangedFile[] = []
   for (let at = PAGE; at < table.length; at += SLOT_BYTES) {
-    const ino = number(table, at)
-    // Never taken; or free again.
-    if (ino === 0 || table.readUInt32LE(at + 4) === 0xffffffff) continue
+    const ino = table.readBigUInt64LE(at)
+    if (ino === 0n || ino === FREE_SLOT) continue
     const [first, count] = [number(table, at + 48), number(table, at + 56)]
     const lengths: ChangedFile['lengths'] = []
     for (let i = Math.max(first, count - SAMPLES); i < count; i++) {
@@ -257,7 +288,7 @@ function slots(table: Buffer): ChangedFile[] {
       lengths.push({second: number(table, sample), bytes: number(table, sample + 8)})
     }
     found.push({
-      ino,
+      id: idOf({dev: table.readBigUInt64LE(at + 8), ino}),
       generation: number(table, at + 16),
       seenMs: number(table, at + 32) / 1e6,
       changing: table.readUInt32LE(at + 40) === table.readUInt32LE(HEAD.pid),
@@ -282,12 +313,12 @@ function readNames(side: string): Pick<Journal, 'names' | 'syncedFolders'> {
   const syncedFolders: Journal['syncedFolders'] = []
   const failed: number[] = []
   for (const line of nameLines(side)) {
-    const [, what, count, second, path, ino, to, replaced] =
-      /^([cmrdneisax]) (\d+) (\d+)(?: (\S+) (\d+)(?: (\S+) (\d+))?)?$/.exec(line) ?? []
+    const [, what, count, second, path, id, to, replaced] =
+      /^([cmrdnelsax]) (\d+) (\d+)(?: (\S+) (\d+-\d+)(?: (\S+) (\d+-\d+))?)?$/.exec(line) ?? []
     if (
       what === undefined ||
       (path === undefined) !== ['x', 'a'].includes(what) ||
-      (to === undefined) === ['n', 'e'].includes(what)
+      (to === undefined) === ['n', 'e', 'l'].includes(what)
     )
       throw damaged(`${side}: "${line.slice(0, 100)}" is no change of a name`)
     const it = {number: Number(count), second: Number(second)}
@@ -299,8 +330,10 @@ function readNames(side: string): Pick<Journal, 'names' | 'syncedFolders'> {
         ...it,
         what: what as NameChange['what'],
         path: decodeURIComponent(path),
-        ino: Number(ino),
-        ...(to === undefined ? {} : {to: decodeURIComponent(to), replaced: Number(replaced)}),
+        id: id as FileId,
+        ...(to === undefined
+          ? {}
+          : {to: decodeURIComponent(to), replaced: replaced === NO_FILE ? undefined : (replaced as FileId)}),
       })
   }
   for (const it of failed) names.delete(it)
@@ -308,9 +341,9 @@ function readNames(side: string): Pick<Journal, 'names' | 'syncedFolders'> {
 }
 
 /** What is kept of one file, the oldest first. */
-export function readImages(side: string, ino: number): Image[] {
+export function readImages(side: string, id: FileId): Image[] {
   const images = [0, 1].flatMap(which => {
-    const path = join(side, 'images', `${ino}.${which}`)
+    const path = join(side, 'images', `${id}.${which}`)
     if (!existsSync(path)) return []
     const {images, end} = imagesIn(readFileSync(path))
     if (end === 'damaged') throw damaged(`${path} is damaged`)

@@ -21,7 +21,8 @@ import {whyNoTracing} from '../../../../src/engines/write-tracking/tracer.ts'
 import type {PowerLoss} from '../../../../src/io/node/power-loss.ts'
 import {whyUnwitnessed, writerHasEnded} from '../../../../src/io/node/undo-journal/completeness.ts'
 import {type Mechanism, WRITE_TRACKING} from '../../../../src/io/node/undo-journal/mechanism.ts'
-import {cutPowerOfProgram, type NamesModel} from '../../../../src/io/node/undo-journal/undo.ts'
+import {cutPowerOfProgram} from '../../../../src/io/node/undo-journal/undo.ts'
+import type {NamesModel} from '../../../../src/io/node/undo-journal/undo-names.ts'
 
 const FIND_PYTHON = 'import os, mmap, ctypes, sys; os.copy_file_range; print(sys.executable)'
 const PYTHON = spawnSync('python3', ['-c', FIND_PYTHON], {encoding: 'utf8'}).stdout?.trim()

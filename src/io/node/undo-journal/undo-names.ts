@@ -1,0 +1,183 @@
+// The part of a power loss that undoes creations, removals, renames and links.
+import {existsSync, lstatSync, mkdirSync, renameSync, rmSync} from 'node:fs'
+import {dirname, join, relative, resolve} from 'node:path'
+import {kernelText} from '../kernel-text.ts'
+import type {Lost} from '../power-loss.ts'
+import {contentsOf} from './contents.ts'
+import {idAt} from './file-id.ts'
+import {AGED, type Journal, type NameChange} from './journal.ts'
+import type {RemovedFiles} from './removed-files.ts'
+
+/** A file system with a journal writes it so often (ext4: commit=5). */
+const COMMITTED_AFTER = 5
+
+/**
+ * What a power loss does to names. `journalled`, as ext4 and XFS do it: they are lost in the reverse order of their
+ * changes, and every sync of any file makes all that came before it durable. `strict`, as POSIX has it: a name is
+ * durable when its directory was synced.
+ */
+export type NamesModel = 'journalled' | 'strict'
+
+/** A loss, with the time of the oldest change that it undid. */
+export type Undone = Lost & {second: number}
+
+/** Undoing this change would destroy data that is durable. It is kept, and so are all changes before it. */
+const IRREVERSIBLE = 'irreversible'
+type Outcome = Lost[] | typeof IRREVERSIBLE
+
+/** The changes that are not durable at this time, the oldest first. */
+export function unsyncedNames(journal: Journal, model: NamesModel, second: number): NameChange[] {
+  const {names, committed} = journal
+  return model === 'strict'
+    ? names.filter(n => n.second >= second - AGED && !isSyncedByFolder(n, journal))
+    : names.filter(n => n.number > committed && n.second >= second - COMMITTED_AFTER)
+}
+
+/** A name is durable with its directory, and a file that was moved later with the directory of its later name. */
+function isSyncedByFolder(change: NameChange, journal: Journal): boolean {
+  const {what, path, to = path, number} = change
+  const movesOut = what === 'n' && to.startsWith('/')
+  const movesAgain = (later: NameChange, name: string): boolean =>
+    later.number > number &&
+    (later.what === 'e' ? [later.path, later.to].includes(name) : later.what === 'n' && later.path === name)
+  return (what === 'e' || movesOut ? [path, to] : [to]).some(
+    name =>
+      journal.syncedFolders.some(s => (s.path ?? dirname(name)) === dirname(name) && s.upTo >= number) ||
+      journal.names.some(later => movesAgain(later, name) && isSyncedByFolder(later, journal)),
+  )
+}
+
+/** Goes back through all changes of names, and undoes those that are lost. `root` is a real path. */
+export function undoNames(
+  root: string,
+  removed: RemovedFiles,
+  names: readonly NameChange[],
+  lost: readonly NameChange[],
+): Undone[] {
+  const undone: Undone[] = []
+  /** The later changes that are durable, with absolute paths. */
+  const later: NameChange[] = []
+  const now = (path: string): string | undefined => later.reduce<string | undefined>(pathAfter, path)
+  const isLost = new Set(lost)
+  const reverter = new Reverter(root, removed)
+  for (const original of [...names].reverse()) {
+    const change = {...original, path: resolve(root, original.path), to: original.to && resolve(root, original.to)}
+    // The data directory itself was moved, so earlier paths are those of another tree.
+    if ([change.path, change.to].some(path => path && isIn(root, path))) break
+    if (!isLost.has(original)) {
+      if (['n', 'e', 'd'].includes(change.what)) later.unshift(change)
+      continue
+    }
+    const [path, to] = [now(change.path), now(change.to ?? change.path)]
+    if (path === undefined || to === undefined || !(isIn(path, root) || isIn(to, root))) continue
+    const outcome = reverter.revert(change, path, to)
+    if (outcome === IRREVERSIBLE) break
+    undone.push(...outcome.map(it => ({...it, second: change.second})))
+  }
+  return undone
+}
+
+class Reverter {
+  readonly #root: string
+  readonly #removed: RemovedFiles
+  readonly #mounts = mountPoints()
+
+  constructor(root: string, removed: RemovedFiles) {
+    this.#root = root
+    this.#removed = removed
+  }
+
+  /** `path` and `to`: where those of the change are now. */
+  revert(change: NameChange, path: string, to: string): Outcome {
+    if (this.#mounts.some(mount => isIn(mount, to))) return IRREVERSIBLE
+    switch (change.what) {
+      case 'c':
+      case 'm':
+        return this.#creation(path)
+      case 'r':
+      case 'd':
+        return this.#removal(change, path)
+      case 'e':
+        return this.#exchange(change, path, to)
+      case 'l':
+        return this.#removed.originalAt(path) === change.id ? this.#creation(to) : this.#rename(change, path, to)
+      case 'n':
+        return isIn(to, this.#root) ? this.#rename(change, path, to) : this.#moveOut(change, path, to)
+    }
+  }
+
+  #creation(path: string): Lost[] {
+    if (!idAt(path)) return []
+    const {bytes, preallocated} = contentsOf(path)
+    rmSync(path, {recursive: true, force: true})
+    return [{...this.#lost(path, 'name'), bytes, ...(preallocated > 0 ? {preallocated} : {})}]
+  }
+
+  #removal(change: NameChange, path: string): Lost[] {
+    if (idAt(path) || !existsSync(dirname(path))) return []
+    if (change.what === 'd') this.#removed.restoreDirectory(change.id, path)
+    else if (!this.#removed.restore(change, change.id, path)) return []
+    return [this.#lost(path, 'removal')]
+  }
+
+  #exchange({id, replaced}: NameChange, path: string, to: string): Outcome {
+    // The process died before the call.
+    if (this.#removed.originalAt(path) === id) return []
+    if (this.#removed.originalAt(to) !== id || this.#removed.originalAt(path) !== replaced) return IRREVERSIBLE
+    const aside = join(dirname(path), `.chronik-exchange-${process.pid}`)
+    renameSync(path, aside)
+    renameSync(to, path)
+    renameSync(aside, to)
+    return [path, to].filter(it => isIn(it, this.#root)).map(it => this.#lost(it, 'replacement'))
+  }
+
+  #rename(change: NameChange, path: string, to: string): Outcome {
+    const {id, replaced} = change
+    if (this.#removed.originalAt(to) !== id) return []
+    if (idAt(path)) return IRREVERSIBLE
+    // Outside the data directory, the later removal of the old parent is not in the journal.
+    if (!isIn(path, this.#root)) mkdirSync(dirname(path), {recursive: true, mode: 0o700})
+    if (!existsSync(dirname(path))) return IRREVERSIBLE
+    renameSync(to, path)
+    const isBack =
+      replaced !== undefined &&
+      (lstatSync(path).isDirectory()
+        ? this.#removed.restoreDirectory(replaced, to)
+        : this.#removed.restore(change, replaced, to))
+    return [this.#lost(to, isBack ? 'replacement' : 'name')]
+  }
+
+  /** A file that it replaced outside the data directory was not kept, so in that case the new name stays too. */
+  #moveOut(change: NameChange, path: string, to: string): Outcome {
+    if (this.#removed.originalAt(path) === change.id) return []
+    if (idAt(path) || !existsSync(dirname(path))) return IRREVERSIBLE
+    if (change.replaced === undefined && this.#removed.originalAt(to) === change.id) renameSync(to, path)
+    else if (!this.#removed.restore(change, change.id, path)) return IRREVERSIBLE
+    return [this.#lost(path, 'removal')]
+  }
+
+  #lost(path: string, what: Lost['what']): Lost {
+    return {path: relative(this.#root, path), bytes: 0, at: 0, what}
+  }
+}
+
+function isIn(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(`${folder}/`)
+}
+
+/** Where a later change has moved a path. Undefined: it has removed or replaced a directory above it. */
+function pathAfter(path: string | undefined, {what, path: from, to}: NameChange): string | undefined {
+  if (path === undefined) return undefined
+  if (to === undefined) return path.startsWith(`${from}/`) ? undefined : path
+  if (isIn(path, from)) return to + path.slice(from.length)
+  if (what === 'e') return isIn(path, to) ? from + path.slice(to.length) : path
+  return path.startsWith(`${to}/`) ? undefined : path
+}
+
+/** The fifth field of mountinfo, in which white space is escaped in octal (proc(5)). */
+function mountPoints(): string[] {
+  return kernelText('/proc/self/mountinfo')
+    .split('\n')
+    .flatMap(line => line.split(' ')[4] ?? [])
+    .map(path => path.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))))
+}
