@@ -2,7 +2,7 @@ import {oneLine} from '../base/one-line.ts'
 import type {Asker} from '../contracts/action.ts'
 import type {NodeView} from '../contracts/supervisor-protocol.ts'
 import {SupervisorClient} from './client.ts'
-import {lastLines} from './processes/last-lines.ts'
+import {lastLines} from './processes/node-output.ts'
 import {readSupervisor} from './registry.ts'
 
 const ANSWER_MS = 1_000
