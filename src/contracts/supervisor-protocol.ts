@@ -109,12 +109,32 @@ export interface NodeView {
   /** The newest answer of the node. It is kept after the node died; `asOf` has its time. */
   live?: NodeLive
   asOfWallMs?: number
+  /** Present if its last process crashed or did not start. */
+  failure?: NodeFailure
+  /** Why the engine's `state` returns nothing for the running process. */
+  stateError?: string
+}
+
+export interface OutputExcerpt {
+  /** The lines hold an error. Otherwise they are the last ones. */
+  isError: boolean
+  /** The byte of the log at which the first line begins. */
+  at: number
+  lines: string[]
+}
+
+export interface NodeFailure {
+  /** Why chronik killed the process during its start. Absent: it exited by itself. */
+  notStarted?: string
+  output: OutputExcerpt
+  /** A log that outlasts the cluster. Absent: there is none. */
+  log?: string
 }
 
 /** The detail of `refused` for a node whose data directory is not the one that the others know. */
 export const ANOTHER_DISK = 'another disk'
 
-/** The detail of `CRASHED` for a node that could not start, because another program listens on one of its ports. */
+/** The detail of the state of a node that could not start, because another program listens on one of its ports. */
 export const PORT_TAKEN = 'a port is taken'
 
 export interface ClusterSnapshot extends Layout {

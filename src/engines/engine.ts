@@ -54,6 +54,8 @@ export interface EngineCluster {
   dir: string
   plant?: string
   options: EngineOptions
+  /** Present if `dir` is deleted when the cluster ends. `logDir` then keeps the nodes' logs of a failure. */
+  temporary?: {logDir?: string}
 }
 
 /** How to start a node's process. */
@@ -83,6 +85,14 @@ export interface Life {
   took(live: NodeLive): void
   /** Reports a change of one group. */
   changed(change: GroupChange): void
+  /** Reports why the state cannot be read; undefined when it can be again. */
+  stateFailed?(error: StateError | undefined): void
+}
+
+export interface StateError {
+  message: string
+  /** The engine file is wrong, so waiting does not help. */
+  isMistake: boolean
 }
 
 /** A process that the lab has started. */

@@ -4,7 +4,7 @@ import {merged} from '../base/merged.ts'
 import type {Action, ActionResult} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
-import {type ClusterSnapshot, type NodeReading, PORT_TAKEN} from '../contracts/supervisor-protocol.ts'
+import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
 import {
   type DiskReading,
   type Evidence,
@@ -17,6 +17,7 @@ import {
 } from '../judge/evidence.ts'
 import {EqualParts} from './equal-parts.ts'
 import {NodesDown} from './nodes-down.ts'
+import {unrequestedExit} from './unrequested-exit.ts'
 
 /** How many elements of each kind there were: what came after belongs to the step that is running. */
 export type Mark = Record<keyof EvidenceSet, number>
@@ -90,21 +91,12 @@ export class EvidenceBook {
           })
         }
       }
-      const silent = s.attached !== undefined && node.state === 'unknown'
-      if (node.state !== 'CRASHED' && !silent) continue
+      const exit = unrequestedExit(node, s)
       const key = `${node.id} ${node.sinceWallMs}`
-      if (this.#crashes.has(key)) continue
+      if (!exit || this.#crashes.has(key)) continue
       this.#crashes.add(key)
-      const how = `${silent ? 'is silent' : 'CRASHED'}${node.detail ? ` (${node.detail})` : ''}`
       const asked = this.#disksFail && node.detail === `exit ${EXIT.diskFailed}`
-      this.evidence.exits.push({
-        node: node.id,
-        incarnation: node.incarnation ?? this.lastLife(node.id),
-        how,
-        asked,
-        ...(silent ? {silent} : {}),
-        ...(node.detail === PORT_TAKEN ? {portTaken: true} : {}),
-      })
+      this.evidence.exits.push({node: node.id, incarnation: node.incarnation ?? this.lastLife(node.id), asked, ...exit})
     }
   }
 

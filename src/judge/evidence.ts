@@ -74,6 +74,12 @@ export interface ExitRecord {
   silent?: true
   /** It could not start, because another program had one of its ports. */
   portTaken?: true
+  /** chronik killed it because it did not become ready. `hadQuorum`: enough nodes were running, with no other fault. */
+  notStarted?: {hadQuorum: boolean}
+  /** The lines of its output that hold the error. */
+  error?: string[]
+  /** FILE@BYTE of the error, or of its last lines. */
+  log?: string
   event?: EventNumber
 }
 

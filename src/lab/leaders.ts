@@ -2,9 +2,9 @@ import type {GroupName, NodeId} from '../base/ids.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
 import type {FaultRecord} from '../judge/evidence.ts'
 
-/** Have so many nodes crashed that the others can elect nobody? */
+/** Have so many nodes crashed or failed to start that the others can elect nobody? */
 export function majorityCrashed({nodes, quorum}: ClusterSnapshot): boolean {
-  return nodes.filter(n => !n.observer && n.state !== 'CRASHED').length < quorum
+  return nodes.filter(n => !n.observer && n.state !== 'CRASHED' && !n.failure).length < quorum
 }
 
 /** Who serves as leader of a group, by its own answer; the one of the highest term. */

@@ -77,6 +77,8 @@ function view(
     faults: faults.filter(f => f.nodes.includes(n.config.node)).map(f => FAULT_WORDS[f.kind]),
     ...(n.live ? {live: n.live} : {}),
     ...(n.asOfWallMs === undefined ? {} : {asOfWallMs: n.asOfWallMs}),
+    ...(n.failure && {failure: n.failure}),
+    ...(n.stateError && {stateError: n.stateError.message}),
   }
 }
 

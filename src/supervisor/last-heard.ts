@@ -2,7 +2,7 @@ import {oneLine} from '../base/one-line.ts'
 import type {Asker} from '../contracts/action.ts'
 import type {NodeView} from '../contracts/supervisor-protocol.ts'
 import {SupervisorClient} from './client.ts'
-import {lastLines} from './processes/node-output.ts'
+import {lastLine} from './processes/node-output.ts'
 import {readSupervisor} from './registry.ts'
 
 const ANSWER_MS = 1_000
@@ -20,7 +20,7 @@ export async function startingNodes(dir: string, who: Asker): Promise<NodeView[]
 
 /** `n2 up, candidate at term 9; it printed last: …` */
 export function lastHeard({id, state, role, term, logFile, logFrom}: NodeView): string {
-  const [line] = lastLines(logFile, logFrom, 1)
+  const line = lastLine(logFile, logFrom)
   const printed = line ? `last: ${oneLine(line).slice(0, LINE_MAX)}` : 'nothing'
   return `n${id} ${state}${role ? `, ${role} at term ${term}` : ''}; it printed ${printed}`
 }

@@ -31,6 +31,7 @@ import {takeOver} from './files/take-over.ts'
 import {Journal} from './journal.ts'
 import {showsLeader} from './leaders.ts'
 import {Links} from './links/links.ts'
+import {keepLogs} from './processes/node-output.ts'
 import {isAlive, startTimeOf} from './processes/process-id.ts'
 import {listedProcesses} from './processes/process-list.ts'
 import {diedStarting} from './processes/started.ts'
@@ -48,6 +49,8 @@ export interface SupervisorOrder {
    * with the process itself.
    */
   ownerPid?: number
+  /** Where a scratch cluster leaves the nodes' logs if it does not start. Failures name the logs there. */
+  logDir?: string
 }
 
 /** What a starting supervisor says on descriptor 3, a line each; the last is ready or failed. */
@@ -131,7 +134,7 @@ class Supervising {
   }
 
   async #start(): Promise<void> {
-    const {wait} = this.#order
+    const {wait, ownerPid, logDir} = this.#order
     const dir = this.#dir
     const interrupted = listedProcesses(dir).length > 0
     const ended = await takeOver(dir)
@@ -144,7 +147,8 @@ class Supervising {
     writeClientFiles(dir, spec.security)
     const {plant} = spec
     const engine = foreign ? attached : await engineOf(spec)
-    const cluster = {dir, options: spec.engineOptions ?? {}, ...(plant ? {plant} : {})}
+    const temporary = ownerPid === undefined ? undefined : {logDir}
+    const cluster = {dir, options: spec.engineOptions ?? {}, ...(plant ? {plant} : {}), temporary}
     const journal = new Journal(dir)
     for (const p of ended)
       journal.add('healed', `n${p.node} pid ${p.pid} was left by the previous supervisor: killed with SIGKILL`, {
@@ -303,12 +307,26 @@ class Supervising {
     this.#leave(0)
   }
 
+  #keepLogs(): void {
+    const {logDir} = this.#order
+    try {
+      if (logDir && this.#controller)
+        keepLogs(
+          logDir,
+          this.#controller.nodes.map(n => ({id: n.config.node, logFile: n.logFile})),
+        )
+    } catch (error) {
+      printError(error)
+    }
+  }
+
   /** `failed` is said last: whoever reads it finds everything done. */
   #leave(code: ExitCode, o: {keepLogs?: boolean; failed?: ErrorShape} = {}): never {
     const dir = this.#dir
     this.#server?.close()
     // A killed node leaves its socket behind.
     if (this.#socket) removeSockets(this.#socket, dir)
+    if (!this.#ready) this.#keepLogs()
     try {
       rmSync(join(dir, 'supervisor.json'), {force: true})
       freeLock(dir)
@@ -358,14 +376,19 @@ function shapeOf(error: unknown, dir: string): ErrorShape {
 }
 
 function noLeader(controller: Controller): ChronikError {
+  const crashed = controller.nodes.find(n => n.failure)
+  if (crashed) return diedStarting(crashed)
+  const unread = controller.nodes.find(n => n.stateError?.isMistake) ?? controller.nodes.find(n => n.stateError)
+  if (unread) {
+    const message = `The state of n${unread.config.node} cannot be read: ${unread.stateError?.message}`
+    return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, message)
+  }
   const waiting = controller.nodes.flatMap(n => (n.live?.topicsUnknown ? n.config.node : []))
   if (controller.spec.controllers && controller.leader(controller.metadataGroup) && waiting.length > 0) {
     const message = `The controllers have a leader, but ${nodeNames(waiting)} did not start to serve clients.`
     return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, message)
   }
   if (!showsLeader(controller.spec)) {
-    const crashed = controller.nodes.find(n => !n.running)
-    if (crashed) return diedStarting(crashed, {code: 'CHRONIK_NODE_DIED', message: crashed.detail ?? 'it exited'})
     const message = `No response from ${nodeNames(waiting)} to Kafka's Metadata request. An engine with another protocol needs a \`client\`.`
     return new ChronikError('CHRONIK_NO_LEADER', EXIT.environment, message)
   }

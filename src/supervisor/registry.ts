@@ -35,6 +35,11 @@ export function clustersRoot(env: Env = process.env): string {
   return join(stateRoot(env), 'clusters')
 }
 
+/** Keeps the nodes' logs of the last `engine check` of each engine, if it failed. */
+export function engineChecksRoot(env: Env = process.env): string {
+  return join(stateRoot(env), 'engine-checks')
+}
+
 export function runsRoot(env: Env = process.env): string {
   return join(stateRoot(env), 'runs')
 }

@@ -1,4 +1,6 @@
 import type {GroupName} from '../base/ids.ts'
+import {majorityOf} from '../base/majority.ts'
+import {isObserver} from '../contracts/first-members.ts'
 import {contractOf} from '../engines/index.ts'
 import {given} from '../io/node/given-time.ts'
 import {withoutDeleted} from './deleted-topics.ts'
@@ -14,7 +16,7 @@ type Waiting = Pick<Cluster, 'faults' | 'leader' | 'metadataGroup' | 'nodes' | '
 
 /**
  * Waits until the metadata group has a leader that serves or, where none is visible, until all nodes respond. False
- * when the time is over, or every node has died.
+ * when the time is over, or that has become impossible.
  */
 export async function getsLeader(cluster: Waiting, withinMs: number): Promise<boolean> {
   const speaksKafka = !contractOf(cluster.spec).lacks?.['kafka-protocol']
@@ -23,7 +25,13 @@ export async function getsLeader(cluster: Waiting, withinMs: number): Promise<bo
   const hasBrokers = (): boolean => !cluster.spec.controllers || cluster.nodes.every(n => !n.running || responds(n))
   const isLed = (): boolean =>
     showsLeader(cluster.spec) ? isServed(cluster, cluster.metadataGroup) && hasBrokers() : cluster.nodes.every(responds)
-  await cluster.until(() => isLed() || areAllDead(cluster) || undefined, withinMs)
+  const isImpossible = (): boolean => {
+    if (!showsLeader(cluster.spec)) return cluster.nodes.some(n => !n.running)
+    const voters = cluster.nodes.filter(n => !isObserver(cluster.spec, n.config.node))
+    const running = voters.filter(n => n.running)
+    return running.length < majorityOf(voters.length) || running.every(n => n.stateError?.isMistake)
+  }
+  await cluster.until(() => isLed() || isImpossible() || undefined, withinMs)
   return isLed()
 }
 

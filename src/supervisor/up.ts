@@ -139,7 +139,7 @@ async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
 
 /** A cluster that is nobody's but this process's: it ends, and its folder goes, when the connection closes. */
 export async function scratch(
-  r: Omit<UpRequest, 'place'> & {dir?: string; name?: string},
+  r: Omit<UpRequest, 'place'> & {dir?: string; name?: string} & Pick<SupervisorOrder, 'logDir'>,
   who: Asker,
 ): Promise<{client: SupervisorClient; snapshot: ClusterSnapshot; dir: string; tookMs: number; notes: string[]}> {
   const begun = performance.now()
@@ -147,7 +147,7 @@ export async function scratch(
   if (r.controllers) plannedSize(r)
   const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
-  const order = {...orderOf(request, dir), ownerPid: process.pid}
+  const order = {...orderOf(request, dir), ownerPid: process.pid, logDir: r.logDir}
   const notes: string[] = []
   const said = await withStartLimit(request, who, signal => startSupervisor(order, {...request, signal}, notes))
   if ('busy' in said) throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `${dir} is in use by pid ${said.busy.pid}.`)

@@ -246,7 +246,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
     expect(existsSync(join(dir, 'node1.log'))).toBe(true)
     expect(existsSync(join(dir, 'cluster.json'))).toBe(false)
     expect(failed.stderr).toMatch(
-      /^n1 CRASHED after \d+ ms: exit \d+ \(.*\)\. Its last lines \(node1\.log@0\):\n {2}\d{4}-/,
+      /^n1 CRASHED after \d+ ms: exit \d+ \(.*\)\. Its (error|last lines) \(\S+\/node1\.log@\d+\):\n {2}\d{4}-/,
     )
     rmdirSync(join(dir, 'n1.sock'))
     await home.ok('cluster', 'up', '--new-ports', '--dir', dir)

@@ -50,6 +50,7 @@ class Cluster {
     const {refused, serving} = this
     const metadata = () => ({group: METADATA, serving: id === 1, commit: this.commit, applied: this.commit})
     return {
+      config: {node: id},
       state: 'up',
       running: true,
       get live() {
@@ -71,7 +72,7 @@ describe('the first leader of the metadata', () => {
   const waitForLeader = (cluster: Cluster) =>
     getsLeader(cluster as unknown as Parameters<typeof getsLeader>[0], 600_000)
 
-  it('is waited for as long as a node runs', async () => {
+  it('is waited for as long as a quorum runs', async () => {
     const cluster = new Cluster()
     cluster.metadataLeader = undefined
     const waiting = waitForLeader(cluster)
@@ -82,12 +83,19 @@ describe('the first leader of the metadata', () => {
     expect(await waiting).toBe(true)
   })
 
-  it('is not waited for any longer when every node has died', async () => {
+  it('is not waited for any longer when a majority has died', async () => {
     const cluster = new Cluster()
     cluster.metadataLeader = undefined
     const waiting = waitForLeader(cluster)
-    for (const node of [1, 2, 3]) cluster.dies(node)
+    for (const node of [2, 3]) cluster.dies(node)
     expect(await waiting).toBe(false)
+  })
+
+  it("is not waited for when the engine's state function is wrong for every node", async () => {
+    const cluster = new Cluster()
+    cluster.metadataLeader = undefined
+    for (const node of cluster.nodes) node.stateError = {message: 'term must be a number', isMistake: true}
+    expect(await waitForLeader(cluster)).toBe(false)
   })
 })
 

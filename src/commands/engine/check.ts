@@ -24,13 +24,14 @@ export default class EngineCheck extends BaseCommand {
     if (this.words.length !== 1) throw new UsageError('Specify one engine.', 'chronik engine check ./mine.ts')
     const [word] = this.words
     const chosen = await chooseEngine(word, optionsOf(flags))
-    const parts = await checkEngine({...chosen, nodes: flags.nodes}, this.asker, part =>
+    const {parts, logs} = await checkEngine({...chosen, nodes: flags.nodes}, this.asker, part =>
       this.note(`Checking ${part} …`),
     )
     const ok = parts.every(({result}) => result !== 'fail')
     const rows = parts.map(({part, result, detail}) => [part, result === 'fail' ? 'FAIL' : result, oneLine(detail)])
-    if (this.asJson) this.json({engine: chosen.engine, ok, parts})
+    if (this.asJson) this.json({engine: chosen.engine, ok, parts, logs})
     else this.out(columns([['PART', 'RESULT', 'DETAIL'], ...rows]))
+    if (logs && !this.asJson) this.out(`The nodes' logs are in ${oneLine(logs)}`)
     if (ok) this.next(`chronik verify recovery --engine ${shellWord(word)}`)
     // An engine's client may have left a connection open.
     process.stdout.write('', () => this.leave(ok ? EXIT.ok : EXIT.failed))

@@ -1,17 +1,29 @@
-import {type GroupName, groupName} from '../../base/ids.ts'
+import {type GroupName, groupName, type NodeId, type Term} from '../../base/ids.ts'
 import type {PartitionState} from '../../contracts/node-state.ts'
 import type {EngineNode} from '../api.ts'
 
-/** In Raft, only the leader knows which followers keep up. This shares its report, as Kafka's Metadata would. */
+type Reporter = Pick<EngineNode, 'clusterId' | 'number'>
+
+/** Completes the report of a follower with that of its leader, which alone knows which followers keep up. */
 export class LeaderReports {
   /** By cluster and node: the partitions that it led in its last report. */
   readonly #led = new Map<string, Map<GroupName, PartitionState>>()
+  /** By cluster and group: the last leader that was seen. */
+  readonly #leaders = new Map<string, {node: NodeId; term: Term}>()
+
+  recordLeader({clusterId, number}: Reporter, group: GroupName, term: Term): void {
+    const key = `${clusterId} ${group}`
+    if (term >= (this.#leaders.get(key)?.term ?? 0)) this.#leaders.set(key, {node: number, term})
+  }
+
+  /** The leader of a follower that does not report it: a term has at most one. 0: not known. */
+  followedBy({clusterId, number}: Reporter, group: GroupName, term: Term): NodeId {
+    const leader = this.#leaders.get(`${clusterId} ${group}`)
+    return leader?.term === term && leader.node !== number ? leader.node : 0
+  }
 
   /** Adds the leaders' ISRs to a node's report. The node itself is in sync only if it and the leader both say so. */
-  complete(
-    {clusterId, number}: Pick<EngineNode, 'clusterId' | 'number'>,
-    partitions: readonly PartitionState[],
-  ): PartitionState[] {
+  complete({clusterId, number}: Reporter, partitions: readonly PartitionState[]): PartitionState[] {
     const led = partitions.filter(p => p.leader === number)
     this.#led.set(`${clusterId} ${number}`, new Map(led.map(p => [groupName(p.topic, p.partition), p])))
     return partitions.map(own => {

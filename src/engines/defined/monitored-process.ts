@@ -50,7 +50,7 @@ export class MonitoredProcess implements Attendance {
       metadata: () => this.#metadata(node),
     }
     const monitor: NodeMonitor =
-      engine.definition.monitor?.(node, process) ?? new PollingMonitor(engine, node, process, life.logFile)
+      engine.definition.monitor?.(node, process) ?? new PollingMonitor(engine, node, process, life)
     this.#monitor = monitor
     this.source = monitor.source
     this.#tail = monitor.output && new LogTail(life.logFile, life.logFrom, line => monitor.output?.(line))

@@ -3,6 +3,7 @@ import net from 'node:net'
 import {setTimeout as delay} from 'node:timers/promises'
 import {messageOf} from '../../base/errors.ts'
 import {type GroupName, groupName, type NodeId} from '../../base/ids.ts'
+import {sameJson} from '../../base/same-json.ts'
 import {sharedCall} from '../../base/shared-call.ts'
 import type {PartitionState} from '../../contracts/node-state.ts'
 import {given} from '../../io/node/given-time.ts'
@@ -17,6 +18,7 @@ import type {
   PartitionReplica,
   RaftState,
 } from '../api.ts'
+import type {Life, StateError} from '../engine.ts'
 import {within} from '../within.ts'
 import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'
@@ -27,7 +29,7 @@ const POLL_MS = 100
 const READY_POLL_MS = 25
 const READY_MS = 60_000
 /** A broker that is starting may briefly return a response that the engine file does not expect. */
-const MISTAKE_MS = 3_000
+const MISTAKE_MS = 5_000
 
 /** What the monitors of one engine share. */
 export interface Monitoring {
@@ -43,7 +45,7 @@ export class PollingMonitor implements NodeMonitor {
   readonly #node: EngineNode<string>
   readonly #process: NodeProcess
   readonly #groupName: GroupName
-  readonly #logFile: string
+  readonly #life: Life
   readonly #status: NodeStatus = {}
   readonly #pollState = sharedCall(() => this.#readState().catch(error => this.#stateFailed(error)))
   readonly #pollTopics = sharedCall(() => this.#readTopics())
@@ -52,6 +54,8 @@ export class PollingMonitor implements NodeMonitor {
   readonly #groups = new Map<GroupName, GroupState>()
   #timer: NodeJS.Timeout | undefined
   #responds = false
+  #stateError: StateError | undefined
+  #mistakeSinceMs: number | undefined
   #hasLoggedMistake = false
   #closed = false
 
@@ -59,7 +63,7 @@ export class PollingMonitor implements NodeMonitor {
     {definition, metadataGroup, leaders}: Monitoring,
     node: EngineNode<string>,
     process: NodeProcess,
-    log: string,
+    life: Life,
   ) {
     this.source = definition.state || definition.client ? 'control' : 'kafka'
     this.#definition = definition
@@ -67,7 +71,7 @@ export class PollingMonitor implements NodeMonitor {
     this.#process = process
     this.#groupName = metadataGroup
     this.#leaders = leaders
-    this.#logFile = log
+    this.#life = life
     void this.#awaitReady()
   }
 
@@ -91,20 +95,24 @@ export class PollingMonitor implements NodeMonitor {
 
   async #awaitReady(): Promise<void> {
     const beganMs = given.now()
-    let mistakeSinceMs: number | undefined
     while (!this.#closed) {
       try {
         await this.#probe()
-        await this.#readState()
+        this.#mistakeSinceMs = undefined
         return this.#process.ready()
       } catch (error) {
-        const nowMs = given.now()
-        mistakeSinceMs = isMistake(error) ? (mistakeSinceMs ?? nowMs) : undefined
-        if (nowMs - (mistakeSinceMs ?? nowMs) > MISTAKE_MS) return this.#process.failed(messageOf(error))
-        if (nowMs - beganMs > READY_MS) return this.#process.failed(`not ready in time: ${messageOf(error)}`)
+        if (this.#isLastingMistake(error)) return this.#process.failed(messageOf(error))
+        if (given.now() - beganMs > READY_MS)
+          return this.#process.failed(`not ready within ${READY_MS / 1_000} s: ${messageOf(error)}`)
       }
       await delay(READY_POLL_MS)
     }
+  }
+
+  #isLastingMistake(error: unknown): boolean {
+    const nowMs = given.now()
+    this.#mistakeSinceMs = isMistake(error) ? (this.#mistakeSinceMs ?? nowMs) : undefined
+    return nowMs - (this.#mistakeSinceMs ?? nowMs) > MISTAKE_MS
   }
 
   async #probe(): Promise<void> {
@@ -129,6 +137,8 @@ export class PollingMonitor implements NodeMonitor {
     const now = state && (await this.#call('state', state))
     this.#responds = true
     if (!now) return
+    this.#mistakeSinceMs = undefined
+    this.#reportStateError(undefined)
     const voters = this.#node.members.filter(member => member.roles.includes('controller'))
     this.#status.group = this.#observe(
       this.#groupName,
@@ -140,13 +150,20 @@ export class PollingMonitor implements NodeMonitor {
 
   #stateFailed(error: unknown): Promise<void> {
     this.#responds = false
+    this.#reportStateError({message: messageOf(error), isMistake: this.#isLastingMistake(error)})
     return this.#logMistake(error)
+  }
+
+  #reportStateError(error: StateError | undefined): void {
+    if (this.#closed || sameJson(error, this.#stateError)) return
+    this.#stateError = error
+    this.#life.stateFailed?.(error)
   }
 
   async #logMistake(error: unknown): Promise<void> {
     if (!isMistake(error) || this.#hasLoggedMistake) return
     this.#hasLoggedMistake = true
-    await appendFile(this.#logFile, `chronik: ${messageOf(error)}\n`).catch(() => undefined)
+    await appendFile(this.#life.logFile, `chronik: ${messageOf(error)}\n`).catch(() => undefined)
   }
 
   async #readTopics(): Promise<void> {
@@ -169,7 +186,8 @@ export class PollingMonitor implements NodeMonitor {
       .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
       .map(({topic, partition, raft, ...seen}): PartitionState => {
         const replicas = numbers(seen.replicas)
-        if (raft) groups.push(this.#observe(groupName(topic, partition), raft, replicas))
+        const state = raft && {...raft, leader: raft.leader === undefined ? seen.leader : raft.leader}
+        if (state) groups.push(this.#observe(groupName(topic, partition), state, replicas))
         const [leader, epoch, isr] = [this.#numberOf(seen.leader), raft?.term ?? 0, numbers(seen.inSync)]
         return {topic, partition, leader, epoch, replicas, isr, highWatermark: seen.end}
       })
@@ -184,7 +202,7 @@ export class PollingMonitor implements NodeMonitor {
     const now: GroupState = {
       group,
       role,
-      leader: role === 'leader' ? this.#node.number : this.#numberOf(state.leader),
+      leader: this.#leaderIn(group, state),
       term,
       vote,
       commit,
@@ -200,6 +218,15 @@ export class PollingMonitor implements NodeMonitor {
     const keys = ['role', 'term', 'vote', 'leader', 'commit'] as const
     if (keys.some(key => before?.[key] !== now[key])) this.#process.changed(now)
     return now
+  }
+
+  #leaderIn(group: GroupName, {role, term, leader}: RaftState): NodeId {
+    if (role === 'leader') {
+      this.#leaders.recordLeader(this.#node, group, term)
+      return this.#node.number
+    }
+    if (leader !== undefined) return this.#numberOf(leader)
+    return role === 'follower' ? this.#leaders.followedBy(this.#node, group, term) : 0
   }
 
   #numberOf(id: BrokerId | null | undefined): NodeId {

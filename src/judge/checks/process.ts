@@ -1,5 +1,6 @@
 import type {Check} from '../check.ts'
-import {fail, pass, unknown} from '../verdict.ts'
+import type {ExitRecord} from '../evidence.ts'
+import {fail, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, nodeWords, some} from '../words.ts'
 import {distinct} from './disk.ts'
 
@@ -38,22 +39,36 @@ export const nobodyDiedAlone: Check = {
     const expected = 'every process exit was requested'
     const alone = exits.filter(e => !e.asked)
     if (alone.length === 0) return pass({expected, seen: `${count(exits.length, 'exit')}, all requested`})
-    if (alone.every(e => e.silent || e.portTaken))
-      return unknown({
-        expected,
-        seen: some(alone.map(e => `n${e.node} ${e.how}`)),
-        because: alone.some(e => e.portTaken)
-          ? "another process is using one of the node's ports"
-          : 'a node stopped responding, and chronik cannot see whether its process exited',
-        nodes: distinct(alone.map(e => e.node)),
-      })
+    const seen = some(alone.map(e => `n${e.node} ${e.how}${e.error ? `: ${e.error.at(-1)}` : ''}`))
+    const found = {expected, seen, nodes: distinct(alone.map(e => e.node))}
+    const failures = alone.filter(e => whyInconclusive(e) === undefined)
+    if (failures.length === 0)
+      return unknown({...found, because: whyInconclusive(alone[0]) ?? '', lines: exitLines(alone)})
     return fail({
-      expected,
-      seen: some(alone.map(e => `n${e.node} ${e.how}`)),
-      because: 'a process exited unexpectedly',
-      nodes: distinct(alone.map(e => e.node)),
-      lines: alone.slice(0, 3).map(e => ({label: 'node', text: `n${e.node} ${e.how}`})),
+      ...found,
+      because: failures.every(e => e.notStarted)
+        ? 'a node did not become ready although a quorum was running, so chronik killed it'
+        : 'a process exited unexpectedly',
+      lines: exitLines(failures),
       cites: alone.flatMap(e => (e.event === undefined ? [] : [{kind: 'event' as const, event: e.event}])),
     })
   },
+}
+
+function whyInconclusive({portTaken, silent, notStarted}: ExitRecord): string | undefined {
+  if (portTaken) return "another process is using one of the node's ports"
+  if (silent) return 'a node stopped responding, and chronik cannot see whether its process exited'
+  if (notStarted && !notStarted.hadQuorum)
+    return "chronik killed a node that did not become ready, which may have been waiting for a quorum; see the engine's `ready`"
+  return undefined
+}
+
+function exitLines(exits: readonly ExitRecord[]): VerdictLine[] {
+  return exits
+    .slice(0, 3)
+    .flatMap(({node, how, error = [], log}): VerdictLine[] => [
+      {label: 'node', text: `n${node} ${how}`},
+      ...error.map((text, i) => ({label: i === 0 ? 'error' : '', text})),
+      ...(log ? [{label: 'log', text: log}] : []),
+    ])
 }

@@ -1,9 +1,13 @@
 // `chronik engine check`: uses each part of an engine once. It tests the engine file; the suites test the broker.
+import {rmSync} from 'node:fs'
+import {basename, join} from 'node:path'
 import {ChronikError, messageOf} from '../../base/errors.ts'
 import type {Asker} from '../../contracts/action.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../../contracts/capabilities.ts'
-import {contractOf} from '../../engines/index.ts'
+import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {checksAddedBy} from '../../judge/check-needs.ts'
+import {keepLogs} from '../../supervisor/processes/node-output.ts'
+import {engineChecksRoot} from '../../supervisor/registry.ts'
 import {startLimitMs} from '../../supervisor/start-limit.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {scratch, type UpRequest} from '../../supervisor/up.ts'
@@ -12,7 +16,7 @@ import {EngineProbes} from './probes.ts'
 
 export interface PartResult {
   part: string
-  /** `absent`: the engine does not offer it. `skipped`: a part that it depends on has failed. */
+  /** `absent`: the engine does not offer it. `skipped`: it needs a part that has failed, or more nodes. */
   result: 'ok' | 'fail' | 'absent' | 'skipped'
   detail: string
   /** What an absent part would add. */
@@ -23,6 +27,8 @@ interface Part {
   name: string
   /** The first one decides whether the engine has this part. */
   offers?: readonly Need[]
+  /** What the size of the cluster must allow. */
+  requires?: Need
   after?: string
   /** Returns what it observed, or throws. */
   probe(probes: EngineProbes): Promise<string> | string
@@ -34,10 +40,12 @@ const listed = (): string => 'listed in ApiVersions'
 const PARTS: readonly Part[] = [
   {name: 'client', probe: p => p.appendAndRead()},
   {name: 'proxies', offers: ['links'], probe: p => p.proxies()},
-  {name: 'state', offers: ['raft-state', 'recovered-state', 'replica-state'], probe: p => p.state()},
   {name: 'partitions', offers: ['partition-leaders'], after: 'client', probe: p => p.partitions()},
   {name: 'pause', probe: p => p.pause()},
+  {name: 'failover', requires: 'failover', after: 'client', probe: p => p.failover()},
   {name: 'restart', after: 'client', probe: p => p.restart()},
+  {name: 'no quorum', requires: 'peers', after: 'restart', probe: p => p.restartWithoutQuorum()},
+  {name: 'state', offers: ['raft-state', 'recovered-state', 'replica-state'], probe: p => p.state()},
   {name: 'power loss', offers: ['power-loss'], after: 'restart', probe: p => p.powerLoss()},
   {name: 'disk', offers: ['disk-reader'], probe: p => p.disk()},
   {name: 'damage', offers: ['damage'], after: 'client', probe: p => p.damage()},
@@ -47,24 +55,41 @@ const PARTS: readonly Part[] = [
 
 type Request = Pick<UpRequest, 'engine' | 'engineOptions' | 'nodes'>
 
+export interface EngineCheckResult {
+  parts: PartResult[]
+  /** The directory with the nodes' logs. Present if a part has failed. */
+  logs?: string
+}
+
 /** Throws if the cluster does not start. */
-export async function checkEngine(request: Request, who: Asker, begins: (part: string) => void): Promise<PartResult[]> {
+export async function checkEngine(
+  request: Request,
+  who: Asker,
+  begins: (part: string) => void,
+): Promise<EngineCheckResult> {
+  const logDir = join(engineChecksRoot(), basename(request.engine ?? DEFAULT_ENGINE))
+  rmSync(logDir, {recursive: true, force: true})
   const lacks = lacksOfEngine(contractOf(request))
   const withinMs = startLimitMs({...request, nodes: request.nodes ?? 3})
   begins('start')
-  const {client, snapshot} = await scratch({...request, withinMs, disk: 'lossy'}, who).catch((error: unknown) => {
-    if (!isNotApplicable(error)) throw error
-    lacks['power-loss'] = messageOf(error)
-    return scratch({...request, withinMs}, who)
-  })
+  const {client, snapshot} = await scratch({...request, withinMs, logDir, disk: 'lossy'}, who).catch(
+    (error: unknown) => {
+      if (!isNotApplicable(error)) throw error
+      lacks['power-loss'] = messageOf(error)
+      return scratch({...request, withinMs, logDir}, who)
+    },
+  )
   try {
     const probes = new EngineProbes(client, snapshot)
+    await probes.open()
     const {length} = snapshot.nodes
     Object.assign(lacks, lacksOfSize(length), lacks['kafka-protocol'] ? {} : await probes.lackedApis())
     const results: PartResult[] = [{part: 'start', result: 'ok', detail: `${length} of ${length} nodes ready`}]
     for (const part of PARTS) {
       const unmet = unmetNeed(lacks, part.offers?.slice(0, 1))
+      const tooSmall = unmetNeed(lacksOfSize(length), part.requires && [part.requires])
       if (unmet) results.push(absent(part, unmet.reason, lacks))
+      else if (tooSmall) results.push({part: part.name, result: 'skipped', detail: tooSmall.reason})
       else if (results.some(r => r.part === part.after && r.result !== 'ok'))
         results.push({part: part.name, result: 'skipped', detail: `needs ${part.after}`})
       else {
@@ -73,7 +98,9 @@ export async function checkEngine(request: Request, who: Asker, begins: (part: s
       }
     }
     await probes.close()
-    return results
+    if (results.every(({result}) => result !== 'fail')) return {parts: results}
+    keepLogs(logDir, snapshot.nodes)
+    return {parts: results, logs: logDir}
   } finally {
     await takeDown(client, 'kill', DOWN_MS)
   }

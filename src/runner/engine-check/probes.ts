@@ -1,8 +1,10 @@
+import {messageOf} from '../../base/errors.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Lacks} from '../../contracts/capabilities.ts'
 import type {EngineContract} from '../../contracts/engine.ts'
 import {BYPASSED} from '../../contracts/faults.ts'
-import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
+import {mistakeIn} from '../../engines/defined/mistakes.ts'
 import {contractOf, logClientOf, ownDiskReader} from '../../engines/index.ts'
 import {damageableFiles} from '../../evidence/node-files.ts'
 import {readNode} from '../../inspect/node.ts'
@@ -14,12 +16,16 @@ import {count, hardStateWords} from '../../judge/words.ts'
 import {MalformedAnswers} from '../../lab/malformed-responses.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
+import {quotedOutput} from '../../supervisor/processes/started.ts'
 import {type CheckedClient, LogClientSource} from '../../workload/clients/checked-client.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
+import {StateTrace} from './state-trace.ts'
 
 const LOG = {topic: 'engine-check', partition: 0}
 const ALL = {role: 'all'} as const
 const RETRY_MS = 100
+/** With this delay in each direction, a new leader needs longer than one poll of `state` to commit its first entry. */
+const FAILOVER_DELAY_MS = 60
 
 /** Each probe returns what it observed, or throws the reason why the part does not work. */
 export class EngineProbes {
@@ -27,6 +33,7 @@ export class EngineProbes {
   readonly #cluster: ClusterSnapshot
   readonly #contract: EngineContract
   readonly #malformed = new MalformedAnswers()
+  readonly #trace = new StateTrace()
   #source: LogClientSource | undefined
   #written: {client: CheckedClient; offset: number; value: string} | undefined
 
@@ -34,6 +41,20 @@ export class EngineProbes {
     this.#supervisor = supervisor
     this.#cluster = cluster
     this.#contract = contractOf(cluster)
+  }
+
+  async open(): Promise<void> {
+    const {nodes} = await this.#supervisor.subscribe({group: change => this.#trace.add(change)})
+    for (const {id, live} of nodes)
+      for (const group of live?.groups ?? [])
+        this.#trace.add({
+          ...group,
+          node: id,
+          incarnation: live?.incarnation ?? '',
+          sequence: 0,
+          monotonicMs: 0,
+          wallMs: Date.now(),
+        })
   }
 
   async lackedApis(): Promise<Lacks> {
@@ -69,15 +90,38 @@ export class EngineProbes {
     throw new Error(`${from} to n${bad.to}: ${bad.bypassed ? BYPASSED : bad.seen}`)
   }
 
+  /** Judges what was reported during the earlier probes, then waits until all nodes agree. */
   async state(): Promise<string> {
+    const {nodes, quorum, engineFile} = this.#cluster
+    const {leaderWithinMs} = this.#contract.rules
+    const about = {nodes: nodes.map(n => n.id), quorum, replicas: nodes.length, leaderWithinMs, losesUnsynced: false}
+    const violation = this.#trace.violation({...about, engine: this.#contract})
+    if (violation && engineFile)
+      throw mistakeIn(engineFile.path, 'state', `state() is wrong, unless the broker is. It reported that ${violation}`)
+    if (violation) throw new Error(violation)
     let seen = ''
+    let committed: number | undefined
     await this.#retry('state', async () => {
       const {nodes, leader, leaderTerm} = await this.#supervisor.snapshot()
-      seen = `n${leader} is the leader of term ${leaderTerm}`
-      const leaders = nodes.filter(n => n.role === 'leader').length
-      return leaders === 1 ? undefined : `${leaders} nodes report that they lead`
+      seen = `n${leader} is the leader of term ${leaderTerm}; the reported terms and commit indexes were consistent`
+      const unread = nodes.find(n => n.stateError)
+      if (unread) return `n${unread.id}: ${unread.stateError}`
+      const leaders = nodes.filter(n => n.role === 'leader')
+      if (leaders.length !== 1) return `${leaders.length} nodes report that they lead`
+      committed ??= leaders[0].commit ?? 0
+      return nodes.map(n => this.#lagOf(n, leaderTerm, committed ?? 0)).find(lag => lag !== undefined)
     })
     return seen
+  }
+
+  /** Suites wait for the same condition after every restart. Only `state` reports all of its fields. */
+  #lagOf(node: NodeView, leaderTerm: number, committed: number): string | undefined {
+    const {id, term, commit = 0, applied = 0, lastIndex = 0, live} = node
+    if (!this.#cluster.engineFile) return undefined
+    const leader = live?.groups.find(g => g.group === this.#cluster.group)?.leader
+    if (term === leaderTerm && leader !== 0 && Math.min(commit, applied, lastIndex) >= committed) return undefined
+    const reported = `term ${term}, leader ${leader || null}, commit ${commit}, applied ${applied}, lastIndex ${lastIndex}`
+    return `n${id} reports ${reported}, but the leader has term ${leaderTerm} and commit ${committed}`
   }
 
   async partitions(): Promise<string> {
@@ -96,6 +140,36 @@ export class EngineProbes {
     await this.#supervisor.act({do: 'pause', who})
     await this.#supervisor.act({do: 'resume', who})
     return `n${who.nodes[0]} was paused and resumed`
+  }
+
+  async failover(): Promise<string> {
+    const showsLeader = !this.#contract.lacks?.['raft-state']
+    if (showsLeader) await this.#leader()
+    if (showsLeader && !this.#contract.cannot.links)
+      await this.#supervisor.act({do: 'link', who: ALL, shape: {latencyMs: FAILOVER_DELAY_MS}})
+    try {
+      const {did} = await this.#supervisor.act({do: 'kill', who: {role: 'leader'}, patienceMs: 0})
+      const elected = showsLeader ? `, n${await this.#leader()} was elected` : ''
+      await this.#readBack()
+      return `n${did[0].node} was killed${elected}, and the record was read back`
+    } finally {
+      await this.#supervisor.act({do: 'heal', start: true})
+    }
+  }
+
+  async restartWithoutQuorum(): Promise<string> {
+    await this.#supervisor.act({do: 'kill', who: ALL})
+    try {
+      await this.#supervisor.act({do: 'start', who: {nodes: [1]}, patienceMs: 0})
+    } catch (error) {
+      throw new Error(
+        `n1 must start while the others are down, so \`ready\` must not wait for a quorum. ${messageOf(error)}`,
+      )
+    } finally {
+      await this.#supervisor.act({do: 'start'})
+    }
+    await this.#readBack()
+    return 'n1 started while the others were down; the record was read back after they had returned'
   }
 
   async restart(): Promise<string> {
@@ -136,6 +210,18 @@ export class EngineProbes {
     await this.#written?.client.close()
   }
 
+  async #leader(): Promise<number> {
+    let leader = 0
+    await this.#retry('election', async () => {
+      const snapshot = await this.#supervisor.snapshot()
+      leader = snapshot.leader
+      return leader
+        ? undefined
+        : (snapshot.nodes.find(n => n.stateError)?.stateError ?? 'no node reports that it leads')
+    })
+    return leader
+  }
+
   async #readBack(): Promise<void> {
     if (!this.#written) throw new Error('no record was written')
     const {client, offset, value} = this.#written
@@ -152,7 +238,10 @@ export class EngineProbes {
     let error: string | undefined
     const isOver = async (): Promise<boolean> => {
       error = await attempt()
-      return error === undefined || this.#source?.violation !== undefined
+      if (error === undefined || this.#source?.violation !== undefined) return true
+      const {id, state, detail, failure} = (await this.#supervisor.snapshot()).nodes.find(n => n.failure) ?? {}
+      if (failure) error = `n${id} ${state} (${detail}).${quotedOutput(failure)}`
+      return failure !== undefined
     }
     await given.until(isOver, {withinMs: this.#contract.rules.leaderWithinMs, everyMs: RETRY_MS})
     if (error !== undefined) throw new Error(`${what} failed: ${error}`)

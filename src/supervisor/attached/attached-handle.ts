@@ -242,10 +242,6 @@ export class AttachedHandle extends NodeHandle {
     return {stopped: false}
   }
 
-  lastLines(): string[] {
-    return []
-  }
-
   get #fetched(): string {
     return join(this.#cluster.dir, FETCHED, `n${this.config.node}`)
   }

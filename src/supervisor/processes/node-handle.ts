@@ -5,8 +5,8 @@ import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {MembersOrder} from '../../contracts/node-control.ts'
 import type {GroupChange, GroupState, NodeLive} from '../../contracts/node-state.ts'
-import type {NodeReading, NodeStateWord} from '../../contracts/supervisor-protocol.ts'
-import type {Attendance} from '../../engines/engine.ts'
+import type {NodeFailure, NodeReading, NodeStateWord} from '../../contracts/supervisor-protocol.ts'
+import type {Attendance, StateError} from '../../engines/engine.ts'
 import type {ProcessId} from './process-id.ts'
 
 const ASK_MS = 2_000
@@ -59,6 +59,9 @@ export abstract class NodeHandle {
   paused = false
   /** The command of its last process, where that comes from an engine definition. */
   command: string | undefined
+  /** Set if its last process crashed or did not start. */
+  failure: NodeFailure | undefined
+  stateError: StateError | undefined
   protected attendance: Attendance | undefined
   /** Groups that have told a change, and are in no whole answer yet. */
   readonly #newGroups = new Set<string>()
@@ -108,8 +111,6 @@ export abstract class NodeHandle {
    * own goes on, and is watched no more.
    */
   abstract end(mode: 'stop' | 'kill', by: string): Promise<{stopped: boolean; note?: string}>
-  /** What this life printed last, for people. */
-  abstract lastLines(count: number): string[]
 
   /** What the log of the last life said, when that is over: one that crashes may have told of its recovery first. */
   protected lastTold: NodeReading['told']
@@ -216,6 +217,8 @@ export abstract class NodeHandle {
     if (!this.running || !attendance) return reading(undefined, `n${node} is ${this.state}`)
     if (this.paused) return reading(undefined, `n${node} is paused`)
     const live = await attendance.ask(ASK_MS)
-    return live ? reading(live) : reading(undefined, `n${node} did not answer within ${ASK_MS} ms`)
+    return live
+      ? reading(live)
+      : reading(undefined, this.stateError?.message ?? `n${node} did not answer within ${ASK_MS} ms`)
   }
 }

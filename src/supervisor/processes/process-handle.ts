@@ -7,15 +7,15 @@ import {NO_TUNING} from '../../base/tuning/switch.ts'
 import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
-import {ANOTHER_DISK, type NodeStateWord, PORT_TAKEN} from '../../contracts/supervisor-protocol.ts'
+import {ANOTHER_DISK, type NodeFailure, type NodeStateWord, PORT_TAKEN} from '../../contracts/supervisor-protocol.ts'
 import type {Engine, EngineCluster} from '../../engines/engine.ts'
 import {within} from '../../engines/within.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
 import {given} from '../../io/node/given-time.ts'
 import {GUARD_DISMISSED, guarded} from '../../io/node/guarded.ts'
 import {signalTree} from '../../io/node/signal-tree.ts'
-import {lastLines} from './node-output.ts'
 import {type NodeEvents, NodeHandle} from './node-handle.ts'
+import {errorExcerpt, keptLog} from './node-output.ts'
 import {isAlive, isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
 import type {ProcessList} from './process-list.ts'
 
@@ -37,6 +37,7 @@ const GRACE_MS = 10_000
 /** What a node's process is given of our environment, and nothing else. */
 const ENVIRONMENT = ['PATH', 'HOME', 'TMPDIR', 'TZ', 'LANG', 'LC_ALL', 'CHRONIK_TEST_RUN', NO_TUNING]
 
+type FailedStart = Extract<ReadyLine, {failed: unknown}>
 type Child = ReturnType<typeof started>
 
 /**
@@ -87,6 +88,8 @@ export class ProcessHandle extends NodeHandle {
   #graceIsOver = false
   /** It has said that it cannot start, because one of its ports is in use. */
   #portTaken = false
+  /** Why chronik is killing the process during its start. */
+  #notStarted: string | undefined
 
   constructor(
     dir: string,
@@ -128,7 +131,7 @@ export class ProcessHandle extends NodeHandle {
     return undefined
   }
 
-  async begin(): Promise<{said: string} | Extract<ReadyLine, {failed: unknown}>> {
+  async begin(): Promise<{said: string} | FailedStart> {
     const line = await this.start()
     return 'ready' in line ? {said: `n${this.config.node} started`} : line
   }
@@ -154,6 +157,8 @@ export class ProcessHandle extends NodeHandle {
     closeSync(log)
     this.#child = child
     this.#portTaken = false
+    this.#notStarted = undefined
+    this.failure = undefined
     this.expectKilled(o?.by)
     this.paused = false
     this.startedMs = performance.now()
@@ -183,38 +188,43 @@ export class ProcessHandle extends NodeHandle {
         logFrom: this.logFrom,
         took: live => this.took(live),
         changed: change => this.change(change),
+        stateFailed: error => {
+          this.stateError = error
+          this.events.changed()
+        },
       },
       this.#cluster,
     )
     this.attendance = attendance
     if (attendance.incarnation) this.incarnation = attendance.incarnation
-    const first = await within(Promise.race([attendance.ready, exit.then(() => undefined)]), this.#readyMs)
-    if (!first) {
-      // A process that dies closes its pipe first. One that lives on and said nothing that is understood does not stay.
-      await within(this.#exited, DYING_MS)
-      if (this.running && this.id) {
-        this.#send(this.id, 'SIGKILL')
-        await this.#exited
-        const message = 'it did not report being ready'
-        return {failed: {code: 'CHRONIK_NODE_SILENT', message, exitCode: EXIT.environment}}
-      }
-      await this.#exited
-      const failed = {code: 'CHRONIK_NODE_DIED', message: this.detail ?? 'it ended', exitCode: EXIT.environment}
-      return {failed}
-    }
-    if ('failed' in first) {
-      this.#portTaken = first.failed.code === 'CHRONIK_PORT_IN_USE'
-      // It has said why, and is on its way out.
-      await within(this.#exited, DYING_MS)
-      if (this.running && this.id) this.#send(this.id, 'SIGKILL')
-      await this.#exited
-    } else {
-      this.incarnation = first.ready.incarnation
-      await this.events.ready()
-      await attendance.watch()
-      if (this.running) this.become(...this.#upOrRefused())
-    }
+    const exited = this.#exited.then(() => undefined)
+    const first = await within(Promise.race([attendance.ready, exited]), this.#readyMs)
+    if (!first || 'failed' in first) return this.#failStart(first)
+    this.incarnation = first.ready.incarnation
+    await this.events.ready()
+    await Promise.race([attendance.watch(), exited])
+    if (this.state === 'CRASHED') return this.#failStart(undefined)
+    if (this.running) this.become(...this.#upOrRefused())
     return first
+  }
+
+  /** Ends a start that has not succeeded. `reported`: the reason, if the process or its monitor gave one. */
+  async #failStart(reported: FailedStart | undefined): Promise<FailedStart> {
+    const failure = (code: string, message: string): FailedStart =>
+      reported ?? {failed: {code, message, exitCode: EXIT.environment}}
+    this.#portTaken = reported?.failed.code === 'CHRONIK_PORT_IN_USE'
+    // A process that is about to exit closes its pipe, or reports the reason, first.
+    await within(this.#exited, DYING_MS)
+    if (!this.running || !this.id) {
+      await this.#exited
+      return failure('CHRONIK_NODE_DIED', this.detail ?? 'it ended')
+    }
+    const silent = failure('CHRONIK_NODE_SILENT', 'it did not report being ready')
+    this.#notStarted = silent.failed.message.replace(/\.$/, '')
+    this.expectKilled(this.#portTaken ? PORT_TAKEN : 'by chronik: it did not start')
+    this.#send(this.id, 'SIGKILL')
+    await this.#exited
+    return silent
   }
 
   /** Groups are opened after the start, too, and a refused one may be deleted. */
@@ -258,9 +268,10 @@ export class ProcessHandle extends NodeHandle {
     }
   }
 
-  /** What this life printed last, for people. */
-  lastLines(count: number): string[] {
-    return lastLines(this.logFile, this.logFrom, count)
+  #failure(notStarted: string | undefined): NodeFailure {
+    const {temporary} = this.#created
+    const log = temporary ? temporary.logDir && keptLog(temporary.logDir, this.config.node) : this.logFile
+    return {notStarted, output: errorExcerpt(this.logFile, this.logFrom), log}
   }
 
   #ended(how: string): void {
@@ -275,6 +286,7 @@ export class ProcessHandle extends NodeHandle {
     this.attendance?.close()
     this.lastTold = this.attendance?.told?.()
     this.attendance = undefined
+    this.stateError = undefined
     const guard = child?.stdio[3] as Duplex | undefined
     guard?.on('error', () => undefined)
     if (this.#guarded && !this.#launcher) guard?.write(GUARD_DISMISSED)
@@ -282,6 +294,8 @@ export class ProcessHandle extends NodeHandle {
     const asked = this.#expectedHow === undefined || this.#expectedHow === how ? expected : undefined
     const isForced = this.#graceIsOver && how === 'SIGKILL'
     this.#graceIsOver = false
+    if (asked === undefined) this.failure = this.#failure(undefined)
+    else if (this.#notStarted) this.failure = this.#failure(this.#notStarted)
     if (asked !== undefined && isForced)
       this.become('killed', `${asked}: SIGTERM was not enough for ${this.#graceMs / 1_000} s`)
     else if (asked !== undefined) this.become(this.#expectedState, asked)

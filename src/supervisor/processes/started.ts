@@ -2,28 +2,33 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import type {Fact, Started} from '../../contracts/fact.ts'
 import type {RecoveryReport} from '../../contracts/node-state.ts'
+import type {NodeFailure} from '../../contracts/supervisor-protocol.ts'
 import type {HardStateFound} from '../../inspect/reading.ts'
 import type {NodeHandle} from './node-handle.ts'
 
-/** A node that did not come up: when, how, and what it printed last. */
-export function diedStarting(n: NodeHandle, {code, message: why}: {code: string; message: string}): ChronikError {
-  const said = n
-    .lastLines(n.command ? 8 : 3)
-    .map(line => oneLine(line).slice(0, 300))
-    .join('\n  ')
-  const how = n.state === 'CRASHED' && n.detail ? n.detail : why
+/** A node that did not come up: how its process ended, and the error in its output. */
+export function diedStarting(n: NodeHandle, reported?: {code: string; message: string}): ChronikError {
   const command = n.command ? `\nCommand: ${oneLine(n.command)}` : ''
-  const reason = how === why ? '' : ` (${why})`
-  const what =
-    code === 'CHRONIK_NODE_SILENT'
-      ? `did not start: ${why.replace(/\.$/, '')}`
-      : `CRASHED after ${Math.round(n.endedAfterMs)} ms: ${how}${reason}`
   return new ChronikError(
     'CHRONIK_NODE_FAILED',
     EXIT.environment,
-    `n${n.config.node} ${what}. Its last lines (node${n.config.node}.log@${n.logFrom}):\n  ${said || '(none)'}${command}`,
-    code === 'CHRONIK_REFUSED' ? {next: `chronik repair ${n.config.node}`} : {},
+    `n${n.config.node} ${howStartEnded(n, reported?.message)}.${n.failure ? quotedOutput(n.failure) : ''}${command}`,
+    reported?.code === 'CHRONIK_REFUSED' ? {next: `chronik repair ${n.config.node}`} : {},
   )
+}
+
+function howStartEnded({state, detail, failure, endedAfterMs}: NodeHandle, reported: string | undefined): string {
+  if (failure?.notStarted) return `did not start, so chronik killed it: ${failure.notStarted}`
+  const reason = reported === undefined || reported === detail ? '' : ` (${reported})`
+  if (state !== 'CRASHED') return `did not start: ${[state, detail].join(' ').trim()}${reason}`
+  return `CRASHED after ${Math.round(endedAfterMs)} ms: ${detail}${reason}`
+}
+
+/** Follows a sentence about the node. */
+export function quotedOutput({output, log}: NodeFailure): string {
+  if (output.lines.length === 0) return ' It printed nothing.'
+  const place = log ? ` (${log}@${output.at})` : ''
+  return ` Its ${output.isError ? 'error' : 'last lines'}${place}:\n  ${output.lines.join('\n  ')}`
 }
 
 /** How far a node that was started is, and what it recovered beside what the second reader saw on its disk before. */
@@ -51,7 +56,8 @@ export function startedFact(
   }
 
   function howItIs(): Started['is'] {
-    if (end === 'gone') return {now: 'gone', state: n.state, why: n.detail}
+    const error = n.failure?.output.isError ? `: ${n.failure.output.lines.join(' ')}` : ''
+    if (end === 'gone') return {now: 'gone', state: n.state, why: n.detail && `${n.detail}${error}`}
     if (n.otherDisk) return {now: 'another disk'}
     if (n.state === 'refused') return {now: 'refused', why: n.detail}
     const {role, term} = state ?? {}

@@ -5,6 +5,7 @@ import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
 import {isAlive, type ProcessId, startTimeOf} from '../../../src/supervisor/processes/process-id.ts'
 import {endLeftOvers, listedProcesses, ProcessList} from '../../../src/supervisor/processes/process-list.ts'
+import {diedStarting} from '../../../src/supervisor/processes/started.ts'
 import {until} from '../../helpers/nodes.ts'
 import {READY, scripted, scriptedConfig} from '../../helpers/scripted-node.ts'
 
@@ -73,7 +74,7 @@ describe("a node's process", () => {
     expect(await endless.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
     const binary = running(`fs.writeSync(3, Buffer.from([0xff, 0xfe, 0, 10])); setInterval(() => undefined, 1000)`)
     expect(await binary.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
-    expect(binary.state).toBe('CRASHED')
+    expect(binary.state).toBe('killed')
   })
 
   it('is asked to end, and ended when it does not; one that ends by itself was not forced', async () => {
@@ -91,7 +92,28 @@ describe("a node's process", () => {
   it('one that lives and never says that it is ready keeps nobody waiting for ever', async () => {
     const silent = running('setInterval(() => undefined, 1000)', {readyMs: 100})
     expect(await silent.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
-    expect(silent.running).toBe(false)
+    expect(silent).toMatchObject({running: false, state: 'killed', failure: {notStarted: expect.any(String)}})
+    expect(diedStarting(silent).message).not.toContain('CRASHED')
+  })
+
+  it('one that reports a failed start has crashed only if it exits by itself', async () => {
+    const report = `fs.writeSync(3, JSON.stringify({failed: {code: 'X', message: 'no', exitCode: 4}}) + '\\n')`
+    const staying = running(report)
+    await staying.start()
+    expect(staying).toMatchObject({state: 'killed', failure: {notStarted: 'no'}})
+    const exiting = running(`${report}; process.exit(4)`)
+    await exiting.start()
+    expect(exiting).toMatchObject({state: 'CRASHED', detail: 'exit 4', failure: {notStarted: undefined}})
+  })
+
+  it('one that is killed on request during its start has not failed', async () => {
+    const node = running('')
+    const starting = node.start()
+    await until(async () => (node.running ? true : undefined), {what: 'the process', withinMs: 5_000})
+    await node.end('kill', 'by the test')
+    expect(await starting).toHaveProperty('failed')
+    expect(node).toMatchObject({state: 'stopped', failure: undefined})
+    expect(diedStarting(node).message).not.toContain('CRASHED')
   })
 
   it('one that cannot be started is a failed start', async () => {
@@ -130,7 +152,8 @@ describe("a node's process", () => {
   it('what it printed last is read from its end, however much there is', async () => {
     const node = running(`fs.writeSync(1, 'x'.repeat(100000) + '\\none\\ntwo\\n'); process.exit(70)`)
     expect(await node.start()).toMatchObject({failed: {message: 'exit 70'}})
-    expect(node.lastLines(2)).toEqual(['one', 'two'])
+    expect(node.failure).toMatchObject({log: node.logFile, output: {isError: false}})
+    expect(node.failure?.output.lines.slice(-2)).toEqual(['one', 'two'])
     expect(node.endedAfterMs).toBeGreaterThan(0)
   })
 })
