@@ -124,6 +124,11 @@ export abstract class BaseCommand extends Command {
     return this.#place.cluster !== undefined || this.#place.dir !== undefined
   }
 
+  /** `-c` and `--dir`, as they were typed. */
+  protected get typedPlace(): {cluster?: string; dir?: string} {
+    return this.#place
+  }
+
   /** The words that point a printed command at the same cluster: ` -c five`, or nothing. */
   protected get here(): string {
     if (this.#place.dir !== undefined) return ` --dir ${shellWord(this.#place.dir)}`

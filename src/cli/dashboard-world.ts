@@ -11,6 +11,7 @@ import type {Asker} from '../contracts/action.ts'
 import type {Report} from '../report/report.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {lastLine} from '../report/tty.ts'
+import {placeOptions} from '../runner/resolved-run.ts'
 import {drawSeed, startSuite} from '../runner/run.ts'
 import {findLab} from '../runner/suites.ts'
 import {logFileOf} from '../supervisor/attached/attached.ts'
@@ -114,10 +115,10 @@ export class DashboardWorld implements World {
 
   verify(tell: (line: HostLine) => void): RunningVerify {
     const place = this.#place
-    const here = this.#here.trim() || `-c ${place.name}`
     // What the run does is told apart from what is done with keys.
     const who = {...this.#asker, name: 'chronik verify'}
-    const running = startSuite({lab: findLab('recovery'), seed: drawSeed(), cluster: place, here, who}, tell)
+    const request = {suite: 'recovery', ...placeOptions(place), seed: drawSeed()}
+    const running = startSuite({request, lab: findLab('recovery'), cluster: place, who}, tell)
     return {
       runPath: tildePath(running.dir),
       done: running.done.then(report => ({end: endOf(report), tone: toneOf(report)})),

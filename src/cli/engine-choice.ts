@@ -49,7 +49,7 @@ export function chosenEngine(flags: EngineFlags): Promise<EngineChoice> {
 }
 
 /** The engines of a list such as `embedded,kafka`, each with the options that it accepts. */
-export async function chosenEngines(flags: EngineFlags): Promise<Array<EngineChoice & {typedSettings: TypedSettings}>> {
+export async function chosenEngines(flags: EngineFlags): Promise<EngineChoice[]> {
   const words = [...new Set((flags.engine ?? DEFAULT_ENGINE).split(','))]
   const engines = await Promise.all(words.map(async word => (await resolveEngine(word)).engine))
   const twice = engines.find(engine => engines.some(other => other !== engine && other.name === engine.name))
@@ -58,11 +58,10 @@ export async function chosenEngines(flags: EngineFlags): Promise<Array<EngineCho
   for (const [option, value] of given)
     if (value !== undefined && !engines.some(engine => accepts(engine, option))) throw notAccepted(option)
   return Promise.all(
-    words.map(async (word, at) => {
+    words.map((word, at) => {
       const options = Object.fromEntries(given.filter(([option]) => accepts(engines[at], option)))
-      const typedSettings = {set: flags.set, config: flags.config}
       // The default is left out of the command that repeats a run.
-      return {...(await configuredEngine(word === DEFAULT_ENGINE ? undefined : word, options, flags)), typedSettings}
+      return configuredEngine(word === DEFAULT_ENGINE ? undefined : word, options, flags)
     }),
   )
 }

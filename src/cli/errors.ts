@@ -11,6 +11,7 @@ import {
   UsageError,
 } from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
+import {echoRedactor, redactArguments} from '../base/secrets.ts'
 import {withSourceLines} from '../base/source-lines.ts'
 import {withCommand} from '../base/wrap.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
@@ -105,11 +106,16 @@ function printable(error: ChronikError, json: boolean): string {
       message: `Internal error in chronik (${error.code}): ${error.message.replace(/\.$/, '')}. Trace: ${trace}`,
     }
   }
-  const {message} = shape
+  const message = withoutSecrets(shape.message)
   const next = shape.next === undefined ? undefined : withInvocation(shape.next)
-  if (json) return `${JSON.stringify({error: {...shape, next}})}\n`
+  if (json) return `${JSON.stringify({error: {...shape, message, next}})}\n`
   const text = next === undefined ? message : beforeTry(message)
   return `${withCommand(sanitiseLines(text), next && sanitiseLines(next), terminalColumns(process.stderr))}\n`
+}
+
+/** An error may quote the command line. */
+function withoutSecrets(text: string): string {
+  return echoRedactor(redactArguments(process.argv.slice(2)).secrets)?.(text) ?? text
 }
 
 /** Keeps the stack of a failure of our own where it can be sent from. */
@@ -118,7 +124,8 @@ function keepTrace(error: ChronikError): string {
   const path = join(dir, 'crash.txt')
   const stacks: string[] = []
   for (let e: unknown = error; e instanceof Error && stacks.length < 8; e = e.cause) stacks.push(e.stack ?? e.message)
-  const text = `${new Date().toISOString()}\n${process.argv.slice(2).join(' ')}\nNode.js ${process.version} ${process.platform} ${process.arch}\n\n${withSourceLines(stacks.join('\n\n'))}\n`
+  const commandLine = redactArguments(process.argv.slice(2))
+  const text = `${new Date().toISOString()}\n${commandLine.shown.join(' ')}\nNode.js ${process.version} ${process.platform} ${process.arch}\n\n${withoutSecrets(withSourceLines(stacks.join('\n\n')))}\n`
   if (process.env.DEBUG) process.stderr.write(text)
   try {
     makeFolder(dir)

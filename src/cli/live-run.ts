@@ -1,7 +1,7 @@
 import {join} from 'node:path'
-import {oneLine} from '../base/one-line.ts'
 import {wrapWords} from '../base/wrap.ts'
 import type {Report} from '../report/report.ts'
+import type {RunRequest} from '../report/request.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {
   afterSteps,
@@ -14,11 +14,11 @@ import {
   settingLines,
   stepLines,
 } from '../report/tty.ts'
-import type {RunRequest} from '../runner/run.ts'
 import {runsRoot} from '../supervisor/registry.ts'
+import {clearLine, showRunEvent} from './progress.ts'
 import {withInvocation} from './spelling.ts'
 import {tildePath} from './status-table.ts'
-import {painted, terminalColumns, WIDTH} from './terminal.ts'
+import {painted, terminalColumns} from './terminal.ts'
 
 /** Where a command prints, and how. */
 export interface Screen {
@@ -30,7 +30,7 @@ export interface Screen {
 }
 
 /** What of a run is asked for, as far as it is shown. */
-type Shown = Pick<RunRequest, 'out' | 'seed' | 'plant' | 'powerLoss'> & {suite: string}
+type Shown = Pick<RunRequest, 'suite' | 'seed' | 'plant' | 'powerLoss'> & {out?: string}
 
 /**
  * What is printed while a suite runs: its lines as they come (`beside` others: all of them when it ends), and after it
@@ -60,8 +60,7 @@ export class LiveRun {
         ...settingLines(line.cluster, this.#look),
       ])
     else if (line.say === 'stepDone') this.#during(stepLines(line.step, this.#look))
-    else if (line.say === 'step') showProgress(this.#screen, `${name}${line.number}  ${oneLine(line.title)}`)
-    else if (line.say === 'progress') showProgress(this.#screen, `${name}${oneLine(line.text)}`)
+    else showRunEvent(this.#screen, line, name)
   }
 
   end(report: Report): void {
@@ -100,20 +99,4 @@ export class LiveRun {
     if (this.#beside) this.#kept.push(...lines)
     else this.#print(lines)
   }
-}
-
-/** Shows what is going on, on a line that `clearLine` erases. */
-export function showProgress(screen: Screen, text: string): void {
-  if (!isLively(screen)) return
-  // A line that wraps cannot be erased.
-  const line = `..    ${text}`.slice(0, (process.stderr.columns || WIDTH) - 1)
-  process.stderr.write(`\r\u001b[K${line}`)
-}
-
-export function clearLine(screen: Screen): void {
-  if (isLively(screen)) process.stderr.write('\r\u001b[K')
-}
-
-function isLively({quiet, asJson}: Screen): boolean {
-  return process.stderr.isTTY === true && !quiet && !asJson && process.env.TERM !== 'dumb'
 }

@@ -5,8 +5,9 @@ import {formatAge, formatDuration} from '../base/units.ts'
 import {BaseCommand, duration, whole} from '../cli/base.ts'
 import {chosenEngines, controllersFlag, engineFlags, settingFlags} from '../cli/engine-choice.ts'
 import {findingText, reduceFlags, reduceOptions} from '../cli/findings.ts'
-import {clearLine, showProgress} from '../cli/live-run.ts'
+import {clearLine, showProgress, showRunEvent} from '../cli/progress.ts'
 import {rateFlag} from '../cli/rate.ts'
+import {seedFlag} from '../cli/seed.ts'
 import {painted} from '../cli/terminal.ts'
 import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
 import {counted} from '../explore/describe.ts'
@@ -16,13 +17,12 @@ import {Search} from '../explore/search.ts'
 import {searchSpace} from '../explore/space.ts'
 import {defaultJobs, parseShard} from '../runner/batch/schedule.ts'
 import {plantNamed} from '../runner/plants.ts'
+import {engineOptionsAsTyped} from '../runner/resolved-run.ts'
 import {drawSeed} from '../runner/run.ts'
 
 type ExploreFlags = Interfaces.InferredFlags<typeof Explore.flags>
 
 const FOR_MS = 300_000
-/** Without a terminal, progress is a line per minute. */
-const LOG_EVERY_SECONDS = 60
 
 export default class Explore extends BaseCommand {
   static override summary = 'Search for a sequence of faults that breaks a broker, and shrink it to a short lab.'
@@ -45,7 +45,7 @@ export default class Explore extends BaseCommand {
     }),
     for: duration({summary: 'start no run after this time (default: 5m, or no limit with --runs)'}),
     runs: whole({min: 1, summary: 'start at most this many runs'}),
-    seed: Flags.string({helpValue: 'S', summary: 'random seed: 1 to 16 hex digits'}),
+    seed: seedFlag(),
     jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
     shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
     rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 100/s)'}),
@@ -56,8 +56,6 @@ export default class Explore extends BaseCommand {
   protected async execute(flags: ExploreFlags): Promise<ExitCode> {
     this.goOnUnread()
     const {seed = drawSeed()} = flags
-    if (!/^[0-9a-f]{1,16}$/.test(seed))
-      throw new UsageError(`--seed ${oneLine(seed)}: expected 1 to 16 hex digits (0-9 a-f)`)
     if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
     const subject = await this.#subject(flags)
     const space = searchSpace(subject, flags.faults ?? 'default')
@@ -69,7 +67,7 @@ export default class Explore extends BaseCommand {
     const elapsedMs = (): number => Math.round(performance.now() - beganMs)
     const firstSeen: Array<{run: number; afterMs: number}> = []
     let activity = ''
-    const runner = new LabRunner(subject)
+    const runner = new LabRunner(subject, line => showRunEvent(this.screen, line))
     const search = new Search(runner, {
       ...reduce,
       space,
@@ -101,7 +99,8 @@ export default class Explore extends BaseCommand {
     this.#print(
       `exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${counted(jobs, 'run')} at a time`,
     )
-    const timer = this.#showProgress(() => `${formatAge(elapsedMs())}  ${totals(search)}${activity}`)
+    const status = (): string => `${formatAge(elapsedMs())}  ${totals(search)}${activity}`
+    const timer = setInterval(() => showProgress(this.screen, status()), 1_000)
     await search.run()
     clearInterval(timer)
     clearLine(this.screen)
@@ -125,15 +124,8 @@ export default class Explore extends BaseCommand {
     const {controllers, nodes, rate} = flags
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
-    return {...engine, nodes, controllers, plant, rate, withinMs, who: this.asker}
-  }
-
-  #showProgress(text: () => string): NodeJS.Timeout {
-    let seconds = 0
-    return setInterval(() => {
-      showProgress(this.screen, text())
-      if (++seconds % LOG_EVERY_SECONDS === 0 && !process.stderr.isTTY && !this.quiet && !this.asJson) this.err(text())
-    }, 1_000)
+    const options = {nodes, controllers, ...engineOptionsAsTyped(engine, flags), plant, rate}
+    return {...engine, options, withinMs, who: this.asker}
   }
 
   #print(text: string, command?: string): void {

@@ -1,12 +1,15 @@
 import {randomBytes} from 'node:crypto'
 import {readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
-import {basename, join} from 'node:path'
+import {join} from 'node:path'
 import {pathToFileURL} from 'node:url'
 import {packageRoot} from '../base/package-root.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import type {StepResult} from '../lab/schedule/model.ts'
 import type {Report} from '../report/report.ts'
-import {againCommand, type RunningSuite, type RunRequest, startSuite} from '../runner/run.ts'
+import {type RunOptions, rerunCommand} from '../report/request.ts'
+import type {HostLine} from '../report/run-events.ts'
+import type {ResolvedRun} from '../runner/resolved-run.ts'
+import {type RunningSuite, startSuite} from '../runner/run.ts'
 import {pointLatest, SCHEDULE_FILE, SCHEDULE_LAB, stampOf} from '../runner/runs.ts'
 import {startTimeOf} from '../supervisor/processes/process-id.ts'
 import {runsRoot} from '../supervisor/registry.ts'
@@ -15,7 +18,7 @@ import {type Symptom, symptomsOf} from './symptoms.ts'
 import type {TestCase} from './test-case.ts'
 
 /** The engine and configuration under test. */
-export type Subject = Omit<RunRequest, 'lab' | 'seed'>
+export type Subject = Omit<ResolvedRun, 'lab' | 'request'> & {options: RunOptions}
 
 export interface RunResult {
   report: Report
@@ -40,10 +43,12 @@ const WORK_DIR = /^\.explore-(\d+)$/
 export class LabRunner implements Runner {
   isInterrupted = false
   readonly #subject: Subject
+  readonly #onWaiting: (line: HostLine) => void
   readonly #running = new Set<RunningSuite>()
   readonly #workDir = join(runsRoot(), `.explore-${process.pid}`)
 
-  constructor(subject: Subject) {
+  constructor(subject: Subject, onWaiting: (line: HostLine) => void) {
+    this.#onWaiting = onWaiting
     this.#subject = subject
     makeFolder(this.#workDir)
     // A search that was killed has left its folder behind.
@@ -60,7 +65,10 @@ export class LabRunner implements Runner {
     writeFileSync(module, tracedLab(testCase, trace))
     writeFileSync(trace, '')
     const lab = {name: 'explore', path: module, typed: join(dir, SCHEDULE_LAB)}
-    const suite = startSuite({...this.#subject, lab, seed, out}, () => undefined)
+    const {options, ...subject} = this.#subject
+    const suite = startSuite({...subject, request: {suite: lab.typed, ...options, seed}, lab, out}, line => {
+      if (line.say === 'waiting') this.#onWaiting(line)
+    })
     this.#running.add(suite)
     try {
       const report = await suite.done
@@ -86,7 +94,7 @@ export class LabRunner implements Runner {
   }
 
   command(file: string, seed: string): string {
-    return againCommand({...this.#subject, seed, lab: {name: basename(file), path: file, typed: file}})
+    return rerunCommand({suite: file, ...this.#subject.options, seed})
   }
 
   /** The first call lets the runs clean up; the second kills them. */

@@ -24,7 +24,7 @@ export interface SearchSpace {
 export function searchSpace(subject: Subject, faults: string): SearchSpace {
   const contract = contractOf(subject)
   const {rules} = contract
-  const nodes = subject.nodes ?? Math.min(3, maxNodesOf(subject))
+  const nodes = subject.options.nodes ?? Math.min(3, maxNodesOf(subject))
   const lacks: Lacks = {...lacksOfEngine(contract), ...lacksOfSize(nodes)}
   if (subject.settings?.links === 'direct') lacks.links = 'the links are direct (--set links=direct)'
   const fsyncs = lackedForSync(rules, subject.engineOptions?.properties ?? {}) === undefined
@@ -35,9 +35,9 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
     fsyncs,
     hasIsr: rules.acksFromIsr === true,
     mayAddController:
-      contract.separateControllers === true && subject.controllers === undefined && nodes < maxNodesOf(subject),
+      contract.separateControllers === true && subject.options.controllers === undefined && nodes < maxNodesOf(subject),
     isSlow: !contract.bundled,
-    hasControllers: Boolean(subject.controllers),
+    hasControllers: Boolean(subject.options.controllers),
     has: need => unmetNeed(lacks, [need]) === undefined,
   }
 }

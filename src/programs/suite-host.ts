@@ -2,7 +2,7 @@
 import {createInterface} from 'node:readline'
 import {printError, printUncaughtErrors} from '../base/source-lines.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
-import type {HostRequest} from '../runner/host-protocol.ts'
+import type {HostedRun} from '../runner/resolved-run.ts'
 import {runSuite} from '../runner/suite-host.ts'
 
 optimiseLater({forMs: 20_000})
@@ -20,7 +20,7 @@ lines.on('line', line => {
   if (line === 'interrupt') stop.abort()
   else if (!running && line !== '') {
     running = true
-    runSuite(JSON.parse(line) as HostRequest, stop.signal).then(
+    runSuite(JSON.parse(line) as HostedRun, stop.signal).then(
       () => process.exit(0),
       error => {
         printError(error)

@@ -3,6 +3,7 @@ import type {PromiseName} from '../judge/promise/names.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
 import {type DataLoss, type Result, worstOfRun} from '../judge/verdict.ts'
 import type {Basis} from './basis.ts'
+import type {RunRequest} from './request.ts'
 import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
 
 /**
@@ -50,6 +51,8 @@ export interface Report {
   findings?: string[]
   /** Why the run ended before the lab did. */
   error?: {code: string; message: string; exitCode: number; next?: string}
+  /** What was asked for, without secrets. Absent for `verify from`, and in reports up to version 0.2.0. */
+  request?: RunRequest
   /** The command that repeats it. */
   again: string
   /** Processes of the scratch cluster that were ended at the end; absent when nobody was left to count them. */

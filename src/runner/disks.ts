@@ -2,10 +2,10 @@
 import {ChronikError} from '../base/errors.ts'
 import {contractOf} from '../engines/index.ts'
 import type {Lab} from '../lab/api.ts'
-import type {HostRequest} from './host-protocol.ts'
 import {lackedForSync} from './promise.ts'
+import type {ResolvedRun} from './resolved-run.ts'
 
-type Request = Pick<HostRequest, 'cluster' | 'engine' | 'engineOptions' | 'powerLoss'>
+type Request = Pick<ResolvedRun, 'cluster' | 'engine' | 'engineOptions'> & {powerLoss?: boolean}
 
 /** Starts the cluster with the disks that the lab asks for. `whyNot`: why it did not get optional power loss. */
 export async function withDisks<Up>(

@@ -19,9 +19,10 @@ import {type About, type EvidenceSet, emptyEvidence} from '../judge/evidence.ts'
 import {worst} from '../judge/verdict.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, exitCodeOf, type Report} from '../report/report.ts'
+import {shellArgument} from '../report/request.ts'
 import type {ClusterReport, NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
-import {machine, noRoom, quoted} from './run.ts'
+import {machine, noRoom} from './run.ts'
 import {makeRunDir, pointLatest, prune, trim} from './runs.ts'
 import {SUITES} from './suites.ts'
 
@@ -271,8 +272,8 @@ function sumOf({disks}: EvidenceSet, metadata: GroupName): string {
 }
 
 function againWords(o: Elsewhere): string {
-  const logs = [...o.logs].map(([node, path]) => ` --log ${quoted(`${node}=${path}`)}`).join('')
-  return `chronik verify recovery --from ${quoted(o.before)} ${quoted(o.after)}${logs}`
+  const logs = [...o.logs].map(([node, path]) => ` --log ${shellArgument(`${node}=${path}`)}`).join('')
+  return `chronik verify recovery --from ${shellArgument(o.before)} ${shellArgument(o.after)}${logs}`
 }
 
 /** `1=PATH`, `n1=PATH` or `node1=PATH`. */

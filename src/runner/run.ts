@@ -8,32 +8,26 @@ import {execa} from 'execa'
 import {ChronikError, EXIT, environmentError, isDiskFull, messageOf} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
-import {redactedPair} from '../base/secrets.ts'
-import {shellWord} from '../base/shell-word.ts'
 import {NO_TUNING} from '../base/tuning/switch.ts'
-import {formatRate} from '../base/units.ts'
-import type {EngineName, EngineOptions} from '../contracts/engine.ts'
-import {engineWord} from '../engines/index.ts'
-import type {TypedSettings} from '../engines/settings.ts'
 import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
 import {given} from '../io/node/given-time.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
-import type {PromiseName} from '../judge/promise/names.ts'
 import {worstLoss, worstOfRun} from '../judge/verdict.ts'
 import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, exitCodeOf, type Report} from '../report/report.ts'
+import {redactRequest, rerunCommand} from '../report/request.ts'
 import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {readSpecFile, specPath} from '../supervisor/files/spec.ts'
-import {type ClusterPlace, runsRoot} from '../supervisor/registry.ts'
+import {runsRoot} from '../supervisor/registry.ts'
 import {type GivenBack, givenBack} from './cluster-release.ts'
 import {addAdvice} from './durability/advice.ts'
 import {newerRelease, withChanges} from './durability/changed-run.ts'
-import type {HostRequest} from './host-protocol.ts'
+import {RunRedactor} from './redaction.ts'
+import type {HostedRun, ResolvedRun} from './resolved-run.ts'
 import {RunLimit} from './run-limit.ts'
 import {makeRunDir, pointLatest, prune, trim} from './runs.ts'
-import type {LabModule} from './suites.ts'
 
 const HEAP_MB = 1_024
 /** The evidence only grows, so collecting a small heap again and again would free little. */
@@ -44,41 +38,6 @@ const CHECKS_MAX = 10_000
 const LOOK_EVERY_MS = 250
 /** How long a lab that is told to end may take for it. */
 const ENDING_MS = 10_000
-
-export interface RunRequest {
-  lab: LabModule
-  seed: string
-  /** Undefined: a scratch cluster. */
-  cluster?: ClusterPlace
-  /** How that cluster was named on the command line: ` -c five`. */
-  here?: string
-  nodes?: number
-  controllers?: number
-  /** What the nodes of a scratch cluster run; undefined: the embedded broker. */
-  engine?: EngineName
-  engineOptions?: EngineOptions
-  plant?: string
-  powerLoss?: boolean
-  /** Undefined: the engine's own. */
-  promise?: PromiseName
-  rate?: number
-  acks?: HostRequest['acks']
-  /** Advice on a loss is left untested. */
-  noRerun?: boolean
-  /** Only these steps of the lab, by id. */
-  only?: string[]
-  settings?: HostRequest['settings']
-  /** For the command that repeats the run. */
-  typedSettings?: TypedSettings
-  /** The program that is put on trial, and the flags that say how, as they are typed. */
-  app?: NonNullable<HostRequest['app']> & {flags: string}
-  failFast?: boolean
-  keepAlways?: boolean
-  /** The run folder itself, instead of one below RUNS. */
-  out?: string
-  withinMs?: number
-  who: {name: string; pid: number}
-}
 
 export interface RunningSuite {
   readonly dir: string
@@ -96,40 +55,21 @@ export function drawSeed(): string {
 }
 
 /** Runs one lab in a suite host and writes its reports. `tell` gets every line as it comes. */
-export function startSuite(request: RunRequest, tell: (line: HostLine) => void): RunningSuite {
+export function startSuite(run: ResolvedRun, tell: (line: HostLine) => void): RunningSuite {
   const startedWallMs = Date.now()
   const begun = performance.now()
-  const {dir, log} = runFolder(request, startedWallMs)
-  const child = startHost(log, request)
+  const {dir, log} = runFolder(run, startedWallMs)
+  const env = hostEnv(run)
+  const redactor = new RunRedactor(run, env)
+  const child = startHost(log, env)
   closeSync(log)
   const heard = new Heard()
-  const order: HostRequest = {
-    module: request.lab.path,
-    runDir: dir,
-    startedWallMs,
-    seed: request.seed,
-    ...(request.cluster ? {cluster: request.cluster} : {}),
-    ...(request.nodes === undefined ? {} : {nodes: request.nodes}),
-    controllers: request.controllers,
-    ...(request.engine ? {engine: request.engine, engineOptions: request.engineOptions ?? {}} : {}),
-    ...(request.plant ? {plant: request.plant} : {}),
-    ...(request.powerLoss ? {powerLoss: true} : {}),
-    ...(request.rate === undefined ? {} : {rate: request.rate}),
-    ...(request.only ? {only: request.only} : {}),
-    ...(request.settings ? {settings: request.settings} : {}),
-    ...(request.app ? {app: request.app} : {}),
-    ...(request.withinMs === undefined ? {} : {withinMs: request.withinMs}),
-    promise: request.promise,
-    acks: request.acks,
-    failFast: request.failFast ?? false,
-    keepAlways: request.keepAlways ?? false,
-    who: request.who,
-  }
+  const hosted: HostedRun = {...run, runDir: dir, startedWallMs}
   child.stdin?.on('error', () => undefined)
-  child.stdin?.write(`${JSON.stringify(order)}\n`)
+  child.stdin?.write(`${JSON.stringify(hosted)}\n`)
   let checks = 0
   let forgetEnding = (): void => undefined
-  const limit = new RunLimit(request.withinMs, () => {
+  const limit = new RunLimit(run.withinMs, () => {
     child.stdin?.write('interrupt\n')
     forgetEnding = given.after(ENDING_MS, () => child.kill('SIGKILL'))
   })
@@ -146,8 +86,8 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
   }, LOOK_EVERY_MS)
   const done = ended(child, text => {
     if (wild !== undefined) return
-    const line = hostLine(text)
-    if (!line) return stop(`The lab wrote invalid data to the result channel: ${text.slice(0, 80)}`)
+    const line = redactor.data(hostLine(text))
+    if (!line) return stop(`The lab wrote invalid data to the result channel: ${redactor.data(text).slice(0, 80)}`)
     if (line.say === 'verdict' && ++checks > CHECKS_MAX) return stop(`The lab ran more than ${CHECKS_MAX} checks`)
     heard.take(line)
     if (line.say === 'lab' && typeof line.withinMs === 'number') limit.takes(line.withinMs)
@@ -160,19 +100,21 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
     if (wild !== undefined) cutLog(join(dir, 'suite-host.log'))
     const {end} = heard
     const wentWell = end !== undefined && !end.notGivenBack
-    const back = wentWell || !request.cluster ? undefined : await givenBack(request.cluster, request.who)
-    const broken = end ? undefined : hostDied(how, join(dir, 'suite-host.log'), request.lab.foreign === true)
+    const back = wentWell || !run.cluster ? undefined : await givenBack(run.cluster, run.who)
+    const broken = end ? undefined : hostDied(how, join(dir, 'suite-host.log'), run.lab.foreign === true)
     const ran =
       wild === undefined ? undefined : {code: 'CHRONIK_LAB_WILD', message: oneLine(wild), exitCode: EXIT.unknown}
     const late = limit.why
     const tooLate = late === undefined ? undefined : {code: 'CHRONIK_LAB_LATE', message: late, exitCode: EXIT.unknown}
-    await advise(request, heard, dir, (changed, text) => {
+    await advise(run, heard, dir, (changed, text) => {
       if (interrupted) return undefined
       tell({say: 'progress', text})
-      rerun = startSuite(changed, () => undefined)
+      rerun = startSuite(changed, line => {
+        if (line.say === 'waiting') tell(line)
+      })
       return rerun.done
     })
-    const report = assemble(request, heard, {
+    const report = assemble(run, heard, {
       dir,
       startedWallMs,
       tookMs: Math.round(performance.now() - begun),
@@ -180,13 +122,14 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
       error: withWords(ran ?? tooLate ?? (interrupted ? notBack(back) : (broken ?? end?.error ?? notBack(back))), back),
     })
     try {
+      redactor.folder(dir)
       writeReports(dir, report)
     } catch (error) {
       throw noRoom(dir, error)
     }
-    if (report.result === 'pass' && !report.loss && !report.interrupted && !request.keepAlways) trim(dir)
+    if (report.result === 'pass' && !report.loss && !report.interrupted && !run.keepAlways) trim(dir)
     pointLatest(dir)
-    if (request.out === undefined) prune()
+    if (run.out === undefined) prune()
     return report
   })
   return {
@@ -207,22 +150,25 @@ export function startSuite(request: RunRequest, tell: (line: HostLine) => void):
 
 /** Tests the advice for incidents that lost data, in runs whose folders lie in `dir`. */
 async function advise(
-  request: RunRequest,
+  run: ResolvedRun,
   {cluster, end, steps}: Heard,
   dir: string,
-  start: (changed: RunRequest, progress: string) => Promise<Report> | undefined,
+  start: (changed: ResolvedRun, progress: string) => Promise<Report> | undefined,
 ): Promise<void> {
   if (!end?.remedies || !steps.some(step => step.impact)) return
-  const release = await newerRelease(request, cluster?.cluster.release)
+  const release = await newerRelease(run, cluster?.cluster.release)
   let runs = 0
-  await addAdvice(steps, {...end.remedies, release, weakAcks: request.acks === '1'}, async (attempt, only) => {
-    if (request.noRerun || request.cluster) return request.cluster ? 'not a temporary cluster' : '--no-rerun'
-    const changes = await withChanges(request, attempt).catch(error => messageOf(error).replace(/\.$/, ''))
-    if (typeof changes === 'string') return changes
-    const run = `runs/advice-${++runs}`
-    const changed = {...request, ...changes, only, acks: undefined, noRerun: true, failFast: false, out: join(dir, run)}
-    const report = await start(changed, `testing the advice: ${only.join('; ')}`)
-    return report ? {steps: report.steps, run} : 'interrupted'
+  await addAdvice(steps, {...end.remedies, release, weakAcks: run.request.acks === '1'}, async (attempt, only) => {
+    if (run.request.noRerun || run.cluster) return run.cluster ? 'not a temporary cluster' : '--no-rerun'
+    const changed = await withChanges(run, attempt).catch(error => messageOf(error).replace(/\.$/, ''))
+    if (typeof changed === 'string') return changed
+    const folder = `runs/advice-${++runs}`
+    const request = {...changed.request, incidents: only.join(','), acks: undefined, noRerun: true}
+    const report = await start(
+      {...changed, request, only, failFast: false, out: join(dir, folder)},
+      `testing the advice for ${only.join(', ')}`,
+    )
+    return report ? {steps: report.steps, run: folder} : 'interrupted'
   })
 }
 
@@ -263,10 +209,10 @@ function hostDied(how: string, log: string, foreign: boolean): NonNullable<Repor
       }
 }
 
-function runFolder(request: RunRequest, atWallMs: number): {dir: string; log: ChildLog} {
-  let dir = request.out ?? runsRoot()
+function runFolder(run: ResolvedRun, atWallMs: number): {dir: string; log: ChildLog} {
+  let dir = run.out ?? runsRoot()
   try {
-    dir = makeRunDir(request.lab.name, {out: request.out, atWallMs})
+    dir = makeRunDir(run.lab.name, {out: run.out, atWallMs})
     return {dir, log: openChildLog(join(dir, 'suite-host.log'))}
   } catch (error) {
     throw noRoom(dir, error)
@@ -322,11 +268,11 @@ export class Heard {
 
 /** The report of a run, from what its suite host said. */
 export function assemble(
-  request: RunRequest,
+  run: ResolvedRun,
   heard: Heard,
   o: {dir: string; startedWallMs: number; tookMs: number; interrupted: boolean; error?: Report['error']},
 ): Report {
-  const again = againCommand(request)
+  const again = rerunCommand(run.request)
   const steps = [...heard.steps, ...(heard.open ? [heard.open] : [])].map(s => ({
     ...s,
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),
@@ -338,7 +284,7 @@ export function assemble(
     schema: 1,
     ...machine(heard.withheldMs),
     run: basename(o.dir),
-    suite: heard.lab?.name ?? request.lab.name,
+    suite: heard.lab?.name ?? run.lab.name,
     ...(heard.lab?.phase === undefined ? {} : {phase: heard.lab.phase}),
     proves: heard.lab?.proves ?? '',
     startedAt: new Date(o.startedWallMs).toISOString(),
@@ -347,21 +293,22 @@ export function assemble(
     exitCode,
     loss: worstLoss([heard.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
-    basis: basisOf(verdicts, request.app && "the program's input and output"),
+    basis: basisOf(verdicts, run.app && "the program's input and output"),
     records: heard.end?.records,
-    promise: request.promise,
+    promise: run.request.promise,
     interrupted: o.interrupted,
     ...(o.interrupted && steps.length > 0 ? {interruptedIn: steps[steps.length - 1].number} : {}),
     ...(heard.cluster ? {cluster: heard.cluster.cluster} : {}),
-    seed: request.seed,
-    ...(request.plant ? {plant: request.plant} : {}),
-    ...(request.powerLoss ? {powerLoss: true as const} : {}),
+    seed: run.request.seed,
+    ...(run.request.plant ? {plant: run.request.plant} : {}),
+    ...(run.request.powerLoss ? {powerLoss: true as const} : {}),
     steps,
     table: heard.end?.table ?? [],
     times: {...heard.end?.times, totalMs: o.tookMs},
     ...(heard.end?.findings?.length ? {findings: heard.end.findings} : {}),
     ...(heard.end?.load ? {load: heard.end.load} : {}),
     ...(o.error ? {error: o.error} : {}),
+    request: redactRequest(run.request).shown,
     again,
     ...(heard.end ? {stopped: heard.end.stopped} : {}),
   }
@@ -371,37 +318,6 @@ export function assemble(
 export function machine(withheldMs?: number): Pick<Report, 'chronik' | 'machine'> {
   const {platform, arch, version} = process
   return {chronik: packageVersion(), machine: {platform, arch, node: version.slice(1), cpus: cpus().length, withheldMs}}
-}
-
-/** The one command that repeats the run. */
-export function againCommand(r: RunRequest): string {
-  const words = ['chronik verify', quoted(r.lab.typed)]
-  if (r.cluster) words.push(r.here?.trim() || `-c ${r.cluster.name}`)
-  if (r.nodes !== undefined) words.push(`-n ${r.nodes}`)
-  if (r.controllers !== undefined) words.push(`--controllers ${r.controllers}`)
-  if (r.engine) words.push(`--engine ${quoted(engineWord(r))}`)
-  if (r.engineOptions?.binary) words.push(`--binary ${quoted(r.engineOptions.binary)}`)
-  if (r.engineOptions?.kafkaHome) words.push(`--kafka-home ${quoted(r.engineOptions.kafkaHome)}`)
-  if (r.typedSettings?.config) words.push(`--config ${quoted(r.typedSettings.config)}`)
-  for (const pair of r.typedSettings?.set ?? []) words.push(`--set ${quoted(redactedPair(pair))}`)
-  const {upgrade, file} = r.engineOptions ?? {}
-  if (upgrade) words.push(`--to ${quoted(engineWord({engine: r.engine, engineOptions: {...upgrade, file}}))}`)
-  if (r.acks) words.push(`--acks ${r.acks}`)
-  const incidents = r.app ? [] : (r.only ?? []).filter(() => r.lab.typed === 'durability')
-  if (incidents.length > 0) words.push(`--incidents ${incidents.join(',')}`)
-  if (r.plant) words.push(`--plant ${r.plant}`)
-  if (r.powerLoss) words.push('--power-loss')
-  if (r.promise) words.push(`--promise ${r.promise}`)
-  if (r.rate !== undefined) words.push(`--rate ${formatRate(r.rate)}`)
-  if (r.app) words.push(r.app.flags)
-  words.push(`--seed ${r.seed}`)
-  if (r.app) words.push('--', ...r.app.command.map(shellWord))
-  return words.join(' ')
-}
-
-/** As one word of a shell. */
-export function quoted(word: string): string {
-  return /^[\w./@:=+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }
 
 /**
@@ -427,7 +343,10 @@ const PASSED_ON = [
   WRITE_TRACKING,
 ]
 
-function hostEnv(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+function hostEnv({cluster, engineOptions}: ResolvedRun): NodeJS.ProcessEnv {
+  const {env} = process
+  // An engine file may read any variable.
+  if ((cluster ? readSpecFile(specPath(cluster.dir))?.engineOptions : engineOptions)?.file) return env
   return Object.fromEntries(PASSED_ON.flatMap(name => (env[name] === undefined ? [] : [[name, env[name]]])))
 }
 
@@ -447,12 +366,10 @@ function hostLine(text: string): HostLine | undefined {
 }
 
 /** It ends by itself when nobody holds its standard input: it has a scratch cluster to give back. */
-function startHost(log: ChildLog, {cluster, engineOptions}: RunRequest) {
-  const hasEngineFile = (cluster ? readSpecFile(specPath(cluster.dir))?.engineOptions : engineOptions)?.file
+function startHost(log: ChildLog, env: NodeJS.ProcessEnv) {
   return execa(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START, ...programArgs('suite-host')], {
     stdio: ['pipe', log, log, 'pipe'],
-    // An engine file may read any variable.
-    env: hasEngineFile ? process.env : hostEnv(process.env),
+    env,
     extendEnv: false,
     buffer: false,
     cleanup: false,

@@ -1,8 +1,10 @@
+import type {Asker} from '../contracts/action.ts'
 import {cpusAllowed} from '../io/node/cpus-allowed.ts'
 import type {Report} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'
+import type {HostLine} from '../report/run-events.ts'
 import {type Change, listChanges} from './plants.ts'
-import {drawSeed, type RunningSuite, type RunRequest, startSuite} from './run.ts'
+import {drawSeed, type RunningSuite, startSuite} from './run.ts'
 import {removeRun} from './runs.ts'
 import {CONTROL, type Place, placesOf, SOUGHT, type Sought} from './self-test-plan.ts'
 import {several} from './several.ts'
@@ -42,14 +44,26 @@ export interface SelfTest {
 
 /** Puts the verdicts on trial: each bug has to be caught at a check named for it, no harmless change may be accused. */
 export async function selfTest(
-  o: {who: RunRequest['who']; onRun(run: RunningSuite): void; stopped(): boolean},
+  o: {
+    who: Asker
+    onRun(run: RunningSuite): void
+    /** `name`: the planted bug, or the lab of a control run. */
+    onEvent(name: string, line: HostLine): void
+    stopped(): boolean
+  },
   tell: (text: string) => void,
 ): Promise<SelfTest> {
   const listed = await listChanges()
   const failed = new Set<string>()
-  const run = async (at: Place, what: Pick<RunRequest, 'plant' | 'settings'>): Promise<Report> => {
-    const request = {...what, ...requestFor(at), lab: findLab(at.lab), seed: drawSeed(), who: o.who}
-    const running = startSuite(request, () => undefined)
+  const run = async (
+    at: Place,
+    {plant, settings}: {plant?: string; settings?: Change['settings']},
+  ): Promise<Report> => {
+    const request = {suite: at.lab, plant, powerLoss: at.powerLoss, seed: drawSeed()}
+    const only = at.step === undefined ? undefined : [at.step]
+    const running = startSuite({request, lab: findLab(at.lab), settings, only, who: o.who}, line =>
+      o.onEvent(plant ?? at.lab, line),
+    )
     o.onRun(running)
     const report = await running.done
     // Hundreds of failed runs would stay for ever.
@@ -120,8 +134,4 @@ export function selfTestFailed({plants, controls, vacuous}: SelfTest): boolean {
 
 function checksOf(report: Report): NumberedVerdict[] {
   return report.steps.flatMap(s => s.checks)
-}
-
-function requestFor({step, powerLoss}: Place): Pick<RunRequest, 'only' | 'powerLoss'> {
-  return {...(step === undefined ? {} : {only: [step]}), ...(powerLoss ? {powerLoss} : {})}
 }

@@ -7,12 +7,12 @@ import {pathToFileURL} from 'node:url'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {nodeNames} from '../base/node-names.ts'
 import {SeededRandom} from '../base/random.ts'
+import {redactArguments} from '../base/secrets.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {busyWords} from '../base/units.ts'
 import {lacksOfSize, unmetNeed} from '../contracts/capabilities.ts'
 import type {EngineOptions} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
-import type {NodeSettings} from '../contracts/node-config.ts'
 import {contractOf} from '../engines/index.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
 import {Story} from '../evidence/evidence-writer.ts'
@@ -49,8 +49,8 @@ import {scratch} from '../supervisor/up.ts'
 import {KafkaClients} from '../workload/clients/kafkajs.ts'
 import {HistoryFile} from '../workload/history-file.ts'
 import {withDisks} from './disks.ts'
-import type {HostRequest} from './host-protocol.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
+import type {HostedRun} from './resolved-run.ts'
 import {lacksOfSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
 import {type ClusterSize, scratchSize, tooFewNodes} from './suites.ts'
 
@@ -59,22 +59,22 @@ const now = (): number => given.now()
 const WITHHELD_TOLD_EVERY_MS = 1_000
 
 /** Runs one lab to its end and says everything on file descriptor 3. Never rejects. */
-export async function runSuite(request: HostRequest, signal: AbortSignal): Promise<void> {
+export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<void> {
   given.watch()
   const times: Record<string, number> = {}
   let end: Omit<Extract<HostLine, {say: 'end'}>, 'say'> = {times, table: [], interrupted: false, stopped: 0}
   const telling = setInterval(() => say({say: 'withheld', ms: Math.round(given.withheldMs)}), WITHHELD_TOLD_EVERY_MS)
   try {
-    const lab = await loadLab(request.module)
+    const lab = await loadLab(run.lab.path)
     say({say: 'lab', ...lab.about})
-    if (request.cluster && lab.about.damages)
+    if (run.cluster && lab.about.damages)
       throw new UsageError(`${lab.about.name} damages files, so it needs a temporary cluster: omit -c`)
-    const size = await sizeOf(request, lab)
+    const size = await sizeOf(run, lab)
     const tooFew = tooFewNodes(lab.about, size)
     const unmet = unmetNeed(lacksOfSize(size.nodes, size.controllers), lab.about.needs)
     if (tooFew) sayTooFew(lab.about.name, notApplicable(tooFew))
     else if (unmet) sayTooFew(lab.about.name, notOffered(unmet))
-    else end = await onCluster(request, lab, signal, times)
+    else end = await onCluster(run, lab, signal, times)
   } catch (thrown) {
     end = {...end, error: errorOf(thrown)}
   }
@@ -83,31 +83,34 @@ export async function runSuite(request: HostRequest, signal: AbortSignal): Promi
 }
 
 async function onCluster(
-  request: HostRequest,
+  run: HostedRun,
   lab: Lab,
   signal: AbortSignal,
   times: Record<string, number>,
 ): Promise<Omit<Extract<HostLine, {say: 'end'}>, 'say'>> {
   const beganMs = now()
-  const start = (powerLoss: boolean): ReturnType<typeof cluster> => cluster({...request, powerLoss}, lab, signal)
-  const [{up, powerLoss, whyNot}, codecs] = await Promise.all([withDisks(request, lab.about, start), allCodecs()])
+  const start = (powerLoss: boolean): ReturnType<typeof cluster> => cluster(run, lab, {powerLoss, signal})
+  const [{up, powerLoss, whyNot}, codecs] = await Promise.all([
+    withDisks({...run, powerLoss: run.request.powerLoss}, lab.about, start),
+    allCodecs(),
+  ])
   times.upMs = Math.round(now() - beganMs)
   const {client, snapshot} = up
   const contract = contractOf(snapshot)
-  const seed = new SeededRandom(request.seed).u32()
-  const rules = rulesUnder(request.promise, contract.rules)
+  const seed = new SeededRandom(run.request.seed).u32()
+  const rules = rulesUnder(run.request.promise, contract.rules)
   const inForce = await settingsInForce(snapshot, rules)
   const lacked = lackedForSync(rules, inForce.values)
   const book = new EvidenceBook(now)
-  const history = new HistoryFile(join(request.runDir, 'history.jsonl'), now)
+  const history = new HistoryFile(join(run.runDir, 'history.jsonl'), now)
   const labCluster = new LabCluster({
     client,
     snapshot,
     book,
-    runDir: request.runDir,
+    runDir: run.runDir,
     seed,
     signal,
-    isScratch: !request.cluster,
+    isScratch: !run.cluster,
     powerLoss,
     syncsOnlyWith: powerLoss ? lacked : undefined,
     inSyncMin: rules.acksFromIsr ? inForce.inSyncMin : undefined,
@@ -127,16 +130,16 @@ async function onCluster(
     now,
     creates,
     brokers: addresses,
-    acks: request.acks,
-    rate: request.rate,
+    acks: run.request.acks,
+    rate: run.request.rate,
     keep: order => book.topicOrder(order),
     history,
     signal,
   })
   const load = new LabLoad({
     history,
-    tag: `${request.seed}-${Math.floor(Date.now() / 1_000).toString(36)}`,
-    rate: request.rate,
+    tag: `${run.request.seed}-${Math.floor(Date.now() / 1_000).toString(36)}`,
+    rate: run.request.rate,
     defaultReplicas: inForce.replicas,
     seed,
     patienceMs: labCluster.patienceMs,
@@ -157,10 +160,10 @@ async function onCluster(
   })
   book.evidence.history = history.operations
   const app = new LabApp({
-    sinceRunBegan: atMs => story.wallAt(atMs) - request.startedWallMs,
-    spec: request.app,
+    sinceRunBegan: atMs => story.wallAt(atMs) - run.startedWallMs,
+    spec: run.app,
     contract,
-    runDir: request.runDir,
+    runDir: run.runDir,
     snapshot: () => labCluster.snapshot(),
     faults: () => book.evidence.faults,
     judged: (title, judgement) => trial.found(title, judgement),
@@ -193,7 +196,7 @@ async function onCluster(
     leaderWithinMs: labCluster.patienceMs,
     losesUnsynced: powerLoss,
     promise: promiseOf({
-      name: request.promise,
+      name: run.request.promise,
       rules,
       lacked,
       inSyncMin: inForce.inSyncMin,
@@ -218,11 +221,11 @@ async function onCluster(
     about,
     again: '',
     title: lab.about.name,
-    failFast: request.failFast,
+    failFast: run.failFast ?? false,
     // On a cluster of somebody's own, what failed stays as it is, to be looked at.
-    goesOn: lab.about.continueOnFailure === true && !request.cluster,
+    goesOn: lab.about.continueOnFailure === true && !run.cluster,
     limits: lab.about.continueOnFailure ? labCluster.waits : undefined,
-    only: request.only,
+    only: run.only,
     busy: () => busyWords(performance.now(), given.withheldMs),
     say: line => {
       // What a step was judged on is there when it is told.
@@ -230,23 +233,23 @@ async function onCluster(
       say(line)
     },
     stepOver: step => {
-      if (!request.keepAlways) labCluster.nodeDisks.stepOver(step)
+      if (!run.keepAlways) labCluster.nodeDisks.stepOver(step)
     },
   })
   let error: unknown
   given.waitsFor(snapshot.supervisorPid)
-  const story = new Story(request.runDir, {evidence: book.evidence, judged: trial.judged})
+  const story = new Story(run.runDir, {evidence: book.evidence, judged: trial.judged})
   const replay = (): object => ({actions: labCluster.actions, load: load.spec, cluster: lab.about.cluster})
   const writePlan = (): void =>
     writeFileSync(
-      join(request.runDir, 'plan.json'),
-      `${JSON.stringify({...plan(request, labCluster), replay: replay()}, null, 2)}\n`,
+      join(run.runDir, 'plan.json'),
+      `${JSON.stringify({...plan(run, labCluster), replay: replay()}, null, 2)}\n`,
       {
         mode: 0o600,
       },
     )
   const judgeDisks = async (): Promise<void> => {
-    if (!request.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
+    if (!run.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
   }
   try {
     writePlan()
@@ -257,23 +260,25 @@ async function onCluster(
       nodes,
       engine,
     } = {
-      cluster: request.cluster === undefined,
+      cluster: run.cluster === undefined,
       name: snapshot.cluster,
       nodes: snapshot.nodes.length,
       engine: snapshot.engine,
     }
-    const {command, instances = 0, inputs, outputs} = request.app ?? {}
-    const program = command && {program: {command: command.map(shellWord).join(' '), instances, inputs, outputs}}
-    const controllers = snapshot.controllers?.length ?? request.controllers
+    const {command, instances = 0, inputs, outputs} = run.app ?? {}
+    const program = command && {
+      program: {command: redactArguments(command).shown.map(shellWord).join(' '), instances, inputs, outputs},
+    }
+    const controllers = snapshot.controllers?.length ?? run.request.controllers
     say({
       say: 'cluster',
       cluster: {scratch: scratchy, name, nodes, controllers, engine, ...program, ...settingsReport(inForce)},
     })
-    if (request.cluster) {
+    if (run.cluster) {
       await client.hold(`verify ${lab.about.name}`)
-      const seeds = [request.seed, seed.toString(36)]
+      const seeds = [run.request.seed, seed.toString(36)]
       if (clients.kafkajs && !clients.unsupported['delete-topics'])
-        made = await MadeTopics.begin(request.cluster.dir, new KafkaClients(clients.bootstrap, access), seeds)
+        made = await MadeTopics.begin(run.cluster.dir, new KafkaClients(clients.bootstrap, access), seeds)
     }
     if (signal.aborted) throw new LabStopped('interrupted')
     const border = new LabBorder()
@@ -287,6 +292,7 @@ async function onCluster(
     error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
     await judgeDisks()
   }
+  say({say: 'progress', text: run.cluster ? 'restoring the cluster' : 'stopping the cluster'})
   await topics.close()
   const violation = clients.violation()
   if (violation) trial.found('the log client returns valid results', violation)
@@ -299,12 +305,12 @@ async function onCluster(
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)
   const result = worst(trial.verdicts.map(v => v.result))
-  const left = request.cluster
+  const left = run.cluster
     ? // What failed stays to be looked at, until the next verification of this cluster.
       await giveBack(client, result === 'fail' ? undefined : made)
     : {
-        stopped: await leave(request, client, labCluster, {
-          keep: result !== 'pass' || loss !== undefined || request.keepAlways || signal.aborted,
+        stopped: await leave(run, client, labCluster, {
+          keep: result !== 'pass' || loss !== undefined || run.keepAlways === true || signal.aborted,
         }),
       }
   history.close()
@@ -330,22 +336,22 @@ async function onCluster(
   }
 }
 
-function engineOptionsOf(request: HostRequest, lab: Lab): EngineOptions {
-  const {engineOptions = {}} = request
+function engineOptionsOf(run: HostedRun, lab: Lab): EngineOptions {
+  const {engineOptions = {}} = run
   if (!lab.about.needs?.includes('conformance')) return engineOptions
-  return {...engineOptions, properties: {...contractOf(request).rules.conformsWith, ...engineOptions.properties}}
+  return {...engineOptions, properties: {...contractOf(run).rules.conformsWith, ...engineOptions.properties}}
 }
 
-async function sizeOf(request: HostRequest, lab: Lab): Promise<ClusterSize> {
-  if (!request.cluster) return scratchSize(lab.about, contractOf(request), request)
-  const client = await connect(request.cluster, request.who)
+async function sizeOf(run: HostedRun, lab: Lab): Promise<ClusterSize> {
+  if (!run.cluster) return scratchSize(lab.about, contractOf(run), run.request)
+  const client = await connect(run.cluster, run.who)
   try {
     const {attached, cluster, nodes, controllers} = await client.snapshot()
     const down = nodes.flatMap(n => (attached && n.state !== 'up' ? n.id : []))
     if (down.length > 0) {
       const message = `Suites need every broker of ${cluster} to be up, or one more fault could stop it. Not up: ${nodeNames(down)}.`
       throw new ChronikError('CHRONIK_NOT_UP', EXIT.labState, message, {
-        next: `chronik heal --start${request.cluster.here ?? ''}`,
+        next: `chronik heal --start${run.cluster.here ?? ''}`,
       })
     }
     const observers = nodes.filter(n => n.observer).length
@@ -378,27 +384,27 @@ function isVerdict(thrown: unknown): boolean {
   return thrown instanceof ChronikError && codes.includes(thrown.code)
 }
 
-async function cluster(request: HostRequest, lab: Lab, signal: AbortSignal) {
-  if (request.cluster) {
-    const client = await connect(request.cluster, request.who)
+async function cluster(run: HostedRun, lab: Lab, {powerLoss, signal}: {powerLoss: boolean; signal: AbortSignal}) {
+  if (run.cluster) {
+    const client = await connect(run.cluster, run.who)
     return {client, snapshot: await client.snapshot()}
   }
-  const {nodes, controllers} = scratchSize(lab.about, contractOf(request), request)
+  const {nodes, controllers} = scratchSize(lab.about, contractOf(run), run.request)
   return scratch(
     {
       nodes,
       controllers,
-      withinMs: startLimitMs({...request, nodes: nodes + controllers, typedMs: request.withinMs}),
-      ...(request.engine ? {engine: request.engine, engineOptions: engineOptionsOf(request, lab)} : {}),
-      ...(request.plant ? {plant: request.plant} : {}),
-      ...(request.powerLoss ? {disk: 'lossy' as const} : {}),
-      settings: {...lab.about.cluster?.settings, ...(request.settings as Partial<NodeSettings>)},
-      seed: request.seed,
+      withinMs: startLimitMs({...run, nodes: nodes + controllers, typedMs: run.withinMs}),
+      ...(run.engine ? {engine: run.engine, engineOptions: engineOptionsOf(run, lab)} : {}),
+      ...(run.request.plant ? {plant: run.request.plant} : {}),
+      ...(powerLoss ? {disk: 'lossy' as const} : {}),
+      settings: {...lab.about.cluster?.settings, ...run.settings},
+      seed: run.request.seed,
       wait: true,
       onProgress: text => say({say: 'progress', text}),
       signal,
     },
-    request.who,
+    run.who,
   )
 }
 
@@ -427,18 +433,18 @@ async function giveBack(client: SupervisorClient, made?: MadeTopics): Promise<{s
 
 /** Ends a scratch cluster, with its logs and data kept when they are wanted. */
 async function leave(
-  request: HostRequest,
+  run: HostedRun,
   client: SupervisorClient,
   cluster: LabCluster,
   o: {keep: boolean},
 ): Promise<number> {
   try {
     const running = cluster.snapshot().nodes.filter(n => RUNNING.has(n.state)).length
-    await keepLogs(request.runDir, cluster)
+    await keepLogs(run.runDir, cluster)
     if (o.keep) {
       // Ended without warning: what lies there then is what a crash would have left.
       await client.act({do: 'kill', who: {role: 'all'}}).catch(() => undefined)
-      await keepLogs(request.runDir, cluster)
+      await keepLogs(run.runDir, cluster)
       try {
         cluster.nodeDisks.keep()
       } catch {
@@ -460,13 +466,13 @@ async function keepLogs(runDir: string, cluster: LabCluster): Promise<void> {
     await copyFile(node.logFile, join(runDir, 'nodes', `n${node.id}.log`)).catch(() => undefined)
 }
 
-function plan(request: HostRequest, cluster: LabCluster) {
+function plan(run: HostedRun, cluster: LabCluster) {
   const {settings, nodes, quorum, engine, cluster: name} = cluster.snapshot()
   return {
-    suite: basename(request.module, extname(request.module)),
-    seed: request.seed,
+    suite: basename(run.lab.path, extname(run.lab.path)),
+    seed: run.request.seed,
     cluster: name,
-    scratch: request.cluster === undefined,
+    scratch: run.cluster === undefined,
     engine,
     quorum,
     settings,

@@ -12,8 +12,12 @@ import {isDamage, isFault, ROLES, type Schedule, TRIGGERS, targetOf} from '../..
 import {scheduleError} from '../../src/lab/schedule/validate.ts'
 import {WHO} from './fakes.ts'
 
-function drawn(subject: Partial<Subject>, faults = 'default', count = 200): TestCase[] {
-  const space = searchSpace({who: WHO, ...subject}, faults)
+function drawn(
+  {nodes, controllers, ...subject}: Partial<Subject> & Pick<Subject['options'], 'nodes' | 'controllers'>,
+  faults = 'default',
+  count = 200,
+): TestCase[] {
+  const space = searchSpace({who: WHO, options: {nodes, controllers}, ...subject}, faults)
   return Array.from({length: count}, (_, seed) => drawTestCase(space, new SeededRandom(seed)))
 }
 
@@ -50,8 +54,8 @@ describe('generated schedules', () => {
       expect(targets.join()).toMatch(/^(|leader|follower|stalest|observed)$/)
       expect(incident.some(isDamage)).toBe(false)
     }
-    expect(searchSpace({who: WHO, engine: 'nats'}, 'default').faults).not.toContain('power-loss')
-    const synced = {who: WHO, engine: 'kafka', engineOptions: {properties: {'flush.messages': '1'}}}
+    expect(searchSpace({who: WHO, options: {}, engine: 'nats'}, 'default').faults).not.toContain('power-loss')
+    const synced = {who: WHO, options: {}, engine: 'kafka', engineOptions: {properties: {'flush.messages': '1'}}}
     expect(searchSpace(synced, 'default').faults).toContain('power-loss-many')
   })
 

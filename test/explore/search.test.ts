@@ -16,7 +16,7 @@ afterEach(() => rmSync(outDir, {recursive: true}))
 
 async function searched(runner: FakeRunner, options: Partial<SearchOptions> = {}): Promise<Search> {
   const search = new Search(runner, {
-    space: searchSpace({who: WHO}, 'default'),
+    space: searchSpace({who: WHO, options: {}}, 'default'),
     seed: '1',
     forMs: Number.POSITIVE_INFINITY,
     shrinkMs: Number.POSITIVE_INFINITY,

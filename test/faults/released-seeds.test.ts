@@ -32,14 +32,14 @@ describe('released seeds', () => {
 
   it('of explore', () => {
     const drawn = (subject: Partial<Subject>, faults: string): string[] => {
-      const space = searchSpace({who: {name: 'test', pid: 1}, ...subject}, faults)
+      const space = searchSpace({options: {}, who: {name: 'test', pid: 1}, ...subject}, faults)
       const cases = Array.from({length: 100}, (_, run) => drawTestCase(space, new SeededRandom(`5eed run ${run}`)))
       return [...describeSchedule(cases[0]).slice(0, 4), digest(cases), digest(cases.map(describeSchedule))]
     }
     expect({
       embedded: drawn({}, 'default'),
-      'one node': drawn({nodes: 1}, 'default'),
-      'five nodes, with damage': drawn({nodes: 5}, 'wipe,default,corrupt'),
+      'one node': drawn({options: {nodes: 1}}, 'default'),
+      'five nodes, with damage': drawn({options: {nodes: 5}}, 'wipe,default,corrupt'),
       kafka: drawn({engine: 'kafka'}, 'default'),
       'kafka, power loss': drawn({engine: 'kafka'}, 'power-loss-many,partition,kill'),
       nats: drawn({engine: 'nats'}, 'default'),

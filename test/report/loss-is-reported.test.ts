@@ -87,8 +87,12 @@ async function reportOf(evidence: Incident['evidence'], {labChecks, promise}: Ru
   trial.close()
   const measured = {records: recordCounts(evidence.history), loss: lostRecords(evidence, promise)}
   heard.take({say: 'end', times: {}, table: [], interrupted: false, stopped: 0, ...measured})
-  const request = {lab: {name: 'lab', path: '', typed: 'lab'}, seed: '1', who: {name: 'test', pid: 1}}
-  return assemble(request, heard, {dir: 'run', startedWallMs: 0, tookMs: 1, interrupted: false})
+  const run = {
+    request: {suite: 'lab', seed: '1'},
+    lab: {name: 'lab', path: '', typed: 'lab'},
+    who: {name: 'test', pid: 1},
+  }
+  return assemble(run, heard, {dir: 'run', startedWallMs: 0, tookMs: 1, interrupted: false})
 }
 
 it('if an acknowledged record is missing, no rendering of the report says that nothing was lost', async () => {

@@ -152,6 +152,8 @@ export const reportSchema = z.strictObject({
   error: z
     .strictObject({code: z.string(), message: z.string(), exitCode: z.number(), next: z.string().optional()})
     .optional(),
+  // Its other fields are the flags that were given.
+  request: z.looseObject({suite: z.string(), seed: z.string()}).optional(),
   again: z.string(),
   stopped: count.optional(),
 })

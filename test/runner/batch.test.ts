@@ -66,7 +66,7 @@ describe('merging shards', () => {
   }
 
   it('passes when all runs passed, and copies them in the planned order', () => {
-    const summary = mergeShards([shard(2, sample('pass'), {jobs: 8}), shard(1)], out)
+    const summary = mergeShards([shard(2, sample('pass'), {binary: '/elsewhere'}), shard(1)], out)
     expect(summary).toMatchObject({result: 'pass', exitCode: 0, missing: undefined})
     expect(summary.runs.map(run => run.dir)).toEqual(['runs/1-wal', 'runs/2-raft', 'runs/3-chaos'])
     expect(readReport(join(out, 'runs/2-raft'))).toEqual(sample('pass'))

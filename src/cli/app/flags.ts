@@ -4,6 +4,7 @@ import {NEMESIS_FAULTS} from '../../faults/nemesis.ts'
 import {duration, whole} from '../base.ts'
 import {controllersFlag, engineFlags} from '../engine-choice.ts'
 import {rateFlag} from '../rate.ts'
+import {seedFlag} from '../seed.ts'
 
 /** `final` is not chosen: it runs whenever the service has an aggregate. */
 export const STEP_NAMES = Object.keys(APP_STEPS).filter(name => name !== 'final')
@@ -62,7 +63,7 @@ export const appFlags = {
   ...engineFlags,
   nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of brokers (default: 3)'}),
   controllers: controllersFlag,
-  seed: text('S', 'random seed: 1 to 16 hex digits'),
+  seed: seedFlag(),
   out: text('DIR', "folder for the reports and the service's logs"),
 }
 

@@ -6,7 +6,9 @@ import {scaffold} from '../../cli/scaffold.ts'
 import {DEFAULT_ENGINE} from '../../engines/index.ts'
 import {labSource} from '../../explore/lab-source.ts'
 import {sessionTestCase} from '../../explore/session.ts'
-import {againCommand, drawSeed} from '../../runner/run.ts'
+import {rerunCommand} from '../../report/request.ts'
+import {engineOptionsAsTyped, placeOptions} from '../../runner/resolved-run.ts'
+import {drawSeed} from '../../runner/run.ts'
 
 export default class LabNew extends BaseCommand {
   static override summary =
@@ -52,10 +54,10 @@ export default class LabNew extends BaseCommand {
     const {engine, engineOptions, plant} = spec
     const set = Object.entries(engineOptions?.properties ?? {}).map(pair => pair.join('='))
     const where = engineOptions?.attached
-      ? {cluster: this.place(), here: this.here}
-      : {engine: engine === DEFAULT_ENGINE ? undefined : engine, engineOptions, plant, typedSettings: {set}}
+      ? placeOptions(this.place())
+      : {...engineOptionsAsTyped({engine: engine === DEFAULT_ENGINE ? undefined : engine, engineOptions}, {set}), plant}
     const file = `./${name}.ts`
-    const command = againCommand({...where, lab: {name, path: file, typed: file}, seed: drawSeed(), who: this.asker})
+    const command = rerunCommand({suite: file, ...where, seed: drawSeed()})
     return {command, source: labSource(name, testCase, [`Recorded on the cluster ${cluster}.`, `Run it: ${command}`])}
   }
 }

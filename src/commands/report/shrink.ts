@@ -1,11 +1,13 @@
-import type {Interfaces} from '@oclif/core'
+import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {chosenEngines} from '../../cli/engine-choice.ts'
 import {findingText, reduceFlags, reduceOptions} from '../../cli/findings.ts'
-import {clearLine, showProgress} from '../../cli/live-run.ts'
+import {clearLine, showProgress, showRunEvent} from '../../cli/progress.ts'
 import {reportedRun} from '../../cli/reported-run.ts'
+import type {VerifyFlags} from '../../cli/verify/flags.ts'
+import {mergeSettings, storedCall} from '../../cli/verify/stored-requests.ts'
 import {Finding} from '../../explore/finding.ts'
 import {LabRunner, type RunResult, type Subject} from '../../explore/runner.ts'
 import {asExecuted} from '../../explore/shrink.ts'
@@ -13,31 +15,41 @@ import {storedTestCase} from '../../explore/stored-run.ts'
 import {symptomsOf} from '../../explore/symptoms.ts'
 import type {TestCase} from '../../explore/test-case.ts'
 import type {Report} from '../../report/report.ts'
-import {setupOf} from '../../runner/failed-runs.ts'
 import {plantNamed} from '../../runner/plants.ts'
+import {engineOptionsAsTyped} from '../../runner/resolved-run.ts'
 
 const ATTEMPTS = 3
 
 export default class ReportShrink extends BaseCommand {
   static override summary = 'Shrink the faults of a failed chaos or explore run to a short lab.'
-  static override usage = '[RUN] [--shrink-for DUR] [--replays N] [--out DIR]'
+  static override usage = '[RUN] [--shrink-for DUR] [--replays N] [--set K=V]... [--out DIR]'
   static override examples = ['chronik report shrink', 'chronik report shrink latest --shrink-for 30m']
   static override strict = false
-  static override flags = reduceFlags
+  static override flags = {
+    ...reduceFlags,
+    set: Flags.string({
+      helpValue: 'K=V',
+      multiple: true,
+      multipleNonGreedy: true,
+      summary: 'a secret setting of the run, which its report does not store',
+    }),
+  }
 
-  protected async execute(flags: Interfaces.InferredFlags<typeof reduceFlags>): Promise<ExitCode> {
+  protected async execute(flags: Interfaces.InferredFlags<typeof ReportShrink.flags>): Promise<ExitCode> {
     this.goOnUnread()
     const {dir, id, report} = reportedRun(this.words, 'chronik report shrink -h')
     const refusal = (why: string, next?: string): ChronikError =>
       new ChronikError('CHRONIK_CANNOT_SHRINK', EXIT.labState, `Cannot shrink ${oneLine(id)}: ${why}.`, {next})
     if (report.result !== 'fail') throw refusal('it did not fail', 'chronik report ls')
     if (symptomsOf(report).length === 0) throw refusal('it only timed out on a busy machine')
-    if (!report.cluster?.scratch || report.cluster.program)
-      throw refusal('it did not test a broker on a temporary cluster')
+    const call = await storedCall(report)
+    if (!call || !report.cluster?.scratch) throw refusal('it did not test a broker on a temporary cluster')
     const testCase = storedTestCase(dir)
     if (!testCase) throw refusal('its actions were not recorded, so run it again', oneLine(report.again))
     const options = reduceOptions(flags)
-    const runner = new LabRunner(await this.#subject(report))
+    const runner = new LabRunner(await this.#subject(report, call.flags, flags.set), line =>
+      showRunEvent(this.screen, line),
+    )
     this.onInterrupt(() => runner.interrupt())
     try {
       const run = await this.#reproduce(runner, testCase, report)
@@ -78,10 +90,19 @@ export default class ReportShrink extends BaseCommand {
     throw new ChronikError('CHRONIK_NOT_REPRODUCED', EXIT.unknown, message)
   }
 
-  async #subject(report: Report): Promise<Subject> {
-    const {controllers, engineFlags = {}, nodes, plant, promise} = setupOf(report)
-    const [engine] = await chosenEngines(engineFlags)
-    const rate = report.load?.rate
-    return {...engine, nodes, controllers, promise, rate, plant: plant && (await plantNamed(plant)), who: this.asker}
+  async #subject(report: Report, stored: VerifyFlags, set: string[] | undefined): Promise<Subject> {
+    const flags = {...stored, set: mergeSettings(stored.set, set)}
+    const [engine] = await chosenEngines(flags)
+    // The generated lab has other defaults than the suite that ran.
+    const {nodes = 0, controllers} = report.cluster ?? {}
+    const options = {
+      nodes: nodes - (controllers ?? 0),
+      controllers,
+      ...engineOptionsAsTyped(engine, flags),
+      plant: flags.plant && (await plantNamed(flags.plant)),
+      promise: flags.promise,
+      rate: report.load?.rate,
+    }
+    return {...engine, options, who: this.asker}
   }
 }

@@ -2,6 +2,7 @@ import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageVersion} from '../../base/package-root.ts'
 import {redactedPair} from '../../base/secrets.ts'
+import type {RunOptions} from '../../report/request.ts'
 import {SHARD_FILE} from '../runs.ts'
 import type {Shard} from './schedule.ts'
 
@@ -15,38 +16,19 @@ export interface ShardManifest extends Shard {
   runs: Array<{id: string; shard: number}>
 }
 
-/** These may differ between the machines of a CI matrix. Every other flag has to be the same. */
-const LOCAL_FLAGS: ReadonlySet<string> = new Set([
-  'shard',
-  'jobs',
-  'out',
-  'keep',
-  'fail-fast',
-  'timeout',
-  'json',
-  'quiet',
-  'yes',
-  'no-color',
-  'cluster',
-  'dir',
-  'binary',
-  'kafka-home',
-])
-
 /** Call it before the first run: then the finished runs of a shard that is killed can still be merged. */
 export function writeManifest(
   dir: string,
   shard: Shard,
   runs: ShardManifest['runs'],
-  {set, ...flags}: {set?: string[]},
+  {set, ...options}: RunOptions & {phase?: number; runs?: number},
 ): void {
   const manifest: ShardManifest = {
     schema: 1,
     chronik: packageVersion(),
     ...shard,
-    flags: Object.fromEntries(
-      Object.entries({...flags, set: set?.map(redactedPair)}).filter(([name]) => !LOCAL_FLAGS.has(name)),
-    ),
+    // The machines of a CI matrix may have the broker in different places.
+    flags: {...options, set: set?.map(redactedPair), binary: undefined, kafkaHome: undefined},
     runs: runs.map(({id, shard}) => ({id, shard})),
   }
   writeFileSync(join(dir, SHARD_FILE), `${JSON.stringify(manifest, null, 2)}\n`, {mode: 0o600})

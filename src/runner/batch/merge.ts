@@ -5,6 +5,7 @@ import * as z from 'zod'
 import {EXIT, UsageError} from '../../base/errors.ts'
 import {writeSummary} from '../../report/json.ts'
 import {countsOf, exitCodeOf, type Report, type SummaryReport, verdictsOf} from '../../report/report.ts'
+import {longFlag} from '../../report/request.ts'
 import {makeRunDir, readReport, SHARD_FILE} from '../runs.ts'
 import type {ShardManifest} from './manifest.ts'
 import {engineTables, type FinishedRun, summaryOf} from './summary.ts'
@@ -75,7 +76,7 @@ function difference(a: ShardManifest, b: ShardManifest): string | undefined {
   if (a.chronik !== b.chronik) return 'the version that wrote them'
   if (a.count !== b.count) return 'the number of shards'
   const flag = Object.keys({...a.flags, ...b.flags}).find(name => !isDeepStrictEqual(a.flags[name], b.flags[name]))
-  if (flag !== undefined) return `--${flag}`
+  if (flag !== undefined) return longFlag(flag)
   return isDeepStrictEqual(a.runs, b.runs) ? undefined : 'their suites'
 }
 

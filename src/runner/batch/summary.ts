@@ -12,7 +12,7 @@ export interface FinishedRun {
 }
 
 /** No check of the suite applied to its cluster. */
-function wasSkipped(report: Report): boolean {
+export function wasSkipped(report: Report): boolean {
   const verdicts = verdictsOf(report)
   return (
     !report.error && !report.interrupted && verdicts.length > 0 && verdicts.every(v => v.result === 'not applicable')

@@ -1,10 +1,9 @@
 // Applies advice to the request for a run.
 import {chooseEngine, type EngineRef, engineOf, engineWord} from '../../engines/index.ts'
 import {isOlder} from '../../engines/releases.ts'
-import {configuredEngine, type EngineChoice, type TypedSettings} from '../../engines/settings.ts'
+import {configuredEngine} from '../../engines/settings.ts'
+import {engineOptionsAsTyped, type ResolvedRun} from '../resolved-run.ts'
 import type {Attempt} from './advice.ts'
-
-type Configured = EngineRef & {settings?: object; typedSettings?: TypedSettings}
 
 /** The engine's latest release, as `--engine` takes it, if the tested one is older. */
 export async function newerRelease(ref: EngineRef, tested: string | undefined): Promise<string | undefined> {
@@ -14,23 +13,19 @@ export async function newerRelease(ref: EngineRef, tested: string | undefined): 
 }
 
 /** Throws if the release is not installed. A configuration file is not read again: it may have been a pipe. */
-export async function withChanges(
-  request: Configured,
-  attempt: Attempt,
-): Promise<EngineChoice & {typedSettings: TypedSettings}> {
-  const {engineOptions: old, typedSettings} = request
+export async function withChanges(run: ResolvedRun, attempt: Attempt): Promise<ResolvedRun> {
+  const {engineOptions: old, request} = run
   const location = {binary: old?.binary, kafkaHome: old?.kafkaHome}
-  const changed = await configuredEngine(old && engineWord(request), location, {set: attempt.set})
+  const changed = await configuredEngine(old && engineWord(run), location, {set: attempt.set})
   const released = attempt.release === undefined ? undefined : (await chooseEngine(attempt.release)).engineOptions
   const nameOf = (pair: string): string => pair.split('=', 1)[0]
-  const kept = typedSettings?.set?.filter(pair => !attempt.set.map(nameOf).includes(nameOf(pair))) ?? []
+  const kept = request.set?.filter(pair => !attempt.set.map(nameOf).includes(nameOf(pair))) ?? []
+  const properties = {...old?.properties, ...changed.engineOptions?.properties}
+  const choice = {engine: run.engine, engineOptions: old && {...old, ...released, properties}}
   return {
-    engineOptions: old && {
-      ...old,
-      ...released,
-      properties: {...old.properties, ...changed.engineOptions?.properties},
-    },
-    settings: {...request.settings, ...changed.settings},
-    typedSettings: {config: typedSettings?.config, set: [...kept, ...attempt.set]},
+    ...run,
+    ...choice,
+    settings: {...run.settings, ...changed.settings},
+    request: {...request, ...engineOptionsAsTyped(choice, {config: request.config, set: [...kept, ...attempt.set]})},
   }
 }

@@ -1,0 +1,206 @@
+import {join} from 'node:path'
+import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
+import {writeSummary} from '../../report/json.ts'
+import {writeManifest} from '../../runner/batch/manifest.ts'
+import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
+import {engineTables, type FinishedRun, summaryOf, totalsLine} from '../../runner/batch/summary.ts'
+import {isOfEngine} from '../../runner/promise.ts'
+import type {ResolvedRun} from '../../runner/resolved-run.ts'
+import {drawSeed, type RunningSuite, startSuite} from '../../runner/run.ts'
+import {makeRunDir} from '../../runner/runs.ts'
+import {selfTest, selfTestFailed} from '../../runner/self-test.ts'
+import {several} from '../../runner/several.ts'
+import {whyNotFor} from '../../runner/suites.ts'
+import {type ClusterPlace, notUp, readCluster} from '../../supervisor/registry.ts'
+import {BaseCommand} from '../base.ts'
+import {LiveRun} from '../live-run.ts'
+import {clearLine, showRunEvent} from '../progress.ts'
+import {interruptedText, selfTestText} from '../render/self-test.ts'
+import {tildePath} from '../status-table.ts'
+import {columns} from '../terminal.ts'
+import {requireSuitesFor, runOptionsOf, type VerifyFlags} from './flags.ts'
+import {type PlannedRun, planRuns} from './plan.ts'
+import type {SuiteCall} from './stored-requests.ts'
+
+/** What `verify` and its subcommands do: start runs, show them, and stop them on an interruption. */
+export abstract class VerifyCommand extends BaseCommand {
+  readonly #running = new Set<RunningSuite>()
+  #interrupts = 0
+
+  /** Runs each call on each of its engines, as often and as parallel as the flags say. */
+  protected async runSuites(calls: readonly SuiteCall[], flags: VerifyFlags): Promise<ExitCode> {
+    const shard = flags.shard === undefined ? undefined : parseShard(flags.shard)
+    if (flags.runs && flags.repeat) throw new UsageError('--repeat is the old name of --runs: use only one.')
+    const repeat = flags.runs ?? flags.repeat ?? 1
+    requireSuitesFor(
+      flags,
+      calls.map(call => call.suite),
+    )
+    if (this.placeTyped) refuseTemporaryFlags(flags)
+    const planned = await planRuns(calls)
+    const cluster = await this.#confirmedCluster()
+    if (isOfEngine(flags.promise) && !(cluster && readCluster(cluster).spec?.engineOptions?.attached))
+      throw new UsageError(
+        '--promise kafka is for an attached cluster (-c NAME) whose brokers chronik does not recognise',
+      )
+    const many = shard !== undefined || planned.length * repeat > 1
+    const applicable = this.#applicable(planned, {bySize: !cluster && calls.length > 1})
+    const all = Array.from({length: repeat}, () => applicable).flat()
+    const shards = assignShards(all, shard?.count ?? 1)
+    const plan = all.map((run, at) => ({id: `${at + 1}-${run.lab.name}`, lab: run.lab, shard: shards[at], run}))
+    const tasks = plan.filter(task => task.shard === (shard?.index ?? 1))
+    const top = many && flags.out !== undefined ? makeRunDir('all', {out: flags.out, atWallMs: Date.now()}) : undefined
+    if (top && shard) writeManifest(top, shard, plan, {...runOptionsOf(flags), phase: flags.phase, runs: repeat})
+    // A single suite, repeated or on several engines, runs alone by default, so that its timings can be compared.
+    const kind = planned.every(run => contractOf(run).bundled) ? 'bundled' : 'other'
+    const width = Math.min(tasks.length, flags.jobs ?? (cluster || calls.length === 1 ? 1 : defaultJobs(kind)))
+    if (shard) this.note(`Shard ${shard.index}/${shard.count}: ${tasks.length} of ${plan.length} runs.`)
+    if (width > 1) this.note(`${tasks.length} runs, ${width} at a time. Each is printed when it ends.`)
+    let failed = false
+    const stop = (): boolean => this.#interrupts > 0 || (failed && flags['fail-fast'] === true)
+    const finished = await several(width > 1 ? longestFirst(tasks) : tasks, width, stop, async ({id, run}) => {
+      const {options, ...resolved} = run
+      const done = await this.runOne(
+        {
+          ...resolved,
+          request: {suite: run.lab.typed, ...this.typedPlace, ...options, seed: options.seed ?? drawSeed()},
+          cluster,
+          failFast: flags['fail-fast'],
+          keepAlways: flags.keep === 'always',
+          out: top ? join(top, 'runs', id) : flags.out,
+        },
+        {several: many, beside: width > 1},
+      )
+      failed ||= done.report.result === 'fail'
+      return {id, ...done}
+    })
+    const byId = new Map(finished.map(run => [run.id, run]))
+    const reports = tasks.flatMap(({id}) => byId.get(id) ?? [])
+    const notStarted = tasks.map(({id}) => id).filter(id => !byId.has(id))
+    const beside = planned.length > calls.length ? engineTables(reports) : []
+    // Runs of several engines each have a folder of their own: their table gets one beside them.
+    const summed = top ?? (beside.length > 0 ? makeRunDir('side-by-side', {atWallMs: Date.now()}) : undefined)
+    const summary = summaryOf(summed ?? '.', reports, notStarted)
+    if (beside.length > 0) summary.engines = beside
+    if (summed) writeSummary(summed, summary)
+    if (this.asJson) return summary.exitCode
+    for (const table of beside) this.out(`\n${columns([['', ...table.columns], ...table.rows])}`)
+    if (summed && beside.length > 0) this.out(`report ${tildePath(summed)}/report.html`)
+    if (many) this.out(totalsLine(summary))
+    return summary.exitCode
+  }
+
+  /** Runs one lab and prints it. */
+  protected async runOne(
+    run: Omit<ResolvedRun, 'who'>,
+    layout = {several: false, beside: false},
+  ): Promise<FinishedRun> {
+    const live = new LiveRun(this.screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
+    const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
+    const running = startSuite({...run, withinMs, who: this.asker}, line => live.tell(line))
+    live.dir = running.dir
+    this.#track(running)
+    const report = await running.done
+    live.end(report)
+    return {dir: running.dir, report}
+  }
+
+  /** Checks the directories and logs of a restart that happened somewhere else. */
+  protected async checkDirectories(before: string, after: string, flags: VerifyFlags): Promise<ExitCode> {
+    if (this.placeTyped) throw new UsageError('--from only reads directories, so -c and --dir do not apply')
+    this.goOnUnread()
+    // Only here does this process read disks and judge; a lab has a process of its own.
+    const {judgeElsewhere, parseLog} = await import('../../runner/imported-run.ts')
+    const logs = new Map((flags.log ?? []).map(parseLog))
+    const {out} = flags
+    const live = new LiveRun(this.screen, {suite: 'recovery', seed: '0', out}, {several: false, beside: false})
+    const report = judgeElsewhere(
+      {before, after, logs, out, keepAlways: flags.keep === 'always'},
+      dir => {
+        live.dir = dir
+      },
+      line => live.tell(line),
+    )
+    live.end(report)
+    return report.exitCode
+  }
+
+  protected async selfTest(): Promise<ExitCode> {
+    if (this.placeTyped) throw new UsageError('The self-test starts its own clusters: omit -c and --dir.')
+    const result = await selfTest(
+      {
+        who: this.asker,
+        onRun: run => this.#track(run),
+        onEvent: (name, line) => showRunEvent(this.screen, line, `${name}  `),
+        stopped: () => this.#interrupts > 0,
+      },
+      text => {
+        clearLine(this.screen)
+        if (!this.quiet && !this.asJson) this.err(text)
+      },
+    )
+    clearLine(this.screen)
+    if (this.asJson) this.json({...result, failed: selfTestFailed(result)})
+    else this.out(this.#interrupts > 0 ? interruptedText(result) : selfTestText(result, this.colour))
+    if (this.#interrupts > 0) return EXIT.interrupted
+    return selfTestFailed(result) ? EXIT.failed : EXIT.ok
+  }
+
+  /** The first interruption lets the runs clean up, the second kills them, and the third exits. */
+  #track(run: RunningSuite): void {
+    this.goOnUnread()
+    this.#running.add(run)
+    const forget = (): boolean => this.#running.delete(run)
+    run.done.then(forget, forget)
+    this.onInterrupt((_signal, times) => {
+      this.#interrupts = times
+      if (times === 1) {
+        clearLine(this.screen)
+        this.note('Interrupted: healing faults, stopping nodes and writing the report …')
+        for (const one of this.#running) one.interrupt()
+      } else if (times === 2) for (const one of this.#running) one.kill()
+      else this.leave(EXIT.interrupted, 'Interrupted three times. To find leftover processes:', 'chronik doctor')
+    })
+  }
+
+  /** The runs that apply to their engine, and `bySize` to their cluster. The others are named at once. */
+  #applicable(runs: readonly PlannedRun[], {bySize}: {bySize: boolean}): PlannedRun[] {
+    const reasons = runs.map(run => whyNotFor(run.lab, contractOf(run), bySize ? run.options : undefined))
+    const applies = runs.filter((_, at) => reasons[at] === undefined)
+    if (applies.length === runs.length) return applies
+    const named = (reason: string): string[] =>
+      runs.flatMap((run, at) => (reasons[at] === reason ? `${run.lab.name} (${run.engine ?? DEFAULT_ENGINE})` : []))
+    const why = [...new Set(reasons)]
+      .flatMap(reason => (reason ? `n/a: ${named(reason).join(', ')}: ${reason}.` : []))
+      .join('\n')
+    if (applies.length === 0)
+      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, why, {next: 'chronik verify ls'})
+    if (!this.quiet && !this.asJson) this.err(why)
+    return applies
+  }
+
+  /** The cluster that was typed on this very command line: nothing else is ever touched. */
+  async #confirmedCluster(): Promise<ClusterPlace | undefined> {
+    if (!this.placeTyped) return undefined
+    const place = this.place()
+    const entry = readCluster(place)
+    if (entry.state !== 'up') throw notUp(entry)
+    const question = `This kills and restarts every node of ${place.name}. Continue?`
+    const refusal = `verify kills every node of ${place.name}. Pass --yes to confirm without a terminal.`
+    if (!(await this.ask(question, refusal)))
+      throw new ChronikError('CHRONIK_NOT_CONFIRMED', EXIT.usage, 'Nothing was done.')
+    return place
+  }
+}
+
+function refuseTemporaryFlags(flags: VerifyFlags): void {
+  if ((flags.jobs ?? 1) > 1)
+    throw new UsageError('--jobs needs temporary clusters: a named cluster takes one run at a time.')
+  if (flags.set ?? flags.config)
+    throw new UsageError('--set and --config apply only to temporary clusters; a named one has its own settings')
+  if (flags.controllers !== undefined)
+    throw new UsageError('--controllers applies only to temporary clusters, not to a named one')
+  if (flags.plant !== undefined || flags.nodes !== undefined || flags.engine !== undefined)
+    throw new UsageError('--plant, --nodes and --engine apply only to temporary clusters, not to a named one')
+}

@@ -1,0 +1,136 @@
+// The flags of `verify`, in the groups of its help.
+import {Flags, type Interfaces} from '@oclif/core'
+import {UsageError} from '../../base/errors.ts'
+import {ENGINE_NAMES} from '../../engines/index.ts'
+import {PROMISES} from '../../judge/promise/names.ts'
+import {INCIDENTS} from '../../lab/incidents.ts'
+import type {RunOptions} from '../../report/request.ts'
+import {whole} from '../base.ts'
+import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
+import {rateFlag} from '../rate.ts'
+import {seedFlag} from '../seed.ts'
+
+function withProperties<T extends Record<string, object>>(properties: object, flags: T): T {
+  const entries = Object.entries(flags).map(([name, flag]) => [name, {...flag, ...properties}])
+  return Object.fromEntries(entries)
+}
+
+function group<T extends Record<string, object>>(helpGroup: string, flags: T): T {
+  return withProperties({helpGroup}, flags)
+}
+
+/** Flags that only this suite uses. */
+function onlyFor<T extends Record<string, object>>(suite: string, flags: T): T {
+  return withProperties({suite, helpGroup: `Only for verify ${suite}`}, flags)
+}
+
+/** The flags that decide what is tested. Each is a field of `RunOptions`. */
+export const runFlags = {
+  ...group('Cluster', {
+    nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes in the temporary cluster (default: 3)'}),
+    controllers: controllersFlag,
+    ...engineFlags,
+    engine: Flags.string({
+      char: 'e',
+      helpValue: 'LIST',
+      summary: `broker to test: ${ENGINE_NAMES.join(', ')} or an engine file; several give a report with a column for each`,
+    }),
+    config: settingFlags.config,
+    set: settingFlags.set,
+  }),
+  ...onlyFor('upgrade', {
+    to: Flags.string({helpValue: 'ENGINE', summary: 'the new release, such as kafka@4.3.1'}),
+  }),
+  ...onlyFor('durability', {
+    acks: Flags.option({
+      options: ['all', '1'] as const,
+      helpValue: 'all|1',
+      summary: "the producer's acks (default: all)",
+    })(),
+    incidents: Flags.string({helpValue: 'LIST', summary: `only these of ${Object.keys(INCIDENTS).join(', ')}`}),
+    'no-rerun': Flags.boolean({summary: 'do not rerun incidents to test the advice'}),
+  }),
+  ...group('Faults and workload', {
+    plant: Flags.string({
+      helpValue: 'NAME',
+      summary: 'enable a planted bug that the checks should catch (see verify ls --plants)',
+    }),
+    'power-loss': Flags.boolean({summary: 'simulate a power loss on every kill, which can discard unsynced data'}),
+    promise: Flags.option({
+      options: PROMISES,
+      helpValue: 'NAME',
+      summary:
+        "override the engine's durability guarantee. synced: every acknowledged record is fsynced on a quorum. kafka: Apache Kafka's guarantee, for an attached broker",
+    })(),
+    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 600/s)'}),
+    seed: seedFlag(),
+  }),
+} satisfies Record<KebabCase<keyof RunOptions>, unknown>
+
+export const batchFlags = group('Several runs', {
+  phase: whole({min: 1, max: 99, summary: 'run the suites of this phase (see verify ls)'}),
+  runs: whole({min: 1, max: 1_000, summary: 'number of runs of each suite'}),
+  repeat: whole({min: 1, max: 1_000, hidden: true}),
+  jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
+  shard: Flags.string({helpValue: 'I/N', summary: 'run only part I of N; report merge combines the --out folders'}),
+  'fail-fast': Flags.boolean({summary: 'stop at the first step with a failed check'}),
+})
+
+export const outputFlags = group('Output', {
+  out: Flags.string({helpValue: 'DIR', summary: 'folder for the reports'}),
+  keep: Flags.string({
+    helpValue: 'WHEN',
+    options: ['failed', 'always'],
+    default: 'failed',
+    summary: 'when to keep node data and logs: failed or always',
+  }),
+})
+
+export function logFlag({hidden}: {hidden: boolean}): Interfaces.OptionFlag<string[] | undefined> {
+  const summary = 'log of node N since its restart'
+  return Flags.string({helpValue: 'N=PATH', multiple: true, multipleNonGreedy: true, summary, hidden})
+}
+
+/** The older spelling of the subcommands `self-test`, `rerun-failed` and `from`. */
+const modeFlags = {
+  'self-test': Flags.boolean({hidden: true}),
+  'rerun-failed': Flags.boolean({hidden: true}),
+  from: Flags.string({hidden: true}),
+  log: logFlag({hidden: true}),
+}
+
+export const verifyFlags = {...runFlags, ...batchFlags, ...outputFlags, ...modeFlags}
+export type VerifyFlags = Partial<Interfaces.InferredFlags<typeof verifyFlags>>
+
+type KebabCase<S> = S extends `${infer First}${infer Rest}`
+  ? `${First extends Lowercase<First> ? First : `-${Lowercase<First>}`}${KebabCase<Rest>}`
+  : S
+
+/** The run flags that were given. */
+export function runOptionsOf(flags: VerifyFlags): RunOptions {
+  const given = (Object.keys(runFlags) as Array<keyof typeof runFlags>).filter(name => flags[name] !== undefined)
+  return Object.fromEntries(given.map(name => [name.replace(/-(.)/g, (_, c: string) => c.toUpperCase()), flags[name]]))
+}
+
+function suiteOf(flag: string): string | undefined {
+  return (runFlags as Record<string, object> as Record<string, {suite?: string}>)[flag]?.suite
+}
+
+/** Throws for a flag that none of these suites would use. */
+export function requireSuitesFor(flags: VerifyFlags, suites: readonly string[]): void {
+  for (const [flag, value] of Object.entries(flags)) {
+    const suite = value === undefined ? undefined : suiteOf(flag)
+    if (suite !== undefined && !suites.includes(suite)) throw new UsageError(`--${flag} is for verify ${suite}.`)
+  }
+}
+
+/** Removes the flags that belong to other suites. */
+export function flagsForSuite(flags: VerifyFlags, suite: string): VerifyFlags {
+  return Object.fromEntries(Object.entries(flags).filter(([flag]) => (suiteOf(flag) ?? suite) === suite))
+}
+
+/** The first flag of `verify` that was given although it is not one of these. */
+export function flagOutside(flags: VerifyFlags, allowed: ReadonlyArray<keyof VerifyFlags>): string | undefined {
+  const names = Object.keys(verifyFlags) as Array<keyof typeof verifyFlags>
+  return names.find(name => flags[name] !== undefined && !allowed.includes(name))
+}

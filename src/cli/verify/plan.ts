@@ -1,0 +1,125 @@
+// Turns the command line of `verify` into the runs that it means.
+import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import type {EngineOptions} from '../../contracts/engine.ts'
+import {chooseEngine, DEFAULT_ENGINE, engineWord, releaseOf} from '../../engines/index.ts'
+import {plannedSize} from '../../engines/layout.ts'
+import {isOlder} from '../../engines/releases.ts'
+import type {EngineChoice} from '../../engines/settings.ts'
+import {parseIncidents} from '../../lab/incidents.ts'
+import type {RunOptions} from '../../report/request.ts'
+import {plantNamed} from '../../runner/plants.ts'
+import {engineOptionsAsTyped, type ResolvedRun} from '../../runner/resolved-run.ts'
+import {findLab, findRuns, SUITES, TRIALS, UPGRADE} from '../../runner/suites.ts'
+import {chosenEngines} from '../engine-choice.ts'
+import {flagsForSuite, runOptionsOf, type VerifyFlags} from './flags.ts'
+import {failedCalls, mergeSettings, type SuiteCall} from './stored-requests.ts'
+
+/** One lab on one engine. */
+export type PlannedRun = Pick<ResolvedRun, 'lab' | 'only'> & EngineChoice & {options: RunOptions}
+
+const UPGRADE_EXAMPLE = 'chronik verify upgrade --engine kafka@3.9.1 --to kafka@4.3.1'
+
+/** The suites that these words and `--phase` select. */
+export function selectedCalls(words: readonly string[], flags: VerifyFlags, isNamedCluster: boolean): SuiteCall[] {
+  const {phase} = flags
+  const names = SUITES.map(suite => suite.name)
+  if (words.length === 0 && phase === undefined)
+    throw new UsageError(
+      `Specify a suite (${names.join(', ')}) or a file such as ./my-lab.ts`,
+      'chronik verify recovery',
+    )
+  const clusterFlag = isNamedCluster ? '-c' : clusterFlagOf(flags)
+  if (clusterFlag !== undefined && words.includes(TRIALS))
+    throw new UsageError(
+      `${clusterFlag} does not apply to trials: each scenario creates its own cluster.`,
+      'chronik verify ls',
+    )
+  const all = names.filter(name => (name !== TRIALS || !clusterFlag) && (name !== UPGRADE || flags.to !== undefined))
+  const named = words.flatMap(word => (word === 'all' ? all : [word]))
+  const ofPhase = SUITES.filter(suite => phase !== undefined && suite.phase === phase).map(suite => suite.name)
+  if (phase !== undefined && ofPhase.length === 0)
+    throw new UsageError(`Phase ${phase} has no suites.`, 'chronik verify ls')
+  const other = named.find(name => phase !== undefined && !ofPhase.includes(name))
+  if (other)
+    throw new UsageError(
+      `${oneLine(other)} is not in phase ${phase}, which has: ${ofPhase.join(', ')}`,
+      'chronik verify ls',
+    )
+  return [...new Set(named.length > 0 ? named : ofPhase)]
+    .flatMap(findRuns)
+    .map(({lab, powerLoss}) => ({suite: lab.typed, flags: {...flags, 'power-loss': powerLoss ?? flags['power-loss']}}))
+}
+
+/** A flag that says on which temporary cluster the labs are to run. */
+function clusterFlagOf(flags: VerifyFlags): string | undefined {
+  if ((flags.engine ?? DEFAULT_ENGINE) !== DEFAULT_ENGINE) return '--engine'
+  const name = (['nodes', 'set', 'power-loss'] as const).find(flag => flags[flag] !== undefined)
+  return name && `--${name}`
+}
+
+/** What did not pass when it was last run. The flags that are given now replace the stored ones. */
+export async function rerunCalls(words: readonly string[], flags: VerifyFlags): Promise<SuiteCall[]> {
+  if (words.length > 0 || flags.phase !== undefined)
+    throw new UsageError('rerun-failed selects the suites that did not pass; do not specify any')
+  if (flags.shard !== undefined)
+    throw new UsageError('rerun-failed cannot be sharded: each machine has its own failed runs.')
+  const failed = await failedCalls()
+  if (failed.length === 0) {
+    const message = "Nothing to rerun: no suite's latest run failed or was unknown."
+    throw new ChronikError('CHRONIK_NOTHING_FAILED', EXIT.unknown, message, {next: 'chronik report ls'})
+  }
+  const nameOf = (pair: string): string => pair.split('=', 1)[0]
+  const isIn = (call: SuiteCall, pair: string): boolean => call.flags.set?.map(nameOf).includes(nameOf(pair)) ?? false
+  return failed.map(call => {
+    // The location and settings of one engine mean nothing to another.
+    const {binary, 'kafka-home': kafkaHome, config, set, ...anyEngine} = call.flags
+    const stored: VerifyFlags = flags.engine === undefined ? call.flags : anyEngine
+    // A value that some runs have stored is for those runs alone: it may be a secret of their engine.
+    const given = flags.set?.filter(pair => isIn(call, pair) || !failed.some(other => isIn(other, pair)))
+    return {suite: call.suite, flags: {...stored, ...flags, set: mergeSettings(stored.set, given)}}
+  })
+}
+
+/** Each call on each of its engines. Throws if an engine is not installed, or an option is invalid. */
+export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[]> {
+  // A configuration file is read only once, because it may be a pipe.
+  const engines = new Map<string, EngineChoice[]>()
+  const plants = new Map<string | undefined, string>()
+  const runs: PlannedRun[] = []
+  for (const call of calls) {
+    const flags = flagsForSuite(call.flags, call.suite)
+    const key = JSON.stringify([flags.engine, flags.binary, flags['kafka-home'], flags.config, flags.set])
+    const choices = engines.get(key) ?? (await chosenEngines(flags))
+    engines.set(key, choices)
+    if (flags.plant !== undefined && !plants.has(flags.plant)) plants.set(flags.plant, await plantNamed(flags.plant))
+    for (const choice of choices) {
+      if (flags.controllers) plannedSize({...choice, nodes: flags.nodes, controllers: flags.controllers})
+      const upgrade = call.suite === UPGRADE ? await upgradeOf(choice, flags.to) : undefined
+      const engineOptions = choice.engineOptions && {...choice.engineOptions, upgrade}
+      const to = upgrade && engineWord({...choice, engineOptions: {...upgrade, file: engineOptions?.file}})
+      const resolved = {...engineOptionsAsTyped(choice, flags), to, plant: plants.get(flags.plant)}
+      runs.push({
+        ...choice,
+        engineOptions,
+        lab: findLab(call.suite),
+        only: flags.incidents === undefined ? undefined : parseIncidents(flags.incidents),
+        options: runOptionsOf({...flags, ...resolved, 'kafka-home': resolved.kafkaHome, set: flags.set}),
+      })
+    }
+  }
+  return runs
+}
+
+async function upgradeOf(from: EngineChoice, to: string | undefined): Promise<EngineOptions['upgrade']> {
+  if (to === undefined || !from.engineOptions)
+    throw new UsageError('verify upgrade needs an old and a new release.', UPGRADE_EXAMPLE)
+  const target = await chooseEngine(to)
+  if (target.engine !== from.engine)
+    throw new UsageError(`--to must name another release of ${from.engine}.`, UPGRADE_EXAMPLE)
+  const [old, next] = [await releaseOf(from), await releaseOf(target)]
+  if (old === next || (old && next && isOlder(next, old)))
+    throw new UsageError(`--to must name a newer release${old ? ` than ${old}` : ''}.`, UPGRADE_EXAMPLE)
+  const {release, binary, kafkaHome} = target.engineOptions ?? {}
+  return {release, binary, kafkaHome}
+}

@@ -1,0 +1,63 @@
+// Reads the requests of stored runs, to repeat them.
+import {Parser} from '@oclif/core'
+import {UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {REDACTED} from '../../base/secrets.ts'
+import type {Report} from '../../report/report.ts'
+import {optionArguments} from '../../report/request.ts'
+import {wasSkipped} from '../../runner/batch/summary.ts'
+import {listRuns} from '../../runner/runs.ts'
+import {runFlags, type VerifyFlags} from './flags.ts'
+
+/** A suite or lab file, and the flags to run it with. */
+export interface SuiteCall {
+  suite: string
+  flags: VerifyFlags
+}
+
+/**
+ * How to repeat a run on a temporary cluster; undefined for any other run. A report may come from a bundle, so its
+ * request is validated as flags are.
+ */
+export async function storedCall(report: Report): Promise<SuiteCall | undefined> {
+  try {
+    const [suite, ...argv] = argumentsOf(report)
+    return typeof suite === 'string' ? {suite, flags: (await Parser.parse(argv, {flags: runFlags})).flags} : undefined
+  } catch {
+    // It has other flags: -c, --from, or those of verify app.
+    return undefined
+  }
+}
+
+function argumentsOf({request, again}: Report): string[] {
+  if (request) {
+    const {suite, ...options} = request
+    return [suite, ...optionArguments(options)]
+  }
+  // Up to version 0.2.0, reports have only the command.
+  const words = again.match(/(?:'[^']*'|\\'|[^\s'])+/g) ?? []
+  return words.slice(2).map(word => word.replace(/'([^']*)'|\\(')/g, '$1$2'))
+}
+
+/** The newest stored run of each suite and engine, where that did not pass. */
+export async function failedCalls(root?: string): Promise<SuiteCall[]> {
+  const seen = new Set<string>()
+  const failed: SuiteCall[] = []
+  for (const {report} of listRuns(root)) {
+    const call = report && (await storedCall(report))
+    const key = JSON.stringify([call?.suite, call?.flags.engine])
+    if (!report || !call || seen.has(key)) continue
+    seen.add(key)
+    if ((report.result !== 'pass' && !wasSkipped(report)) || report.interrupted) failed.push(call)
+  }
+  return failed
+}
+
+/** The stored `--set` pairs, with those given now in their place. Throws if a redacted value was not given again. */
+export function mergeSettings(stored: readonly string[] = [], given: readonly string[] = []): string[] | undefined {
+  const nameOf = (pair: string): string => pair.split('=', 1)[0]
+  const pairs = [...stored.filter(pair => !given.map(nameOf).includes(nameOf(pair))), ...given]
+  const missing = pairs.filter(pair => pair.includes(REDACTED)).map(pair => `--set ${oneLine(nameOf(pair))}=VALUE`)
+  if (missing.length > 0) throw new UsageError(`Reports do not store secrets. Add ${missing.join(' ')}`)
+  return pairs.length > 0 ? pairs : undefined
+}

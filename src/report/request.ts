@@ -1,0 +1,96 @@
+// What a run was asked to do, as data. The report stores it, and the rerun command is rendered from it.
+import {type Redaction, redactArguments, redactText, redactWord} from '../base/secrets.ts'
+import {shellWord} from '../base/shell-word.ts'
+import {formatRate} from '../base/units.ts'
+import type {PromiseName} from '../judge/promise/names.ts'
+
+/**
+ * The flags of `verify` that decide what is tested, in camel case. A field here and a flag in src/cli/verify/flags.ts
+ * are all that an option needs to reach the suite host, the report, the rerun command and `--rerun-failed`.
+ */
+export interface RunOptions {
+  nodes?: number
+  controllers?: number
+  /** `NAME[@VERSION]` or an engine file. Absent: the embedded broker. */
+  engine?: string
+  binary?: string
+  kafkaHome?: string
+  config?: string
+  set?: readonly string[]
+  to?: string
+  acks?: 'all' | '1'
+  incidents?: string
+  noRerun?: boolean
+  plant?: string
+  powerLoss?: boolean
+  /** Absent: the engine's own. */
+  promise?: PromiseName
+  /** Writes per second. */
+  rate?: number
+  seed?: string
+}
+
+export interface RunRequest extends RunOptions {
+  /** A built-in suite, or the path of a lab as it was typed. */
+  suite: string
+  seed: string
+  /** The name or directory of an existing cluster. Both absent: a temporary one. */
+  cluster?: string
+  dir?: string
+  /** `verify app`: the values of its own flags, and the service's command. */
+  app?: {flags: Record<string, string[]>; command: string[]}
+}
+
+const SHORT_FLAGS: Readonly<Record<string, string>> = {nodes: '-n', cluster: '-c'}
+/** The flags of `verify app` whose values are NAME=VALUE. */
+const PAIR_FLAGS: ReadonlySet<string> = new Set(['env', 'header'])
+
+/** `powerLoss` is `--power-loss`. */
+export function longFlag(option: string): string {
+  return `--${option.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`
+}
+
+/** The arguments that give these options. */
+export function optionArguments(options: RunOptions): string[] {
+  return Object.entries(options).flatMap(([name, value]) => {
+    const flag = SHORT_FLAGS[name] ?? longFlag(name)
+    if (value === undefined || typeof value === 'boolean') return value ? [flag] : []
+    return [value].flat().flatMap(one => [flag, name === 'rate' ? formatRate(one) : String(one)])
+  })
+}
+
+/** The request as it may be written out, and the secrets that were removed from it. */
+export function redactRequest(request: RunRequest): Redaction<RunRequest> {
+  const secrets: string[] = []
+  const take = <T>({shown, secrets: found}: Redaction<T>): T => {
+    secrets.push(...found)
+    return shown
+  }
+  const set = request.set?.map(pair => take(redactWord(pair)))
+  const flags = Object.entries(request.app?.flags ?? {}).map(([name, values]) => [
+    name,
+    values.map(value => take(PAIR_FLAGS.has(name) ? redactWord(value) : redactText(value))),
+  ])
+  const app = request.app && {flags: Object.fromEntries(flags), command: take(redactArguments(request.app.command))}
+  return {shown: {...request, set, app}, secrets}
+}
+
+/** The command that repeats a run, without its secrets. */
+export function rerunCommand(request: RunRequest): string {
+  const {suite, seed, app, ...options} = redactRequest(request).shown
+  const appFlags = Object.entries(app?.flags ?? {}).flatMap(([name, values]) => values.flatMap(v => [`--${name}`, v]))
+  const words = [
+    suite,
+    ...optionArguments(options),
+    ...appFlags,
+    '--seed',
+    seed,
+    ...(app ? ['--', ...app.command] : []),
+  ]
+  return `chronik verify ${words.map(shellArgument).join(' ')}`
+}
+
+/** Quotes an argument for a shell. Unlike in the first word of a command, NAME=VALUE needs no quotes. */
+export function shellArgument(word: string): string {
+  return /^\w[\w./@:=+-]*$/.test(word) ? word : shellWord(word)
+}

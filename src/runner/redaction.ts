@@ -1,0 +1,96 @@
+// Keeps the secrets of a run out of its events and files, where a node, a service or a lab has printed them.
+import {closeSync, existsSync, lstatSync, openSync, readdirSync, renameSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {echoRedactor, redactArguments, redactText, redactValue} from '../base/secrets.ts'
+import {gzipMember, unpackedMembers} from '../evidence/gzip-members.ts'
+import {EVIDENCE_FILE} from '../evidence/stored-evidence.ts'
+import {piecesOf, wholeLines} from '../evidence/text-files.ts'
+import {redactRequest} from '../report/request.ts'
+import {readSpecFile, specPath} from '../supervisor/files/spec.ts'
+import type {ResolvedRun} from './resolved-run.ts'
+
+/** Programs compare the values of these fields, so a password such as "pass" must not change them. */
+const IDENTIFIERS: ReadonlySet<string> = new Set(
+  'say result check code id kind type what op do state role number suite engine lacks group'.split(' '),
+)
+const JSON_LINES = ['events.jsonl', 'history.jsonl', 'app.json']
+
+type Redact = (text: string) => string
+
+export class RunRedactor {
+  /** Undefined: the run has no secrets. */
+  readonly #redact: Redact | undefined
+
+  /** `hostEnv`: the environment of the suite host, which its nodes may inherit. */
+  constructor(run: ResolvedRun, hostEnv: NodeJS.ProcessEnv) {
+    this.#redact = echoRedactor(secretsOf(run, hostEnv))
+  }
+
+  /** A copy of JSON data with its texts redacted. */
+  data<T>(value: T): T {
+    return this.#redact ? (redactData(value, this.#redact) as T) : value
+  }
+
+  /** Rewrites the logs and evidence of a run that has ended. Data directories are left as they are. */
+  folder(dir: string): void {
+    const redact = this.#redact
+    if (!redact) return
+    const jsonLines: Redact = text => (redact(text) === text ? text : text.replace(/[^\n]+/g, jsonLine))
+    const jsonLine: Redact = line => {
+      if (redact(line) === line) return line
+      try {
+        return JSON.stringify(redactData(JSON.parse(line), redact))
+      } catch {
+        // The host was killed while it wrote this line.
+        return redact(line)
+      }
+    }
+    const logs = [...filesIn(dir, 'nodes').filter(path => path.endsWith('.log')), ...filesIn(dir, 'service')]
+    for (const path of ['suite-host.log', ...logs]) rewrite(join(dir, path), redact)
+    for (const path of JSON_LINES) rewrite(join(dir, path), jsonLines)
+    rewrite(join(dir, EVIDENCE_FILE), jsonLines, {isGzip: true})
+  }
+}
+
+function secretsOf({request, cluster, engineOptions, app}: ResolvedRun, hostEnv: NodeJS.ProcessEnv): string[] {
+  const properties = (cluster ? readSpecFile(specPath(cluster.dir))?.engineOptions : engineOptions)?.properties
+  // The service's options may come from its configuration file instead of the request.
+  const named = [hostEnv, properties, app?.env, app?.extraEnv, ...(app?.kinds.map(kind => kind.headers) ?? [])]
+  const texts = [app?.feed, app?.done, app?.sent, app?.reset, app?.registry]
+  return [
+    redactRequest(request),
+    redactArguments(app?.command ?? []),
+    ...named.flatMap(values => Object.entries(values ?? {}).map(([name, value = '']) => redactValue(name, value))),
+    ...texts.map(text => redactText(text ?? '')),
+  ].flatMap(found => found.secrets)
+}
+
+function redactData(value: unknown, redact: Redact): unknown {
+  if (typeof value === 'string') return redact(value)
+  if (Array.isArray(value)) return value.map(item => redactData(item, redact))
+  if (typeof value !== 'object' || value === null) return value
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => {
+      const isIdentifier = IDENTIFIERS.has(name) && typeof field === 'string' && /^[\w./ -]{1,24}$/.test(field)
+      return [name, isIdentifier ? field : redactData(field, redact)]
+    }),
+  )
+}
+
+function filesIn(dir: string, folder: string): string[] {
+  if (!existsSync(join(dir, folder))) return []
+  return readdirSync(join(dir, folder)).map(name => join(folder, name))
+}
+
+function rewrite(path: string, change: Redact, {isGzip = false} = {}): void {
+  if (!lstatSync(path, {throwIfNoEntry: false})?.isFile()) return
+  const temporary = `${path}.tmp`
+  const fd = openSync(temporary, 'w', 0o600)
+  try {
+    for (const text of wholeLines(isGzip ? unpackedMembers(path) : piecesOf(path)))
+      writeFileSync(fd, isGzip ? gzipMember(change(text)) : change(text))
+  } finally {
+    closeSync(fd)
+  }
+  renameSync(temporary, path)
+}

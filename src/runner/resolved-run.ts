@@ -1,0 +1,51 @@
+import {join} from 'node:path'
+import type {Asker} from '../contracts/action.ts'
+import {engineWord} from '../engines/index.ts'
+import type {EngineChoice, TypedSettings} from '../engines/settings.ts'
+import type {AppRequest} from '../lab/app.ts'
+import type {RunOptions, RunRequest} from '../report/request.ts'
+import {type ClusterPlace, clustersRoot} from '../supervisor/registry.ts'
+import type {LabModule} from './suites.ts'
+
+/** A request with what its names mean on this machine. It may hold secrets, and is never stored. */
+export interface ResolvedRun extends Partial<EngineChoice> {
+  request: RunRequest
+  lab: LabModule
+  /** Undefined: a temporary cluster. */
+  cluster?: ClusterPlace
+  /** The service under test. */
+  app?: AppRequest
+  /** Only these steps of the lab, by id. */
+  only?: string[]
+  failFast?: boolean
+  /** Keep the data and logs of the nodes even if the run passes. */
+  keepAlways?: boolean
+  /** The run folder itself, instead of one below RUNS. */
+  out?: string
+  /** The user's limit for the whole run, which replaces the one for the start of a temporary cluster. */
+  withinMs?: number
+  who: Asker
+}
+
+/**
+ * The first line of the suite host's standard input, as JSON. The line `interrupt`, or the end of the input, asks the
+ * host to end early.
+ */
+export interface HostedRun extends ResolvedRun {
+  runDir: string
+  startedWallMs: number
+}
+
+/** The options that select this engine again, from any directory. */
+export function engineOptionsAsTyped(
+  choice: Pick<EngineChoice, 'engine' | 'engineOptions'>,
+  {config, set}: TypedSettings,
+): RunOptions {
+  const {binary, kafkaHome} = choice.engineOptions ?? {}
+  return {engine: choice.engine && engineWord(choice), binary, kafkaHome, config, set}
+}
+
+/** The option that selects this cluster. */
+export function placeOptions({name, dir}: ClusterPlace): Pick<RunRequest, 'cluster' | 'dir'> {
+  return dir === join(clustersRoot(), name) ? {cluster: name} : {dir}
+}
