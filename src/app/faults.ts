@@ -90,14 +90,14 @@ export async function pause(session: Session, instance: number): Promise<() => P
   const running = service.of(instance)
   const hadPartitions = (witness.clients.get(instance)?.members.assigned.length ?? 0) > 0
   running?.process.freeze()
-  session.recordFault(`instance ${instance} paused`, {instance})
+  session.recordFault(`instance ${instance} paused`, {instance, isPause: true})
   const known = seen.assignments.length
   await session.expel(instance)
   if (hadPartitions && service.instances.length > 1)
     await session.until(() => seen.assignments.slice(known).some(a => a.instance !== instance), TAKEOVER_MS)
   return async () => {
     running?.process.thaw()
-    session.recordFault(`instance ${instance} resumed`, {instance, isEnd: true})
+    session.recordFault(`instance ${instance} resumed`, {instance, isPause: true, isEnd: true})
     await joined(session, instance)
   }
 }

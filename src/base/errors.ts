@@ -19,7 +19,7 @@ export const EXIT_MEANINGS: ReadonlyArray<{code: ExitCode; meaning: string}> = [
   {code: EXIT.usage, meaning: 'invalid usage'},
   {code: EXIT.unknown, meaning: 'unknown result: evidence is missing, or no check ran'},
   {code: EXIT.environment, meaning: 'environment error: port, engine, Java, Node.js or disk'},
-  {code: EXIT.labState, meaning: 'cluster not found, not running, busy, or running with other settings'},
+  {code: EXIT.labState, meaning: 'cluster missing, down, busy or set up otherwise; suite not applicable'},
   {code: EXIT.bug, meaning: 'internal error in chronik'},
   {code: EXIT.diskFailed, meaning: "a node's disk failed (nodes only)"},
   {code: EXIT.interrupted, meaning: 'interrupted'},

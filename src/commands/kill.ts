@@ -5,6 +5,7 @@ import {nearest} from '../base/nearest.ts'
 import {duration, whole} from '../cli/base.ts'
 import {FaultCommand} from '../cli/fault.ts'
 import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
+import {seedFlag} from '../cli/seed.ts'
 import {CRASH_POINTS} from '../io/crash-points.ts'
 import {whenHolds} from '../supervisor/verbs/when.ts'
 
@@ -27,8 +28,7 @@ export default class Kill extends FaultCommand {
       summary: 'simulate a power loss, which discards some unsynced data (requires cluster up --disk lossy)',
       exclusive: ['signal'],
     }),
-    seed: Flags.string({
-      helpValue: 'S',
+    seed: seedFlag({
       summary: 'random seed that selects the data to discard',
       dependsOn: ['power-loss'],
     }),
@@ -64,8 +64,6 @@ export default class Kill extends FaultCommand {
         '--repeat requires --for, so that the nodes restart between kills',
         'chronik kill --leader --for 3s --repeat 5',
       )
-    if (flags.seed !== undefined && !/^[0-9a-f]{1,16}$/.test(flags.seed))
-      throw new UsageError(`--seed ${flags.seed}: expected 1 to 16 hex digits (0-9 a-f)`)
     const {at, when} = flags
     if (at !== undefined && (flags.signal !== undefined || flags['power-loss']))
       throw new UsageError('--at always uses SIGKILL and cannot be combined with --signal or --power-loss')

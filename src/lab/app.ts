@@ -232,7 +232,11 @@ export class LabApp implements App {
   #copyBrokerFaults(): void {
     const all = this.#world.faults()
     for (const {what, nodes, atMs} of all.slice(this.#copied))
-      this.#session.seen.faults.push({text: `${nodes.map(n => `n${n}`).join(' ')} ${WORDS[what] ?? what}`, atMs})
+      this.#session.seen.faults.push({
+        text: `${nodes.map(n => `n${n}`).join(' ')} ${WORDS[what] ?? what}`,
+        atMs,
+        onBroker: true,
+      })
     this.#copied = all.length
   }
 

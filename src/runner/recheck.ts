@@ -32,11 +32,12 @@ export function rejudge(report: Report, stored: StoredEvidence): Rejudged[] {
       was.check === 'H' || !check
         ? historyVerdict(was.title, evidence, judged.about, was.again)
         : runCheck(check, evidence, judged.about, was.again)
-    return {was, now, same: now.result === was.result && figuresOf(now) === figuresOf(was)}
+    return {was, now, same: substanceOf(now) === substanceOf(was)}
   })
 }
 
-/** The counts, offsets and node ids of a verdict. Unlike its wording, they are comparable between releases. */
-function figuresOf({seen}: Verdict): string {
-  return (seen.match(/\d+/g) ?? []).sort().join(' ')
+/** What a verdict found, without its wording, which changes between releases. */
+function substanceOf({result, nodes, loss, cites}: Verdict): string {
+  const evidence = cites.map(({note, ...cite}) => JSON.stringify(Object.entries(cite).sort()))
+  return JSON.stringify([result, nodes, loss?.permitted, evidence.sort()])
 }

@@ -24,7 +24,8 @@ describe('verify recovery', () => {
     const done = await home.run(['verify', 'recovery', '--seed', SEED])
     expect(`${done.stdout}\n${done.stderr}`).toMatch(/100 passed, 0 failed, 0 unknown/)
     expect(done.code).toBe(0)
-    expect(done.stderr).toBe('')
+    // On a slow machine, a step reports its progress.
+    expect(done.stderr.replace(/^\.\. .*\n/gm, '')).toBe('')
     const lines = done.stdout.trimEnd().split('\n')
     expect(lines[0]).toBe(`recovery on a temporary cluster: 3 nodes, embedded, seed ${SEED} (default is not touched)`)
     expect(lines[1]).toMatch(/^PASS {2}1 {2}follower killed, rejoins {6}\d+ checks +\d+\.\d s +rejoin \d+\.\d s$/)

@@ -22,7 +22,7 @@ const manifest = JSON.parse(readFileSync(join(projectRoot, 'oclif.manifest.json'
 const ids = Object.values(manifest.commands)
   .filter(c => !c.hidden)
   .map(c => c.id)
-const PAGES = ['selectors', 'exit-codes', 'environment', 'files']
+const PAGES = ['selectors', 'exit-codes', 'timeouts', 'environment', 'files']
 
 /** Every `chronik …` in a text, without the words around it. */
 function commandsIn(text: string): string[] {
@@ -151,7 +151,7 @@ describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
     [['cluster', 'up', '--base-port', '0'], '"0" is not a whole number from 1024 to 65000'],
     [['cluster', 'up', '--plant', 'nothing'], 'Unknown planted bug "nothing"'],
     [['cluster', 'up', '--set', 'timming=calm'], 'Unknown setting "timming". Did you mean: --set timing=calm'],
-    [['cluster', 'up', '--seed', 'XYZ'], '--seed XYZ: 1 to 16 of 0-9 a-f'],
+    [['cluster', 'up', '--seed', 'XYZ'], '--seed XYZ: expected 1 to 16 hex digits (0-9 a-f)'],
     [['cluster', 'up', '-c', '../evil'], 'Invalid cluster name'],
     [['cluster', 'up', '-c', '-x'], ''],
     [['cluster', 'up', '-c', 'a\nb'], 'Invalid cluster name'],

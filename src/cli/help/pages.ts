@@ -28,6 +28,17 @@ followers, minority and majority are controllers too, unless -t is given.
 
 ${EXIT_MEANINGS.map(({code, meaning}) => `  ${String(code).padStart(3)}  ${meaning}`).join('\n')}
 `,
+  timeouts: () => `What --timeout DUR limits
+
+  verify, verify app, explore   each run (default: the suite's own limit, which
+                                is 3m unless its lab sets withinMs)
+  cluster up                    the start (default: depends on the engine)
+  sim                           the whole simulation (default: no limit)
+  commands on a cluster         the wait for a response (default: 30s)
+
+Commands that only read files, such as wal and report, ignore it.
+A command that reaches its limit exits 3.
+`,
   environment: () => `Environment
 
   CHRONIK_CLUSTER   cluster to use without -c (default: "default")

@@ -13,46 +13,57 @@ const COMMON = ['cluster', 'dir', 'json', 'quiet', 'yes', 'timeout', 'no-color',
  * The help of one command: usage, what it does, its own flags, examples, and the flags that all commands share in two
  * lines.
  */
-export function commandHelp(command: Known): string {
+export function commandHelp(command: Known, all: readonly Known[]): string {
   const name = command.id.replaceAll(':', ' ')
   const usage = [command.usage ?? ''].flat().map(line => `chronik ${name} ${line}`.trimEnd())
   const parts = [wrapUsage(usage[0]), ...usage.slice(1).map(line => wrapUsage(line))]
   const lines = [parts.join('\n'), '', wrap(command.summary ?? '', 0)]
   if (command.description) lines.push('', ...command.description.split('\n').map(line => wrap(line, 0)))
-  const own = Object.entries(command.flags ?? {}).filter(([flag, f]) => !COMMON.includes(flag) && !f.hidden)
-  if (own.length > 0) {
-    const heads = own.map(([flag, f]) => {
-      const value = f.type === 'option' ? ` ${f.helpValue ?? 'VALUE'}${f.multiple ? ' …' : ''}` : ''
-      return `  ${f.char ? `-${f.char}, ` : '    '}--${flag}${value}`
-    })
-    const column = Math.min(30, Math.max(...heads.map(h => h.length)) + 2)
-    lines.push('')
-    own.forEach(([, f], i) => {
-      const text = wrap(f.summary ?? f.description ?? '', column)
-      lines.push(heads[i].length + 2 > column ? `${heads[i]}\n${text}` : heads[i].padEnd(column) + text.slice(column))
-    })
-  }
+  lines.push(...flagLines(command))
   const examples = [command.examples ?? []].flat().map(e => (typeof e === 'string' ? e : e.command))
   if (examples.length > 0) lines.push('', ...examples.map(e => `  ${e}`))
+  const subcommands = all.filter(c => !c.hidden && c.id.startsWith(`${command.id}:`))
+  if (subcommands.length > 0) lines.push('', 'Subcommands:', ...commandRows(subcommands))
   if (command.aliases?.length)
     lines.push('', `Alias: chronik ${command.aliases.join(', chronik ').replaceAll(':', ' ')}`)
   if (COMMON.slice(0, 3).every(flag => command.flags?.[flag])) lines.push('', EVERYWHERE)
   return `${lines.join('\n')}\n`
 }
 
+/** The command's own flags, under a heading for each `helpGroup`. */
+function flagLines(command: Known): string[] {
+  const own = Object.entries(command.flags ?? {}).filter(([name, flag]) => !COMMON.includes(name) && !flag.hidden)
+  const rows = own.map(([name, flag]) => {
+    const value = flag.type === 'option' ? ` ${flag.helpValue ?? 'VALUE'}${flag.multiple ? ' …' : ''}` : ''
+    return {head: `  ${flag.char ? `-${flag.char}, ` : '    '}--${name}${value}`, flag}
+  })
+  const column = Math.min(30, Math.max(...rows.map(row => row.head.length)) + 2)
+  const line = ({head, flag}: (typeof rows)[number]): string => {
+    const text = wrap(flag.summary ?? flag.description ?? '', column)
+    return head.length + 2 > column ? `${head}\n${text}` : head.padEnd(column) + text.slice(column)
+  }
+  return [...new Set(rows.map(row => row.flag.helpGroup))].flatMap(group => [
+    '',
+    ...(group === undefined ? [] : [`${group}:`]),
+    ...rows.filter(row => row.flag.helpGroup === group).map(line),
+  ])
+}
+
 const EVERYWHERE = `Global flags: -c, --cluster NAME   --dir DIR   --json   -q, --quiet   -y, --yes
-              --timeout DUR (default: 30s)   --no-color   -h, --help`
+              --timeout DUR (see help timeouts)   --no-color   -h, --help`
 
 /** The commands under a noun (`cluster`, `wal`, …). */
 export function topicHelp(config: Config, topic: string): string | undefined {
-  const found = config.commands
-    .filter(c => !c.hidden && c.id.startsWith(`${topic}:`))
-    .map(c => ({name: `chronik ${c.id.replaceAll(':', ' ')}`, summary: c.summary ?? ''}))
+  const found = config.commands.filter(c => !c.hidden && c.id.startsWith(`${topic}:`))
   if (found.length === 0) return undefined
-  const width = Math.max(...found.map(f => f.name.length)) + 3
   const about = config.topics.find(t => t.name === topic)?.description
-  const rows = found.map(f => `  ${f.name.padEnd(width)}${wrap(f.summary, width + 2).slice(width + 2)}`)
-  return `${about ? `${about}\n\n` : ''}${rows.join('\n')}\n`
+  return `${about ? `${about}\n\n` : ''}${commandRows(found).join('\n')}\n`
+}
+
+function commandRows(commands: readonly Known[]): string[] {
+  const found = commands.map(c => ({name: `chronik ${c.id.replaceAll(':', ' ')}`, summary: c.summary ?? ''}))
+  const width = Math.max(...found.map(f => f.name.length)) + 3
+  return found.map(f => `  ${f.name.padEnd(width)}${wrap(f.summary, width + 2).slice(width + 2)}`)
 }
 
 /** A usage line is broken between its bracketed parts. */

@@ -4,20 +4,21 @@ import {withInvocation} from '../spelling.ts'
 export const ROOT_HELP = `Inject faults into a local Kafka-compatible cluster and check for data loss.
 
 learn    chronik tour                 a guided tour of Raft failure and recovery
-start    chronik cluster up           start 3 nodes on this machine
-         chronik topic create orders  then use it with produce, consume or load
+start    chronik cluster up           start 3 nodes; then topic, produce, load
 break    chronik kill --leader        or: stop pause partition link disk clock
          chronik heal                 undo faults; use start for killed nodes
 inspect  chronik dashboard            watch the cluster and inject faults live
          chronik wal dump             show records on disk; or: hardstate logs
 test     chronik verify recovery      kill and restart nodes, then check data
-         chronik report open          open the report in a browser
-         chronik verify app           test your service while brokers fail
+         chronik verify durability    find which incidents lose data, and why
+         chronik verify ls            list suites; verify app tests a service
+report   chronik report open          open the last report in a browser
+         chronik report shrink        reduce a failed chaos run to a short lab
 extend   chronik lab new my-test      write a test; run it: verify ./my-test.ts
 
 More: cluster (status ls down purge add remove replace attach) repair quorum
-      events mark wal (ls verify diff) restart resume request fault nemesis
-      report (show compare merge bundle) explore sim engine doctor autocomplete
+      consume events mark wal (ls verify diff) restart resume request fault
+      nemesis report (show compare merge) explore sim engine doctor autocomplete
 
 Select NODES with 1 2 3, --leader --follower --followers --random --minority
 --majority or --all, and a cluster with -c NAME. Use --json for JSON output.

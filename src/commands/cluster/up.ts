@@ -7,6 +7,7 @@ import {Caller} from '../../cli/caller.ts'
 import {clientLines, clientSettings} from '../../cli/client-settings.ts'
 import {chosenEngine, controllersFlag, engineFlags, settingFlags} from '../../cli/engine-choice.ts'
 import {refusals} from '../../cli/refusals.ts'
+import {seedFlag} from '../../cli/seed.ts'
 import {listenersJson, upTable} from '../../cli/status-table.ts'
 import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
@@ -47,14 +48,14 @@ export default class ClusterUp extends BaseCommand {
     host: Flags.string({helpValue: 'IP', summary: 'IPv4 address on which the client ports listen (127.0.0.1)'}),
     'advertised-host': Flags.string({helpValue: 'NAME', summary: 'host that brokers advertise to clients (--host)'}),
     ...settingFlags,
-    seed: Flags.string({helpValue: 'S', summary: 'random seed'}),
+    seed: seedFlag(),
     disk: Flags.option({
       options: ['plain', 'lossy'] as const,
       summary: 'lossy: track unsynced writes, to enable kill --power-loss',
     })(),
     security: Flags.option({
       options: SECURITY_LEVELS,
-      summary: 'secure the Kafka ports and print the client settings (see docs/security.md)',
+      summary: 'secure the Kafka ports and print the client settings',
     })(),
     'no-tls': Flags.boolean({summary: 'with --security sasl or acl: authenticate without encryption (SASL_PLAINTEXT)'}),
     plant: Flags.string({helpValue: 'NAME', summary: 'run brokers with this planted bug (verify ls --plants)'}),
@@ -67,8 +68,6 @@ export default class ClusterUp extends BaseCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterUp.flags>): Promise<ExitCode> {
-    if (flags.seed !== undefined && !/^[0-9a-f]{1,16}$/.test(flags.seed))
-      throw new UsageError(`--seed ${flags.seed}: 1 to 16 of 0-9 a-f`)
     const {engine, engineOptions, settings} = await chosenEngine({...this.#storedEngine(flags), ...flags})
     if (flags.security !== undefined && !contractOf({engine, engineOptions}).bundled)
       throw new UsageError('--security is for --engine embedded')

@@ -9,7 +9,8 @@ import {runsRoot} from '../../supervisor/registry.ts'
 import {judgeAgain, rejudgedJson, rejudgedLines} from './check.ts'
 
 export default class ReportReplay extends BaseCommand {
-  static override summary = 'Import a bundle and recheck its run.'
+  static override summary = 'Import a bundle and recheck its evidence. No fault is injected again.'
+  static override aliases = ['report:import']
   static override usage = 'BUNDLE'
   static override examples = ['chronik report replay ./2026-01-31T12-40-58Z-recovery.tgz']
   static override strict = false

@@ -7,7 +7,7 @@ import {needsKafka} from '../../cli/own-client.ts'
 
 export default class TopicCreate extends KafkaCommand {
   static override summary = 'Create a topic. Returns when its partitions have leaders.'
-  static override usage = 'NAME [--partitions N] [--replication-factor N] [--config K=V]...'
+  static override usage = 'NAME [--partitions N] [--replication-factor N] [--set K=V]...'
   static override examples = ['chronik topic create orders --partitions 6']
   static override args = {name: Args.string({required: true})}
   static override flags = {
@@ -17,7 +17,8 @@ export default class TopicCreate extends KafkaCommand {
       max: 9,
       summary: 'replicas per partition (default: 3, or the number of nodes if lower)',
     }),
-    config: Flags.string({
+    config: Flags.string({multiple: true, multipleNonGreedy: true, hidden: true}),
+    set: Flags.string({
       helpValue: 'K=V',
       multiple: true,
       multipleNonGreedy: true,
@@ -31,9 +32,11 @@ export default class TopicCreate extends KafkaCommand {
   ): Promise<void> {
     const problem = topicProblem(args.name)
     if (problem) throw new UsageError(problem)
-    const configs = (flags.config ?? []).map(text => {
+    // --config is the old name of --set.
+    const flag = flags.config ? '--config' : '--set'
+    const configs = [...(flags.config ?? []), ...(flags.set ?? [])].map(text => {
       const at = text.indexOf('=')
-      if (at < 1) throw new UsageError(`--config ${text}: expected KEY=VALUE`)
+      if (at < 1) throw new UsageError(`${flag} ${text}: expected KEY=VALUE`)
       return {name: text.slice(0, at), value: text.slice(at + 1)}
     })
     const {name} = args
@@ -42,7 +45,7 @@ export default class TopicCreate extends KafkaCommand {
     const own = await this.ownClient(snapshot)
     let partitions: number
     if (own) {
-      if (configs.length > 0) throw needsKafka('--config')
+      if (configs.length > 0) throw needsKafka(flag)
       if (own.exists(name)) throw new UsageError(`Topic ${name} exists already.`)
       own.forget(name)
       partitions = (await own.create(name, flags.partitions ?? 3, replicas)).length

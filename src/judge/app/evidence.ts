@@ -145,6 +145,9 @@ export interface AppFault {
   /** It ends a fault: no input is lost for that. */
   isEnd?: true
   isKill?: true
+  /** It begins a pause of the instance, or with `isEnd` ends one. */
+  isPause?: true
+  onBroker?: true
 }
 
 /** `1.303 s` */

@@ -52,7 +52,7 @@ async function main(argv: string[]): Promise<void> {
   const {command, rest, plain} = find(config, typed)
   if (wantsHelp || (!command && plain.length === 1)) {
     const topic = command ? undefined : topicHelp(config, plain.join(':'))
-    if (command) return print(commandHelp(command))
+    if (command) return print(commandHelp(command, config.commands))
     if (topic) return print(topic)
   }
   if (!command && plain.length === 0) throw new UsageError(`Unknown flag ${first}.`, 'chronik help')

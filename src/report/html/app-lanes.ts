@@ -40,7 +40,7 @@ function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number,
           .filter(a => a.instance === number && isOfLife(a.atMs))
           .map(a => ({atMs: a.atMs, role: 'follower', words: `reads ${a.partitions.join(' ') || 'nothing'}`})),
         ...seen.faults
-          .filter(f => f.instance === number && isOfLife(f.atMs) && / (paused|resumed|goes on)$/.test(f.text))
+          .filter(f => f.instance === number && isOfLife(f.atMs) && f.isPause)
           .map(f => ({atMs: f.atMs, role: f.isEnd ? 'starting' : 'paused', words: f.isEnd ? 'goes on' : 'PAUSED'})),
       ].sort((a, b) => a.atMs - b.atMs)
       const next = lives[n + 1]?.beganAtMs ?? Number.POSITIVE_INFINITY
@@ -55,7 +55,7 @@ function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number,
 /** What was done to the program or its network; faults of brokers are told by the cluster. */
 function faultsOf({faults}: AppEvidence, time: (ms: number) => number, toMs: number): TimelineData['faults'] {
   return faults.flatMap((fault, i) => {
-    if (fault.isEnd || !/^(instance|network|writes)/.test(fault.text)) return []
+    if (fault.isEnd || fault.onBroker) return []
     const end = faults.slice(i + 1).find(f => f.isEnd && f.instance === fault.instance)
     const to = end ? time(end.atMs) : toMs
     return [{from: time(fault.atMs), to, text: cut(fault.text), nodes: [], landed: true}]

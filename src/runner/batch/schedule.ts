@@ -50,7 +50,7 @@ export function longestFirst<T extends Run>(runs: readonly T[]): T[] {
 /** Returns the shard of each run. It depends on the arguments alone, so that all machines agree. */
 export function assignShards(runs: readonly Run[], count: number): number[] {
   if (count > runs.length)
-    throw new UsageError(`More shards (${count}) than runs (${runs.length}): use fewer shards, or --repeat.`)
+    throw new UsageError(`More shards (${count}) than runs (${runs.length}): use fewer shards, or --runs.`)
   const totals = new Array<number>(count).fill(0)
   const shards: number[] = []
   for (const run of longestFirst(runs.map(({lab}, at) => ({lab, at})))) {

@@ -1,0 +1,43 @@
+import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
+import {clearLine, showRunEvent} from '../../src/cli/progress.ts'
+
+const OUTPUT = {asJson: false, quiet: false}
+const STEP = {say: 'step', number: 2, title: 'leader killed'} as const
+let printed: string[]
+
+beforeEach(() => {
+  printed = []
+  vi.useFakeTimers()
+  vi.stubEnv('TERM', 'dumb')
+  vi.spyOn(process.stderr, 'write').mockImplementation(text => printed.push(String(text)) > 0)
+})
+afterEach(() => {
+  clearLine(OUTPUT)
+  vi.useRealTimers()
+  vi.unstubAllEnvs()
+  vi.restoreAllMocks()
+})
+
+describe('progress in a pipe', () => {
+  it('is printed after ten seconds of silence, and not for a short step', () => {
+    showRunEvent(OUTPUT, {...STEP, number: 1})
+    vi.advanceTimersByTime(9_000)
+    clearLine(OUTPUT)
+    showRunEvent(OUTPUT, STEP)
+    vi.advanceTimersByTime(9_000)
+    expect(printed).toEqual([])
+    vi.advanceTimersByTime(1_000)
+    expect(printed).toEqual(['..    2  leader killed\n'])
+  })
+
+  it('names a long wait at once, with its run', () => {
+    showRunEvent(OUTPUT, {say: 'waiting', text: 'a leader'}, 'raft  ')
+    expect(printed).toEqual(['..    raft  waiting for a leader\n'])
+  })
+
+  it.each([{quiet: true}, {asJson: true}])('is left out with %j', flags => {
+    showRunEvent({...OUTPUT, ...flags}, {say: 'waiting', text: 'a leader'})
+    vi.advanceTimersByTime(60_000)
+    expect(printed).toEqual([])
+  })
+})
