@@ -1,4 +1,5 @@
 import {sizeInWords} from '../contracts/layout.ts'
+import {removedInWords} from '../contracts/power-loss.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
@@ -63,7 +64,7 @@ export function markdownReport(report: Report): string {
   out.push('| | step | checks | took | |', '|---|---|---|---|---|')
   for (const s of report.steps)
     out.push(
-      `| ${IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text(s.loss?.summary ?? s.note)} |`,
+      `| ${IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text([s.loss?.summary ?? s.note, removedInWords(s.powerLosses)].filter(Boolean).join('; '))} |`,
     )
   out.push('')
 

@@ -1,3 +1,4 @@
+import type {Removed} from '../contracts/power-loss.ts'
 import type {HardStateFound} from '../judge/evidence.ts'
 import type {DataLoss, Result, Verdict} from '../judge/verdict.ts'
 
@@ -19,6 +20,8 @@ export interface StepReport {
   note: string
   checks: NumberedVerdict[]
   loss?: DataLoss
+  /** What each power loss of the step removed, by node. */
+  powerLosses?: Removed[]
   impact?: Impact
   advice?: Advice
 }

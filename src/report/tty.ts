@@ -2,6 +2,7 @@ import {beforeTry} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
 import {sizeInWords} from '../contracts/layout.ts'
+import {removedInWords} from '../contracts/power-loss.ts'
 import {WOULD_NEED} from '../judge/check.ts'
 import {CHECK_IDS} from '../judge/check-ids.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
@@ -89,7 +90,8 @@ export function stepLines(step: StepReport, look: Look): string[] {
   const lines = fits(head + totals, look)
     ? besideOrBelow(head + totals, rest, look)
     : besideOrBelow(head, totals + rest, look)
-  return [...lines, ...loss]
+  const removed = removedInWords(step.powerLosses)
+  return [...lines, ...loss, ...(removed ? hanging(INDENT, oneLine(removed), look.columns) : [])]
 }
 
 /**

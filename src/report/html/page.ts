@@ -2,6 +2,7 @@ import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageRoot} from '../../base/package-root.ts'
 import {sizeInWords} from '../../contracts/layout.ts'
+import {removedInWords} from '../../contracts/power-loss.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
@@ -181,8 +182,8 @@ function why(report: Report, facts: PageFacts): string {
   return `<section id="why" aria-labelledby="why-h">${out.join('\n')}</section>`
 }
 
-function noteOf({loss, note}: StepReport, separator: string): string {
-  const words = loss?.summary ?? note
+function noteOf({loss, note, powerLosses}: StepReport, separator: string): string {
+  const words = [loss?.summary ?? note, removedInWords(powerLosses)].filter(Boolean).join('; ')
   return words && `${separator}${text(words)}`
 }
 
