@@ -40,17 +40,23 @@ export class GroupOffsets {
 
   /** -1: no offset was ever committed. */
   async read(topic: string, partition: number): Promise<{offset: number} | {error: string}> {
+    const result = await this.readAll(topic, [partition])
+    return 'error' in result ? result : {offset: result.offsets[0]}
+  }
+
+  /** The offsets of these partitions, in their order, with RequireStable as Java consumers set it. */
+  async readAll(topic: string, partitions: readonly number[]): Promise<{offsets: number[]} | {error: string}> {
     return this.ask(async coordinator => {
       const answer = await coordinator.ask(
         OFFSET_FETCH,
-        {groupId: this.#group, topics: [{name: topic, partitionIndexes: [partition]}], requireStable: true},
+        {groupId: this.#group, topics: [{name: topic, partitionIndexes: [...partitions]}], requireStable: true},
         this.#withinMs,
       )
-      const one = answer.topics[0]?.partitions[0]
-      const code = answer.errorCode !== 0 ? answer.errorCode : (one?.errorCode ?? -1)
+      const found = partitions.map(index => answer.topics[0]?.partitions.find(p => p.partitionIndex === index))
+      const code = answer.errorCode || (found.map(p => p?.errorCode ?? -1).find(code => code !== 0) ?? 0)
       // Kafka returns -1 for an unknown group. As an error, this would hide a group that another broker has lost.
-      if (nameOf(code) === 'GROUP_ID_NOT_FOUND') return {offset: -1}
-      return code === 0 && one ? {offset: one.committedOffset} : {error: nameOf(code)}
+      if (nameOf(code) === 'GROUP_ID_NOT_FOUND') return {offsets: partitions.map(() => -1)}
+      return code === 0 ? {offsets: found.map(p => p?.committedOffset ?? -1)} : {error: nameOf(code)}
     })
   }
 

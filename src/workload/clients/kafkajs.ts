@@ -1,7 +1,10 @@
 import {type Admin, type Consumer, Kafka, logLevel, type Producer} from 'kafkajs'
 import type {NodeId, Offset} from '../../base/ids.ts'
 import {Aborted} from '../../client/aborted.ts'
-import type {Access} from '../../io/node/client-ports.ts'
+import {GroupOffsets} from '../../client/group-offsets.ts'
+import {KafkaCluster} from '../../client/metadata.ts'
+import {type Access, clientPorts} from '../../io/node/client-ports.ts'
+import type {Address} from '../../io/ports.ts'
 import {createTopic} from './create-topic.ts'
 import type {Fetched, LogReader} from './driver.ts'
 import {mendKafkajs} from './kafkajs-patches.ts'
@@ -113,6 +116,18 @@ export class KafkaClients {
     this.#made.push(admin)
     await admin.connect()
     return admin
+  }
+
+  /** kafkajs cannot set RequireStable in OffsetFetch, so this uses chronik's own client. */
+  groupOffsets(group: string, withinMs: number): GroupOffsets {
+    const addresses = (): Address[] =>
+      this.#bootstrap().map(address => {
+        const colon = address.lastIndexOf(':')
+        return {host: address.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(address.slice(colon + 1))}
+      })
+    const cluster = new KafkaCluster(clientPorts(this.access), addresses, `chronik-verify-offsets-of-${group}`)
+    this.#made.push({disconnect: async () => cluster.close()})
+    return new GroupOffsets(cluster, group, withinMs)
   }
 
   async reader(name: string): Promise<PartitionReader> {
