@@ -15,7 +15,7 @@ import {
   stepLines,
 } from '../report/tty.ts'
 import {runsRoot} from '../supervisor/registry.ts'
-import {clearLine, showRunEvent} from './progress.ts'
+import {clearLine, showProgress, showRunEvent} from './progress.ts'
 import {withInvocation} from './spelling.ts'
 import {tildePath} from './status-table.ts'
 import {painted, terminalColumns} from './terminal.ts'
@@ -98,5 +98,7 @@ export class LiveRun {
   #during(lines: readonly string[]): void {
     if (this.#beside) this.#kept.push(...lines)
     else this.#print(lines)
+    // A lab may wait before its first step, and between two.
+    showProgress(this.#screen, `running ${this.#request.suite}`)
   }
 }

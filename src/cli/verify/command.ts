@@ -87,7 +87,7 @@ export abstract class VerifyCommand extends BaseCommand {
     if (this.asJson) return summary.exitCode
     for (const table of beside) this.out(`\n${columns([['', ...table.columns], ...table.rows])}`)
     if (summed && beside.length > 0) this.out(`report ${tildePath(summed)}/report.html`)
-    if (many) this.out(totalsLine(summary))
+    if (many) this.out(totalsLine(summary, planned.length - applicable.length))
     return summary.exitCode
   }
 

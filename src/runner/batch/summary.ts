@@ -3,7 +3,7 @@ import {EXIT} from '../../base/errors.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {type Outcome, outcomeOf, worst, worstLoss} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
-import {type Report, type SideBySide, type SummaryReport, verdictsOf, worstExit} from '../../report/report.ts'
+import {type Report, type SideBySide, type SummaryReport, worstExit} from '../../report/report.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
 
 export interface FinishedRun {
@@ -11,12 +11,9 @@ export interface FinishedRun {
   report: Report
 }
 
-/** No check of the suite applied to its cluster. */
-export function wasSkipped(report: Report): boolean {
-  const verdicts = verdictsOf(report)
-  return (
-    !report.error && !report.interrupted && verdicts.length > 0 && verdicts.every(v => v.result === 'not applicable')
-  )
+/** No step of the suite applied to its cluster. A permitted loss has the same result, but is an outcome. */
+export function wasSkipped({steps, error, interrupted, loss}: Report): boolean {
+  return !error && !interrupted && !loss && steps.length > 0 && steps.every(step => step.result === 'not applicable')
 }
 
 /** The summary for the folder `top`. `missing` names planned runs without a report; each counts as unknown. */
@@ -50,11 +47,12 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
   return suites.map(suite => sideBySide(reports.filter(r => r.suite === suite)))
 }
 
-/** `36 runs: 35 passed, 1 failed, 0 unknown` */
-export function totalsLine({runs, missing}: SummaryReport): string {
+/** `36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
+export function totalsLine({runs, missing}: SummaryReport, ruledOut = 0): string {
   const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
   const lost = of('lost') > 0 ? `${of('lost')} LOST data (permitted), ` : ''
   const skipped = of('not applicable') > 0 ? `, ${of('not applicable')} n/a` : ''
   const totals = `${count(runs.length, 'run')}: ${lost}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown${skipped}`
-  return missing ? `${totals}; ${missing.length} more without a report` : totals
+  const more = [missing && `${missing.length} more without a report`, ruledOut > 0 && `${ruledOut} more n/a`]
+  return [totals, ...more].filter(Boolean).join('; ')
 }
