@@ -55,6 +55,7 @@ const MODULES: Record<string, readonly string[]> = {
 const PARTIAL_IMPORTS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
   {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},
+  {from: 'supervisor', into: 'formats', only: /^src\/formats\/kafka\/request-header\.ts$/},
   {from: 'faults', into: 'formats', only: /^src\/formats\/kafka\/(request-header|wire)\.ts$/},
   {from: 'tui', into: 'supervisor', only: /^src\/supervisor\/client\.ts$/},
   {from: 'embedded/wal', into: 'embedded/raft', only: /^src\/embedded\/raft\/types\.ts$/},

@@ -4,7 +4,7 @@ import {writeProduceRequest} from '../formats/kafka/generated/produce-request.ts
 import {readRequestHeader} from '../formats/kafka/request-header.ts'
 import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import type {Address} from '../io/ports.ts'
-import {API_VERSIONS, APIS, type ApiKey, isUnderstood, PRODUCE, type RequestOf, type ResponseOf} from './protocol.ts'
+import {API_VERSIONS, APIS, type ApiKey, isUnderstood, type RequestOf, type ResponseOf} from './protocol.ts'
 
 /** Hears what one instance and the brokers say to each other. */
 export interface Listener {
@@ -52,11 +52,6 @@ export class Conversation {
     const isRefused = key === 0 && this.#listener.refusesWrites && (request as RequestOf<0>).acks !== 0
     if (answered || CHANGED.has(key)) this.#waiting.set(correlation, {key, version, answered, isRefused})
     return isRefused ? withoutRecords(frame, bodyAt, request as RequestOf<0>, version) : frame
-  }
-
-  /** Is this the response to a produce request? */
-  answersWrite(frame: Uint8Array): boolean {
-    return this.#waiting.get(viewOf(frame).getInt32(0))?.key === PRODUCE
   }
 
   /** A whole answer, behind its length; returns what the program gets. */

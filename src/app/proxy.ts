@@ -1,6 +1,6 @@
 import net from 'node:net'
-import {viewOf} from '../base/bytes.ts'
 import {FrameSplitter, LENGTH_BYTES} from '../base/frame-splitter.ts'
+import {type Flow, type Held, Interceptor, type Rule} from '../faults/interceptor.ts'
 import type {Address} from '../io/ports.ts'
 import {BrokerPort, listenOnLocalhost} from './broker-port.ts'
 import {Conversation, type Listener} from './conversation.ts'
@@ -12,13 +12,31 @@ export interface Brokers {
   isUp(node: number): boolean
 }
 
+type Sink = (bytes: Buffer) => void
+
 /** The proxy between one instance and the brokers. It reports each request, and injects network faults. */
 export class InstanceProxy implements Listener {
   readonly #addresses = new Map<number, Address>()
   readonly #ports: Array<{close(): unknown}> = []
   readonly #sockets = new Set<net.Socket>()
-  /** The functions that forward the held requests, by connection. */
-  readonly #held = new Map<net.Socket, Array<() => void>>()
+  readonly #held = new Set<Held>()
+  readonly #rules: ReadonlySet<Rule> = new Set<Rule>([
+    {
+      side: 'request',
+      matches: ({key}) => key === PRODUCE && this.holdsWrites,
+      apply: message => this.#held.add(message.hold('release')),
+    },
+    {
+      side: 'response',
+      matches: ({key}) => key === PRODUCE,
+      apply: message => {
+        if (!this.onResponseLost) return
+        message.drop()
+        this.onResponseLost()
+        this.onResponseLost = undefined
+      },
+    },
+  ])
   readonly asked: Listener['asked']
   #isCut = false
   #delayMs = 0
@@ -80,7 +98,7 @@ export class InstanceProxy implements Listener {
 
   /** Forwards the requests that are held now. Later writes are held again. */
   releaseWrites(): void {
-    for (const requests of this.#held.values()) for (const forward of requests) forward()
+    for (const held of this.#held) held.release()
     this.#held.clear()
   }
 
@@ -103,19 +121,22 @@ export class InstanceProxy implements Listener {
   #connect(client: net.Socket, address: Address, port?: BrokerPort): void {
     const broker = net.connect({...address, noDelay: true})
     const conversation = new Conversation(this)
-    this.#pass(client, broker, frame => {
-      if (this.holdsWrites && viewOf(frame).getInt16(0) === PRODUCE && !this.#held.has(client))
-        this.#held.set(client, [])
-      return understood(frame, () => conversation.request(frame))
-    })
-    this.#pass(broker, client, frame => {
-      if (!this.onResponseLost || !conversation.answersWrite(frame))
-        return understood(frame, () => conversation.answer(frame))
+    // The interceptor is on the broker's side: a held request is reported, and a dropped response is not.
+    const toBroker = this.#writer(client, broker)
+    const responses = this.#reader(broker, client, frame => conversation.answer(frame), this.#writer(broker, client))
+    const flows = {request: this.#flow(toBroker), response: this.#flow(responses)}
+    const interceptor = new Interceptor(this.#rules, flows, () => {
+      interceptor.closed()
       client.destroy()
-      this.onResponseLost()
-      this.onResponseLost = undefined
-      return undefined
     })
+    const toInterceptor = (frame: Buffer): void => interceptor.fromClient(frame)
+    client.on(
+      'data',
+      this.#reader(client, broker, frame => conversation.request(frame), toInterceptor),
+    )
+    broker.on('data', (bytes: Buffer) => interceptor.fromNode(bytes))
+    client.on('end', () => broker.end())
+    broker.on('end', () => client.end())
     broker.on('close', () => {
       if (!client.destroyed && !this.#isCut) port?.brokerLeft()
     })
@@ -131,46 +152,43 @@ export class InstanceProxy implements Listener {
     }
   }
 
-  /** `read` returns the frame to forward, or undefined to drop it. */
-  #pass(from: net.Socket, to: net.Socket, read: (frame: Uint8Array) => Uint8Array | undefined): void {
-    const delayed: Array<() => void> = []
+  /** It never pauses the instance, because the requests behind a held one must be reported too. */
+  #flow(send: Sink): Flow {
+    return {send, isCut: () => this.#isCut, pause: () => undefined, resume: () => undefined}
+  }
+
+  /** Splits a stream into frames, and passes on what `read` makes of each. */
+  #reader(from: net.Socket, to: net.Socket, read: (frame: Uint8Array) => Uint8Array, next: Sink): Sink {
     const splitter = new FrameSplitter({
       frame: whole => {
         // Too short for a correlation id.
         if (whole.length < LENGTH_BYTES + 4) from.destroy()
         if (this.#isCut || from.destroyed || to.destroyed) return
-        const frame = read(whole.subarray(LENGTH_BYTES))
-        if (!frame || this.#isCut) return
-        const held = this.#held.get(from)
-        if (held) held.push(() => this.#send(from, to, frame, delayed))
-        else this.#send(from, to, frame, delayed)
+        const body = understood(whole.subarray(LENGTH_BYTES), read)
+        if (this.#isCut) return
+        const frame = Buffer.concat([whole.subarray(0, LENGTH_BYTES), body])
+        frame.writeInt32BE(body.length)
+        next(frame)
       },
       bytes: () => from.destroy(),
     })
-    from.on('data', (bytes: Buffer) => splitter.push(bytes))
-    from.on('end', () => to.end())
+    return bytes => splitter.push(bytes)
   }
 
-  /** `delayed` holds the frames of this direction that wait. They leave in order, whichever timer fires first. */
-  #send(from: net.Socket, to: net.Socket, frame: Uint8Array, delayed: Array<() => void>): void {
-    const write = (): void => {
-      if (to.destroyed) return
-      const length = Buffer.alloc(4)
-      length.writeInt32BE(frame.length)
-      to.cork()
-      to.write(length)
-      if (!to.write(frame)) {
-        from.pause()
-        to.once('drain', () => {
-          if (!this.#isCut) from.resume()
-        })
-      }
-      to.uncork()
+  /** Writes frames, with the current delay. Delayed frames leave in order, whichever timer fires first. */
+  #writer(from: net.Socket, to: net.Socket): Sink {
+    const delayed: Buffer[] = []
+    const write = (frame: Buffer | undefined): void => {
+      if (!frame || to.destroyed || to.write(frame)) return
+      from.pause()
+      to.once('drain', () => {
+        if (!this.#isCut) from.resume()
+      })
     }
-    if (this.#delayMs === 0 && delayed.length === 0) write()
-    else {
-      delayed.push(write)
-      setTimeout(() => delayed.shift()?.(), this.#delayMs)
+    return frame => {
+      if (this.#delayMs === 0 && delayed.length === 0) return write(frame)
+      delayed.push(frame)
+      setTimeout(() => write(delayed.shift()), this.#delayMs)
     }
   }
 }

@@ -1,6 +1,7 @@
 import {EXIT, type ExitCode} from '../base/errors.ts'
-import {type Action, actionToCommand} from '../contracts/action.ts'
+import {type Action, actionToCommand} from '../faults/catalogue.ts'
 import {BaseCommand} from './base.ts'
+import {clearLine, showWaiting} from './progress.ts'
 import {refusals} from './refusals.ts'
 
 /** From when the supervisor gives up to when it has said so. */
@@ -28,13 +29,15 @@ export abstract class FaultCommand extends BaseCommand {
     const client = await this.supervisor()
     try {
       const done = await this.within(
-        client.act(action, line => {
+        client.act(action, (line, fact) => {
+          if (fact.fact === 'waiting') return showWaiting(this.screen, line)
+          clearLine(this.screen)
           sofar.push(line)
           this.note(line)
         }),
         command,
         Math.max(this.timeoutMs, this.patienceMs + ANSWER_MS) + lastsMs,
-      )
+      ).finally(() => clearLine(this.screen))
       // A terminal has already shown the progress lines.
       const shown = process.stdout.isTTY && process.stderr.isTTY && !this.quiet ? sofar : []
       const rest = done.lines.filter(line => !shown.includes(line))

@@ -115,7 +115,7 @@ export class Watch {
 }
 
 function verbOf(event: JournalEvent): string {
-  return /^(?:n\d+ )?([a-z]+)/.exec(event.text)?.[1] ?? 'fault'
+  return typeof event.data?.action === 'string' ? event.data.action : 'fault'
 }
 
 /** `leader n3 killed`, `n1 paused`: the fault in short. */

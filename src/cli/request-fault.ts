@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
-import type {RequestFault} from '../contracts/action.ts'
 import {kafkaApi} from '../contracts/kafka-apis.ts'
+import type {RequestFault} from '../faults/kinds/request.ts'
 import {duration, whole} from './base.ts'
 import {FaultCommand} from './fault.ts'
 import {nodeFlags, nodeOf, selectorOf} from './nodes.ts'

@@ -11,10 +11,10 @@ import {seedFlag} from '../cli/seed.ts'
 import {painted} from '../cli/terminal.ts'
 import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
 import {counted} from '../explore/describe.ts'
-import {FAULT_KINDS} from '../explore/fault-kinds.ts'
 import {LabRunner, type Subject} from '../explore/runner.ts'
 import {Search} from '../explore/search.ts'
 import {searchSpace} from '../explore/space.ts'
+import {FAULT_NAMES} from '../faults/catalogue.ts'
 import {defaultJobs, parseShard} from '../runner/batch/schedule.ts'
 import {plantNamed} from '../runner/plants.ts'
 import {engineOptionsAsTyped} from '../runner/resolved-run.ts'
@@ -41,7 +41,7 @@ export default class Explore extends BaseCommand {
     plant: Flags.string({helpValue: 'NAME', summary: 'enable a planted bug (see verify ls --plants)'}),
     faults: Flags.string({
       helpValue: 'LIST',
-      summary: `any of ${FAULT_KINDS.join(', ')}, and default: those that the engine promises to survive`,
+      summary: `any of ${FAULT_NAMES.join(', ')}, and default: those that the engine promises to survive`,
     }),
     for: duration({summary: 'start no run after this time (default: 5m, or no limit with --runs)'}),
     runs: whole({min: 1, summary: 'start at most this many runs'}),

@@ -15,6 +15,7 @@ import {readUserJson} from '../cli/user-file.ts'
 import type {Pool} from '../embedded/sim/pool.ts'
 import type {Schedule} from '../embedded/sim/schedule.ts'
 import type {Task, TaskDone} from '../embedded/sim/task.ts'
+import {FAULTS} from '../faults/catalogue.ts'
 import {plantNamed} from '../runner/plants.ts'
 
 const SEEDS = 20
@@ -49,7 +50,10 @@ export default class Sim extends BaseCommand {
       summary: 'number of nodes (default: 3, and 3 to 9 for every fourth seed)',
     }),
     for: duration({summary: 'simulated time per seed (default: 20s)'}),
-    faults: Flags.string({helpValue: 'LIST', summary: 'inject only these fault types (comma-separated)'}),
+    faults: Flags.string({
+      helpValue: 'LIST',
+      summary: 'comma-separated fault types: those of explore, or of the simulator',
+    }),
     scenario: Flags.string({helpValue: 'NAME', summary: 'use this scenario for every seed'}),
     plant: Flags.string({
       helpValue: 'NAME',
@@ -73,11 +77,7 @@ export default class Sim extends BaseCommand {
           throw new UsageError(`--self-test and --${other} cannot be combined`, 'chronik sim --self-test')
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const {ALL_SCENARIOS, faultKinds} = await import('../embedded/sim/aimed-scenarios.ts')
-    const faults = flags.faults?.split(',')
-    const kinds = faultKinds()
-    for (const kind of faults ?? [])
-      if (!kinds.includes(kind))
-        throw new UsageError(`Unknown fault "${oneLine(kind)}". Available: ${kinds.join(', ')}`)
+    const faults = flags.faults === undefined ? undefined : simulatedFaults(flags.faults, faultKinds())
     const scenario = ALL_SCENARIOS.find(s => s.name === flags.scenario)
     if (flags.scenario !== undefined && !scenario)
       throw new UsageError(
@@ -256,4 +256,15 @@ async function read(path: string): Promise<Schedule> {
   const {known = [], text, typed} = schedule
   const like = typed === undefined ? undefined : nearest(typed, known)
   throw new UsageError(`${oneLine(path)}: ${oneLine(text)}.${like === undefined ? '' : ` Did you mean: ${like}`}`)
+}
+
+/** The simulator has finer fault types than the catalogue. A name that both have keeps the simulator's meaning. */
+function simulatedFaults(list: string, kinds: readonly string[]): string[] {
+  return list.split(',').flatMap(name => {
+    if (kinds.includes(name)) return name
+    const simulated = name === 'default' ? kinds : FAULTS.find(fault => fault.name === name)?.simulated
+    if (simulated) return simulated
+    const names = new Set([...FAULTS.flatMap(fault => (fault.simulated ? fault.name : [])), ...kinds])
+    throw new UsageError(`Unknown fault "${oneLine(name)}". Available: ${[...names].sort().join(', ')}`)
+  })
 }

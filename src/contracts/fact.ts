@@ -50,6 +50,8 @@ export type Fact =
   | {fact: 'nothing to heal'}
   /** A wait had run out for that, and went on. */
   | {fact: 'busy'; words: string}
+  /** Progress of an action that takes long. It is not part of the result. */
+  | {fact: 'waiting'; for: string; afterMs: number}
   | ({fact: 'loss'} & Loss)
   | {fact: 'unserved'; groups: GroupName[]}
   | {fact: 'damaged'; node: NodeId; damage: Damaged}

@@ -2,16 +2,9 @@ import {basename} from 'node:path'
 import type {NodeId} from '../base/ids.ts'
 import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
-import {shellWord} from '../base/shell-word.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
-import type {Action, ActionResult} from './action.ts'
 import type {Damaged} from './damage.ts'
-import type {Fact, HardStateSeen, Loss, MembersFact, Outcome, PowerLost, RepairFact, Started} from './fact.ts'
-
-/** What a person is shown of an action: a line or more for each fact, and what to type next. */
-export function resultInWords(action: Action, {did, facts}: Outcome): ActionResult {
-  return {did, lines: facts.flatMap(inWords), next: nextCommands(action, facts)}
-}
+import type {Fact, HardStateSeen, Loss, MembersFact, PowerLost, RepairFact, Started} from './fact.ts'
 
 /** A node may lead hundreds of partitions. */
 const GROUPS_NAMED = 6
@@ -20,6 +13,8 @@ export function inWords(f: Fact): string[] {
   switch (f.fact) {
     case 'marked':
       return [`marked: ${f.text}`]
+    case 'waiting':
+      return [`waiting for ${f.for} (${Math.round(f.afterMs / 1_000)} s)`]
     case 'round':
       return [`${f.number} of ${f.of}`]
     case 'already':
@@ -168,40 +163,6 @@ export function inBrief(facts: readonly Fact[]): string {
     return inWords(f).map(line => line.trim())
   })
   return words.filter((word, i) => word !== words[i - 1]).join('; ')
-}
-
-/** Commands to type next. */
-function nextCommands(action: Action, facts: readonly Fact[]): string[] {
-  switch (action.do) {
-    case 'kill':
-      return (action.repeat ?? 1) > 1 ? ['chronik status'] : ['chronik hardstate', 'chronik start']
-    case 'stop':
-      return ['chronik start']
-    case 'pause':
-      return ['chronik resume']
-    case 'partition':
-    case 'link':
-      return ['chronik link ls', 'chronik heal']
-    case 'request':
-    case 'clock':
-    case 'disk':
-      return ['chronik fault ls', 'chronik heal']
-    case 'add':
-    case 'remove':
-    case 'replace':
-      return ['chronik status']
-    case 'damage':
-      return facts.flatMap(f => (f.fact === 'damaged' ? lookAt(f.node, f.damage) : []))
-    default:
-      return []
-  }
-}
-
-/** For a torn file, the record that was cut is the interesting place. */
-function lookAt(node: NodeId, {how, file, at, hit}: Damaged): string[] {
-  const start = `chronik start ${node}`
-  if (how === 'drop-file') return [start]
-  return [`chronik wal dump ${shellWord(file)} --at ${how === 'tear' ? (hit?.at ?? 0) : at} --hex`, start]
 }
 
 const ms = (time: number): string => `${Math.round(time)} ms`

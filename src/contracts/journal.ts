@@ -34,6 +34,25 @@ export function isFigure(event: JournalEvent): boolean {
   return event.kind === 'load' && event.data?.perSecond !== undefined
 }
 
+// These read the fields of an event, not its text. Every release has written the same fields.
+
+export function isClusterStart({kind, data}: JournalEvent): boolean {
+  return kind === 'cluster' && data?.version !== undefined
+}
+
+export function isClusterEnd({kind, data, node}: JournalEvent): boolean {
+  return kind === 'cluster' && data === undefined && node === undefined
+}
+
+/** A node exited although no action asked for that. */
+export function isCrash({kind, data}: JournalEvent): boolean {
+  return kind === 'node' && data?.how !== undefined
+}
+
+export function isElection({kind, data}: JournalEvent): boolean {
+  return kind === 'raft' && data?.votes !== undefined
+}
+
 /** ` 12:40:58.101  fault    n3 kill SIGKILL pid 48213 (leader) by dashboard` */
 export function eventLine(event: JournalEvent): string {
   return `${clockTime(event.wallMs)}  ${event.kind.padEnd(7)}  ${oneLine(event.text)}`

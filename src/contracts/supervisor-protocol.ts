@@ -1,6 +1,5 @@
 import type {ErrorShape} from '../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
-import type {Action, Asker} from './action.ts'
 import type {ExecVerb, Runs} from './attached.ts'
 import type {EngineFile} from './engine.ts'
 import type {Fact, Loss, Outcome} from './fact.ts'
@@ -10,27 +9,6 @@ import type {Layout} from './layout.ts'
 import type {NodeSettings} from './node-config.ts'
 import type {GroupChange, LogTold, NodeLive, RoleWord} from './node-state.ts'
 import type {SecurityLevel} from './security.ts'
-
-/** Requests to a supervisor: JSON lines, at most 1 MiB each. */
-export type SupervisorRequest = {id: number} & (
-  | {call: 'hello'; protocol: number; version: string; who?: Asker}
-  | {call: 'shutdown'; mode: 'stop' | 'kill'}
-  | {call: 'snapshot'}
-  /** Answered with a snapshot, then with `event` and `changed` lines. `from`: the first event that is wanted. */
-  | {call: 'subscribe'; from?: number}
-  /** Asks the given nodes (default: all) for their state now. */
-  | {call: 'ask'; nodes?: NodeId[]}
-  | {call: 'act'; action: Action}
-  /** Measures every link now. */
-  | {call: 'links'}
-  /** A line for the journal, from a command that the user runs (load, verify). */
-  | {call: 'report'; kind: 'load' | 'verify' | 'mark'; text: string; data?: Record<string, unknown>}
-  /**
-   * Reserves the cluster for a verification, or releases it. Meanwhile faults that others ask for are refused (exit 5).
-   */
-  | {call: 'hold'; why: string}
-  | {call: 'release'}
-)
 
 export type SupervisorReply =
   | {id: number; ok: unknown}

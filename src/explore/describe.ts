@@ -3,7 +3,8 @@ import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
 import {sameJson} from '../base/same-json.ts'
 import {formatDuration} from '../base/units.ts'
-import {type Action, actionToCommand} from '../contracts/action.ts'
+import {type Action, actionArguments, definitionOf} from '../faults/catalogue.ts'
+import type {Untargeted} from '../faults/definition.ts'
 import {
   actionOf,
   type Incident,
@@ -69,31 +70,17 @@ function action(step: ScheduleStep, incident: Incident, label: (name: string) =>
       if (['kill', 'stop', 'wipe', 'corrupt'].includes(fault)) return `start what step ${label(step.step)} took down`
       return `heal the fault of step ${label(step.step)}`
     }
-    case 'kill':
-      if (step.afterStartMs !== undefined)
-        return `start ${who}, and kill them ${formatDuration(step.afterStartMs)} later`
-      if (step.powerLoss) return `cut the power of ${who}, losing ${step.losesAll ? 'all' : 'some'} unsynced data`
-      return step.at ? `crash ${who} at ${step.at}` : `kill ${who} (${step.signal ?? 'SIGKILL'})`
-    case 'stop':
-      return `stop ${who} (SIGTERM)`
-    case 'pause':
-      return `pause ${who} (SIGSTOP)`
-    case 'start':
-    case 'resume':
-    case 'restart':
-      return `${step.do} ${who}`
     case 'wipe':
       return `kill ${who} and erase its disk`
     case 'corrupt':
       return `kill ${who} and flip a bit in its files`
-    case 'partition': {
-      const what = step.groups ? `split the network into ${step.groups.map(nodeNames).join(' | ')}` : `isolate ${who}`
-      return `${what}${step.oneWay ? `, ${step.oneWay}bound only` : ''}${step.clients ? ', from clients too' : ''}`
-    }
     default: {
-      const bare = {...actionOf(step), who: targetOf(step) && {nodes: []}, forMs: undefined} as Action
-      const command = actionToCommand(bare) ?? step.do
-      return `${command.replace(/^chronik /, '')}${targetOf(step) ? ` on ${who}` : ''}`
+      const bare = {...actionOf(step), who: undefined, forMs: undefined} as Untargeted<Action>
+      const phrase = definitionOf(step)?.describe?.(bare, who)
+      if (phrase !== undefined) return phrase
+      return targetOf(step)
+        ? `${actionArguments({...bare, who: {nodes: []}} as Action)} on ${who}`
+        : actionArguments(bare as Action)
     }
   }
 }

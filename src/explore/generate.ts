@@ -1,9 +1,9 @@
 // Swarm testing (Groce et al., ISSTA 2012): each run omits some faults and workloads, so the others occur more often.
 import {oneOf, type Random} from '../base/random.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
+import {type FaultName, faultNamed} from '../faults/catalogue.ts'
 import type {LoadSpec} from '../lab/api.ts'
 import type {Incident} from '../lab/schedule/model.ts'
-import type {FaultKind} from './fault-kinds.ts'
 import {drawIncident, isOutage, type Swarm} from './incident.ts'
 import type {SearchSpace} from './space.ts'
 import {faultCount, type TestCase} from './test-case.ts'
@@ -11,14 +11,13 @@ import {faultCount, type TestCase} from './test-case.ts'
 /** A run has about this many faults, so that starting its cluster is a small part of its cost. */
 const FAULTS_PER_RUN = 10
 /** Only these test what a node has persisted, so they are omitted less often. */
-const CRASHES: readonly FaultKind[] = ['kill', 'power-loss', 'power-loss-many']
-const NETWORK: readonly FaultKind[] = ['partition', 'link']
+const CRASHES: readonly FaultName[] = ['kill', 'power-loss', 'power-loss-many']
 
 export function drawTestCase(space: SearchSpace, random: Random): TestCase {
   const faults = drawFaults(space, random)
   const load = drawLoad(space, faults, random)
   const settings = drawSettings(space, load, random)
-  const damage = faults.filter(kind => kind === 'wipe' || kind === 'corrupt')
+  const damage = faults.filter(kind => faultNamed(kind).effect === 'data-loss')
   // On combined nodes, most faults of two replicas only stop the quorum.
   const controllers = space.mayAddController && random.below(8) > 0 ? 1 : undefined
   const hasControllers = space.hasControllers || controllers !== undefined
@@ -42,15 +41,16 @@ export function drawTestCase(space: SearchSpace, random: Random): TestCase {
   return {cluster: {controllers, settings}, load, incidents}
 }
 
-function drawFaults({faults, isSlow}: SearchSpace, random: Random): FaultKind[] {
-  const quarters = (kind: FaultKind): number => (CRASHES.includes(kind) ? 3 : isSlow && NETWORK.includes(kind) ? 1 : 2)
+function drawFaults({faults, isSlow}: SearchSpace, random: Random): FaultName[] {
+  const quarters = (kind: FaultName): number =>
+    CRASHES.includes(kind) ? 3 : isSlow && faultNamed(kind).needs?.includes('links') ? 1 : 2
   for (;;) {
     const drawn = faults.filter(kind => random.below(4) < quarters(kind))
     if (faults.some(isOutage) ? drawn.some(isOutage) : drawn.length > 0) return drawn
   }
 }
 
-function drawLoad({fsyncs, has, isSlow}: SearchSpace, faults: readonly FaultKind[], random: Random): LoadSpec {
+function drawLoad({fsyncs, has, isSlow}: SearchSpace, faults: readonly FaultName[], random: Random): LoadSpec {
   const load: LoadSpec = {partitions: oneOf(random, [1, 3, 3]), producers: oneOf(random, [1, 1, 3])}
   const sometimes = (): boolean => random.below(isSlow ? 6 : 3) === 0
   if (has('groups') && sometimes()) load.groups = 1

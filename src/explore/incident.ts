@@ -2,32 +2,31 @@
 import {majorityOf} from '../base/majority.ts'
 import {oneOf, type Random} from '../base/random.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
-import {drawClockShift, drawCut, drawDiskTrouble, drawLinkShape} from '../faults/nemesis.ts'
+import {type FaultName, faultNamed} from '../faults/catalogue.ts'
+import {COMMON_CRASH_POINTS} from '../faults/definition.ts'
 import {CRASH_POINTS} from '../io/crash-points.ts'
 import {type LoadSpec, OPERATION_TYPES} from '../lab/api.ts'
 import type {Incident, Role, ScheduleStep, StepAction, StepOptions, Trigger} from '../lab/schedule/model.ts'
-import type {FaultKind} from './fault-kinds.ts'
 import type {SearchSpace} from './space.ts'
 import {normalized, stepName} from './test-case.ts'
 
 /** The features that one run uses. */
 export interface Swarm {
   space: SearchSpace
-  faults: readonly FaultKind[]
+  faults: readonly FaultName[]
   load: LoadSpec
   settings: Partial<NodeSettings>
 }
 
-const DEGRADATIONS: readonly FaultKind[] = ['link', 'clock', 'disk']
 const DELAY_MS_MAX = 3_000
 
 /** Does the fault make a node unavailable? */
-export function isOutage(kind: FaultKind): boolean {
-  return !DEGRADATIONS.includes(kind)
+export function isOutage(kind: FaultName): boolean {
+  return faultNamed(kind).effect !== 'degraded'
 }
 
 /** `damage` is injected exactly once. */
-export function drawIncident(swarm: Swarm, random: Random, damage?: FaultKind): Incident {
+export function drawIncident(swarm: Swarm, random: Random, damage?: FaultName): Incident {
   return new IncidentBuilder(swarm, random, damage).build()
 }
 
@@ -44,15 +43,15 @@ class IncidentBuilder {
   readonly #partition: number | undefined
   readonly #steps: ScheduleStep[] = []
   /** The outages that may hit any number of nodes. */
-  readonly #repeatable: readonly FaultKind[]
+  readonly #repeatable: readonly FaultName[]
   /** A fault that destroys a copy of the data. It may hit only one node, and is cleared when it has. */
-  #destructive: FaultKind | undefined
+  #destructive: FaultName | undefined
   readonly #mustDestroy: boolean
   #available: number
   #previous: 'nothing' | 'leader out' | 'follower out' | 'started' | 'healed' = 'nothing'
   #names = 0
 
-  constructor(swarm: Swarm, random: Random, damage: FaultKind | undefined) {
+  constructor(swarm: Swarm, random: Random, damage: FaultName | undefined) {
     this.#swarm = swarm
     this.#random = random
     this.#partition = this.#oneIn(swarm.space.hasControllers ? 10 : 5)
@@ -124,7 +123,7 @@ class IncidentBuilder {
     this.#add(this.#fault(kind, who), {...timing, name})
     this.#available -= nodes
     this.#previous = ['follower', 'followers', 'stalest'].includes(who) ? 'follower out' : 'leader out'
-    return {name, nodes, exits: kind !== 'pause' && kind !== 'partition'}
+    return {name, nodes, exits: faultNamed(kind).effect !== 'unavailable'}
   }
 
   #isOnOneNode(trigger: Trigger): boolean {
@@ -194,44 +193,17 @@ class IncidentBuilder {
     return triggers
   }
 
-  #fault(kind: FaultKind, role: Role): StepAction {
-    const random = this.#random
+  #fault(kind: FaultName, role: Role): StepAction {
     const {has, replicas} = this.#swarm.space
-    const who = replicas > 1 ? role : 'all'
-    switch (kind) {
-      case 'power-loss':
-      case 'power-loss-many':
-        return {
-          do: 'kill',
-          who,
-          powerLoss: true,
-          ...(this.#oneIn(2) ? {losesAll: true} : {seed: random.u32().toString(16)}),
-        }
-      case 'crash-point':
-        return {do: 'kill', who, at: this.#pick(this.#likelyCrashPoints())}
-      case 'partition': {
-        const {clients, oneWay} = drawCut(random)
-        return {do: 'partition', who, oneWay, clients: has('client-links') ? clients : undefined}
-      }
-      case 'link':
-        return {do: 'link', who, shape: drawLinkShape(random)}
-      case 'clock':
-        return {do: 'clock', who, byMs: drawClockShift(random)}
-      case 'disk':
-        return {
-          do: 'disk',
-          who,
-          trouble: this.#oneIn(5) ? {eio: {on: this.#pick(['write', 'sync']), times: 1}} : drawDiskTrouble(random),
-        }
-      default:
-        return {do: kind, who}
-    }
+    const crashPoints = this.#likelyCrashPoints()
+    const {do: action, ...fields} = faultNamed(kind).draw({random: this.#random, has, crashPoints, allowsExit: true})
+    return {do: action, who: replicas > 1 ? role : 'all', ...fields} as StepAction
   }
 
   /** Those that this run's workload and settings reach within seconds. */
   #likelyCrashPoints(): string[] {
     const {load, settings} = this.#swarm
-    const patterns = [/^partition-wal\.(append|sync)|^peer\.(send|receive)|^client\.answer/]
+    const patterns = [COMMON_CRASH_POINTS]
     if (settings['segment.bytes']) patterns.push(/^partition-wal\.create|^sidecar\.(?!remove)|^directory\.sync/)
     if (load.background) patterns.push(/^(metadata-wal|groups-log|topic-file)\.(append|sync)/)
     if (load.background && settings['snapshot.interval.entries']) patterns.push(/^snapshot\./)

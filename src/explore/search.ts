@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {SeededRandom} from '../base/random.ts'
+import {faultNamed} from '../faults/catalogue.ts'
 import {verdictsOf} from '../report/report.ts'
 import type {Shard} from '../runner/batch/schedule.ts'
 import {several} from '../runner/several.ts'
@@ -139,7 +140,7 @@ export class Search {
   /** Whether a program's unsynced writes can be tracked is known only when it is started. */
   #withdrawsPowerLoss(testCase: TestCase, {report: {error}, steps}: RunResult): boolean {
     if (error?.code !== 'CHRONIK_NOT_APPLICABLE' || steps.length > 0 || !losesPower(testCase)) return false
-    const faults = this.#space.faults.filter(kind => !kind.startsWith('power-loss'))
+    const faults = this.#space.faults.filter(kind => !faultNamed(kind).needs?.includes('power-loss'))
     if (faults.length === 0) return false
     if (faults.length < this.#space.faults.length) this.#o.warn(`Continuing without power loss. ${error.message}`)
     this.#space = {...this.#space, faults}

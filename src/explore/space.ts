@@ -1,12 +1,13 @@
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import {contractOf, maxNodesOf} from '../engines/index.ts'
+import type {FaultName} from '../faults/catalogue.ts'
 import {lackedForSync} from '../runner/promise.ts'
-import {chooseFaults, type FaultKind} from './fault-kinds.ts'
+import {chooseFaults} from './fault-kinds.ts'
 import type {Subject} from './runner.ts'
 
 /** What a search may draw from. It follows from the engine's contract and the user's flags. */
 export interface SearchSpace {
-  faults: readonly FaultKind[]
+  faults: readonly FaultName[]
   replicas: number
   failoverMs: number
   /** Acknowledged records are fsynced. */

@@ -1,7 +1,9 @@
 import type {NodeId} from '../base/ids.ts'
-import {type Action, type ActionResult, faultNames, hadEffect} from '../contracts/action.ts'
+import {type ActionResult, faultNames, hadEffect} from '../contracts/action.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import type {Action} from './catalogue.ts'
 import {groupView, statusOf} from './roles.ts'
+import {outcomeOf} from './runner.ts'
 
 /** An action that took effect, with the roles that the nodes had before it, so that another cluster can replay it. */
 export interface ActionRecord {
@@ -29,9 +31,8 @@ export function actionRecord(
   {did}: Pick<ActionResult, 'did'>,
   times: Pick<ActionRecord, 'atMs' | 'doneAtMs'>,
 ): ActionRecord | undefined {
-  // A node that is already down can still lose its unsynced data.
+  if (action.do === 'mark' || (did.length > 0 && outcomeOf(action, {did}) === 'unchanged')) return undefined
   const changed = action.do === 'kill' && action.powerLoss ? did : did.filter(hadEffect)
-  if (action.do === 'mark' || (did.length > 0 && changed.length === 0)) return undefined
   const who = 'who' in action ? action.who : undefined
   const group = who?.group ?? before.group
   const {leader, replicas} = groupView(before, group)

@@ -61,7 +61,7 @@ export function faultNamed(name: string): Fault {
   if (fault) return fault
   const like = nearest(name, FAULT_NAMES)
   throw new UsageError(
-    `--faults: unknown fault "${oneLine(name)}". Available: default ${FAULT_NAMES.join(' ')}.${like ? ` Did you mean: ${like}` : ''}`,
+    `Unknown fault "${oneLine(name)}". Available: default ${FAULT_NAMES.join(' ')}.${like ? ` Did you mean: ${like}` : ''}`,
   )
 }
 

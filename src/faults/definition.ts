@@ -51,6 +51,10 @@ export interface FaultType<A extends AnyAction = AnyAction, Name extends string 
    * after the action has returned. `data-loss`: it ends and loses fsynced data.
    */
   effect: 'exit' | 'unavailable' | 'degraded' | 'data-loss'
+  /** It is meant for several nodes at once. */
+  hitsSeveral?: boolean
+  /** The simulator's faults that the name selects in `sim --faults`, unless the simulator has that name itself. */
+  simulated?: readonly string[]
   /** Whether `explore` draws it by default, because the engine promises to survive it. Absent: only on request. */
   isPromised?(engine: Durability): boolean
   /** The order of the random draws is part of every released seed. */
@@ -62,6 +66,9 @@ export interface Durability {
   fsyncsVotes: boolean
   isReplicated: boolean
 }
+
+/** The crash points that every replicated write passes. */
+export const COMMON_CRASH_POINTS = /^partition-wal\.(append|sync)|^peer\.(send|receive)|^client\.answer/
 
 export interface DrawContext {
   random: Random

@@ -23,3 +23,8 @@ export const who = z.union(
   'must be a selector, such as {nodes: [1, 2]} or {role: "leader"}',
 )
 export const maybeWho = z.optional(who)
+
+/** The `fields` of a definition, for `z.strictObject`. */
+export function shapeOf(fields: object): Record<string, z.ZodMiniType> {
+  return fields as Record<string, z.ZodMiniType>
+}

@@ -23,8 +23,11 @@ export interface Held {
 /** A request or response that a rule has matched. It is forwarded unchanged unless the rule calls a method at once. */
 export interface Message {
   readonly header: RequestHeader
-  /** Later messages in the same direction wait behind it, because TCP does not reorder. */
-  hold(): Held
+  /**
+   * Later messages in the same direction wait behind it, because TCP does not reorder. No rule applies to them until
+   * the hold has ended: by default when a released request has its response.
+   */
+  hold(until?: 'response' | 'release'): Held
   duplicate(): void
   /** Also closes the connection, because TCP leaves no gaps. */
   drop(): void
@@ -139,7 +142,7 @@ export class Interceptor {
         if (copy || direction.hold || this.#isClosed) break
         rule.apply({
           header,
-          hold: () => this.#hold(direction, header),
+          hold: (until = 'response') => this.#hold(direction, header, until),
           duplicate: () => {
             copy = side === 'request' ? this.#copyOf(frame, header) : frame
           },
@@ -158,7 +161,7 @@ export class Interceptor {
     return copy
   }
 
-  #hold(direction: Direction, {correlation}: RequestHeader): Held {
+  #hold(direction: Direction, {correlation}: RequestHeader, until: 'response' | 'release'): Held {
     const {flow} = direction
     const isRequest = direction === this.#request
     if (isRequest) this.#heldCorrelation = correlation
@@ -182,7 +185,7 @@ export class Interceptor {
       flow.resume()
       for (const bytes of hold.waiting.splice(0)) flow.send(bytes)
       if (flow.isCut()) settle('lost')
-      else if (isRequest) cancelTimer = given.after(RESPONSE_MS, () => settle('sent'))
+      else if (isRequest && until === 'response') cancelTimer = given.after(RESPONSE_MS, () => settle('sent'))
       else settle('sent')
     }
     return {release, delivery}

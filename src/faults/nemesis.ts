@@ -1,95 +1,149 @@
+// Random faults, one at a time: the `nemesis` command, and `cluster.nemesis` in labs.
+import {UsageError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
-import {type Random, SeededRandom} from '../base/random.ts'
-import type {Action, LinkShape, Selector} from '../contracts/action.ts'
-import type {EngineContract, EngineFault} from '../contracts/engine.ts'
-import type {DiskOrder} from '../contracts/inside.ts'
+import {oneOf, SeededRandom} from '../base/random.ts'
+import type {ActionResult, Selector} from '../contracts/action.ts'
+import {type Lacks, unmetNeed} from '../contracts/capabilities.ts'
+import {CRASH_POINTS} from '../io/crash-points.ts'
+import {
+  type Action,
+  actionToCommand,
+  definitionOf,
+  type FaultName,
+  faultNamed,
+  parseFaults,
+  whyUnsupported,
+} from './catalogue.ts'
+import {COMMON_CRASH_POINTS} from './definition.ts'
+import {type Driver, type FaultOutcome, inject, runSteps, sleepUntil} from './runner.ts'
 
-export const NEMESIS_FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk'] as const
-export type NemesisFault = (typeof NEMESIS_FAULTS)[number]
-
-const NEEDS: Partial<Record<NemesisFault, EngineFault>> = {
-  partition: 'links',
-  link: 'links',
-  clock: 'clock',
-  disk: 'disk',
+export interface NemesisSpec {
+  /** Those that the cluster does not support are left out. */
+  faults: readonly FaultName[]
+  /** Interval between faults. Each fault ends before the next begins. */
+  everyMs: number
+  /** Total duration. */
+  forMs: number
 }
 
-/** What is done, and how long after the beginning, ms. */
 export interface NemesisStep {
   atMs: number
+  fault: FaultName
   action: Action
 }
 
-/** In thousandths: how often the leader is meant, whoever it is then. */
+export interface InjectedFault {
+  fault: string
+  command: string
+  outcome: FaultOutcome
+  /** The outcome is `applied`. */
+  landed: boolean
+  lines: string[]
+}
+
+/** What `verify chaos` and `verify app` draw by default. The order is part of their released seeds. */
+export const CHAOS_FAULTS: readonly FaultName[] = [
+  'kill',
+  'stop',
+  'pause',
+  'restart',
+  'partition',
+  'link',
+  'clock',
+  'disk',
+]
+
+/** In thousandths: how often the target is the leader. */
 const LEADER = 333
-/** A fault lasts this part of the time to the next one, in thousandths: it is over before another begins. */
+/** In thousandths of the interval: how long a fault lasts. */
 const LASTS_MIN = 300
 const LASTS_MAX = 800
-const LATENCY_MS_MAX = 300
-const CLOCK_MS_MAX = 7_200_000
-const SLOW_MS_MAX = 300
 
-/** The whole schedule, before anything is done: the same words give the same faults at the same moments. */
-export function drawNemesis(o: {
-  faults: readonly NemesisFault[]
-  everyMs: number
-  forMs: number
-  seed: string
-  nodes: readonly NodeId[]
-  cannot?: EngineContract['cannot']
-}): NemesisStep[] {
-  const possible = o.faults.filter(fault => !(NEEDS[fault] && o.cannot?.[NEEDS[fault]]))
-  // Where none is, each is refused with its reason.
-  const faults = possible.length > 0 ? possible : o.faults
-  const random = new SeededRandom(`${o.seed} nemesis`)
+/** Why the nemesis cannot inject this fault; undefined if it can. */
+function whyNotDrawn(fault: FaultName, lacks: Lacks): string | undefined {
+  if (faultNamed(fault).effect === 'data-loss') return 'it cannot be healed, so only chronik explore injects it'
+  return whyUnsupported(fault, lacks)
+}
+
+/** Those of these faults that the nemesis cannot inject, each with the reason. */
+export function skippedFaults(faults: readonly FaultName[], lacks: Lacks): Record<string, string> {
+  const reasons = faults.map(fault => [fault, whyNotDrawn(fault, lacks)])
+  return Object.fromEntries(reasons.filter(([, reason]) => reason !== undefined))
+}
+
+/** The value of `--faults` for a suite. Whether its cluster supports them is known only when that runs. */
+export function nemesisFaults(list = 'default'): FaultName[] {
+  const faults = parseFaults(list, CHAOS_FAULTS)
+  const [skipped] = Object.entries(skippedFaults(faults, {}))
+  if (skipped) throw new UsageError(`--faults ${skipped.join(': ')}.`)
+  return faults
+}
+
+/** The whole schedule. The same arguments give the same faults at the same times. */
+export function drawNemesis(spec: NemesisSpec, seed: string, nodes: readonly NodeId[], lacks: Lacks): NemesisStep[] {
+  const supported = spec.faults.filter(fault => whyNotDrawn(fault, lacks) === undefined)
+  // If none is supported, each is refused with its reason.
+  const faults = supported.length > 0 ? supported : spec.faults
+  const random = new SeededRandom(`${seed} nemesis`)
+  const crashPoints = CRASH_POINTS.map(point => point.name).filter(name => COMMON_CRASH_POINTS.test(name))
   const steps: NemesisStep[] = []
-  for (let atMs = Math.round(o.everyMs / 2); atMs < o.forMs; atMs += o.everyMs) {
-    const fault = faults[random.below(faults.length)]
-    const lastsMs = Math.max(1, Math.round((o.everyMs * (LASTS_MIN + random.below(LASTS_MAX - LASTS_MIN))) / 1_000))
-    const action = actionOf(fault, lastsMs, o.nodes, random)
-    if (action.do === 'partition' && o.cannot?.['client-links']) delete action.clients
-    steps.push({atMs, action})
+  for (let atMs = Math.round(spec.everyMs / 2); atMs < spec.forMs; atMs += spec.everyMs) {
+    const {draw, hitsSeveral, name} = faultNamed(oneOf(random, faults))
+    const forMs = Math.max(1, Math.round((spec.everyMs * (LASTS_MIN + random.below(LASTS_MAX - LASTS_MIN))) / 1_000))
+    const node = oneOf(random, nodes)
+    const one: Selector = random.below(1_000) < LEADER ? {role: 'leader'} : {nodes: [node]}
+    const others = nodes.filter(other => other !== node)
+    const drawn = draw({
+      random,
+      has: need => unmetNeed(lacks, [need]) === undefined,
+      crashPoints,
+      allowsExit: false,
+      link: () => ({from: node, to: oneOf(random, others)}),
+    })
+    const isTimed = 'forMs' in (definitionOf(drawn)?.fields ?? {})
+    const action = {who: hitsSeveral ? {role: 'majority'} : one, ...drawn, ...(isTimed && {forMs})} as Action
+    steps.push({atMs, fault: name, action})
   }
   return steps
 }
 
-function actionOf(fault: NemesisFault, forMs: number, nodes: readonly NodeId[], random: SeededRandom): Action {
-  const node = nodes[random.below(nodes.length)]
-  const who: Selector = random.below(1_000) < LEADER ? {role: 'leader'} : {nodes: [node]}
-  switch (fault) {
-    case 'kill':
-    case 'stop':
-    case 'pause':
-      return {do: fault, who, forMs}
-    case 'restart':
-      return {do: 'restart', who}
-    case 'partition':
-      return {do: 'partition', who, ...drawCut(random), forMs}
-    case 'link': {
-      const others = nodes.filter(n => n !== node)
-      const to = others[random.below(others.length)]
-      return {do: 'link', from: node, to, shape: drawLinkShape(random), forMs}
+/** Injects the faults that the seed draws. In the end, it heals all faults and starts all nodes. */
+export async function nemesis<Result extends ActionResult>(
+  spec: NemesisSpec,
+  {seed, nodes, lacks}: {seed: string; nodes: readonly NodeId[]; lacks: Lacks},
+  driver: Driver<Result>,
+  onFault?: (fault: InjectedFault, atMs: number) => void,
+): Promise<{faults: InjectedFault[]; skipped: Record<string, string>; healed: Result}> {
+  const endMs = driver.now() + spec.forMs
+  const faults: InjectedFault[] = []
+  const perform = async ({action, fault}: NemesisStep): Promise<{outcome: FaultOutcome; lines?: string[]}> => {
+    const reason = whyNotDrawn(fault, lacks)
+    if (reason !== undefined) return {outcome: 'refused', lines: [`Not supported: ${reason}.`]}
+    return inject(driver, action, Math.ceil(spec.everyMs * (1 - LASTS_MAX / 1_000)))
+  }
+  for await (const {step, result} of runSteps(drawNemesis(spec, seed, nodes, lacks), driver, perform)) {
+    const {outcome, lines = []} = result
+    const fault = {
+      fault: step.fault,
+      command: actionToCommand(step.action),
+      outcome,
+      landed: outcome === 'applied',
+      lines,
     }
-    case 'clock':
-      return {do: 'clock', who, byMs: drawClockShift(random), forMs}
-    case 'disk':
-      return {do: 'disk', who, trouble: drawDiskTrouble(random), forMs}
+    faults.push(fault)
+    onFault?.(fault, step.atMs)
+  }
+  await sleepUntil(endMs, driver)
+  return {faults, skipped: skippedFaults(spec.faults, lacks), healed: await driver.act({do: 'heal', start: true})}
+}
+
+/** The lacks that follow from how a cluster was created. */
+export function lacksOfSetup({disk, settings}: {disk?: 'lossy'; settings?: {links?: string}}): Lacks {
+  return {
+    ...(disk !== 'lossy' && {'power-loss': 'the cluster has plain disks (use --disk lossy)'}),
+    ...(settings?.links === 'direct' && {links: 'the links are direct (--set links=direct)'}),
   }
 }
 
-export function drawCut(random: Random): {oneWay?: 'in' | 'out'; clients?: true} {
-  const oneWay = ([undefined, 'in', 'out'] as const)[random.below(3)]
-  return {...(oneWay ? {oneWay} : {}), ...(random.below(2) === 0 ? {clients: true} : {})}
-}
-
-export function drawLinkShape(random: Random): LinkShape {
-  return random.below(2) === 0 ? {latencyMs: 1 + random.below(LATENCY_MS_MAX)} : {lossPercent: 1 + random.below(20)}
-}
-
-export function drawClockShift(random: Random): number {
-  return random.below(2 * CLOCK_MS_MAX) - CLOCK_MS_MAX
-}
-
-export function drawDiskTrouble(random: Random): DiskOrder {
-  return random.below(2) === 0 ? {roomBytes: 0} : {syncDelayMs: 1 + random.below(SLOW_MS_MAX)}
-}
+export const NEMESIS_FAULTS = CHAOS_FAULTS
+export type NemesisFault = FaultName

@@ -1,10 +1,13 @@
 // One view of a replicated log, whether the engine reports Raft state, Kafka metadata or neither.
+
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
+import type {Random} from '../base/random.ts'
 import type {GroupState} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
+import {findLeader} from './leader.ts'
 
-type ReplicaRole = 'leader' | 'follower' | 'followers' | 'stalest' | 'majority' | 'replicas'
+type ReplicaRole = 'leader' | 'follower' | 'followers' | 'stalest' | 'minority' | 'majority' | 'replicas'
 
 export interface Replica {
   node: NodeId
@@ -42,9 +45,9 @@ export function groupView(snapshot: ClusterSnapshot, group: GroupName): GroupVie
     n.partition?.epoch ?? 0,
     Number(n.partition?.leader === n.node),
   ]).at(0)?.partition
-  const byTerm = sortedBy(nodes, n => [n.raft?.term ?? -1])
-  const raft = byTerm.at(0)?.raft
-  const leader = raft ? byTerm.find(n => n.status !== 'down' && n.raft?.role === 'leader')?.node : partition?.leader
+  const raft = sortedBy(nodes, n => [n.raft?.term ?? -1]).at(0)?.raft
+  const running = nodes.filter(n => n.status !== 'down').map(n => ({node: n.node, group: () => n.raft}))
+  const leader = raft ? findLeader(running, group, 'elected') : partition?.leader
   const members = partition?.replicas ?? (raft?.voters.length ? raft.voters : nodes.map(n => n.node))
   const replicas = members
     .flatMap(id => nodes.filter(n => n.node === id))
@@ -62,29 +65,48 @@ export function statusOf(node: NodeView, {faults = [], nodes}: ClusterSnapshot):
   return isolates ? 'isolated' : 'up'
 }
 
-/** The nodes with a role, leader first. While no available replica leads, the most current one takes that role. */
-export function nodesWithRole(role: ReplicaRole, {leader, replicas}: GroupView): NodeId[] {
-  const available = replicas.filter(r => r.status === 'up')
-  const ranked = sortedBy(available, r => [
-    Number(r.node === leader),
-    Number(r.inIsr ?? 0),
-    r.raft?.lastIndex ?? 0,
-  ]).map(r => r.node)
-  const followers = ranked.filter(node => node !== leader)
+/**
+ * The nodes with a role. The `choice` says which replicas are taken:
+ * - `most-current`, for schedules: those that are available, the leader first and then by their logs. While none of
+ *   them leads, the most current one takes that role.
+ * - `random`, for the command line and labs: any that run, also paused and isolated ones, in the order of their ids.
+ */
+export function nodesWithRole(
+  role: ReplicaRole,
+  {leader, replicas}: GroupView,
+  choice: 'most-current' | {random: Random} = 'most-current',
+): NodeId[] {
+  const isRanked = choice === 'most-current'
+  const eligible = replicas.filter(r => (isRanked ? r.status === 'up' : r.status !== 'down'))
+  const candidates = sortedBy(eligible, r =>
+    isRanked ? [Number(r.node === leader), Number(r.inIsr ?? 0), r.raft?.lastIndex ?? 0] : [-r.node],
+  ).map(r => r.node)
+  const followers = candidates.filter(node => node !== leader)
+  const take = (from: NodeId[], count: number): NodeId[] =>
+    isRanked ? from.slice(0, count) : drawNodes(from, count, choice.random)
   switch (role) {
     case 'leader':
-      return ranked.slice(0, 1)
+      return isRanked || leader === undefined ? take(candidates, 1) : [leader]
     case 'follower':
-      return followers.slice(0, 1)
+      return take(followers, 1)
     case 'followers':
-      return followers.slice(0, replicas.length - 1)
+      return isRanked ? followers.slice(0, replicas.length - 1) : followers
     case 'stalest':
-      return ranked.slice(-1)
+      return candidates.slice(-1)
+    case 'minority':
+      return take(candidates, replicas.length - majorityOf(replicas.length))
     case 'majority':
-      return ranked.slice(0, majorityOf(replicas.length))
+      return take(candidates, majorityOf(replicas.length))
     case 'replicas':
-      return ranked
+      return candidates
   }
+}
+
+/** At most `count` different nodes, in the order of their ids. */
+export function drawNodes(from: readonly NodeId[], count: number, random: Random): NodeId[] {
+  const left = [...from]
+  const drawn = Array.from({length: Math.min(count, left.length)}, () => left.splice(random.below(left.length), 1)[0])
+  return drawn.sort((a, b) => a - b)
 }
 
 /** The group without node ids, terms and offsets: `down follower behind, up follower, up leader uncommitted`. */

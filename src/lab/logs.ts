@@ -6,6 +6,7 @@ import {electPreferredLeader} from '../client/elect-leader.ts'
 import {upgradeFeatures} from '../client/features.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import {brokersOf} from '../contracts/layout.ts'
+import {findLeader} from '../faults/leader.ts'
 import {TOPIC} from '../formats/kafka/config-resources.ts'
 import {readNode} from '../inspect/node.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
@@ -15,7 +16,6 @@ import type {CheckedClient} from '../workload/clients/checked-client.ts'
 import {CALLS} from '../workload/conformance/calls.ts'
 import type {Unsupported} from '../workload/support.ts'
 import type {Cluster} from './api.ts'
-import {leaderOfPartition} from './leaders.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 
 const REQUEST_MS = 3_000
@@ -88,7 +88,7 @@ export class LabLogs implements Logs {
     const {cluster, now, signal} = this.#context
     try {
       for (const untilMs = now() + withinMs; now() < untilMs && !signal.aborted; await after(STEP_DOWN_MS, signal)) {
-        const leader = await cluster.seen(s => leaderOfPartition(s.readings, group), {withinMs: 0})
+        const leader = await cluster.seen(s => findLeader(s.readings, group, 'metadata'), {withinMs: 0})
         if (leader === node) return true
         if (leader !== undefined && (await client.stepDown(splitGroupName(group))) === false) break
       }

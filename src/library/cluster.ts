@@ -1,11 +1,13 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {isInternalTopic, type NodeId} from '../base/ids.ts'
+import {isInternalTopic} from '../base/ids.ts'
 import {KafkaCluster} from '../client/metadata.ts'
-import {type Action, type ActionResult, faultNames, type LinkShape, type Selector} from '../contracts/action.ts'
+import {type ActionResult, faultNames, type LinkShape, type Selector, type SelectorRole} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import type {GroupState} from '../contracts/node-state.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import type {Action} from '../faults/catalogue.ts'
+import {findLeader} from '../faults/leader.ts'
 import {clientPorts} from '../io/node/client-ports.ts'
 import {given} from '../io/node/given-time.ts'
 import {accessTo} from '../supervisor/access.ts'
@@ -15,18 +17,7 @@ import {parseTopic} from './options.ts'
 import {createTopic, deleteTopic, type TopicOptions} from './topics.ts'
 
 /** Selects nodes by id or by role, like the flags of the command line. */
-export type NodeSelector =
-  | number
-  | readonly number[]
-  | 'leader'
-  | 'follower'
-  | 'followers'
-  | 'random'
-  | 'minority'
-  | 'majority'
-  | 'brokers'
-  | 'controllers'
-  | 'all'
+export type NodeSelector = number | readonly number[] | SelectorRole
 
 export interface SelectorOptions {
   /** The partition that roles refer to, such as `orders/0`. Default: the metadata quorum. */
@@ -166,9 +157,8 @@ export class Cluster implements AsyncDisposable {
   /** Waits for a leader and returns its node id. */
   leader({of}: SelectorOptions = {}): Promise<number> {
     return this.until(state => {
-      const leaders = state.nodes.filter(n => state.of(n.id, of)?.role === 'leader' && state.of(n.id, of)?.serving)
-      const term = (id: NodeId): number => state.of(id, of)?.term ?? 0
-      return leaders.sort((a, b) => term(b.id) - term(a.id))[0]?.id
+      const reports = state.nodes.map(({id}) => ({node: id, group: (name: string) => state.of(id, name)}))
+      return findLeader(reports, of ?? this.#metadata, 'serving')
     })
   }
 

@@ -1,20 +1,18 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {packageVersion} from '../base/package-root.ts'
-import type {Action, ActionResult, Asker} from '../contracts/action.ts'
+import type {ActionResult, Asker, NodeEffect} from '../contracts/action.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
-import {inWords, resultInWords} from '../contracts/facts-in-words.ts'
+import {inWords} from '../contracts/facts-in-words.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
 import {ANSWER_BYTES_MAX, SUPERVISOR_PROTOCOL} from '../contracts/rpc.ts'
-import type {
-  ClusterSnapshot,
-  NodeReading,
-  SupervisorAnswers,
-  SupervisorRequest,
-} from '../contracts/supervisor-protocol.ts'
+import type {ClusterSnapshot, NodeReading, SupervisorAnswers} from '../contracts/supervisor-protocol.ts'
+import type {Action} from '../faults/catalogue.ts'
+import {definitionOf} from '../faults/catalogue.ts'
 import {type CallOptions, SocketClient, Unanswered} from '../io/node/socket-client.ts'
+import type {SupervisorRequest} from './request.ts'
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never
 type Request = WithoutId<SupervisorRequest>
@@ -98,7 +96,9 @@ export class SupervisorClient {
       for (const line of inWords(fact)) onProgress?.(line, fact)
     }
     const outcome = (await this.#call({call: 'act', action}, {progress: seen => progress(seen as Fact)})) as Outcome
-    return {...outcome, ...resultInWords(action, outcome)}
+    const {facts} = outcome
+    const next = definitionOf(action)?.next?.(action, facts) ?? []
+    return {did: outcome.did.map(withOutcome), facts, lines: facts.flatMap(inWords), next}
   }
 
   links(): Promise<LinkView[]> {
@@ -129,6 +129,13 @@ export class SupervisorClient {
   close(): void {
     this.#socket.close()
   }
+}
+
+/** A supervisor of release 0.2.0 or older may still be running. It reports the outcome only in words. */
+function withOutcome(reported: NodeEffect): NodeEffect {
+  if ('outcome' in (reported as object)) return reported
+  if (/already|^not paused$|^nothing to repair$/.test(reported.effect)) return {...reported, outcome: 'unchanged'}
+  return {...reported, outcome: reported.note === 'not confirmed' ? 'unconfirmed' : 'applied'}
 }
 
 /** `withinMs`: what is simply looked up is answered soon, or something is wrong with the supervisor. */

@@ -34,7 +34,7 @@ function health(up: readonly NodeView[], quorum: number, nodes: readonly NodeVie
 }
 
 /** Do partitions part this node from so many voters that no quorum is left to it? */
-function isCutOff(node: NodeId, voters: readonly NodeId[], quorum: number, faults: readonly Fault[]): boolean {
+export function isCutOff(node: NodeId, voters: readonly NodeId[], quorum: number, faults: readonly Fault[]): boolean {
   const cut = new Set<NodeId>()
   for (const {kind, undo} of faults)
     if (kind === 'partition' && 'release' in undo)

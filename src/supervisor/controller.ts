@@ -4,7 +4,8 @@ import {majorityOf} from '../base/majority.ts'
 import {merged} from '../base/merged.ts'
 import type {Random} from '../base/random.ts'
 import {formatAge} from '../base/units.ts'
-import type {Action, Asker, Selector} from '../contracts/action.ts'
+import type {Asker, Selector} from '../contracts/action.ts'
+import type {Lacks} from '../contracts/capabilities.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import {isObserver} from '../contracts/first-members.ts'
@@ -13,6 +14,9 @@ import type {GroupChange} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
 import type {AttachedEngine, Engine, EngineCluster} from '../engines/engine.ts'
 import {contractOf} from '../engines/index.ts'
+import type {Action} from '../faults/catalogue.ts'
+import {actionArguments, definitionOf} from '../faults/catalogue.ts'
+import {findLeader} from '../faults/leader.ts'
 import {given} from '../io/node/given-time.ts'
 import {accounted} from './accounted.ts'
 import {withSeparateControllers} from './attached/controllers.ts'
@@ -25,7 +29,7 @@ import {NetworkFaults} from './faults/network.ts'
 import {nameEmptyDisk} from './files/node-folder.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {Journal} from './journal.ts'
-import {leaderByMetadata, replicasByMetadata} from './leaders.ts'
+import {leaderByMetadata, replicasByMetadata, reportsOf} from './leaders.ts'
 import type {Links} from './links/links.ts'
 import {Losses} from './losses.ts'
 import {followSpec} from './members/follow-spec.ts'
@@ -33,9 +37,10 @@ import {handleOf} from './processes/handles.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
 import {ProcessList} from './processes/process-list.ts'
 import {diedStarting} from './processes/started.ts'
-import {select} from './select.ts'
+import {needsLeader, select} from './select.ts'
 import {verbOf} from './verbs/index.ts'
 import type {Cluster, Order} from './verbs/verb.ts'
+import {Waits} from './waits.ts'
 
 /** An election that is going on is waited for, when a verb names the leader. */
 const ELECTION_MS = 5_000
@@ -56,7 +61,9 @@ export class Controller implements Cluster {
   readonly startedWallMs = Date.now()
   readonly random: Random
   readonly #handle: (config: NodeConfig) => NodeHandle
-  readonly whyMembersFixed: string | undefined
+  /** The faults that the engine cannot inject. */
+  readonly #cannot: Lacks
+  readonly #waits = new Waits()
   readonly metadataGroup: GroupName
   /** Why it has no relays, when it has none. */
   readonly #noLinks: string
@@ -98,7 +105,7 @@ export class Controller implements Cluster {
     this.brokersStandAlone = contract.rules.brokersStandAlone ?? false
     this.#noLinks = `Not supported: ${cannot.links ?? 'its links are direct (--set links=direct)'}.`
     this.whyNoPoints = cannot['crash-points']
-    this.whyMembersFixed = cannot.members
+    this.#cannot = cannot
     this.#links = links
     this.faults = new FaultList(dir, journal, {expired: fault => this.#expired(fault), changed: () => this.#touch()})
     const processes = new ProcessList(dir)
@@ -211,18 +218,15 @@ export class Controller implements Cluster {
 
   /** Leader of a group as its nodes tell: the one of the highest term that runs. */
   leader(group: string): {node: NodeHandle; term: number} | undefined {
-    let found: {node: NodeHandle; term: number} | undefined
-    for (const node of this.nodes) {
-      const state = node.running && !node.paused ? node.group(group) : undefined
-      if (state?.role === 'leader' && state.term > (found?.term ?? -1)) found = {node, term: state.term}
-    }
-    return found
+    const id = findLeader(reportsOf(this.nodes), group, 'elected')
+    const node = id === undefined ? undefined : this.node(id)
+    return node && {node, term: node.group(group)?.term ?? 0}
   }
 
   async startAll(progress: (line: string) => void): Promise<void> {
     await Promise.all(
       this.nodes.map(async n => {
-        if (this.whyMembersFixed === undefined) nameEmptyDisk(this, n)
+        if (this.#cannot.members === undefined) nameEmptyDisk(this, n)
         const line = await n.begin()
         if ('failed' in line) throw diedStarting(n, line.failed)
         progress(line.said)
@@ -235,7 +239,7 @@ export class Controller implements Cluster {
     await this.until(() => {
       const leader = this.leader(this.metadataGroup)
       const behind = this.nodes.some(n => n.state === 'up' && n.group(this.metadataGroup)?.term !== leader?.term)
-      return leader && !behind ? true : undefined
+      return (leader && !behind) || this.hasLostQuorum ? true : undefined
     }, withinMs)
   }
 
@@ -249,6 +253,11 @@ export class Controller implements Cluster {
     const why = this.nodes[0]?.refuses(action)
     if (why !== undefined)
       return Promise.reject(new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `Not supported: ${why}.`))
+    const unmet = definitionOf(action)
+      ?.needs?.flatMap(need => this.#cannot[need] ?? [])
+      .at(0)
+    if (unmet !== undefined)
+      return Promise.reject(new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${unmet}.`))
     const order = {by, tell, signal}
     const verb = verbOf(action)
     const run = (): Promise<Outcome> => {
@@ -261,7 +270,12 @@ export class Controller implements Cluster {
       busy.push({fact: 'busy', words})
       tell(busy[0])
     })
-    return done.then(({did, facts}) => ({did, facts: [...facts, ...busy]}))
+    const reported = this.#waits.report(done, `"${actionArguments(action)}" to finish`, tell)
+    return reported.then(({did, facts}) => ({did, facts: [...facts, ...busy]}))
+  }
+
+  waitingFor<T>(what: string, work: Promise<T>): Promise<T> {
+    return this.#waits.track(what, work)
   }
 
   alsoDo(action: Action, order: Order): Promise<Outcome> {
@@ -326,12 +340,13 @@ export class Controller implements Cluster {
     return this.spec.engineOptions?.attached?.separateControllers ? 0 : majorityOf(this.voters.length)
   }
 
+  get hasLostQuorum(): boolean {
+    return this.voters.filter(n => n.running && !n.paused).length < this.quorum
+  }
+
   async chosen(who: Selector): Promise<NodeHandle[]> {
     const group = who.group ?? this.metadataGroup
-    const byLeader = 'role' in who && ['leader', 'follower', 'followers'].includes(who.role)
-    const able = this.voters.filter(n => n.running && !n.paused).length >= this.quorum
-    if (byLeader && able && !this.#selectedLeader(group))
-      await this.until(() => this.#selectedLeader(group), ELECTION_MS)
+    if (needsLeader(who)) await this.until(() => this.hasLostQuorum || this.#selectedLeader(group), ELECTION_MS)
     return this.#who(who)
   }
 
@@ -364,7 +379,7 @@ export class Controller implements Cluster {
     const {node} = n.config
     if (this.isOver) throw new ChronikError('CHRONIK_NOT_UP', EXIT.labState, `${this.spec.name} is shutting down.`)
     if (n.running) throw new ChronikError('CHRONIK_RUNNING', EXIT.labState, `n${node} is now ${n.state}.`)
-    if (this.whyMembersFixed === undefined) nameEmptyDisk(this, n)
+    if (this.#cannot.members === undefined) nameEmptyDisk(this, n)
     const line = await n.start(how).catch((error: unknown) => {
       // Nobody waits for one that has no process.
       if (!n.running) this.#links?.down(node)

@@ -1,7 +1,9 @@
 // Leaders where nodes report no Raft state.
+
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import {contractOf} from '../engines/index.ts'
+import {findLeader, type NodeReport} from '../faults/leader.ts'
 import {brokersAmong} from './brokers.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
@@ -22,12 +24,14 @@ export function leaderByMetadata(
 ): NodeId | undefined {
   const {metadataGroup, rules} = contractOf(spec)
   if (group === metadataGroup ? showsLeader(spec) : !rules.opaqueTopics) return undefined
-  const running = nodes.filter(n => n.running && !n.paused)
-  const led = running.flatMap(n => n.live?.partitions.filter(p => p.leader === n.config.node) ?? [])
-  if (group !== metadataGroup)
-    return led.filter(p => `${p.topic}/${p.partition}` === group).sort((a, b) => b.epoch - a.epoch)[0]?.leader
-  const count = (node: NodeId): number => led.filter(p => p.leader === node).length
-  return running.map(n => n.config.node).sort((a, b) => count(b) - count(a))[0]
+  return findLeader(reportsOf(nodes), group, group === metadataGroup ? 'presumed' : 'metadata')
+}
+
+/** The last reports of the nodes that run and are not paused. */
+export function reportsOf(nodes: readonly NodeHandle[]): NodeReport[] {
+  return nodes
+    .filter(n => n.running && !n.paused)
+    .map(n => ({node: n.config.node, live: n.live, group: g => n.group(g)}))
 }
 
 /** The replicas of a partition that is not a Raft group. Otherwise, or if no broker reports it: all brokers. */

@@ -1,10 +1,10 @@
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
-import {majorityOf} from '../base/majority.ts'
 import {nodeNames} from '../base/node-names.ts'
 import type {Random} from '../base/random.ts'
 import type {Selector} from '../contracts/action.ts'
 import {brokersOf, controllersOf, type Layout} from '../contracts/layout.ts'
+import {drawNodes, nodesWithRole, type Replica} from '../faults/roles.ts'
 
 /** What is known of the nodes when a selector is looked at. */
 export interface Picture extends Layout {
@@ -29,44 +29,21 @@ export function select(who: Selector, picture: Picture, random: Random): NodeId[
     return [...new Set(who.nodes)]
   }
   const {nodes, voters, leader, running} = picture
-  const quorum = majorityOf(voters.length)
-  const needLeader = (): NodeId => {
-    if (leader !== 0) return leader
-    throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${picture.leaderless}.`, {next: 'chronik start'})
-  }
-  const up = nodes.filter(n => running.has(n))
-  const voting = up.filter(n => voters.includes(n))
-  const draw = (from: NodeId[], count: number): NodeId[] => {
-    const left = [...from]
-    return Array.from({length: Math.min(count, left.length)}, () => left.splice(random.below(left.length), 1)[0])
-  }
   if (picture.controllers && voters.length === 1 && ['follower', 'followers', 'minority'].includes(who.role))
     throw new UsageError(
       `--${who.role} selects no node: n${voters[0]} is the only member of ${picture.group}. Select brokers by id, with --brokers, or with -t TOPIC.`,
     )
-  switch (who.role) {
-    case 'leader':
-      return [needLeader()]
-    case 'follower':
-      needLeader()
-      return draw(
-        voting.filter(n => n !== leader),
-        1,
-      )
-    case 'followers':
-      needLeader()
-      return voting.filter(n => n !== leader)
-    case 'random':
-      return draw(up, 1)
-    case 'minority':
-      return draw(voting, voters.length - quorum).sort((a, b) => a - b)
-    case 'majority':
-      return draw(voting, quorum).sort((a, b) => a - b)
-    case 'brokers':
-      return brokersOf(picture)
-    case 'controllers':
-      return controllersOf(picture)
-    case 'all':
-      return nodes
-  }
+  const {role} = who
+  if (role === 'all') return nodes
+  if (role === 'brokers') return brokersOf(picture)
+  if (role === 'controllers') return controllersOf(picture)
+  if (role === 'random') return drawNodes([...running], 1, random)
+  if (leader === 0 && needsLeader(who))
+    throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${picture.leaderless}.`, {next: 'chronik start'})
+  const replicas = voters.map((node): Replica => ({node, status: running.has(node) ? 'up' : 'down'}))
+  return nodesWithRole(role, {leader: leader || undefined, replicas}, {random})
+}
+
+export function needsLeader(who: Selector): boolean {
+  return 'role' in who && ['leader', 'follower', 'followers'].includes(who.role)
 }

@@ -12,7 +12,7 @@ const ASKED_EVERY_MS = 100
 /** A node's answer grows with its partitions, so it is asked that much less often for each one that is waited for. */
 const LATER_PER_PARTITION_MS = 2
 
-type Waiting = Pick<Cluster, 'faults' | 'leader' | 'metadataGroup' | 'nodes' | 'spec' | 'until'>
+type Waiting = Pick<Cluster, 'faults' | 'hasLostQuorum' | 'leader' | 'metadataGroup' | 'nodes' | 'spec' | 'until'>
 
 /**
  * Waits until the metadata group has a leader that serves or, where none is visible, until all nodes respond. False
@@ -57,7 +57,7 @@ async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<Gro
     return (leader()?.group(cluster.metadataGroup)?.commit ?? 0) > (then?.applied ?? 0)
   }
   const isOver = (): true | undefined => {
-    if (areAllDead(cluster)) return true
+    if (cluster.hasLostQuorum || areAllDead(cluster)) return true
     // One after the other: who is served once is not looked at again, however many there are.
     for (let last = left.at(-1); last !== undefined; last = left.at(-1)) {
       if (!isServed(cluster, last) && !isRefused(cluster.nodes, last)) return undefined
@@ -92,7 +92,7 @@ function isRefused(nodes: readonly NodeHandle[], group: GroupName): boolean {
 async function unservedByAnswers(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   let left: GroupName[] = []
   const isOver = async (): Promise<true | undefined> => {
-    if (areAllDead(cluster)) return true
+    if (cluster.hasLostQuorum || areAllDead(cluster)) return true
     const reading = await (showsLeader(cluster.spec) && !cluster.spec.controllers
       ? cluster.leader(cluster.metadataGroup)?.node
       : cluster.nodes[0]

@@ -1,4 +1,4 @@
-import {type Action, actionToCommand} from '../contracts/action.ts'
+import {type Action, actionToCommand} from '../faults/catalogue.ts'
 import type {Command, Model} from './model.ts'
 
 /** What the world has to do because of a key. */

@@ -1,5 +1,5 @@
 import {METADATA_GROUP, type NodeId} from '../base/ids.ts'
-import {eventLine, isFigure, type JournalEvent} from '../contracts/journal.ts'
+import {eventLine, isClusterEnd, isCrash, isElection, isFigure, type JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange, RoleWord} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import type {HostLine} from '../report/run-events.ts'
@@ -184,7 +184,7 @@ function remembered(model: Model, letters: Readonly<Record<NodeId, string>>): Mo
 function journalled(model: Model, event: JournalEvent): Model {
   if (isFigure(event)) return figured(model, event)
   let next = model.tour ? {...model, tour: {...model.tour, events: [...model.tour.events, event]}} : model
-  if (event.kind === 'cluster' && /^(down by|supervisor ended)/.test(event.text)) next = {...next, endedBy: event.text}
+  if (isClusterEnd(event)) next = {...next, endedBy: event.text}
   if (event.kind === 'load' && event.data?.ended === true)
     next = {...next, loads: next.loads.filter(l => l.pid !== event.data?.pid)}
   const {stoodMs, after} = event.data ?? {}
@@ -196,10 +196,10 @@ function journalled(model: Model, event: JournalEvent): Model {
 }
 
 function toneOf(event: JournalEvent): Tone | undefined {
-  if (event.kind === 'fault' || event.text.includes('CRASHED')) return 'bad'
+  if (event.kind === 'fault' || isCrash(event)) return 'bad'
   if (event.kind === 'load') return Number(event.data?.missing ?? 0) > 0 ? 'bad' : undefined
   if (event.kind === 'healed') return 'good'
-  if (event.kind === 'raft' && event.text.includes('LEADER')) return 'strong'
+  if (isElection(event)) return 'strong'
   if (event.kind === 'mark') return 'warn'
   return undefined
 }

@@ -1,7 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import type {Action, ActionResult} from '../../src/contracts/action.ts'
+import type {ActionResult} from '../../src/contracts/action.ts'
 import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
 import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
+import type {Action} from '../../src/faults/catalogue.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import {about, Book} from '../judge/evidence.ts'
@@ -17,7 +18,7 @@ describe('the evidence of a kill', () => {
   const before = new Map([1, 2, 3].map(id => [id, `old${id}`]))
   const result: ActionResult = {
     // Measured from each signal on: how long the order had to wait before is not in it.
-    did: [2, 3].map(node => ({node, effect: 'killed', afterMs: 6})),
+    did: [2, 3].map(node => ({node, outcome: 'applied', effect: 'killed', afterMs: 6})),
     lines: [],
     next: [],
   }
@@ -50,7 +51,7 @@ describe('the evidence of a restart', () => {
   it('is a new life: a node that is still the process that it was has not been restarted', () => {
     const book = new EvidenceBook(() => 0)
     const before = new Map([[1, 'old1']])
-    const result: ActionResult = {did: [{node: 1, effect: 'started'}], lines: [], next: []}
+    const result: ActionResult = {did: [{node: 1, outcome: 'applied', effect: 'started'}], lines: [], next: []}
     const restarted = (incarnation: string) => {
       const snapshot = {nodes: [{id: 1, state: 'up', incarnation}]} as unknown as ClusterSnapshot
       book.acted({do: 'restart', who: {nodes: [1]}}, result, {atMs: 1, doneAtMs: 2, before, snapshot})

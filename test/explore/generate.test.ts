@@ -1,12 +1,13 @@
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
 import {describeSchedule} from '../../src/explore/describe.ts'
-import {FAULT_KINDS, kindOf} from '../../src/explore/fault-kinds.ts'
+import {kindOf} from '../../src/explore/fault-kinds.ts'
 import {drawTestCase} from '../../src/explore/generate.ts'
 import {labSource} from '../../src/explore/lab-source.ts'
 import type {Subject} from '../../src/explore/runner.ts'
 import {searchSpace} from '../../src/explore/space.ts'
 import type {TestCase} from '../../src/explore/test-case.ts'
+import {FAULT_NAMES} from '../../src/faults/catalogue.ts'
 import {ABOUT} from '../../src/lab/argument-schemas.ts'
 import {isDamage, isFault, ROLES, type Schedule, TRIGGERS, targetOf} from '../../src/lab/schedule/model.ts'
 import {scheduleError} from '../../src/lab/schedule/validate.ts'
@@ -43,7 +44,7 @@ describe('generated schedules', () => {
     expect([...new Set(steps.map(step => step.on))]).toEqual(expect.arrayContaining([...TRIGGERS]))
   })
 
-  it.each(FAULT_KINDS)('--faults %s draws nothing else', kind => {
+  it.each(FAULT_NAMES)('--faults %s draws nothing else', kind => {
     const faults = drawn({}, kind, 20).flatMap(testCase => testCase.incidents.flat().filter(isFault))
     expect([...new Set(faults.map(step => kindOf(step, kind === 'power-loss-many' ? 2 : 1)))]).toEqual([kind])
   })

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import type {Action} from '../../src/contracts/action.ts'
 import {recordedIncidents} from '../../src/explore/recorded.ts'
 import type {ActionRecord} from '../../src/faults/action-record.ts'
+import type {Action} from '../../src/faults/catalogue.ts'
 
 const ALL = [1, 2, 3]
 

@@ -2,22 +2,22 @@
 import {createHash} from 'node:crypto'
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
-import {actionToCommand} from '../../src/contracts/action.ts'
 import {describeSchedule} from '../../src/explore/describe.ts'
 import {drawTestCase} from '../../src/explore/generate.ts'
 import type {Subject} from '../../src/explore/runner.ts'
 import {searchSpace} from '../../src/explore/space.ts'
-import {drawNemesis, type NemesisFault} from '../../src/faults/nemesis.ts'
+import type {FaultName} from '../../src/faults/catalogue.ts'
+import {actionToCommand} from '../../src/faults/catalogue.ts'
+import {CHAOS_FAULTS as CHAOS, drawNemesis} from '../../src/faults/nemesis.ts'
 
-const USUAL: NemesisFault[] = ['kill', 'pause', 'partition', 'link']
-const CHAOS: NemesisFault[] = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk']
+const USUAL: FaultName[] = ['kill', 'pause', 'partition', 'link']
 
 const digest = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16)
 
 describe('released seeds', () => {
   it('of nemesis', () => {
-    const drawn = (seed: string, faults: NemesisFault[], nodes: number[], lacks = {}): string[] => {
-      const steps = drawNemesis({faults, everyMs: 3_000, forMs: 300_000, seed, nodes, cannot: lacks})
+    const drawn = (seed: string, faults: readonly FaultName[], nodes: number[], lacks = {}): string[] => {
+      const steps = drawNemesis({faults, everyMs: 3_000, forMs: 300_000}, seed, nodes, lacks)
       const lines = steps.map(({action, atMs}) => `${atMs} ${actionToCommand(action)}`)
       return [...lines.slice(0, 5), digest(lines)]
     }
@@ -26,7 +26,7 @@ describe('released seeds', () => {
       'command, reordered': drawn('7f', ['disk', 'kill', 'clock'], [1, 2, 3, 4, 5]),
       chaos: drawn('5eed', CHAOS, [1, 2, 3]),
       'chaos, external broker': drawn('1', CHAOS, [1, 2, 3], {clock: 'no', disk: 'no', 'client-links': 'no'}),
-      'chaos, one node': drawn('c0ffee', CHAOS, [1], {links: 'no'}),
+      'chaos, one node': drawn('c0ffee', CHAOS, [1], {peers: 'no'}),
     }).toMatchSnapshot()
   })
 

@@ -3,7 +3,7 @@ import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
 import {abstractState, groupView, nodesWithRole} from '../../src/faults/roles.ts'
 import type {LabContext} from '../../src/lab/api.ts'
 import type {Trigger} from '../../src/lab/schedule/model.ts'
-import {triggerCondition} from '../../src/lab/schedule/triggers.ts'
+import {isImpossible, triggerCondition} from '../../src/lab/schedule/triggers.ts'
 
 function snapshot(nodes: object[], isolated: number[] = []): ClusterSnapshot {
   const faults = [{kind: 'partition', nodes: isolated}]
@@ -60,4 +60,25 @@ it.each<[Trigger, number, number[], object | false]>([
   const now = groupView(snapshot(Array(3).fill(broker(leader, isr))), 't/0')
   const monitor = {latest: undefined, group: () => 't/0', view: () => now}
   expect(triggerCondition({on, partition: 0}, baseline, {} as LabContext, monitor)()).toEqual(fired)
+})
+
+describe('a trigger', () => {
+  const follower = voter('follower', 1, 5)
+  const killed = {...follower, state: 'killed'}
+
+  it.each<[Trigger, boolean, object[], number[]]>([
+    ['writes', true, [killed, killed, {...follower, state: 'paused'}], []],
+    ['writes', false, [killed, follower, follower], []],
+    ['leader-changed', true, [killed, killed, follower], []],
+    ['leader-changed', false, [killed, follower, follower], []],
+    ['caught-up', true, [killed, follower, follower], [1]],
+    ['caught-up', false, [killed, follower, follower], [2]],
+  ])('%s is impossible: %s', (on, expected, nodes, started) => {
+    expect(isImpossible(on, snapshot(nodes), 'meta/0', started)).toBe(expected)
+  })
+
+  it('stays possible while a fault has a duration', () => {
+    const timed = {...snapshot([killed]), faults: [{kind: 'kill', nodes: [1], endsWallMs: 1}]} as ClusterSnapshot
+    expect(isImpossible('writes', timed, 'meta/0', [])).toBe(false)
+  })
 })

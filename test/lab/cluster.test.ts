@@ -158,7 +158,7 @@ it('a start of all nodes waits only for those that did not run before', async ()
   const client = {
     act: async () => ({
       did: [
-        {node: 1, effect: 'already up'},
+        {node: 1, outcome: 'unchanged', effect: 'already up'},
         {node: 2, effect: 'started'},
       ],
     }),

@@ -109,7 +109,7 @@ describe('orders', () => {
       if (node === 1) throw new Error('n1 does not start')
       await new Promise(resolve => setTimeout(resolve, 20))
       isDone = true
-      return {effect: {node, effect: 'started'}, facts: []}
+      return {effect: {node, outcome: 'applied', effect: 'started'}, facts: []}
     })
     await expect(failing).rejects.toThrow('n1 does not start')
     expect(isDone).toBe(true)

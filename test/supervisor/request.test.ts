@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import type {Action} from '../../src/contracts/action.ts'
+import type {Action} from '../../src/faults/catalogue.ts'
 import {requestOf} from '../../src/supervisor/request.ts'
 
 const said = (value: unknown) => requestOf(JSON.stringify(value))

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import type {Action} from '../../src/contracts/action.ts'
+import type {Action} from '../../src/faults/catalogue.ts'
 import {pressed, shownRows, wordsOf} from '../../src/tui/keys.ts'
 import type {Model} from '../../src/tui/model.ts'
 import type {Order} from '../../src/tui/orders.ts'

@@ -1,6 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {APP_STEPS} from '../../app/steps.ts'
-import {NEMESIS_FAULTS} from '../../faults/nemesis.ts'
+import {CHAOS_FAULTS} from '../../faults/nemesis.ts'
 import {duration, whole} from '../base.ts'
 import {controllersFlag, engineFlags} from '../engine-choice.ts'
 import {rateFlag} from '../rate.ts'
@@ -58,7 +58,7 @@ export const appFlags = {
   steps: text('LIST', `comma-separated steps to run: ${STEP_NAMES.join(', ')}`),
   outage: duration({summary: 'length of the outage in the steps all, cut and refuse'}),
   within: duration({summary: 'how long the service may make no progress while inputs are pending (default: 1m)'}),
-  faults: text('LIST', `comma-separated kinds of random faults: ${NEMESIS_FAULTS.join(', ')}`),
+  faults: text('LIST', `comma-separated fault types, as for nemesis (default: ${CHAOS_FAULTS.join(', ')})`),
   for: duration({summary: 'how long to inject random faults (default: 30s)'}),
   ...engineFlags,
   nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of brokers (default: 3)'}),

@@ -3,6 +3,7 @@ import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.t
 import {BaseCommand} from '../../cli/base.ts'
 import {JournalFile, sinceWallMs} from '../../cli/journal-file.ts'
 import {scaffold} from '../../cli/scaffold.ts'
+import {isClusterStart} from '../../contracts/journal.ts'
 import {DEFAULT_ENGINE} from '../../engines/index.ts'
 import {labSource} from '../../explore/lab-source.ts'
 import {sessionTestCase} from '../../explore/session.ts'
@@ -64,8 +65,7 @@ export default class LabNew extends BaseCommand {
 
 function lastStartMs(dir: string): number {
   let wallMs = 0
-  for (const event of new JournalFile(dir).events())
-    if (event.kind === 'cluster' && event.text.startsWith('up:')) wallMs = event.wallMs
+  for (const event of new JournalFile(dir).events()) if (isClusterStart(event)) wallMs = event.wallMs
   return wallMs
 }
 

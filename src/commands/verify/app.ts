@@ -6,7 +6,7 @@ import {type AppFlags, appFlags, STEP_NAMES, withoutDefaults} from '../../cli/ap
 import {appSpecOf, EXAMPLE} from '../../cli/app/spec.ts'
 import {chosenEngines, engineFlags} from '../../cli/engine-choice.ts'
 import {VerifyCommand} from '../../cli/verify/command.ts'
-import {NEMESIS_FAULTS, type NemesisFault} from '../../faults/nemesis.ts'
+import {nemesisFaults} from '../../faults/nemesis.ts'
 import type {NemesisSpec} from '../../lab/api.ts'
 import type {RunRequest} from '../../report/request.ts'
 import {engineOptionsAsTyped} from '../../runner/resolved-run.ts'
@@ -71,10 +71,7 @@ function stepsOf({steps, ...flags}: AppFlags): AppStep[] | undefined {
 function nemesisOf(flags: Pick<AppFlags, 'faults' | 'for' | 'steps'>): NemesisSpec | undefined {
   const {faults, for: forMs = RANDOM_FOR_MS} = flags
   if (faults === undefined && flags.for === undefined && !flags.steps?.includes('random')) return undefined
-  const names = faults?.split(',') ?? NEMESIS_FAULTS
-  const wrong = names.find(name => !(NEMESIS_FAULTS as readonly string[]).includes(name))
-  if (wrong !== undefined) throw new UsageError(`--faults ${oneLine(wrong)}: choose from ${NEMESIS_FAULTS.join(', ')}`)
-  return {faults: names as NemesisFault[], everyMs: RANDOM_EVERY_MS, forMs}
+  return {faults: nemesisFaults(faults), everyMs: RANDOM_EVERY_MS, forMs}
 }
 
 /** The values of the flags that only `verify app` has, as they are typed. */

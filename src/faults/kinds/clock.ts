@@ -18,6 +18,7 @@ export const clock: ActionDefinition<ClockAction> & FaultType<ClockAction, 'cloc
   summary: 'shift the wall clock by up to two hours',
   needs: ['clock'],
   effect: 'degraded',
+  simulated: ['clock-jump'],
   isPromised: () => true,
   fields: {who, byMs: integer(-MS_MAX, MS_MAX), forMs: maybeMs},
   command: ({who, byMs, forMs}) => ['clock', selectorFlags(who), `--by=${duration(byMs)}`, durationFlag('for', forMs)],

@@ -48,6 +48,7 @@ export const corrupt: FaultType<{do: 'corrupt'}, 'corrupt'> = {
   name: 'corrupt',
   summary: 'kill a node and flip a bit in its files (explore only)',
   needs: ['damage', 'peers'],
+  simulated: ['flip'],
   effect: 'data-loss',
   draw: () => ({do: 'corrupt'}),
 }

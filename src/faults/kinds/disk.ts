@@ -21,6 +21,7 @@ export const disk: ActionDefinition<DiskAction> & FaultType<DiskAction, 'disk'> 
   summary: 'make the disk full or slow; in explore, also fail a write or an fsync',
   needs: ['disk'],
   effect: 'degraded',
+  simulated: ['disk-full', 'disk-stall', 'disk-error'],
   isPromised: () => true,
   fields: {
     who,

@@ -78,6 +78,7 @@ export const crashPoint: FaultType<KillAction, 'crash-point'> = {
   name: 'crash-point',
   summary: 'crash a node at a named point in its code',
   needs: ['crash-points'],
+  simulated: ['crash-at'],
   effect: 'exit',
   isPromised: () => true,
   draw: ({crashPoints, random}) => ({do: 'kill', at: oneOf(random, crashPoints)}),
@@ -99,7 +100,9 @@ export const powerLoss: FaultType<KillAction, 'power-loss'> = {
 export const powerLossMany: FaultType<KillAction, 'power-loss-many'> = {
   ...powerLoss,
   name: 'power-loss-many',
-  summary: 'the same on several nodes at once',
+  summary: 'kill several nodes and discard unsynced data',
   needs: ['power-loss', 'peers'],
+  hitsSeveral: true,
+  simulated: ['power-loss-all'],
   isPromised: ({fsyncsRecords}) => fsyncsRecords,
 }

@@ -24,6 +24,7 @@ export const link: ActionDefinition<LinkAction> & FaultType<LinkAction, 'link'> 
   summary: 'add latency or packet loss',
   needs: ['links', 'peers'],
   effect: 'degraded',
+  simulated: ['shape'],
   isPromised: () => true,
   fields: {
     from: z.optional(node),

@@ -25,6 +25,7 @@ export const partition: ActionDefinition<PartitionAction> & FaultType<PartitionA
   summary: 'cut nodes off from the others, in one or both directions',
   needs: ['links', 'peers'],
   effect: 'unavailable',
+  simulated: ['isolate', 'split', 'cut'],
   isPromised: () => true,
   fields: {
     who: maybeWho,

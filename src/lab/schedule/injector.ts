@@ -1,18 +1,19 @@
-import {messageOf} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {oneOf, SeededRandom} from '../../base/random.ts'
-import {type Action, faultNames, hadEffect} from '../../contracts/action.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import {isDown, nodesWithRole} from '../../faults/roles.ts'
+import {type Driver, type Injection, inject, orRefused, runSteps, sleepUntil} from '../../faults/runner.ts'
+import {after} from '../../workload/after.ts'
 import type {LabContext} from '../api.ts'
-import {actionOf, isDamage, type ScheduleStep, type StepResult, type Target, targetOf} from './model.ts'
+import {actionOf, type Incident, isDamage, type ScheduleStep, type StepResult, type Target, targetOf} from './model.ts'
 import type {ScheduleMonitor} from './monitor.ts'
-import {type Baseline, type Fired, triggerCondition} from './triggers.ts'
+import {type Baseline, type Fired, isImpossible, triggerCondition} from './triggers.ts'
 
 /** A trigger is awaited for this share of the engine's failover timeout, but no less than the minimum. */
 const TRIGGER_SHARE = 0.25
 const TRIGGER_MS_MIN = 2_000
 
-type Effect = Omit<StepResult, 'incident' | 'step'>
+type Effect = Injection & Pick<StepResult, 'timedOutMs'>
 
 /** Carries out the steps of one incident. */
 export class Injector {
@@ -21,6 +22,7 @@ export class Injector {
   /** The nodes whose disks were copied before they were started. */
   readonly restarted = new Set<NodeId>()
   readonly #context: LabContext
+  readonly #driver: Driver
   readonly #monitor: ScheduleMonitor
   readonly #number: number
   readonly #withinMs: number
@@ -32,15 +34,27 @@ export class Injector {
 
   constructor(context: LabContext, monitor: ScheduleMonitor, incident: number) {
     this.#context = context
+    const {cluster, now, signal} = context
+    this.#driver = {act: action => cluster.act(action), now, sleep: ms => after(ms, signal), signal}
     this.#monitor = monitor
     this.#number = incident
-    this.#withinMs = Math.round(Math.max(TRIGGER_MS_MIN, TRIGGER_SHARE * context.cluster.failoverTimeoutMs))
-    this.#baseline = {atMs: context.now(), snapshot: monitor.snapshot(), started: []}
+    this.#withinMs = Math.round(Math.max(TRIGGER_MS_MIN, TRIGGER_SHARE * cluster.failoverTimeoutMs))
+    this.#baseline = {atMs: now(), snapshot: monitor.snapshot(), started: []}
   }
 
-  async run(step: ScheduleStep, later: readonly ScheduleStep[]): Promise<Effect> {
+  /** Yields the result of each step. */
+  async *run(steps: Incident): AsyncGenerator<StepResult> {
+    for await (const {index, result} of runSteps(steps, this.#driver, (step, later) => this.#onTrigger(step, later))) {
+      const {lines, nodes, outcome, timedOutMs} = result
+      const skipped = outcome === 'refused' || outcome === 'unchanged' ? (lines?.[0] ?? outcome) : undefined
+      yield {incident: this.#number, step: index, nodes, outcome, skipped, timedOutMs}
+    }
+    this.#context.signal.throwIfAborted()
+  }
+
+  async #onTrigger(step: ScheduleStep, later: Incident): Promise<Effect> {
     this.#mayExitAgain = later.some(next => ['kill', 'stop', 'restart'].includes(next.do))
-    const {load} = this.#context
+    const {load, now} = this.#context
     const {on, operation, partition} = step
     if (on === undefined) return this.#perform(step, undefined)
     if (on === 'acknowledged' && operation && load.operationTypes.includes(operation)) {
@@ -52,8 +66,13 @@ export class Injector {
       return effect ?? {...(await this.#perform(step, undefined)), timedOutMs: this.#withinMs}
     }
     const condition = triggerCondition({on, partition}, this.#baseline, this.#context, this.#monitor)
-    const fired = await this.#monitor.until(condition, this.#withinMs)
-    return {...(await this.#perform(step, fired)), timedOutMs: fired ? undefined : this.#withinMs}
+    const isHopeless = (): boolean =>
+      isImpossible(on, this.#monitor.snapshot(), this.#monitor.group(partition), this.#baseline.started)
+    const beganMs = now()
+    const end = await this.#monitor.until(() => condition() || (isHopeless() && 'impossible'), this.#withinMs)
+    if (typeof end === 'object') return this.#perform(step, end)
+    const timedOutMs = end ? Math.round(now() - beganMs) : this.#withinMs
+    return {...(await this.#perform(step, undefined)), timedOutMs}
   }
 
   /** Heals all faults and starts all nodes. A node that fails to start is left to the checks. */
@@ -68,22 +87,23 @@ export class Injector {
   }
 
   async #perform(step: ScheduleStep, fired: Fired | undefined): Promise<Effect> {
-    if (step.afterMs) await this.#monitor.until(() => false, step.afterMs)
+    if (step.afterMs) await sleepUntil(this.#context.now() + step.afterMs, this.#driver)
+    this.#context.signal.throwIfAborted()
     const who = targetOf(step)
     const nodes = who && this.#resolve(who, step.partition, fired)
-    if (nodes?.length === 0) return {nodes, skipped: 'no node has that role'}
+    if (nodes?.length === 0) return {outcome: 'refused', nodes, lines: ['no node has that role']}
     if (step.do !== 'burst')
       this.#baseline = {...this.#baseline, atMs: this.#context.now(), snapshot: this.#monitor.snapshot()}
     try {
-      const {faults = [], ...effect} = await this.#act(step, nodes)
-      if (step.name !== undefined) this.#named.set(step.name, {nodes: effect.nodes, faults})
+      const effect = await orRefused(() => this.#act(step, nodes))
+      // After an error, later steps have nothing to refer to.
+      if (effect.outcome !== 'applied' && effect.nodes.length === 0) return {...effect, nodes: nodes ?? []}
+      if (step.name !== undefined) this.#named.set(step.name, {nodes: effect.nodes, faults: effect.faults ?? []})
       if (isDamage(step)) for (const node of effect.nodes) this.damaged.add(node)
       return effect
     } catch (error) {
-      const {code} = error as {code?: string}
-      if (code === 'CHRONIK_PROTOCOL') throw new TypeError(`runSchedule: invalid step ${JSON.stringify(step)}`)
-      if (code === undefined || code === 'CHRONIK_LAB' || code.startsWith('CHRONIK_SUPERVISOR')) throw error
-      return {nodes: nodes ?? [], skipped: messageOf(error)}
+      if ((error as {code?: string}).code !== 'CHRONIK_PROTOCOL') throw error
+      throw new TypeError(`runSchedule: invalid step ${JSON.stringify(step)}`)
     } finally {
       this.#monitor.recordStates()
     }
@@ -101,22 +121,22 @@ export class Injector {
     return [...new Set([...nodesWithRole('replicas', view), ...this.#context.cluster.nodes.map(n => n.id)])]
   }
 
-  async #act(step: ScheduleStep, nodes: NodeId[] | undefined): Promise<Effect & {faults?: string[]}> {
+  async #act(step: ScheduleStep, nodes: NodeId[] | undefined): Promise<Effect> {
     const {cluster} = this.#context
     switch (step.do) {
       case 'wait':
-        return {nodes: []}
+        return applied([])
       case 'burst':
         this.#burst(step.writes, step.topics ?? 0)
-        return {nodes: []}
+        return applied([])
       case 'start':
-        return {nodes: await this.#start(nodes ?? cluster.nodes.map(n => n.id))}
+        return applied(await this.#start(nodes ?? cluster.nodes.map(n => n.id)))
       case 'undo': {
         const fault = this.#named.get(step.step)
-        if (!fault) return {nodes: [], skipped: 'that step was skipped'}
+        if (!fault) return {outcome: 'refused', nodes: [], lines: ['that step was skipped']}
         const faults = fault.faults.filter(name => cluster.snapshot().faults?.some(f => f.name === name))
         await (faults.length > 0 ? cluster.act({do: 'heal', faults}) : this.#start(fault.nodes))
-        return {nodes: fault.nodes}
+        return applied(fault.nodes)
       }
       case 'wipe':
       case 'corrupt':
@@ -124,28 +144,19 @@ export class Injector {
       default: {
         const action = {...actionOf(step), ...(nodes && {who: {nodes}})} as Action
         await this.#reboot()
-        return action.do === 'disk' && action.trouble.eio ? this.#failDisks(action, nodes ?? []) : this.#inject(action)
+        if (action.do === 'disk' && action.trouble.eio) return this.#failDisks(action, nodes ?? [])
+        return inject(this.#driver, action, this.#withinMs)
       }
     }
-  }
-
-  async #inject(action: Action): Promise<Effect & {faults: string[]}> {
-    // The next step's trigger decides whether an election is awaited.
-    const result = await this.#context.cluster.act(
-      action.do === 'kill' ? {patienceMs: 0, ...(action.at && {waitMs: this.#withinMs}), ...action} : action,
-    )
-    const nodes = [...new Set(result.did.map(d => d.node))]
-    const isVoid = nodes.length > 0 && !result.did.some(hadEffect) && !(action.do === 'kill' && action.powerLoss)
-    return {nodes, faults: faultNames(result), ...(isVoid && {skipped: result.did[0].effect})}
   }
 
   /** Waits for the nodes to exit, which is expected only while the fault lasts. They may do so before responding. */
   async #failDisks(action: Action, nodes: NodeId[]): Promise<Effect> {
     for (const node of nodes) this.#failedDisks.add(node)
-    const injecting = this.#inject(action)
+    const injecting = inject(this.#driver, action, this.#withinMs)
     await injecting.catch(() => undefined)
     const exited = await this.#monitor.until(() => this.#down(nodes).length === nodes.length, this.#withinMs)
-    return exited ? {nodes} : injecting
+    return exited ? applied(nodes) : injecting
   }
 
   /**
@@ -204,9 +215,13 @@ export class Injector {
         continue
       }
       const target = oneOf(random, files.damageable())
-      if (!target) return {nodes, skipped: 'the node has no file to damage'}
+      if (!target) return {outcome: 'refused', nodes, lines: ['the node has no file to damage']}
       await files.flip(target.file, random.below(target.bytes))
     }
-    return {nodes}
+    return applied(nodes)
   }
+}
+
+function applied(nodes: NodeId[]): Effect {
+  return {outcome: 'applied', nodes}
 }

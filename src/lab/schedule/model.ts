@@ -1,7 +1,10 @@
 // A schedule is plain data: the actions of the command line and of `nemesis`, with roles as targets and observed
 // events as triggers.
+
 import type {NodeId} from '../../base/ids.ts'
-import type {Action} from '../../contracts/action.ts'
+import type {Action} from '../../faults/catalogue.ts'
+import {definitionOf} from '../../faults/catalogue.ts'
+import type {FaultOutcome} from '../../faults/runner.ts'
 import type {LoadSpec, OperationType} from '../api.ts'
 
 export const ROLES = ['leader', 'follower', 'followers', 'stalest', 'majority', 'replicas', 'all', 'observed'] as const
@@ -68,6 +71,7 @@ export interface StepResult {
   incident: number
   step: number
   nodes: NodeId[]
+  outcome?: FaultOutcome
   /** Why it had no effect. */
   skipped?: string
   /** Its trigger did not fire within this time. */
@@ -80,15 +84,13 @@ export interface ScheduleListener {
   state?(state: string): void
 }
 
-const NOT_FAULTS: ReadonlySet<string> = new Set(['undo', 'start', 'resume', 'heal', 'repair', 'mark', 'burst', 'wait'])
-
 export function isFault(step: Pick<ScheduleStep, 'do'>): boolean {
-  return !NOT_FAULTS.has(step.do)
+  return !['undo', 'burst', 'wait'].includes(step.do) && !definitionOf(step)?.isRecovery
 }
 
 /** Does the step change or discard a node's files? */
 export function isDamage(step: ScheduleStep): boolean {
-  return ['wipe', 'corrupt', 'damage', 'replace', 'repair'].includes(step.do)
+  return step.do === 'wipe' || step.do === 'corrupt' || definitionOf(step)?.changesFiles === true
 }
 
 export function targetOf(step: ScheduleStep): Target | undefined {

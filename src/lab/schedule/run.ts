@@ -71,9 +71,9 @@ class ScheduleRun {
     const {check, note} = this.#context
     const injector = new Injector(this.#context, this.monitor, incident)
     const skipped: string[] = []
-    for (const [at, step] of steps.entries()) {
-      const effect = await injector.run(step, steps.slice(at + 1))
-      this.#listener.step?.({incident, step: at, ...effect})
+    for await (const effect of injector.run(steps)) {
+      this.#listener.step?.(effect)
+      const step = steps[effect.step]
       if (!isFault(step)) continue
       if (effect.skipped !== undefined) skipped.push(`${step.do}: ${effect.skipped}`)
       note(`${step.do} ${effect.skipped === undefined ? nodeNames(effect.nodes) : 'skipped'}`)

@@ -1,5 +1,6 @@
-import type {NodeId} from '../../base/ids.ts'
-import {type GroupView, groupView} from '../../faults/roles.ts'
+import type {GroupName, NodeId} from '../../base/ids.ts'
+import {majorityOf} from '../../base/majority.ts'
+import {type GroupView, groupView, isDown} from '../../faults/roles.ts'
 import type {ClusterSnapshot, LabContext} from '../api.ts'
 import type {Trigger} from './model.ts'
 import type {ScheduleMonitor} from './monitor.ts'
@@ -17,6 +18,30 @@ export interface Baseline {
 /** A trigger has fired, on this node if that is known. */
 export interface Fired {
   node: NodeId | undefined
+}
+
+/** Can the event not occur until a later step changes the cluster? A fault that ends by itself may still allow it. */
+export function isImpossible(
+  on: Trigger,
+  snapshot: ClusterSnapshot,
+  group: GroupName,
+  started: readonly NodeId[],
+): boolean {
+  if (snapshot.faults?.some(fault => fault.endsWallMs !== undefined)) return false
+  if (snapshot.nodes.every(node => isDown(node) || node.state === 'paused')) return true
+  const {replicas} = groupView(snapshot, group)
+  const running = replicas.filter(({status}) => status === 'up' || status === 'isolated').length
+  switch (on) {
+    case 'recovering':
+    case 'caught-up':
+      return started.length === 0 || snapshot.nodes.some(node => started.includes(node.id) && isDown(node))
+    case 'leader-changed': {
+      const needsQuorum = replicas.every(replica => replica.raft)
+      return running < (needsQuorum ? majorityOf(replicas.length) : 1)
+    }
+    default:
+      return false
+  }
 }
 
 /** A condition that is met once the event has occurred. */

@@ -1,7 +1,8 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import type {Action, Asker} from '../../contracts/action.ts'
+import type {Asker} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {inWords} from '../../contracts/facts-in-words.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {damageFile, undoDamage} from './damage-file.ts'
@@ -38,8 +39,11 @@ export function damageNodes(
     const damage = damageFile(dir, node, dataDir, how, {group: action.who.group, path, byte}, journal.number + 1)
     const fact: Fact = {fact: 'damaged', node, damage}
     const [line] = inWords(fact)
-    const event = journal.add('fault', `${line} by ${by.name} (pid ${by.pid})`, {node, data: {...damage}})
-    done.did.push({node, effect: `damaged: ${how}`, note: damage.kept, event: event.number})
+    const event = journal.add('fault', `${line} by ${by.name} (pid ${by.pid})`, {
+      node,
+      data: {action: 'damage', ...damage},
+    })
+    done.did.push({node, outcome: 'applied', effect: `damaged: ${how}`, note: damage.kept, event: event.number})
     done.facts.push(fact)
   }
   return done

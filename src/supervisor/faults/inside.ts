@@ -1,8 +1,9 @@
 import type {NodeId} from '../../base/ids.ts'
 import {formatDuration} from '../../base/units.ts'
-import type {Action, Asker} from '../../contracts/action.ts'
+import type {Asker} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {DiskOrder, InsideOrder} from '../../contracts/inside.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import type {Fault, FaultList} from './list.ts'
 
@@ -61,6 +62,7 @@ export class InsideFaults {
       const seen = result.value
       done.did.push({
         node,
+        outcome: 'missing' in seen ? 'unconfirmed' : 'applied',
         effect: action.do === 'clock' ? 'clock moved' : `disk ${what}`,
         event: fault.event,
         ...('missing' in seen ? {note: 'not confirmed'} : {}),

@@ -1,9 +1,10 @@
 import {readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
-import type {Action, Asker} from '../../contracts/action.ts'
+import type {Asker} from '../../contracts/action.ts'
 import type {FaultKind, FaultView} from '../../contracts/faults.ts'
 import type {InsideOrder} from '../../contracts/inside.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import type {Journal} from '../journal.ts'
 import type {LinkHold} from '../links/links.ts'
 
@@ -54,7 +55,14 @@ export class FaultList {
       o.kind === 'kill' || o.kind === 'stop' ? (['node', ''] as const) : (['fault', `${o.kind} `] as const)
     const event = this.#journal.add(kind, `${said}${o.what} by ${by.name} (pid ${by.pid}) [${name}]`, {
       ...of(o.nodes),
-      data: {...o.data, fault: name, nodes: o.nodes, undo: way, ...(o.forMs === undefined ? {} : {forMs: o.forMs})},
+      data: {
+        ...o.data,
+        action: o.kind,
+        fault: name,
+        nodes: o.nodes,
+        undo: way,
+        ...(o.forMs === undefined ? {} : {forMs: o.forMs}),
+      },
     })
     const fault: Fault = {
       name,

@@ -1,11 +1,12 @@
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
-import type {Action, Asker, LinkShape} from '../../contracts/action.ts'
+import type {Asker, LinkShape} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 import {BYPASSED} from '../../contracts/faults.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import {given} from '../../io/node/given-time.ts'
 import {isTooSlow, type LinkHold, type Links} from '../links/links.ts'
 import type {Fault, FaultList} from './list.ts'
@@ -115,6 +116,7 @@ export class NetworkFaults {
     return {
       did: fault.nodes.map(node => ({
         node,
+        outcome: proof === undefined ? 'unconfirmed' : 'applied',
         effect: fault.kind === 'partition' ? 'cut off' : 'link shaped',
         event: fault.event,
         ...(proof === undefined ? {note: 'not confirmed'} : {}),

@@ -3,10 +3,11 @@ import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {formatDuration} from '../../base/units.ts'
-import type {Asker, RequestFault} from '../../contracts/action.ts'
+import type {Asker} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {kafkaApi} from '../../contracts/kafka-apis.ts'
 import type {Delivery, Message, Rule} from '../../faults/interceptor.ts'
+import type {RequestFault} from '../../faults/kinds/request.ts'
 import type {KafkaLink, Links} from '../links/links.ts'
 import {isProbe} from '../links/probe.ts'
 import type {Fault, FaultList} from './list.ts'
@@ -71,7 +72,7 @@ export class RequestFaults {
       return this.#end(fault, `no ${side} matched`)
     })
     return {
-      did: receivers.map(node => ({node, effect: 'armed', event: fault.event})),
+      did: receivers.map(node => ({node, outcome: 'applied', effect: 'armed', event: fault.event})),
       facts: [{fact: 'fault', name: fault.name, kind: fault.kind, what: `fault armed: ${what}`, forMs}],
     }
   }

@@ -10,6 +10,7 @@ import type {MembersOrder} from '../../contracts/node-control.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
 import type {Rebuild} from '../../contracts/rebuild.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
+import {findLeader} from '../../faults/leader.ts'
 import {given} from '../../io/node/given-time.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {newDisk, putAside} from '../files/node-folder.ts'
@@ -35,6 +36,7 @@ export interface MembersWorld {
   stop(n: NodeHandle): Promise<unknown>
   /** `No leader of …`, when there is none. */
   leaderless(): string
+  hasLostQuorum(): boolean
   tell(fact: Fact): void
 }
 
@@ -178,7 +180,14 @@ export class Members {
     this.#say(fact)
     const event = this.#w.journal.add('cluster', inWords(fact).join(), {node})
     const pid = this.#w.nodes.find(n => n.config.node === node)?.id?.pid
-    const did: NodeEffect = {node, effect, afterMs, event: event.number, ...(pid === undefined ? {} : {pid})}
+    const did: NodeEffect = {
+      node,
+      outcome: 'applied',
+      effect,
+      afterMs,
+      event: event.number,
+      ...(pid === undefined ? {} : {pid}),
+    }
     return {did: [did], facts: this.#facts}
   }
 
@@ -206,10 +215,12 @@ export class Members {
 
   /** Someone leads the metadata group; that it is the node that is about to go is said. */
   async #leader(than: NodeId = 0): Promise<void> {
-    const led = await this.#until(async () => leadersIn(await this.#readings()).get(METADATA_GROUP))
+    const led = await this.#until(async () =>
+      this.#w.hasLostQuorum() ? 0 : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
+    )
     if (!led)
       throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#w.leaderless()}.`, {next: 'chronik start'})
-    if (led.node === than) this.#say({fact: 'leader leaves', node: than, group: METADATA_GROUP})
+    if (led === than) this.#say({fact: 'leader leaves', node: than, group: METADATA_GROUP})
   }
 
   /** A node that is half added can take nobody's place. */
@@ -310,7 +321,7 @@ export class Members {
     const found = await this.#until(async () => {
       const readings = await this.#readings()
       left = stillIn(id, readings, this.#w.spec)
-      return left.length > 0 ? undefined : new Map([...leadersIn(readings)].map(([group, {state}]) => [group, state]))
+      return left.length > 0 ? undefined : leadersIn(readings)
     })
     if (found) return found
     throw this.#late(`n${id} is still in ${someOf(left)}`)
@@ -324,7 +335,7 @@ export class Members {
       const leaders = leadersIn(readings)
       const own = readings.find(r => r.node === id)?.live?.groups ?? []
       left = withoutDeleted(groups, readings).filter(group => {
-        const state = leaders.get(group)?.state
+        const state = leaders.get(group)
         const here = own.find(g => g.group === group)
         return !state || changing(state, spec) || !isMember(state, id) || !here || here.rebuilding === true
       })
@@ -360,7 +371,7 @@ export function stillIn(id: NodeId, readings: readonly NodeReading[], first: Par
     ]),
   )
   return withoutDeleted([...groups], readings).filter(group => {
-    const state = leaders.get(group)?.state
+    const state = leaders.get(group)
     return !state || changing(state, first) || isMember(state, id)
   })
 }
@@ -374,13 +385,13 @@ function isMember({voters, learners = []}: GroupState, node: NodeId): boolean {
   return voters.includes(node) || learners.includes(node)
 }
 
-/** Of each group the state that its serving leader tells, and who that is. */
-function leadersIn(readings: readonly NodeReading[]): Map<GroupName, {node: NodeId; state: GroupState}> {
-  const found = new Map<GroupName, {node: NodeId; state: GroupState}>()
-  for (const {node, live} of readings)
-    for (const state of live?.groups ?? [])
-      if (state.serving && state.term > (found.get(state.group)?.state.term ?? -1))
-        found.set(state.group, {node, state})
+/** The state of each group, as its serving leader reports it. */
+function leadersIn(readings: readonly NodeReading[]): Map<GroupName, GroupState> {
+  const states = new Map(readings.map(r => [r.node, new Map(r.live?.groups.map(state => [state.group, state]))]))
+  const reports = [...states].map(([node, groups]) => ({node, group: (name: GroupName) => groups.get(name)}))
+  const found = new Map<GroupName, GroupState>()
+  for (const [node, groups] of states)
+    for (const [name, state] of groups) if (findLeader(reports, name, 'serving') === node) found.set(name, state)
   return found
 }
 

@@ -1,12 +1,12 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {sameJson} from '../../base/same-json.ts'
-import type {Action} from '../../contracts/action.ts'
 import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {MembersOrder} from '../../contracts/node-control.ts'
 import type {GroupChange, GroupState, NodeLive} from '../../contracts/node-state.ts'
 import type {NodeFailure, NodeReading, NodeStateWord} from '../../contracts/supervisor-protocol.ts'
 import type {Attendance, StateError} from '../../engines/engine.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import type {ProcessId} from './process-id.ts'
 
 const ASK_MS = 2_000

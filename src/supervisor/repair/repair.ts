@@ -39,7 +39,7 @@ export async function repairNode(
   const told = refused.map(r => r.group)
   if (n.running && told.length === 0)
     return {
-      effect: {node, effect: 'nothing to repair'},
+      effect: {node, outcome: 'unchanged', effect: 'nothing to repair'},
       facts: [{fact: 'nothing to repair', node, running: true}],
     }
   // Only when it does not run its files stand still, and only then nothing that it says can be younger than what is
@@ -59,8 +59,14 @@ export async function repairNode(
   if (groups.length === 0) {
     await w.start(n)
     if (facts.length > 0)
-      return {effect: {node, effect: 'repaired'}, facts: [...facts, {fact: 'started after repair', node}]}
-    return {effect: {node, effect: 'nothing to repair'}, facts: [{fact: 'nothing to repair', node, running: false}]}
+      return {
+        effect: {node, outcome: 'applied', effect: 'repaired'},
+        facts: [...facts, {fact: 'started after repair', node}],
+      }
+    return {
+      effect: {node, outcome: 'unchanged', effect: 'nothing to repair'},
+      facts: [{fact: 'nothing to repair', node, running: false}],
+    }
   }
   let orders: Rebuild[]
   try {
@@ -91,7 +97,10 @@ export async function repairNode(
   const {rebuilt, left} = await caughtUp(n, ordered, w)
   const afterMs = Math.round(performance.now() - begun)
   if (rebuilt.length === 0)
-    return {effect: {node, effect: 'repaired'}, facts: [...facts, {fact: 'started after repair', node}]}
+    return {
+      effect: {node, outcome: 'applied', effect: 'repaired'},
+      facts: [...facts, {fact: 'started after repair', node}],
+    }
   const ends = rebuilt.map((group): Fact => {
     const {synced = 0, term = 0} = n.group(group) ?? {}
     if (left.includes(group)) return {fact: 'still rebuilding', node, group, afterMs}
@@ -99,7 +108,8 @@ export async function repairNode(
   })
   const event = w.journal.add('healed', ends.flatMap(inWords).join('; '), {node})
   const effect = left.length > 0 ? 'rebuilding' : 'repaired'
-  return {effect: {node, effect, afterMs, event: event.number}, facts: [...facts, ...ends]}
+  const outcome = left.length > 0 ? 'unconfirmed' : 'applied'
+  return {effect: {node, outcome, effect, afterMs, event: event.number}, facts: [...facts, ...ends]}
 }
 
 const metadataFirst = (a: GroupName, b: GroupName): number =>

@@ -62,7 +62,7 @@ async function healOne(fault: Fault, cluster: Cluster, order: Order): Promise<Ou
     cluster.faults.healed(fault, `by ${order.by.name}`)
     return done
   }
-  const did = fault.nodes.map(node => ({node, effect: 'healed', event: fault.event}))
+  const did = fault.nodes.map(node => ({node, outcome: 'applied' as const, effect: 'healed', event: fault.event}))
   if ('disarm' in undo) return {did, facts: [await cluster.network.requests.heal(fault)]}
   const how =
     'release' in undo

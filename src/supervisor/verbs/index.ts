@@ -1,11 +1,11 @@
-import type {Action} from '../../contracts/action.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import {damage} from './damage.ts'
 import {heal} from './heal.ts'
-import {clock, disk} from './inside.ts'
+import * as inside from './inside.ts'
 import {kill} from './kill.ts'
 import {mark} from './mark.ts'
-import {add, remove, replace} from './members.ts'
-import {link, partition, request} from './network.ts'
+import * as members from './members.ts'
+import * as network from './network.ts'
 import {pause} from './pause.ts'
 import {repair} from './repair.ts'
 import {restart} from './restart.ts'
@@ -14,7 +14,7 @@ import {start} from './start.ts'
 import {stop} from './stop.ts'
 import type {Verb} from './verb.ts'
 
-/** Everything that can be done to a cluster. */
+/** The injection of every action. The compiler reports a missing one. */
 const VERBS: {readonly [D in Action['do']]: Verb<D>} = {
   kill,
   stop,
@@ -23,16 +23,11 @@ const VERBS: {readonly [D in Action['do']]: Verb<D>} = {
   pause,
   resume,
   damage,
-  partition,
-  link,
-  request,
-  clock,
-  disk,
+  ...network,
+  ...inside,
   heal,
   repair,
-  add,
-  remove,
-  replace,
+  ...members,
   mark,
 }
 

@@ -36,7 +36,7 @@ export async function killAt(
       const event = o.journal.add(
         'fault',
         `n${node} ${down ? 'start, to be killed' : 'kill'} at ${point}${down ? '' : ` pid ${n.id?.pid}`} by ${by.name} (pid ${by.pid})`,
-        {node, data: {point, pid: n.id?.pid, was, incarnation: n.incarnation}},
+        {node, data: {action: 'kill', point, pid: n.id?.pid, was, incarnation: n.incarnation}},
       )
       const begun = performance.now()
       let refused: unknown
@@ -56,7 +56,15 @@ export async function killAt(
         const fact: Fact = {fact: 'died at point', node, point, afterMs, wasStarted: down}
         facts.push(fact)
         o.tell(fact)
-        return {node, effect: 'killed', ...(id ? {pid: id.pid} : {}), afterMs, was, event: event.number}
+        return {
+          node,
+          outcome: 'applied',
+          effect: 'killed',
+          ...(id ? {pid: id.pid} : {}),
+          afterMs,
+          was,
+          event: event.number,
+        }
       }
       n.expectKilled(undefined)
       if (refused !== undefined) throw refused

@@ -3,9 +3,10 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {formatDuration} from '../../base/units.ts'
-import {type Action, inOneWord, type NodeEffect} from '../../contracts/action.ts'
+import {inOneWord, type NodeEffect} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {within} from '../../engines/within.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import {losePower, mustBeLossy, mustBeWitnessed, writersMustEnd} from '../faults/power-loss.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {killAt, waitWhen} from './kill-at.ts'
@@ -77,7 +78,7 @@ async function killOne(
   const {node} = n.config
   if (!n.running) {
     say({fact: 'already', node, state: n.state})
-    return {node, effect: `already ${n.state}`}
+    return {node, outcome: 'unchanged', effect: `already ${n.state}`}
   }
   const process = processOf(n)
   const pid = n.id && {pid: n.id.pid}
@@ -88,20 +89,20 @@ async function killOne(
     say({fact: 'was leader', node, group, term: led.term, leadsToo})
   }
   const text = `n${node} kill ${signal} ${n.label}${was ? ` (${was})` : ''} by ${order.by.name} (pid ${order.by.pid})`
-  const data = {signal, ...pid, was, incarnation: n.incarnation}
+  const data = {action: 'kill', signal, ...pid, was, incarnation: n.incarnation}
   const event = cluster.journal.add('fault', text, {node, data})
   const begunMs = performance.now()
   if (!n.signal(signal as NodeJS.Signals, 'killed', inOneWord(order.by)))
-    return {node, effect: 'was gone already', ...pid, was, event: event.number}
+    return {node, outcome: 'unchanged', effect: 'was gone already', ...pid, was, event: event.number}
   const dies = n.exited.then(() => true)
-  if (!(await (signal === 'SIGKILL' ? dies : within(dies, waitMs)))) {
+  if (!(await cluster.waitingFor(`n${node} to exit`, signal === 'SIGKILL' ? dies : within(dies, waitMs)))) {
     n.expectKilled(undefined)
     const message = `n${node} received ${signal} but is still running after ${formatDuration(waitMs)}.`
     throw new ChronikError('CHRONIK_LIVES_ON', EXIT.unknown, message, {next: `chronik kill ${node}`})
   }
   const afterMs = performance.now() - begunMs
   say({fact: 'gone', node, signal, ...process, afterMs})
-  return {node, effect: 'killed', ...pid, afterMs, was, event: event.number}
+  return {node, outcome: 'applied', effect: 'killed', ...pid, afterMs, was, event: event.number}
 }
 
 /** Another leader, when one was killed and enough nodes are left; or that they are too few. */
@@ -120,20 +121,21 @@ async function whatFollows(
   const {group, replicas, led, orderedMs, patienceMs, cluster, say} = o
   // A partition may have fewer replicas than the cluster has nodes.
   const voters = replicas ? cluster.nodes.filter(n => replicas.includes(n.config.node)) : cluster.voters
-  const running = voters.filter(n => n.running && !n.paused).length
+  const running = (): number => voters.filter(n => n.running && !n.paused).length
   const counts = {quorum: replicas ? majorityOf(replicas.length) : cluster.quorum, nodes: voters.length}
-  if (running < counts.quorum) {
-    say({fact: 'no quorum', running, ...counts})
-    return
-  }
-  if (!led || !who.includes(led.node)) return
-  const next = await cluster.until(() => {
+  const elected = (): Led | undefined => {
     const now = cluster.leader(group)
-    return now && now.term > led.term && now.node.group(group)?.serving ? now : undefined
-  }, patienceMs)
+    return now && led && now.term > led.term && now.node.group(group)?.serving ? now : undefined
+  }
+  const wasLeader = led !== undefined && who.includes(led.node)
+  const isDecided = (): true | undefined =>
+    !wasLeader || running() < counts.quorum || elected() !== undefined || undefined
+  await cluster.waitingFor(`a new leader of ${group}`, cluster.until(isDecided, patienceMs))
+  const next = wasLeader && elected()
   const afterMs = performance.now() - orderedMs
-  if (next) say({fact: 'new leader', node: next.node.config.node, term: next.term, afterMs, ...counts})
-  else if (patienceMs > 0) say({fact: 'no new leader', group, forMs: patienceMs, ...counts})
+  if (running() < counts.quorum) say({fact: 'no quorum', running: running(), ...counts})
+  else if (next) say({fact: 'new leader', node: next.node.config.node, term: next.term, afterMs, ...counts})
+  else if (wasLeader && patienceMs > 0) say({fact: 'no new leader', group, forMs: patienceMs, ...counts})
 }
 
 /** Interrupts the recovery of a broker that has no crash points. */
@@ -155,13 +157,14 @@ async function killAtPoint(action: Kill, point: string, cluster: Cluster, order:
   const who = await cluster.chosen(action.who)
   if (cluster.whyNoPoints !== undefined)
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${cluster.whyNoPoints}.`)
-  const done = await killAt(who, point, action.waitMs ?? MOMENT_MS, order.by, {
+  const dying = killAt(who, point, action.waitMs ?? MOMENT_MS, order.by, {
     journal: cluster.journal,
     group: action.who.group ?? cluster.metadataGroup,
     tell: order.tell,
     signal: order.signal,
     start: (n, how) => cluster.inTurn(() => cluster.boot(n, how)),
   })
+  const done = await cluster.waitingFor(`the crash point ${point}`, dying)
   startAgainAfter(action.forMs, 'kill', who, cluster, order.by)
   return done
 }
@@ -171,12 +174,13 @@ async function killWhen(action: Kill, when: string, cluster: Cluster, order: Ord
   const group = action.who.group ?? cluster.metadataGroup
   const leads = 'role' in action.who && action.who.role === 'leader'
   const who = leads ? [] : await cluster.chosen(action.who)
-  const nodes = await waitWhen(when, action.waitMs ?? MOMENT_MS, {
+  const holding = waitWhen(when, action.waitMs ?? MOMENT_MS, {
     group,
     signal: order.signal,
     nodes: () => (leads ? cluster.nodes.filter(n => n === cluster.leader(group)?.node) : who),
     until: (fact, withinMs) => cluster.until(fact, withinMs),
   })
+  const nodes = await cluster.waitingFor(`${when} in ${group}`, holding)
   order.tell({fact: 'condition holds', when, nodes})
   const {when: _when, waitMs: _waitMs, ...now} = action
   return cluster.act({...now, who: {nodes, group}}, order.by, order.tell, order.signal)
@@ -197,7 +201,8 @@ async function killRepeatedly(action: Kill, cluster: Cluster, order: Order): Pro
     const done = await cluster.act(once, order.by, order.tell, order.signal)
     take(done)
     // Over at once when nobody waits for it any more.
-    await setTimeout(forMs, undefined, {signal: order.signal}).catch(() => undefined)
+    const downtime = setTimeout(forMs, undefined, {signal: order.signal}).catch(() => undefined)
+    await cluster.waitingFor('the time given with --for to pass', downtime)
     const nodes = done.did.map(d => d.node)
     // Also for who is gone: nobody else knows that they were to come back.
     if (nodes.length > 0 && !cluster.isOver) take(await cluster.act({do: 'start', who: {nodes}}, order.by, order.tell))

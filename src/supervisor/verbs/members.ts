@@ -1,4 +1,3 @@
-import {ChronikError, EXIT} from '../../base/errors.ts'
 import {Members} from '../members/members.ts'
 import {startOne} from './start.ts'
 import {stopOne} from './stop.ts'
@@ -22,9 +21,7 @@ export const replace: Verb<'replace'> = {
 }
 
 function membersOf(cluster: Cluster, {by, tell}: Order): Members {
-  const {spec, dir, journal, nodes, whyMembersFixed} = cluster
-  if (whyMembersFixed !== undefined)
-    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${whyMembersFixed}.`)
+  const {spec, dir, journal, nodes} = cluster
   return new Members(
     {
       spec,
@@ -35,6 +32,7 @@ function membersOf(cluster: Cluster, {by, tell}: Order): Members {
       changed: () => cluster.membersChanged(),
       start: n => startOne(n, cluster, by, 0),
       stop: n => stopOne(n, cluster, by),
+      hasLostQuorum: () => cluster.hasLostQuorum,
       leaderless: () => cluster.leaderless(),
       tell,
     },

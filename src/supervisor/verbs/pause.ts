@@ -24,9 +24,11 @@ async function pauseOne(n: NodeHandle, forMs: number | undefined, {faults}: Clus
     if (!paused) faults.healed(fault, 'it was not paused')
   }
   if (!paused) return alreadyThere(n)
-  faults.proven(fault, await n.held(), `${label} resumed`)
+  const proof = await n.held()
+  faults.proven(fault, proof, `${label} resumed`)
+  const outcome = proof === undefined ? 'unconfirmed' : 'applied'
   return {
-    effect: {node, effect: 'paused', ...(id ? {pid: id.pid} : {}), event: fault.event},
+    effect: {node, outcome, effect: 'paused', ...(id ? {pid: id.pid} : {}), event: fault.event},
     facts: [{fact: 'paused', node, ...process}],
   }
 }

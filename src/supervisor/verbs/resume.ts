@@ -14,11 +14,11 @@ export const resume: Verb<'resume'> = {
 async function resumeOne(n: NodeHandle, {faults, journal}: Cluster, by: Asker): Promise<Effect> {
   const {node} = n.config
   if (!n.paused || !(await n.resume()))
-    return {effect: {node, effect: 'not paused'}, facts: [{fact: 'not paused', node}]}
+    return {effect: {node, outcome: 'unchanged', effect: 'not paused'}, facts: [{fact: 'not paused', node}]}
   const event = journal.add('healed', `n${node} resumed by ${by.name} (pid ${by.pid})`, {node})
   faults.over(['pause'], node, 'resumed')
   return {
-    effect: {node, effect: 'resumed', ...(n.id ? {pid: n.id.pid} : {}), event: event.number},
+    effect: {node, outcome: 'applied', effect: 'resumed', ...(n.id ? {pid: n.id.pid} : {}), event: event.number},
     facts: [{fact: 'resumed', node, ...processOf(n)}],
   }
 }

@@ -6,6 +6,7 @@ import {outOfSync} from '../../contracts/node-state.ts'
 import {contractOf, withRelease} from '../../engines/index.ts'
 import {readNode} from '../../inspect/node.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {isCutOff} from '../cluster-snapshot.ts'
 import {showsLeader} from '../leaders.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {diedStarting, startedFact} from '../processes/started.ts'
@@ -35,7 +36,10 @@ function markUpgraded(n: NodeHandle, {spec, journal}: Cluster): void {
 /** The next thing may be a client of any partition. */
 export async function served(done: Outcome, cluster: Cluster, patienceMs = CAUGHT_UP_MS): Promise<Outcome> {
   // A node that has not caught up has used up the time of the order.
-  const groups = await unserved(cluster, isLate(done) ? 0 : patienceMs)
+  const groups = await cluster.waitingFor(
+    'a leader of every partition',
+    unserved(cluster, isLate(done) ? 0 : patienceMs),
+  )
   return groups.length === 0 ? done : {...done, facts: [...done.facts, {fact: 'unserved', groups}]}
 }
 
@@ -53,21 +57,35 @@ export async function startOne(n: NodeHandle, cluster: Cluster, by: Asker, patie
   const onDisk = stored?.hardState
   const begunMs = performance.now()
   const event = journal.add('node', `n${node} start by ${by.name} (pid ${by.pid})`, {node})
-  const line = await cluster.boot(n)
+  const line = await cluster.waitingFor(`n${node} to start`, cluster.boot(n))
   if ('failed' in line) throw diedStarting(n, line.failed)
   const upMs = Math.round(performance.now() - begunMs)
   const known = cluster.losses.forGood.length
   const losses = cluster.losses.started(n, stored)
-  const end = await cluster.until(howItEnds(n, cluster), patienceMs)
+  const end = await cluster.waitingFor(`n${node} to catch up`, cluster.until(howItEnds(n, cluster), patienceMs))
   const afterMs = Math.round(performance.now() - begunMs)
   losses.push(...cluster.losses.forGood.slice(known).filter(loss => loss.node === node))
   return {
-    effect: {node, effect: 'started', ...(n.id ? {pid: n.id.pid} : {}), afterMs, event: event.number},
+    effect: {
+      node,
+      outcome: 'applied',
+      effect: 'started',
+      ...(n.id ? {pid: n.id.pid} : {}),
+      afterMs,
+      event: event.number,
+    },
     facts: [
       startedFact(n, group, {end, upMs, afterMs, onDisk}),
       ...losses.map(loss => ({fact: 'loss' as const, ...loss})),
     ],
   }
+}
+
+/** Do network partitions without a duration keep it from a quorum? Their `heal` would wait for this action. */
+function isCutOffUntilHealed(n: NodeHandle, {faults, quorum, voters}: Cluster): boolean {
+  const untimed = faults.all().filter(fault => fault.endsWallMs === undefined)
+  const reachable = voters.filter(other => other.running && !other.paused).map(other => other.config.node)
+  return isCutOff(n.config.node, reachable, quorum, untimed)
 }
 
 /** Has it caught up, or will it not? Undefined: it is on its way. */
@@ -86,7 +104,7 @@ function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' 
     // A damaged log is not caught up by waiting.
     if (n.otherDisk || n.live?.refused.some(r => r.group === group)) return 'refused'
     // Without a quorum nobody leads, however long that is waited for.
-    if (cluster.voters.filter(other => other.running && !other.paused).length < cluster.quorum) return 'no quorum'
+    if (cluster.hasLostQuorum || isCutOffUntilHealed(n, cluster)) return 'no quorum'
     if (catchesUpByIsr && !isInIsr()) return undefined
     if (!showsLeader(cluster.spec)) return 'caught up'
     const leader = cluster.leader(group)

@@ -16,19 +16,20 @@ export const stop: Verb<'stop'> = {
   },
 }
 
-export async function stopOne(n: NodeHandle, {journal, metadataGroup}: Cluster, by: Asker): Promise<Effect> {
+export async function stopOne(n: NodeHandle, cluster: Cluster, by: Asker): Promise<Effect> {
+  const {journal, metadataGroup} = cluster
   const {node} = n.config
   if (!n.running) return alreadyThere(n)
   const pid = n.id && {pid: n.id.pid}
   const was = n.group(metadataGroup)?.role
   const text = `n${node} stop SIGTERM ${n.label} by ${by.name} (pid ${by.pid})`
-  const event = journal.add('fault', text, {node, data: {...pid}})
+  const event = journal.add('fault', text, {node, data: {action: 'stop', ...pid}})
   const begunMs = performance.now()
-  const {forced} = await n.stop(inOneWord(by))
+  const {forced} = await cluster.waitingFor(`n${node} to exit after SIGTERM`, n.stop(inOneWord(by)))
   await n.filesFetched
   const afterMs = performance.now() - begunMs
   return {
-    effect: {node, effect: n.state, ...pid, afterMs, was, event: event.number},
+    effect: {node, outcome: 'applied', effect: n.state, ...pid, afterMs, was, event: event.number},
     facts: [{fact: 'stopped', node, afterMs, forced}],
   }
 }

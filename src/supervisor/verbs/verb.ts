@@ -1,8 +1,9 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
-import type {Action, Asker, NodeEffect, Selector} from '../../contracts/action.ts'
+import type {Asker, NodeEffect, Selector} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {ReadyLine} from '../../contracts/node-config.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import type {InsideFaults} from '../faults/inside.ts'
 import type {FaultList} from '../faults/list.ts'
 import type {NetworkFaults} from '../faults/network.ts'
@@ -14,9 +15,8 @@ import type {NodeHandle} from '../processes/node-handle.ts'
 type Of<D extends Action['do']> = Extract<Action, {do: D}>
 
 /**
- * One thing that can be done to a cluster. `run` says who is meant, journals what is about to happen, does it, and
- * tells what proves it. A new verb is an action in contracts/action.ts, a rule in request.ts, a file here and its line
- * in index.ts.
+ * The injection of one action of the catalogue. `run` selects the nodes, journals what is about to happen, does it, and
+ * reports what confirms it.
  */
 export interface Verb<D extends Action['do']> {
   /** True: it waits for a moment, or repeats. It keeps nobody else waiting, and takes turns for what it does then. */
@@ -51,8 +51,6 @@ export interface Cluster {
   readonly quorum: number
   /** It is being taken down. */
   readonly isOver: boolean
-  /** Why its members cannot be changed from here; undefined: they can. */
-  readonly whyMembersFixed: string | undefined
   /** Why its nodes have no named points at which they could die, when they have none. */
   readonly whyNoPoints: string | undefined
   node(id: NodeId): NodeHandle
@@ -63,6 +61,10 @@ export interface Cluster {
   leader(group: GroupName): {node: NodeHandle; term: number} | undefined
   /** `No leader of __raft_metadata/0 for 30 s: …` */
   leaderless(): string
+  /** Too few voters run to elect a leader. */
+  readonly hasLostQuorum: boolean
+  /** Names a wait, so that an action that takes long can report what it is waiting for. */
+  waitingFor<T>(what: string, work: Promise<T>): Promise<T>
   /** Waits for a fact about this cluster; undefined when it did not come in time. */
   until<T>(fact: () => T | undefined, withinMs: number): Promise<T | undefined>
   /** Starts a node's process; settles with its first word. */
@@ -96,7 +98,7 @@ export async function allDone<T>(works: ReadonlyArray<Promise<T>>): Promise<T[]>
 
 /** Nothing was done: it is in that state. */
 export function alreadyThere({config: {node}, state}: NodeHandle): Effect {
-  return {effect: {node, effect: `already ${state}`}, facts: [{fact: 'already', node, state}]}
+  return {effect: {node, outcome: 'unchanged', effect: `already ${state}`}, facts: [{fact: 'already', node, state}]}
 }
 
 /** How its process is named in facts: by its pid, or by its address when the lab did not start it. */

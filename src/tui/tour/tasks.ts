@@ -1,6 +1,6 @@
 import {formatCount} from '../../base/units.ts'
-import type {Action} from '../../contracts/action.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import type {Action} from '../../faults/catalogue.ts'
 import {isRunning} from '../focused.ts'
 import type {Model} from '../model.ts'
 import {checksOf} from '../verify-model.ts'

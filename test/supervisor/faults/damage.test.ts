@@ -2,7 +2,8 @@ import {mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from '
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import type {DamageTarget, DamageWord} from '../../../src/contracts/damage.ts'
-import {inWords, resultInWords} from '../../../src/contracts/facts-in-words.ts'
+import {inWords} from '../../../src/contracts/facts-in-words.ts'
+import {definitionOf} from '../../../src/faults/catalogue.ts'
 import {readNode} from '../../../src/inspect/node.ts'
 import {nodeFiles} from '../../../src/io/node/read-only-files.ts'
 import {damageNodes, undoDamages} from '../../../src/supervisor/faults/damage.ts'
@@ -31,7 +32,8 @@ const hurt = (how: DamageWord, target: DamageTarget = {}) => {
   const {group, ...rest} = target
   const who = {nodes: [2], ...(group === undefined ? {} : {group})}
   const action = {do: 'damage' as const, how, who, ...rest}
-  return resultInWords(action, damageNodes([node()], action, BY, where()))
+  const {did, facts} = damageNodes([node()], action, BY, where())
+  return {did, lines: facts.flatMap(inWords), next: definitionOf(action)?.next?.(action, facts) ?? []}
 }
 const log = (): Buffer => readFileSync(folder.path(LOG))
 const reading = () => readNode(nodeFiles, folder.path('node2'))[0]

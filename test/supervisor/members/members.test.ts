@@ -18,6 +18,7 @@ function reading(node: number, groups: Array<Partial<GroupState>>): NodeReading 
 const served = (voters: number[], more: Partial<GroupState> = {}): Partial<GroupState> => ({
   group: 't/0',
   term: 2,
+  role: 'leader',
   serving: true,
   voters,
   ...more,
@@ -75,6 +76,7 @@ describe('a disk without room for the specification', () => {
           },
           start: async () => undefined,
           stop: async () => undefined,
+          hasLostQuorum: () => false,
           leaderless: () => '',
           tell: () => undefined,
         },

@@ -17,6 +17,7 @@ it('a signal that does not end a node keeps no other order waiting, and is no en
       journal: new Journal(dir),
       chosen: async () => [node],
       leader: () => undefined,
+      waitingFor: (_what: string, work: Promise<unknown>) => work,
     } as unknown as Cluster
     const order = {
       by: {name: 'the test', pid: process.pid},
