@@ -1,4 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
+import type {Removed} from './power-loss.ts'
 
 export const SELECTOR_ROLES = [
   'leader',
@@ -62,6 +63,8 @@ export interface NodeEffect {
   afterMs?: number
   /** Its role in the selected group before the action. */
   was?: string
+  /** What its power loss removed. */
+  removed?: Removed
   note?: string
   event?: number
 }

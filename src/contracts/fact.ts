@@ -90,6 +90,8 @@ export interface PowerLost {
     path: string
     at: number
     bytes: number
+    preallocated?: number
+    ageMs?: number
     what: 'bytes' | 'truncation' | 'name' | 'removal' | 'replacement'
   }>
 }

@@ -241,7 +241,7 @@ function damaged(node: NodeId, d: Damaged): string[] {
 
 /** `n2 lost power (seed 7f3a91): 512 of 1,040 unsynced bytes, 0 of 1 unsynced names`, and a line for each file. */
 function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost}: PowerLost, how: string): string[] {
-  if (unsyncedBytes === 0 && unsyncedNames === 0)
+  if (unsyncedBytes === 0 && unsyncedNames === 0 && lost.length === 0)
     return [`n${node} lost power: all writes were fsynced, nothing was lost`]
   const changedNames = lost.filter(l => l.what === 'name' || l.what === 'removal' || l.what === 'replacement').length
   const bytes = lost.reduce((sum, l) => sum + (l.what === 'bytes' ? l.bytes : 0), 0)
@@ -251,7 +251,10 @@ function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost}: PowerLost
       : ''
   return [
     `n${node} lost power (${how}): ${formatCount(bytes)} of ${formatCount(unsyncedBytes)} unsynced bytes${ofNames}`,
-    ...lost.map(l => `  ${oneLine(l.path)}${lostWords(l)}`),
+    ...lost.map(
+      l =>
+        `  ${oneLine(l.path)}${lostWords(l)}${l.preallocated ? `, and ${formatCount(l.preallocated)} preallocated bytes` : ''}`,
+    ),
   ]
 }
 

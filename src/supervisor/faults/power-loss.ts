@@ -12,6 +12,8 @@ import type {ClusterSpec} from '../files/spec.ts'
 import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 
+type PowerLostFact = Extract<Fact, {fact: 'power lost'}>
+
 /** Only of lossy disks it is known what was not synced. */
 export function mustBeLossy(spec: ClusterSpec): void {
   if (spec.disk === 'lossy') return
@@ -57,7 +59,7 @@ export function losePower(
   {seed, all, diedWallMs, strictNames}: {seed: string; all: boolean; diedWallMs?: number; strictNames?: boolean},
   by: Asker,
   {journal}: {journal: Journal},
-): Fact[] {
+): PowerLostFact[] {
   return who.flatMap(n => {
     const {node, dataDir, unsyncedDir} = n.config
     if (n.running || unsyncedDir === undefined) return []
@@ -69,7 +71,7 @@ export function losePower(
           nowMs: diedWallMs,
         })
       : cutPower(dataDir, unsyncedDir, random, {all})
-    const fact: Fact = {fact: 'power lost', node, drawnBy: all ? 'all' : {seed}, ...loss}
+    const fact: PowerLostFact = {fact: 'power lost', node, drawnBy: all ? 'all' : {seed}, ...loss}
     const words = inWords(fact).map(line => line.trim())
     journal.add('fault', `${words.join('; ')}; by ${by.name} (pid ${by.pid})`, {
       node,

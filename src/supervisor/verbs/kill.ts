@@ -5,6 +5,7 @@ import {majorityOf} from '../../base/majority.ts'
 import {formatDuration} from '../../base/units.ts'
 import {inOneWord, type NodeEffect} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
+import {removedBy} from '../../contracts/power-loss.ts'
 import {within} from '../../engines/within.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import {losePower, mustBeLossy, mustBeWitnessed, writersMustEnd} from '../faults/power-loss.ts'
@@ -59,7 +60,11 @@ async function killNow(action: Kill, cluster: Cluster, order: Order): Promise<Ou
     await writersMustEnd(who)
     const seed = action.seed ?? cluster.random.u32().toString(16)
     const how = {seed, all: action.losesAll === true, strictNames: action.strictNames === true, diedWallMs}
-    for (const fact of losePower(who, how, by, cluster)) say(fact)
+    for (const fact of losePower(who, how, by, cluster)) {
+      say(fact)
+      const effect = did.find(d => d.node === fact.node)
+      if (effect) effect.removed = removedBy(fact.node, fact.lost)
+    }
   }
   return {did, facts}
 }
