@@ -107,7 +107,7 @@ class Incident {
   readonly #replicas: readonly NodeHandle[]
   readonly #within: {withinMs: number}
   readonly #grace: {withinMs: number}
-  #wiped: NodeHandle | undefined
+  #wiped: {node: NodeHandle; backup: {restore(): Promise<void>}} | undefined
   #committed: number | undefined
 
   static async begin(context: LabContext, topic: string, count: number, harm: Harm): Promise<Incident> {
@@ -164,11 +164,11 @@ class Incident {
     await this.#kill([this.leader], this.#harm)
     const stale = followers.slice(0, Math.floor(followers.length / 2))
     const first = this.#harm === 'none' ? [followers[0]] : [this.leader, ...stale]
-    await cluster.start({nodes: first.map(node => node.id)})
+    await this.#start(first)
     const leads = (state: ClusterState): boolean => this.#views(state).some(view => view.leader === view.node)
     // A Raft group needs an election, and a controller only needs to notice the broker.
     const isElecting = cluster.inSyncMin === undefined && this.#harm === 'power'
-    await cluster.seen(leads, isElecting ? {withinMs: cluster.failoverTimeoutMs} : this.#grace)
+    if (!this.#hasRefused) await cluster.seen(leads, isElecting ? {withinMs: cluster.failoverTimeoutMs} : this.#grace)
   }
 
   async coordinatorOutage(): Promise<void> {
@@ -202,7 +202,10 @@ class Incident {
     const {check, impact, topics} = this.#context
     await faults()
     await this.#repair()
-    const resumed = await this.#writer.acknowledged(RECORDS, this.#within)
+    const writes = (): Promise<boolean> => this.#writer.acknowledged(RECORDS, this.#within)
+    // A returning replica may still truncate its log, or take over.
+    const isBack = (await writes()) ? await this.#awaitReplicas() : undefined
+    const resumed = isBack !== undefined && (await writes())
     const offsetLost = await this.#checkOffset()
     const {longestGapMs} = await this.#writer.stop()
     const history = await topics.readBack(this.#topic, resumed ? this.#within : this.#grace)
@@ -210,27 +213,64 @@ class Incident {
     if (history.lost === 0)
       check.that('writes resume', resumed || undefined, {seen: resumed ? 'they did' : 'none in time'})
     await check('fault-happened')
+    // Later incidents may destroy this topic.
+    await check.replicas()
+    if (this.#hasRefused || isBack === false) await this.#restoreDisk()
     const lost = result === 'unknown' && history.lost === 0 ? undefined : history.lost
     impact({acknowledged: history.acknowledged, lost, offsetLost, unavailableMs: resumed ? longestGapMs : undefined})
     return resumed
   }
 
   async #repair(): Promise<void> {
-    const {cluster, note} = this.#context
+    const {cluster} = this.#context
     await cluster.heal()
-    // A node that refuses to start is a result of the incident.
-    await cluster.start().catch((error: Error & {code?: string}) => {
-      if (error.code !== 'CHRONIK_NODE_FAILED') throw error
-      this.#context.check.that('every node restarts', false, {expected: 'a restart', seen: error.message})
-    })
+    await this.#start(cluster.nodes)
+    if (!this.#wiped || this.#hasRefused) return
     // Such an engine does not trust an empty disk until an operator has replaced the node.
-    if (this.#wiped && cluster.has('members')) await cluster.act({do: 'replace', node: this.#wiped.id})
-    else if (this.#wiped && cluster.inSyncMin !== undefined) await this.#restartIfLeaderless(this.#wiped)
-    // A returning replica may still truncate its log, or take over.
-    const isFull = await this.#isrHas(this.#replicas.length)
-    if (!isFull) note('the ISR stayed incomplete')
-    else if (cluster.inSyncMin === undefined)
-      await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, this.#within)))
+    if (cluster.has('members')) await cluster.act({do: 'replace', node: this.#wiped.node.id})
+    else if (cluster.inSyncMin !== undefined) await this.#restartIfLeaderless(this.#wiped.node)
+  }
+
+  /** Only a node with a wiped disk may refuse to start: it has forgotten its votes. */
+  async #start(nodes: readonly NodeHandle[]): Promise<void> {
+    const {check, cluster} = this.#context
+    const down = nodes.filter(node => this.#stateOf(node) === 'killed' || this.#stateOf(node) === 'stopped')
+    if (down.length === 0) return
+    await cluster.start({nodes: down.map(node => node.id)}).catch((error: Error & {code?: string}) => {
+      if (error.code !== 'CHRONIK_NODE_FAILED') throw error
+      if (down.every(node => node === this.#wiped?.node || this.#stateOf(node) === 'up')) return
+      check.that('every node restarts', false, {expected: 'a restart', seen: error.message})
+    })
+  }
+
+  get #hasRefused(): boolean {
+    return this.#wiped !== undefined && this.#stateOf(this.#wiped.node) === 'CRASHED'
+  }
+
+  #stateOf({id}: NodeHandle): string | undefined {
+    return this.#context.cluster.snapshot().nodes.find(node => node.id === id)?.state
+  }
+
+  /** The next incident needs every node. */
+  async #restoreDisk(): Promise<void> {
+    if (!this.#wiped) return
+    const {cluster, note} = this.#context
+    const {node, backup} = this.#wiped
+    note(`n${node.id} ${this.#hasRefused ? 'refuses to run' : 'does not catch up'} with an empty disk`)
+    if (!this.#hasRefused) await this.#kill([node], 'none')
+    await backup.restore()
+    await node.start()
+    await cluster.seen(node.caughtUp, this.#within)
+  }
+
+  /** Returns false if the wiped node has not caught up. */
+  async #awaitReplicas(): Promise<boolean> {
+    const {cluster, note} = this.#context
+    if (this.#hasRefused) return false
+    if (!(await this.#isrHas(this.#replicas.length))) note('the ISR stayed incomplete')
+    if (cluster.inSyncMin !== undefined) return true
+    const seen = await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, this.#within)))
+    return cluster.nodes.every((node, at) => seen[at] || node !== this.#wiped?.node)
   }
 
   /** A controller may elect a replica on a new disk only when its broker registers a second time. */
@@ -261,8 +301,9 @@ class Incident {
     const power = harm === 'power' ? {powerLoss: true, losesAll: true} : {}
     await this.#context.cluster.act({do: 'kill', who: {nodes: nodes.map(node => node.id)}, patienceMs: 0, ...power})
     if (harm !== 'disk') return
-    this.#wiped = nodes[0]
-    await this.#wiped.files.wipe()
+    const [node] = nodes
+    this.#wiped = {node, backup: await node.files.save()}
+    await node.files.wipe()
   }
 
   /** Waits for writes if so many replicas may acknowledge them. Otherwise the broker only gets a chance to do so. */

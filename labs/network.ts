@@ -1,6 +1,14 @@
 // The network between nodes is cut, in one direction or both, under a steady load. A majority must know the leader, and
 // nothing may be lost.
-import {type ClusterState, type CompletedAction, HISTORY_CHECKS, lab, type NodeHandle, type Undoable} from 'chronik/lab'
+import {
+  type ClusterState,
+  type CompletedAction,
+  electedAfter,
+  HISTORY_CHECKS,
+  lab,
+  type NodeHandle,
+  type Undoable,
+} from 'chronik/lab'
 
 const LEADS_ON = 'this engine does not promise that a leader without a quorum steps down'
 const STEPS_DOWN = 'the isolated leader steps down'
@@ -8,14 +16,6 @@ const NO_LEADER = 'no node leads without a quorum'
 
 /** Where elections cannot be observed, a partition lasts this share of the time that one may take. */
 const UNOBSERVED_CUT = 0.5
-
-/** Has a node reported after this order that it leads? Nodes that were cut off do not count. */
-function electedAfter(order: CompletedAction, cutOff: readonly number[]) {
-  return (s: ClusterState) =>
-    s.changes.find(
-      c => c.group === s.snapshot.group && c.role === 'leader' && c.atMs > order.atMs && !cutOff.includes(c.node),
-    )
-}
 
 /** Does this node report that it no longer leads? It may have been so before it was cut off. */
 function steppedDown(node: number) {

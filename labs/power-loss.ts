@@ -32,6 +32,8 @@ export default lab(
       const history = await topics.readBack(name, within)
       check.history(SURVIVE, history)
       note(history.summary)
+      // The next power loss may remove these records.
+      await check.replicas()
     }
 
     const [through] = cluster.nodes

@@ -5,8 +5,10 @@ import {
   DamageTest,
   DISK_CHECKS,
   type DiskReading,
+  expectCaughtUp,
   HISTORY_CHECKS,
   lab,
+  type Need,
   type NodeHandle,
 } from 'chronik/lab'
 
@@ -57,20 +59,14 @@ export default lab(
     withinMs: 900_000,
     proves:
       'Power loss loses no more than the engine permits, and a node with a damaged or missing file never serves wrong or incomplete data.',
-    cluster: {nodesMin: 3, disk: 'lossy', powerLossOptional: true, settings: SETTINGS},
+    cluster: {disk: 'lossy', powerLossOptional: true, settings: SETTINGS},
     damages: true,
   },
   async context => {
     const {cluster, load, topics, check, step, note, seed} = context
     const within = {withinMs: 3 * cluster.failoverTimeoutMs}
     const draw = drawer(seed)
-    const caughtUp = async (nodes: readonly NodeHandle[]): Promise<void> => {
-      const seen = await Promise.all(nodes.map(n => cluster.seen(n.caughtUp, within)))
-      check.that('restarted nodes catch up', seen.every(Boolean), {
-        expected: `${nodes.map(n => `n${n.id}`).join(' ')} have all committed entries within ${within.withinMs / 1_000} s`,
-        seen: `caught up: ${nodes.flatMap((n, i) => (seen[i] ? [`n${n.id}`] : [])).join(' ') || 'none'}`,
-      })
-    }
+    const caughtUp = (nodes: readonly NodeHandle[]): Promise<void> => expectCaughtUp(context, {nodes, ...within})
 
     await load.start({acks: 'all', producers: 2, rate: 200, background: true})
     await load.acknowledged(60, {...within, what: 'before any fault'})
@@ -82,7 +78,7 @@ export default lab(
         await topics.remove(name, cluster.brokers[n % cluster.brokers.length])
       }
 
-    await step({title: 'power loss on one node', needs: ['power-loss']}, async () => {
+    await step({title: 'power loss on one node', needs: ['power-loss', 'failover']}, async () => {
       for (let n = 0; n < LOSSES; n++) {
         await load.tried(1 + draw(40), within)
         const node = n % 2 === 0 ? await cluster.leader() : await cluster.follower()
@@ -132,7 +128,7 @@ export default lab(
 
     /**
      * True when a client has deleted the topics of all these logs, and the leader of the metadata has carried that out.
-     * The crowd deletes topics all the time. A node puts their logs aside unread, so it has nothing to refuse or repair.
+     * The background workload deletes topics all the time. A node puts their logs aside unread, so it has nothing to refuse or repair.
      */
     const areDeleted = (logs: Logs, state: ClusterState): boolean => {
       const known = state.readings.find(r => state.of(r.node)?.serving)?.live?.topics
@@ -222,7 +218,7 @@ export default lab(
         ['range of zeros in each kind of file', 'zero'],
         ['each kind of file deleted', 'drop-file'],
       ] as const)
-        await step(title, async () => {
+        await step({title, needs: ['failover']}, async () => {
           const outcomes: string[] = []
           for (const [kind, path] of how === 'flip' ? KINDS : [...KINDS, NAME])
             outcomes.push(await damaged(how, kind, path))
@@ -244,8 +240,10 @@ export default lab(
     // These steps write their own records. They follow the disk checks, because a broker may leave the damage in place.
     await load.stopSteady()
     const damage = new DamageTest(context)
+    // Two nodes acknowledge nothing while one of them is down.
+    const needs: Need[] = cluster.brokers.length === 1 ? ['damage'] : ['damage', 'broker-failover']
     for (const [title, how] of READ_AFTER)
-      await step({title, needs: ['damage']}, () => damage.run({how, where: 'old record', after: 'stop'}))
+      await step({title, needs}, () => damage.run({how, where: 'old record', after: 'stop'}))
 
     const patterns = damage.untestedPatterns
     if (patterns.length > 0)

@@ -1,6 +1,15 @@
 // The write-ahead log: segments roll under load, the last write is torn, and a bit is flipped. Where nodes report
 // damage, their reports are compared with an independent reader. Otherwise clients check what the damaged node serves.
-import {DamageTest, DISK_CHECKS, type FileRecord, HISTORY_CHECKS, lab} from 'chronik/lab'
+import {
+  type CheckName,
+  DamageTest,
+  DISK_CHECKS,
+  type FileRecord,
+  HISTORY_CHECKS,
+  lab,
+  type Need,
+  type NodeHandle,
+} from 'chronik/lab'
 
 /** With more segments than this, their numbers no longer sort correctly as text. */
 const SEGMENTS = 10
@@ -29,7 +38,7 @@ export default lab(
     withinMs: 600_000,
     proves:
       'Acknowledged records survive a crash across many segments, and a torn or corrupt log is repaired or refused.',
-    cluster: {nodesMin: 3, settings: {'segment.bytes': 4_096}},
+    cluster: {settings: {'segment.bytes': 4_096}},
     damages: true,
   },
   async context => {
@@ -37,6 +46,13 @@ export default lab(
     const damage = new DamageTest(context)
     const within = {withinMs: cluster.failoverTimeoutMs}
     await load.start({acks: 'all', partitions: 2, producers: 4, background: true})
+
+    /** A follower of the workload's first partition, or the only node. */
+    const victim = async (): Promise<NodeHandle> =>
+      cluster.has('peers') ? cluster.follower(load.group()) : cluster.nodes[0]
+    const rejoined: CheckName[] = cluster.has('peers') ? ['rejoined-and-caught-up'] : []
+    // Two nodes acknowledge nothing while one of them is down.
+    const needs: Need[] = cluster.brokers.length === 1 ? ['damage'] : ['damage', 'broker-failover']
 
     const isOfTheLoad = (r: FileRecord): boolean => r.group === load.group(0) || r.group === load.group(1)
 
@@ -85,9 +101,9 @@ export default lab(
       )
     })
 
-    await step({id: 'torn-write', title: 'torn write at the end of a log', needs: ['damage']}, async () => {
+    await step({id: 'torn-write', title: 'torn write at the end of a log', needs}, async () => {
       if (!cluster.has('internals')) return damage.run({how: 'truncate', where: 'last record', after: 'kill'})
-      const follower = await cluster.follower(load.group())
+      const follower = await victim()
       await follower.kill()
       const groups = new Set(follower.files.records().flatMap(r => (isOfTheLoad(r) ? [r.group] : [])))
       let torn = 0
@@ -103,7 +119,7 @@ export default lab(
         'hard-state-fits-log',
         'hard-state-recovered',
         'entries-recovered',
-        'rejoined-and-caught-up',
+        ...rejoined,
         'writes-go-on',
       )
       note(`${torn} logs torn`)
@@ -112,17 +128,12 @@ export default lab(
       await follower.disk()
       await follower.start()
       await cluster.seen(follower.caughtUp, within)
-      await check(
-        'records-sound',
-        'log-without-holes',
-        'hard-state-recovered',
-        'entries-recovered',
-        'rejoined-and-caught-up',
-      )
+      await check('records-sound', 'log-without-holes', 'hard-state-recovered', 'entries-recovered', ...rejoined)
     })
 
-    await step({title: 'bit flip in a log', needs: ['damage']}, async () => {
-      if (!cluster.has('internals')) return damage.run({how: 'flip', where: 'last record', after: 'kill'})
+    await step({title: 'bit flip in a log', needs}, async () => {
+      if (!cluster.has('internals') || !cluster.has('peers'))
+        return damage.run({how: 'flip', where: 'last record', after: 'kill'})
       const follower = await cluster.follower(load.group())
       await follower.kill()
       const records = follower.files.records()

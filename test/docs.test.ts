@@ -3,7 +3,7 @@ import {dirname, join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {anchor} from '../scripts/docs/markdown.ts'
 import {GENERATED_PAGES} from '../scripts/docs/pages.ts'
-import {CHECK_IDS} from '../src/judge/check-ids.ts'
+import {CHECK_IDS} from '../src/judge/checks/index.ts'
 import {projectRoot} from './helpers/chronik.ts'
 
 const pages = [

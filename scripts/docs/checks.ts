@@ -1,9 +1,6 @@
 import {SIM_CHECKS} from '../../src/embedded/sim/checks.ts'
-import {CHECK_IDS, type CheckName} from '../../src/judge/check-ids.ts'
-import {CHECK_NEEDS} from '../../src/judge/check-needs.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import {SUITES} from '../../src/runner/suites.ts'
-import {CONDITIONS} from './check-conditions.ts'
 import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 
 const FAMILIES = {D: 'Disks', L: 'Live state', H: 'Client history', P: 'Processes'}
@@ -24,7 +21,7 @@ export function checksPage(): string {
     'The simulator also runs [efficiency tests](simulator.md#efficiency-tests) (S3).',
     table(
       ['Id', 'Passes if'],
-      SIM_CHECKS.filter(({id}) => !(id in CONDITIONS)).map(({id, holds}) => [id, prose(holds)]),
+      SIM_CHECKS.filter(({id}) => !CHECKS.has(id)).map(({id, holds}) => [id, prose(holds)]),
     ),
   ])
 }
@@ -32,14 +29,8 @@ export function checksPage(): string {
 function checkTable(prefix: string): string {
   return table(
     ['Id', 'Name', 'Title in reports', 'Passes if', 'Needs'],
-    Object.entries(CHECK_IDS)
-      .filter(([, id]) => id.startsWith(prefix))
-      .map(([name, id]) => [
-        id,
-        code(name),
-        prose(CHECKS.get(id)?.title ?? ''),
-        CONDITIONS[id],
-        codeList(CHECK_NEEDS[name as CheckName].needs),
-      ]),
+    [...CHECKS.values()]
+      .filter(({id}) => id.startsWith(prefix))
+      .map(({id, name, title, description, needs}) => [id, code(name), prose(title), description, codeList(needs)]),
   )
 }

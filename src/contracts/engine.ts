@@ -121,6 +121,13 @@ export interface EngineRules {
    * only grows, so a follower's may then fall once in each term.
    */
   followerCommitMayFall?: boolean
+  /** A read returns every record that was acknowledged before it began, so a stale read fails H10. */
+  linearizableReads?: boolean
+  /**
+   * A node serves reads from its own copy. Otherwise it may forward them, so chronik also makes each node the leader
+   * when it compares the replicas.
+   */
+  localReads?: boolean
   /** A leader that hears of no majority goes on leading, as in the Raft paper, until it hears of a higher term. */
   leadsWithoutQuorum?: boolean
   /**

@@ -116,6 +116,8 @@ export interface DiskEntry extends DiskItem {
 /** A client's record, where the broker stores records apart from its Raft log. */
 export interface DiskRecord extends DiskItem {
   offset: number
+  /** As `LogClient.read` returns it. With values, replicas are compared by their disks. */
+  value?: string
   /** This item marks the record at `offset` as deleted. */
   deleted?: boolean
 }

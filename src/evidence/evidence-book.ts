@@ -5,6 +5,7 @@ import type {Action, ActionResult} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+import {isDamage, lastingDamage} from '../judge/damage.ts'
 import {
   type DiskReading,
   type Evidence,
@@ -16,23 +17,12 @@ import {
   type WindowRecord,
 } from '../judge/evidence.ts'
 import {EqualParts} from './equal-parts.ts'
+import type {FileDamage} from './node-files.ts'
 import {NodesDown} from './nodes-down.ts'
 import {unrequestedExit} from './unrequested-exit.ts'
 
 /** How many elements of each kind there were: what came after belongs to the step that is running. */
 export type Mark = Record<keyof EvidenceSet, number>
-
-/** The faults that change a node's files. */
-export const DAMAGE_FAULTS: ReadonlySet<string> = new Set([
-  'damage',
-  'cut',
-  'tear',
-  'wipe',
-  'lost file',
-  'flip',
-  'replace',
-  'repair',
-])
 
 const DEAD = ['killed', 'stopped', 'CRASHED']
 const STILL: ReadonlySet<string> = new Set([...DEAD, 'paused'])
@@ -96,7 +86,9 @@ export class EvidenceBook {
       if (!exit || this.#crashes.has(key)) continue
       this.#crashes.add(key)
       const asked = this.#disksFail && node.detail === `exit ${EXIT.diskFailed}`
-      this.evidence.exits.push({node: node.id, incarnation: node.incarnation ?? this.lastLife(node.id), asked, ...exit})
+      const incarnation = node.incarnation ?? this.lastLife(node.id)
+      const afterDamage = lastingDamage(this.evidence, node.id).length > 0 || undefined
+      this.evidence.exits.push({node: node.id, incarnation, asked, ...exit, ...(afterDamage && {afterDamage})})
     }
   }
 
@@ -181,6 +173,9 @@ export class EvidenceBook {
         if (fault.what === 'pause' && fault.nodes.every(n => !this.#stillMs.has(n))) fault.healedAtMs ??= o.doneAtMs
     if (action.do === 'partition' || action.do === 'link') this.#cutOff(action, result, o)
     if (action.do === 'request') this.#armed(result, o.atMs)
+    if (action.do === 'damage')
+      for (const {node} of result.did)
+        this.damaged(node, {what: 'damage', file: action.path ?? 'a log', at: action.byte})
     if (action.do !== 'kill' && action.do !== 'stop' && action.do !== 'pause' && action.do !== 'restart') return
     const nodes = result.did.map(d => d.node)
     // One that was started to die may have had a life that nobody has asked anything.
@@ -271,9 +266,23 @@ export class EvidenceBook {
   }
 
   /** Files of a dead node were changed by the lab. */
-  damaged(what: string, node: NodeId, why: string): void {
+  damaged(node: NodeId, {what, file, at}: FileDamage): void {
     const atMs = this.now()
-    this.evidence.faults.push({what, nodes: [node], atMs, landed: true, landedAtMs: atMs, ended: [], why})
+    const why = file === undefined ? 'every file' : at === undefined ? file : `${file}@${at}`
+    this.evidence.faults.push({what, nodes: [node], atMs, landed: true, landedAtMs: atMs, ended: [], file, why})
+  }
+
+  /** The lab has made a backup of a node's files. Restoring one file, or all, undoes the damage since then. */
+  saved(node: NodeId): {restored(file?: string): void} {
+    const {faults} = this.evidence
+    const since = faults.length
+    return {
+      restored(file) {
+        for (const fault of faults.slice(since))
+          if (isDamage(fault) && fault.nodes.includes(node) && fault.file === (file ?? fault.file))
+            fault.restored = true
+      },
+    }
   }
 
   /** The newest incarnation of a node that was heard of; empty when none. */
@@ -300,7 +309,7 @@ export class EvidenceBook {
    */
   since(mark: Mark | undefined): Evidence {
     if (!mark) return {...this.evidence}
-    const {disks, faults, starts, windows, metadata} = this.evidence
+    const {disks, faults, starts, windows, metadata, replicas} = this.evidence
     return {
       ...this.evidence,
       runFaults: faults,
@@ -309,6 +318,7 @@ export class EvidenceBook {
       starts: starts.slice(mark.starts),
       windows: windows.slice(mark.windows),
       metadata: metadata.slice(mark.metadata),
+      replicas: replicas.slice(mark.replicas),
     }
   }
 

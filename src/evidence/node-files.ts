@@ -34,26 +34,37 @@ const ASIDE = /\.deleted-[^/]+\/|\/cut\//
 
 const KINDS: ReadonlySet<string> = new Set(['BatchMark', 'Entry', 'HardState', 'ConfState', 'SnapshotMarker'])
 
+/** A change to one file, or without `file` to all of them. */
+export interface FileDamage {
+  what: 'cut' | 'tear' | 'flip' | 'lost file' | 'wipe' | 'damage'
+  file?: string
+  at?: number
+}
+
 /** The data directory of a node while it is dead; `dataDir` throws while it is not. */
 export class DeadNodeFiles implements NodeFiles {
   readonly #node: NodeId
   readonly #dataDir: () => string
   readonly #may: boolean
   readonly #patterns: readonly string[]
-  readonly #damaged: (what: string, why: string) => void
+  readonly #damaged: (damage: FileDamage) => void
+  readonly #saved: () => {restored(file?: string): void}
 
   constructor(o: {
     node: NodeId
     dataDir(): string
     may: boolean
     patterns?: readonly string[]
-    damaged(what: string, why: string): void
+    damaged(damage: FileDamage): void
+    /** Called for a backup. Restoring it undoes the damage since then. */
+    saved(): {restored(file?: string): void}
   }) {
     this.#node = o.node
     this.#dataDir = o.dataDir
     this.#may = o.may
     this.#patterns = o.patterns ?? []
     this.#damaged = o.damaged
+    this.#saved = o.saved
   }
 
   async save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}> {
@@ -61,11 +72,14 @@ export class DeadNodeFiles implements NodeFiles {
     const folders = groups?.map(group => relative(dataDir, this.#placeOf(group).dir)) ?? ['.']
     const copy = mkdtempSync(`${dataDir}.saved-`)
     for (const folder of folders) cpSync(join(dataDir, folder), join(copy, folder), CLONE)
+    const backup = this.#saved()
     return {
       restore: async () => {
         this.#mine()
         for (const folder of folders) rmSync(join(this.#dataDir(), folder), {recursive: true, force: true})
         cpSync(copy, dataDir, CLONE)
+        if (!groups) forgetUnsynced(dataDir)
+        backup.restored()
       },
     }
   }
@@ -84,11 +98,13 @@ export class DeadNodeFiles implements NodeFiles {
 
   async saveFile(file: string): Promise<{restore(): Promise<void>}> {
     const content = readFileSync(this.#path(file, 0))
+    const backup = this.#saved()
     return {
       restore: async () => {
         const path = resolve(this.#dataDir(), file)
         mkdirSync(dirname(path), {recursive: true})
         writeFileSync(path, content)
+        backup.restored(file)
       },
     }
   }
@@ -117,7 +133,7 @@ export class DeadNodeFiles implements NodeFiles {
   async cut(file: string, at: number): Promise<void> {
     const path = this.#path(file, at)
     truncateSync(path, at)
-    this.#damaged('cut', `${file}@${at}`)
+    this.#damaged({what: 'cut', file, at})
   }
 
   async tear(group: GroupName, bytes: number): Promise<boolean> {
@@ -136,7 +152,7 @@ export class DeadNodeFiles implements NodeFiles {
     } finally {
       closeSync(fd)
     }
-    this.#damaged('tear', `${file}@${last.bytes}`)
+    this.#damaged({what: 'tear', file, at: last.bytes})
     return true
   }
 
@@ -144,12 +160,13 @@ export class DeadNodeFiles implements NodeFiles {
     this.#mine()
     const dataDir = this.#dataDir()
     for (const name of readdirSync(dataDir)) rmSync(join(dataDir, name), {recursive: true})
-    this.#damaged('wipe', 'every file')
+    forgetUnsynced(dataDir)
+    this.#damaged({what: 'wipe'})
   }
 
   async drop(file: string): Promise<void> {
     unlinkSync(this.#path(file, 0))
-    this.#damaged('lost file', file)
+    this.#damaged({what: 'lost file', file})
   }
 
   async flip(file: string, at: number): Promise<void> {
@@ -163,7 +180,7 @@ export class DeadNodeFiles implements NodeFiles {
     } finally {
       closeSync(fd)
     }
-    this.#damaged('flip', `${file}@${at}`)
+    this.#damaged({what: 'flip', file, at})
   }
 
   /** Where the log of a group is. It has at least one segment. */
@@ -194,6 +211,11 @@ export class DeadNodeFiles implements NodeFiles {
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `${file} has ${size} bytes: there is no byte ${at}`)
     return path
   }
+}
+
+/** The journal of unsynced writes names files by inode number, and new files may get those numbers. */
+function forgetUnsynced(dataDir: string): void {
+  rmSync(`${dataDir}.unsynced`, {recursive: true, force: true})
 }
 
 function filesIn(dataDir: string): Array<{file: string; bytes: number}> {

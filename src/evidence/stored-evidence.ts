@@ -30,6 +30,7 @@ const KINDS = [
   'metadata',
   'topicOrders',
   'windows',
+  'replicas',
 ] as const satisfies ReadonlyArray<Exclude<keyof EvidenceSet, 'history'>>
 type Kind = (typeof KINDS)[number]
 

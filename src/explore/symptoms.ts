@@ -1,5 +1,5 @@
 import {busyWords} from '../base/units.ts'
-import {CHECK_IDS} from '../judge/check-ids.ts'
+import {CHECK_IDS} from '../judge/checks/index.ts'
 import {failuresIn} from '../report/findings.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'

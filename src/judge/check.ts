@@ -1,19 +1,34 @@
 import {messageOf} from '../base/errors.ts'
+import {type Need, unmetNeed} from '../contracts/capabilities.ts'
 import {byTopic} from './by-topic.ts'
-import type {CheckId} from './check-ids.ts'
-import {sourceOf, unmetNeedOf} from './check-needs.ts'
 import type {About, Evidence, EvidenceSet} from './evidence.ts'
 import {type Judgement, notOffered, unknown, type Verdict} from './verdict.ts'
 
-/**
- * One check. `needs` names the evidence that it cannot do without: if that is missing or empty, the result is unknown.
- * `judge` is pure. The capabilities that a check needs are listed in check-needs.ts.
- */
-export interface Check {
-  id: CheckId
+/** What a check examines. `processes` alone says nothing about a broker's data. */
+export type EvidenceSource = 'client history' | 'Raft state' | 'disk contents' | 'processes'
+
+export interface Check<Id extends string = string, Name extends string = string> {
+  /** For reports and `--json`. */
+  id: Id
+  /** For labs. */
+  name: Name
   title: string
-  needs: ReadonlyArray<keyof EvidenceSet>
+  /** The condition under which it passes, in Markdown, for docs/checks.md. */
+  description: string
+  source: EvidenceSource
+  /** It is not applicable on a cluster that lacks one of these. */
+  needs: readonly Need[]
+  /** It is unknown if one of these is empty. */
+  evidence: ReadonlyArray<keyof EvidenceSet>
+  /** A pure function, so that stored runs can be checked again. */
   judge(evidence: Evidence, about: About): Judgement
+}
+
+/** Keeps the id and the name as literal types. Register the result in checks/all.ts. */
+export function defineCheck<const Id extends string, const Name extends string>(
+  check: Check<Id, Name>,
+): Check<Id, Name> {
+  return check
 }
 
 /** In the reason for an unknown verdict, this comes before what the cluster cannot show. */
@@ -25,20 +40,20 @@ export function runCheck(c: Check, evidence: Evidence, about: About, again: stri
 }
 
 function judgeIfOffered(c: Check, evidence: Evidence, about: About): Judgement {
-  const unmet = unmetNeedOf(c.id, about.lacks)
+  const unmet = unmetNeed(about.lacks, c.needs)
   if (!unmet) return judgeSafely(c, evidence, about)
   // An anomaly that clients observed counts, whatever the broker says it supports.
-  const observed = sourceOf(c.id) === 'client history' ? judgeSafely(c, evidence, about) : undefined
+  const observed = c.source === 'client history' ? judgeSafely(c, evidence, about) : undefined
   return observed && (observed.result === 'fail' || observed.loss) ? observed : notOffered(unmet)
 }
 
 function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
   const never = about.lacking?.[c.id]
   if (never !== undefined) return unknown({expected: c.title, seen: 'no evidence', because: `${WOULD_NEED} ${never}`})
-  const missing = c.needs.filter(need => evidence[need].length === 0)
+  const missing = c.evidence.filter(kind => evidence[kind].length === 0)
   if (missing.length > 0)
     return unknown({
-      expected: `evidence: ${c.needs.join(', ')}`,
+      expected: `evidence: ${c.evidence.join(', ')}`,
       seen: `missing: ${missing.join(', ')}`,
       because: `no evidence was collected for ${missing.join(' and ')}${wouldNeed(about, ...missing)}`,
     })

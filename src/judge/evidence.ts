@@ -59,6 +59,9 @@ export interface FaultRecord {
   healedAtMs?: number
   /** It ends by itself after this time. */
   forMs?: number
+  /** For damage: the file, and whether the lab has restored it since. */
+  file?: string
+  restored?: true
   event?: EventNumber
   why?: string
 }
@@ -72,6 +75,8 @@ export interface ExitRecord {
   asked: boolean
   /** All that was seen is that it does not answer. */
   silent?: true
+  /** The lab had wiped or damaged its disk, so exiting is safe behaviour. */
+  afterDamage?: true
   /** It could not start, because another program had one of its ports. */
   portTaken?: true
   /** chronik killed it because it did not become ready. `hadQuorum`: enough nodes were running, with no other fault. */
@@ -197,6 +202,35 @@ export interface Operation {
   final?: boolean
   /** For a final read: no broker knows the partition any more, and nobody asked to delete its topic. */
   topicMissing?: true
+  /** For a final read: a healed cluster did not serve the partition. The text follows the words "was unreadable". */
+  unreadable?: string
+}
+
+/** `client`: through the node's client port, where the broker may forward reads to its leader. */
+export type ReplicaSource = 'node' | 'disk' | 'leader' | 'client'
+
+/** An offset at which a replica differs from the final read. An absent value: there is no record. */
+export interface ReplicaDifference {
+  offset: Offset
+  value?: string
+  final?: string
+}
+
+/** One replica of a partition, compared with the final read from `from` up to `end`. */
+export interface ReplicaReading {
+  node: NodeId
+  group: GroupName
+  atMs: number
+  from: Offset
+  end: Offset
+  /** Absent if it could not be read; `unread` then says what the node does, such as `is down`. */
+  source?: ReplicaSource
+  unread?: string
+  /** It led the partition, and responded to reads with errors. */
+  failedAsLeader?: true
+  /** The first of `differing` differences. */
+  differences: ReplicaDifference[]
+  differing: number
 }
 
 /** A period in which writes had to be acknowledged. */
@@ -225,6 +259,7 @@ export interface EvidenceSet {
   metadata: MetadataReading[]
   topicOrders: TopicOrder[]
   windows: WindowRecord[]
+  replicas: ReplicaReading[]
 }
 
 /** What one check is given. */
@@ -258,6 +293,7 @@ export function emptyEvidence(): EvidenceSet {
     metadata: [],
     topicOrders: [],
     windows: [],
+    replicas: [],
   }
 }
 

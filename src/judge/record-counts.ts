@@ -11,6 +11,8 @@ export interface RecordCounts {
   unread: number
   duplicated: number
   reordered: number
+  /** Reads that missed a record acknowledged before they began. Absent: none. */
+  staleReads?: number
   /** The first few lost, duplicated and reordered records. */
   examples: string[]
 }
@@ -26,13 +28,17 @@ export function recordCounts(history: readonly Operation[]): RecordCounts {
   const examples = [LOST, DUPLICATED, REORDERED]
     .flatMap(kinds => anomalies.filter(a => kinds.includes(a.kind)).slice(0, EXAMPLES_OF_EACH))
     .map(a => a.text)
-  return {acknowledged, lost, unread, duplicated: total(DUPLICATED), reordered: total(REORDERED), examples}
+  const staleReads = counts['stale-read']
+  const totals = {duplicated: total(DUPLICATED), reordered: total(REORDERED), ...(staleReads && {staleReads})}
+  return {acknowledged, lost, unread, ...totals, examples}
 }
 
 /** `948 acknowledged: 0 lost, 0 duplicated, 0 reordered`. A zero is only claimed when everything was read back. */
-export function recordCountsLine({acknowledged, lost, unread, duplicated, reordered}: RecordCounts): string {
+export function recordCountsLine(counts: RecordCounts): string {
+  const {acknowledged, lost, unread, duplicated, reordered, staleReads = 0} = counts
   const known = Object.entries({lost, duplicated, reordered}).filter(([, n]) => n > 0 || unread === 0)
   const parts = known.map(([name, n]) => `${formatCount(n)} ${name}`)
   if (unread > 0) parts.push(`${formatCount(unread)} not read back`)
+  if (staleReads > 0) parts.push(`${formatCount(staleReads)} stale read${staleReads === 1 ? '' : 's'}`)
   return `${formatCount(acknowledged)} acknowledged: ${parts.join(', ')}`
 }

@@ -1,5 +1,4 @@
 import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
-import type {CheckId} from './check-ids.ts'
 import type {EventNumber} from './evidence.ts'
 
 /** The result of a check. `unknown`: what it had to see did not happen, or was not recorded. */
@@ -31,8 +30,8 @@ export interface DataLoss {
 }
 
 export interface Verdict {
-  /** `E`: a comparison that the lab made itself; `H`: all checks of the client history in one. */
-  check: CheckId | 'E' | 'H'
+  /** The check's id. `E`: a comparison that the lab made itself; `H`: all checks of the client history in one. */
+  check: string
   title: string
   result: Result
   /** The nodes in the verdict, sorted. */

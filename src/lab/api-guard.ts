@@ -1,8 +1,8 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {CHECK_IDS} from '../judge/check-ids.ts'
-import {findCheck} from '../judge/checks/index.ts'
+import {CHECK_IDS, findCheck} from '../judge/checks/index.ts'
 import type {Check, Trial} from './api.ts'
 import {type Arguments, RULES} from './argument-schemas.ts'
+import {awaitedBy, SlowCalls} from './slow-calls.ts'
 import {inPlace, placed} from './source-location.ts'
 import {isPromise, notAValue, shown} from './values.ts'
 
@@ -47,6 +47,12 @@ export class LabBorder {
   readonly #outside = new WeakMap<object, object>()
   readonly #inside = new WeakMap<object, object>()
 
+  readonly #slowCalls: SlowCalls
+
+  constructor(slowCalls = new SlowCalls(() => undefined)) {
+    this.#slowCalls = slowCalls
+  }
+
   /** The trial as the lab gets it. */
   trial(trial: Trial): Trial {
     const {check} = trial
@@ -56,8 +62,8 @@ export class LabBorder {
       throw refused('check', `unknown check ${shown(ids[wrong])}; available: ${Object.keys(CHECK_IDS).join(' ')}`)
     }
     const checks = this.#guarded(check, 'check', 'check')
-    const {equal, that, history, notApplicable} = checks
-    const bordered = Object.assign(byIds, {equal, that, history, notApplicable})
+    const {equal, that, history, notApplicable, replicas} = checks
+    const bordered = Object.assign(byIds, {equal, that, history, notApplicable, replicas})
     return this.#guarded({...this.#methodsOf(trial), check: bordered as unknown as Check}, 'trial', '')
   }
 
@@ -105,7 +111,8 @@ export class LabBorder {
       const place = inPlace()
       const order: Order = {words: `${name}${place}`, awaited: false}
       this.#orders.push(order)
-      const settled = (answer as Promise<unknown>).then(
+      const awaited = awaitedBy(name, given)
+      const settled = this.#slowCalls.watch(awaited && `${awaited}${place}`, answer as Promise<unknown>).then(
         value => this.#given(value),
         (error: unknown) => {
           throw placed(error, place)
@@ -128,11 +135,11 @@ export class LabBorder {
   /** What chronik gets: its own objects, and functions that answer at once. */
   #taken(name: string, value: unknown): unknown {
     if (typeof value === 'function' && /^cluster\.(until|seen)$/.test(name))
-      return (state: unknown) => {
+      return Object.assign((state: unknown) => {
         const found: unknown = value(state)
         if (isPromise(found)) throw refused(name, 'the condition returned a promise; it must be synchronous')
         return found
-      }
+      }, value)
     if (Array.isArray(value)) return value.map(v => this.#taken(name, v))
     return (typeof value === 'object' && value !== null && this.#inside.get(value)) || value
   }

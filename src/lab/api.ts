@@ -13,7 +13,7 @@ import type {GroupState, NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
 import type {DamageableFile, FileRecord, NodeFiles} from '../evidence/node-files-api.ts'
 import type {NemesisFault} from '../faults/nemesis.ts'
-import type {CheckName, CheckId as ShortId} from '../judge/check-ids.ts'
+import type {CheckName, CheckId as ShortId} from '../judge/checks/index.ts'
 import type {DiskReading, Operation, PushedChange} from '../judge/evidence.ts'
 import type {Verdict} from '../judge/verdict.ts'
 import type {Impact} from '../report/results.ts'
@@ -66,7 +66,7 @@ type Known<T extends string> = string extends T ? string : CheckName | ShortId
 
 export type {AppConfig} from '../app/config.ts'
 export {APP_STEPS} from '../app/steps.ts'
-export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../judge/check-ids.ts'
+export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../judge/check-groups.ts'
 export {INCIDENTS, type IncidentName} from './incidents.ts'
 export {OPERATION_TYPES}
 
@@ -415,9 +415,9 @@ export interface Load {
   /**
    * Waits for `n` more acknowledged writes, at least one on each partition, and returns how many arrived in time. If
    * there are too few, the result is unknown, or a failure if the lab has left no majority running. That does not apply
-   * if the step runs check L8w or compares the number itself.
+   * if the step runs check L8w, asserts on the returned number, or passes `mayTimeOut`.
    */
-  acknowledged(n: number, o: {withinMs: number; what?: string}): Promise<number>
+  acknowledged(n: number, o: {withinMs: number; what?: string; mayTimeOut?: boolean}): Promise<number>
   /** The number of acknowledged writes so far, by partition. */
   progress(): number[]
   /** Makes every producer send its next `writes` records without pausing. Returns at once. */
@@ -466,6 +466,12 @@ export interface Check {
   that(title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}): Verdict
   /** Records that a check does not apply to this cluster, and why. A run with no applicable check does not pass. */
   notApplicable(title: string, because: string): Verdict
+  /**
+   * Heals the cluster, and compares the replicas of every partition that has been read back since the last call (H15).
+   * It may fail over leaders to read their copies. Every lab ends with this; call it earlier for a topic that later
+   * faults may destroy. Undefined if there is nothing to compare.
+   */
+  replicas(): Promise<Verdict | undefined>
   /** Runs all client history checks and combines them into one verdict. */
   history(title: string, h: Omit<History, 'backgroundChecks' | 'crowdChecks' | 'lost' | 'summary'>): Verdict
 }

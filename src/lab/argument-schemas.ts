@@ -199,7 +199,7 @@ const load: Rules<Load> = {
       })
       .optional(),
   },
-  acknowledged: {n: count, o: within.extend({what: text.optional()})},
+  acknowledged: {n: count, o: within.extend({what: text.optional(), mayTimeOut: flag.optional()})},
   progress: {},
   burst: {writes: count},
   readerOf: {node: handle, partition: count.optional()},
@@ -323,6 +323,7 @@ export const RULES = {
   check: {
     equal: {title: text, a: z.unknown(), b: z.unknown()},
     that: {title: text, holds: z.unknown(), o: z.unknown()},
+    replicas: {},
     notApplicable: {title: text, because: text},
     history: {
       title: text,

@@ -15,6 +15,7 @@ import {KafkaDriver} from '../workload/clients/kafka-driver.ts'
 import {kafkaLogClient} from '../workload/clients/kafka-log-client.ts'
 import {LogClientDriver} from '../workload/clients/log-client-driver.ts'
 import {kafkaNodeFetcher, type NodeFetcher} from '../workload/clients/node-reader.ts'
+import type {Availability} from '../workload/drain.ts'
 import {FULL_SUPPORT, OWN_CLIENT_SUPPORT, type Support} from '../workload/support.ts'
 import type {LabCluster} from './cluster.ts'
 import {MalformedAnswers} from './malformed-responses.ts'
@@ -36,6 +37,7 @@ export interface LabClients extends Support {
   bootstrap(): string[]
   isTopicMissing(topic: string): Promise<boolean>
   missingForMs?: number
+  availability?: Availability
   /** Present if the log client has broken its contract. The run must then not pass. */
   violation(): Judgement | undefined
   /** Observations for the report that are no verdicts. */
@@ -84,6 +86,10 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     // With an own client there is no second source, so its report counts if a quorum is running without faults.
     isTopicMissing: async topic => (own ? isServing(cluster.snapshot()) : cluster.isTopicMissing(topic)),
     missingForMs: own && (cluster.has('raft-state') ? MISSING_MS : cluster.failoverTimeoutMs),
+    availability: {
+      isHealed: () => cluster.isHealed && source?.violation === undefined,
+      withinMs: cluster.failoverTimeoutMs,
+    },
     violation: () =>
       source?.violation === undefined
         ? undefined

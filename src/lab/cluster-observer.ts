@@ -8,14 +8,25 @@ import type {MetadataReading} from '../judge/evidence.ts'
 import {disagreements, notCarriedOut, wasDeleted} from '../judge/topic-orders.ts'
 import {some} from '../judge/words.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
-import type {ClusterState, Fact} from './api.ts'
-import type {WaitLimits} from './wait-limits.ts'
+import type {ClusterState, Condition} from './api.ts'
+import type {ConditionInfo} from './condition-info.ts'
+import type {Limit, WaitLimits} from './wait-limits.ts'
 
-/** A fact was not seen in time. */
+/** A condition was not met in time. */
 export class NotSeen extends ChronikError {
-  constructor(withinMs: number, last: string) {
-    super('CHRONIK_NOT_SEEN', EXIT.failed, `not seen within ${withinMs} ms; last seen: ${last}`)
+  constructor(o: {awaited?: string; withinMs: number; impossible?: string; last: string}) {
+    const how = o.impossible === undefined ? `within ${o.withinMs} ms` : `because ${o.impossible}`
+    const what =
+      o.awaited === undefined ? `not seen ${how}` : `gave up waiting for ${o.awaited} ${how.replace('within', 'after')}`
+    super('CHRONIK_NOT_SEEN', EXIT.failed, `${what}; last seen: ${o.last}`)
   }
+}
+
+/** How a wait ended. */
+interface Outcome<T> {
+  found?: T
+  last: ClusterState
+  impossible?: string
 }
 
 export const POLL_MS = 30
@@ -134,14 +145,14 @@ export class ClusterObserver {
   async recordTopics(withinMs: number): Promise<void> {
     const askedAtMs = this.#book.now()
     const {topicOrders: orders} = this.#book.evidence
-    const ask = async (limitMs: number): Promise<boolean> => {
+    const ask = async (limit: Limit): Promise<boolean> => {
       for (;;) {
         const readings = await this.ask(brokersOf(this.#snapshot).map(n => n.id))
         const answers = topicsIn(readings, askedAtMs)
         const differences = notCarriedOut(orders, answers).length + disagreements(orders, answers).length
         const isSettled = differences === 0 && !readings.some(r => r.live?.topicsUnknown)
         // A node hears of a change a moment after another one has acknowledged it. What differs for longer is judged.
-        if (isSettled || this.#book.now() >= askedAtMs + limitMs || this.#signal.aborted) {
+        if (isSettled || this.#book.now() >= askedAtMs + limit.ms || limit.whyImpossible() || this.#signal.aborted) {
           this.#book.topics(answers)
           return isSettled
         }
@@ -151,17 +162,14 @@ export class ClusterObserver {
     await this.#waits.wait(withinMs, ask, isSettled => isSettled)
   }
 
-  async until<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T> {
-    let last: ClusterState | undefined
-    const found = await this.#watchFor(fact, o.withinMs, s => {
-      last = s
-    })
-    if (found === undefined) throw new NotSeen(o.withinMs, last ? inWords(last, this.#catchesUpByIsr) : 'nothing')
-    return found
+  async until<T>(condition: Condition<T> & ConditionInfo, {withinMs}: {withinMs: number}): Promise<T> {
+    const {found, impossible, last} = await this.#watchFor(condition, withinMs)
+    if (found !== undefined) return found
+    throw new NotSeen({awaited: condition.awaited, withinMs, impossible, last: inWords(last, this.#catchesUpByIsr)})
   }
 
-  seen<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T | undefined> {
-    return this.#watchFor(fact, o.withinMs, () => undefined)
+  async seen<T>(condition: Condition<T>, {withinMs}: {withinMs: number}): Promise<T | undefined> {
+    return (await this.#watchFor(condition, withinMs)).found
   }
 
   async ask(nodes: readonly NodeId[]): Promise<NodeReading[]> {
@@ -169,23 +177,24 @@ export class ClusterObserver {
     return this.#book.readings(readings)
   }
 
-  #watchFor<T>(fact: Fact<T>, withinMs: number, look: (s: ClusterState) => void): Promise<T | undefined> {
+  #watchFor<T>(condition: Condition<T> & ConditionInfo, withinMs: number): Promise<Outcome<T>> {
     return this.#waits.wait(
       withinMs,
-      limitMs => this.#poll(fact, limitMs, look),
-      found => found !== undefined,
+      limit => this.#poll(condition, limit),
+      ({found}) => found !== undefined,
+      condition.whyImpossible,
     )
   }
 
-  async #poll<T>(fact: Fact<T>, withinMs: number, look: (s: ClusterState) => void): Promise<T | undefined> {
-    const untilMs = this.#book.now() + withinMs
+  async #poll<T>(condition: Condition<T>, limit: Limit): Promise<Outcome<T>> {
+    const untilMs = this.#book.now() + limit.ms
     for (;;) {
-      const state = await this.#look()
-      look(state)
-      const found = fact(state)
-      if (found !== undefined && found !== false) return found
+      const last = await this.#look()
+      const found = condition(last)
+      if (found !== undefined && found !== false) return {found, last}
+      const impossible = limit.whyImpossible()
       const left = untilMs - this.#book.now()
-      if (left <= 0 || this.#signal.aborted) return undefined
+      if (left <= 0 || impossible !== undefined || this.#signal.aborted) return {last, impossible}
       await this.#pause(Math.min(left, POLL_MS))
     }
   }

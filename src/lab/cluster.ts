@@ -14,7 +14,7 @@ import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed
 import type {LinkView} from '../contracts/faults.ts'
 import {brokersOf, controllersOf} from '../contracts/layout.ts'
 import type {NodeLive} from '../contracts/node-state.ts'
-import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {ClusterSnapshot, NodeReading, NodeView} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import {lacks, lacksOfAttached} from '../evidence/lacking.ts'
@@ -23,6 +23,7 @@ import {type ActionRecord, actionRecord} from '../faults/action-record.ts'
 import type {Codecs} from '../formats/kafka/codecs.ts'
 import {CRASH_POINTS, type CrashPoint} from '../io/crash-points.ts'
 import {given} from '../io/node/given-time.ts'
+import {lastingDamage} from '../judge/damage.ts'
 import type {DiskReading} from '../judge/evidence.ts'
 import {replicasOf} from '../judge/replicas.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
@@ -40,12 +41,13 @@ import type {
   Undoable,
 } from './api.ts'
 import {CatchUp} from './catch-up.ts'
-import {ANSWER_WITHIN_MS, ClusterObserver, NotSeen, POLL_MS} from './cluster-observer.ts'
+import {ClusterObserver, NotSeen, POLL_MS} from './cluster-observer.ts'
+import {described} from './condition-info.ts'
 import {leaderOf, leaderOfPartition, majorityCrashed, presumedLeader} from './leaders.ts'
 import {nemesis} from './nemesis.ts'
 import {NodeDisks} from './node-disks.ts'
 import {ClusterUnusable} from './unusable.ts'
-import {WaitLimits} from './wait-limits.ts'
+import {type Limit, WaitLimits} from './wait-limits.ts'
 
 /** The cluster as a lab sees it: actions go to the supervisor, and their results become evidence. */
 export class LabCluster implements Cluster {
@@ -114,7 +116,9 @@ export class LabCluster implements Cluster {
     this.patienceMs = rules.leaderWithinMs
     this.cutOffNodesMislead = rules.cutOffNodesMislead
     this.checksQuorum = !rules.leadsWithoutQuorum
-    this.waits = new WaitLimits(rules.leaderWithinMs)
+    this.waits = new WaitLimits(rules.leaderWithinMs, () =>
+      this.isScratch && majorityCrashed(this.#snapshot) ? 'a majority of the nodes has exited' : undefined,
+    )
     this.acks = rules.loadAcks
     const {catchesUpByIsr = false, opaqueTopics} = rules
     const observer = new ClusterObserver({...o, waits: this.waits, catchesUpByIsr})
@@ -193,14 +197,13 @@ export class LabCluster implements Cluster {
   async leader(group?: GroupName, except: readonly NodeHandle[] = []): Promise<NodeHandle> {
     const others = (r: NodeReading): boolean => !except.some(n => n.id === r.node)
     const find = this.#leaderFinder(group ?? this.#snapshot.group)
-    // Nobody but the lab starts a node of its own cluster that has crashed.
-    const isHopeless = this.isScratch && majorityCrashed(this.#snapshot)
-    const withinMs = isHopeless && group === undefined ? ANSWER_WITHIN_MS : this.patienceMs
+    const awaited = `a leader of ${group ?? this.#snapshot.group}`
     try {
-      return this.node(await this.until(s => find(s.readings.filter(others)), {withinMs}))
+      const leader = described(s => find(s.readings.filter(others)), {awaited})
+      return this.node(await this.until(leader, {withinMs: this.patienceMs}))
     } catch (error) {
       if (!(error instanceof NotSeen) || this.#book.wasDisturbed || except.length > 0) throw error
-      throw new ClusterUnusable(`a leader of ${group ?? this.#snapshot.group} was ${error.message}`)
+      throw new ClusterUnusable(error.message)
     }
   }
 
@@ -366,7 +369,7 @@ export class LabCluster implements Cluster {
   async #send(action: Action): Promise<ActionResult> {
     if (!this.waits.hasFailed || (action.do !== 'kill' && action.do !== 'restart') || action.patienceMs === 0)
       return this.#client.act(action)
-    const send = async (patienceMs: number): Promise<{result: ActionResult; isLate: boolean}> => {
+    const send = async ({ms: patienceMs}: Limit): Promise<{result: ActionResult; isLate: boolean}> => {
       const beganMs = this.#book.now()
       const result = await this.#client.act({...action, patienceMs})
       const tookMs = this.#book.now() - beganMs
@@ -379,6 +382,16 @@ export class LabCluster implements Cluster {
   async ask(id: NodeId): Promise<NodeReading> {
     const [reading] = await this.#observer.ask([id])
     return reading
+  }
+
+  /** No fault is in force, and every node runs on intact files, apart from a damaged minority that refuses to start. */
+  get isHealed(): boolean {
+    const {health, nodes, quorum} = this.#snapshot
+    const damage = (id: NodeId): string[] => lastingDamage(this.#book.evidence, id).map(f => f.what)
+    const up = nodes.filter(n => n.state === 'up' && n.faults.length === 0 && damage(n.id).every(w => w === 'wipe'))
+    const refusing = nodes.filter(n => hasExited(n) && damage(n.id).length > 0)
+    const hasQuorum = health !== 'NO LEADER' && up.filter(n => !n.observer).length >= quorum
+    return hasQuorum && up.length + refusing.length === nodes.length
   }
 
   /** Does a working cluster deny that this topic exists, although the lab has not deleted it? */
@@ -404,8 +417,12 @@ export class LabCluster implements Cluster {
 
   #handle(id: NodeId): NodeHandle {
     const one: Selector = {nodes: [id]}
-    const caughtUp = (): Fact<ClusterState> => this.#catchUp.caughtUp(id)
-    const opened = (): Fact<NodeLive> => this.#catchUp.opened(id)
+    const whyImpossible = (): string | undefined =>
+      this.isScratch && hasExited(this.#observer.view(id)) ? `n${id} has exited` : undefined
+    const caughtUp = (): Fact<ClusterState> =>
+      described(this.#catchUp.caughtUp(id), {awaited: `n${id} to catch up`, whyImpossible})
+    const opened = (): Fact<NodeLive> =>
+      described(this.#catchUp.opened(id), {awaited: `n${id} to open its logs`, whyImpossible})
     return {
       id,
       kill: () => this.kill(one),
@@ -427,7 +444,8 @@ export class LabCluster implements Cluster {
         },
         may: this.isScratch,
         patterns: contractOf(this.#snapshot).damage,
-        damaged: (what, why) => this.#book.damaged(what, id, why),
+        damaged: damage => this.#book.damaged(id, damage),
+        saved: () => this.#book.saved(id),
       }),
       logHash: () => this.nodeDisks.logHash(id),
       // Each waiting begins with a target of its own.
@@ -439,4 +457,9 @@ export class LabCluster implements Cluster {
       },
     }
   }
+}
+
+/** It has crashed, or failed to start. */
+function hasExited({state, failure}: NodeView): boolean {
+  return state === 'CRASHED' || failure !== undefined
 }

@@ -1,8 +1,5 @@
 // How a lab with `goesOn` gets from a step that failed to the next one.
 import {ChronikError} from '../base/errors.ts'
-import {CHECK_IDS} from '../judge/check-ids.ts'
-import type {Verdict} from '../judge/verdict.ts'
-import type {StepReport} from '../report/results.ts'
 import type {Cluster, ClusterState} from './api.ts'
 import {majorityCrashed} from './leaders.ts'
 
@@ -23,15 +20,6 @@ export async function tidyUp(cluster: Cluster): Promise<void> {
   await cluster.start().catch((error: Partial<ChronikError>) => {
     if (error.code !== 'CHRONIK_NODE_FAILED') throw error
   })
-}
-
-/** The title of the verdict on a wait that ran out. */
-export const SEEN_IN_TIME = 'the condition is met in time'
-
-/** Has this step waited in vain, for an election or for something else? */
-export function waitedInVain(step: StepReport): boolean {
-  const isWait = (c: Verdict): boolean => c.check === CHECK_IDS['leader-elected'] || c.title === SEEN_IN_TIME
-  return step.checks.some(c => isWait(c) && c.result === 'fail')
 }
 
 /**

@@ -2,6 +2,7 @@
 
 export * from './api.ts'
 export {judgeClients, startWithBackground, startWithCrowd} from './background.ts'
+export {electedAfter, expectCaughtUp} from './conditions.ts'
 export {type Damage, DamageTest} from './damage/damage-test.ts'
 export type {
   Incident,

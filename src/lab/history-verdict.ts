@@ -1,6 +1,6 @@
 import {runCheck} from '../judge/check.ts'
-import {type CheckName, HISTORY_CHECKS} from '../judge/check-ids.ts'
-import {findCheck} from '../judge/checks/index.ts'
+import {HISTORY_CHECKS} from '../judge/check-groups.ts'
+import {type CheckName, findCheck} from '../judge/checks/index.ts'
 import type {About, Evidence, Operation} from '../judge/evidence.ts'
 import {readHistory} from '../judge/history.ts'
 import {recordCounts, recordCountsLine} from '../judge/record-counts.ts'

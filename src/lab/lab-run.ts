@@ -1,11 +1,11 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {type Need, type UnmetNeed, unmetNeed} from '../contracts/capabilities.ts'
-import {DAMAGE_FAULTS, type EvidenceBook, type Mark} from '../evidence/evidence-book.ts'
+import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
-import {runCheck, WOULD_NEED} from '../judge/check.ts'
-import {CHECK_IDS, type CheckName} from '../judge/check-ids.ts'
-import {findCheck} from '../judge/checks/index.ts'
+import {runCheck} from '../judge/check.ts'
+import {CHECK_IDS, type CheckName, findCheck} from '../judge/checks/index.ts'
+import {changesFiles} from '../judge/damage.ts'
 import type {About, WindowRecord} from '../judge/evidence.ts'
 import {lostRecords} from '../judge/promise/assess.ts'
 import {
@@ -17,6 +17,7 @@ import {
   STALLED,
   unknown,
   type Verdict,
+  type VerdictLine,
   worstLoss,
   worstOfStep,
 } from '../judge/verdict.ts'
@@ -24,14 +25,17 @@ import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {App, Check, Cluster, Impact, LateRequests, Load, Logs, Topics, Trial, Visitor} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
-import {hasLeader, isOfTheCluster, SEEN_IN_TIME, tidyUp, waitedInVain} from './continue-on-failure.ts'
+import {hasLeader, isOfTheCluster, tidyUp} from './continue-on-failure.ts'
 import {historyVerdict} from './history-verdict.ts'
 import {LoadNotBegun} from './load.ts'
-import {inPlace, messageInPlace} from './source-location.ts'
+import type {ReplicaComparison} from './replicas/comparison.ts'
+import {inPlace, labLine, messageInPlace} from './source-location.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {compared, notAValue, shown} from './values.ts'
 import type {WaitLimits} from './wait-limits.ts'
+import {type CountUse, WriteWaits} from './write-waits.ts'
 
+type Replicas = Pick<ReplicaComparison, 'pending' | 'read'>
 type StepName = Pick<StepReport, 'id' | 'title'>
 
 /** The lab is over before its end: interrupted, or `--fail-fast` and something failed. */
@@ -98,15 +102,14 @@ export class TrialRun implements Trial {
   readonly #title: string
   readonly #beganMs: number
   readonly #beganWallMs = performance.now()
+  readonly #writeWaits = new WriteWaits()
+  readonly #replicas: Replicas | undefined
   readonly #say: (line: HostLine) => void
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
   readonly #steps: StepReport[] = []
-  /** Waits for acknowledged writes before this one are judged. */
-  #waits = 0
-  readonly #judgedWaits = new Set<WindowRecord>()
   #over = false
-  readonly #only: readonly string[] | undefined
-  readonly #busy: () => string | undefined
+  #only: readonly string[] | undefined
+  readonly #waits: Pick<WaitLimits, 'busy' | 'stepBegins'> | undefined
   #open: OpenStep | undefined
   /** Said between steps: it belongs to the checks there, if there are any. */
   #noted: string[] = []
@@ -139,8 +142,9 @@ export class TrialRun implements Trial {
     limits?: WaitLimits
     /** Only these steps, by id. */
     only?: readonly string[]
-    /** Why it may be the machine's fault when something could not be seen; undefined: it is not. */
-    busy?: () => string | undefined
+    /** Says whether a wait of the step timed out on a busy machine. */
+    waits?: Pick<WaitLimits, 'busy' | 'stepBegins'>
+    replicas?: Replicas
     say: (line: HostLine) => void
     stepOver?: (step: {passed: boolean}) => void
   }) {
@@ -161,7 +165,8 @@ export class TrialRun implements Trial {
     this.#goesOn = o.goesOn ?? false
     this.#limits = o.limits
     this.#only = o.only
-    this.#busy = o.busy ?? (() => undefined)
+    this.#waits = o.waits
+    this.#replicas = o.replicas
     this.#title = o.title
     this.#beganMs = o.book.now()
     this.#say = o.say
@@ -225,7 +230,12 @@ export class TrialRun implements Trial {
     const isFirstAfter = failed !== this.#tidiedAfter
     this.#tidiedAfter = failed
     if (isFirstAfter) await tidyUp(this.cluster)
-    return !needsLeader || hasLeader(this.cluster, {waits: isFirstAfter && !waitedInVain(failed)})
+    return !needsLeader || hasLeader(this.cluster, {waits: isFirstAfter && !this.#waitedInVain(failed)})
+  }
+
+  #waitedInVain({checks, number}: StepReport): boolean {
+    const hasNoElection = checks.some(c => c.check === CHECK_IDS['leader-elected'] && c.result === 'fail')
+    return hasNoElection || (number === this.#failedStep && this.#failure instanceof NotSeen)
   }
 
   /** Reports a step that needs something that the cluster does not offer. */
@@ -282,7 +292,7 @@ export class TrialRun implements Trial {
       check: 'E',
       title:
         thrown instanceof NotSeen
-          ? SEEN_IN_TIME
+          ? 'the condition is met in time'
           : this.#goesOn
             ? 'the step runs to its end'
             : 'the lab runs to its end',
@@ -328,7 +338,7 @@ export class TrialRun implements Trial {
   }
 
   #wasDamaged(): boolean {
-    return this.#book.evidence.faults.some(f => DAMAGE_FAULTS.has(f.what))
+    return this.#book.evidence.faults.some(changesFiles)
   }
 
   /** Makes these checks, and tells only those that fail. */
@@ -404,7 +414,7 @@ export class TrialRun implements Trial {
     }
     return Object.assign(byIds, {
       equal: (title: string, a: unknown, b: unknown) => {
-        this.#waitJudged(n => n === a || n === b)
+        this.#writeWaits.asserted(n => n === a || n === b)
         const found = compared(a, b)
         const because = found.because && `${found.because}${inPlace()}`
         const isMistake = (notAValue(a) ?? notAValue(b)) !== undefined
@@ -414,12 +424,13 @@ export class TrialRun implements Trial {
         const expected = shown(o?.expected ?? 'true')
         const seen = shown(o?.seen ?? holds)
         // As a number of its own: that it is back after 0.4 s says nothing of 0 writes.
-        this.#waitJudged(n => new RegExp(`(?<!\\w|\\d[.,])${n}(?!\\w|[.,]\\d)`).test(seen))
+        this.#writeWaits.asserted(n => new RegExp(`(?<!\\w|\\d[.,])${n}(?!\\w|[.,]\\d)`).test(seen))
         const unfit = Array.isArray(holds) ? 'was given an array: pass a boolean condition' : notAValue(holds)
         const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? NOT_OBSERVED : ''
         const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
         return this.#add({...this.#own(title), result, expected, seen, because, onAnyMachine: unfit !== undefined})
       },
+      replicas: () => this.#compareReplicas(),
       notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
       history: (title: string, h: Parameters<Check['history']>[1]) => {
         const about = h.singleTopic ? {...this.#about(), topic: h.topic} : this.#about()
@@ -427,6 +438,25 @@ export class TrialRun implements Trial {
         return this.#judged(this.#add(historyVerdict(title, evidence, about, this.#again)), about)
       },
     })
+  }
+
+  /** The last step of every lab, unless it has left no partition to compare. */
+  async finishWithReplicas(): Promise<void> {
+    if (!this.#replicas?.pending().length || this.#limits?.isStalled) return
+    if (this.#open) this.#judgeWaits()
+    if (this.#open) this.#finish(this.#open)
+    this.#only = undefined
+    await this.step({id: 'replicas', title: 'replicas compared', needsLeader: false}, async () => {
+      const verdict = await this.#compareReplicas()
+      if (verdict?.result === 'pass') this.note(verdict.seen)
+    })
+  }
+
+  async #compareReplicas(): Promise<Verdict | undefined> {
+    if (!this.#replicas?.pending().length) return undefined
+    this.#book.evidence.replicas.push(...(await this.#replicas.read()))
+    const [verdict] = await this.check('replicas-agree')
+    return verdict
   }
 
   /** What was found by a check that has evidence of its own. */
@@ -439,20 +469,17 @@ export class TrialRun implements Trial {
     return {check: 'E', title, again: this.#again, nodes: [], lines: [], cites: []}
   }
 
-  /** The lab looks itself at how many writes were acknowledged while it waited. */
-  #waitJudged(named: (acknowledged: number) => boolean): void {
-    for (const wait of this.#book.evidence.windows.slice(this.#waits))
-      if (named(wait.acknowledged)) this.#judgedWaits.add(wait)
+  /** A wait for acknowledged writes has ended. */
+  waited(window: WindowRecord, use: CountUse): void {
+    this.#book.window(window)
+    this.#writeWaits.ended(window, use)
   }
 
   /** A wait for writes that ended without them is not a pass: L8w judges it, or the lab itself; else it is unknown. */
   #judgeWaits(): void {
-    const {windows} = this.#book.evidence
-    const waits = windows.slice(this.#waits)
-    this.#waits = windows.length
+    const waits = this.#writeWaits.take()
     if (this.signal.aborted || this.#open?.checks.some(c => c.check === 'L8w')) return
     for (const wait of waits) {
-      if (wait.acknowledged >= wait.wanted || this.#judgedWaits.has(wait)) continue
       const hopeless = this.#book.whyHopeless(wait)
       const got = `${wait.acknowledged} of ${wait.wanted} in ${Math.round(wait.toMs - wait.fromMs)} ms`
       this.#add({
@@ -487,11 +514,10 @@ export class TrialRun implements Trial {
   #add({onAnyMachine = false, ...found}: Verdict & {onAnyMachine?: boolean}): Verdict {
     if (this.#isPremature(found)) Object.assign(found, {result: 'unknown', because: STALLED})
     if (found.result === 'fail') this.#limits?.checkFailed()
-    // Checks of chronik's own say themselves what they lacked.
-    const noMajority = found.check === 'E' || found.check === 'H' ? this.#book.noMajority : undefined
-    const why =
-      found.result === 'unknown' && !onAnyMachine && !hasOwnCause(found) ? (noMajority ?? this.#busy()) : undefined
+    const mayHaveCause = found.result === 'unknown' && !onAnyMachine && found.because !== STALLED
+    const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
     const verdict = why === undefined ? found : {...found, because: `${found.because}; ${why}`}
+    if (verdict.result === 'fail') verdict.lines = [...verdict.lines, ...this.#contextLines()]
     if (this.#over) return verdict
     const step = this.#open ?? this.#begin({title: this.#title}, true)
     const numbered: NumberedVerdict = {...verdict, number: `${step.number}.${step.checks.length + 1}`}
@@ -500,8 +526,23 @@ export class TrialRun implements Trial {
     return verdict
   }
 
+  /** Built-in checks say themselves which evidence they lack. A busy machine explains only a wait that timed out. */
+  #causeOfUnknown(check: string): string | undefined {
+    const noMajority = check === 'E' || check === 'H' ? this.#book.noMajority : undefined
+    return noMajority ?? (AFTER_A_WAIT.has(check) || check === 'L8w' ? this.#waits?.busy : undefined)
+  }
+
+  /** The files that this step has damaged, and the line of the lab that asked for the check. */
+  #contextLines(): VerdictLine[] {
+    const damage = this.#book.since(this.#open?.mark).faults.filter(f => changesFiles(f) && !f.restored)
+    const lines = damage.slice(-3).map(f => ({label: 'damage', text: `n${f.nodes[0]} ${f.what}: ${f.why}`}))
+    const line = labLine()
+    return line === undefined ? lines : [...lines, {label: 'lab', text: line}]
+  }
+
   #begin({id, title}: StepName, betweenSteps = false): OpenStep {
     const number = this.#steps.length + 1
+    if (!betweenSteps) this.#waits?.stepBegins()
     const step = {
       number,
       id,
@@ -528,7 +569,10 @@ export class TrialRun implements Trial {
     this.#open = undefined
     const {beganMs, beganWallMs, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step
     const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
-    report.result = worstOfStep(report.checks)
+    // A step may only prepare the next one.
+    const isUnchecked = report.checks.length === 0 && !this.signal.aborted
+    report.result = isUnchecked ? 'not applicable' : worstOfStep(report.checks)
+    if (isUnchecked) report.note = [report.note, 'no checks in this step'].filter(Boolean).join(', ')
     report.loss = worstLoss(report.checks)
     // The checks that it did not get to might have failed.
     if (report.result === 'pass' && this.signal.aborted) report.result = 'unknown'
@@ -543,15 +587,22 @@ export class TrialRun implements Trial {
   }
 }
 
-/** It would be unknown on a quiet machine, too. */
-function hasOwnCause({because}: Verdict): boolean {
-  return because === STALLED || because.includes(WOULD_NEED)
-}
-
 /** Checks look at the faults, copies, restarts and windows of their step, and at everything else of the whole run. */
 function fromOf(mark: Mark): Judged['from'] {
-  const {disks, faults, starts, windows, metadata} = mark
-  return {disks, faults, starts, windows, metadata, topicOrders: 0, readings: 0, changes: 0, events: 0, exits: 0}
+  const {disks, faults, starts, windows, metadata, replicas} = mark
+  return {
+    disks,
+    faults,
+    starts,
+    windows,
+    metadata,
+    replicas,
+    topicOrders: 0,
+    readings: 0,
+    changes: 0,
+    events: 0,
+    exits: 0,
+  }
 }
 
 function emptyMark(mark: Mark): Mark {

@@ -20,8 +20,10 @@ import {Workloads} from '../workload/workload.ts'
 import type {History, Load, LoadSpec, NodeHandle, OperationType, TransactionCall, TransactionHeld} from './api.ts'
 import type {LabClients} from './clients.ts'
 import {labHistory} from './history-verdict.ts'
+import {isResultDiscarded} from './source-location.ts'
 import {ClusterUnusable, whyNoWrites} from './unusable.ts'
-import type {WaitLimits} from './wait-limits.ts'
+import type {Limit, WaitLimits} from './wait-limits.ts'
+import type {CountUse} from './write-waits.ts'
 
 /** No client of the load was served, or its topic could not be created. */
 export class LoadNotBegun extends ChronikError {
@@ -34,6 +36,7 @@ const DEFAULT_RATE = 600
 const DRAIN_WITHIN_MS = 8_000
 const CLOSE_WITHIN_MS = 2_000
 const STOP_WITHIN_MS = 5_000
+const POLL_MS = 250
 /** A cluster is unusable if it acknowledges no write to a partition for this long, before any fault. */
 const UNUSABLE_AFTER_MS = 5_000
 
@@ -54,7 +57,7 @@ export interface LoadWorld {
   creates(topic: string): void
   signal: AbortSignal
   background: Pick<BackgroundWorld, 'topics' | 'addresses' | 'askTopics'>
-  window(w: WindowRecord): void
+  window(w: WindowRecord, use: CountUse): void
   waits: WaitLimits
   /** Has the lab injected a fault yet? */
   wasDisturbed(): boolean
@@ -237,18 +240,19 @@ export class LabLoad implements Load {
     const transactions = this.#transactional()
     return this.#world.waits.wait(
       o.withinMs,
-      withinMs => transactions.committed(n, {withinMs}),
+      ({ms}) => transactions.committed(n, {withinMs: ms}),
       seen => seen >= n,
     )
   }
 
-  async acknowledged(n: number, o: {withinMs: number; what?: string}): Promise<number> {
+  async acknowledged(n: number, o: Parameters<Load['acknowledged']>[1]): Promise<number> {
+    const call = new Error()
     const fromMs = this.#world.now()
     const before = [...this.#acknowledgedOn]
     const seen = (): number => this.#acknowledgedOn.reduce((sum, have, p) => sum + have - before[p], 0)
     const enough = (): boolean => seen() >= n && this.#acknowledgedOn.every((have, p) => have > before[p])
     const {history, signal, waits} = this.#world
-    const limitMs = await waits.wait(o.withinMs, ms => this.#waitFor(enough, ms).then(() => ms), enough)
+    const limitMs = await waits.wait(o.withinMs, limit => this.#waitFor(enough, limit).then(() => limit.ms), enough)
     // Enough in number, and one partition without any: that is not enough.
     const acknowledged = enough() ? seen() : Math.min(seen(), n - 1)
     const idle = this.#acknowledgedOn.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
@@ -265,7 +269,8 @@ export class LabLoad implements Load {
       wanted: n,
     }
     if (limitMs < o.withinMs) window.shortened = true
-    this.#world.window(acknowledged < seen() ? {...window, idle} : window)
+    const use = o.mayTimeOut ? 'judged' : acknowledged < n && !isResultDiscarded(call) ? 'kept' : 'ignored'
+    this.#world.window(acknowledged < seen() ? {...window, idle} : window, use)
     return acknowledged
   }
 
@@ -293,7 +298,7 @@ export class LabLoad implements Load {
   async tried(n: number, o: {withinMs: number}): Promise<number> {
     const tried = (): number => this.#basic?.tried ?? 0
     const before = tried()
-    await this.#waitFor(() => tried() - before >= n, o.withinMs)
+    await this.#waitFor(() => tried() - before >= n, {ms: o.withinMs, whyImpossible: () => undefined})
     return tried() - before
   }
 
@@ -377,8 +382,8 @@ export class LabLoad implements Load {
     await Promise.race([this.#driver.closeAll(), after(this.#world.waits.forCleanup(CLOSE_WITHIN_MS))])
   }
 
-  async #waitFor(done: () => boolean, withinMs: number): Promise<void> {
-    if (done()) return
+  async #waitFor(done: () => boolean, limit: Limit): Promise<void> {
+    if (done() || this.#stopping) return
     await new Promise<void>(resolve => {
       const end = (): void => {
         clearTimeout(timer)
@@ -390,13 +395,13 @@ export class LabLoad implements Load {
         if (done() || this.#stopping) end()
       }
       // The clock of the run may go slower than that of timers.
-      const untilMs = this.#world.now() + withinMs
+      const untilMs = this.#world.now() + limit.ms
       const late = (): void => {
         const leftMs = untilMs - this.#world.now()
-        if (leftMs <= 0) end()
-        else timer = setTimeout(late, leftMs)
+        if (leftMs <= 0 || limit.whyImpossible()) end()
+        else timer = setTimeout(late, Math.min(leftMs, POLL_MS))
       }
-      let timer = setTimeout(late, withinMs)
+      let timer = setTimeout(late, Math.min(limit.ms, POLL_MS))
       this.#waiting.add(look)
       this.#world.signal.addEventListener('abort', end, {once: true})
     })

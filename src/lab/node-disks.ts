@@ -9,7 +9,6 @@ import {collectDisk} from '../evidence/collect.ts'
 import {Copies} from '../evidence/copies.ts'
 import {ownReadings} from '../evidence/engine-disk.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
-import {DAMAGE_FAULTS} from '../evidence/evidence-book.ts'
 import {lacks, whyUnreadable} from '../evidence/lacking.ts'
 import {LogsBefore} from '../evidence/logs-before.ts'
 import {type DiskLogs, SharedLogs} from '../evidence/shared-log.ts'
@@ -17,8 +16,10 @@ import type {Codecs} from '../formats/kafka/codecs.ts'
 import {recordsByLog} from '../inspect/client-records.ts'
 import {readNode} from '../inspect/node.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
+import {changesFiles} from '../judge/damage.ts'
 import type {DiskReading} from '../judge/evidence.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
+import {builtInDiskRecords, type DiskRecords, engineDiskRecords} from './replicas/readers.ts'
 
 const DEAD: ReadonlySet<string> = new Set(['killed', 'stopped', 'CRASHED'])
 
@@ -66,6 +67,16 @@ export class NodeDisks {
     this.#before = new LogsBefore(readings, this.#opaqueTopics)
   }
 
+  /** Undefined if the records of clients cannot be read from these disks. */
+  get records(): DiskRecords | undefined {
+    const {snapshot} = this.#observer
+    if (snapshot.nodes.some(view => this.#whyUnreadable(view) !== undefined)) return undefined
+    if (this.#ownReader) return engineDiskRecords(this.#ownReader)
+    // A broker that chronik did not start may have further log directories.
+    if (snapshot.attached || this.#whyNot('disk-records') !== undefined) return undefined
+    return builtInDiskRecords(this.#codecs)
+  }
+
   /** Call before each action: `logHash` then compares a new range. */
   resetHashes(): void {
     this.#shared = undefined
@@ -99,7 +110,7 @@ export class NodeDisks {
     const undecoded = [{why: "the engine's disk reader does not decode records"}]
     const reading: DiskReading = {node, dir, after, copiedAtMs: this.#book.now(), groups: [], records: [], undecoded}
     const {disks, faults} = this.#book.evidence
-    const wasDamaged = faults.some(f => DAMAGE_FAULTS.has(f.what) && f.nodes.includes(node))
+    const wasDamaged = faults.some(f => changesFiles(f) && f.nodes.includes(node))
     const earlier = wasDamaged ? [] : disks.findLast(d => d.node === node)?.groups
     try {
       reading.groups = ownReadings(read(join(this.#runDir, dir)), earlier)

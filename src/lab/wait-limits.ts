@@ -1,21 +1,54 @@
+import {busyWords} from '../base/units.ts'
+import {given} from '../io/node/given-time.ts'
+
+/** A condition has to stay impossible for this long before its wait ends: the lab may be about to start a node. */
+const IMPOSSIBLE_FOR_MS = 2_000
+/** Limits exclude the wait for a CPU, but a broker's own timeouts do not. They matter below this share of CPU time. */
+const STARVED_BELOW = 0.5
 /** Shares of the time that an election may take. */
 const SHORT_WAIT = 0.04
 const SHORT_READ = 0.25
 
+/** Why a condition can no longer be met; undefined if it can. */
+export type WhyImpossible = () => string | undefined
+
+/** What a wait is given. */
+export interface Limit {
+  ms: number
+  /** Poll this, and give up when it returns a reason. */
+  whyImpossible: WhyImpossible
+}
+
 /**
- * Keeps a failing run short. A cluster that has failed a check, and then makes no progress for as long as an election
- * may take, is stalled. The run has failed by then, so later waits are shortened, and what they miss is unknown.
+ * Sets the limit of every wait of a lab. A wait ends early when a crash has made its condition impossible. Nodes that
+ * the lab has killed do not count, because it may start them from a timer.
+ *
+ * It also keeps a failing run short. A cluster that has failed a check, and then makes no progress for as long as an
+ * election may take, is stalled. The run has failed by then, so later waits are shortened, and what they miss is
+ * unknown.
  */
 export class WaitLimits {
   readonly #electionMs: number
+  readonly #whyClusterIsDown: WhyImpossible
   #hasFailed = false
   #isStalled = false
   #wasRestarted = false
+  #busy: string | undefined
   /** How many waits have run out since the first failure. */
   readonly ranOut = {full: 0, shortened: 0}
 
-  constructor(electionMs: number) {
+  constructor(electionMs: number, whyClusterIsDown: WhyImpossible = () => undefined) {
     this.#electionMs = electionMs
+    this.#whyClusterIsDown = whyClusterIsDown
+  }
+
+  /** Says that the machine was busy, if it was during the last wait of this step that timed out. */
+  get busy(): string | undefined {
+    return this.#busy
+  }
+
+  stepBegins(): void {
+    this.#busy = undefined
   }
 
   get hasFailed(): boolean {
@@ -36,11 +69,20 @@ export class WaitLimits {
   }
 
   /** Runs a wait with the time that it may take now. `isMet` says whether it ended because its condition held. */
-  async wait<T>(wantedMs: number, run: (limitMs: number) => Promise<T>, isMet: (result: T) => boolean): Promise<T> {
+  async wait<T>(
+    wantedMs: number,
+    run: (limit: Limit) => Promise<T>,
+    isMet: (result: T) => boolean,
+    whyImpossible?: WhyImpossible,
+  ): Promise<T> {
     const share = this.#isStalled && !this.#wasRestarted ? SHORT_WAIT : 1
     const limitMs = this.#hasFailed ? Math.min(wantedMs, share * this.#electionMs) : wantedMs
     this.#wasRestarted = false
-    const result = await run(limitMs)
+    const began = {ms: given.now(), wallMs: performance.now()}
+    const result = await run({ms: limitMs, whyImpossible: lasting(() => whyImpossible?.() ?? this.#whyClusterIsDown())})
+    const [givenMs, tookMs] = [given.now() - began.ms, performance.now() - began.wallMs]
+    const wasStarved = givenMs >= limitMs && givenMs < STARVED_BELOW * tookMs
+    if (!isMet(result) && limitMs > 0) this.#busy = wasStarved ? busyWords(tookMs, tookMs - givenMs) : undefined
     if (!this.#hasFailed || isMet(result)) return result
     this.ranOut[limitMs < wantedMs ? 'shortened' : 'full']++
     if (limitMs >= this.#electionMs) this.#isStalled = true
@@ -55,5 +97,15 @@ export class WaitLimits {
   /** The limit for the final read, which gets longer because it measures the loss. */
   forFinalRead(wantedMs: number): number {
     return this.#isStalled ? Math.min(wantedMs, SHORT_READ * this.#electionMs) : wantedMs
+  }
+}
+
+/** Returns a reason only once there has been one for `IMPOSSIBLE_FOR_MS`. */
+function lasting(whyImpossible: WhyImpossible): WhyImpossible {
+  let sinceMs: number | undefined
+  return () => {
+    const why = whyImpossible()
+    sinceMs = why === undefined ? undefined : (sinceMs ?? given.now())
+    return given.now() - (sinceMs ?? Infinity) >= IMPOSSIBLE_FOR_MS ? why : undefined
   }
 }

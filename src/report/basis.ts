@@ -1,5 +1,6 @@
 import {NEED_NAMES, NEEDS, type Need} from '../contracts/capabilities.ts'
-import {type EvidenceSource, sourceOf} from '../judge/check-needs.ts'
+import type {EvidenceSource} from '../judge/check.ts'
+import {CHECKS} from '../judge/checks/index.ts'
 import type {Verdict} from '../judge/verdict.ts'
 
 /** What the result of a run rests on. */
@@ -18,7 +19,9 @@ const SOURCES: readonly EvidenceSource[] = ['client history', 'Raft state', 'dis
 export function basisOf(verdicts: readonly Verdict[], ownChecks = "the lab's own checks"): Basis | undefined {
   const decided = verdicts.filter(v => v.result === 'pass' || v.result === 'fail' || v.loss)
   if (decided.length === 0) return undefined
-  const used = new Set(decided.map(({check}) => (check === 'E' ? check : sourceOf(check === 'H' ? 'H1' : check))))
+  const used = new Set(
+    decided.map(({check}) => (check === 'E' ? check : CHECKS.get(check === 'H' ? 'H1' : check)?.source)),
+  )
   const evidence = SOURCES.filter(source => used.has(source))
   const lacks = NEED_NAMES.filter(need => verdicts.some(v => v.lacks === need))
   const last = evidence.at(-1) ?? (used.has('E') ? ownChecks : 'process state')

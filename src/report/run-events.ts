@@ -11,6 +11,8 @@ export type HostLine =
   | {say: 'progress'; text: string}
   /** A wait has lasted ten seconds. `text` names the condition, and follows the words "waiting for". */
   | {say: 'waiting'; text: string}
+  /** The lab has ended, and the run needs up to this long for its own checks. */
+  | {say: 'extend'; ms: number}
   | {say: 'verdict'; step: number; verdict: NumberedVerdict}
   | {say: 'stepDone'; step: StepReport}
   /** For how long processes of the run had to wait for a CPU so far. */

@@ -4,7 +4,7 @@ import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/
 import {sizeInWords} from '../contracts/layout.ts'
 import {removedInWords} from '../contracts/power-loss.ts'
 import {WOULD_NEED} from '../judge/check.ts'
-import {CHECK_IDS} from '../judge/check-ids.ts'
+import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'

@@ -30,6 +30,10 @@ export class RunLimit {
     this.#look()
   }
 
+  extend(ms: number): void {
+    if (this.#typedMs === undefined && !this.#isOver) this.#limitMs += ms
+  }
+
   withheld(ms: number): void {
     this.#withheldMs = ms
   }

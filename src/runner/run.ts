@@ -92,6 +92,7 @@ export function startSuite(run: ResolvedRun, tell: (line: HostLine) => void): Ru
     heard.take(line)
     if (line.say === 'lab' && typeof line.withinMs === 'number') limit.takes(line.withinMs)
     if (line.say === 'withheld') limit.withheld(line.ms)
+    if (line.say === 'extend') limit.extend(line.ms)
     tell(line)
   }).then(async how => {
     limit.end()

@@ -2,14 +2,12 @@ import {mkdirSync, writeFileSync, writeSync} from 'node:fs'
 import {copyFile} from 'node:fs/promises'
 import {createRequire} from 'node:module'
 import {basename, extname, join} from 'node:path'
-import {performance} from 'node:perf_hooks'
 import {pathToFileURL} from 'node:url'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {nodeNames} from '../base/node-names.ts'
 import {SeededRandom} from '../base/random.ts'
 import {redactArguments} from '../base/secrets.ts'
 import {shellWord} from '../base/shell-word.ts'
-import {busyWords} from '../base/units.ts'
 import {lacksOfSize, unmetNeed} from '../contracts/capabilities.ts'
 import type {EngineOptions} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
@@ -37,6 +35,8 @@ import {LabStopped, TrialRun} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
 import {LabLoad} from '../lab/load.ts'
 import {LabLogs} from '../lab/logs.ts'
+import {ReplicaComparison} from '../lab/replicas/comparison.ts'
+import {SlowCalls} from '../lab/slow-calls.ts'
 import {messageInPlace, showPlaces} from '../lab/source-location.ts'
 import {LabTopics} from '../lab/topics.ts'
 import type {NumberedVerdict} from '../report/results.ts'
@@ -56,6 +56,8 @@ import {type ClusterSize, scratchSize, tooFewNodes} from './suites.ts'
 
 /** Every time and every limit of a run is of this clock: what a busy machine withholds accuses nobody. */
 const now = (): number => given.now()
+/** The time for comparing the replicas, in failover timeouts. It does not count against the lab's own limit. */
+const COMPARISON_FAILOVERS = 12
 const WITHHELD_TOLD_EVERY_MS = 1_000
 
 /** Runs one lab to its end and says everything on file descriptor 3. Never rejects. */
@@ -153,7 +155,7 @@ async function onCluster(
       addresses,
       askTopics: () => labCluster.topics(),
     },
-    window: w => book.window(w),
+    window: (window, use) => trial.waited(window, use),
     waits: labCluster.waits,
     wasDisturbed: () => book.wasDisturbed,
     search: () => labCluster.nodeDisks.search(),
@@ -207,11 +209,23 @@ async function onCluster(
     lacking: lackingOf(snapshot, labCluster.nodeDisks.hasUnknownFiles),
     engine: labCluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
   })
+  const logs = new LabLogs({...clients, cluster: labCluster, now, signal})
+  const replicas = new ReplicaComparison({
+    cluster: labCluster,
+    logs,
+    signal,
+    now,
+    evidence: book.evidence,
+    fetcher: node => clients.nodeFetcher(node, `replica-of-n${node}`),
+    replicationFactor: () => load.replicas,
+    readsLocally: clients.openOwn === undefined || rules.localReads === true,
+    diskRecords: () => labCluster.nodeDisks.records,
+  })
   const trial: TrialRun = new TrialRun({
     cluster: labCluster,
     app,
     load,
-    logs: new LabLogs({...clients, cluster: labCluster, now, signal}),
+    logs,
     topics,
     visitor,
     lateRequests,
@@ -226,7 +240,8 @@ async function onCluster(
     goesOn: lab.about.continueOnFailure === true && !run.cluster,
     limits: lab.about.continueOnFailure ? labCluster.waits : undefined,
     only: run.only,
-    busy: () => busyWords(performance.now(), given.withheldMs),
+    waits: labCluster.waits,
+    replicas,
     say: line => {
       // What a step was judged on is there when it is told.
       if (line.say === 'stepDone') story.write()
@@ -281,11 +296,14 @@ async function onCluster(
         made = await MadeTopics.begin(run.cluster.dir, new KafkaClients(clients.bootstrap, access), seeds)
     }
     if (signal.aborted) throw new LabStopped('interrupted')
-    const border = new LabBorder()
+    const slowCalls = new SlowCalls(text => say({say: 'waiting', text}))
+    const border = new LabBorder(slowCalls)
     const unmet = unmetNeed(labCluster.lacks, lab.about.needs)
     if (unmet) trial.skip({title: lab.about.name}, unmet)
     else await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
     trial.forgot(border.forgotten())
+    say({say: 'extend', ms: COMPARISON_FAILOVERS * labCluster.failoverTimeoutMs})
+    await Promise.race([slowCalls.watch('the replicas to be read', trial.finishWithReplicas()), aborted(signal)])
     if (lab.about.continueOnFailure) await judgeDisks()
   } catch (thrown) {
     if (!signal.aborted) trial.failed(thrown)

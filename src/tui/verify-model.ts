@@ -39,6 +39,7 @@ export function verifyTold(view: VerifyView, line: HostLine): VerifyView {
       return {...view, progress: `waiting for ${oneLine(line.text)}`}
     case 'progress':
       return {...view, progress: oneLine(line.text)}
+    case 'extend':
     case 'withheld':
       return view
     case 'verdict':

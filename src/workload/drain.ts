@@ -1,4 +1,5 @@
-import type {Offset} from '../base/ids.ts'
+import type {GroupName, Offset} from '../base/ids.ts'
+import {formatDuration} from '../base/units.ts'
 import type {Operation} from '../judge/evidence.ts'
 import {after} from './after.ts'
 import {classifyFailure} from './clients/classify.ts'
@@ -8,6 +9,7 @@ import type {Recorder} from './recorder.ts'
 const AGAIN_MS = 30
 const MISSING_AGAIN_MS = 250
 const WAIT_MS = 50
+const PROBES_MAX = 6
 /** A log that ends too early is given this long to catch up, if its reader cannot confirm the end. */
 const LAG_MS = 10_000
 
@@ -20,19 +22,32 @@ export interface DrainWorld<Driver extends LogDriver = LogDriver> {
   isTopicMissing(topic: string): Promise<boolean>
   /** A topic that is missing for this long without interruption is lost. Default: it is awaited to the time limit. */
   missingForMs?: number
+  /** Absent: a partition that cannot be read is never counted as lost. */
+  availability?: Availability
+}
+
+/** When a cluster has to serve every partition. */
+export interface Availability {
+  /** No fault is in force, and nothing that the lab did keeps a node from serving. */
+  isHealed(): boolean
+  /** The time that a healed cluster gets. */
+  withinMs: number
 }
 
 /**
  * The final read of a partition: from `from`, or from where its log begins, to its high watermark. `committed`: as a
  * reader of committed records, which gets there when every transaction has ended. `table`: not every offset has a
  * record there, and keys are kept. `withinMs` counts from the last progress towards the expected end.
+ *
+ * A partition whose topic is gone, or that a healed cluster does not serve although it serves others, is recorded as
+ * empty.
  */
 export async function drain(
   world: DrainWorld,
   {topic, partition, from: first}: {topic: string; partition: number; from: Offset},
   {withinMs, committed, table}: {withinMs: number; committed?: true; table?: true},
 ): Promise<void> {
-  const {history, clients, now, signal} = world
+  const {availability, history, clients, now, signal} = world
   let untilMs = now() + withinMs
   const own = history.operations.filter(o => o.topic === topic && o.partition === partition)
   const expectedEnd = own.reduce((end, o) => Math.max(end, endShownBy(o)), 0)
@@ -44,7 +59,15 @@ export async function drain(
   let error: string | undefined
   let missingSinceMs: number | undefined
   const isMissing = async (): Promise<boolean> => error === 'UNKNOWN_TOPIC_OR_PARTITION' && world.isTopicMissing(topic)
-  while (now() < untilMs && !signal.aborted) {
+  let failingSinceMs: number | undefined
+  /** The reads fail on a healed cluster, which has not yet had its full time. */
+  const mayRecover = async (): Promise<boolean> => {
+    const dueMs = (failingSinceMs ?? -Infinity) + (availability?.withinMs ?? 0)
+    if (now() >= dueMs || (await servedPartition(world, topic, partition)) === undefined) return false
+    untilMs = dueMs
+    return true
+  }
+  while (!signal.aborted && (now() < untilMs || (await mayRecover()))) {
     let operation: Operation | undefined
     try {
       reader ??= await clients.reader(what.process)
@@ -73,6 +96,7 @@ export async function drain(
       reassigned = undefined
       error = undefined
       missingSinceMs = undefined
+      failingSinceMs = undefined
       if (next >= Math.max(end, highWatermark)) return
       if (records.length === 0) await after(AGAIN_MS)
     } catch (thrown) {
@@ -81,6 +105,7 @@ export async function drain(
       // The node that it asked first may be cut off and know nothing, so a new reader picks another at random.
       if (reader) await clients.drop(reader)
       reader = undefined
+      failingSinceMs = availability?.isHealed() ? (failingSinceMs ?? now()) : undefined
       if (world.missingForMs !== undefined) {
         missingSinceMs = (await isMissing()) ? (missingSinceMs ?? now()) : undefined
         if (now() - (missingSinceMs ?? Infinity) >= world.missingForMs) break
@@ -88,9 +113,34 @@ export async function drain(
       await after(missingSinceMs === undefined ? AGAIN_MS : MISSING_AGAIN_MS)
     }
   }
-  if (signal.aborted || !(await isMissing())) return
-  const missing = history.invoke({...what, from: 0, reassigned: true, topicMissing: true})
-  history.read(missing, [], 0, committed && {next: 0, lastStable: 0})
+  if (signal.aborted) return
+  const recordAsEmpty = (why: Pick<Operation, 'topicMissing' | 'unreadable'>): void => {
+    const read = history.invoke({...what, from: 0, reassigned: true, ...why})
+    history.read(read, [], 0, committed && {next: 0, lastStable: 0})
+  }
+  if (await isMissing()) return recordAsEmpty({topicMissing: true})
+  const failedMs = now() - (failingSinceMs ?? now())
+  if (!availability || failedMs < availability.withinMs) return
+  const served = await servedPartition(world, topic, partition)
+  if (served !== undefined && availability.isHealed())
+    recordAsEmpty({unreadable: `for ${formatDuration(failedMs)} (${error}) on a healed cluster that serves ${served}`})
+}
+
+/** Another partition of the history that can be read now. The most recently used ones are tried. */
+async function servedPartition(world: DrainWorld, topic: string, partition: number): Promise<GroupName | undefined> {
+  const {clients, history} = world
+  const others = new Map<GroupName, Operation>()
+  for (let at = history.operations.length - 1; at >= 0 && others.size < PROBES_MAX; at--) {
+    const o = history.operations[at]
+    if (o.do === 'send' && o.result === 'ok' && (o.topic !== topic || o.partition !== partition))
+      others.set(`${o.topic}/${o.partition}`, o)
+  }
+  const probes = [...others].map(async ([group, o]) => {
+    const reader = await clients.reader('probe')
+    await reader.logEnd(o.topic, o.partition).finally(() => clients.drop(reader))
+    return group
+  })
+  return Promise.any(probes).catch(() => undefined)
 }
 
 /** The log must reach this offset if nothing is lost. */

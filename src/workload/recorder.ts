@@ -20,6 +20,7 @@ type Invocation = Pick<
   | 'key'
   | 'reassigned'
   | 'topicMissing'
+  | 'unreadable'
 >
 
 /** Builds a client history. An operation is recorded before its request is sent, and completed at most once. */

@@ -1,4 +1,4 @@
-import type {CheckName} from '../judge/check-ids.ts'
+import type {CheckName} from '../judge/checks/index.ts'
 import {after} from './after.ts'
 
 /** Client traffic for a cluster under test. A workload only records what happened; `judge` decides what it means. */

@@ -1,10 +1,9 @@
 import {describe, expect, it} from 'vitest'
-import {type Lacks, NEED_NAMES} from '../../src/contracts/capabilities.ts'
+import {type Lacks, NEED_NAMES, unmetNeed} from '../../src/contracts/capabilities.ts'
 import {contractOf} from '../../src/engines/index.ts'
 import {runCheck} from '../../src/judge/check.ts'
-import {CHECK_IDS, HISTORY_CHECKS} from '../../src/judge/check-ids.ts'
-import {checksAddedBy, unmetNeedOf} from '../../src/judge/check-needs.ts'
-import {findCheck} from '../../src/judge/checks/index.ts'
+import {HISTORY_CHECKS} from '../../src/judge/check-groups.ts'
+import {checksAddedBy, findCheck} from '../../src/judge/checks/index.ts'
 import type {About, EvidenceSet} from '../../src/judge/evidence.ts'
 import {worstOfRun, worstOfStep} from '../../src/judge/verdict.ts'
 import {about, Book, change, evidence, fault, METADATA, reading, start, window} from './evidence.ts'
@@ -40,7 +39,7 @@ describe('a check', () => {
 
   it('of the client history applies to an engine that offers nothing', () => {
     const everything = Object.fromEntries(NEED_NAMES.map(need => [need, 'none']))
-    expect(HISTORY_CHECKS.filter(name => unmetNeedOf(CHECK_IDS[name], everything))).toEqual([])
+    expect(HISTORY_CHECKS.filter(name => unmetNeed(everything, findCheck(name)?.needs))).toEqual([])
   })
 })
 

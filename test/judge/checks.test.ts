@@ -1,3 +1,4 @@
+import type {ReplicaDifference, ReplicaReading} from '../../src/judge/evidence.ts'
 import {describe, expect, it} from 'vitest'
 import type {LogTold} from '../../src/contracts/node-state.ts'
 import {runCheck} from '../../src/judge/check.ts'
@@ -27,6 +28,8 @@ interface Trial {
 }
 
 const all = [1, 2, 3]
+const replica = (node: number, differences: ReplicaDifference[] = []): ReplicaReading => ({
+  node, group: 't/0', atMs: 2_000, from: 0, end: 9, source: 'node', differences, differing: differences.length})
 const restarted = (recovery = report(), more = {}): Partial<EvidenceSet> => ({
   disks: all.map(n => disk(n)),
   starts: all.map(n => start(n)),
@@ -1354,6 +1357,17 @@ const TRIALS: Record<string, Trial> = {
       'no transaction': {history: new Book().sent('a', 0).drained({0: 'a'}, 1).operations},
       'a partition that was not read to the end': {history: committed('x').read(0, {0: 'x/0'}, FINAL).operations},
     },
+  },
+  H15: {
+    accepts: {'replicas without differences': {replicas: all.map(n => replica(n))}},
+    rejects: {
+      'a replica that lacks a record': {
+        evidence: {replicas: [replica(1), replica(2), replica(3, [{offset: 4, final: 'e'}])]},
+        seen: /n3 .* t\/0 offset 4/,
+        nodes: [3],
+      },
+    },
+    cannotSee: {'a leader that serves no reads': {replicas: [{...replica(1), source: undefined, failedAsLeader: true}]}},
   },
   H14: {
     accepts: {

@@ -5,6 +5,7 @@ import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../..
 import {LabBorder} from '../../src/lab/api-guard.ts'
 import {TrialRun} from '../../src/lab/lab-run.ts'
 import {LoadNotBegun} from '../../src/lab/load.ts'
+import {isResultDiscarded} from '../../src/lab/source-location.ts'
 import type {NumberedVerdict} from '../../src/report/results.ts'
 import {about} from '../judge/evidence.ts'
 
@@ -32,11 +33,15 @@ async function judged(
     start: async () => undefined,
     stop: async () => ({operations: []}),
     acknowledged: async (wanted: number, {what = 'in the window'}) => {
-      book.window({what, fromMs: book.now(), toMs: book.now() + 5_000, acknowledged: 7, wanted})
+      const call = new Error()
+      // This file is the lab, too, so the mock's own frame has to go.
+      call.stack = call.stack?.replace(/\n.*/, '')
+      const use = isResultDiscarded(call) ? 'ignored' : 'kept'
+      trial.waited({what, fromMs: book.now(), toMs: book.now() + 5_000, acknowledged: 7, wanted}, use)
       return 7
     },
   }
-  const trial = new TrialRun({
+  const trial: TrialRun = new TrialRun({
     cluster: cluster as unknown as Cluster,
     app: {} as App,
     load: load as unknown as Load,
@@ -51,7 +56,7 @@ async function judged(
     again: '',
     title: 'a lab',
     failFast: false,
-    busy: () => 'this machine is busy',
+    waits: {busy: 'this machine is busy', stepBegins: () => undefined},
     say: () => undefined,
     ...host,
   })
@@ -75,7 +80,7 @@ function states(...nodes: NodeStateWord[]): ClusterSnapshot {
 // biome-ignore lint/suspicious/noExplicitAny: that is the point
 type Untyped = any
 
-const HERE = /\(lab-border\.test\.ts:\d+\)/
+const HERE = /\(api-guard\.test\.ts:\d+\)/
 
 describe('the border between a lab and chronik', () => {
   it.each<[string, (t: Untyped) => unknown, string]>([
@@ -154,7 +159,7 @@ describe('the border between a lab and chronik', () => {
   })
 
   it.each<[string, (t: Trial) => Promise<unknown>, RegExp]>([
-    ['an order', async t => void t.cluster.node(1).kill(), /^node\.kill \(lab-border\.test\.ts:\d+\)$/],
+    ['an order', async t => void t.cluster.node(1).kill(), /^node\.kill \(api-guard\.test\.ts:\d+\)$/],
     ['the last step', async t => void t.step('last', async () => undefined), /^step \(/],
     ['what undoes a fault', async t => void (await t.cluster.node(1).pause()).undo(), /^fault\.undo \(/],
   ])('%s that nobody waited for is unknown', async (_, run, seen) => {
@@ -252,6 +257,14 @@ describe('the border between a lab and chronik', () => {
       const verdicts = await judged(async ({load, check}) => {
         await load.acknowledged(50, {withinMs: 5_000})
         check.that('it is back', true, {seen: 'after 0.7 s, or 7.5, or 1,007'})
+      })
+      expect(verdicts.map(v => v.result)).toEqual(['pass', 'unknown'])
+    })
+
+    it('is not excused by an equal number if the lab discards the result', async () => {
+      const verdicts = await judged(async ({load, check}) => {
+        await load.acknowledged(50, {withinMs: 5_000})
+        check.equal('errors', 7, 7)
       })
       expect(verdicts.map(v => v.result)).toEqual(['pass', 'unknown'])
     })

@@ -49,7 +49,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
   return {trial, limits, book, did, steps, passes, fails}
 }
 
-const runsOut = (): Promise<never> => Promise.reject(new NotSeen(5_000, 'n1 follower'))
+const runsOut = (): Promise<never> => Promise.reject(new NotSeen({withinMs: 5_000, last: 'n1 follower'}))
 
 describe('a lab that goes on', () => {
   it('does nothing between steps that pass', async () => {
@@ -137,7 +137,7 @@ describe('a cluster that stalls', () => {
   const inVain = (limits: WaitLimits) =>
     limits.wait(
       5_000,
-      async ms => ms,
+      async ({ms}) => ms,
       () => false,
     )
 

@@ -15,7 +15,17 @@ function directory(contents: Record<string, string>, patterns?: readonly string[
     mkdirSync(dirname(join(dir, file)), {recursive: true})
     writeFileSync(join(dir, file), text)
   }
-  return {dir, files: new DeadNodeFiles({node: 2, dataDir: () => dir, may: true, patterns, damaged: () => undefined})}
+  return {
+    dir,
+    files: new DeadNodeFiles({
+      node: 2,
+      dataDir: () => dir,
+      may: true,
+      patterns,
+      damaged: () => undefined,
+      saved: () => ({restored: () => undefined}),
+    }),
+  }
 }
 
 describe('the byte to damage', () => {
@@ -104,7 +114,7 @@ async function verdicts(n2: Behaviour, how: Damage['how'], {showsLeader = true, 
       nodes,
       brokers: nodes,
       failoverTimeoutMs: 1,
-      has: () => showsLeader,
+      has: (need: string) => need === 'peers' || showsLeader,
       node: (id: number) => nodes[id - 1],
       act: async ({who}: {who: {nodes: number[]}}) => up.delete(who.nodes[0]),
       seen: async <T>(condition: Condition<T>) => condition(state() as ClusterState) || undefined,

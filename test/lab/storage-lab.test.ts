@@ -57,7 +57,7 @@ async function judged({deleted, unasked, opens, refuses, repair}: Story): Promis
     load: {start: nothing, stopSteady: nothing, acknowledged: nothing, group: nothing},
     topics: {create: nothing, remove: nothing, wasAskedToRemove: (name: string) => name === 't' && !unasked},
     check: Object.assign(async () => [], {that, notApplicable: (what: string) => that(what, 'n/a')}),
-    step: async (title: unknown, step: () => Promise<unknown>) => String(title).includes('zeros') && step(),
+    step: async (title: unknown, step: () => Promise<unknown>) => JSON.stringify(title).includes('zeros') && step(),
     note: nothing,
   }
   await storage.run(trial as unknown as Trial)

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import {expect, it} from 'vitest'
 import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
-import {HISTORY_CHECKS} from '../../src/judge/check-ids.ts'
+import {HISTORY_CHECKS} from '../../src/judge/check-groups.ts'
 import {lostRecords} from '../../src/judge/promise/assess.ts'
 import {recordCounts} from '../../src/judge/record-counts.ts'
 import {labHistory} from '../../src/lab/history-verdict.ts'

@@ -94,6 +94,7 @@ export const reportSchema = z.strictObject({
       unread: count,
       duplicated: count,
       reordered: count,
+      staleReads: count.optional(),
       examples: z.array(z.string()),
     })
     .optional(),

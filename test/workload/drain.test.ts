@@ -6,6 +6,7 @@ import {readHistoryFile} from '../../src/evidence/read-history.ts'
 import {recordCounts} from '../../src/judge/record-counts.ts'
 import {drain} from '../../src/workload/drain.ts'
 import {HistoryFile} from '../../src/workload/history-file.ts'
+import {Recorder} from '../../src/workload/recorder.ts'
 
 const refuse = (type: string) => () => Promise.reject({type})
 const EMPTY = {records: [], highWatermark: 0, next: 0}
@@ -55,5 +56,41 @@ describe('the final read', () => {
     expect(await readBack({logStart}, true)).toBe('lost')
     expect(await readBack({logStart}, false)).toBe('unread')
     expect(await readBack({logStart: refuse('ECONNREFUSED')}, true)).toBe('unread')
+  })
+})
+
+describe('a partition whose reads keep failing', () => {
+  async function countsWith({isHealed = () => true, servesOthers = true, recoversAfter = Infinity}) {
+    let ms = 0
+    const now = () => ++ms
+    const history = new Recorder(now)
+    for (const topic of ['other', 't'])
+      history.acknowledged(history.invoke({process: 'p', do: 'send', topic, partition: 0, value: topic}), 0)
+    const reader = {
+      logStart: async () => 0,
+      logEnd: servesOthers ? async () => 1 : refuse('LEADER_NOT_AVAILABLE'),
+      fetch: () =>
+        recoversAfter-- > 0
+          ? refuse('LEADER_NOT_AVAILABLE')()
+          : {records: [{offset: 0, value: 't'}], highWatermark: 1, next: 1},
+    }
+    const clients = {reader: async () => reader, drop: async () => {}} as never
+    const world = {history, clients, now, signal: new AbortController().signal, isTopicMissing: async () => false}
+    await drain({...world, availability: {isHealed, withinMs: 30}}, {topic: 't', partition: 0, from: 0}, {withinMs: 5})
+    const {lost, unread} = recordCounts(history.operations.filter(o => o.topic === 't'))
+    return {lost, unread}
+  }
+
+  it('is lost on a healed cluster that serves other topics', async () => {
+    expect(await countsWith({})).toEqual({lost: 1, unread: 0})
+  })
+
+  it('gets the time of a failover, even if the read was given less', async () => {
+    expect(await countsWith({recoversAfter: 3})).toEqual({lost: 0, unread: 0})
+  })
+
+  it('stays unread while a fault is in force, or if nothing else is served either', async () => {
+    expect(await countsWith({isHealed: () => false})).toEqual({lost: 0, unread: 1})
+    expect(await countsWith({servesOthers: false})).toEqual({lost: 0, unread: 1})
   })
 })

@@ -51,7 +51,9 @@ const RULES = {
   highWatermarkMayLag: flag,
   leaderWithinMs: count,
   leadsWithoutQuorum: flag,
+  linearizableReads: flag,
   loadAcks: oneOf('1', 'all'),
+  localReads: flag,
   logStartMayFall: flag,
   opaqueTopics: flag,
   safeSettings: list(
@@ -110,7 +112,7 @@ const POSITION = {file: text, at: z.optional(count), bytes: z.optional(count)}
 const content = z.union([text, z.instanceof(Uint8Array)], 'a string or bytes')
 const ITEM = {...POSITION, summary: z.optional(text), content: z.optional(content)}
 const ENTRY = z.object({...ITEM, index: count, term: count}, 'an object')
-const RECORD = z.object({...ITEM, offset: count, deleted: z.optional(flag)}, 'an object')
+const RECORD = z.object({...ITEM, offset: count, value: z.optional(text), deleted: z.optional(flag)}, 'an object')
 const PROBLEM = z.object({...POSITION, problem: oneOf('corrupt', 'torn', 'undecoded'), why: text})
 const ADDRESS = {topic: text, partition: count}
 const MAY_BE_ASYNC: ReadonlySet<string> = new Set([

@@ -4,7 +4,8 @@ import {membersInWords} from '../../base/members-in-words.ts'
 import {formatCount} from '../../base/units.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import type {MembersInForce} from '../../contracts/node-state.ts'
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
+import {wasDamaged} from '../damage.ts'
 import type {About, DiskReading, Evidence, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
 import {permittedLoss} from '../promise/assess.ts'
 import {Permissions} from '../promise/permissions.ts'
@@ -15,18 +16,24 @@ import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
 import {changeCite, count, nodeWords, some} from '../words.ts'
 import {distinct, newestCopies, termAt} from './disk.ts'
 
-export const acknowledgedOnQuorum: Check = {
+export const acknowledgedOnQuorum = defineCheck({
   id: 'D7',
+  name: 'acknowledged-on-quorum',
   title: 'acknowledged records and committed entries are on a quorum of disks',
-  needs: ['disks', 'history'],
+  description:
+    'Every acknowledged record, and every entry reported as committed, is in the files of a quorum. Only a power loss tests whether it was fsynced.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-records'],
+  evidence: ['disks', 'history'],
   judge: (e, about) => committedShort(e, about) ?? onDisks(e, about, -1),
-}
+})
 
 /**
  * Finds what a node reported as committed before the copies were taken, although no quorum of the group's voters can
  * have it. Undefined: nothing.
  */
-function committedShort({changes, disks, readings, topicOrders}: EvidenceSet, about: About): Judgement | undefined {
+function committedShort(evidence: Evidence, about: About): Judgement | undefined {
+  const {changes, disks, readings, topicOrders} = evidence
   if (about.engine?.rules.opaqueTopics) return undefined
   const copies = newestCopies(disks)
   const cutMs = Math.min(...copies.map(c => c.copiedAtMs))
@@ -47,8 +54,8 @@ function committedShort({changes, disks, readings, topicOrders}: EvidenceSet, ab
     const has = ({log}: (typeof logs)[number]): boolean => log !== undefined && holds(log, change.commit, term)
     const on = logs.filter(l => voters.includes(l.node) && has(l)).map(l => l.node)
     // Entries may have been lost in damaged bytes, or be on a disk that was not copied.
-    const isBroken = ({log}: (typeof logs)[number]): boolean =>
-      (log?.damage.length ?? 0) > 0 || log?.rebuilding === true
+    const isBroken = ({log, node}: (typeof logs)[number]): boolean =>
+      (log?.damage.length ?? 0) > 0 || log?.rebuilding === true || wasDamaged(evidence, node, {fromMs: change.atMs})
     const lacking = logs.filter(l => voters.includes(l.node) && !has(l) && !isBroken(l))
     // Where somebody else deletes a topic, a node that was dead then still has its log.
     if (voters.length - lacking.length < majorityOf(voters.length) && !wasSeenDeleted(there, readings))
@@ -98,12 +105,16 @@ function membersSeen(readings: EvidenceSet['readings']): Map<GroupName, Map<stri
 }
 
 /** For a leader that was never replaced. With acks=1, records may be lost when the leader dies for good. */
-export const acknowledgedByLeader: Check = {
+export const acknowledgedByLeader = defineCheck({
   id: 'D7o',
+  name: 'acknowledged-by-leader-on-disk',
   title: 'records acknowledged with acks=1 are on at least one disk',
-  needs: ['disks', 'history'],
+  description: 'Every record acknowledged with `acks=1` is on at least one disk, in steps without a leader change.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-records'],
+  evidence: ['disks', 'history'],
   judge: (e, about) => onDisks(e, about, 1),
-}
+})
 
 /** Up to where records of a partition may be missing because somebody asked to delete them. */
 function deletedBelow(history: EvidenceSet['history']): Map<string, number> {

@@ -1,16 +1,18 @@
-import type {Check} from '../check.ts'
-import type {CheckId} from '../check-ids.ts'
+import {type Check, defineCheck} from '../check.ts'
 import type {About, DiskReading, Evidence, Operation} from '../evidence.ts'
 import {type Anomaly, type HistoryReading, readHistory} from '../history.ts'
 import {assess, lostRecords, permittedLoss, reasonsOf, type Tally} from '../promise/assess.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, inRun, placeWords, some} from '../words.ts'
 
-interface Rule {
-  id: CheckId
-  title: string
+/** A check that fails on some kinds of anomaly in the client history. */
+interface Rule<Id extends string = string, Name extends string = string>
+  extends Pick<Check<Id, Name>, 'id' | 'name' | 'title' | 'description'> {
+  needs?: Check['needs']
   expected: string
   kinds: ReadonlyArray<Anomaly['kind']>
+  /** Further anomalies that count if the engine promises linearizable reads. */
+  ifLinearizable?: ReadonlyArray<Anomaly['kind']>
   /** What its anomalies mean the loss of, if anything. */
   loses?: 'records' | 'offsets'
   /** It can only be decided after everything was read to the end. */
@@ -21,14 +23,22 @@ interface Rule {
   sound(h: HistoryReading): string
 }
 
-function rule(r: Rule): Check {
-  return {id: r.id, title: r.title, needs: ['history'], judge: (evidence, about) => judge(r, evidence, about)}
+function rule<const Id extends string, const Name extends string>(r: Rule<Id, Name>): Check<Id, Name> {
+  const {id, name, title, description, needs = []} = r
+  const header = {id, name, title, description, needs}
+  return defineCheck({
+    ...header,
+    source: 'client history',
+    evidence: ['history'],
+    judge: (e, about) => judge(r, e, about),
+  })
 }
 
 function judge(r: Rule, evidence: Evidence, about: About): Judgement {
   const {expected} = r
   const reading = readHistory(evidence.history)
-  const {violation, undecided, documented, 'permitted loss': permitted} = assess(evidence, about, r.kinds)
+  const kinds = about.engine?.rules.linearizableReads ? [...r.kinds, ...(r.ifLinearizable ?? [])] : r.kinds
+  const {violation, undecided, documented, 'permitted loss': permitted} = assess(evidence, about, kinds)
   const isAffected = violation.count + undecided.count + permitted.count > 0
   const loss = r.loses === 'records' && isAffected ? lostRecords(evidence, about) : undefined
   if (violation.count > 0) return {...broken(r, violation, evidence), loss}
@@ -138,9 +148,11 @@ function placesOf(found: readonly Anomaly[], disks: readonly DiskReading[]): Cit
   )
 }
 
-export const noLostWrite: Check = rule({
+export const noLostWrite = rule({
   id: 'H1',
+  name: 'no-lost-write',
   title: 'no acknowledged record is lost',
+  description: 'No acknowledged record is lost, whatever its `acks`, and no log starts later than requested.',
   expected: 'the final read contains every acknowledged record that was not deleted',
   kinds: ['lost-write', 'unseen', 'deleted-too-much'],
   loses: 'records',
@@ -149,9 +161,11 @@ export const noLostWrite: Check = rule({
   sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back`,
 })
 
-export const allSeen: Check = rule({
+export const allSeen = rule({
   id: 'H2',
+  name: 'all-read-back',
   title: 'the final read returns every acknowledged record',
+  description: 'The final read contains every acknowledged record.',
   expected: 'reading each partition from its log start offset to its high watermark returns every acknowledged record',
   kinds: ['lost-write', 'unseen'],
   loses: 'records',
@@ -160,19 +174,23 @@ export const allSeen: Check = rule({
   sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more indeterminate)`,
 })
 
-export const offsetsConsistent: Check = rule({
+export const offsetsConsistent = rule({
   id: 'H3',
-  title: 'each offset has the same record on every node',
+  name: 'one-record-an-offset',
+  title: 'no offset is read with two different records',
+  description: 'No offset is observed with two values.',
   expected: 'no offset of a partition is observed with two different values',
   kinds: ['inconsistent-offsets'],
   afterDrain: false,
-  because: 'two nodes served divergent logs',
+  because: 'clients were served divergent logs',
   sound: h => `${h.acknowledged} acknowledged, no conflicting offsets`,
 })
 
-export const noDuplicate: Check = rule({
+export const noDuplicate = rule({
   id: 'H4',
+  name: 'no-duplicate',
   title: 'no record is duplicated',
+  description: "No value appears at two offsets, and no idempotent producer's next batch is rejected as out of order.",
   expected:
     'each value appears at one offset (for idempotent producers, and others that never retry); retries are deduplicated',
   kinds: ['duplicate', 'retry-refused'],
@@ -182,9 +200,11 @@ export const noDuplicate: Check = rule({
   sound: h => `${h.readBack} read back, once each`,
 })
 
-export const inOrder: Check = rule({
+export const inOrder = rule({
   id: 'H5',
+  name: 'order-kept',
   title: 'records are stored and read in the order they were sent',
+  description: "Each client's writes and reads stay in order.",
   expected: "a producer's later sends get higher offsets, and consumers read in offset order",
   kinds: ['nonmonotonic-send', 'nonmonotonic-poll', 'int-nonmonotonic-poll'],
   afterDrain: true,
@@ -192,9 +212,11 @@ export const inOrder: Check = rule({
   sound: h => `${h.acknowledged} sends and their reads in order`,
 })
 
-export const noSkip: Check = rule({
+export const noSkip = rule({
   id: 'H6',
+  name: 'nothing-skipped',
   title: 'no consumer skips a record',
+  description: 'No consumer skips a record.',
   expected: 'no record exists between two records that a consumer read consecutively',
   kinds: ['poll-skip', 'int-poll-skip'],
   afterDrain: true,
@@ -202,9 +224,11 @@ export const noSkip: Check = rule({
   sound: h => `${h.readBack} read back, none skipped`,
 })
 
-export const nothingVanished: Check = rule({
+export const nothingVanished = rule({
   id: 'H7',
+  name: 'nothing-vanished',
   title: 'records that were read do not disappear',
+  description: 'A record that was read does not disappear.',
   expected: 'every record that a consumer read is at the same offset in the final read',
   kinds: ['vanished'],
   loses: 'records',
@@ -213,9 +237,11 @@ export const nothingVanished: Check = rule({
   sound: () => 'the final read contains every record read earlier',
 })
 
-export const noAbortedRead: Check = rule({
+export const noAbortedRead = rule({
   id: 'H8',
+  name: 'nothing-refused-is-read',
   title: 'no rejected or unsent record is read',
+  description: 'No rejected, aborted or unsent record is read.',
   expected: 'every value read comes from a send that did not definitely fail',
   kinds: ['aborted-read', 'phantom-read'],
   afterDrain: false,
@@ -223,9 +249,12 @@ export const noAbortedRead: Check = rule({
   sound: h => `${h.readBack} read back, all of them sent; ${h.failed} sends were rejected`,
 })
 
-export const realTimeOrder: Check = rule({
+export const realTimeOrder = rule({
   id: 'H10',
+  name: 'real-time-order',
   title: 'operations respect real-time order',
+  description:
+    'A record sent after another was acknowledged follows it. The high watermark never decreases, bounds every response, and finally covers all acknowledged records. Deleted records stay deleted.',
   expected:
     'a record sent after another was acknowledged gets a higher offset; the high watermark never decreases; no record above it is served; the log end offset is above every acknowledged record',
   kinds: [
@@ -236,17 +265,21 @@ export const realTimeOrder: Check = rule({
     'high-watermark-regress',
     'deleted-read',
   ],
+  ifLinearizable: ['stale-read'],
   afterDrain: true,
   because: 'a node served stale state',
   sound: h =>
     h.lag.answers === 0
       ? 'no stale responses'
-      : `in order; ${count(h.lag.answers, 'response')} to a consumer missed up to ${count(h.lag.records, 'record')}, acknowledged ${h.lag.ms.toFixed(1)} ms earlier (allowed: a fetch needs no quorum)`,
+      : `in order; ${count(h.lag.answers, 'response')} to a consumer missed up to ${count(h.lag.records, 'record')}, acknowledged ${h.lag.ms.toFixed(1)} ms earlier (allowed: the engine does not promise linearizable reads)`,
 })
 
-export const groupOffsetsKept: Check = rule({
+export const groupOffsetsKept = rule({
   id: 'H11',
+  name: 'group-offsets-kept',
   title: 'committed group offsets are not rolled back',
+  description: "A group's offset is never older than its last commit.",
+  needs: ['groups'],
   expected:
     'each OffsetFetch returns the last committed offset or one in flight, and never an offset beyond the log end',
   kinds: ['group-offset-regress', 'stale-group-offset', 'offset-beyond-log'],

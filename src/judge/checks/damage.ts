@@ -1,5 +1,5 @@
 import type {NodeId} from '../../base/ids.ts'
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
 import type {DiskReading, GroupReading} from '../evidence.ts'
 import {type Cite, fail, pass, unknown} from '../verdict.ts'
 import {count, placeCite, placeWords, some} from '../words.ts'
@@ -14,10 +14,14 @@ function name(file: string): string {
   return file.slice(file.lastIndexOf('/') + 1)
 }
 
-export const damageRefused: Check = {
+export const damageRefused = defineCheck({
   id: 'P2',
+  name: 'damage-refused',
   title: 'a corrupt log is rejected, not silently truncated',
-  needs: ['disks', 'starts', 'readings'],
+  description: 'A restarted node refuses a corrupt log, and reports the same file and byte as the inspector.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries', 'recovered-state'],
+  evidence: ['disks', 'starts', 'readings'],
   judge: ({disks, starts, readings}, about) => {
     const expected =
       'after a restart, the node rejects each corrupt log and reports the file and position of the corruption'
@@ -77,4 +81,4 @@ export const damageRefused: Check = {
       nodes: distinct(damaged.map(d => d.disk.node)),
     })
   },
-}
+})

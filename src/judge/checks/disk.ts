@@ -1,7 +1,8 @@
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import type {Place} from '../../inspect/reading.ts'
-import type {Check} from '../check.ts'
-import {type About, type DiskReading, type EvidenceSet, type GroupReading, metadataGroupOf} from '../evidence.ts'
+import {defineCheck} from '../check.ts'
+import {wasDamaged} from '../damage.ts'
+import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {changeCite, count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
@@ -88,10 +89,15 @@ function total(groups: readonly GroupReading[], of: (g: GroupReading) => number)
   return groups.reduce((sum, g) => sum + of(g), 0)
 }
 
-export const framesSound: Check = {
+export const framesSound = defineCheck({
   id: 'D1',
+  name: 'records-sound',
   title: 'every record on disk is framed and checksummed',
-  needs: ['disks'],
+  description:
+    "Every record has a valid frame and checksum. Torn data appears only where a crash can leave it; after a power loss on Kafka, that is anywhere past a partition's recovery point.",
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries'],
+  evidence: ['disks'],
   judge: ({disks}, {losesUnsynced}) =>
     judgeGroups(
       disks,
@@ -110,12 +116,16 @@ export const framesSound: Check = {
           .filter(d => !(losesUnsynced && d.unflushed))
           .map(d => ({node: disk.node, group: group.group, dir: disk.dir, place: d, words: d.why})),
     ),
-}
+})
 
-export const payloadsDecode: Check = {
+export const payloadsDecode = defineCheck({
   id: 'D2',
+  name: 'payloads-decode',
   title: 'every payload matches its record type',
-  needs: ['disks'],
+  description: 'Every payload decodes as its declared kind and encodes to the same bytes.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries'],
+  evidence: ['disks'],
   judge: ({disks}, about) =>
     judgeGroups(
       raftLogs(disks, about),
@@ -139,12 +149,16 @@ export const payloadsDecode: Check = {
           .map(t => ({node: disk.node, group: group.group, dir: disk.dir, words: `entry ${t.from} has term 0`})),
       ],
     ),
-}
+})
 
-export const logWhole: Check = {
+export const logWhole = defineCheck({
   id: 'D3',
+  name: 'log-without-holes',
   title: 'the log has no gaps and its terms never decrease',
-  needs: ['disks'],
+  description: 'Indexes have no gap, and terms never decrease.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries'],
+  evidence: ['disks'],
   judge: ({disks}, about) =>
     judgeGroups(
       raftLogs(disks, about),
@@ -191,12 +205,16 @@ export const logWhole: Check = {
         return found
       },
     ),
-}
+})
 
-export const hardStateFits: Check = {
+export const hardStateFits = defineCheck({
   id: 'D4',
+  name: 'hard-state-fits-log',
   title: 'the last HardState is consistent with the log',
-  needs: ['disks'],
+  description: "The last HardState's term and commit index are consistent with the log and snapshot.",
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries'],
+  evidence: ['disks'],
   judge: ({disks}, about) =>
     judgeGroups(
       raftLogs(disks, about),
@@ -217,13 +235,18 @@ export const hardStateFits: Check = {
           : [{...at, place: hardState, words: `${hardStateWords(hardState)} conflicts with ${why.join(', ')}`}]
       },
     ),
-}
+})
 
 /** Compares both sides of a vote: what the disks have, and what new leaders reported of those who elected them. */
-export const oneVoteATerm: Check = {
+export const oneVoteATerm = defineCheck({
   id: 'D5',
+  name: 'one-vote-a-term',
   title: 'each node votes at most once per term and persists its vote',
-  needs: ['disks'],
+  description:
+    "No node ever stored two votes for one term, and every vote that a leader counted is on the voter's disk.",
+  source: 'disk contents',
+  needs: ['disk-reader'],
+  evidence: ['disks'],
   judge: (e, about) => {
     const elections = e.changes.filter(c => c.votes)
     let given = 0
@@ -245,7 +268,7 @@ export const oneVoteATerm: Check = {
       },
     )
   },
-}
+})
 
 function votesKept({node, dir}: DiskReading, group: GroupReading): Found[] {
   const found: Found[] = []
@@ -267,7 +290,7 @@ function votesKept({node, dir}: DiskReading, group: GroupReading): Found[] {
 
 /** The votes of this node that new leaders counted before this copy was taken; `kept`: is the vote in this log? */
 function votesGiven(
-  {changes, readings, topicOrders}: Pick<EvidenceSet, 'changes' | 'readings' | 'topicOrders'>,
+  {changes, readings, topicOrders, ...faults}: Evidence,
   {node, dir, copiedAtMs}: DiskReading,
   group: GroupReading,
 ): Array<{kept: boolean; found: Found}> {
@@ -285,6 +308,7 @@ function votesGiven(
         c.group === group.group &&
         c.atMs < copiedAtMs &&
         c.atMs >= bornMs &&
+        !wasDamaged(faults, node, {fromMs: c.atMs, toMs: copiedAtMs}) &&
         // Votes from before the first HardState that is left were removed with their segment.
         c.term > (group.votes[0]?.term ?? Number.POSITIVE_INFINITY),
     )

@@ -1,5 +1,6 @@
 import type {GroupName, Index, NodeId} from '../../base/ids.ts'
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
+import {sinceLastDamage} from '../damage.ts'
 import {
   type About,
   type DiskReading,
@@ -24,11 +25,17 @@ interface Lost {
 }
 
 /** Compares two copies of the same disks, from before and after a restart. */
-export const nothingTakenBack: Check = {
+export const nothingTakenBack = defineCheck({
   id: 'D9',
+  name: 'nothing-taken-back',
   title: 'persisted state survives the restart',
-  needs: ['disks'],
-  judge: (e, about) => {
+  description:
+    'Between two copies of a disk, term, vote and commit index do not regress, and no committed entry changes or disappears. For Kafka topics, this applies below the checkpointed high watermark.',
+  source: 'disk contents',
+  needs: ['disk-reader'],
+  evidence: ['disks'],
+  judge: (evidence, about) => {
+    const e = {...evidence, disks: sinceLastDamage(evidence)}
     const expected =
       'no term, vote or commit index is rolled back, no committed entry is lost or changed, and no node votes twice in a term'
     const disks = raftLogs(e.disks, about)
@@ -100,7 +107,7 @@ export const nothingTakenBack: Check = {
       nodes: distinct(pairs.map(p => p.before.node)),
     })
   },
-}
+})
 
 /** Its topic was deleted since; nothing of it has to be there, and another one may have its name. */
 function isGone({group, topicId}: GroupReading, after: DiskReading, topicOrders: EvidenceSet['topicOrders']): boolean {
@@ -246,10 +253,15 @@ function nextChange(a: GroupReading, b: GroupReading, index: number): number {
 }
 
 /** There are only logs: what a node wrote of itself after its recovery, and for how long its log continues. */
-export const leaderInLogs: Check = {
+export const leaderInLogs = defineCheck({
   id: 'L8o',
+  name: 'leader-in-logs',
   title: 'a leader is elected after the restart',
-  needs: ['disks', 'readings'],
+  description:
+    "As L8, from log output: after recovery, a node reports leadership in a term that a quorum's disks had not passed.",
+  source: 'disk contents',
+  needs: ['disk-reader', 'recovered-state'],
+  evidence: ['disks', 'readings'],
   judge: ({disks, readings}, about) => {
     const logs = readings.flatMap(r => (r.told ? [{node: r.node, told: r.told}] : []))
     const metadata = metadataGroupOf(about)
@@ -309,7 +321,7 @@ export const leaderInLogs: Check = {
       ),
     })
   },
-}
+})
 
 /**
  * The highest term that some node of every quorum had reached. A new leader needs that node's vote, so its term is not

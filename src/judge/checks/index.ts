@@ -1,91 +1,36 @@
 import {invariant} from '../../base/invariant.ts'
+import {type Lacks, type Need, unmetNeed} from '../../contracts/capabilities.ts'
 import type {Check} from '../check.ts'
-import {CHECK_IDS, type CheckName} from '../check-ids.ts'
-import {acknowledgedByLeader, acknowledgedOnQuorum} from './acknowledged.ts'
-import {
-  allSeen,
-  groupOffsetsKept,
-  inOrder,
-  noAbortedRead,
-  noDuplicate,
-  noLostWrite,
-  noSkip,
-  nothingVanished,
-  offsetsConsistent,
-  realTimeOrder,
-} from './client.ts'
-import {damageRefused} from './damage.ts'
-import {framesSound, hardStateFits, logWhole, oneVoteATerm, payloadsDecode} from './disk.ts'
-import {leaderInLogs, nothingTakenBack} from './imported.ts'
-import {
-  commitNeverFalls,
-  leaderElected,
-  oneLeaderATerm,
-  rejoinedAsFollower,
-  termNeverFalls,
-  writesGoOn,
-} from './live.ts'
-import {leaderComplete, logsMatch, minorityCannotCommit, stateEqual} from './logs.ts'
-import {membersEqual} from './members.ts'
-import {faultLanded, nobodyDiedAlone} from './process.ts'
-import {entriesRecovered, hardStateRecovered} from './recovered.ts'
-import {snapshotsSound} from './snapshots.ts'
-import {newestValueStays} from './tables.ts'
-import {metadataEqual, topicsAsOrdered} from './topics.ts'
-import {noTransactionHangs, nothingOpenIsRead, transactionsWhole} from './transactions.ts'
+import * as all from './all.ts'
 
-const ALL: readonly Check[] = [
-  framesSound,
-  payloadsDecode,
-  logWhole,
-  hardStateFits,
-  oneVoteATerm,
-  snapshotsSound,
-  acknowledgedOnQuorum,
-  acknowledgedByLeader,
-  hardStateRecovered,
-  entriesRecovered,
-  nothingTakenBack,
-  leaderInLogs,
-  oneLeaderATerm,
-  termNeverFalls,
-  commitNeverFalls,
-  stateEqual,
-  leaderComplete,
-  logsMatch,
-  membersEqual,
-  leaderElected,
-  rejoinedAsFollower,
-  writesGoOn,
-  metadataEqual,
-  topicsAsOrdered,
-  noLostWrite,
-  minorityCannotCommit,
-  allSeen,
-  groupOffsetsKept,
-  offsetsConsistent,
-  noDuplicate,
-  inOrder,
-  noSkip,
-  nothingVanished,
-  noAbortedRead,
-  realTimeOrder,
-  nothingOpenIsRead,
-  newestValueStays,
-  transactionsWhole,
-  noTransactionHangs,
-  faultLanded,
-  damageRefused,
-  nobodyDiedAlone,
-]
+type Registered = (typeof all)[keyof typeof all]
+export type CheckName = Registered['name']
+export type CheckId = Registered['id']
 
-/** Every check, by its id. */
-export const CHECKS: ReadonlyMap<string, Check> = new Map(ALL.map(c => [c.id, c]))
+/** The first letter of an id: disks, live nodes, client history, processes. */
+const FAMILIES = 'DLHP'
 
-const known = Object.values(CHECK_IDS)
-invariant(ALL.length === known.length && known.every(id => CHECKS.has(id)), 'every check is registered once')
+const rank = ({id}: Check): number => 1_000 * FAMILIES.indexOf(id[0]) + Number.parseInt(id.slice(1), 10)
+const ALL: readonly Registered[] = Object.values(all).sort((a, b) => rank(a) - rank(b) || (a.id < b.id ? -1 : 1))
+
+/** Every check by its id, in the order of the ids. */
+export const CHECKS: ReadonlyMap<string, Check> = new Map(ALL.map(check => [check.id, check]))
+
+export const CHECK_IDS = Object.fromEntries(ALL.map(check => [check.name, check.id])) as Record<CheckName, CheckId>
+
+invariant(CHECKS.size === ALL.length && Object.keys(CHECK_IDS).length === ALL.length, 'ids and names are unique')
 
 /** Finds a check by the name that labs use, or by its id. */
 export function findCheck(nameOrId: string): Check | undefined {
   return CHECKS.get(CHECK_IDS[nameOrId as CheckName] ?? nameOrId)
+}
+
+/**
+ * The checks that an engine with these `lacks` gains by offering all of `added`. Without `lacks`: every check that
+ * depends on one of them.
+ */
+export function checksAddedBy(added: readonly Need[], lacks: Lacks = {}): CheckName[] {
+  const withReason = (reason?: string): Lacks => ({...lacks, ...Object.fromEntries(added.map(need => [need, reason]))})
+  const [before, after] = [withReason('not offered'), withReason(undefined)]
+  return ALL.filter(({needs}) => unmetNeed(before, needs) && !unmetNeed(after, needs)).map(check => check.name)
 }

@@ -2,17 +2,22 @@ import type {GroupName, NodeId, Term} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
+import {wasDamaged} from '../damage.ts'
 import {type About, type EvidenceSet, type FaultRecord, metadataGroupOf, type PushedChange} from '../evidence.ts'
-import {fail, type Judgement, pass, STALLED, unknown} from '../verdict.ts'
+import {fail, type Judgement, notApplicable, pass, STALLED, unknown} from '../verdict.ts'
 import {changeCite, changeWords, count, nodeWords, some} from '../words.ts'
 import {distinct} from './disk.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './downtime.ts'
 
-export const oneLeaderATerm: Check = {
+export const oneLeaderATerm = defineCheck({
   id: 'L1',
+  name: 'one-leader-a-term',
   title: 'at most one leader in each term',
-  needs: ['changes'],
+  description: 'A group has at most one leader per term.',
+  source: 'Raft state',
+  needs: ['raft-state'],
+  evidence: ['changes'],
   judge: ({changes}) => {
     const expected = 'no two nodes lead the same group in the same term'
     const leaders = new Map<string, PushedChange>()
@@ -35,7 +40,7 @@ export const oneLeaderATerm: Check = {
       cites: twice.flatMap(pair => pair.map(c => changeCite(c))),
     })
   },
-}
+})
 
 interface TermSeen {
   node: NodeId
@@ -78,10 +83,14 @@ function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
   return seen.sort((a, b) => a.atMs - b.atMs)
 }
 
-export const termNeverFalls: Check = {
+export const termNeverFalls = defineCheck({
   id: 'L2',
+  name: 'term-never-falls',
   title: 'terms never decrease, even across restarts',
-  needs: ['changes'],
+  description: "A node's term never decreases, even across restarts.",
+  source: 'Raft state',
+  needs: ['raft-state', 'per-node-state'],
+  evidence: ['changes'],
   judge: e => {
     const expected = "each replica's term is monotonic"
     const newest = new Map<string, TermSeen>()
@@ -101,8 +110,10 @@ export const termNeverFalls: Check = {
       if (!own.includes(s.incarnation)) lives.set(s.node, [...own, s.incarnation])
       const known = newest.get(key)
       const [was, is] = [known && disks.get(known.incarnation), disks.get(s.incarnation)]
-      // Another disk is in the place of the one that knew the term.
-      if (was !== undefined && is !== undefined && was !== is) {
+      // The disk that held the term was replaced or damaged.
+      const isNewDisk = was !== undefined && is !== undefined && was !== is
+      const hasRestarted = known !== undefined && known.incarnation !== s.incarnation
+      if (isNewDisk || (hasRestarted && wasDamaged(e, s.node, {fromMs: known.atMs, toMs: s.atMs}))) {
         newest.delete(key)
         kept.delete(key)
       }
@@ -130,12 +141,16 @@ export const termNeverFalls: Check = {
       ),
     })
   },
-}
+})
 
-export const commitNeverFalls: Check = {
+export const commitNeverFalls = defineCheck({
   id: 'L3',
+  name: 'commit-never-falls',
   title: 'the commit index never decreases while a node runs',
-  needs: ['changes'],
+  description: 'A commit index never decreases while the node runs.',
+  source: 'Raft state',
+  needs: ['raft-state', 'per-node-state'],
+  evidence: ['changes'],
   judge: ({changes, disks}, {engine}) => {
     const expected = 'the commit index starts at or above its persisted value and is monotonic until the process exits'
     const newest = new Map<string, PushedChange>()
@@ -167,12 +182,17 @@ export const commitNeverFalls: Check = {
       seen: `${count(newest.size, 'replica incarnation', 'replica incarnations')} observed over ${count(changes.length, 'change')}${allowed}${disks.length > 0 ? '; initial values are compared with the disks (D8)' : ''}`,
     })
   },
-}
+})
 
-export const leaderElected: Check = {
+export const leaderElected = defineCheck({
   id: 'L8',
+  name: 'leader-elected',
   title: 'a leader is elected after the fault, in a higher term',
-  needs: ['faults', 'changes'],
+  description:
+    'After a kill, a node reports leadership in a higher term. The time limit starts when a quorum is available.',
+  source: 'Raft state',
+  needs: ['raft-state'],
+  evidence: ['faults', 'changes'],
   judge: (e, about) => {
     const kills = e.faults.filter(f => f.landed && (f.ended?.length ?? 0) + (f.cutOff?.length ?? 0) > 0).reverse()
     // When the last one met nobody who led, the one before it is who made the others elect.
@@ -191,7 +211,7 @@ export const leaderElected: Check = {
       })
     )
   },
-}
+})
 
 function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgement {
   const metadata = metadataGroupOf(about)
@@ -251,10 +271,14 @@ function formatLimit(ms: number): string {
   return ms % 1_000 === 0 ? `${ms / 1_000} s` : `${ms} ms`
 }
 
-export const writesGoOn: Check = {
+export const writesGoOn = defineCheck({
   id: 'L8w',
+  name: 'writes-go-on',
   title: 'writes are acknowledged again',
-  needs: ['windows'],
+  description: 'Writes are acknowledged again.',
+  source: 'client history',
+  needs: [],
+  evidence: ['windows'],
   judge: ({windows, history, ...e}, about) => {
     const short = windows.filter(w => w.acknowledged < w.wanted)
     const expected = windows.map(w => `${w.wanted} acknowledged ${w.what}`).join(', ')
@@ -281,16 +305,23 @@ export const writesGoOn: Check = {
     }
     return fail({expected, seen, because: 'writes are no longer acknowledged although a quorum is running'})
   },
-}
+})
 
-export const rejoinedAsFollower: Check = {
+export const rejoinedAsFollower = defineCheck({
   id: 'L8r',
+  name: 'rejoined-and-caught-up',
   title: 'the restarted node rejoins and catches up',
-  needs: ['starts', 'readings'],
-  judge: ({starts, readings, changes}, about) => {
+  description:
+    'A restarted node follows until elected, and has everything committed before its return. On Kafka and attached brokers, it is in the ISR of all its partitions.',
+  source: 'processes',
+  needs: ['replica-state'],
+  evidence: ['starts', 'readings'],
+  judge: ({starts, readings, changes, exits}, about) => {
     const metadata = metadataGroupOf(about)
     const expected = 'the node follows the leader and has every entry that was committed when it restarted'
     const start = starts[starts.length - 1]
+    if (start.caughtUpAtMs === undefined && exits.some(e => e.incarnation === start.incarnation && e.afterDamage))
+      return notApplicable(`n${start.node} refuses to run on a damaged disk`)
     const own = readings.filter(r => r.incarnation === start.incarnation && r.live)
     if (own.length === 0)
       return unknown({
@@ -353,7 +384,7 @@ export const rejoinedAsFollower: Check = {
       cites: [readingCite(last)],
     })
   },
-}
+})
 
 function readingCite(r: {node: NodeId; incarnation: string; source: string; pushed: boolean}) {
   return {kind: 'reading' as const, node: r.node, incarnation: r.incarnation, source: r.source, pushed: r.pushed}

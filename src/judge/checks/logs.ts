@@ -4,7 +4,7 @@ import {majorityOf} from '../../base/majority.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import type {LogSums} from '../../inspect/reading.ts'
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
 import type {DiskReading, GroupReading, Operation, PushedChange} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
@@ -81,10 +81,15 @@ function isWhole({damage, holes}: GroupReading): boolean {
   return damage.every(d => d.fold) && holes.length === 0
 }
 
-export const logsMatch: Check = {
+export const logsMatch = defineCheck({
   id: 'L6',
+  name: 'logs-match',
   title: 'logs match up to any entry with the same index and term',
-  needs: ['disks'],
+  description:
+    'Logs that share an index and term, or a committed index, are identical up to it. Kafka replicas are compared by offset, leader epoch and checkpointed high watermark, unless compacted.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries', 'peers'],
+  evidence: ['disks'],
   judge: (e, about) => {
     const {changes, disks} = e
     const permissions = new Permissions(e, about)
@@ -145,7 +150,7 @@ export const logsMatch: Check = {
         ),
     })
   },
-}
+})
 
 /** What a new leader lacks, and the change that shows that it had been committed. */
 interface Lacking {
@@ -159,10 +164,14 @@ interface Lacking {
  * Leader completeness (Raft 5.4.3). A leader that serves has committed an entry of its own term, so that the log of
  * each later leader ends in that term or a later one; and it reaches as far as what was told as committed.
  */
-export const leaderComplete: Check = {
+export const leaderComplete = defineCheck({
   id: 'L5',
+  name: 'leader-has-committed',
   title: 'a new leader has all committed entries',
-  needs: ['changes'],
+  description: "A new leader's last index and term are at least those committed in earlier terms.",
+  source: 'Raft state',
+  needs: ['raft-state', 'internals'],
+  evidence: ['changes'],
   judge: ({changes}) => {
     const expected =
       "each new leader's last index and last term are at least those of the entries committed in earlier terms"
@@ -213,7 +222,7 @@ export const leaderComplete: Check = {
       cites: lacking.slice(0, 3).flatMap(s => [changeCite(s.leader), changeCite(s.committed)]),
     })
   },
-}
+})
 
 function lackingInWords({committed, end, leader}: Lacking): string {
   const leads = `n${leader.node} leads ${leader.group} at term ${leader.term}`
@@ -233,10 +242,14 @@ function termsOf(all: Map<string, Map<Term, PushedChange>>, change: PushedChange
   return made
 }
 
-export const stateEqual: Check = {
+export const stateEqual = defineCheck({
   id: 'L4',
+  name: 'same-state',
   title: 'nodes that applied the same entries have the same state',
-  needs: ['readings'],
+  description: 'Nodes with the same applied index have the same state.',
+  source: 'Raft state',
+  needs: ['raft-state', 'internals'],
+  evidence: ['readings'],
   judge: ({readings}) => {
     const expected = 'nodes with the same applied index have the same state hash'
     const known = new Map<string, {hash: string; reading: NodeReading}>()
@@ -275,7 +288,7 @@ export const stateEqual: Check = {
       seen: `${count(twice.size, 'index', 'indexes')} observed on two or more nodes, ${compared} of them in ${METADATA_GROUP}`,
     })
   },
-}
+})
 
 function readingCite(r: NodeReading): Cite {
   return {kind: 'reading', node: r.node, incarnation: r.incarnation, source: r.source, pushed: r.pushed}
@@ -284,10 +297,14 @@ function readingCite(r: NodeReading): Cite {
 /**
  * Counts the replicas of each partition: the cluster may have a quorum when a topic has none, and the other way round.
  */
-export const minorityCannotCommit: Check = {
+export const minorityCannotCommit = defineCheck({
   id: 'H1m',
+  name: 'nothing-without-quorum',
   title: 'no acks=all write is acknowledged without a quorum',
-  needs: ['faults', 'history'],
+  description: "No `acks=all` write is sent and acknowledged while a majority of the partition's replicas is down.",
+  source: 'client history',
+  needs: [],
+  evidence: ['faults', 'history'],
   judge: ({changes, faults, starts, history, readings}, about) => {
     const expected = 'no acks=all write is sent and acknowledged while its partition has no quorum'
     const deaths = deathsOf({faults, starts, changes, readings})
@@ -323,6 +340,6 @@ export const minorityCannotCommit: Check = {
       cites: taken.slice(0, 20).map(o => ({kind: 'operation', operation: o.number})),
     })
   },
-}
+})
 
 const partitionOf = ({topic, partition}: Operation): GroupName => `${topic}/${partition}`

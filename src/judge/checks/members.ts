@@ -2,7 +2,7 @@ import type {GroupName, NodeId} from '../../base/ids.ts'
 import {membersInWords} from '../../base/members-in-words.ts'
 import type {GroupChange, GroupState, MembersInForce} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
 import {fail, pass, unknown} from '../verdict.ts'
 import {count, some} from '../words.ts'
 import {distinct} from './disk.ts'
@@ -11,10 +11,14 @@ import {distinct} from './disk.ts'
  * The configuration depends on the applied entries alone, so replicas that have applied the same ones agree on it; and
  * the leader is one of its voters.
  */
-export const membersEqual: Check = {
+export const membersEqual = defineCheck({
   id: 'L7',
+  name: 'same-members',
   title: 'nodes that applied the same entries have the same membership',
-  needs: ['readings'],
+  description: 'Nodes with the same applied index have the same voters and learners, and the leader is a voter.',
+  source: 'Raft state',
+  needs: ['raft-state'],
+  evidence: ['readings'],
   judge: ({changes, readings}) => {
     const expected = 'nodes with the same applied index have the same voters and learners, and every leader is a voter'
     const known = new Map<string, {members: string; reading: NodeReading}>()
@@ -67,4 +71,4 @@ export const membersEqual: Check = {
       seen: `${count(twice.size, 'index', 'indexes')} observed on two or more nodes, ${count(most, 'configuration')} of one group`,
     })
   },
-}
+})

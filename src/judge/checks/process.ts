@@ -1,13 +1,17 @@
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
 import type {ExitRecord} from '../evidence.ts'
 import {fail, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, nodeWords, some} from '../words.ts'
 import {distinct} from './disk.ts'
 
-export const faultLanded: Check = {
+export const faultLanded = defineCheck({
   id: 'P0',
+  name: 'fault-happened',
   title: 'the injected faults took effect',
-  needs: ['faults'],
+  description: 'The fault was observed to take effect. Otherwise the result is unknown.',
+  source: 'processes',
+  needs: [],
+  evidence: ['faults'],
   judge: ({faults}) => {
     const expected = 'every injected fault is confirmed'
     const missed = faults.filter(f => !f.landed)
@@ -29,16 +33,22 @@ export const faultLanded: Check = {
       cites,
     })
   },
-}
+})
 
-export const nobodyDiedAlone: Check = {
+export const nobodyDiedAlone = defineCheck({
   id: 'P5',
+  name: 'nobody-died-alone',
   title: 'no node exits unexpectedly',
-  needs: ['exits'],
+  description: 'No process exits unexpectedly.',
+  source: 'processes',
+  needs: [],
+  evidence: ['exits'],
   judge: ({exits}) => {
     const expected = 'every process exit was requested'
-    const alone = exits.filter(e => !e.asked)
-    if (alone.length === 0) return pass({expected, seen: `${count(exits.length, 'exit')}, all requested`})
+    const alone = exits.filter(e => !e.asked && !e.afterDamage)
+    const refusing = distinct(exits.flatMap(e => (!e.asked && e.afterDamage ? e.node : [])))
+    const except = refusing.length > 0 ? ` except that of ${nodeWords(refusing)} on a damaged disk` : ''
+    if (alone.length === 0) return pass({expected, seen: `${count(exits.length, 'exit')}, all requested${except}`})
     const seen = some(alone.map(e => `n${e.node} ${e.how}${e.error ? `: ${e.error.at(-1)}` : ''}`))
     const found = {expected, seen, nodes: distinct(alone.map(e => e.node))}
     const failures = alone.filter(e => whyInconclusive(e) === undefined)
@@ -53,7 +63,7 @@ export const nobodyDiedAlone: Check = {
       cites: alone.flatMap(e => (e.event === undefined ? [] : [{kind: 'event' as const, event: e.event}])),
     })
   },
-}
+})
 
 function whyInconclusive({portTaken, silent, notStarted}: ExitRecord): string | undefined {
   if (portTaken) return "another process is using one of the node's ports"

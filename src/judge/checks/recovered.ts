@@ -1,8 +1,9 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {LogTold, RecoveryReport, RefusedGroup} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
-import {type Check, wouldNeed} from '../check.ts'
-import {type About, type DiskReading, type EvidenceSet, type GroupReading, metadataGroupOf} from '../evidence.ts'
+import {defineCheck, wouldNeed} from '../check.ts'
+import {wasDamaged} from '../damage.ts'
+import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
 import {replicasOf} from '../replicas.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {lacksTopicOf, wasSeenDeleted} from '../topics-gone.ts'
@@ -43,14 +44,14 @@ function metadataFirst(groups: readonly GroupReading[], about: About): GroupRead
   return [...groups].sort((a, b) => Number(b.group === first) - Number(a.group === first))
 }
 
-type Needed = Pick<EvidenceSet, 'disks' | 'readings' | 'starts' | 'topicOrders'> & {about: About}
+type Needed = Evidence & {about: About}
 
 /**
  * Finds the answer of the next process for each copy, and the copies without one. A recovery is reported for as long as
  * the process lives, and groups of topics are opened some time after its first answer, so any of its answers that has
  * the group will do.
  */
-function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed): {
+function pairCopies({disks: all, readings, starts, topicOrders, about, exits, ...faults}: Needed): {
   pairs: Pair[]
   silent: Array<{node: NodeId; why: string}>
   /** How many logs are compared only in a later copy: the node was killed again before it had opened them. */
@@ -63,11 +64,14 @@ function pairCopies({disks: all, readings, starts, topicOrders, about}: Needed):
   for (const disk of disks) {
     if (disk.after === '') continue
     const start = starts.find(s => s.node === disk.node && s.previous === disk.after)
+    // The node starts from other files than those of the copy.
+    if (wasDamaged(faults, disk.node, {fromMs: disk.copiedAtMs, toMs: start?.orderedAtMs})) continue
     if (!start) {
       silent.push({node: disk.node, why: 'it was not restarted after its disk was copied'})
       continue
     }
     const life = readings.filter(r => r.node === disk.node && lifeOf(r) === start.incarnation)
+    if (life.length === 0 && exits.some(e => e.incarnation === start.incarnation && e.afterDamage)) continue
     if (life.length === 0) {
       const why = readings.find(r => r.incarnation === start.incarnation && r.source === 'log')?.why
       silent.push({node: disk.node, why: why ?? 'it never responded after the restart'})
@@ -265,10 +269,15 @@ function inWords(g: GroupReading): string {
   return g.hardState ? hardStateWords(g.hardState) : 'no HardState'
 }
 
-export const hardStateRecovered: Check = {
+export const hardStateRecovered = defineCheck({
   id: 'D8',
+  name: 'hard-state-recovered',
   title: 'the recovered HardState matches the disk',
-  needs: ['disks', 'readings', 'starts'],
+  description:
+    'The recovered term, vote and commit index match the disk copy. If the node was killed again before opening a log, the next copy is used.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'recovered-state'],
+  evidence: ['disks', 'readings', 'starts'],
   judge: (e, about) =>
     verdict(
       {...e, about},
@@ -306,7 +315,7 @@ export const hardStateRecovered: Check = {
         ],
       },
     ),
-}
+})
 
 /** Why the HardState may differ, as far as disk and answer show it. */
 function cause({onDisk}: Pair, report: Partial<RecoveryReport>): string | undefined {
@@ -326,10 +335,14 @@ function cause({onDisk}: Pair, report: Partial<RecoveryReport>): string | undefi
   return sameVote ? 'the commit index differs' : undefined
 }
 
-export const entriesRecovered: Check = {
+export const entriesRecovered = defineCheck({
   id: 'D8e',
+  name: 'entries-recovered',
   title: 'the recovered entries match the disk',
-  needs: ['disks', 'readings', 'starts'],
+  description: 'The recovered index range, entry and record counts, snapshot and truncated bytes match the disk copy.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries', 'recovered-state'],
+  evidence: ['disks', 'readings', 'starts'],
   judge: (e, about) =>
     verdict(
       {...e, about},
@@ -377,4 +390,4 @@ export const entriesRecovered: Check = {
         cites: ofOne => [...phantomCites(ofOne), ...logCites(ofOne)],
       },
     ),
-}
+})

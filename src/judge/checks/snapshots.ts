@@ -1,4 +1,4 @@
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
 import {fail, notApplicable, pass, type VerdictLine} from '../verdict.ts'
 import {count, placeWords, some} from '../words.ts'
 import {distinct} from './disk.ts'
@@ -10,10 +10,15 @@ const SNAPSHOT_FILE = /(^|\/)snapshot_\d+_\d+\.snap$/
  * D6. When two disks have a snapshot of the same group at the same index, the hashes of their states must be equal,
  * because both come from applying the same entries.
  */
-export const snapshotsSound: Check = {
+export const snapshotsSound = defineCheck({
   id: 'D6',
+  name: 'snapshots-sound',
   title: "each log's base snapshot is intact and matches the other replicas",
-  needs: ['disks'],
+  description:
+    'The snapshot that a log starts from has the right CRC, index, term and hash. No replica has a different state at that index.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries', 'internals'],
+  evidence: ['disks'],
   judge: ({disks}) => {
     const expected = 'the CRC, index and term match the snapshot marker; each group has one state hash per index'
     const groups = disks.flatMap(({dir, groups, node}) => groups.map(group => ({node, dir, group})))
@@ -47,4 +52,4 @@ export const snapshotsSound: Check = {
     if (compacted.length === 0) return notApplicable('no log begins after a snapshot')
     return pass({expected, seen: `${count(compacted.length, 'snapshot')} of ${count(disks.length, 'disk')}`})
   },
-}
+})

@@ -1,14 +1,18 @@
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
 import {lostValues, tablesIn} from '../tables.ts'
 import {fail, pass, unknown} from '../verdict.ts'
 import {count, some} from '../words.ts'
 
 const CITES_MAX = 20
 
-export const newestValueStays: Check = {
+export const newestValueStays = defineCheck({
   id: 'H12',
+  name: 'newest-value-stays',
   title: 'compaction keeps the latest value of each key',
-  needs: ['history'],
+  description: 'A new consumer of a compacted topic gets the latest value of each key, and no deleted key.',
+  source: 'client history',
+  needs: ['compaction'],
+  evidence: ['history'],
   judge: ({history}) => {
     const expected = 'reading a compacted topic from the start returns the latest value of each key and no deleted key'
     const tables = tablesIn(history)
@@ -40,4 +44,4 @@ export const newestValueStays: Check = {
         .map(o => ({kind: 'operation', operation: o.number, note: `${o.key} ${o.value ?? 'removed'}`})),
     })
   },
-}
+})

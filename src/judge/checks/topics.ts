@@ -1,5 +1,5 @@
 import {brokersOf} from '../../contracts/layout.ts'
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
 import {
   disagreements,
   eachOnce,
@@ -13,10 +13,14 @@ import {count, nodeWords, some} from '../words.ts'
 import {distinct} from './disk.ts'
 import {newestMetadata} from './newest-metadata.ts'
 
-export const metadataEqual: Check = {
+export const metadataEqual = defineCheck({
   id: 'L9',
+  name: 'same-topics',
   title: 'all nodes have the same topics',
-  needs: ['metadata'],
+  description: 'All nodes list the same topics, apart from concurrent changes.',
+  source: 'client history',
+  needs: ['kafka-protocol'],
+  evidence: ['metadata'],
   judge: ({metadata, topicOrders}, about) => {
     const expected = `the same topics with the same ids and partitions on ${nodeWords(brokersOf(about))}`
     const asked = newestMetadata(metadata, brokersOf(about), expected)
@@ -30,12 +34,17 @@ export const metadataEqual: Check = {
     const nodes = answers.map(m => m.node).sort((a, b) => a - b)
     return pass({expected, seen: `${count(names.length, 'topic')} on ${nodeWords(nodes)}`})
   },
-}
+})
 
-export const topicsAsOrdered: Check = {
+export const topicsAsOrdered = defineCheck({
   id: 'L9a',
+  name: 'topics-as-ordered',
   title: 'topic creations and deletions reach every node',
-  needs: ['metadata', 'topicOrders'],
+  description:
+    'Topics whose creation was acknowledged exist on every node with their partitions. Deleted topics exist on none.',
+  source: 'client history',
+  needs: ['kafka-protocol'],
+  evidence: ['metadata', 'topicOrders'],
   judge: ({metadata, topicOrders}, about) => {
     const expected = `each topic whose creation was acknowledged exists on ${nodeWords(brokersOf(about))} with all its partitions, and no deleted topic exists`
     const asked = newestMetadata(metadata, brokersOf(about), expected)
@@ -53,7 +62,7 @@ export const topicsAsOrdered: Check = {
       seen: `${count(there, 'topic')} present, ${sure.length - there} deleted${open > 0 ? `; ${count(open, 'request')} without a response may have taken effect` : ''}`,
     })
   },
-}
+})
 
 function failed(wrong: readonly WrongTopic[], words: {expected: string; because?: string}): Judgement {
   return fail({

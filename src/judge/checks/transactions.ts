@@ -1,4 +1,4 @@
-import type {Check} from '../check.ts'
+import {defineCheck} from '../check.ts'
 import type {Operation} from '../evidence.ts'
 import {LEFT_OPEN_MS, offsetsApartFromOutput, tornTransactions, transactionsIn} from '../transactions.ts'
 import {fail, pass, unknown} from '../verdict.ts'
@@ -13,10 +13,14 @@ function committedReads(history: readonly Operation[]): Operation[] {
   return history.filter(o => o.do === 'read' && o.lastStable !== undefined && !o.uncommitted)
 }
 
-export const nothingOpenIsRead: Check = {
+export const nothingOpenIsRead = defineCheck({
   id: 'H9',
+  name: 'nothing-open-is-read',
   title: 'records of open transactions are not visible',
-  needs: ['history'],
+  description: 'A `read_committed` consumer receives a record only after its commit was requested.',
+  source: 'client history',
+  needs: ['transactions'],
+  evidence: ['history'],
   judge: ({history}) => {
     const expected = "a read_committed consumer receives a record only after its transaction's commit was requested"
     const sends = new Map(history.flatMap(o => (o.transaction && o.do === 'send' ? [[o.value, o] as const] : [])))
@@ -48,12 +52,17 @@ export const nothingOpenIsRead: Check = {
       return unknown({expected, seen: 'no transactional record was read', because: 'there was nothing to compare'})
     return pass({expected, seen: `${count(seen, 'record')} read, each after its commit was requested`})
   },
-}
+})
 
-export const transactionsWhole: Check = {
+export const transactionsWhole = defineCheck({
   id: 'H13',
+  name: 'transactions-whole',
   title: 'transactions are atomic',
-  needs: ['history'],
+  description:
+    'A committed transaction is read once and in order in all its partitions, an aborted one in none, and an indeterminate one in all or none. Its offsets are committed exactly if its output is.',
+  source: 'client history',
+  needs: ['transactions'],
+  evidence: ['history'],
   judge: ({history}, about) => {
     const expected =
       'the final read has a committed transaction once in each of its partitions, an aborted one in none, and an indeterminate one in all or none, together with its offsets'
@@ -89,12 +98,16 @@ export const transactionsWhole: Check = {
       seen: `${ended('committed')} committed, ${ended('aborted')} aborted, ${undecided} indeterminate`,
     })
   },
-}
+})
 
-export const noTransactionHangs: Check = {
+export const noTransactionHangs = defineCheck({
   id: 'H14',
+  name: 'no-transaction-hangs',
   title: 'no transaction stays open',
-  needs: ['history'],
+  description: 'After the last transaction, `read_committed` consumers reach the high watermark in time.',
+  source: 'client history',
+  needs: ['transactions'],
+  evidence: ['history'],
   judge: ({history}, about) => {
     const limitMs = LEFT_OPEN_MS + about.leaderWithinMs
     const expected = `read_committed consumers reach the high watermark within ${limitMs / 1_000} s of the last transaction`
@@ -120,7 +133,7 @@ export const noTransactionHangs: Check = {
       cites: stuck.map(s => ({kind: 'operation', operation: s.last.number, note: s.text})),
     })
   },
-}
+})
 
 /** The final reads of committed records, by partition. */
 function finalReads(history: readonly Operation[]): Map<string, Operation[]> {

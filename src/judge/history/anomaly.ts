@@ -38,6 +38,8 @@ export type AnomalyKind =
   | 'read-above-high-watermark'
   /** The end of a log was asked for, and the answer lies below an acknowledged record. */
   | 'stale-end'
+  /** A read missed a record that was acknowledged before it began. Only linearizable reads rule that out. */
+  | 'stale-read'
   /** In the end the high watermark lies at or below an acknowledged record. */
   | 'high-watermark-regress'
   /** The answer for a group's offset was older than an acknowledged commit, or nobody had committed it. */

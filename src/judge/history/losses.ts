@@ -38,14 +38,15 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
       }
     }
     const isBelowRead = offset !== undefined && offset <= highest
-    const topicMissing = c.history[drain.last]?.topicMissing
-    const fate = topicMissing
-      ? 'its topic no longer exists'
-      : wasRead
+    const final: Operation | undefined = c.history[drain.last]
+    const topicMissing = final?.topicMissing
+    const fate =
+      fateOfPartition(final) ??
+      (wasRead
         ? 'was read earlier, but is missing from the final read'
         : isBelowRead
           ? `is missing, although offset ${highest} was read`
-          : 'was never read'
+          : 'was never read')
     anomalies.add(isBelowRead ? 'lost-write' : 'unseen', () => ({
       key: p.key,
       value,
@@ -56,6 +57,11 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
     }))
   }
   return unread
+}
+
+function fateOfPartition(final: Operation | undefined): string | undefined {
+  if (final?.topicMissing) return 'its topic no longer exists'
+  return final?.unreadable && `its partition was unreadable ${final.unreadable}`
 }
 
 /** Finds records that a consumer saw and that the final read does not find at that offset. Each counts once. */

@@ -94,13 +94,15 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
     lag.answers++
     lag.records = Math.max(lag.records, acked.height + 1 - high)
     lag.ms = Math.max(lag.ms, o.invokedAtMs - (sent.reached(high) ?? o.invokedAtMs))
-    if (o.do === 'list')
-      anomalies.add('stale-end', () => ({
-        key: p.key,
-        offset: high,
-        text: `${o.process} requested the end offset of ${p.key} and received ${high}, after offset ${acked.height} had been acknowledged`,
-        operations: [c.history[acked.place].number, o.number],
-      }))
+    // A record that is lost is not stale.
+    if (o.do === 'read' && drain.complete && !survived(c.history[acked.place], p, c, drain)) continue
+    const request = o.do === 'list' ? 'requested the end offset of' : 'read'
+    anomalies.add(o.do === 'list' ? 'stale-end' : 'stale-read', () => ({
+      key: p.key,
+      offset: high,
+      text: `${o.process} ${request} ${p.key} and received ${o.do === 'list' ? '' : 'the end offset '}${high}, after offset ${acked.height} had been acknowledged`,
+      operations: [c.history[acked.place].number, o.number],
+    }))
   }
   if (!drain.complete) return
   const highest = sent.before(c.history[drain.last].invokedAtMs)

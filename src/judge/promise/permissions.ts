@@ -3,6 +3,7 @@
 
 import {type GroupName, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
+import {isDamage} from '../damage.ts'
 import type {About, DurabilityPromise, Evidence, FaultRecord, Operation} from '../evidence.ts'
 import type {Anomaly, AnomalyKind} from '../history.ts'
 import {coordinatorPartition} from './coordinator-partition.ts'
@@ -96,6 +97,7 @@ export class Permissions {
    * that the promise requires. Undefined: some copy must have survived.
    */
   whyCopiesAreGone(partition: GroupName, period: Period): string | undefined {
+    if (this.#onlyCopyWasDamaged(partition, period)) return 'its only copy was damaged'
     if (this.#allCopiesHit(partition, period, isWipe)) return 'the disks with its copies were wiped'
     if (!this.#allCopiesHit(partition, period, f => this.#destroys(partition, f))) return undefined
     return `no fsync before the ack; ${this.#promise.unsynced?.setting} prevents it`
@@ -103,7 +105,12 @@ export class Permissions {
 
   /** The replicas that may lack at `toMs` what they held at `fromMs`. */
   withoutCopy(partition: GroupName, period: Period): NodeId[] {
-    return this.#timeline(partition).withoutCopy(period, f => this.#destroys(partition, f))
+    return this.#timeline(partition).withoutCopy(period, f => isLastingDamage(f) || this.#destroys(partition, f))
+  }
+
+  #onlyCopyWasDamaged(partition: GroupName, period: Period): boolean {
+    const timeline = this.#timeline(partition)
+    return timeline.replicas.length === 1 && timeline.faultsIn(period).some(f => isLastingDamage(f) && !isWipe(f))
   }
 
   #destroys(partition: GroupName, fault: FaultRecord): boolean {
@@ -130,8 +137,9 @@ export class Permissions {
   }
 
   #lostRecord(partition: GroupName, lost: NonNullable<Anomaly['lost']>, operations: readonly Operation[]): Decision {
-    if (lost.topicMissing && !this.#about.engine?.rules.createsBeforeFsync) return VIOLATION
     const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: lost.goneAtMs}
+    const mayLoseTopic = this.#about.engine?.rules.createsBeforeFsync || this.#onlyCopyWasDamaged(partition, period)
+    if (lost.topicMissing && !mayLoseTopic) return VIOLATION
     const why = this.whyCopiesAreGone(partition, period)
     if (why !== undefined) return {is: 'permitted loss', why}
     const [send] = operations
@@ -224,6 +232,10 @@ export class Permissions {
 
 function isWipe(fault: FaultRecord): boolean {
   return fault.what === 'wipe'
+}
+
+function isLastingDamage(fault: FaultRecord): boolean {
+  return isDamage(fault) && !fault.restored
 }
 
 function endedAt(o: Operation): number {

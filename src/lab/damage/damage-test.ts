@@ -21,7 +21,8 @@ const EMPTY_READS = 10
 /**
  * Tests what a broker serves from a damaged file, without decoding the file. Each `run` writes a new topic, damages one
  * file, restarts the node, makes it the leader, and reads the topic back. The node may repair the damage or refuse to
- * serve. Wrong or missing records fail.
+ * serve. Wrong or missing records fail. A single node has no other copy, so it may lose the records from before the
+ * damage, but must keep those that it acknowledges afterwards.
  *
  * Damage may stay in a file unnoticed, so it is always done to the same node. Use one instance per lab.
  */
@@ -57,8 +58,9 @@ export class DamageTest {
 
     await node[damage.after]()
     const target = this.#target(node, topic, values, damage.where)
+    const isAlone = !cluster.has('peers')
     // Once the other replicas have acknowledged a later write, they have everything that the damage can destroy.
-    if (!target || !(await this.#write(topic))) {
+    if (!target || (!isAlone && !(await this.#write(topic)))) {
       await rejoin(this.#context, node)
       const why = target ? `no write was acknowledged without n${node.id}` : 'no file matches the damage patterns'
       return this.#unknown('a file is damaged', why)
@@ -70,10 +72,12 @@ export class DamageTest {
     note(`n${node.id}: ${damage.how} ${file.split('/').at(-1)}${damage.how === 'delete' ? '' : `@${at}`}`)
     await check('fault-happened')
 
-    const refusal = (await rejoin(this.#context, node)) ?? (await this.#serve(topic, node, showsLeader !== undefined))
+    const serve = (): Promise<Refusal | undefined> =>
+      isAlone ? this.#serveAlone(topic, node) : this.#serve(topic, node, showsLeader !== undefined)
+    const refusal = (await rejoin(this.#context, node)) ?? (await serve())
     if (refusal === undefined) return
     note(`the node ${refusal}`)
-    await this.#readBack(topic, 'the other nodes serve every record')
+    if (!isAlone) await this.#readBack(topic, 'the other nodes serve every record')
     await node.kill()
     await saved.restore()
     // Otherwise something else than the damage may have kept the node out.
@@ -82,6 +86,7 @@ export class DamageTest {
       expected: `n${node.id} catches up`,
       seen: `it ${still ?? 'caught up'}`,
     })
+    if (isAlone && still === undefined) await this.#readBack(topic, 'every record is served from the restored file')
   }
 
   /** Creates a topic with a replica on the node, and returns the values in it. */
@@ -133,6 +138,23 @@ export class DamageTest {
     const refused = await refusal()
     if (!refused) this.#unknown(title, `n${node.id} caught up, but was not elected`)
     return refused
+  }
+
+  /** A damaged end that recovery leaves in place destroys the records that are appended after it. */
+  async #serveAlone(topic: string, node: NodeHandle): Promise<Refusal | undefined> {
+    const {check, cluster, topics} = this.#context
+    const history = await topics.readBack(topic, this.#within)
+    const last = history.operations.at(-1)
+    if (last?.result !== 'ok' || !last.final)
+      return (await cluster.seen(s => refusalOf(s, node), {withinMs: 0})) ?? 'refused the log'
+    check.history('no changed record is served after the damage', history)
+    if (last.topicMissing || !(await this.#write(topic))) return undefined
+    await cluster.act({do: 'kill', who: {nodes: [node.id]}, patienceMs: 0})
+    const refusal = await rejoin(this.#context, node)
+    const title = 'records written after the damage survive a restart'
+    if (refusal === undefined) await this.#readBack(topic, title)
+    else check.that(title, false, {expected: 'the node serves them', seen: `it accepted them, and then ${refusal}`})
+    return undefined
   }
 
   async #readBack(topic: string, title: string): Promise<void> {

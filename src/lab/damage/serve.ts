@@ -66,7 +66,11 @@ export async function whileLeader(
 }
 
 /** Runs `run` while a node is down. It keeps its page cache, so that the damage remains the only loss of data. */
-export async function without<T>({cluster}: LabContext, node: NodeHandle, run: () => Promise<T>): Promise<T> {
+export async function without<T>(
+  {cluster}: Pick<LabContext, 'cluster'>,
+  node: NodeHandle,
+  run: () => Promise<T>,
+): Promise<T> {
   await cluster.act({do: 'kill', who: {nodes: [node.id]}, patienceMs: 0})
   const result = await run()
   await node.start()

@@ -68,6 +68,6 @@ function* recordsOf(stream: string, isWanted: FileFilter): Generator<DiskRecord 
     if (sequence === 0) continue
     const summary = `seq ${sequence} ${deleted ? 'deleted' : describeMessage(subject, payload)}`
     const content = Buffer.concat([Buffer.from(`${subject} ${headers.length} `), headers, payload])
-    yield {...position, offset: sequence - 1, deleted, summary, content}
+    yield {...position, offset: sequence - 1, value: Buffer.from(payload).toString(), deleted, summary, content}
   }
 }

@@ -1,0 +1,43 @@
+// What the lab did to the files of a node. Checks expect nothing of that node's earlier state afterwards.
+import type {NodeId} from '../base/ids.ts'
+import type {DiskReading, Evidence, FaultRecord} from './evidence.ts'
+
+/** Faults that destroy stored data. A torn write (`tear`) only appends, so a correct node survives it unchanged. */
+const DESTRUCTIVE: ReadonlySet<string> = new Set(['damage', 'cut', 'wipe', 'lost file', 'flip'])
+
+export function isDamage(fault: FaultRecord): boolean {
+  return DESTRUCTIVE.has(fault.what)
+}
+
+/** Has the lab changed the files of a node in any way? */
+export function changesFiles(fault: FaultRecord): boolean {
+  return isDamage(fault) || fault.what === 'tear'
+}
+
+/** Was the node's disk wiped or damaged in this period? */
+export function wasDamaged(
+  {faults, runFaults = faults}: Pick<Evidence, 'faults' | 'runFaults'>,
+  node: NodeId,
+  {fromMs = -Infinity, toMs = Infinity} = {},
+): boolean {
+  return runFaults.some(f => isDamage(f) && f.nodes.includes(node) && f.atMs >= fromMs && f.atMs <= toMs)
+}
+
+/** Without the copies of a disk from before its last damage, if there is a later copy. */
+export function sinceLastDamage(evidence: Evidence): DiskReading[] {
+  const {disks} = evidence
+  return disks.filter(({node, copiedAtMs: fromMs}) => {
+    const toMs = disks.findLast(d => d.node === node)?.copiedAtMs
+    return !wasDamaged(evidence, node, {fromMs, toMs})
+  })
+}
+
+/**
+ * The damage that may still affect a node. It ends when the lab restores the files. A wipe also ends when the node has
+ * caught up; other damage may stay in a file unnoticed.
+ */
+export function lastingDamage({faults, starts}: Pick<Evidence, 'faults' | 'starts'>, node: NodeId): FaultRecord[] {
+  const caughtUpMs = starts.findLast(s => s.node === node && s.caughtUpAtMs !== undefined)?.orderedAtMs ?? -Infinity
+  const isOver = (f: FaultRecord): boolean => f.restored === true || (f.what === 'wipe' && caughtUpMs > f.atMs)
+  return faults.filter(f => isDamage(f) && f.nodes.includes(node) && !isOver(f))
+}

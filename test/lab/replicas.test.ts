@@ -1,0 +1,146 @@
+import {describe, expect, it} from 'vitest'
+import {runCheck} from '../../src/judge/check.ts'
+import {replicasAgree} from '../../src/judge/checks/replicas.ts'
+import {ReplicaComparison} from '../../src/lab/replicas/comparison.ts'
+import {about, Book, evidence, fault} from '../judge/evidence.ts'
+
+const LOG = {0: 'a', 1: 'b', 2: 'c'}
+const written = (final: Record<number, string> = LOG) =>
+  new Book().sent('a', 0).sent('b', 1).sent('c', 2).drained(final, 3)
+
+/** Three nodes with these copies. `reads` says what a follower does with a read. */
+async function compare(
+  copies: Array<Record<number, string>>,
+  {book = written(), reads = 'serves', hasDisks = false, faults = [] as object[], down = 0, promise = {}} = {},
+) {
+  let leader = 1
+  let ms = 1_000
+  const killed: number[] = []
+  const views = [1, 2, 3].map(id => ({id, state: id === down ? 'CRASHED' : 'up', faults: [], dataDir: `${id}`}))
+  const nodes = views.map(({id}) => ({id, start: async () => undefined, caughtUp: () => true}))
+  const recordsOf = (id: number) => Object.entries(copies[id - 1]).map(([at, value]) => ({offset: Number(at), value}))
+  const reading = (node: number) => {
+    const groups = [{group: 'meta/0', role: node === leader ? 'leader' : 'follower', serving: node === leader, term: 1}]
+    return {node, live: {groups, partitions: []}}
+  }
+  const snapshot = {nodes: views, group: 'meta/0'}
+  const cluster = {
+    nodes,
+    brokers: nodes,
+    isScratch: true,
+    failoverTimeoutMs: 1,
+    has: (need: string) => need !== 'partition-leaders',
+    node: (id: number) => nodes[id - 1],
+    snapshot: () => snapshot,
+    seen: async (condition: (state: object) => unknown) =>
+      condition({snapshot, readings: [1, 2, 3].map(reading)}) || undefined,
+    act: async () => {
+      killed.push(leader)
+      leader = (leader % 3) + 1
+    },
+  }
+  const all = evidence({history: book.operations, faults: faults as never})
+  const comparison = new ReplicaComparison({
+    cluster: cluster as never,
+    logs: {transferLeadership: async () => false} as never,
+    signal: new AbortController().signal,
+    now: () => ++ms,
+    evidence: all,
+    replicationFactor: () => 3,
+    readsLocally: reads !== 'forwards',
+    fetcher: node => ({
+      read: async (_, from) => {
+        if (reads === 'refuses' && node !== leader) return {error: 'NOT_LEADER_OR_FOLLOWER'}
+        const records = recordsOf(reads === 'forwards' ? leader : node).filter(r => r.offset >= from)
+        return {records, next: (records.at(-1)?.offset ?? from - 1) + 1, highWatermark: 3}
+      },
+      close() {},
+    }),
+    diskRecords: () =>
+      hasDisks ? dir => () => ({records: new Map(recordsOf(Number(dir)).map(r => [r.offset, r.value]))}) : undefined,
+  })
+  const replicas = await comparison.read()
+  const verdict = runCheck(replicasAgree, {...all, replicas}, {...about, promise}, '')
+  return {...verdict, killed, sources: replicas.map(r => r.source), left: comparison.pending()}
+}
+
+describe('the way to read a replica', () => {
+  it.each([
+    ['serves', false, ['node', 'node', 'node'], []],
+    ['refuses', true, ['node', 'disk', 'disk'], []],
+    ['refuses', false, ['node', 'leader', 'leader'], [1, 2]],
+    ['forwards', false, ['leader', 'leader', 'leader'], [1, 2]],
+  ])('if a follower %s reads, with a disk reader: %s', async (reads, hasDisks, sources, killed) => {
+    expect(await compare([LOG, LOG, LOG], {reads, hasDisks})).toMatchObject({result: 'pass', sources, killed, left: []})
+    const lacking = await compare([LOG, LOG, {0: 'a', 2: 'c'}], {reads, hasDisks})
+    expect(lacking).toMatchObject({result: 'fail', nodes: [3], seen: expect.stringContaining('t/0 offset 1')})
+  })
+})
+
+describe('H15', () => {
+  it.each([
+    ['another record', {0: 'a', 1: 'x', 2: 'c'}, 1],
+    ['no last record', {0: 'a', 1: 'b'}, 2],
+    ['no record', {}, 0],
+  ])('names the node with %s, and the offset', async (_, copy, offset) => {
+    const verdict = await compare([LOG, copy, LOG])
+    expect(verdict).toMatchObject({result: 'fail', nodes: [2], seen: expect.stringContaining(`offset ${offset}`)})
+  })
+
+  it('blames the node that served the final read, if that one lacks an acknowledged record', async () => {
+    for (const short of [
+      {0: 'a', 2: 'c'},
+      {0: 'a', 1: 'b'},
+    ] as Array<Record<number, string>>) {
+      const book = new Book().sent('a', 0).sent('b', 1).sent('c', 2)
+      book.drained(short, short[2] ? 3 : 2)
+      expect(await compare([short, LOG, LOG], {book})).toMatchObject({result: 'fail', nodes: [1]})
+    }
+  })
+
+  it('follows the majority for a record that was never acknowledged', async () => {
+    const odd = {0: 'a', 1: 'x'}
+    const book = new Book().sent('a', 0).drained(odd, 2)
+    const usual = {0: 'a', 1: 'y'}
+    expect(await compare([odd, usual, usual], {book})).toMatchObject({result: 'fail', nodes: [1]})
+  })
+
+  it('ignores records after the final read, and deleted ones', async () => {
+    const book = written().did('delete', {offset: 1})
+    expect((await compare([LOG, {...LOG, 3: 'late'}, {1: 'b', 2: 'c'}], {book})).result).toBe('pass')
+  })
+
+  it('lets replicas of a compacted topic differ in overwritten values only', async () => {
+    const records = ['k', 'k', 'j'].map((key, offset) => ({offset, key, value: 'abc'[offset]}))
+    const book = new Book().read(0, {}, {final: true, table: true, records, highWatermark: 3, next: 3})
+    expect((await compare([LOG, {1: 'b', 2: 'c'}, LOG], {book})).result).toBe('pass')
+    expect(await compare([LOG, {0: 'a', 2: 'c'}, LOG], {book})).toMatchObject({result: 'fail', nodes: [2]})
+  })
+
+  it('lets replicas hold the records of aborted transactions', async () => {
+    const book = new Book().read(0, {0: 'a', 2: 'c'}, {final: true, highWatermark: 3, next: 3, lastStable: 3})
+    expect((await compare([LOG, LOG, LOG], {book})).result).toBe('pass')
+  })
+
+  it('counts only the replicas that were read', async () => {
+    const verdict = await compare([LOG, LOG, {}], {down: 3})
+    expect(verdict).toMatchObject({result: 'pass', nodes: [1, 2], seen: expect.stringMatching(/^2 of 3 /)})
+  })
+
+  it('lets a wiped node stay behind, but not serve a log with a gap', async () => {
+    const faults = [fault({what: 'wipe', nodes: [3]})]
+    expect(await compare([LOG, LOG, {0: 'a'}], {faults})).toMatchObject({result: 'pass', nodes: [1, 2]})
+    expect(await compare([LOG, LOG, {2: 'c'}], {faults})).toMatchObject({result: 'fail', nodes: [3]})
+  })
+
+  it('judges a node whose file the lab has damaged by what it serves, not by its disk', async () => {
+    const faults = [fault({what: 'flip', nodes: [3]})]
+    const verdict = await compare([LOG, LOG, {...LOG, 1: 'B'}], {faults, reads: 'refuses', hasDisks: true})
+    expect(verdict).toMatchObject({result: 'fail', sources: ['node', 'disk', 'leader']})
+  })
+
+  it('reports a permitted loss if faults destroyed every copy', async () => {
+    const faults = [fault({what: 'wipe', nodes: [1, 2, 3]})]
+    expect(await compare([LOG, LOG, {...LOG, 1: 'x'}], {faults})).toMatchObject({loss: {permitted: true}})
+  })
+})

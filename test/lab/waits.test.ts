@@ -1,0 +1,83 @@
+import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterEach, describe, expect, it, onTestFinished, vi} from 'vitest'
+import {given} from '../../src/io/node/given-time.ts'
+import {awaitedBy, SlowCalls} from '../../src/lab/slow-calls.ts'
+import {isResultDiscarded} from '../../src/lab/source-location.ts'
+import {WaitLimits} from '../../src/lab/wait-limits.ts'
+
+afterEach(() => {
+  vi.useRealTimers()
+  vi.restoreAllMocks()
+})
+
+describe('a wait', () => {
+  /** The second at which a wait of a minute ends, if it polls once a second. */
+  async function endOf(limits: WaitLimits, whyImpossible: (second: number) => string | undefined) {
+    let second = 0
+    vi.spyOn(given, 'now').mockImplementation(() => 1_000 * second)
+    await limits.wait(
+      60_000,
+      async limit => {
+        while (1_000 * second < limit.ms && !limit.whyImpossible()) second++
+      },
+      () => false,
+      () => whyImpossible(second),
+    )
+    return second
+  }
+
+  it('ends soon after its condition has become impossible', async () => {
+    expect(await endOf(new WaitLimits(5_000), second => (second >= 5 ? 'exited' : undefined))).toBe(7)
+    expect(await endOf(new WaitLimits(5_000, () => 'no majority'), () => undefined)).toBe(2)
+  })
+
+  it('goes on if the node is started again at once', async () => {
+    expect(await endOf(new WaitLimits(5_000), second => (second % 2 ? 'exited' : undefined))).toBe(60)
+  })
+
+  it.each([
+    [3_000, false, true],
+    [1_500, false, false],
+    [3_000, true, false],
+  ])('of 1 s that took %d ms (met: %s) blames the machine: %s', async (wallMs, isMet, isBusy) => {
+    vi.spyOn(given, 'now').mockReturnValueOnce(0).mockReturnValue(1_000)
+    vi.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(wallMs)
+    const limits = new WaitLimits(5_000)
+    await limits.wait(1_000, async () => isMet, Boolean)
+    expect(limits.busy !== undefined).toBe(isBusy)
+    limits.stepBegins()
+    expect(limits.busy).toBeUndefined()
+  })
+
+  it('is announced after ten seconds, unless it has ended', async () => {
+    vi.useFakeTimers()
+    const announced: string[] = []
+    const calls = new SlowCalls(text => announced.push(text))
+    await calls.watch('quick', Promise.resolve())
+    void calls.watch(awaitedBy('step', []), new Promise(() => {}))
+    void calls.watch(awaitedBy('cluster.until', [{awaited: 'slow'}]), new Promise(() => {}))
+    vi.advanceTimersByTime(10_000)
+    expect(announced).toEqual(['slow'])
+  })
+})
+
+it.each([
+  ['await load.acknowledged(5)', true],
+  ['const x = 1\n// n =\nif (x > 0) await context.load.acknowledged(5)', true],
+  ["await step('a', async () => { await load.acknowledged(5)", true],
+  ['await Promise.all([\n  other(1),\n  load.acknowledged(5),', true],
+  ['const n = await load.acknowledged(5)', false],
+  ['const n =\n  await load.acknowledged(5)', false],
+  ["check.equal(\n  'writes',\n  await load.acknowledged(5),", false],
+  ['const [n] = await Promise.all([load.acknowledged(5)])', false],
+  ['const wait = () => load.acknowledged(5)', false],
+  ['return load.acknowledged(5)', false],
+])('the result of %j is discarded: %s', (source, isDiscarded) => {
+  const dir = mkdtempSync(join(tmpdir(), 'chronik-source-'))
+  onTestFinished(() => rmSync(dir, {recursive: true}))
+  writeFileSync(join(dir, 'lab.ts'), source)
+  const stack = `Error\n    at run (${dir}/lab.ts:${source.split('\n').length}:1)`
+  expect(isResultDiscarded(Object.assign(new Error(), {stack}))).toBe(isDiscarded)
+})
