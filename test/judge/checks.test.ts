@@ -1,8 +1,8 @@
-import type {ReplicaDifference, ReplicaReading} from '../../src/judge/evidence.ts'
 import {describe, expect, it} from 'vitest'
 import type {LogTold} from '../../src/contracts/node-state.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
+import type {ReplicaDifference, ReplicaReading} from '../../src/judge/evidence.ts'
 import {type EvidenceSet, emptyEvidence, type Operation, type TopicOrder} from '../../src/judge/evidence.ts'
 import {
   about,
@@ -29,7 +29,15 @@ interface Trial {
 
 const all = [1, 2, 3]
 const replica = (node: number, differences: ReplicaDifference[] = []): ReplicaReading => ({
-  node, group: 't/0', atMs: 2_000, from: 0, end: 9, source: 'node', differences, differing: differences.length})
+  node,
+  group: 't/0',
+  atMs: 2_000,
+  from: 0,
+  end: 9,
+  source: 'node',
+  differences,
+  differing: differences.length,
+})
 const restarted = (recovery = report(), more = {}): Partial<EvidenceSet> => ({
   disks: all.map(n => disk(n)),
   starts: all.map(n => start(n)),
@@ -1367,7 +1375,9 @@ const TRIALS: Record<string, Trial> = {
         nodes: [3],
       },
     },
-    cannotSee: {'a leader that serves no reads': {replicas: [{...replica(1), source: undefined, failedAsLeader: true}]}},
+    cannotSee: {
+      'a leader that serves no reads': {replicas: [{...replica(1), source: undefined, failedAsLeader: true}]},
+    },
   },
   H14: {
     accepts: {

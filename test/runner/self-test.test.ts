@@ -3,7 +3,7 @@ import {describe, expect, it} from 'vitest'
 import {interruptedText, selfTestText} from '../../src/cli/render/self-test.ts'
 import {CONTROLS} from '../../src/embedded/plants/controls.ts'
 import {PLANTS} from '../../src/embedded/plants/index.ts'
-import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../src/judge/check-ids.ts'
+import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../src/judge/check-groups.ts'
 import {CHECKS, findCheck} from '../../src/judge/checks/index.ts'
 import {type SelfTest, selfTestFailed} from '../../src/runner/self-test.ts'
 import {CONTROL, placesOf, SOUGHT} from '../../src/runner/self-test-plan.ts'
@@ -16,6 +16,11 @@ function made(lab: string, step: string | undefined): string[] {
       ? [source]
       : source.split(/await step\((?:\s*\{\s*id: )?/).filter(part => part.startsWith(`'${step}'`))
   expect(parts, `${lab}: ${step}`).toHaveLength(1)
+  // A step may be a function of its own.
+  const name = /^[^\n]*\(\) => (\w+)\(run\)/.exec(parts[0])?.[1]
+  if (name) parts[0] = source.split(`function ${name}(`)[1].split('\n}\n')[0]
+  for (const [, constant, names] of source.matchAll(/^const (\w+): CheckName\[\] = (.*)/gm))
+    parts[0] = parts[0].replaceAll(`...${constant}`, names)
   const groups = Object.entries({DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS}).flatMap(
     ([name, ids]): readonly string[] => (parts[0].includes(`...${name}`) ? ids : []),
   )

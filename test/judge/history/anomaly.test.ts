@@ -8,7 +8,9 @@ const three = {0: 'a', 1: 'b', 2: 'c'}
 const sent = (): Book => new Book().sent('a', 0).sent('b', 1).sent('c', 2)
 /** Stale reads accompany most other anomalies, so they are listed only on request. */
 const kinds = (operations: readonly Operation[], wanted = ''): string[] =>
-  [...new Set(readHistory(operations).anomalies.map(a => a.kind))].filter(k => k !== 'stale-read' || k === wanted).sort()
+  [...new Set(readHistory(operations).anomalies.map(a => a.kind))]
+    .filter(k => k !== 'stale-read' || k === wanted)
+    .sort()
 
 /** Each anomaly planted, and beside it the nearest history that shows none. */
 const PLANTED: Record<AnomalyKind, {planted: Book; also?: AnomalyKind[]; sound: Book}> = {
