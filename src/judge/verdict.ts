@@ -19,6 +19,8 @@ export type Cite =
 export interface VerdictLine {
   label: string
   text: string
+  /** It says where the failure happened, such as the lab's line, and not what was found. */
+  context?: true
 }
 
 /** Data that clients wrote and that is gone. */

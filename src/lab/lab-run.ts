@@ -537,7 +537,8 @@ export class TrialRun implements Trial {
     const damage = this.#book.since(this.#open?.mark).faults.filter(f => changesFiles(f) && !f.restored)
     const lines = damage.slice(-3).map(f => ({label: 'damage', text: `n${f.nodes[0]} ${f.what}: ${f.why}`}))
     const line = labLine()
-    return line === undefined ? lines : [...lines, {label: 'lab', text: line}]
+    if (line !== undefined) lines.push({label: 'lab', text: line})
+    return lines.map(one => ({...one, context: true}))
   }
 
   #begin({id, title}: StepName, betweenSteps = false): OpenStep {

@@ -78,7 +78,7 @@ export function stepLines(step: StepReport, look: Look): string[] {
   const [word, tone] = WORD[outcome]
   const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  `
   if (outcome === 'not applicable')
-    return besideOrBelow(head, oneLine(step.checks.find(v => v.result === outcome)?.because ?? ''), look)
+    return besideOrBelow(head, oneLine(step.checks.find(v => v.result === outcome)?.because ?? step.note), look)
   const of = (result: Outcome, name: string): string[] => {
     const n = step.checks.filter(v => v.result === result).length
     return n > 0 ? [`${n} ${name}`] : []
@@ -95,8 +95,8 @@ export function stepLines(step: StepReport, look: Look): string[] {
 }
 
 /**
- * Each distinct finding once. Lost records and the first failure of the run come with their evidence. A crash does not
- * say why it happened, so the other failures of its step do, too.
+ * Each distinct finding once. Lost records, diverged replicas and the first failure of the run come with their
+ * evidence. A crash does not say why it happened, so the other failures of its step do, too.
  */
 function findingLines(report: Report, look: Look): string[] {
   const verdicts = verdictsOf(report)
@@ -108,7 +108,9 @@ function findingLines(report: Report, look: Look): string[] {
     // Several checks report the same loss.
     const times = finding.filter(other => other.check === v.check).length
     const title = `${v.title}${v.loss ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
-    return v.loss || inFull.includes(v) ? verdictLines({...v, title}, look) : verdictLine({...v, title}, look, true)
+    if (v.loss || inFull.includes(v) || v.check === CHECK_IDS['replicas-agree']) return verdictLines({...v, title}, look)
+    const damage = v.lines.filter(line => line.label === 'damage').flatMap(line => detailLines(line, look))
+    return [...verdictLine({...v, title}, look, true), ...damage]
   })
   // A service's set-up error is also recorded as an unknown verdict. `errorLine` prints it.
   const setUpError = report.error?.code === 'CHRONIK_APP_NOT_READY' ? report.error.message : undefined
@@ -161,13 +163,17 @@ function foundWords({because, check, expected, result, seen}: NumberedVerdict): 
 }
 
 function verdictLines(v: NumberedVerdict, look: Look): string[] {
-  if (v.lines.length === 0) return verdictLine(v, look, false)
-  return [...headed(v, titleAndNodes(v), look), ...v.lines.flatMap(l => detailLines(l, look))]
+  const head = hasDetails(v) ? headed(v, titleAndNodes(v), look) : verdictLine(v, look, false)
+  return [...head, ...v.lines.flatMap(l => detailLines(l, look))]
+}
+
+function hasDetails({lines}: NumberedVerdict): boolean {
+  return lines.some(line => !line.context)
 }
 
 /** `isShort`: something failed before, so that this one is only named. */
 function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string[] {
-  if (v.result === 'fail' && v.lines.length > 0) return headed(v, titleAndNodes(v), look)
+  if (v.result === 'fail' && hasDetails(v)) return headed(v, titleAndNodes(v), look)
   const found = isShort ? shortened(foundWords(v)) : oneLine(foundWords(v))
   const title = oneLine(v.title)
   const beside = `${title.padEnd(44)} ${found}`

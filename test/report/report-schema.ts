@@ -40,7 +40,7 @@ const check = z.strictObject({
   expected: z.string(),
   seen: z.string(),
   because: z.string(),
-  lines: z.array(z.strictObject({label: z.string(), text: z.string()})),
+  lines: z.array(z.strictObject({label: z.string(), text: z.string(), context: z.literal(true).optional()})),
   cites: z.array(cite),
   loss,
   lacks: z.string().optional(),
