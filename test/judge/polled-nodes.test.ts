@@ -1,0 +1,51 @@
+import {describe, expect, it} from 'vitest'
+import type {ClusterSnapshot, NodeView} from '../../src/contracts/supervisor-protocol.ts'
+import {DEFAULT_RULES} from '../../src/engines/defined/contract.ts'
+import {unrequestedExit} from '../../src/evidence/unrequested-exit.ts'
+import {commitNeverFalls} from '../../src/judge/checks/live.ts'
+import {nobodyDiedAlone} from '../../src/judge/checks/process.ts'
+import type {PushedChange} from '../../src/judge/evidence.ts'
+import {about, change, evidence, exit, METADATA} from './evidence.ts'
+
+describe('followerCommitMayFall', () => {
+  it.each<[string, boolean, Array<Partial<PushedChange>>, string]>([
+    ['a follower, once', true, [{commit: 5}], 'pass'],
+    ['a follower, once in each term', true, [{commit: 5}, {commit: 4, term: 4}], 'pass'],
+    ['a follower, twice in a term', true, [{commit: 5}, {commit: 4}], 'fail'],
+    ['a leader', true, [{commit: 5, role: 'leader'}], 'fail'],
+    ['a follower, without the rule', false, [{commit: 5}], 'fail'],
+  ])('%s', (_, followerCommitMayFall, later, result) => {
+    const changes = [{commit: 9, term: 2}, ...later].map(own => change(1, {role: 'follower', term: 3, ...own}))
+    const engine = {metadataGroup: METADATA, rules: {...DEFAULT_RULES, followerCommitMayFall}}
+    expect(commitNeverFalls.judge(evidence({changes}), {...about, engine}).result).toBe(result)
+  })
+})
+
+describe('a process that has ended', () => {
+  const output = {isError: true, at: 12, lines: ['panic: bad log']}
+
+  function judged(node: Partial<NodeView>, others: NodeView['state']) {
+    const nodes = [{id: 1, logFile: '/tmp/node1.log', ...node}, ...[2, 3].map(id => ({id, state: others}))] as NodeView[]
+    const found = unrequestedExit(nodes[0], {nodes, quorum: 2} as ClusterSnapshot)
+    return nobodyDiedAlone.judge(evidence({exits: [exit(1, found && {...found, asked: false})]}), about)
+  }
+
+  it('after a crash is quoted with its error and a log in the run folder', () => {
+    const verdict = judged({state: 'CRASHED', detail: 'exit 2', failure: {output, log: '/run/nodes/n1.log'}}, 'up')
+    expect(verdict.result).toBe('fail')
+    expect(verdict.lines.slice(1).map(({text}) => text)).toEqual(['panic: bad log', 'RUN/nodes/n1.log@12'])
+  })
+
+  it.each([
+    ['up', 'fail'],
+    ['killed', 'unknown'],
+  ] as const)('because it was not ready while the others were %s: %s, and no crash', (others, result) => {
+    const verdict = judged({state: 'killed', failure: {output, notStarted: 'not ready'}}, others)
+    expect(verdict.result).toBe(result)
+    expect(JSON.stringify(verdict)).not.toContain('CRASHED')
+  })
+
+  it('on request passes', () => {
+    expect(judged({state: 'killed'}, 'up').result).toBe('pass')
+  })
+})
