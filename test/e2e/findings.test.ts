@@ -4,6 +4,7 @@ import {readFileSync} from 'node:fs'
 import {homedir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
+import {KAFKA_VERSION} from '../../src/engines/kafka/find.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 
@@ -43,7 +44,7 @@ describe('Apache Kafka', () => {
   const LOSS = /(FAIL|LOST) +[1-9][\d,]* of/
 
   it.each([
-    ['kafka@3.9.1 --incidents last-power', 1, LOSS, 'kafka@4.3.1'],
+    ['kafka@3.9.1 --incidents last-power', 1, LOSS, `kafka@${KAFKA_VERSION}`],
     [
       'kafka@4.3.1 --incidents last-kill --set unclean.leader.election.enable=true',
       1,
@@ -58,7 +59,7 @@ describe('Apache Kafka', () => {
       /1 offset/,
       'offsets.topic.replication.factor=3',
     ],
-    ['kafka@3.5.1 --incidents snapshot', 1, /the snapshot is empty/, 'kafka@4.3.1'],
+    ['kafka@3.5.1 --incidents snapshot', 1, /the snapshot is empty/, `kafka@${KAFKA_VERSION}`],
     ['kafka@4.3.1 --incidents crash-power', 1, LOSS, 'log.flush.interval.messages=1'],
     ['kafka@4.3.1 --incidents all-power', 0, LOSS, 'log.flush.interval.messages=1'],
   ])('durability -e %s', async (flags, code, finding, control) => {

@@ -6,7 +6,7 @@ import {Kafka, logLevel} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {shellWord} from '../../src/base/shell-word.ts'
 import {kafka} from '../../src/engines/built-in.ts'
-import {findKafka} from '../../src/engines/kafka/find.ts'
+import {findKafka, kafkaDefaults} from '../../src/engines/kafka/find.ts'
 import {newPorts} from '../../src/supervisor/files/ports.ts'
 import {Home} from '../helpers/chronik.ts'
 import {store} from '../helpers/key-stores.ts'
@@ -66,7 +66,7 @@ describe.skipIf(skipped)(`an attached Apache Kafka with TLS and SASL${skipped}`,
   beforeAll(async () => {
     home = new Home()
     ;[port] = (await newPorts(1, {newPorts: true}, kafka.ports, [])).kafka
-    const {java, jars, archive} = findKafka({kafkaHome: process.env.KAFKA_HOME})
+    const {java, jars, archive} = findKafka(kafkaDefaults(process.env))
     const quick = `-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:SharedArchiveFile=${shellWord(archive)}`
     const jvm = `${shellWord(java)} ${quick} -cp ${shellWord(`${jars}/*`)}`
     const users = [256, 512].map(bits => `--add-scram 'SCRAM-SHA-${bits}=[name=admin,password=${PASSWORD}]'`)

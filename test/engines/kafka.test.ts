@@ -4,9 +4,11 @@ import {join} from 'node:path'
 import {Readable} from 'node:stream'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {chosenEngine} from '../../src/cli/engine-choice.ts'
+import type {EngineOptions} from '../../src/contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../src/contracts/node-config.ts'
 import {kafka} from '../../src/engines/built-in.ts'
 import {nodeOf} from '../../src/engines/defined/node.ts'
+import {chooseEngine} from '../../src/engines/index.ts'
 import {findKafka, installedHome} from '../../src/engines/kafka/find.ts'
 import {installKafka} from '../../src/engines/kafka/install.ts'
 import {cutIn, loadedEnd, type Transition, transitionIn} from '../../src/engines/kafka/log.ts'
@@ -285,6 +287,26 @@ describe('how a Kafka node is prepared', () => {
 })
 
 describe('how Kafka is installed', () => {
+  it('a new cluster runs the newest default that is installed, and a stored one keeps its release', async () => {
+    mkdirSync(join(dir, 'bin'))
+    writeFileSync(join(dir, 'bin/java'), '', {mode: 0o700})
+    vi.stubEnv('JAVA_HOME', dir)
+    vi.stubEnv('KAFKA_HOME', '')
+    vi.stubEnv('XDG_CACHE_HOME', join(dir, 'cache'))
+    const createdWith = async (release: string): Promise<EngineOptions> => {
+      mkdirSync(installedHome(release), {recursive: true})
+      writeFileSync(join(installedHome(release), `kafka_2.13-${release}.jar`), '')
+      const {spec} = await newSpec({name: 'k', newPorts: true, ...(await chooseEngine('kafka'))})
+      return JSON.parse(JSON.stringify(spec.engineOptions))
+    }
+    await expect(chooseEngine('kafka')).rejects.toMatchObject({next: 'chronik engine install kafka'})
+    // chronik 0.2 stored no release.
+    const stored = [{}, await createdWith('4.3.1'), await createdWith('4.4.0')]
+    expect(stored.map(options => findKafka(options).version)).toEqual(['4.3.1', '4.3.1', '4.4.0'])
+    rmSync(installedHome('4.3.1'), {recursive: true})
+    expect(() => findKafka({})).toThrow(expect.objectContaining({next: 'chronik engine install kafka@4.3.1'}))
+  })
+
   it('of two installations at the same time the first stays: nodes may run from it already', async () => {
     const bin = join(dir, 'bin')
     mkdirSync(bin)

@@ -7,7 +7,23 @@ import type {EngineOptions} from '../api.ts'
 import {cacheDir, isOlder} from '../api.ts'
 
 /** The version that `engine install kafka` fetches. */
-export const KAFKA_VERSION = '4.3.1'
+export const KAFKA_VERSION = '4.4.0'
+/** The default of chronik 0.2 and earlier, whose clusters do not store it. */
+const FORMER_DEFAULT = '4.3.1'
+
+export interface KafkaOptions extends EngineOptions {
+  /** What runs if no release or location is given. A cluster stores it, so a later default does not upgrade it. */
+  defaultRelease?: string
+}
+
+/** The options of a new cluster. It runs the former default where only that one is installed. */
+export function kafkaDefaults(env: Readonly<Record<string, string | undefined>>): KafkaOptions {
+  return {
+    kafkaHome: env.KAFKA_HOME,
+    jvmOptions: env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g) ?? undefined,
+    defaultRelease: [KAFKA_VERSION, FORMER_DEFAULT].find(release => jarsIn(installedHome(release))) ?? KAFKA_VERSION,
+  }
+}
 
 const OLDEST = '3.5'
 
@@ -63,8 +79,8 @@ export interface KafkaInstall {
  * Finds Kafka by the command line, KAFKA_HOME, or as installed by chronik. Throws, with what to do, when something is
  * missing.
  */
-export function findKafka(options: EngineOptions): KafkaInstall {
-  const {release} = options
+export function findKafka(options: KafkaOptions): KafkaInstall {
+  const {release, defaultRelease = FORMER_DEFAULT} = options
   if (release) checkSupported(release)
   const java = findJava()
   if (!java)
@@ -74,11 +90,12 @@ export function findKafka(options: EngineOptions): KafkaInstall {
       'Kafka needs Java 17; none on PATH or in JAVA_HOME. Only --engine kafka needs it.',
       {next: 'chronik doctor'},
     )
-  const home = options.kafkaHome ?? ((!release && process.env.KAFKA_HOME) || installedHome(release))
+  const home = options.kafkaHome ?? ((!release && process.env.KAFKA_HOME) || installedHome(release ?? defaultRelease))
   const jars = jarsIn(home)
-  if (!jars && release)
-    throw new ChronikError('CHRONIK_NO_KAFKA', EXIT.environment, `Kafka ${release} is not installed.`, {
-      next: `chronik engine install kafka@${release}`,
+  const wanted = release ?? (home === installedHome(FORMER_DEFAULT) ? FORMER_DEFAULT : undefined)
+  if (!jars && wanted)
+    throw new ChronikError('CHRONIK_NO_KAFKA', EXIT.environment, `Kafka ${wanted} is not installed.`, {
+      next: `chronik engine install kafka@${wanted}`,
     })
   if (!jars)
     throw new ChronikError(

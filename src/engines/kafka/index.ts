@@ -1,7 +1,7 @@
 import {defineEngine} from '../api.ts'
 import {configure} from './configure.ts'
 import {contract} from './contract.ts'
-import {findKafka, installedReleases, KAFKA_VERSION} from './find.ts'
+import {findKafka, installedReleases, KAFKA_VERSION, kafkaDefaults} from './find.ts'
 import {format} from './format.ts'
 import {javaArgs} from './jvm.ts'
 import {LOGGING_FILES} from './logging.ts'
@@ -18,7 +18,7 @@ export const kafkaDefinition = defineEngine({
   configure,
   latestRelease: KAFKA_VERSION,
   release: options => findKafka(options).version,
-  defaults: env => ({kafkaHome: env.KAFKA_HOME, jvmOptions: env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g) ?? undefined}),
+  defaults: kafkaDefaults,
   locate(options) {
     const {java, jars, version, hasArchive} = findKafka(options)
     const archive = hasArchive ? '' : ', no class archive yet (starts take twice as long)'
