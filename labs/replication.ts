@@ -11,16 +11,17 @@ export default lab(
     withinMs: 600_000,
     cluster: {nodesMin: 3},
     proves:
-      'acks=all writes reach a quorum and acks=1 writes the leader; a minority acknowledges nothing; followers converge on the leader’s log.',
+      'Acknowledged writes reach a quorum, or the leader if the client asks for no more; a minority acknowledges nothing; followers converge on the leader’s log.',
   },
   async ({cluster, load, check, step, note}) => {
     const within = {withinMs: cluster.failoverTimeoutMs}
     // A separate controller holds no records.
     const isCombined = !cluster.snapshot().controllers
     const leaderOfRecords = () => cluster.leader(isCombined ? undefined : load.group())
-    await load.start({acks: cluster.has('kafka-protocol') ? 'mixed' : 'all', background: true})
+    const hasAcks = cluster.has('kafka-protocol')
+    await load.start({acks: hasAcks ? 'mixed' : 'all', background: true})
 
-    await step('acks=all, 1 and 0, then all nodes killed', async () => {
+    await step(`${hasAcks ? 'acks=all, 1 and 0' : 'writes'}, then all nodes killed`, async () => {
       await load.acknowledged(90, {withinMs: 2 * cluster.failoverTimeoutMs, what: 'before any fault'})
       await cluster.kill({role: 'all'})
       await cluster.disks()

@@ -120,6 +120,8 @@ export interface ClusterSnapshot extends Layout {
   clusterId: string
   engine: string
   engineFile?: EngineFile
+  /** Clients do not use Kafka's protocol, so displays do not use its terms. */
+  hasOwnClient?: true
   /**
    * For an attached cluster: what its nodes run, how much a node's number is above its broker's, the verbs that it has
    * commands for, and the nodes whose files and logs can be read.

@@ -5,6 +5,7 @@ import type {Loss} from '../contracts/fact.ts'
 import type {FaultKind} from '../contracts/faults.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import type {ClusterHealth, ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
+import {contractOf} from '../engines/index.ts'
 import {attachedView} from './attached/attached.ts'
 import {brokersAmong} from './brokers.ts'
 import type {Fault} from './faults/list.ts'
@@ -118,6 +119,7 @@ export function picture(
     clusterId: c.spec.clusterId,
     engine: c.spec.engine,
     engineFile: c.spec.engineOptions?.file,
+    ...(contractOf(c.spec).lacks?.['kafka-protocol'] ? {hasOwnClient: true} : {}),
     ...(c.spec.engineOptions?.attached ? {attached: attachedView(c.spec.engineOptions.attached)} : {}),
     ...(c.spec.plant ? {plant: c.spec.plant} : {}),
     ...(c.spec.disk ? {disk: c.spec.disk} : {}),

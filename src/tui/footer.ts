@@ -88,7 +88,7 @@ const HELP: ReadonlyArray<[string, string]> = [
   ['p  P', 'pause or resume; isolate or reconnect (Enter confirms)'],
   ['H', 'heal all faults (does not start stopped nodes)'],
   ['g', 'show the next Raft group in the table'],
-  ['b', 'toggle the workload: 50 writes/s, acks=all, read back'],
+  ['b', 'toggle the workload: 50 writes/s, read back'],
   ['v', 'run verify recovery on this cluster; Enter opens evidence'],
   ['e  w  l  z', 'events, WAL of all nodes, log of the selected node; zoom'],
   ['PgUp PgDn f /', 'scroll; toggle following; filter the pane (Esc clears)'],

@@ -300,7 +300,7 @@ function load(model: Model): Pressed {
   return alive(model, 'b', () => {
     const other = model.loads[0]
     if (other) return said(model, `b: another process (pid ${other.pid}) is already running a load`)
-    const told = said(model, 'starting load: 50 writes/s, acks=all, read back continuously')
+    const told = said(model, 'starting load: 50 writes/s, read back continuously')
     return {model: {...told.model, ownLoad: 'starting'}, orders: [{order: 'load', on: true}]}
   })
 }

@@ -37,21 +37,14 @@ function bars(rates: readonly number[]): string {
 
 function loadPane(model: Model): Line[] {
   if (model.loads.length === 0 && model.rates.length === 0)
-    return [
-      [
-        span(
-          model.ownLoad === 'starting' ? ' starting: topic and clients' : ' off; b starts 50 writes/s, acks=all',
-          'dim',
-        ),
-      ],
-    ]
+    return [[span(model.ownLoad === 'starting' ? ' starting: topic and clients' : ' off; b starts 50 writes/s', 'dim')]]
   const s = sums(model.loads)
-  const acks = [...new Set(model.loads.map(l => l.acks))].join('/')
+  const acks = model.snapshot?.hasOwnClient ? '' : ` acks=${[...new Set(model.loads.map(l => l.acks))].join('/')} `
   const first: Line =
     model.loads.length === 0
       ? [span(' off; b starts it', 'dim')]
       : [
-          span(` acks=${acks}  ${s.perSecond}/s  acked ${formatCount(s.acked)}  `),
+          span(`${acks} ${s.perSecond}/s  acked ${formatCount(s.acked)}  `),
           span(`missing ${formatCount(s.missing)}`, s.missing > 0 ? 'bad' : undefined),
           span(`  open ${formatCount(s.open)}`),
         ]
@@ -68,7 +61,8 @@ const LEFT_CELLS = 59
 
 function partitionPane(model: Model, shown: ClusterSnapshot, rows: number): Span[] {
   const all = partitionsOf(shown)
-  const lines = [span('   PARTITION   LEADER  EPOCH  HIGH WATERMARK  IN SYNC', 'dim')]
+  const position = shown.hasOwnClient ? ' TERM      END OFFSET' : 'EPOCH  HIGH WATERMARK'
+  const lines = [span(`   PARTITION   LEADER  ${position}  IN SYNC`, 'dim')]
   const room = all.length > rows - 1 ? rows - 2 : rows - 1
   for (const p of all.slice(0, room)) {
     const name = cut(`${p.topic}/${p.partition}`, 11)

@@ -81,7 +81,7 @@ export const FULL_SUPPORT: Support = {unsupported: {}, kafkajs: true, platformat
 /** An engine's own client runs the basic workload only. */
 export const OWN_CLIENT_SUPPORT: Support = {
   unsupported: reasons(feature =>
-    feature === 'create-topics' ? undefined : "the engine does not use Kafka's protocol",
+    feature === 'create-topics' ? undefined : "the engine's client only appends and reads",
   ),
   kafkajs: false,
   platformatic: false,

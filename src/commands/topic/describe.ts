@@ -51,7 +51,8 @@ export default class TopicDescribe extends KafkaCommand {
         names(p.replicas),
         names(p.isr),
       ])
-      this.out(columns([['PARTITION', 'LEADER', 'HIGH WATERMARK', 'REPLICAS', 'IN SYNC'], ...rows], new Set([2])))
+      const end = own ? 'END OFFSET' : 'HIGH WATERMARK'
+      this.out(columns([['PARTITION', 'LEADER', end, 'REPLICAS', 'IN SYNC'], ...rows], new Set([2])))
     }
   }
 }

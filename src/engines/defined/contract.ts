@@ -20,7 +20,7 @@ export function contractFor(definition: Definition): EngineContract {
   const {acknowledged, client, damage, maxNodes, contract: {rules, ...own} = {}} = definition
   const isFsynced = acknowledged === 'fsynced'
   return {
-    metadataGroup: '__metadata/0',
+    metadataGroup: 'raft-group/0',
     acknowledged: `${isFsynced ? 'fsynced to the disks' : 'in the page caches'} of a majority of the replicas`,
     cannot: {
       disk: INTERNAL,
@@ -62,7 +62,7 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
     'disk-entries': hardStateOnly,
     'disk-records': hardStateOnly,
     damage: damage ? undefined : 'no files to damage',
-    'kafka-protocol': client && "not Kafka's protocol",
+    'kafka-protocol': client && "the engine's client only appends and reads",
   }
   return Object.fromEntries(Object.entries(all).filter(([, reason]) => reason !== undefined))
 }

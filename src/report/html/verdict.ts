@@ -112,7 +112,7 @@ function operationRow(n: number, o: Operation | undefined, facts: PageFacts): st
   const result =
     o.result === 'ok'
       ? o.do === 'read'
-        ? `ok, ${o.records?.length ?? 0} records, high watermark ${o.highWatermark ?? '?'}`
+        ? `ok, ${o.records?.length ?? 0} records, end offset ${o.highWatermark ?? '?'}`
         : `ok${o.offset === undefined ? '' : `, offset ${o.offset}`}`
       : o.result === 'open'
         ? 'indeterminate'

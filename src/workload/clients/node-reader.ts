@@ -45,7 +45,7 @@ export class OneNodeReader {
     }
     this.#history.read(operation, answer.records, answer.highWatermark)
     this.#from = (answer.records.at(-1)?.offset ?? from - 1) + 1
-    return `high watermark ${answer.highWatermark}`
+    return `end offset ${answer.highWatermark}`
   }
 
   close(): void {
