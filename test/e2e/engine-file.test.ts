@@ -24,12 +24,17 @@ it('engine new writes a file that loads, and overwrites nothing', async () => {
   await home.ok('engine', 'new', 'mine')
   expect((await home.run(['engine', 'new', 'mine'])).code).toBe(2)
   // One node fails while the others are never ready.
-  writeFileSync(join(home.dir, 'mine'), '#!/bin/sh\n[ "$2" = 2 ] || exec cat\necho "fatal: bad flag $3"; seq 20; exit 7', {
-    mode: 0o700,
-  })
+  writeFileSync(
+    join(home.dir, 'mine'),
+    '#!/bin/sh\n[ "$2" = 2 ] || exec cat\necho "fatal: bad flag $3"; seq 20; exit 7',
+    {
+      mode: 0o700,
+    },
+  )
   const {code, stderr} = await home.run(['engine', 'check', './mine.ts'])
   expect(code).toBe(4)
-  const [, log] = /n2 .*exit 7.*\((\S+)@0\):\n {2}fatal: bad flag --data-dir\nCommand: \S+\/mine --id 2 /.exec(stderr) ?? []
+  const [, log] =
+    /n2 .*exit 7.*\((\S+)@0\):\n {2}fatal: bad flag --data-dir\nCommand: \S+\/mine --id 2 /.exec(stderr) ?? []
   expect(log, stderr).toBeDefined()
   expect(readFileSync(log, 'utf8')).toContain('bad flag')
 })

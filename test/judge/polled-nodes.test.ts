@@ -25,7 +25,10 @@ describe('a process that has ended', () => {
   const output = {isError: true, at: 12, lines: ['panic: bad log']}
 
   function judged(node: Partial<NodeView>, others: NodeView['state']) {
-    const nodes = [{id: 1, logFile: '/tmp/node1.log', ...node}, ...[2, 3].map(id => ({id, state: others}))] as NodeView[]
+    const nodes = [
+      {id: 1, logFile: '/tmp/node1.log', ...node},
+      ...[2, 3].map(id => ({id, state: others})),
+    ] as NodeView[]
     const found = unrequestedExit(nodes[0], {nodes, quorum: 2} as ClusterSnapshot)
     return nobodyDiedAlone.judge(evidence({exits: [exit(1, found && {...found, asked: false})]}), about)
   }
