@@ -6,6 +6,8 @@ const FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock'
 const FAULTS_DRAWN = 15
 /** The time between two faults, as a part of what an election may take: 2 s with the embedded broker. */
 const PACE = 0.4
+/** A single node holds no election, so it only needs the time to restart. */
+const SINGLE_NODE_EVERY_MS = 4_000
 /** With fewer faults that were seen to work, the run proves nothing. */
 const LANDED_MIN = 5
 
@@ -32,7 +34,8 @@ export default lab(
     await load.acknowledged(60, {...within, what: 'before any fault'})
 
     await step('random faults under load', async () => {
-      const everyMs = PACE * cluster.failoverTimeoutMs
+      const pacedMs = PACE * cluster.failoverTimeoutMs
+      const everyMs = cluster.nodes.length > 1 ? pacedMs : Math.min(pacedMs, SINGLE_NODE_EVERY_MS)
       const {faults, healed} = await cluster.nemesis({faults: FAULTS, everyMs, forMs: FAULTS_DRAWN * everyMs})
       const landed = faults.filter(f => f.landed)
       const kinds = new Set(landed.map(f => f.fault))
