@@ -13,5 +13,7 @@ type World<R extends ActionResult> = Pick<Driver<R>, 'act' | 'now'> & {
 
 export function nemesis<R extends ActionResult>(spec: NemesisSpec, seed: string, w: World<R>) {
   const signal = Object.defineProperty(new AbortController().signal, 'aborted', {get: w.over})
-  return run(spec, {seed, nodes: w.nodes, lacks: w.cannot}, {act: w.act, now: w.now, sleep: w.pause, signal})
+  // Only elections need the CPU time that a busy machine withholds.
+  const now = w.nodes.length > 1 ? w.now : () => performance.now()
+  return run(spec, {seed, nodes: w.nodes, lacks: w.cannot}, {act: w.act, now, sleep: w.pause, signal})
 }
