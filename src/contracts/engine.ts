@@ -139,7 +139,7 @@ export interface EngineRules {
   /**
    * What is acknowledged lies in page caches, and is synced first only with this setting. Undefined: it always is.
    */
-  syncsOnlyWith?: {name: string; brokerName?: string; value: string}
+  syncsOnlyWith?: {name: string; brokerName?: string; value: string; since?: string}
   /** DescribeConfigs returns every setting of a broker, so chronik reads them back. */
   describesConfigs?: boolean
   /** Suites warn when one of these has another value, and `verify durability` tries the safe one after a loss. */

@@ -200,6 +200,7 @@ export class EvidenceBook {
       landedAtMs: Math.min(o.doneAtMs, Math.max(o.atMs, ...seenMs)),
       doneAtMs: o.doneAtMs,
       ended,
+      ...(result.did.some(d => d.removed) ? {removed: result.did.flatMap(d => d.removed ?? [])} : {}),
       forMs: action.do === 'pause' ? action.forMs : undefined,
       ...(result.did[0]?.event === undefined ? {} : {event: result.did[0].event}),
       ...(missed.length > 0 ? {why: missed.map(n => `n${n} is ${states.get(n) ?? 'unknown'}`).join(', ')} : {}),

@@ -28,7 +28,8 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
   const nodes = subject.options.nodes ?? Math.min(3, maxNodesOf(subject))
   const lacks: Lacks = {...lacksOfEngine(contract), ...lacksOfSize(nodes)}
   if (subject.settings?.links === 'direct') lacks.links = 'the links are direct (--set links=direct)'
-  const fsyncs = lackedForSync(rules, subject.engineOptions?.properties ?? {}) === undefined
+  const fsyncs =
+    lackedForSync(rules, subject.engineOptions?.properties ?? {}, subject.engineOptions?.release) === undefined
   return {
     faults: chooseFaults(faults, {fsyncs, fsyncsVotes: !rules.createsBeforeFsync, lacks}),
     replicas: Math.min(nodes, Number(subject.settings?.['default.replication.factor'] ?? 3)),

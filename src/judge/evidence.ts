@@ -1,3 +1,4 @@
+import type {Removed} from '../contracts/power-loss.ts'
 import {type GroupName, METADATA_GROUP, type NodeId, type Offset} from '../base/ids.ts'
 import type {Lacks} from '../contracts/capabilities.ts'
 import type {EngineContract} from '../contracts/engine.ts'
@@ -53,6 +54,8 @@ export interface FaultRecord {
   doneAtMs?: number
   /** Processes that it ended. */
   ended?: string[]
+  /** Of a power loss. Absent in runs of releases that did not record it. */
+  removed?: Removed[]
   /** Nodes that it cut off from the others, which therefore cannot lead afterwards. */
   cutOff?: NodeId[]
   /** When it was seen to be over. */
@@ -186,6 +189,8 @@ export interface Operation {
    * outcome the group's coordinator must know by then.
    */
   transaction?: string
+  /** For a `committed`: the request had RequireStable. */
+  stable?: true
   /** When the commit of its transaction was asked for; absent: never. */
   commitAskedAtMs?: number
   /**
@@ -274,6 +279,8 @@ export interface DurabilityPromise {
   inSyncMin?: number
   /** The copies are in page caches only, except in these topics. `setting` would fsync them first. */
   unsynced?: {setting: string; exceptTopics: string[]}
+  /** When the log start offset becomes durable: periodically, but not right after a start. */
+  logStartCheckpoint?: {everyMs: number; firstAfterMs: number}
   /** acks=1 promises as much as acks=all. */
   coversAcks1?: true
   /** No setting permits an acks=all record to be lost with one node's data, and acks=1 promises nothing. */

@@ -575,6 +575,8 @@ export class TrialRun implements Trial {
     report.result = isUnchecked ? 'not applicable' : worstOfStep(report.checks)
     if (isUnchecked) report.note = [report.note, 'no checks in this step'].filter(Boolean).join(', ')
     report.loss = worstLoss(report.checks)
+    const powerLosses = this.#book.evidence.faults.slice(step.mark.faults).flatMap(f => f.removed ?? [])
+    if (powerLosses.length > 0) report.powerLosses = powerLosses
     // The checks that it did not get to might have failed.
     if (report.result === 'pass' && this.signal.aborted) report.result = 'unknown'
     this.#steps.push(report)

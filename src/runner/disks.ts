@@ -29,6 +29,8 @@ function whyNoPowerLoss(request: Request, when: true | 'if-unsupported'): string
   if (when === 'if-unsupported') return contractOf(request).cannot['power-loss']
   if (request.cluster) return 'a named cluster loses power only with --power-loss'
   const {cannot, rules} = contractOf(request)
-  const lacked = rules.createsBeforeFsync ? lackedForSync(rules, request.engineOptions?.properties ?? {}) : undefined
+  const lacked = rules.createsBeforeFsync
+    ? lackedForSync(rules, request.engineOptions?.properties ?? {}, request.engineOptions?.release)
+    : undefined
   return cannot['power-loss'] ?? (lacked && `without ${lacked}, a power loss may remove whole topics`)
 }

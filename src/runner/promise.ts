@@ -1,8 +1,11 @@
 // The promise that a run holds its cluster to: the engine's own, or the one named by `--promise`.
 import type {EngineRules} from '../contracts/engine.ts'
 import {contractOf} from '../engines/index.ts'
+import {isOlder} from '../engines/releases.ts'
 import type {DurabilityPromise, TopicOrder} from '../judge/evidence.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
+
+const CHECKPOINT_TAKES_MS = 1_000
 
 /** Every promise except `synced` is that of the engine with its name. */
 export function isOfEngine(name: PromiseName | undefined): boolean {
@@ -18,10 +21,22 @@ export function rulesUnder(name: PromiseName | undefined, rules: EngineRules): E
 export function lackedForSync(
   {syncsOnlyWith, acksBeforeFsync}: EngineRules,
   settings: Readonly<Record<string, string>>,
+  release?: string,
 ): string | undefined {
   if (!syncsOnlyWith) return acksBeforeFsync ? 'an fsync' : undefined
-  const {name, brokerName = name, value} = syncsOnlyWith
+  const {name, brokerName = name, value, since} = syncsOnlyWith
+  if (since && release && isOlder(release, since)) return `${name}=${value} on ${since} or later`
   return [name, brokerName].some(key => settings[key] === value) ? undefined : `${name}=${value}`
+}
+
+/** The schedule of Kafka's task `kafka-log-start-offset-checkpoint` (LogManager.startup), with the time that it takes. */
+function logStartCheckpoint(settings: Readonly<Record<string, string>>): DurabilityPromise['logStartCheckpoint'] {
+  const ms = (name: string, usual: number): number =>
+    /^\d+$/.test(settings[name] ?? '') ? Number(settings[name]) : usual
+  return {
+    everyMs: ms('log.flush.start.offset.checkpoint.interval.ms', 60_000) + CHECKPOINT_TAKES_MS,
+    firstAfterMs: ms('log.initial.task.delay.ms', 30_000) + CHECKPOINT_TAKES_MS,
+  }
 }
 
 export function promiseOf(o: {
@@ -31,11 +46,14 @@ export function promiseOf(o: {
   lacked: string | undefined
   inSyncMin: number
   survivesOneNode?: boolean
+  /** The broker's settings in force. */
+  settings?: Readonly<Record<string, string>>
   topicOrders: readonly TopicOrder[]
 }): DurabilityPromise {
-  if (o.name === 'synced') return {coversAcks1: true}
+  const checkpoint = o.rules.logStartMayFall ? {logStartCheckpoint: logStartCheckpoint(o.settings ?? {})} : {}
+  if (o.name === 'synced') return {coversAcks1: true, ...checkpoint}
   const {acksFromIsr, syncsOnlyWith: sync} = o.rules
-  const promise: DurabilityPromise = acksFromIsr ? {inSyncMin: o.inSyncMin} : {}
+  const promise: DurabilityPromise = acksFromIsr ? {inSyncMin: o.inSyncMin, ...checkpoint} : checkpoint
   if (o.survivesOneNode) promise.survivesOneNode = true
   if (o.lacked === undefined) return promise
   const synced = o.topicOrders.filter(t => sync && t.result === 'ok' && t.configs?.[sync.name] === sync.value)

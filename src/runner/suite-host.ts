@@ -102,7 +102,7 @@ async function onCluster(
   const seed = new SeededRandom(run.request.seed).u32()
   const rules = rulesUnder(run.request.promise, contract.rules)
   const inForce = await settingsInForce(snapshot, rules)
-  const lacked = lackedForSync(rules, inForce.values)
+  const lacked = lackedForSync(rules, inForce.values, inForce.release)
   const book = new EvidenceBook(now)
   const history = new HistoryFile(join(run.runDir, 'history.jsonl'), now)
   const labCluster = new LabCluster({
@@ -202,6 +202,7 @@ async function onCluster(
       rules,
       lacked,
       inSyncMin: inForce.inSyncMin,
+      settings: inForce.values,
       survivesOneNode: lab.about.survivesOneNode,
       topicOrders: book.evidence.topicOrders,
     }),

@@ -16,6 +16,7 @@ type Invocation = Pick<
   | 'offset'
   | 'transaction'
   | 'uncommitted'
+  | 'stable'
   | 'table'
   | 'key'
   | 'reassigned'

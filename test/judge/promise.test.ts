@@ -1,4 +1,5 @@
 import {describe, expect, it} from 'vitest'
+import {removedBy, removedInWords} from '../../src/contracts/power-loss.ts'
 import {attachedContract} from '../../src/engines/attached/contract.ts'
 import {nats} from '../../src/engines/built-in.ts'
 import {coordinatorPartition} from '../../src/judge/promise/coordinator-partition.ts'
@@ -158,6 +159,50 @@ describe('the loss of an acks=all record on an engine that does not fsync', () =
   })
 })
 
+describe('a power loss excuses only what it could have removed', () => {
+  /** For each node: the age in seconds of the oldest change that it lost, or null if it lost none. */
+  const removing = (...ages: Array<number | null>) => ({
+    removed: ages.map((age, i) =>
+      removedBy(i + 1, [
+        {
+          path: 'log',
+          at: 0,
+          what: 'bytes',
+          bytes: age === null ? 0 : 9,
+          preallocated: 4_096,
+          ageMs: (age ?? 30) * 1_000,
+        },
+      ]),
+    ),
+  })
+  const RAFT = {...KAFKA, promise: {unsynced: KAFKA.promise?.unsynced}}
+  const restarted = (at: number) => new Incident().fault(1, 'kill', [3]).send(10, 'a', 0).reports(at, 3, {})
+
+  it.each([
+    ['it removed only preallocated space', 'fail', 'fail', written().fault(11, POWER, ALL, removing(null, null, null))],
+    ['it reached back to the record', 'lost', 'lost', written().fault(35, POWER, ALL, removing(26, 26, 26))],
+    ['the record is older', 'fail', 'fail', written().fault(7_200, POWER, ALL, removing(30, 30, 30))],
+    ['the record was fsynced since', 'fail', 'fail', written().fault(20, POWER, ALL, removing(1, 1, 1))],
+    ['only one replica lost it', 'lost', 'fail', written().fault(20, POWER, ALL, removing(11, null, 1))],
+    [
+      'one lost it, and others may have lagged',
+      'lost',
+      'lost',
+      written().fault(11, POWER, ALL, removing(2, null, null)),
+    ],
+    ['a replica had just fetched it', 'lost', 'fail', restarted(95).fault(100, POWER, ALL, removing(1, 1, 5))],
+    ['that replica had fetched it long ago', 'fail', 'fail', restarted(20).fault(100, POWER, ALL, removing(1, 1, 5))],
+    ['a released version did not record what it removed', 'lost', 'lost', written().fault(7_200, POWER, ALL)],
+  ])('%s: %s with an ISR, %s with a majority', (_, withIsr, withMajority, incident) => {
+    expect([lost(incident), outcomeOf(incident.check('H1', RAFT))]).toEqual([withIsr, withMajority])
+  })
+
+  it('says what was removed, apart from preallocated space', () => {
+    expect(removedInWords(removing(null).removed)).toMatch(/removed no data .*4,096 preallocated/)
+    expect(removedInWords(removing(null, 1, 2).removed)).toMatch(/removed 18 bytes on n2 n3, most in log/)
+  })
+})
+
 it('a record on a majority of the disks may be lost only when a majority is wiped', () => {
   expect([[1], [1, 2]].map(nodes => lost(written().fault(20, 'wipe', nodes), about))).toEqual(['fail', 'lost'])
 })
@@ -226,14 +271,33 @@ describe('deleted records that return', () => {
     ['when one in-sync replica lived on', 'fail', returns(deleted().fault(21, 'kill', [1, 2]))],
     ['when all were shut down cleanly', 'fail', returns(deleted().fault(21, 'stop', ALL))],
   ])
+
+  it.each([
+    ['300000', 0, 81, 'pass'],
+    ['2000', 0, 30, 'pass'],
+    ['2000', 0, 32, 'fail'],
+    ['2000', 15, 45, 'pass'],
+  ])('with a checkpoint every %s ms, a start at %i s and a crash at %i s: %s', (every, start, crash, result) => {
+    const settings = {'log.flush.start.offset.checkpoint.interval.ms': every}
+    const promise = promiseOf({
+      name: undefined,
+      rules: attached('kafka').engine.rules,
+      lacked: undefined,
+      inSyncMin: 2,
+      topicOrders: [],
+      settings,
+    })
+    const incident = returns(deleted().reports(start, 2, {}).fault(crash, 'kill', ALL))
+    expect(incident.check('H10', {...KAFKA, promise}).result).toBe(result)
+  })
 })
 
 describe('a group offset that is missing for a while', () => {
   const group = 'g'
   const committed = () => written().did(11, {do: 'commit', group, offset: 1})
-  const stale = (incident: Incident, at: number) =>
+  const stale = (incident: Incident, at: number, stable?: true) =>
     incident
-      .did(at, {do: 'committed', group})
+      .did(at, {do: 'committed', group, stable})
       .did(90, {do: 'commit', group, offset: 2})
       .did(91, {do: 'committed', group, offset: 2})
   exception('H11', [
@@ -242,6 +306,13 @@ describe('a group offset that is missing for a while', () => {
     ['21 s after that', 'fail', stale(committed().reports(20, 2, elected), 41)],
     ['when the new coordinator took that commit', 'fail', stale(committed().reports(5, 2, elected), 12)],
     ['after another broker was killed', 'fail', stale(committed().fault(20, 'kill', [3]), 21)],
+    ['after its coordinator was killed', 'pass', stale(committed().fault(20, 'kill', [1]), 21)],
+    ['after that, with RequireStable', 'fail', stale(committed().fault(20, 'kill', [1]), 21, true)],
+    [
+      'with RequireStable while the former one is isolated',
+      'pass',
+      stale(committed().fault(20, 'partition', [1]), 21, true),
+    ],
     ['and until the end', 'fail', committed().reports(20, 2, elected).did(21, {do: 'committed', group})],
   ])
 
@@ -345,6 +416,13 @@ describe('NATS', () => {
   ])('may lose a stream by %s on %j with %j: %s', (fault, nodes, settings, permitted) => {
     const verdict = written().fault(20, fault, nodes).final(30, [], {topicMissing: true}).check('H1', of(settings))
     expect(verdict.loss?.permitted).toBe(permitted)
+  })
+
+  it.each([
+    ['2.10.22', false],
+    ['2.10.23', true],
+  ])('%s fsyncs its Raft logs with sync_interval=always: %s', (release, fsyncs) => {
+    expect(lackedForSync(nats.contract.rules, {sync_interval: 'always'}, release) === undefined).toBe(fsyncs)
   })
 
   it.each([

@@ -59,7 +59,7 @@ const RULES = {
   safeSettings: list(
     object({name: text, safe: id, protects: oneOf('records', 'last-replica', 'offsets', 'transactions'), risk: text}),
   ),
-  syncsOnlyWith: object({name: text, value: text}, {brokerName: text}),
+  syncsOnlyWith: object({name: text, value: text}, {brokerName: text, since: text}),
   winnerForgetsItsVote: flag,
 } satisfies Record<keyof EngineRules, z.ZodMiniType>
 

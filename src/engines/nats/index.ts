@@ -13,7 +13,8 @@ export const natsDefinition = defineEngine({
     acknowledged: 'in the page caches of a majority of the replicas; with sync_interval=always fsynced there first',
     lightweight: true,
     rules: {
-      syncsOnlyWith: {name: 'sync_interval', brokerName: 'jetstream.sync_interval', value: 'always'},
+      // Earlier releases do not apply it to Raft logs (createRaftGroup and setupMetaGroup in jetstream_cluster.go).
+      syncsOnlyWith: {name: 'sync_interval', brokerName: 'jetstream.sync_interval', value: 'always', since: '2.10.23'},
       // The metadata log is a file store with the same interval (setupMetaGroup in jetstream_cluster.go).
       createsBeforeFsync: true,
       // An election starts after 4 to 9 s. A leader checks every 10 s whether a quorum has responded within 10 s.

@@ -103,7 +103,7 @@ export const logsMatch = defineCheck({
         if (!reading.sums || !isWhole(reading)) continue
         // After a permitted loss, a replica that was down still has the old records below its high watermark.
         const {group, highWatermark = 0} = reading
-        const isVoid = highWatermark > 0 && permissions.whyCopiesAreGone(group, {fromMs: 0, toMs: copy.copiedAtMs})
+        const isVoid = highWatermark > 0 && permissions.whyCopiesAreGone(group, {fromMs: 0, toMs: copy.copiedAtMs}, Infinity)
         // Kafka's first entry has the index 0.
         const commit = Math.max(
           reading.hardState?.commit ?? (isVoid ? -1 : highWatermark - 1),

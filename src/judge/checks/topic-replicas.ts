@@ -20,7 +20,7 @@ export function committedRecordsGone(
     const now = after.groups.find(g => g.group === group)
     const words = now && difference(was, now)
     if (!words || permissions.withoutCopy(group, between).includes(before.node)) return []
-    return permissions.whyCopiesAreGone(group, {...between, fromMs: 0}) === undefined ? [{group, words}] : []
+    return permissions.whyCopiesAreGone(group, {...between, fromMs: 0}, Infinity) === undefined ? [{group, words}] : []
   })
 }
 

@@ -3,6 +3,7 @@
 
 import {type GroupName, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
+import {removedAnything} from '../../contracts/power-loss.ts'
 import {isDamage} from '../damage.ts'
 import type {About, DurabilityPromise, Evidence, FaultRecord, Operation} from '../evidence.ts'
 import type {Anomaly, AnomalyKind} from '../history.ts'
@@ -34,7 +35,9 @@ const FOLLOWS_LOSS: ReadonlySet<AnomalyKind> = new Set([
   'offset-beyond-log',
 ])
 
-/** The default of `log.flush.start.offset.checkpoint.interval.ms`. */
+/** A replica may apply or write a committed record this much later than the client learns of the commit. */
+const WRITE_LAG_MS = 3_000
+/** For runs that did not record `log.flush.start.offset.checkpoint.interval.ms`: its default. */
 const LOG_START_CHECKPOINT_MS = 60_000
 /**
  * A former leader serves reads as a follower, and keeps its high watermark until its first fetch succeeds
@@ -84,7 +87,7 @@ export class Permissions {
     if (operations.length < 2) return undefined
     const partition = isGroupOffset ? this.#offsetsPartition(operations[0]) : anomaly.key
     const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: Math.max(...operations.map(endedAt))}
-    return this.whyCopiesAreGone(partition, period)
+    return this.whyCopiesAreGone(partition, period, operations.map(confirmedAt).sort((a, b) => a - b).at(-2))
   }
 
   /** How many replicas must hold a record before it is acknowledged with acks=all. */
@@ -94,23 +97,48 @@ export class Permissions {
 
   /**
    * Why data committed at `fromMs` may be gone at `toMs`: at one moment in between, faults had destroyed every copy
-   * that the promise requires. Undefined: some copy must have survived.
+   * that the promise requires. Undefined: some copy must have survived. `committedMs`: the latest time at which it
+   * was committed, if that is not `fromMs`.
    */
-  whyCopiesAreGone(partition: GroupName, period: Period): string | undefined {
+  whyCopiesAreGone(partition: GroupName, period: Period, committedMs = period.fromMs): string | undefined {
     if (this.#onlyCopyWasDamaged(partition, period)) return 'its only copy was damaged'
     if (this.#allCopiesHit(partition, period, isWipe)) return 'the disks with its copies were wiped'
-    if (!this.#allCopiesHit(partition, period, f => this.#destroys(partition, f))) return undefined
+    const wasRemoved = (untilThen: Period): boolean => this.#couldRemoveCopies(partition, untilThen, committedMs)
+    if (!this.#allCopiesHit(partition, period, f => this.#destroys(partition, f), wasRemoved)) return undefined
     return `no fsync before the ack; ${this.#promise.unsynced?.setting} prevents it`
-  }
-
-  /** The replicas that may lack at `toMs` what they held at `fromMs`. */
-  withoutCopy(partition: GroupName, period: Period): NodeId[] {
-    return this.#timeline(partition).withoutCopy(period, f => isLastingDamage(f) || this.#destroys(partition, f))
   }
 
   #onlyCopyWasDamaged(partition: GroupName, period: Period): boolean {
     const timeline = this.#timeline(partition)
     return timeline.replicas.length === 1 && timeline.faultsIn(period).some(f => isLastingDamage(f) && !isWipe(f))
+  }
+
+  /** The replicas that may lack at `toMs` what was committed at `fromMs`. */
+  withoutCopy(partition: GroupName, period: Period, committedMs = period.fromMs): NodeId[] {
+    return this.#timeline(partition).withoutCopy(period, (fault, node) => isLastingDamage(fault) || this.#copyAfter(partition, fault, node, committedMs) !== 'kept')
+  }
+
+  /**
+   * Did the faults remove enough to explain a loss? With an ISR, the one replica that is elected decides what the log
+   * holds. With Raft, a replica that has the record does not vote for one that lacks it.
+   */
+  #couldRemoveCopies(partition: GroupName, period: Period, committedMs: number): boolean {
+    const timeline = this.#timeline(partition)
+    const isRemoved = (f: FaultRecord, node: NodeId): boolean => this.#copyAfter(partition, f, node, committedMs) === 'removed'
+    if (!timeline.faultsIn(period).some(f => f.nodes.some(n => timeline.replicas.includes(n) && isRemoved(f, n)))) return false
+    if (this.#promise.inSyncMin !== undefined) return true
+    return this.withoutCopy(partition, period, committedMs).length >= this.requiredCopies(timeline.replicas.length)
+  }
+
+  /** What a fault may have done to a node's copy of something that was committed by this time. */
+  #copyAfter(partition: GroupName, fault: FaultRecord, node: NodeId, committedMs: number): 'removed' | 'not written yet' | 'kept' {
+    if (!this.#destroys(partition, fault)) return 'kept'
+    // A wipe, or a power loss in a run from before removals were recorded.
+    if (!fault.removed) return 'removed'
+    const writtenMs = this.#timeline(partition).wroteCopyBy(node, committedMs, fault, f => isDamage(f) || this.#destroys(partition, f)) + WRITE_LAG_MS
+    const reaches = fault.removed.some(r => r.node === node && removedAnything(r) && writtenMs >= fault.atMs - (r.ageMs ?? Infinity))
+    if (reaches) return 'removed'
+    return writtenMs >= fault.atMs ? 'not written yet' : 'kept'
   }
 
   #destroys(partition: GroupName, fault: FaultRecord): boolean {
@@ -119,7 +147,7 @@ export class Permissions {
     return isWipe(fault) || (isUnsynced && fault.what === 'power loss')
   }
 
-  #allCopiesHit(partition: GroupName, period: Period, destroys: (fault: FaultRecord) => boolean): boolean {
+  #allCopiesHit(partition: GroupName, period: Period, destroys: (fault: FaultRecord) => boolean, explains: (untilThen: Period) => boolean = () => true): boolean {
     const timeline = this.#timeline(partition)
     const {replicas} = timeline
     return timeline
@@ -130,6 +158,7 @@ export class Permissions {
         const hit = timeline.withoutCopy(untilThen, destroys)
         if (hit.length < this.requiredCopies(replicas.length)) return false
         if (this.#promise.survivesOneNode && hit.length < 2) return false
+        if (!explains(untilThen)) return false
         // With an ISR, the acknowledgement promises a copy on each of its members, not only on the minimum.
         const hasIsr = this.#promise.inSyncMin !== undefined
         return !hasIsr || replicas.every(node => hit.includes(node) || timeline.wasOutsideIsr(node, untilThen))
@@ -140,7 +169,7 @@ export class Permissions {
     const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: lost.goneAtMs}
     const mayLoseTopic = this.#about.engine?.rules.createsBeforeFsync || this.#onlyCopyWasDamaged(partition, period)
     if (lost.topicMissing && !mayLoseTopic) return VIOLATION
-    const why = this.whyCopiesAreGone(partition, period)
+    const why = this.whyCopiesAreGone(partition, period, Math.min(...operations.map(confirmedAt)))
     if (why !== undefined) return {is: 'permitted loss', why}
     const [send] = operations
     // A record that a consumer saw was committed, whatever its producer had asked for.
@@ -178,7 +207,7 @@ export class Permissions {
       return this.#about.lacks?.['kafka-protocol'] ? OWN_CLIENT_LAG : DOCUMENTED.highWatermark
     // Each response contradicts the operation before it. The history does not always show which one is stale.
     const lags = (response: Operation, at: number): boolean =>
-      at > 0 && this.#mayLag(this.#offsetsPartition(response), operations[at - 1], response)
+      at > 0 && this.#coordinatorMayLag(operations[at - 1], response)
     if (kind === 'stale-group-offset' && operations.some(lags)) return DOCUMENTED.groupOffset
     if (kind === 'read-above-high-watermark' && this.#wasCommittedMeanwhile(key, offset, later))
       return DOCUMENTED.concurrentCommit
@@ -200,6 +229,14 @@ export class Permissions {
     )
   }
 
+  /** A new coordinator answers a request with RequireStable from its log end, so only a former one can be stale. */
+  #coordinatorMayLag(earlier: Operation, stale: Operation): boolean {
+    const partition = this.#offsetsPartition(stale)
+    if (!this.#mayLag(partition, earlier, stale)) return false
+    const period = {fromMs: earlier.invokedAtMs, toMs: endedAt(stale)}
+    return !stale.stable || this.#timeline(partition).formerLeaderMayRespond(period)
+  }
+
   /** The high watermark did pass the record during that fetch if the next fetch reports it above the record. */
   #wasCommittedMeanwhile(partition: GroupName, offset: number, read: Operation): boolean {
     const next = this.#evidence.history.find(
@@ -210,7 +247,9 @@ export class Permissions {
 
   #crashedBeforeCheckpoint(partition: GroupName, deletion: Operation, read: Operation): boolean {
     const fromMs = endedAt(deletion)
-    const period = {fromMs, toMs: Math.min(endedAt(read), fromMs + LOG_START_CHECKPOINT_MS)}
+    const {everyMs, firstAfterMs} = this.#promise.logStartCheckpoint ?? {everyMs: LOG_START_CHECKPOINT_MS, firstAfterMs: 0}
+    const firstMs = this.#timeline(partition).lastStartedBy(fromMs) + firstAfterMs
+    const period = {fromMs, toMs: Math.min(endedAt(read), Math.max(fromMs + everyMs, firstMs))}
     return this.#allCopiesHit(partition, period, f => f.what === 'kill' || f.what === 'power loss')
   }
 
@@ -240,6 +279,11 @@ function isLastingDamage(fault: FaultRecord): boolean {
 
 function endedAt(o: Operation): number {
   return o.endedAtMs ?? o.invokedAtMs
+}
+
+/** By this time, what the operation wrote or saw was in the log. Without a response, it may be written at any time. */
+function confirmedAt(o: Operation): number {
+  return o.result === 'ok' ? endedAt(o) : Infinity
 }
 
 /** An operation in a transaction ends with the transaction, but was written when it was sent. */

@@ -31,11 +31,15 @@ export class PartitionTimeline {
   readonly replicas: readonly NodeId[]
   /** The faults of the whole run that hit a replica. */
   readonly faults: readonly FaultRecord[]
+  readonly #readings: Evidence['readings']
+  readonly #catchUpMs: number
   readonly #views: View[] = []
   readonly #elections: number[] = []
   readonly #outsideIsr = new Map<NodeId, Period[]>()
 
   constructor(partition: GroupName, e: Evidence, about: About) {
+    this.#readings = e.readings
+    this.#catchUpMs = about.leaderWithinMs
     this.replicas = replicasOf(e.readings, partition) ?? brokersOf(about)
     this.faults = (e.runFaults ?? e.faults).filter(f => f.landed && f.nodes.some(n => this.replicas.includes(n)))
     const last = new Map<string, PartitionState>()
@@ -66,6 +70,42 @@ export class PartitionTimeline {
     return this.sawElection(period) || this.faultsIn(period).some(f => this.#mayHaveLed(f.nodes, f.atMs))
   }
 
+  /** Could a replaced leader still respond in this period? Not if every fault on a leader ended its process. */
+  formerLeaderMayRespond(period: Period): boolean {
+    const onLeader = this.faultsIn(period).filter(f => this.#mayHaveLed(f.nodes, f.atMs))
+    return onLeader.length === 0 || onLeader.some(f => f.what !== 'kill' && f.what !== 'power loss')
+  }
+
+  /** When the newest process of a replica was first observed, up to this time. It had started by then. */
+  lastStartedBy(atMs: number): number {
+    const seen = new Map<string, number>()
+    for (const {node, live, monotonicMs} of this.#readings)
+      if (live && monotonicMs <= atMs && this.replicas.includes(node) && !seen.has(live.incarnation))
+        seen.set(live.incarnation, monotonicMs)
+    return seen.size === 0 ? atMs : Math.max(...seen.values())
+  }
+
+  /**
+   * The latest time before `fault` at which the node may have written its copy of something that was committed by
+   * `committedMs`. That is later for a replica that had to catch up: after a fault before the commit, or after one
+   * that destroyed its copy.
+   */
+  wroteCopyBy(node: NodeId, committedMs: number, fault: FaultRecord, destroys: (f: FaultRecord) => boolean): number {
+    if (this.replicas.length === 1) return committedMs
+    if (this.wasOutsideIsr(node, {fromMs: committedMs, toMs: committedMs})) return Infinity
+    const earlier = this.faults.filter(
+      f => f.nodes.includes(node) && f.atMs < fault.atMs && (f.atMs <= committedMs || destroys(f)),
+    )
+    return Math.max(committedMs, ...earlier.map(f => this.#runsAgainAt(node, f) + this.#catchUpMs))
+  }
+
+  #runsAgainAt(node: NodeId, fault: FaultRecord): number {
+    if (LASTING.has(fault.what)) return endOf(fault)
+    const isBack = ({node: of, live, monotonicMs}: Evidence['readings'][number]): boolean =>
+      of === node && monotonicMs > endOf(fault) && !!live && !fault.ended?.includes(live.incarnation)
+    return this.#readings.find(isBack)?.monotonicMs ?? Infinity
+  }
+
   /** How many replicas were certainly in the ISR at this time. */
   inSyncAt(atMs: number): number {
     return this.replicas.filter(node => !this.wasOutsideIsr(node, {fromMs: atMs, toMs: atMs})).length
@@ -79,9 +119,11 @@ export class PartitionTimeline {
    * The replicas whose copy of something written at `fromMs` was destroyed by one of these faults, and not fetched
    * again by `toMs`.
    */
-  withoutCopy({fromMs, toMs}: Period, destroys: (fault: FaultRecord) => boolean): NodeId[] {
-    const faults = this.faultsIn({fromMs, toMs}).filter(destroys)
-    return this.replicas.filter(node => faults.some(f => f.nodes.includes(node) && toMs <= this.#rejoinedAt(node, f)))
+  withoutCopy({fromMs, toMs}: Period, destroys: (fault: FaultRecord, node: NodeId) => boolean): NodeId[] {
+    const faults = this.faultsIn({fromMs, toMs})
+    return this.replicas.filter(node =>
+      faults.some(f => f.nodes.includes(node) && destroys(f, node) && toMs <= this.#rejoinedAt(node, f)),
+    )
   }
 
   /**

@@ -38,7 +38,7 @@ export class GroupWorkload implements Workload {
     this.name = name
     this.#world = world
     const partitions = Array.from({length: world.partitions}, (_, partition) => partition)
-    this.#asker = new GroupAsker(name, {...world, partitions})
+    this.#asker = new GroupAsker(name, {...world, partitions, stable: true})
   }
 
   async setup(): Promise<void> {

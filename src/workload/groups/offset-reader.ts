@@ -1,4 +1,5 @@
 import type {Admin} from 'kafkajs'
+import type {GroupOffsets} from '../../client/group-offsets.ts'
 import {after} from '../after.ts'
 import {classifyFailure} from '../clients/classify.ts'
 import type {KafkaClients} from '../clients/kafkajs.ts'
@@ -10,12 +11,17 @@ const ASK_EVERY_MS = 200
 const AGAIN_MS = 60
 const ANSWER_WITHIN_MS = 2_000
 
+/** -1: no offset is committed. */
+type Fetched = {offsets: number[]} | {error: string}
+
 interface AskerWorld {
   history: Recorder
   clients: KafkaClients
   now(): number
   topic: string
   partitions: readonly number[]
+  /** Sets RequireStable. Not for offsets that transactions commit: the broker would refuse while one is open. */
+  stable?: true
 }
 
 /** Asks all the time which offsets a consumer group has committed. */
@@ -23,6 +29,7 @@ export class GroupAsker {
   readonly #group: string
   readonly #world: AskerWorld
   #admin: Admin | undefined
+  #offsets: GroupOffsets | undefined
   readonly #stop = new AbortController()
   #asking: Promise<void> | undefined
 
@@ -47,31 +54,39 @@ export class GroupAsker {
 
   /** Asks for the offset of each partition. False: there was no answer. */
   async #question(transaction?: string): Promise<boolean> {
-    const {history, clients, topic, partitions} = this.#world
+    const {history, topic, partitions, stable} = this.#world
     const group = this.#group
-    const asked = partitions.map(partition =>
-      history.invoke({process: `asker-of-${group}`, do: 'committed', topic, partition, group, transaction}),
-    )
+    const what = {process: `asker-of-${group}`, do: 'committed', topic, group, transaction, stable} as const
+    const asked = partitions.map(partition => history.invoke({...what, partition}))
+    const result = await (stable ? this.#fetchStable() : this.#fetch())
+    for (const [i, o] of asked.entries())
+      if ('error' in result) history.ended(o, 'info', result.error)
+      else history.acknowledged(o, result.offsets[i] < 0 ? undefined : result.offsets[i])
+    return !('error' in result)
+  }
+
+  #fetchStable(): Promise<Fetched> {
+    const {clients, topic, partitions} = this.#world
+    this.#offsets ??= clients.groupOffsets(this.#group, ANSWER_WITHIN_MS)
+    return this.#offsets.readAll(topic, partitions)
+  }
+
+  async #fetch(): Promise<Fetched> {
+    const {clients, topic, partitions} = this.#world
     try {
-      this.#admin ??= await inTime(clients.admin(`asker-of-${group}`))
-      const [answer] = await inTime(this.#admin.fetchOffsets({groupId: group, topics: [topic]}))
-      for (const o of asked) {
-        const offset = Number(answer.partitions.find(p => p.partition === o.partition)?.offset ?? -1)
-        history.acknowledged(o, offset < 0 ? undefined : offset)
+      this.#admin ??= await inTime(clients.admin(`asker-of-${this.#group}`))
+      const [answer] = await inTime(this.#admin.fetchOffsets({groupId: this.#group, topics: [topic]}))
+      return {
+        offsets: partitions.map(index => Number(answer.partitions.find(p => p.partition === index)?.offset ?? -1)),
       }
-      return true
     } catch (thrown) {
       const {error} = classifyFailure(thrown)
       // A group that does not exist has no committed offsets.
-      if (error === 'GROUP_ID_NOT_FOUND') {
-        for (const o of asked) history.acknowledged(o, undefined)
-        return true
-      }
-      for (const o of asked) if (o.result === 'open') history.ended(o, 'info', error)
-      // It asks the coordinator that it knows; another client asks anew who that is.
+      if (error === 'GROUP_ID_NOT_FOUND') return {offsets: partitions.map(() => -1)}
+      // A client keeps the coordinator that it knows; a new one looks it up again.
       if (this.#admin) void clients.drop(this.#admin)
       this.#admin = undefined
-      return false
+      return {error}
     }
   }
 
