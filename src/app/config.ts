@@ -17,7 +17,7 @@ export interface AppFunctions {
   feed?(input: AppInput, to: {instance: number; port: number; dir: string; signal: AbortSignal}): unknown
 }
 
-/** The default export of the file that `chronik verify app --config` reads. Each option is the flag of that name. */
+/** The default export of the file that `chronik verify app --options` reads. Each option is the flag of that name. */
 export interface AppConfig extends Omit<AppFunctions, 'feed'> {
   /** The service and its arguments. */
   command?: string[]
@@ -53,6 +53,9 @@ export interface AppConfig extends Omit<AppFunctions, 'feed'> {
   engine?: string
   binary?: string
   kafkaHome?: string
+  /** Broker settings, and a properties file with more. */
+  set?: Record<string, string | number>
+  config?: string
   seed?: string
   out?: string
 }

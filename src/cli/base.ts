@@ -40,7 +40,7 @@ const COMMON = {
   json: Flags.boolean({summary: 'print JSON'}),
   quiet: Flags.boolean({char: 'q', summary: 'print results only'}),
   yes: Flags.boolean({char: 'y', summary: 'do not ask for confirmation'}),
-  timeout: duration({summary: 'time limit (default: 30s)'}),
+  timeout: duration({summary: 'time limit; see chronik help timeouts'}),
   'no-color': Flags.boolean({summary: 'disable colour'}),
 }
 

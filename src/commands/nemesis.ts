@@ -2,6 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {BaseCommand, duration} from '../cli/base.ts'
 import {clearLine, showWaiting} from '../cli/progress.ts'
+import {seedFlag} from '../cli/seed.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize} from '../contracts/capabilities.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
@@ -29,14 +30,13 @@ export default class Nemesis extends BaseCommand {
     }),
     every: duration({default: EVERY_MS, summary: 'interval between faults (default: 3s)'}),
     for: duration({default: FOR_MS, summary: 'total duration (default: 30s)'}),
-    seed: Flags.string({helpValue: 'S', summary: 'random seed: the same seed gives the same faults'}),
+    seed: seedFlag({summary: 'random seed: the same seed gives the same faults'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Nemesis.flags>): Promise<ExitCode> {
     const requested = parseFaults(flags.faults, DEFAULT_FAULTS)
     if (flags.every < EVERY_MS_MIN) throw new UsageError(`--every ${flags.every}ms: must be at least ${EVERY_MS_MIN}ms`)
     const seed = flags.seed ?? drawSeed()
-    if (!/^[0-9a-f]{1,16}$/.test(seed)) throw new UsageError(`--seed ${seed}: expected 1 to 16 hex digits (0-9 a-f)`)
     const client = await this.supervisor()
     const stop = new AbortController()
     this.onInterrupt((_signal, times) => {

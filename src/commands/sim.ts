@@ -12,6 +12,7 @@ import {reachedText} from '../cli/render/sim-reached.ts'
 import {selfTestFailed, selfTestText} from '../cli/render/sim-self-test.ts'
 import {painted} from '../cli/terminal.ts'
 import {readUserJson} from '../cli/user-file.ts'
+import {ALL_SCENARIOS, faultKinds} from '../embedded/sim/aimed-scenarios.ts'
 import type {Pool} from '../embedded/sim/pool.ts'
 import type {Schedule} from '../embedded/sim/schedule.ts'
 import type {Task, TaskDone} from '../embedded/sim/task.ts'
@@ -31,6 +32,10 @@ const NOT_IN_SELF_TEST = ['seeds', 'seed', 'schedule', 'trace', 'shrink', 'fault
 export default class Sim extends BaseCommand {
   static override summary =
     'Run the broker in a simulated cluster with random faults, and check every invariant after every event.'
+  static override description = [
+    `Faults: ${faultKinds().join(', ')}.`,
+    `Scenarios: ${ALL_SCENARIOS.map(scenario => scenario.name).join(', ')}.`,
+  ].join('\n\n')
   static override usage =
     '[--seeds A..B | --seed S [--trace] | --schedule FILE] [-n N] [--for DUR] [--faults LIST] [--plant NAME] [--shrink] [--self-test]'
   static override examples = [
@@ -63,7 +68,8 @@ export default class Sim extends BaseCommand {
     'self-test': Flags.boolean({
       summary: `test the invariants against planted bugs and harmless changes (${SELF_TEST_MS / 1_000}s per seed)`,
     }),
-    workers: whole({min: 1, max: 64, summary: 'number of threads (default: one per core)'}),
+    jobs: whole({char: 'j', min: 1, max: 64, summary: 'number of threads (default: one per core)'}),
+    workers: whole({min: 1, max: 64, hidden: true}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Sim.flags>): Promise<ExitCode> {
@@ -76,7 +82,6 @@ export default class Sim extends BaseCommand {
         if (flags[other])
           throw new UsageError(`--self-test and --${other} cannot be combined`, 'chronik sim --self-test')
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
-    const {ALL_SCENARIOS, faultKinds} = await import('../embedded/sim/aimed-scenarios.ts')
     const faults = flags.faults === undefined ? undefined : simulatedFaults(flags.faults, faultKinds())
     const scenario = ALL_SCENARIOS.find(s => s.name === flags.scenario)
     if (flags.scenario !== undefined && !scenario)
@@ -94,14 +99,17 @@ export default class Sim extends BaseCommand {
       ...(plant === undefined ? {} : {plant}),
     }
     const {Pool} = await import('../embedded/sim/pool.ts')
-    const pool = new Pool(programPath('sim-worker'), flags.workers ?? availableParallelism())
-    try {
+    const pool = new Pool(programPath('sim-worker'), flags.jobs ?? flags.workers ?? availableParallelism())
+    const simulate = async (): Promise<ExitCode> => {
       if (flags['self-test']) return await this.#selfTest(pool, plant, flags.for ?? SELF_TEST_MS)
       if (flags.schedule !== undefined)
         return await this.#one(pool, {...about, schedule: await read(flags.schedule)}, flags)
       if (flags.seed !== undefined) return await this.#one(pool, {...about, seed: flags.seed}, flags)
       const [first, last] = range(flags.seeds ?? `1..${plant === undefined ? SEEDS : PLANT_SEEDS}`)
       return await this.#many(pool, about, first, last, flags)
+    }
+    try {
+      return await (this.typed.has('timeout') ? this.within(simulate(), 'the simulation') : simulate())
     } finally {
       await pool.close()
     }
@@ -233,8 +241,8 @@ function again(typed: readonly string[], seed: number): string {
   const kept: string[] = []
   for (let i = 0; i < typed.length; i++) {
     const word = typed[i]
-    if (/^--(seeds|seed|workers)$/.test(word)) i++
-    else if (!/^--(seeds|seed|workers)=/.test(word) && !/^--(shrink|trace)$/.test(word)) kept.push(word)
+    if (/^(--(seeds|seed|workers|jobs)|-j)$/.test(word)) i++
+    else if (!/^(--(seeds|seed|workers|jobs)=|-j\d)/.test(word) && !/^--(shrink|trace)$/.test(word)) kept.push(word)
   }
   const own = kept.some(word => word.startsWith('--schedule')) ? [] : ['--seed', String(seed)]
   return ['chronik sim', ...own, '--trace', ...kept].join(' ')

@@ -64,7 +64,7 @@ describe('options of verify app', () => {
     ['a.js', 'module.exports = {rate: 7}'],
     ['a.mjs', 'export default {rate: 7}'],
   ])('reads the config file %s', async (name, text) => {
-    expect(await withConfigFile({config: file(name, text), command: []})).toMatchObject({rate: 7})
+    expect(await withConfigFile({options: file(name, text), command: []})).toMatchObject({rate: 7})
   })
 
   it('reads a config file, and lets flags win', async () => {
@@ -72,7 +72,7 @@ describe('options of verify app', () => {
       'a.ts',
       `export default {command: ['x'], output: 'o', rate: 5 as number, port: 9092, outage: '2s', env: {A: '-{dir}'}, feed() {}}`,
     )
-    const spec = appSpecOf(await withConfigFile({config, command: [], rate: 9}))
+    const spec = appSpecOf(await withConfigFile({options: config, command: [], rate: 9}))
     expect(spec).toMatchObject({
       command: ['x'],
       outputs: ['o'],
@@ -90,7 +90,7 @@ describe('options of verify app', () => {
     ['command', '"a b"', 'array of strings'],
   ])('refuses %s: %s in a config file', async (name, value, message) => {
     const config = file(`${name}.json`, `{"${name}": ${value}}`)
-    await expect(withConfigFile({config, command: []})).rejects.toThrow(message)
+    await expect(withConfigFile({options: config, command: []})).rejects.toThrow(message)
   })
 
   it('refuses a --port that is in use', async () => {

@@ -242,7 +242,7 @@ describe('what verify refuses', () => {
     [['verify', 'recover'], /No suite "recover"/],
     [['verify', './nowhere.ts'], /No file \.\/nowhere\.ts/],
     [['verify', 'recovery', '--plant', 'nothing'], /Unknown planted bug "nothing"\. Available: .*ignore-hardstate/],
-    [['verify', 'recovery', '--seed', 'XYZ'], /--seed XYZ/],
+    [['verify', 'recovery', '--seed', 'XYZ'], /--seed: "XYZ"/],
     [['verify', 'recovery', '--rate', 'fast'], /--rate.*"fast" is not a rate/],
     [['verify', 'recovery', '--phase', '2'], /recovery is not in phase 2/],
     [['report', 'show', 'never'], /Run "never" does not exist/],

@@ -151,7 +151,7 @@ describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
     [['cluster', 'up', '--base-port', '0'], '"0" is not a whole number from 1024 to 65000'],
     [['cluster', 'up', '--plant', 'nothing'], 'Unknown planted bug "nothing"'],
     [['cluster', 'up', '--set', 'timming=calm'], 'Unknown setting "timming". Did you mean: --set timing=calm'],
-    [['cluster', 'up', '--seed', 'XYZ'], '--seed XYZ: expected 1 to 16 hex digits (0-9 a-f)'],
+    [['cluster', 'up', '--seed', 'XYZ'], '--seed: "XYZ" is not 1 to 16 hex digits (0-9 a-f)'],
     [['cluster', 'up', '-c', '../evil'], 'Invalid cluster name'],
     [['cluster', 'up', '-c', '-x'], ''],
     [['cluster', 'up', '-c', 'a\nb'], 'Invalid cluster name'],

@@ -11,11 +11,11 @@ export interface AppOptions extends AppFlags {
   hasFeedFunction?: boolean
 }
 
-/** Adds the options of `--config` to those of the command line, which win. The file is validated as flags are. */
+/** Adds the options of `--options` to those of the command line, which win. The file is validated as flags are. */
 export async function withConfigFile(typed: AppOptions): Promise<AppOptions> {
-  if (typed.config === undefined) return typed
-  const config = resolve(typed.config)
-  const {command = [], encode, decode, ...options} = await loadConfig(config)
+  if (typed.options === undefined) return typed
+  const file = resolve(typed.options)
+  const {command = [], encode, decode, ...options} = await loadConfig(file)
   const hasFeedFunction = typeof options.feed === 'function'
   if (hasFeedFunction) options.feed = undefined
   try {
@@ -26,20 +26,26 @@ export async function withConfigFile(typed: AppOptions): Promise<AppOptions> {
     const argv = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : asFlag(name, value)))
     const parsed = await Parser.parse(argv, {flags: appFlags})
     const flags = withoutDefaults(parsed.flags, name => !parsed.metadata.flags[name]?.setFromDefault)
-    return {...flags, ...typed, config, hasFeedFunction, command: typed.command.length > 0 ? typed.command : command}
+    return {
+      ...flags,
+      ...typed,
+      options: file,
+      hasFeedFunction,
+      command: typed.command.length > 0 ? typed.command : command,
+    }
   } catch (error) {
-    throw new UsageError(oneLine(`${typed.config}: ${explained(error as Error, [], 'verify app').message}`))
+    throw new UsageError(oneLine(`${typed.options}: ${explained(error as Error, [], 'verify app').message}`))
   }
 }
 
 function asFlag(option: string, value: unknown): string[] {
   const name = option.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)
-  if (!Object.hasOwn(appFlags, name) || name === 'config') throw new UsageError(`there is no option "${option}"`)
+  if (!Object.hasOwn(appFlags, name) || name === 'options') throw new UsageError(`there is no option "${option}"`)
   const text = (one: unknown): string => {
     if (typeof one === 'string' || typeof one === 'number') return String(one)
     throw new UsageError(`${option} takes strings or numbers`)
   }
-  const isMap = (name === 'env' || name === 'header') && typeof value === 'object' && value && !Array.isArray(value)
+  const isMap = ['env', 'header', 'set'].includes(name) && typeof value === 'object' && value && !Array.isArray(value)
   const values = isMap ? Object.entries(value).map(([key, one]) => `${key}=${text(one)}`) : [value].flat().map(text)
   return (name === 'steps' || name === 'faults' ? [values.join(',')] : values).map(one => `--${name}=${one}`)
 }

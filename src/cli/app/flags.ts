@@ -2,7 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {APP_STEPS} from '../../app/steps.ts'
 import {CHAOS_FAULTS} from '../../faults/nemesis.ts'
 import {duration, whole} from '../base.ts'
-import {controllersFlag, engineFlags} from '../engine-choice.ts'
+import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
 import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
 
@@ -17,7 +17,7 @@ export const INSTANCES = 2
 export const RATE = 200
 
 export const appFlags = {
-  config: text('FILE', 'TypeScript or JavaScript file with these options, and functions to encode, decode and feed'),
+  options: text('FILE', 'TypeScript or JavaScript file with these options, and functions to encode, decode and feed'),
   input: repeatable('TOPIC', 'topic that the service reads'),
   output: repeatable('TOPIC', 'topic that it writes'),
   aggregate: repeatable('TOPIC', 'output to compare by final value per key, even if it carries ids'),
@@ -61,6 +61,7 @@ export const appFlags = {
   faults: text('LIST', `comma-separated fault types, as for nemesis (default: ${CHAOS_FAULTS.join(', ')})`),
   for: duration({summary: 'how long to inject random faults (default: 30s)'}),
   ...engineFlags,
+  ...settingFlags,
   nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of brokers (default: 3)'}),
   controllers: controllersFlag,
   seed: seedFlag(),

@@ -20,7 +20,7 @@ export const EXAMPLE = 'chronik verify app --input orders --output invoices -- n
 
 /** Validates the options of `verify app`, and fills in the defaults. */
 export function appSpecOf(o: AppOptions): AppSpec {
-  const {command, config, done, feed, port, registry, reset, sent, aggregate: aggregates = [], ignore = []} = o
+  const {command, options: config, done, feed, port, registry, reset, sent, aggregate: aggregates = [], ignore = []} = o
   const inputs = [...new Set(o.input)]
   const outputs = [...new Set([...(o.output ?? []), ...aggregates])]
   const isFed = feed !== undefined || o.hasFeedFunction === true

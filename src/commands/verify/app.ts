@@ -4,7 +4,7 @@ import {oneLine} from '../../base/one-line.ts'
 import {withConfigFile} from '../../cli/app/config-file.ts'
 import {type AppFlags, appFlags, STEP_NAMES, withoutDefaults} from '../../cli/app/flags.ts'
 import {appSpecOf, EXAMPLE} from '../../cli/app/spec.ts'
-import {chosenEngines, engineFlags} from '../../cli/engine-choice.ts'
+import {chosenEngines, engineFlags, settingFlags} from '../../cli/engine-choice.ts'
 import {VerifyCommand} from '../../cli/verify/command.ts'
 import {nemesisFaults} from '../../faults/nemesis.ts'
 import type {NemesisSpec} from '../../lab/api.ts'
@@ -19,7 +19,7 @@ const RANDOM_EVERY_MS = 3_000
 export default class VerifyApp extends VerifyCommand {
   static override summary = 'Test your service while brokers, the network and its own instances fail.'
   static override usage =
-    '[--input TOPIC | --feed CMD|URL] [--output TOPIC] [--done CMD] [--value TEXT] [--duplicates allowed] [--steps LIST] [-e ENGINE] [--config FILE] -- COMMAND...'
+    '[--input TOPIC | --feed CMD|URL] [--output TOPIC] [--done CMD] [--value TEXT] [--duplicates allowed] [--steps LIST] [-e ENGINE] [--set K=V]... [--options FILE] -- COMMAND...'
   static override examples = [EXAMPLE, 'chronik verify app --input in --output out -- java -jar app.jar {bootstrap}']
   static override strict = false
   static override flags = appFlags
@@ -29,19 +29,19 @@ export default class VerifyApp extends VerifyCommand {
       throw new UsageError(
         'verify app starts its own cluster, so it takes neither -c nor --dir. Choose the broker with --engine',
       )
-    const given = withoutDefaults(parsed, name => this.typed.has(name))
+    const given = withoutDefaults(withOldConfigFlag(parsed), name => this.typed.has(name))
     const flags = await withConfigFile({...given, command: this.#command()})
     const {seed = drawSeed()} = flags
     const app = {...appSpecOf(flags), nemesis: nemesisOf(flags)}
     const only = stepsOf(flags)
-    const [engine, second] = await chosenEngines({...flags, config: undefined})
+    const [engine, second] = await chosenEngines(flags)
     if (second) throw new UsageError('verify app takes one engine')
     const lab = appLab()
     const request: RunRequest = {
       suite: lab.typed,
       nodes: flags.nodes,
       controllers: flags.controllers,
-      ...engineOptionsAsTyped(engine, {}),
+      ...engineOptionsAsTyped(engine, flags),
       seed,
       app: {flags: ownFlags(given), command: app.command},
     }
@@ -57,6 +57,12 @@ export default class VerifyApp extends VerifyCommand {
       throw new UsageError(`Unexpected "${oneLine(this.words[0])}" before --`, EXAMPLE)
     return command
   }
+}
+
+/** `--config` with a script is the old name of `--options`. */
+function withOldConfigFlag(flags: AppFlags): AppFlags {
+  const {config, ...others} = flags
+  return !flags.options && config && /\.([cm]?[jt]sx?|json)$/.test(config) ? {...others, options: config} : flags
 }
 
 /** `broker,crash`; undefined: all of them. */
@@ -76,7 +82,7 @@ function nemesisOf(flags: Pick<AppFlags, 'faults' | 'for' | 'steps'>): NemesisSp
 
 /** The values of the flags that only `verify app` has, as they are typed. */
 function ownFlags(flags: AppFlags): Record<string, string[]> {
-  const common = new Set([...Object.keys(engineFlags), 'nodes', 'controllers', 'seed', 'out'])
+  const common = new Set([...Object.keys({...engineFlags, ...settingFlags}), 'nodes', 'controllers', 'seed', 'out'])
   const names = Object.keys(appFlags) as Array<keyof typeof appFlags>
   return Object.fromEntries(
     names
