@@ -16,14 +16,14 @@ export default lab(
     cluster: {nodesMin: 3, disk: 'lossy', settings: {acls: 'kept', 'snapshot.interval.entries': 20}},
     proves: 'Valid and invalid requests get the expected responses, also after a coordinator crashes.',
   },
-  async trial => {
-    const {cluster, load, conformance, check, step} = trial
+  async t => {
+    const {cluster, load, conformance, check, step} = t
     if (conformance.whyNot !== undefined) {
       check.notApplicable('every response is as expected', conformance.whyNot)
       return
     }
     // If the load cannot begin, the test cases may show why. The last step reports it.
-    const begun = startWithBackground(trial)
+    const begun = startWithBackground(t)
     await begun.catch(() => undefined)
     for (const testCase of conformance.testCases) await step(testCase, () => conformance.run(testCase))
 
@@ -72,7 +72,7 @@ export default lab(
 
     await step('background workload history', async () => {
       await begun
-      await judgeClients(trial)
+      await judgeClients(t)
       if (cluster.has('internals')) await checkAsleep('a cluster without clients quiesces', () => true)
     })
   },

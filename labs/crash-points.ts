@@ -189,7 +189,7 @@ export default lab(
         expected: 'points of `chronik fault points`',
         seen: 'none',
       })
-    await load.start({acks: 'all', rate: 100, crowd: true})
+    await load.start({acks: 'all', rate: 100, background: true})
     await load.acknowledged(30, {...within, what: 'before any fault'})
     const beganMs = now()
     for (const [i, {name}] of cluster.crashPoints.entries())
@@ -224,7 +224,7 @@ export default lab(
 
     await step('every acknowledged write', async () => {
       const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.crowdChecks)
+      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       note(history.summary)
     })
   },

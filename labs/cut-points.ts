@@ -7,7 +7,7 @@ import {
   lab,
   type NodeHandle,
   type NodeLive,
-  startWithCrowd,
+  startWithBackground,
 } from 'chronik/lab'
 
 const WITHIN = {withinMs: 10_000}
@@ -83,8 +83,8 @@ export default lab(
     cluster: {nodes: 1, settings: {'segment.bytes': 4_096}},
     damages: true,
   },
-  async trial => {
-    const {cluster, load, check, step, note, seed} = trial
+  async t => {
+    const {cluster, load, check, step, note, seed} = t
     let node: NodeHandle = cluster.nodes[0]
     const outcomes = new Map<string, number>()
 
@@ -129,7 +129,7 @@ export default lab(
       note(`${ends.length} truncations in ${rounds.length} starts`)
     }
 
-    await startWithCrowd(trial, {partitions: PARTITIONS, rate: 100})
+    await startWithBackground(t, {partitions: PARTITIONS, rate: 100})
 
     await step('partition logs written', async () => {
       await load.acknowledged(16 * PARTITIONS, {withinMs: 15_000, what: 'before any truncation'})
@@ -172,7 +172,7 @@ export default lab(
       await check('damage-refused')
     })
 
-    await step('client history', () => judgeClients(trial))
+    await step('client history', () => judgeClients(t))
   },
 )
 

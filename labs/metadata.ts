@@ -170,7 +170,7 @@ export default lab(
       const through = cluster.brokers.includes(leader) ? leader : others[0]
       const slow = await Promise.all(others.map(n => cluster.link(n.id, late.id, {latencyMs: LATE_MS})))
       await cluster.seen(late.caughtUp, within)
-      const answers: Array<{name: string; fresh: boolean}> = []
+      const responses: Array<{name: string; fresh: boolean}> = []
       for (let n = 0; n < LATE_TRIES; n++) {
         const fromMs = now()
         const name = await create(through)
@@ -184,22 +184,22 @@ export default lab(
             !s.changes.some(c => c.group === s.snapshot.group && strayed(c, late, leader, fromMs)),
           {withinMs: 500},
         )
-        if (led && born !== undefined && gone !== undefined) answers.push({name, fresh: born && !gone})
+        if (led && born !== undefined && gone !== undefined) responses.push({name, fresh: born && !gone})
       }
       for (const link of slow) await link.undo()
-      const stale = answers.filter(a => !a.fresh).map(a => a.name)
+      const stale = responses.filter(a => !a.fresh).map(a => a.name)
       // Other brokers promise only that the node catches up, which is checked below.
-      if (!cluster.has('internals')) note(`${stale.length} of ${answers.length} listings stale at first (permitted)`)
+      if (!cluster.has('internals')) note(`${stale.length} of ${responses.length} listings stale at first (permitted)`)
       else
         check.that(
           'a lagging node lists every acknowledged change',
-          answers.length > 0 ? stale.length === 0 : undefined,
+          responses.length > 0 ? stale.length === 0 : undefined,
           {
             expected: `n${late.id} reflects each creation and deletion as soon as n${leader.id} has acknowledged it`,
             seen:
-              answers.length === 0
+              responses.length === 0
                 ? `no response while it followed n${leader.id}`
-                : `${answers.length} of ${LATE_TRIES} attempts usable, ${stale.length} stale${stale.map(name => ` ${name}`).join('')}`,
+                : `${responses.length} of ${LATE_TRIES} attempts usable, ${stale.length} stale${stale.map(name => ` ${name}`).join('')}`,
           },
         )
       await cluster.topics()

@@ -1,6 +1,6 @@
 // A leader is paused most of the time and hears nobody, and its wall clock is set back. By that clock it was heard a
 // moment ago.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Less than an election timeout, so that the leader does not notice the pause. */
@@ -12,9 +12,9 @@ export default lab(
     proves: 'A leader measures its lease with a monotonic clock.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 2, rate: 200})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 2, rate: 200})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const old = await cluster.leader(load.group())
     const others = {nodes: cluster.nodes.filter(n => n !== old).map(n => n.id)}
@@ -45,7 +45,7 @@ export default lab(
     await next.state()
     await old.resume()
     note(`n${next.id}: ${told}; n${old.id}, after ${naps} pauses: ${await asked}`)
-    await judgeClients(trial)
+    await judgeClients(t)
     await check('writes-go-on')
   },
 )

@@ -1,5 +1,5 @@
 // All nodes hear a leader that hears nobody. It has to step down, or nobody else will ever lead.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -9,9 +9,9 @@ export default lab(
     proves: 'A leader that receives no messages from a majority steps down, and another is elected.',
     cluster: {nodesMin: 3},
   },
-  async trial => {
-    const {cluster, load, check} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, rate: 100})
+  async t => {
+    const {cluster, load, check} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, rate: 100})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const old = await cluster.leader()
     const cut = await old.isolate({oneWay: 'in'})
@@ -23,6 +23,6 @@ export default lab(
       {withinMs: cluster.failoverTimeoutMs},
     )
     await check('fault-happened', 'leader-elected', 'one-leader-a-term')
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

@@ -1,6 +1,6 @@
 // One sync fails on two of three replicas. Its data are not on the disk, whatever later syncs report, and a power loss
 // shows that.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -10,9 +10,9 @@ export default lab(
     proves: 'A node exits after a failed fsync and does not retry it. Needs --power-loss.',
     cluster: {nodesMin: 3},
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 4, rate: 200})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 4, rate: 200})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const leader = await cluster.leader(load.group())
     const others = (await cluster.replicas(load.group())).filter(n => n !== leader).map(n => n.id)
@@ -28,6 +28,6 @@ export default lab(
     await cluster.disks()
     await check('records-sound', 'log-without-holes', 'hard-state-fits-log', 'acknowledged-on-quorum')
     note(dead ? 'both exited' : 'they kept running')
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

@@ -1,5 +1,5 @@
 // A bit flips in the middle of a follower's log. The follower has to report it, and must not change that log.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -10,9 +10,9 @@ export default lab(
     cluster: {nodesMin: 3},
     damages: true,
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 2, rate: 300})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 2, rate: 300})
     await load.acknowledged(80, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const follower = await cluster.follower(group)
@@ -29,6 +29,6 @@ export default lab(
     }, WITHIN)
     await check('fault-happened', 'damage-refused')
     note(`entry ${hit.index} of ${entries.length}: ${said ?? 'nothing reported'}`)
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

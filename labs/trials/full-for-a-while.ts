@@ -1,6 +1,6 @@
 // The leader's disk is full: it has to hand its partition over, and must still be able to vote. Then the disks of two
 // of three replicas are full for a while: what could not be written must not count as written.
-import {judgeClients, lab, type NodeHandle, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, type NodeHandle, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Room for two sectors: the next batches only fit in part, or not at all. */
@@ -13,8 +13,8 @@ export default lab(
     proves: 'A log on a full disk stays intact, and writes resume when space is available.',
     cluster: {nodesMin: 3},
   },
-  async trial => {
-    const {cluster, load, check} = trial
+  async t => {
+    const {cluster, load, check} = t
     /** Checks that a node other than this one comes to lead the partition, and gives that node. */
     const successorOf = async (old: NodeHandle, title: string): Promise<NodeHandle | undefined> => {
       const next = await cluster.seen(
@@ -28,7 +28,7 @@ export default lab(
       return next
     }
 
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 4, rate: WRITES_A_SECOND})
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 4, rate: WRITES_A_SECOND})
     // A node sets room aside for its votes one second after its first start.
     await load.acknowledged(2 * WRITES_A_SECOND, {withinMs: 3 * WITHIN.withinMs, what: 'before any fault'})
     const first = await cluster.leader(load.group())
@@ -59,6 +59,6 @@ export default lab(
       'hard-state-fits-log',
       'acknowledged-on-quorum',
     )
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

@@ -1,6 +1,6 @@
 // The coordinator of a consumer group is cut off from the other nodes, but not from clients. Offsets that it accepts
 // alone are lost with its leadership.
-import {type ClusterState, judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {type ClusterState, judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -17,9 +17,9 @@ export default lab(
     proves: 'Committed group offsets survive a coordinator failover.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: 'all', groups: 1, rate: 200})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: 'all', groups: 1, rate: 200})
     await load.acknowledged(30, {...WITHIN, what: 'before any fault'})
     const old = cluster.node(await load.coordinator())
     const offsets = await cluster.until(s => offsetsOn(s, old.id), WITHIN)
@@ -28,10 +28,10 @@ export default lab(
     await load.acknowledged(20, {...WITHIN, what: 'under the new leader'})
     await cut.undo()
     await cluster.until(old.caughtUp, WITHIN)
-    await judgeClients(trial)
+    await judgeClients(t)
     await check('fault-happened', 'writes-go-on')
     // With a crowd, the offsets of every group were judged above.
-    if (load.whyNoCrowd !== undefined) await check('group-offsets-kept')
+    if (load.whyNoBackground !== undefined) await check('group-offsets-kept')
     note(`n${old.id} was the coordinator when it was isolated`)
   },
 )

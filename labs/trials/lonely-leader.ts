@@ -1,5 +1,5 @@
 // Clients reach a leader, but other nodes do not. What it acknowledges alone is lost when it is back.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -9,9 +9,9 @@ export default lab(
     proves: 'An isolated leader acknowledges no writes.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 2, rate: 200})
+  async t => {
+    const {cluster, load, check} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 2, rate: 200})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const old = await cluster.leader(load.group())
     const cut = await old.isolate()
@@ -19,7 +19,7 @@ export default lab(
     await load.acknowledged(20, {...WITHIN, what: 'under the new leader'})
     await cut.undo()
     await cluster.until(old.caughtUp, WITHIN)
-    await judgeClients(trial)
+    await judgeClients(t)
     await check('fault-happened', 'writes-go-on')
   },
 )

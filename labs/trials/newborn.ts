@@ -1,6 +1,6 @@
 // All nodes are killed when a topic is newer than their last metadata snapshot. What was written to it must survive the
 // restart.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 const INTERVAL = 16
@@ -11,8 +11,8 @@ export default lab(
     proves: 'A starting node keeps the log of a topic that is not yet in its metadata.',
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': INTERVAL}},
   },
-  async trial => {
-    const {cluster, load, topics, check, note, seed} = trial
+  async t => {
+    const {cluster, load, topics, check, note, seed} = t
     // Creates and deletes topics until every node has taken a snapshot, so that the next one is far away.
     let firsts: number[] | undefined
     for (let n = 0; n < 4 * INTERVAL && !firsts; n++) {
@@ -27,7 +27,7 @@ export default lab(
         {withinMs: 0},
       )
     }
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, rate: 300})
+    await startWithBackground(t, {acks: 'all', partitions: 1, rate: 300})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const now = await cluster.until(s => cluster.nodes.map(n => s.of(n.id)?.firstIndex ?? 0), WITHIN)
     await cluster.kill({role: 'all'})
@@ -37,6 +37,6 @@ export default lab(
     await cluster.disks()
     await check('fault-happened', 'acknowledged-on-quorum')
     note(`first indexes ${firsts?.join(' ') ?? '?'} before the topic was created, ${now.join(' ')} after`)
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

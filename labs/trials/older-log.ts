@@ -1,6 +1,6 @@
 // A leader that is cut off goes on writing, so that its log is longer than that of its successor, and older. The
 // successor dies, and the old leader may not win the next election.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -10,9 +10,9 @@ export default lab(
     proves: 'Elections compare the term of the last entry first, and the log length second.',
     cluster: {nodesMin: 3, nodes: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: '1', partitions: 1, producers: 4, rate: 300})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: '1', partitions: 1, producers: 4, rate: 300})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const old = await cluster.leader(group)
@@ -31,6 +31,6 @@ export default lab(
     const led = await cluster.until(s => [old, rest].find(n => s.of(n.id, group)?.role === 'leader'), WITHIN)
     await check('fault-happened', 'leader-has-committed')
     note(`n${led.id} leads; n${old.id} had ${older} entries and n${rest.id} ${newer}`)
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

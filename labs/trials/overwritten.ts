@@ -1,6 +1,6 @@
 // Two of five nodes go on with a leader that the others do not hear. What they write is overwritten later, on one of
 // them first, and nothing of it may be left.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -10,9 +10,9 @@ export default lab(
     proves: 'Entries that a new leader overwrites never reappear, nor do the entries after them.',
     cluster: {nodesMin: 5, nodes: 5, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: '1', partitions: 1, producers: 4, replicas: 5, rate: 300})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: '1', partitions: 1, producers: 4, replicas: 5, rate: 300})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const old = await cluster.leader(group)
@@ -40,6 +40,6 @@ export default lab(
     await cluster.seen(old.caughtUp, WITHIN)
     await check('hard-state-recovered', 'entries-recovered')
     note(`entries up to ${tail} were only on n${old.id} and n${beside.id}`)
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

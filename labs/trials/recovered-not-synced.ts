@@ -1,6 +1,6 @@
 // A node is killed with bytes in its page cache that were never synced. Its recovery reads them, and the node then
 // promises to have them, so they must survive a power loss.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 const SLOW_MS = 1_500
@@ -11,10 +11,10 @@ export default lab(
     proves: 'A node fsyncs recovered entries before it acknowledges them. Needs --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
+  async t => {
+    const {cluster, load, check, note} = t
     // One write at a time: what is not synced is then all that the other nodes lack.
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 1, idempotent: true, rate: 50})
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 1, idempotent: true, rate: 50})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const leader = await cluster.leader(group)
@@ -48,6 +48,6 @@ export default lab(
       'acknowledged-on-quorum',
     )
     note(`entry ${written} was written but not fsynced when n${back.id} was killed; n${beside.id} never fsynced it`)
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

@@ -1,5 +1,5 @@
 // All nodes are killed before they can answer, and clients repeat their writes when they are back.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 const SLOW_MS = 2_500
@@ -10,10 +10,10 @@ export default lab(
     proves: 'Retries of an idempotent producer are deduplicated, even after a full restart.',
     cluster: {nodesMin: 3},
   },
-  async trial => {
-    const {cluster, load, check} = trial
+  async t => {
+    const {cluster, load, check} = t
     // One write at a time: so it is in the page cache of every node when they are killed, and survives.
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 1, idempotent: true, rate: 50})
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 1, idempotent: true, rate: 50})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const leader = await cluster.leader(group)
@@ -30,7 +30,7 @@ export default lab(
     await cluster.kill({role: 'all'})
     await cluster.start({role: 'all'})
     await load.acknowledged(20, {...WITHIN, what: 'after the full restart'})
-    await judgeClients(trial)
+    await judgeClients(t)
     await check('fault-happened', 'writes-go-on')
   },
 )

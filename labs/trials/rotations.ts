@@ -1,6 +1,6 @@
 // Power is lost while every write begins a new segment. On every disk and at any moment, a sealed segment must have a
 // successor.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Different for each disk, so that their logs are at different steps when the power fails. */
@@ -14,9 +14,9 @@ export default lab(
     // Room for a head and one batch: each write is a rotation.
     cluster: {nodesMin: 3, settings: {'segment.bytes': 1_024}},
   },
-  async trial => {
-    const {cluster, load, check} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 2, producers: 6, rate: 300})
+  async t => {
+    const {cluster, load, check} = t
+    await startWithBackground(t, {acks: 'all', partitions: 2, producers: 6, rate: 300})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     for (let round = 1; round <= ROUNDS; round++) {
       // During one sync of each rotation, the old segment is sealed and the new one has no batch yet.
@@ -38,6 +38,6 @@ export default lab(
       'acknowledged-on-quorum',
       'writes-go-on',
     )
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

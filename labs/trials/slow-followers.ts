@@ -1,6 +1,6 @@
 // The power fails while followers may not have synced what was acknowledged last. Their disks are slow, and their
 // leader's is not.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Longer than anything can take on a busy machine between an acknowledgement and the power loss. */
@@ -12,9 +12,9 @@ export default lab(
     proves: 'A majority fsyncs each write before it is acknowledged, even with slow disks. Needs --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 4, rate: 200})
+  async t => {
+    const {cluster, load, check} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 4, rate: 200})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const leader = await cluster.leader(load.group())
     const followers = (await cluster.replicas(load.group())).filter(n => n !== leader)
@@ -31,6 +31,6 @@ export default lab(
       'one-vote-a-term',
       'acknowledged-on-quorum',
     )
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

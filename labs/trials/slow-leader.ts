@@ -1,6 +1,6 @@
 // A leader with a slow disk and one follower lose power. What the follower was told to be committed has to be in the
 // log of the next leader.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 const SLOW_MS = 1_500
@@ -11,9 +11,9 @@ export default lab(
     proves: 'A leader counts itself toward a commit only after its own fsync. Needs --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 4, rate: 100})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 4, rate: 100})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const leader = await cluster.leader(group)
@@ -41,6 +41,6 @@ export default lab(
     await cluster.leader(group)
     await check('leader-has-committed', 'one-leader-a-term', 'term-never-falls')
     note(early ? 'committed before the leader’s fsync' : 'no commit before the leader’s fsync')
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

@@ -1,5 +1,5 @@
 // Logs are compacted again and again, until the index of their last entry has one digit more. Then all nodes die.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 export default lab(
   {
@@ -7,9 +7,9 @@ export default lab(
     proves: 'The newest snapshot is complete before the log is truncated, and is kept. Also holds with --power-loss.',
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': 3}},
   },
-  async trial => {
-    const {cluster, topics, check, note, seed} = trial
-    await startWithCrowd(trial)
+  async t => {
+    const {cluster, topics, check, note, seed} = t
+    await startWithBackground(t)
     // Creates and deletes topics until every log begins after its tenth entry.
     let firsts: number[] | undefined
     for (let n = 0; n < 64 && !firsts; n++) {
@@ -36,6 +36,6 @@ export default lab(
       'snapshots-sound',
     )
     note(`first indexes ${firsts?.join(' ') ?? '?'}`)
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

@@ -1,13 +1,13 @@
 // All nodes die, and every log ends with an incomplete write. Nobody was promised it, and the cluster has to come back.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 10_000}
 
 export default lab(
   {name: 'torn-ends', proves: 'A node truncates a torn write and continues.', cluster: {nodesMin: 3}, damages: true},
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, rate: 100})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, rate: 100})
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     await cluster.kill({role: 'all'})
     let torn = 0
@@ -19,6 +19,6 @@ export default lab(
     await load.acknowledged(10, {...WITHIN, what: 'after the full restart'})
     await check('fault-happened', 'leader-elected', 'hard-state-recovered', 'entries-recovered', 'writes-go-on')
     note(`${torn} logs torn`)
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

@@ -1,16 +1,16 @@
 // A leader dies before a commit, a group asks for its offset before an abort, and a transaction is left open when all
 // die. Then everything is read by consumers of committed records.
-import {judgeClients, lab, startWithCrowd, TRANSACTION_CHECKS} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground, TRANSACTION_CHECKS} from 'chronik/lab'
 
 /** For readers and whoever asks for offsets to look a few times. */
 const LOOKS = 5
 
 export default lab(
   {name: 'transactions', proves: 'Transactions are atomic and complete in time.', cluster: {nodesMin: 3}},
-  async trial => {
-    const {cluster, load, check} = trial
+  async t => {
+    const {cluster, load, check} = t
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
-    await startWithCrowd(trial, {rate: 60, idempotent: true, transactions: 2})
+    await startWithBackground(t, {rate: 60, idempotent: true, transactions: 2})
     await load.committed(2, within)
     await load.before('abort', () => load.acknowledged(LOOKS, within), within)
     await load.before(
@@ -27,7 +27,7 @@ export default lab(
     await cluster.kill({role: 'all'})
     await cluster.start({role: 'all'})
     await load.committed(1, within)
-    await judgeClients(trial)
+    await judgeClients(t)
     await check(...TRANSACTION_CHECKS)
   },
 )

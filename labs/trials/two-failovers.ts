@@ -1,6 +1,6 @@
 // A leader dies, comes back, leads again, and dies for good as soon as its follower has heard of that. What the
 // follower had before must still be there.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** How long each message takes, so that what a follower removes is missing for a while before it is sent again. */
@@ -12,9 +12,9 @@ export default lab(
     proves: 'A follower truncates only entries that conflict with the new leader’s log.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 8, rate: 400})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 8, rate: 400})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const first = await cluster.leader(group)
@@ -60,7 +60,7 @@ export default lab(
     await check('logs-match')
     await cluster.start({role: 'all'})
     await load.acknowledged(10, {...WITHIN, what: 'with all nodes'})
-    await judgeClients(trial)
+    await judgeClients(t)
     await check('fault-happened', 'writes-go-on', 'leader-has-committed')
     note(
       `n${first.id} led, ${ahead ?? 'few'} commits ahead, then n${next.id}${short ? '; the follower had truncated entries' : ''}`,

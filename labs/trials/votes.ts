@@ -1,6 +1,6 @@
 // A voter with a slow disk loses power as soon as its vote has made a leader, so the vote has to be on its disk. The
 // new leader is gone, too, and the former one asks the voter for a vote in the same term.
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Less than a candidate waits for votes, so that it wins even when voters sync first. */
@@ -14,9 +14,9 @@ export default lab(
     proves: 'A node fsyncs its vote before granting it, so it votes once per term. Needs --power-loss.',
     cluster: {nodesMin: 3, settings: {timing: 'calm'}},
   },
-  async trial => {
-    const {cluster, topics, check, note, seed} = trial
-    await startWithCrowd(trial)
+  async t => {
+    const {cluster, topics, check, note, seed} = t
+    await startWithBackground(t)
     for (const disk of ROUNDS) {
       const old = await cluster.leader()
       const voter = await cluster.follower()
@@ -47,6 +47,6 @@ export default lab(
       await cluster.leader()
     }
     await check('one-leader-a-term', 'term-never-falls')
-    await judgeClients(trial)
+    await judgeClients(t)
   },
 )

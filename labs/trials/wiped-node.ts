@@ -1,6 +1,6 @@
 // Two nodes have what was acknowledged. One of them loses its disk, the other is dead, and the third was cut off all
 // the time: the empty node must not elect a leader.
-import {HISTORY_CHECKS, lab, startWithCrowd} from 'chronik/lab'
+import {HISTORY_CHECKS, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** For how long nobody may lead. */
@@ -14,9 +14,9 @@ export default lab(
     cluster: {nodesMin: 3},
     damages: true,
   },
-  async trial => {
-    const {cluster, load, check, note} = trial
-    await startWithCrowd(trial, {acks: 'all', partitions: 1, producers: 2, rate: 200})
+  async t => {
+    const {cluster, load, check, note} = t
+    await startWithBackground(t, {acks: 'all', partitions: 1, producers: 2, rate: 200})
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const leader = await cluster.leader(group)
@@ -33,14 +33,14 @@ export default lab(
     await load.acknowledged(20, {...WITHIN, what: 'without the wiped node'})
     const history = await load.stop()
     // The others tell an empty node nothing, so it cannot know the topics of the crowd.
-    const crowdChecks = history.crowdChecks.filter(name => name !== 'topics-as-ordered')
+    const backgroundChecks = history.backgroundChecks.filter(name => name !== 'topics-as-ordered')
     await check(
       'fault-happened',
       'writes-go-on',
       'leader-has-committed',
       'one-leader-a-term',
       ...HISTORY_CHECKS,
-      ...crowdChecks,
+      ...backgroundChecks,
     )
     note(led ? `n${away.id} led with the vote of n${beside.id}` : 'no leader elected')
   },

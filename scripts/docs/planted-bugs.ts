@@ -1,12 +1,12 @@
 import {CONTROLS} from '../../src/embedded/plants/controls.ts'
 import {PLANTS} from '../../src/embedded/plants/index.ts'
 import {namedFor} from '../../src/embedded/sim/task.ts'
-import {SOUGHT} from '../../src/runner/self-test-plan.ts'
+import {SELF_TEST_CASES} from '../../src/runner/self-test-plan.ts'
 import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 
 export function plantedBugsPage(): string {
   return generatedPage('Planted bugs', [
-    `The [self-tests](self-test.md) run ${PLANTS.length} bugs in the simulator and ${SOUGHT.length} on real processes. One of the listed [checks](checks.md) must detect each.`,
+    `The [self-tests](self-test.md) run ${PLANTS.length} bugs in the simulator and ${SELF_TEST_CASES.length} on real processes. One of the listed [checks](checks.md) must detect each.`,
     table(
       ['Id', '`--plant`', 'Bug', 'Simulator', 'Real processes'],
       PLANTS.map(plant => [
@@ -27,7 +27,7 @@ export function plantedBugsPage(): string {
 }
 
 function onRealProcesses(id: string): string {
-  const run = SOUGHT.find(({plant}) => plant === id)
+  const run = SELF_TEST_CASES.find(({plant}) => plant === id)
   if (!run) return 'not run'
   return `${run.checks.join(', ')} in ${code(run.powerLoss ? `${run.lab} --power-loss` : run.lab)}`
 }

@@ -246,7 +246,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/embedded/raft/leader.ts',
-    code: 'if (core.electionElapsed >= options.electionTicks * core.patience) {',
+    code: 'if (core.electionElapsed >= options.electionTicks * core.timeoutFactor) {',
     change: '>= becomes > after core.electionElapsed',
     harmless: 'a leader checks its quorum one tick later',
   },
@@ -264,7 +264,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/embedded/raft/step.ts',
-    code: 'if (core.electionElapsed >= core.electionTimeout * core.patience && core.promotable) {',
+    code: 'if (core.electionElapsed >= core.electionTimeout * core.timeoutFactor && core.promotable) {',
     change: '>= becomes > after core.electionElapsed',
     harmless: 'a follower campaigns one tick later',
   },

@@ -174,7 +174,7 @@ export class AppWorkload implements Workload {
     if (inputs.lastError !== undefined && !seen.inputs.some(input => input.result === 'ok'))
       throw session.untestable(`no input was acknowledged: ${inputs.lastError}`)
     const isFinished = await quiesce(session)
-    if (!isFinished || seen.lives.some(life => life.alone))
+    if (!isFinished || seen.lives.some(incarnation => incarnation.alone))
       throw session.untestable('without faults, it stopped reading its inputs')
     const learn = (): Baseline | string =>
       learnBaseline({seen, kinds: spec.kinds.length, aggregates: outputs.aggregates, discovered: session.discovered})
@@ -196,7 +196,7 @@ export class AppWorkload implements Workload {
     session.inputs.replay(inputs)
     const isFinished = await quiesce(session)
     const isSame = inputs.every(({number, result}) => result !== 'ok' || session.seen.inputs[number].result === 'ok')
-    if (!isFinished || !isSame || session.seen.lives.some(life => life.alone))
+    if (!isFinished || !isSame || session.seen.lives.some(incarnation => incarnation.alone))
       throw session.untestable('it did not process all inputs in a second run without faults')
     this.#fromMs = given.now()
     return session.outputs.finalValues(baseline.aggregates)

@@ -9,7 +9,7 @@ import {API_VERSIONS, APIS, type ApiKey, isUnderstood, type RequestOf, type Resp
 /** Hears what one instance and the brokers say to each other. */
 export interface Listener {
   /** Called before the broker gets it; what is returned hears the answer, before the instance gets that. */
-  asked<K extends ApiKey>(key: K, request: RequestOf<K>): ((answer: ResponseOf<K>) => void) | undefined
+  asked<K extends ApiKey>(key: K, request: RequestOf<K>): ((response: ResponseOf<K>) => void) | undefined
   /** Where this instance reaches a broker, instead of the address that the broker has given. */
   addressFor(node: number): Address | undefined
   /** Writes are refused now, as by a broker whose followers are not in sync. */
@@ -19,7 +19,7 @@ export interface Listener {
 interface Waiting {
   key: ApiKey
   version: number
-  answered: ((answer: never) => void) | undefined
+  answered: ((response: never) => void) | undefined
   isRefused: boolean
 }
 
@@ -55,7 +55,7 @@ export class Conversation {
   }
 
   /** A whole answer, behind its length; returns what the program gets. */
-  answer(frame: Uint8Array): Uint8Array {
+  translateResponse(frame: Uint8Array): Uint8Array {
     const correlation = viewOf(frame).getInt32(0)
     const waiting = this.#waiting.get(correlation)
     if (!waiting) return frame
@@ -98,9 +98,9 @@ export class Conversation {
 }
 
 /** A later version of an API that is read here would pass unread: the program is told of the last one that is not. */
-function onlyUnderstood(answer: ResponseOf<18>): boolean {
+function onlyUnderstood(response: ResponseOf<18>): boolean {
   let changed = false
-  for (const api of answer.apiKeys) {
+  for (const api of response.apiKeys) {
     if (!isUnderstood(api.apiKey) || api.maxVersion <= APIS[api.apiKey].last) continue
     api.maxVersion = APIS[api.apiKey].last
     changed = true

@@ -25,7 +25,7 @@ export async function add(session: Session, instance: number): Promise<void> {
  * holds its writes and lets the commit through, so that work which it commits too early is lost.
  */
 export async function crash(session: Session, instance: number, moment: CommitMoment): Promise<void> {
-  const {progress, seen, service, spec, witness} = session
+  const {progress, seen, service, spec, observer: witness} = session
   const running = service.of(instance)
   if (!running) return
   const {yields = [], aggregates = [], commitLagMs} = seen.baseline ?? {}
@@ -86,7 +86,7 @@ export async function kill(session: Session, instance: number): Promise<void> {
 
 /** Pauses an instance until its group has given its partitions to the others. Returns the function that resumes it. */
 export async function pause(session: Session, instance: number): Promise<() => Promise<void>> {
-  const {seen, service, witness} = session
+  const {seen, service, observer: witness} = session
   const running = service.of(instance)
   const hadPartitions = (witness.clients.get(instance)?.members.assigned.length ?? 0) > 0
   running?.process.freeze()

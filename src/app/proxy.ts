@@ -123,7 +123,12 @@ export class InstanceProxy implements Listener {
     const conversation = new Conversation(this)
     // The interceptor is on the broker's side: a held request is reported, and a dropped response is not.
     const toBroker = this.#writer(client, broker)
-    const responses = this.#reader(broker, client, frame => conversation.answer(frame), this.#writer(broker, client))
+    const responses = this.#reader(
+      broker,
+      client,
+      frame => conversation.translateResponse(frame),
+      this.#writer(broker, client),
+    )
     const flows = {request: this.#flow(toBroker), response: this.#flow(responses)}
     const interceptor = new Interceptor(this.#rules, flows, () => {
       interceptor.closed()

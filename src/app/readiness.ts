@@ -38,7 +38,7 @@ export async function joined(session: Session, instance: number): Promise<void> 
 }
 
 async function whyNotStarted(session: Session): Promise<string | undefined> {
-  const {progress, seen, service, spec, witness} = session
+  const {progress, seen, service, spec, observer: witness} = session
   const clients = [...witness.clients.values()]
   const up = await Promise.all(service.instances.map(n => isUp(session, n)))
   const late = service.instances[up.indexOf(false)]
@@ -54,7 +54,7 @@ async function whyNotStarted(session: Session): Promise<string | undefined> {
   return late === undefined ? undefined : `instance ${late} has not connected or has not joined its group`
 }
 
-async function isUp({seen, service, spec, witness}: Session, instance: number): Promise<boolean> {
+async function isUp({seen, service, spec, observer: witness}: Session, instance: number): Promise<boolean> {
   const {feed = ''} = spec
   if (seen.source === 'feed') return !isUrl(feed) || accepts(new URL(fill(feed, service.values.get(instance) ?? {})))
   const clients = witness.clients.get(instance)
@@ -63,7 +63,7 @@ async function isUp({seen, service, spec, witness}: Session, instance: number): 
 }
 
 /** It fetches all partitions that it was assigned, and has some if there are enough for every instance. */
-function hasWork({seen, service, spec, witness}: Session, instance: number): boolean {
+function hasWork({seen, service, spec, observer: witness}: Session, instance: number): boolean {
   const clients = witness.clients.get(instance)
   if (!clients) return false
   // A service behind a URL may connect to the brokers at its first request.

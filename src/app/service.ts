@@ -2,12 +2,12 @@ import {closeSync, fstatSync, mkdirSync, openSync, readSync} from 'node:fs'
 import {join} from 'node:path'
 import {oneLine} from '../base/one-line.ts'
 import {given} from '../io/node/given-time.ts'
-import type {Life} from '../judge/app/evidence.ts'
+import type {Incarnation} from '../judge/app/evidence.ts'
 import {Instance} from './instance.ts'
 import {fill} from './placeholders.ts'
 import {type Brokers, InstanceProxy} from './proxy.ts'
 import type {AppSpec} from './spec.ts'
-import type {Witness} from './traffic-observer.ts'
+import type {TrafficObserver} from './traffic-observer.ts'
 
 /** The variables in which services commonly look for their brokers. */
 export const ADDRESS_NAMES = [
@@ -30,8 +30,8 @@ export interface ServiceOptions {
   /** Tells the logs and state directories of different sessions apart. */
   prefix: string
   brokers: Brokers
-  witness: Witness
-  lives: Life[]
+  observer: TrafficObserver
+  lives: Incarnation[]
   freePort(): Promise<number>
   /** An instance has exited by itself. */
   onExit(instance: number): void
@@ -70,7 +70,7 @@ export class Service {
   }
 
   async start(instance: number): Promise<void> {
-    const {spec, brokers, lives, witness, onExit} = this.#o
+    const {spec, brokers, lives, observer: witness, onExit} = this.#o
     if (this.#running.has(instance)) return
     const own = this.values.get(instance) ?? (await this.#allocate(instance))
     const proxy = new InstanceProxy(witness.of(instance))
@@ -83,15 +83,15 @@ export class Service {
     for (const [name, text] of Object.entries(spec.extraEnv)) env[name] = fill(text, values)
     const command = spec.command.map(word => fill(word, values))
     const running: Running = {process: new Instance({command, cwd: spec.cwd, env, log}), proxy, isStopping: false}
-    const life: Life = {instance, beganAtMs: given.now()}
-    lives.push(life)
+    const incarnation: Incarnation = {instance, beganAtMs: given.now()}
+    lives.push(incarnation)
     this.#running.set(instance, running)
     void running.process.ended.then(how => {
-      life.endedAtMs = given.now()
+      incarnation.endedAtMs = given.now()
       proxy.close()
       this.#running.delete(instance)
       if (running.isStopping) return
-      life.alone = {how, lastLines: lastLinesOf(log)}
+      incarnation.alone = {how, lastLines: lastLinesOf(log)}
       onExit(instance)
     })
   }

@@ -18,7 +18,7 @@ import type {Serde} from './serde/serde.ts'
 import {Service} from './service.ts'
 import {type AppSpec, cannotTest, PARTITIONS, POLL_MS} from './spec.ts'
 import type {Templates} from './templates.ts'
-import {Witness} from './traffic-observer.ts'
+import {TrafficObserver} from './traffic-observer.ts'
 
 /** Longer than the default `transaction.timeout.ms`: a killed instance may leave a transaction open. */
 const READ_TO_END_MS = 120_000
@@ -42,7 +42,7 @@ export class Session {
   readonly spec: AppSpec
   readonly seen: AppEvidence
   readonly progress: Progress
-  readonly witness: Witness
+  readonly observer: TrafficObserver
   readonly service: Service
   readonly inputs: Inputs
   readonly outputs: Outputs
@@ -69,18 +69,18 @@ export class Session {
     this.seen = emptyAppEvidence({source, inputTopics: spec.inputs, outputTopics, beganAtMs: now()})
     const progress = new Progress(this.seen, now)
     const outputs = new Outputs({...o, progress, now})
-    const witness = new Witness({...o, progress, now, identify: (...record) => outputs.identify(...record)})
+    const observer = new TrafficObserver({...o, progress, now, identify: (...record) => outputs.identify(...record)})
     const service = new Service({
       ...o,
       prefix,
-      witness,
+      observer,
       lives: this.seen.lives,
       onExit: n => void this.expel(n).catch(onError),
     })
     const sender = source === 'feed' ? feedSender({...o, service, signal}) : topicSender(this.#connect(), spec.outageMs)
     this.progress = progress
     this.outputs = outputs
-    this.witness = witness
+    this.observer = observer
     this.service = service
     this.inputs = new Inputs({...o, sender, progress, rate: spec.rate, now, onError})
     this.#readers = new Readers(() => this.#connect(), outputs, onError)
@@ -93,7 +93,7 @@ export class Session {
   /** Creates the topics and starts every instance. */
   async start(): Promise<void> {
     const {inputs, outputs, instances} = this.spec
-    for (const {id, name} of await createTopics(this.#admin, [...inputs, ...outputs])) this.witness.nameTopic(id, name)
+    for (const {id, name} of await createTopics(this.#admin, [...inputs, ...outputs])) this.observer.nameTopic(id, name)
     for (const topic of outputs) for (const partition of PARTITIONS) this.#readers.follow({topic, partition})
     for (let instance = 1; instance <= instances; instance++) await this.service.start(instance)
   }
@@ -143,12 +143,12 @@ export class Session {
   }
 
   expel(instance: number): Promise<void> {
-    return expel(this.#admin, this.witness.clients.get(instance)?.members.takeAll() ?? [])
+    return expel(this.#admin, this.observer.clients.get(instance)?.members.takeAll() ?? [])
   }
 
   /** An error for a service that gets no verdict, with its exit or the end of its log. */
   untestable(why: string): ChronikError {
-    const {instance, alone} = this.seen.lives.find(life => life.alone) ?? {}
+    const {instance, alone} = this.seen.lives.find(incarnation => incarnation.alone) ?? {}
     const lines = (alone?.lastLines ?? this.service.lastLines()).join(' | ')
     if (!alone) return cannotTest(`${why}. ${lines ? `Its last log lines: ${lines}` : 'It logged nothing.'}`)
     const hint = this.spec.instances > 1 ? '. If its instances collide, use {port}, {dir} or --instances 1' : ''
@@ -163,7 +163,7 @@ export class Session {
     try {
       await this.service.end()
       if (!wipes) return
-      for (const instance of this.witness.clients.keys()) await this.expel(instance)
+      for (const instance of this.observer.clients.keys()) await this.expel(instance)
       await wipe(this.#admin, new Set([...this.seen.assignments, ...this.seen.commits].map(one => one.group)))
     } finally {
       for (const client of this.#clients) client.close()

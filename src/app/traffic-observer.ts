@@ -23,7 +23,7 @@ export interface Clients {
 /** `before`: the broker has not got the request yet. `after`: it has committed, and the instance does not know yet. */
 export type CommitMoment = 'before' | 'after'
 
-export interface WitnessOptions {
+export interface TrafficObserverOptions {
   progress: Progress
   now(): number
   codecs: Codecs
@@ -32,14 +32,14 @@ export interface WitnessOptions {
 }
 
 /** Records the requests and responses that pass through the proxies. */
-export class Witness {
-  readonly #o: WitnessOptions
+export class TrafficObserver {
+  readonly #o: TrafficObserverOptions
   readonly #topicNames = new Map<string, string>()
   readonly clients = new Map<number, Clients>()
   /** Called for each commit that advances an offset. */
   onCommit: ((instance: number, moment: CommitMoment) => void) | undefined
 
-  constructor(options: WitnessOptions) {
+  constructor(options: TrafficObserverOptions) {
     this.#o = options
   }
 

@@ -4,7 +4,7 @@ import {ChronikError, EXIT, type ExitCode, systemCode, UsageError} from '../base
 import {shellWord} from '../base/shell-word.ts'
 import {formatDuration, parseDuration, wholeNumber} from '../base/units.ts'
 import {withCommand, wrapText} from '../base/wrap.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import {given} from '../io/node/given-time.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {ClusterSpec} from '../supervisor/files/spec.ts'
@@ -51,7 +51,7 @@ export abstract class BaseCommand extends Command {
   static override baseFlags = COMMON
   static override enableJsonFlag = false
 
-  protected readonly asker: Asker = {name: 'chronik', pid: process.pid}
+  protected readonly requester: Requester = {name: 'chronik', pid: process.pid}
   protected timeoutMs = 30_000
   /** The names of the flags that were typed, be it with their default; those that may stand several times aside. */
   protected typed: ReadonlySet<string> = new Set()
@@ -87,7 +87,7 @@ export abstract class BaseCommand extends Command {
     this.#place = {cluster: common.cluster, dir: common.dir}
     this.words = argv as string[]
     this.colour = wantsColour(process.stdout, process.argv, process.env)
-    ;(this.asker as {name: string}).name = `chronik ${(type.id ?? '').replaceAll(':', ' ')}`
+    ;(this.requester as {name: string}).name = `chronik ${(type.id ?? '').replaceAll(':', ' ')}`
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => this.#signalled(signal))
     process.exitCode = (await this.execute(flags, args)) ?? EXIT.ok
   }
@@ -116,7 +116,7 @@ export abstract class BaseCommand extends Command {
 
   /** The supervisor of the cluster that is meant, which has to be up. */
   protected supervisor(): Promise<SupervisorClient> {
-    return this.within(connect(this.place(), this.asker), 'the supervisor')
+    return this.within(connect(this.place(), this.requester), 'the supervisor')
   }
 
   /** True when the cluster was named on this command line (environment and default do not count). */
@@ -216,12 +216,12 @@ export abstract class BaseCommand extends Command {
     if (!this.mayAsk) throw new UsageError(refusal)
     const lines = createInterface({input: process.stdin, output: process.stderr})
     try {
-      const answer = await new Promise<string>(resolve => {
+      const response = await new Promise<string>(resolve => {
         lines.once('close', () => resolve(''))
         lines.once('SIGINT', () => process.emit('SIGINT'))
         lines.question(`${wrapText(`${question} [y/N]`, terminalColumns(process.stderr))} `, resolve)
       })
-      return /^\s*y(es)?\s*$/i.test(answer)
+      return /^\s*y(es)?\s*$/i.test(response)
     } finally {
       lines.close()
     }

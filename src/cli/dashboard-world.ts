@@ -7,7 +7,7 @@ import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
 import {packageRoot} from '../base/package-root.ts'
 import {clockTime} from '../base/units.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import type {Report} from '../report/report.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {lastLine} from '../report/tty.ts'
@@ -36,17 +36,17 @@ const DOWN_MS = 30_000
 /** The dashboard's cluster, files and children. */
 export class DashboardWorld implements World {
   readonly #place: ClusterPlace
-  readonly #asker: Asker
+  readonly #requester: Requester
   readonly #here: string
 
-  constructor(place: ClusterPlace, asker: Asker, here: string) {
+  constructor(place: ClusterPlace, requester: Requester, here: string) {
     this.#place = place
-    this.#asker = asker
+    this.#requester = requester
     this.#here = here
   }
 
   connect(): Promise<SupervisorClient> {
-    return connect(this.#place, this.#asker)
+    return connect(this.#place, this.#requester)
   }
 
   standing(): 'starting' | 'up' | 'stopped' | 'LOST' | 'none' {
@@ -113,12 +113,12 @@ export class DashboardWorld implements World {
     return child(['load', '--quiet', '--with-creator', ...this.#hereWords()], {cluster: this.#place.name, held: true})
   }
 
-  verify(tell: (line: HostLine) => void): RunningVerify {
+  verify(report: (line: HostLine) => void): RunningVerify {
     const place = this.#place
     // What the run does is told apart from what is done with keys.
-    const who = {...this.#asker, name: 'chronik verify'}
+    const who = {...this.#requester, name: 'chronik verify'}
     const request = {suite: 'recovery', ...placeOptions(place), seed: drawSeed()}
-    const running = startSuite({request, lab: findLab('recovery'), cluster: place, who}, tell)
+    const running = startSuite({request, lab: findLab('recovery'), cluster: place, who}, report)
     return {
       runPath: tildePath(running.dir),
       done: running.done.then(report => ({end: endOf(report), tone: toneOf(report)})),

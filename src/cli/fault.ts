@@ -5,7 +5,7 @@ import {clearLine, showWaiting} from './progress.ts'
 import {refusals} from './refusals.ts'
 
 /** From when the supervisor gives up to when it has said so. */
-const ANSWER_MS = 1_000
+const RESPONSE_TIMEOUT_MS = 1_000
 
 /** A command that is one action on a cluster: the supervisor does it and says, line by line, what happened. */
 export abstract class FaultCommand extends BaseCommand {
@@ -15,7 +15,7 @@ export abstract class FaultCommand extends BaseCommand {
    * How long the supervisor waits for what follows from the action, ms: it gives up before the command does, and says
    * what became of it.
    */
-  protected get patienceMs(): number {
+  protected get waitLimitMs(): number {
     return Math.round(this.timeoutMs * 0.8)
   }
 
@@ -36,7 +36,7 @@ export abstract class FaultCommand extends BaseCommand {
           this.note(line)
         }),
         command,
-        Math.max(this.timeoutMs, this.patienceMs + ANSWER_MS) + lastsMs,
+        Math.max(this.timeoutMs, this.waitLimitMs + RESPONSE_TIMEOUT_MS) + lastsMs,
       ).finally(() => clearLine(this.screen))
       // A terminal has already shown the progress lines.
       const shown = process.stdout.isTTY && process.stderr.isTTY && !this.quiet ? sofar : []

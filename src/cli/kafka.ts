@@ -15,7 +15,7 @@ import {BaseCommand} from './base.ts'
 import {needsKafka, OwnClient} from './own-client.ts'
 
 /** A broker that is there answers a question about metadata within this time. */
-const ANSWER_MS = 2_000
+const RESPONSE_TIMEOUT_MS = 2_000
 const AGAIN_MS = 50
 const CREATED_MS = 5_000
 const EXIT_MS = 500
@@ -51,7 +51,7 @@ export abstract class KafkaCommand extends BaseCommand {
 
   /** Whether the brokers offer this API. If none responds, the next request reports that. */
   protected async supports(cluster: KafkaCluster, {key}: {key: number}): Promise<boolean> {
-    return (await cluster.versions(ANSWER_MS).catch(() => undefined))?.has(key) ?? true
+    return (await cluster.versions(RESPONSE_TIMEOUT_MS).catch(() => undefined))?.has(key) ?? true
   }
 
   /** A topic that the broker creates automatically, if it is configured to. */
@@ -59,7 +59,7 @@ export abstract class KafkaCommand extends BaseCommand {
     const untilMs = performance.now() + Math.min(CREATED_MS, this.timeoutMs)
     let [topic] = await this.topics(cluster, [name])
     while (!topic && performance.now() < untilMs) {
-      ;[topic] = await cluster.refresh([name], ANSWER_MS, cluster.any(), true).catch(() => [])
+      ;[topic] = await cluster.refresh([name], RESPONSE_TIMEOUT_MS, cluster.any(), true).catch(() => [])
       if (topic) this.note(`Created topic ${name}.`)
       else await cluster.pause(AGAIN_MS)
     }
@@ -104,7 +104,7 @@ export abstract class KafkaCommand extends BaseCommand {
     for (;;) {
       const leftMs = Math.max(1, untilMs - performance.now())
       try {
-        return await cluster.consult(names, Math.min(ANSWER_MS, leftMs))
+        return await cluster.consult(names, Math.min(RESPONSE_TIMEOUT_MS, leftMs))
       } catch (error) {
         if (performance.now() + AGAIN_MS >= untilMs) throw unreachable(messageOf(error))
       }
@@ -114,7 +114,7 @@ export abstract class KafkaCommand extends BaseCommand {
 
   /** For kafkajs, which goes by what the node says that it asks first: none that is cut off from the others. */
   protected async inTouch(cluster: KafkaCluster): Promise<string[]> {
-    const addresses = await cluster.inTouch(Math.min(ANSWER_MS, this.timeoutMs)).catch(error => {
+    const addresses = await cluster.inTouch(Math.min(RESPONSE_TIMEOUT_MS, this.timeoutMs)).catch(error => {
       throw unreachable(messageOf(error))
     })
     return addresses.map(({host, port}) => `${host}:${port}`)

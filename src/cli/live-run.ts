@@ -52,7 +52,7 @@ export class LiveRun {
     this.#beside = o.beside
   }
 
-  tell(line: HostLine): void {
+  report(line: HostLine): void {
     const name = this.#beside ? `${this.#request.suite}  ` : ''
     if (line.say === 'cluster')
       this.#during([

@@ -1,4 +1,4 @@
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import type {ClusterPlace} from '../supervisor/registry.ts'
 import type {Session} from '../tui/session.ts'
 import {DashboardWorld} from './dashboard-world.ts'
@@ -11,9 +11,9 @@ import {hasUnicode} from './terminal.ts'
  */
 export async function openSession(
   place: ClusterPlace,
-  o: {here: string; asker: Asker; colour: boolean; fromStart?: boolean; task?: number},
+  o: {here: string; requester: Requester; colour: boolean; fromStart?: boolean; task?: number},
 ): Promise<Session> {
-  const {asker, colour, fromStart = false, here, task} = o
+  const {requester: asker, colour, fromStart = false, here, task} = o
   // ink and react come with it: loaded only here.
   const [{Session}, {initialModel}, {tourFrom}] = await Promise.all([
     import('../tui/session.ts'),

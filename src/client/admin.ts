@@ -13,7 +13,7 @@ import * as deleteRequests from '../formats/kafka/generated/delete-topics-reques
 import * as deleteResponses from '../formats/kafka/generated/delete-topics-response.ts'
 import * as configRequests from '../formats/kafka/generated/describe-configs-request.ts'
 import * as configResponses from '../formats/kafka/generated/describe-configs-response.ts'
-import {type Call, type KafkaConnection, Unanswered} from './connection.ts'
+import {type Call, type KafkaConnection, NoResponse} from './connection.ts'
 import {askLeader} from './leader.ts'
 import type {KafkaCluster} from './metadata.ts'
 
@@ -96,15 +96,15 @@ export async function createTopic(cluster: KafkaCluster, wanted: NewTopic, withi
     ? {numPartitions: -1, replicationFactor: -1, assignments}
     : {numPartitions, replicationFactor}
   const configs = Object.entries(wanted.configs ?? {}).map(([name, value]) => ({name, value}))
-  const answer = await cluster
+  const response = await cluster
     .any()
     .ask(CREATE_TOPICS, {topics: [{name, ...placed, configs}], timeoutMs: withinMs}, withinMs)
-  return answer.topics[0]?.errorCode ?? -1
+  return response.topics[0]?.errorCode ?? -1
 }
 
 export async function deleteTopic(cluster: KafkaCluster, topic: string, withinMs: number): Promise<number> {
-  const answer = await cluster.any().ask(DELETE_TOPICS, {topicNames: [topic], timeoutMs: withinMs}, withinMs)
-  return answer.responses[0]?.errorCode ?? -1
+  const response = await cluster.any().ask(DELETE_TOPICS, {topicNames: [topic], timeoutMs: withinMs}, withinMs)
+  return response.responses[0]?.errorCode ?? -1
 }
 
 /** The topic has `count` partitions afterwards. Returns the error code of the broker that was asked. */
@@ -125,8 +125,8 @@ export async function reassign(
 ): Promise<number> {
   const partitions = [{partitionIndex: partition, replicas}]
   const wanted = {topics: [{name: topic, partitions}], timeoutMs: withinMs}
-  const answer = await cluster.any().ask(REASSIGN, wanted, withinMs)
-  return answer.errorCode || (answer.responses[0]?.partitions[0]?.errorCode ?? -1)
+  const response = await cluster.any().ask(REASSIGN, wanted, withinMs)
+  return response.errorCode || (response.responses[0]?.partitions[0]?.errorCode ?? -1)
 }
 
 /**
@@ -177,7 +177,7 @@ async function order(
       const done = await give(node, Math.max(1, Math.min(ORDER_MS, leftMs)))
       if (done && (!ASK_ANOTHER.has(done.errorCode) || leftMs < ORDER_MS)) return {...done, repeated}
     } catch (error) {
-      if (!(error instanceof Unanswered) || leftMs < ORDER_MS) throw error
+      if (!(error instanceof NoResponse) || leftMs < ORDER_MS) throw error
     }
     await cluster.pause(50)
   }
@@ -211,15 +211,15 @@ export async function makeTopic(cluster: KafkaCluster, topic: TopicToMake, withi
 
 function orderTopic(cluster: KafkaCluster, topic: TopicToMake, withinMs: number): Promise<Ordered> {
   return order(cluster, withinMs, async (node, ms) => {
-    const answer = await node.ask(CREATE_TOPICS, {topics: [topic], timeoutMs: ms}, ms)
-    return answer.topics[0]
+    const response = await node.ask(CREATE_TOPICS, {topics: [topic], timeoutMs: ms}, ms)
+    return response.topics[0]
   })
 }
 
 export function removeTopic(cluster: KafkaCluster, topic: string, withinMs: number): Promise<Ordered> {
   return order(cluster, withinMs, async (node, ms) => {
-    const answer = await node.ask(DELETE_TOPICS, {topicNames: [topic], timeoutMs: ms}, ms)
-    return answer.responses[0]
+    const response = await node.ask(DELETE_TOPICS, {topicNames: [topic], timeoutMs: ms}, ms)
+    return response.responses[0]
   })
 }
 
@@ -234,8 +234,8 @@ export async function topicConfig(
   withinMs: number,
 ): Promise<string | undefined> {
   const resources = [{resourceType: TOPIC, resourceName: topic, configurationKeys: [name]}]
-  const answer = await cluster.any().ask(DESCRIBE_CONFIGS, {resources}, withinMs)
-  return answer.results[0]?.configs.find(c => c.name === name)?.value ?? undefined
+  const response = await cluster.any().ask(DESCRIBE_CONFIGS, {resources}, withinMs)
+  return response.results[0]?.configs.find(c => c.name === name)?.value ?? undefined
 }
 
 /**

@@ -18,11 +18,11 @@ export interface TopicSeen {
  * Combines the answers of several brokers. One that is cut off from the others still reports what it knew. So a topic
  * exists when at least half of the brokers that answered have it, and for each partition the newest leader counts.
  */
-export function agreedTopics(answers: ReadonlyArray<readonly TopicSeen[]>): TopicSeen[] {
+export function agreedTopics(responses: ReadonlyArray<readonly TopicSeen[]>): TopicSeen[] {
   const told = new Map<string, TopicSeen[]>()
-  for (const topic of answers.flat()) told.set(topic.name, [...(told.get(topic.name) ?? []), topic])
+  for (const topic of responses.flat()) told.set(topic.name, [...(told.get(topic.name) ?? []), topic])
   const agreed: TopicSeen[] = []
-  for (const same of told.values()) if (same.length * 2 >= answers.length) agreed.push(newest(ofOneId(same)))
+  for (const same of told.values()) if (same.length * 2 >= responses.length) agreed.push(newest(ofOneId(same)))
   return agreed
 }
 

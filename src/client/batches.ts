@@ -11,7 +11,7 @@ export interface BatchWriterOptions {
   /** The topic refuses larger batches. */
   batchBytesMax: number
   /** For acks=0, where no answer comes: sends, and settles to false when the broker may not have read it. */
-  tell?(partition: number, send: () => Promise<Sent>): Promise<boolean>
+  sendWithoutAcks?(partition: number, send: () => Promise<Sent>): Promise<boolean>
 }
 
 /** Why values were not written, and how many. */
@@ -68,12 +68,12 @@ export class BatchWriter {
 
   async #write(): Promise<void> {
     while (this.#next < this.#waiting.length && !this.failed) {
-      const {topic, key, tell} = this.#o
+      const {topic, key, sendWithoutAcks} = this.#o
       const sends = [...this.#batches()].map(async ([partition, values]) => {
         const records = values.map(value => ({key, value}))
         const send = (): Promise<Sent> => this.#producer.sendAll(topic, partition, records)
-        if (!tell) this.#ended(await send(), values.length)
-        else if (await tell(partition, send)) this.written += values.length
+        if (!sendWithoutAcks) this.#ended(await send(), values.length)
+        else if (await sendWithoutAcks(partition, send)) this.written += values.length
         else this.#ended({result: 'info', error: 'the connection was lost'}, values.length)
       })
       await Promise.all(sends)

@@ -1,7 +1,7 @@
 import {BROKER} from '../formats/kafka/config-resources.ts'
 import type {Address} from '../io/ports.ts'
 import {DESCRIBE_CONFIGS} from './admin.ts'
-import {type ClientPorts, Unanswered} from './connection.ts'
+import {type ClientPorts, NoResponse} from './connection.ts'
 import {KafkaCluster} from './metadata.ts'
 
 /** Kafka's ConfigSource.DEFAULT_CONFIG and ConfigType.UNKNOWN. */
@@ -25,7 +25,7 @@ export async function brokerConfigs(
 ): Promise<BrokerConfig[] | undefined> {
   const cluster = new KafkaCluster(ports, bootstrap, 'chronik')
   const unanswered = (error: unknown): undefined => {
-    if (!(error instanceof Unanswered)) throw error
+    if (!(error instanceof NoResponse)) throw error
   }
   try {
     await cluster.consult([], REQUEST_MS).catch(unanswered)

@@ -33,7 +33,7 @@ export interface Call<Q, P> {
 export type Send = <Q, P>(call: Call<Q, P>, request: Q) => Promise<P>
 
 /** The connection was lost, or no answer came in time: the request may have been carried out or not. */
-export class Unanswered extends Error {
+export class NoResponse extends Error {
   constructor(why: string) {
     super(why)
     this.name = 'Unanswered'
@@ -41,7 +41,7 @@ export class Unanswered extends Error {
 }
 
 /** The response cannot be decoded, so the outcome of the request is unknown. */
-class Malformed extends Unanswered {}
+class Malformed extends NoResponse {}
 
 /**
  * A system asks for a connection less and less often, the longer nobody answers: after this long (ms) it is better
@@ -52,14 +52,14 @@ const CONNECT_MS = 5_000
 const RENEW_AFTER = 0.75
 /** How `lost` begins when the broker rejected the login. */
 export const LOGIN_FAILED = 'SASL login failed'
-const ANSWER_BYTES_MAX = 128 * 1024 * 1024
+const RESPONSE_BYTES_MAX = 128 * 1024 * 1024
 
 function spoken<Q, P>(call: Call<Q, P>, known: Versions): Call<Q, P> {
   return {...call, version: Math.min(call.version, known.get(call.key)?.[1] ?? call.version)}
 }
 
 interface Waiting {
-  settle(answer: WireReader): void
+  settle(response: WireReader): void
   refuse(why: Error): void
   timer: Cancellable
 }
@@ -163,21 +163,21 @@ export class KafkaConnection {
     const correlation = this.#correlation
     return new Promise<P>((settle, refuse) => {
       if (this.lost !== undefined) {
-        refuse(new Unanswered(this.lost))
+        refuse(new NoResponse(this.lost))
         return
       }
       const timer = this.#ports.clock.after(withinMs, () => {
         this.#waiting.delete(correlation)
-        refuse(new Unanswered(`no answer within ${withinMs} ms`))
+        refuse(new NoResponse(`no answer within ${withinMs} ms`))
         const dialledMs = this.#ports.clock.monotonicMs() - this.#begunMs
         if (!this.#open && dialledMs >= CONNECT_MS) this.close(`not connected after ${Math.round(dialledMs)} ms`)
       })
       this.#waiting.set(correlation, {
-        settle: answer => {
+        settle: response => {
           try {
             // The header of ApiVersions' answer never changes: it is read before any version is known.
-            if (version >= flexible && key !== API_VERSIONS.key) answer.tagged()
-            settle(call.read(answer, version))
+            if (version >= flexible && key !== API_VERSIONS.key) response.tagged()
+            settle(call.read(response, version))
           } catch (error) {
             const {foreign} = this.#ports
             const name = key === API_VERSIONS.key ? 'ApiVersions' : `API ${key}`
@@ -194,7 +194,7 @@ export class KafkaConnection {
   }
 
   /** Sends a request that is never answered (acks=0). */
-  tell<Q, P>(call: Call<Q, P>, request: Q): void {
+  send<Q, P>(call: Call<Q, P>, request: Q): void {
     const send = (as: Call<Q, P>): void => {
       if (this.lost === undefined) this.#send(this.#frame(as, request))
     }
@@ -233,7 +233,7 @@ export class KafkaConnection {
       const all = this.#pieces.length === 1 ? this.#pieces[0] : concat(this.#pieces)
       this.#pieces = [all]
       const size = viewOf(all).getInt32(0)
-      if (size < 4 || size > ANSWER_BYTES_MAX) {
+      if (size < 4 || size > RESPONSE_BYTES_MAX) {
         this.#ports.foreign?.malformed?.(`a frame with a length of ${size} bytes`)
         this.close(`an answer of ${size} bytes`)
         return
@@ -275,7 +275,7 @@ export class KafkaConnection {
     this.#waiting.clear()
     for (const {refuse, timer} of waiting) {
       timer.cancel()
-      refuse(new Unanswered(why))
+      refuse(new NoResponse(why))
     }
   }
 }

@@ -8,10 +8,10 @@ import * as listResponses from '../formats/kafka/generated/list-offsets-response
 import {READ_COMMITTED} from '../formats/kafka/isolation.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader, recordsIn} from '../formats/record-batch.ts'
 import type {TopicSeen} from './agreed-topics.ts'
-import {type Call, type KafkaConnection, Unanswered} from './connection.ts'
+import {type Call, type KafkaConnection, NoResponse} from './connection.ts'
 import {answered, askLeader} from './leader.ts'
 import type {KafkaCluster} from './metadata.ts'
-import {unpackRecords} from './unpack.ts'
+import {decompressRecords} from './unpack.ts'
 
 export const FETCH: Call<requests.FetchRequestInit, responses.FetchResponse> = {
   key: 1,
@@ -96,7 +96,7 @@ async function shown(
       if (at + batch.bytes > stretch.length) break
       let body = stretch.subarray(at + BATCH_HEADER_BYTES, at + batch.bytes)
       try {
-        if (batch.compression !== 'none') body = await unpackRecords(batch.compression, body)
+        if (batch.compression !== 'none') body = await decompressRecords(batch.compression, body)
       } catch (error) {
         return {error: `the record batch at offset ${batch.baseOffset}: ${messageOf(error)}`}
       }
@@ -125,8 +125,8 @@ export async function endOf(
     const partitions = [{partitionIndex: at.partition, timestamp: TIMESTAMPS[end]}]
     const topics = [{name: at.topic, partitions}]
     const request = {replicaId: -1, isolationLevel: committed ? READ_COMMITTED : 0, topics}
-    const answer = await leader.ask(LIST_OFFSETS, request, at.withinMs)
-    return answer.topics[0]?.partitions[0]
+    const response = await leader.ask(LIST_OFFSETS, request, at.withinMs)
+    return response.topics[0]?.partitions[0]
   })
   return 'error' in one ? one : {offset: one.offset}
 }
@@ -144,15 +144,15 @@ export async function highWatermarks(
   const asked = [...led].map(async ([leader, own]) => {
     const wanted = own.map(partitionIndex => ({partitionIndex, timestamp: TIMESTAMPS.latest}))
     const topics = [{name, partitions: wanted}]
-    const answer = await cluster.broker(leader)?.ask(LIST_OFFSETS, {replicaId: -1, topics}, withinMs)
-    for (const {partitionIndex, errorCode, offset} of answer?.topics[0]?.partitions ?? [])
+    const response = await cluster.broker(leader)?.ask(LIST_OFFSETS, {replicaId: -1, topics}, withinMs)
+    for (const {partitionIndex, errorCode, offset} of response?.topics[0]?.partitions ?? [])
       if (errorCode === 0) found.set(partitionIndex, offset)
   })
   for (const one of asked)
     try {
       await one
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
+      if (!(error instanceof NoResponse)) throw error
     }
   return found
 }

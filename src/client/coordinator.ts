@@ -26,7 +26,7 @@ export async function findCoordinator(
   key: string,
   withinMs: number,
 ): Promise<Coordinator | undefined> {
-  const answer = await cluster.any().ask(FIND_COORDINATOR, {key, keyType: KEY_TYPES[of]}, withinMs)
-  const {errorCode, host, nodeId, port} = answer
+  const response = await cluster.any().ask(FIND_COORDINATOR, {key, keyType: KEY_TYPES[of]}, withinMs)
+  const {errorCode, host, nodeId, port} = response
   return errorCode === 0 ? {node: nodeId, connection: cluster.to({host, port})} : undefined
 }

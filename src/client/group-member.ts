@@ -10,7 +10,7 @@ export interface MemberTimes {
   /** How long the group waits for its members to join again. */
   rebalanceMs: number
   /** How long an answer may take that does not depend on other members. */
-  answerMs: number
+  responseTimeoutMs: number
 }
 
 /**
@@ -24,7 +24,7 @@ export class GroupMember {
 
   constructor(cluster: KafkaCluster, group: string, times: MemberTimes) {
     this.#times = times
-    this.#offsets = new GroupOffsets(cluster, group, times.answerMs)
+    this.#offsets = new GroupOffsets(cluster, group, times.responseTimeoutMs)
   }
 
   /** The node that gave the last answer; undefined after an error. */
@@ -34,9 +34,9 @@ export class GroupMember {
 
   /** Joins, or joins again. Settles when the member belongs to a generation. */
   async join(): Promise<{joined: true} | {error: string}> {
-    const {sessionMs, rebalanceMs, answerMs} = this.#times
+    const {sessionMs, rebalanceMs, responseTimeoutMs} = this.#times
     return this.#offsets.ask(async coordinator => {
-      const group = this.#offsets.requests(coordinator, rebalanceMs + answerMs)
+      const group = this.#offsets.requests(coordinator, rebalanceMs + responseTimeoutMs)
       const times = {sessionTimeoutMs: sessionMs, rebalanceTimeoutMs: rebalanceMs}
       const {errorCode, generationId, memberId, members} = await group.join(this.#member.memberId, times)
       if (errorCode !== 0) return this.#refused(errorCode)

@@ -1,5 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
-import {type KafkaConnection, Unanswered} from './connection.ts'
+import {type KafkaConnection, NoResponse} from './connection.ts'
 import {type Coordinator, findCoordinator} from './coordinator.ts'
 import {GroupRequests, type Membership, OFFSET_FETCH} from './group-requests.ts'
 import type {KafkaCluster} from './metadata.ts'
@@ -47,13 +47,13 @@ export class GroupOffsets {
   /** The offsets of these partitions, in their order, with RequireStable as Java consumers set it. */
   async readAll(topic: string, partitions: readonly number[]): Promise<{offsets: number[]} | {error: string}> {
     return this.ask(async coordinator => {
-      const answer = await coordinator.ask(
+      const response = await coordinator.ask(
         OFFSET_FETCH,
         {groupId: this.#group, topics: [{name: topic, partitionIndexes: [...partitions]}], requireStable: true},
         this.#withinMs,
       )
-      const found = partitions.map(index => answer.topics[0]?.partitions.find(p => p.partitionIndex === index))
-      const code = answer.errorCode || (found.map(p => p?.errorCode ?? -1).find(code => code !== 0) ?? 0)
+      const found = partitions.map(index => response.topics[0]?.partitions.find(p => p.partitionIndex === index))
+      const code = response.errorCode || (found.map(p => p?.errorCode ?? -1).find(code => code !== 0) ?? 0)
       // Kafka returns -1 for an unknown group. As an error, this would hide a group that another broker has lost.
       if (nameOf(code) === 'GROUP_ID_NOT_FOUND') return {offsets: partitions.map(() => -1)}
       return code === 0 ? {offsets: found.map(p => p?.committedOffset ?? -1)} : {error: nameOf(code)}
@@ -63,8 +63,8 @@ export class GroupOffsets {
   /** Removes a member that is gone, so that the others need not wait for its session to end. */
   async leave(memberId: string): Promise<{left: true} | {error: string}> {
     return this.ask(async coordinator => {
-      const answer = await this.requests(coordinator).leave({memberId})
-      const code = answer.errorCode || (answer.members[0]?.errorCode ?? 0)
+      const response = await this.requests(coordinator).leave({memberId})
+      const code = response.errorCode || (response.members[0]?.errorCode ?? 0)
       return code === 0 ? {left: true} : {error: nameOf(code)}
     })
   }
@@ -84,7 +84,7 @@ export class GroupOffsets {
       if ('error' in done) this.#coordinator = undefined
       return done
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
+      if (!(error instanceof NoResponse)) throw error
       this.#coordinator = undefined
       return {error: error.message}
     }

@@ -1,4 +1,4 @@
-import {type KafkaConnection, Unanswered} from './connection.ts'
+import {type KafkaConnection, NoResponse} from './connection.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
 
@@ -27,7 +27,7 @@ export async function answered<P extends OfPartition>(ask: () => Promise<P | und
     if (!one) return {error: 'an answer without the partition'}
     return one.errorCode === 0 ? one : {error: nameOf(one.errorCode)}
   } catch (error) {
-    if (!(error instanceof Unanswered)) throw error
+    if (!(error instanceof NoResponse)) throw error
     return {error: error.message}
   }
 }

@@ -4,7 +4,7 @@ import * as responses from '../formats/kafka/generated/metadata-response.ts'
 import {pause} from '../io/pause.ts'
 import type {Address, Cancellable} from '../io/ports.ts'
 import {agreedTopics, type TopicSeen} from './agreed-topics.ts'
-import {type Call, type ClientPorts, KafkaConnection, Unanswered} from './connection.ts'
+import {type Call, type ClientPorts, KafkaConnection, NoResponse} from './connection.ts'
 import type {Versions} from './versions.ts'
 
 export const METADATA: Call<requests.MetadataRequestInit, responses.MetadataResponse> = {
@@ -97,7 +97,7 @@ export class KafkaCluster {
       .map(address => this.to(address).versions(withinMs))
     return new Promise((settle, refuse) => {
       let open = requests.length
-      if (open === 0) refuse(new Unanswered('there is no broker to ask'))
+      if (open === 0) refuse(new NoResponse('there is no broker to ask'))
       for (const request of requests) request.then(settle, (error: unknown) => --open === 0 && refuse(error))
     })
   }
@@ -112,8 +112,8 @@ export class KafkaCluster {
     from = this.any(),
     create = false,
   ): Promise<TopicSeen[]> {
-    const answer = await this.#ask(from, topics, withinMs, create)
-    return this.#learn([answer], topicsOf(answer))
+    const response = await this.#ask(from, topics, withinMs, create)
+    return this.#learn([response], topicsOf(response))
   }
 
   /** Asks all brokers at once, and returns what most of them say. Rejects with `Unanswered` when none answers. */
@@ -126,7 +126,7 @@ export class KafkaCluster {
   async inTouch(withinMs: number): Promise<Address[]> {
     const answers = await this.#askAll([], withinMs)
     const seen = new Map<string, {address: Address; by: number}>()
-    for (const {host, port} of answers.flatMap(answer => answer.brokers)) {
+    for (const {host, port} of answers.flatMap(response => response.brokers)) {
       const key = `${host}:${port}`
       seen.set(key, {address: {host, port}, by: (seen.get(key)?.by ?? 0) + 1})
     }
@@ -144,7 +144,7 @@ export class KafkaCluster {
       const end = (): void => {
         over = true
         last?.cancel()
-        if (answers.length === 0) refuse(new Unanswered(why))
+        if (answers.length === 0) refuse(new NoResponse(why))
         else settle(answers)
       }
       const look = (): void => {
@@ -154,8 +154,8 @@ export class KafkaCluster {
       }
       for (const address of asked)
         this.#ask(this.to(address), topics, withinMs, false).then(
-          answer => {
-            answers.push(answer)
+          response => {
+            answers.push(response)
             look()
           },
           (error: Error) => {
@@ -179,9 +179,9 @@ export class KafkaCluster {
   }
 
   #learn(answers: readonly responses.MetadataResponse[], topics: TopicSeen[]): TopicSeen[] {
-    for (const answer of answers) {
-      this.clusterId = answer.clusterId ?? undefined
-      for (const {nodeId, host, port} of answer.brokers) this.#brokers.set(nodeId, {host, port})
+    for (const response of answers) {
+      this.clusterId = response.clusterId ?? undefined
+      for (const {nodeId, host, port} of response.brokers) this.#brokers.set(nodeId, {host, port})
     }
     for (const {name, partitions} of topics)
       for (const {partition, leader} of partitions)
@@ -202,7 +202,7 @@ export class KafkaCluster {
     try {
       await (this.#asksAll ? this.consult([topic], withinMs) : this.refresh([topic], withinMs))
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
+      if (!(error instanceof NoResponse)) throw error
     }
     return this.knownLeader(topic, partition)
   }
@@ -228,9 +228,9 @@ export class KafkaCluster {
 }
 
 /** The topics in an answer, without those that have an error. */
-function topicsOf(answer: responses.MetadataResponse): TopicSeen[] {
+function topicsOf(response: responses.MetadataResponse): TopicSeen[] {
   const seen: TopicSeen[] = []
-  for (const {errorCode, name, topicId: id, partitions} of answer.topics)
+  for (const {errorCode, name, topicId: id, partitions} of response.topics)
     if (errorCode === 0 && name !== null)
       seen.push({
         name,

@@ -5,7 +5,7 @@ import * as idResponses from '../formats/kafka/generated/init-producer-id-respon
 import * as requests from '../formats/kafka/generated/produce-request.ts'
 import * as responses from '../formats/kafka/generated/produce-response.ts'
 import {encodeBatch, type NewRecord} from '../formats/record-batch.ts'
-import {type Call, Unanswered} from './connection.ts'
+import {type Call, NoResponse} from './connection.ts'
 import type {KafkaCluster} from './metadata.ts'
 
 export const PRODUCE: Call<requests.ProduceRequestInit, responses.ProduceResponse> = {
@@ -109,7 +109,7 @@ export class Producer {
         topicData: [{name: topic, partitionData: [{index: partition, records}]}],
       }
       if (acks === 0) {
-        leader.tell(PRODUCE, request)
+        leader.send(PRODUCE, request)
         return {result: 'info', error: 'acks=0 is never answered'}
       }
       const once = await this.#once(leader.ask(PRODUCE, request, requestMs), ended)
@@ -127,11 +127,11 @@ export class Producer {
     return ended
   }
 
-  async #once(answer: Promise<responses.ProduceResponse>, before: Sent): Promise<{ended: Sent; again: boolean}> {
+  async #once(response: Promise<responses.ProduceResponse>, before: Sent): Promise<{ended: Sent; again: boolean}> {
     // An earlier try may have written it, whatever a later one answers.
     const open = (error: string): Sent => ({result: 'info', error})
     try {
-      const one = (await answer).responses[0]?.partitionResponses[0]
+      const one = (await response).responses[0]?.partitionResponses[0]
       if (!one) return {ended: open('an answer without the partition'), again: false}
       if (one.errorCode === 0) return {ended: {result: 'ok', offset: one.baseOffset}, again: false}
       const name = nameOf(one.errorCode)
@@ -139,7 +139,7 @@ export class Producer {
       const message = one.errorMessage ?? undefined
       return {ended: {result: surely ? 'fail' : 'info', error: name, message}, again: isRetriable(one.errorCode)}
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
+      if (!(error instanceof NoResponse)) throw error
       return {ended: open(error.message), again: true}
     }
   }
@@ -149,13 +149,13 @@ export class Producer {
     while (clock.monotonicMs() < until) {
       try {
         const request = {transactionalId: null, transactionTimeoutMs: 60_000}
-        const answer = await this.#cluster.any().ask(INIT_PRODUCER_ID, request, this.options.requestMs)
-        if (answer.errorCode === 0) {
-          this.#identity = {id: answer.producerId, epoch: answer.producerEpoch}
+        const response = await this.#cluster.any().ask(INIT_PRODUCER_ID, request, this.options.requestMs)
+        if (response.errorCode === 0) {
+          this.#identity = {id: response.producerId, epoch: response.producerEpoch}
           return undefined
         }
       } catch (error) {
-        if (!(error instanceof Unanswered)) throw error
+        if (!(error instanceof NoResponse)) throw error
       }
       await this.#cluster.pause(20)
     }

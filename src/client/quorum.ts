@@ -42,9 +42,9 @@ export interface Quorum {
  */
 export async function describeQuorum(from: KafkaConnection, withinMs: number): Promise<Quorum | number> {
   const asked = [{topicName: METADATA_LOG, partitions: [{partitionIndex: 0}]}]
-  const answer = await from.ask(CALL, {topics: asked}, withinMs)
-  const seen = answer.topics[0]?.partitions[0]
-  const wrong = answer.errorCode || seen?.errorCode
+  const response = await from.ask(CALL, {topics: asked}, withinMs)
+  const seen = response.topics[0]?.partitions[0]
+  const wrong = response.errorCode || seen?.errorCode
   if (!seen || wrong) return wrong || -1
   const replica = (r: responses.ReplicaState): QuorumReplica => ({
     node: r.replicaId,
@@ -59,7 +59,7 @@ export async function describeQuorum(from: KafkaConnection, withinMs: number): P
     highWatermark: seen.highWatermark,
     voters: seen.currentVoters.map(replica),
     observers: seen.observers.map(replica),
-    nodes: answer.nodes.map(n => ({
+    nodes: response.nodes.map(n => ({
       node: n.nodeId,
       listeners: n.listeners.map(({name, host, port}) => ({name, host, port})),
     })),

@@ -11,17 +11,17 @@ import {
   recordsIn,
 } from '../formats/record-batch.ts'
 import {Aborted} from './aborted.ts'
-import {Unanswered} from './connection.ts'
+import {NoResponse} from './connection.ts'
 import {endOf, FETCH} from './consumer.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
-import {unpackRecords} from './unpack.ts'
+import {decompressRecords} from './unpack.ts'
 
 /** How long a broker may wait for new records. */
 const WAIT_MS = 500
 /** Limits for one partition, and for one answer. */
 const PARTITION_BYTES_MAX = 1 << 20
-const ANSWER_BYTES_MAX = 8 << 20
+const RESPONSE_BYTES_MAX = 8 << 20
 const AGAIN_MS = 50
 /**
  * Here all message formats have the same fields: a length, which counts the bytes after this offset, and the magic,
@@ -135,16 +135,16 @@ export class TopicReader {
       fetchOffset: this.#next.get(partition) ?? 0,
       partitionMaxBytes: PARTITION_BYTES_MAX,
     }))
-    const sizes = {maxWaitMs: WAIT_MS, minBytes: 1, maxBytes: ANSWER_BYTES_MAX, sessionEpoch: -1}
+    const sizes = {maxWaitMs: WAIT_MS, minBytes: 1, maxBytes: RESPONSE_BYTES_MAX, sessionEpoch: -1}
     const isolationLevel = READ_COMMITTED
     let answered: readonly PartitionData[] = []
     try {
-      const answer = await this.#cluster
+      const response = await this.#cluster
         .broker(leader)
         ?.ask(FETCH, {...sizes, isolationLevel, topics: [{topic, partitions: wanted}]}, WAIT_MS + withinMs)
-      answered = answer?.responses[0]?.partitions ?? []
+      answered = response?.responses[0]?.partitions ?? []
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
+      if (!(error instanceof NoResponse)) throw error
       this.trouble = error.message
     }
     for (const partition of partitions) {
@@ -192,14 +192,14 @@ export class TopicReader {
   }
 
   /** `skipped`: its transaction was aborted. */
-  async #open(partition: number, packed: Uint8Array, header: BatchHeader, skipped: boolean): Promise<void> {
+  async #open(partition: number, compressed: Uint8Array, header: BatchHeader, skipped: boolean): Promise<void> {
     const next = header.baseOffset + header.lastOffsetDelta + 1
     const from = this.#next.get(partition) ?? 0
     if (next <= from) return
     const records =
       header.control || skipped
         ? []
-        : await unpackRecords(header.compression, packed).then(
+        : await decompressRecords(header.compression, compressed).then(
             plain => recordsIn(plain, header),
             (error: Error) => error.message,
           )

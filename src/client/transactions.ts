@@ -1,7 +1,7 @@
 import {utf8} from '../base/bytes.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import {encodeBatch} from '../formats/record-batch.ts'
-import {Unanswered} from './connection.ts'
+import {NoResponse} from './connection.ts'
 import {findCoordinator} from './coordinator.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {PRODUCE} from './producer.ts'
@@ -54,7 +54,7 @@ export class TransactionalProducer {
     const {requestMs, timeoutMs} = this.#times
     const session = new TransactionSession(this.#id, timeoutMs, (kind, id) => async (call, request) => {
       const coordinator = await findCoordinator(this.#cluster, kind, id, requestMs)
-      if (!coordinator) throw new Unanswered('no coordinator')
+      if (!coordinator) throw new NoResponse('no coordinator')
       return coordinator.connection.ask(call, request, requestMs)
     })
     const until = this.#cluster.clock.monotonicMs() + timeoutMs
@@ -116,7 +116,7 @@ export class TransactionalProducer {
         if (code === 0) return true
         if (FINAL.has(code)) return false
       } catch (error) {
-        if (!(error instanceof Unanswered)) throw error
+        if (!(error instanceof NoResponse)) throw error
       }
       await this.#cluster.pause(AGAIN_MS)
     }

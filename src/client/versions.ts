@@ -16,6 +16,6 @@ export const CLIENT_SOFTWARE = {clientSoftwareName: 'chronik', clientSoftwareVer
 /** The APIs that a broker supports: key → first and last version. */
 export type Versions = ReadonlyMap<number, readonly [first: number, last: number]>
 
-export function versionsIn(answer: responses.ApiVersionsResponse): Versions {
-  return new Map(answer.apiKeys.map(a => [a.apiKey, [a.minVersion, a.maxVersion]]))
+export function versionsIn(response: responses.ApiVersionsResponse): Versions {
+  return new Map(response.apiKeys.map(a => [a.apiKey, [a.minVersion, a.maxVersion]]))
 }

@@ -17,7 +17,7 @@ import type {Access} from '../io/node/client-ports.ts'
 import {accessTo} from '../supervisor/access.ts'
 
 /** A leader answers within this time; else it is asked anew who leads. */
-const ANSWER_MS = 3_000
+const RESPONSE_TIMEOUT_MS = 3_000
 const LOOK_MS = 100
 const LF = Uint8Array.of(10)
 
@@ -114,7 +114,7 @@ export default class Consume extends KafkaCommand {
       topic,
       partitions: partitions.map(p => p.partition),
       fromBeginning,
-      withinMs: ANSWER_MS,
+      withinMs: RESPONSE_TIMEOUT_MS,
       record: (partition, {offset, key, value}) => void this.#take(topic, partition, offset, key, value),
       oldMessage: openOldMessage,
       unreadable: batch => this.#passOver(topic, batch),

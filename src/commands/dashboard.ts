@@ -25,12 +25,12 @@ export default class Dashboard extends BaseCommand {
     if (!process.stdin.isTTY || !process.stdout.isTTY)
       throw new UsageError('The dashboard needs a terminal.', 'chronik status --watch')
     if (this.asJson) throw new UsageError('The dashboard does not support --json.', 'chronik status --json')
-    this.asker.name = 'dashboard'
+    this.requester.name = 'dashboard'
     const place = this.place()
     // Both said and done before the screen is taken: without a cluster there is nothing to see.
     ;(await this.supervisor()).close()
-    const {asker, colour, here} = this
-    const session = await openSession(place, {here, asker, colour, fromStart: flags['from-start']})
+    const {requester: asker, colour, here} = this
+    const session = await openSession(place, {here, requester: asker, colour, fromStart: flags['from-start']})
     const stillRunning = `Cluster ${place.name} is still running. To stop it:`
     this.onInterrupt(() => {
       session.close()

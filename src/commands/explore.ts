@@ -125,7 +125,7 @@ export default class Explore extends BaseCommand {
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
     const options = {nodes, controllers, ...engineOptionsAsTyped(engine, flags), plant, rate}
-    return {...engine, options, withinMs, who: this.asker}
+    return {...engine, options, withinMs, who: this.requester}
   }
 
   #print(text: string, command?: string): void {

@@ -21,7 +21,7 @@ const ARRIVED = {
   all: 'acknowledged by a majority',
 } as const
 /** A leader answers a write within this time; else it is asked anew who leads. */
-const ANSWER_MS = 3_000
+const RESPONSE_TIMEOUT_MS = 3_000
 /** What a batch may have by default (message.max.bytes of Kafka). */
 const BATCH_BYTES_MAX = 1_048_588
 /** After Ctrl-C what has come is sent within this time. */
@@ -69,12 +69,12 @@ export default class Produce extends KafkaCommand {
     const topic = await this.autoCreated(cluster, name)
     const limit =
       (await this.supports(cluster, DESCRIBE_CONFIGS)) &&
-      (await topicConfig(cluster, name, 'max.message.bytes', ANSWER_MS).catch(() => undefined))
+      (await topicConfig(cluster, name, 'max.message.bytes', RESPONSE_TIMEOUT_MS).catch(() => undefined))
     const batchBytesMax = Number(limit) || BATCH_BYTES_MAX
     const acks = ACKS[flags.acks]
     const deliveryMs = this.timeoutMs
     const idempotent = acks === -1 && (await this.supports(cluster, INIT_PRODUCER_ID))
-    const requestMs = idempotent ? Math.min(ANSWER_MS, deliveryMs) : deliveryMs
+    const requestMs = idempotent ? Math.min(RESPONSE_TIMEOUT_MS, deliveryMs) : deliveryMs
     const producer = new Producer(cluster, {acks, idempotent, requestMs, deliveryMs})
     const key = flags.key === undefined ? undefined : utf8(flags.key)
     const writer = new BatchWriter(producer, {
@@ -82,7 +82,9 @@ export default class Produce extends KafkaCommand {
       key,
       partitionOf: await partitionsFor(topic, flags.key, flags.partition),
       batchBytesMax,
-      ...(acks === 0 ? {tell: (partition, send) => told(cluster, topic.name, partition, send)} : {}),
+      ...(acks === 0
+        ? {sendWithoutAcks: (partition, send) => sendAndConfirm(cluster, topic.name, partition, send)}
+        : {}),
     })
     return {writer, batchBytesMax, arrived: ARRIVED[flags.acks], notWritten}
   }
@@ -163,17 +165,17 @@ async function partitionsFor(
 }
 
 /** With acks=0 nothing is answered: what is asked behind it on the same connection shows that it was read. */
-async function told(
+async function sendAndConfirm(
   cluster: KafkaCluster,
   topic: string,
   partition: number,
   send: () => Promise<Sent>,
 ): Promise<boolean> {
-  const leader = await cluster.leader(topic, partition, ANSWER_MS)
+  const leader = await cluster.leader(topic, partition, RESPONSE_TIMEOUT_MS)
   await send()
   try {
     if (!leader) return false
-    await leader.ask(METADATA, {topics: [{name: topic}], allowAutoTopicCreation: false}, ANSWER_MS)
+    await leader.ask(METADATA, {topics: [{name: topic}], allowAutoTopicCreation: false}, RESPONSE_TIMEOUT_MS)
     return true
   } catch {
     return false

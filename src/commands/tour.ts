@@ -26,12 +26,12 @@ export default class Tour extends BaseCommand {
     if (!process.stdin.isTTY || !process.stdout.isTTY) throw new UsageError('The tour needs an interactive terminal.')
     if (this.asJson) throw new UsageError('The tour does not support --json.')
     if (this.placeTyped) throw new UsageError('The tour creates its own cluster and does not accept -c or --dir.')
-    this.asker.name = 'tour'
+    this.requester.name = 'tour'
     this.note('Starting a cluster for the tour …')
-    const {client, dir} = await scratch({name: 'tour', nodes: 3, disk: 'lossy', wait: true}, this.asker)
-    const {asker, colour} = this
+    const {client, dir} = await scratch({name: 'tour', nodes: 3, disk: 'lossy', wait: true}, this.requester)
+    const {requester: asker, colour} = this
     const here = ` --dir ${shellWord(dir)}`
-    const session = await openSession({name: 'tour', dir, here}, {here, asker, colour, task: flags.from - 1})
+    const session = await openSession({name: 'tour', dir, here}, {here, requester: asker, colour, task: flags.from - 1})
     const signalled = new Promise<undefined>(resolve => this.onInterrupt(() => resolve(undefined)))
     const left = await Promise.race([session.show(), signalled])
     session.close()

@@ -32,13 +32,13 @@ export interface LinkShape {
 }
 
 /** Who asked, as events show it: `by dashboard (pid 512)`. */
-export interface Asker {
+export interface Requester {
   name: string
   pid: number
 }
 
 /** In the table of nodes there is room for one word: a run of `verify` is told from what was typed. */
-export function inOneWord(by: Asker): string {
+export function inOneWord(by: Requester): string {
   return by.name === 'chronik verify' ? 'by verify' : 'by you'
 }
 

@@ -1,6 +1,6 @@
 import type {GroupName} from '../base/ids.ts'
 import type {AttachedOptions} from './attached.ts'
-import type {Doors} from './node-config.ts'
+import type {SharedProxies} from './node-config.ts'
 
 /** The name of a built-in engine or of an engine file. */
 export type EngineName = string
@@ -210,5 +210,5 @@ export interface EnginePorts {
   /** Further ports of a node, relative to its Kafka port. */
   more: number[]
   /** Absent: each node can be told an address of its own for each other one. */
-  doors?: Doors
+  doors?: SharedProxies
 }

@@ -20,7 +20,7 @@ export interface DiskOrder {
 }
 
 /** What the node answers at once, from the disk and the clock that it uses. */
-export interface InsideAnswers {
+export interface InsideResponses {
   disk: {freeBytes: number; syncMs?: number; trouble: DiskOrder}
   clock: {wallMs: number; monotonicMs: number}
   point: {armed: string | null}

@@ -28,7 +28,7 @@ export interface NodeConfig extends FirstMembers, Layout {
   kafkaListen?: {path: string}
   raft: {host: string; port: number}
   /** Absent: no doors stand at its addresses. */
-  doors?: Doors
+  doors?: SharedProxies
   /** Peers prove with it that they belong to this cluster; hex. */
   secret: string
   /** How the Kafka port is guarded. Absent: not at all. */
@@ -140,7 +140,7 @@ export interface NodeIdentity {
  * Some brokers tell everybody the same addresses of theirs. A door of the lab stands at each, and looks who dials; the
  * node itself listens behind it.
  */
-export interface Doors {
+export interface SharedProxies {
   /** How far above each door the node listens. */
   listensAbove: number
   /** Absent: unknown. */

@@ -35,7 +35,7 @@ export interface LogLine {
 /**
  * What a node's log says of its current process, for nodes that report it nowhere else. What no line says is absent.
  */
-export interface LogTold {
+export interface LoggedState {
   file: string
   /** Length of the log when it was read. */
   bytes: number

@@ -13,7 +13,7 @@ const HEADER = 8
  * connection to a node's Raft port, and asker and node must share the cluster's secret. The answer is the nonce and the
  * node's number, then the connection is closed.
  */
-export interface ProbeAnswer {
+export interface ProbeResponse {
   nonce: string
   node: NodeId
   incarnation: string
@@ -51,11 +51,11 @@ export function probeNonce(of: Known, self: NodeId, body: Uint8Array): string | 
 /**
  * The answer in the bytes received so far; undefined when it is not complete yet. Throws when they are something else.
  */
-export function probeAnswer(bytes: Uint8Array): ProbeAnswer | undefined {
+export function probeResponse(bytes: Uint8Array): ProbeResponse | undefined {
   if (bytes.length < HEADER) return undefined
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0)
   if (bytes.length < HEADER + length) return undefined
-  return JSON.parse(fromUtf8(bytes.subarray(HEADER + 1, HEADER + length))) as ProbeAnswer
+  return JSON.parse(fromUtf8(bytes.subarray(HEADER + 1, HEADER + length))) as ProbeResponse
 }
 
 function proofOf({clusterId, secret}: Known, to: NodeId, nonce: string): string {

@@ -4,7 +4,7 @@ export const LINE_BYTES_MAX = 1_048_576
 /**
  * The largest line that a client accepts: an answer, such as a snapshot of many groups, may be longer than a request.
  */
-export const ANSWER_BYTES_MAX = 16 * LINE_BYTES_MAX
+export const RESPONSE_BYTES_MAX = 16 * LINE_BYTES_MAX
 
 /** Version of the supervisor's protocol. `hello` and `shutdown` never change. */
 export const SUPERVISOR_PROTOCOL = 2

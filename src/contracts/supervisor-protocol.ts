@@ -7,7 +7,7 @@ import type {FaultView, LinkView} from './faults.ts'
 import type {JournalEvent} from './journal.ts'
 import type {Layout} from './layout.ts'
 import type {NodeSettings} from './node-config.ts'
-import type {GroupChange, LogTold, NodeLive, RoleWord} from './node-state.ts'
+import type {GroupChange, LoggedState, NodeLive, RoleWord} from './node-state.ts'
 import type {SecurityLevel} from './security.ts'
 
 export type SupervisorReply =
@@ -19,7 +19,7 @@ export type SupervisorReply =
   | {changed: ClusterSnapshot}
   | {group: GroupChange & {node: NodeId; incarnation: string}}
 
-export interface SupervisorAnswers {
+export interface SupervisorResponses {
   hello: {protocol: number; version: string; pid: number; cluster: string; startedWallMs: number}
   shutdown: {stopped: NodeId[]; notes: string[]}
   snapshot: ClusterSnapshot
@@ -48,7 +48,7 @@ export interface NodeReading {
   /** Undefined when the node did not answer; then `why` has the reason. */
   live?: NodeLive
   /** What the log of this process says, for nodes that report their recovery nowhere else (source `log`). */
-  told?: LogTold
+  told?: LoggedState
   why?: string
 }
 

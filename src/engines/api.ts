@@ -9,7 +9,7 @@ import type {EngineContract, EngineOptions, EngineRules} from '../contracts/engi
 import type {ProcessRole} from '../contracts/layout.ts'
 import type {LogAddress, LogClientFactory} from '../contracts/log-client.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
-import type {GroupState, LogLine, LogTold, PartitionState, RoleWord} from '../contracts/node-state.ts'
+import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../contracts/node-state.ts'
 
 export type * from '../contracts/log-client.ts'
 export {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
@@ -18,7 +18,7 @@ export type {EngineContract, EngineOptions, EngineRules, GroupState, LogLine, No
 export type Role = RoleWord
 export type TopicMetadata = TopicSeen
 /** What a node's output says about its recovery, with the position of each line. */
-export type LoggedRecovery = LogTold
+export type LoggedRecovery = LoggedState
 
 /** The id by which a broker knows one of its nodes. */
 export type BrokerId = string | number

@@ -6,13 +6,13 @@ import {METADATA_GROUP} from '../base/ids.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
 import {mallocEnvironment} from '../base/tuning/malloc.ts'
 import {NODES_MAX} from '../contracts/first-members.ts'
-import type {InsideAnswers, InsideOrder} from '../contracts/inside.ts'
+import type {InsideOrder, InsideResponses} from '../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
-import {ANSWER_BYTES_MAX} from '../contracts/rpc.ts'
-import {SocketClient, Unanswered} from '../io/node/socket-client.ts'
-import type {Attendance, Engine, ProcessLife} from './engine.ts'
+import {RESPONSE_BYTES_MAX} from '../contracts/rpc.ts'
+import {NoResponse, SocketClient} from '../io/node/socket-client.ts'
+import type {Engine, IncarnationMonitor, ProcessIncarnation} from './engine.ts'
 
 /** The first line of a node is short. */
 const FIRST_LINE_BYTES_MAX = 65_536
@@ -53,23 +53,23 @@ export const embedded: Engine = {
     const args = plant ? [...programArgs('node-planted'), file, plant] : [...programArgs('node'), file]
     return {command: process.execPath, args: [NO_WARNING, ...args], env: mallocEnvironment(), guarded: false}
   },
-  attend: (node, life) => new ControlSocket(node, life),
+  attend: (node, incarnation) => new ControlSocket(node, incarnation),
 }
 
 /** The connection to the control socket of one process of a node. */
-class ControlSocket implements Attendance {
+class ControlSocket implements IncarnationMonitor {
   readonly source = 'control'
   readonly ready: Promise<ReadyLine | undefined>
   readonly #path: string
-  readonly #life: ProcessLife
+  readonly #incarnation: ProcessIncarnation
   #socket: SocketClient | undefined
   #again: NodeJS.Timeout | undefined
   #isOver = false
 
-  constructor(node: NodeConfig, life: ProcessLife) {
+  constructor(node: NodeConfig, incarnation: ProcessIncarnation) {
     this.#path = node.controlPath
-    this.#life = life
-    this.ready = firstLine(life.says)
+    this.#incarnation = incarnation
+    this.ready = firstLine(incarnation.says)
   }
 
   /**
@@ -78,9 +78,9 @@ class ControlSocket implements Attendance {
    */
   async watch(): Promise<void> {
     const told = ({change}: {change?: GroupChange}): void => {
-      if (change) this.#life.changed(change)
+      if (change) this.#incarnation.changed(change)
     }
-    const socket = await SocketClient.open(this.#path, {bytesMax: ANSWER_BYTES_MAX, told}).catch(() => undefined)
+    const socket = await SocketClient.open(this.#path, {bytesMax: RESPONSE_BYTES_MAX, told}).catch(() => undefined)
     if (this.#isOver) {
       socket?.close()
       return
@@ -105,8 +105,8 @@ class ControlSocket implements Attendance {
     }
   }
 
-  async inject<O extends InsideOrder>(order: O, withinMs: number): Promise<InsideAnswers[O['call']]> {
-    return (await this.#order(order, withinMs)) as InsideAnswers[O['call']]
+  async inject<O extends InsideOrder>(order: O, withinMs: number): Promise<InsideResponses[O['call']]> {
+    return (await this.#order(order, withinMs)) as InsideResponses[O['call']]
   }
 
   async members(order: MembersOrder, withinMs: number): Promise<void> {
@@ -117,14 +117,14 @@ class ControlSocket implements Attendance {
     try {
       if (this.#socket) return await this.#socket.call(order, {withinMs})
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
+      if (!(error instanceof NoResponse)) throw error
     }
     const message = `${order.call}: the node did not answer within ${withinMs} ms`
     throw new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message)
   }
 
   #took(live: unknown): void {
-    this.#life.took(live as NodeLive)
+    this.#incarnation.took(live as NodeLive)
   }
 
   close(): void {

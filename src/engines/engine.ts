@@ -1,7 +1,7 @@
 import type {Readable} from 'node:stream'
 import type {ExecVerb} from '../contracts/attached.ts'
 import type {EngineContract, EngineName, EngineOptions, EnginePorts} from '../contracts/engine.ts'
-import type {InsideAnswers, InsideOrder} from '../contracts/inside.ts'
+import type {InsideOrder, InsideResponses} from '../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
@@ -29,7 +29,7 @@ export interface Engine {
   /** Called before each start: writes the node's configuration next to its data, and says how to start the process. */
   launch(node: NodeConfig, cluster: EngineCluster): Promise<NodeLaunch>
   /** Watches one process of a node, from its start to its end. */
-  attend(node: NodeConfig, life: ProcessLife, cluster: EngineCluster): Attendance
+  attend(node: NodeConfig, incarnation: ProcessIncarnation, cluster: EngineCluster): IncarnationMonitor
 }
 
 /**
@@ -39,7 +39,7 @@ export interface Engine {
 export interface AttachedEngine {
   readonly name: 'attached'
   /** Watches one process of a node, from the first answer of its broker to the last. */
-  attend(node: NodeConfig, life: Life, cluster: EngineCluster): AttachedAttendance
+  attend(node: NodeConfig, incarnation: Incarnation, cluster: EngineCluster): AttachedMonitor
   /** Runs the command for a verb; rejects when there is none. The result says how it ended, even if it failed. */
   order(
     verb: ExecVerb,
@@ -73,7 +73,7 @@ export interface NodeLaunch {
 }
 
 /** One process of a node, as its watcher sees it. */
-export interface Life {
+export interface Incarnation {
   /** 0: not known, or not on this machine. */
   pid: number
   logFile: string
@@ -96,12 +96,12 @@ export interface StateError {
 }
 
 /** A process that the lab has started. */
-export interface ProcessLife extends Life {
+export interface ProcessIncarnation extends Incarnation {
   /** What it writes to descriptor 3. */
   says: Readable
 }
 
-export interface Attendance {
+export interface IncarnationMonitor {
   /** The id of this life, where the lab gives it: known before the first word, and of one that dies without any. */
   readonly incarnation?: string
   /** Where the state comes from. */
@@ -118,14 +118,14 @@ export interface Attendance {
    * Injects a fault into the node; settles to what the node measured. Absent: this engine cannot do that. Rejects with
    * the node's own error, or when it does not answer in time.
    */
-  inject?<O extends InsideOrder>(order: O, withinMs: number): Promise<InsideAnswers[O['call']]>
+  inject?<O extends InsideOrder>(order: O, withinMs: number): Promise<InsideResponses[O['call']]>
   /** Sends an order about the members. Absent: this engine cannot do that. Rejects like `inject`. */
   members?(order: MembersOrder, withinMs: number): Promise<void>
   /** The process has ended. */
   close(): void
 }
 
-export interface AttachedAttendance extends Attendance {
+export interface AttachedMonitor extends IncarnationMonitor {
   /** Settles when the process has ended, to how that was seen. */
   readonly gone: Promise<string>
 }

@@ -3,31 +3,31 @@ import {isInternalTopic} from '../base/ids.ts'
 import type {TopicSeen} from '../client/metadata.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {GroupChange, GroupState, NodeLive} from '../contracts/node-state.ts'
-import type {Life} from './engine.ts'
+import type {Incarnation} from './engine.ts'
 
 /**
  * Reports one process of a node that does not speak the lab's protocol: whoever watches the node tells this object what
  * it sees, and the supervisor is told in the lab's terms.
  */
-export class LifeReporter {
+export class IncarnationReporter {
   /** Random id for this process: 16 hex digits. */
   readonly incarnation = randomBytes(8).toString('hex')
   readonly #node: NodeConfig
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #bornMs = performance.now()
   readonly #early: GroupChange[] = []
   #sequence = 0
   #watched = false
 
-  constructor(node: NodeConfig, life: Life) {
+  constructor(node: NodeConfig, incarnation: Incarnation) {
     this.#node = node
-    this.#life = life
+    this.#incarnation = incarnation
   }
 
   /** The node's first line, as a node of the lab writes it. */
   get readyLine(): ReadyLine {
     const {kafka, raft} = this.#node
-    const {pid} = this.#life
+    const {pid} = this.#incarnation
     return {ready: {pid, incarnation: this.incarnation, kafkaPort: kafka.port, raftPort: raft.port, controlPath: ''}}
   }
 
@@ -38,7 +38,7 @@ export class LifeReporter {
   /** The supervisor knows this process from now on, so it is told what was seen before. */
   watch(): void {
     this.#watched = true
-    for (const change of this.#early.splice(0)) this.#life.changed(change)
+    for (const change of this.#early.splice(0)) this.#incarnation.changed(change)
   }
 
   /** The group changed. `votes`: the voters that elected it leader. */
@@ -61,7 +61,7 @@ export class LifeReporter {
       votes,
     }
     // A change must not arrive before the supervisor knows the process.
-    if (this.#watched) this.#life.changed(change)
+    if (this.#watched) this.#incarnation.changed(change)
     else this.#early.push(change)
   }
 
@@ -77,7 +77,7 @@ export class LifeReporter {
       clusterId,
       directoryId: '',
       incarnation: this.incarnation,
-      pid: this.#life.pid,
+      pid: this.#incarnation.pid,
       sequence: this.#sequence,
       uptimeMs: Math.round(performance.now() - this.#bornMs),
       monotonicMs: performance.now(),

@@ -1,5 +1,5 @@
 // The engines of runs that were recorded elsewhere, and readers for their saved output.
-import type {LogTold} from '../contracts/node-state.ts'
+import type {LoggedState} from '../contracts/node-state.ts'
 import {chronikServer, kafka} from './built-in.ts'
 import {RecoveryReader} from './chronik-server/log-reader.ts'
 import {embedded} from './embedded.ts'
@@ -17,7 +17,7 @@ export interface RecordedEngine {
   engine: Engine
   leaderWithinMs: number
   /** The last recovery in a log; undefined if there is none. `file` is the log's name in reports. */
-  readLog(log: Uint8Array, file: string): LogTold | undefined
+  readLog(log: Uint8Array, file: string): LoggedState | undefined
 }
 
 /** `hasRecordKinds`: WAL records state their kind, which chronik-server's do not. */
@@ -31,16 +31,16 @@ export function engineOfFiles(files: {hasKafkaLayout: boolean; hasRecordKinds: b
   }
 }
 
-export function readRecovery(log: Uint8Array, file: string): LogTold | undefined {
+export function readRecovery(log: Uint8Array, file: string): LoggedState | undefined {
   return read(new RecoveryReader(file), log)
 }
 
-function readKafkaLog(log: Uint8Array, file: string): LogTold | undefined {
+function readKafkaLog(log: Uint8Array, file: string): LoggedState | undefined {
   const recovery = read(new KafkaLogReader(file), log)
   return recovery?.hardState || recovery?.entries ? recovery : undefined
 }
 
-function read(reader: RecoveryReader | KafkaLogReader, log: Uint8Array): LogTold | undefined {
+function read(reader: RecoveryReader | KafkaLogReader, log: Uint8Array): LoggedState | undefined {
   for (const line of logLines(log)) reader.take(line)
   const recovery = reader.result()
   return recovery && {...recovery, bytes: log.byteLength}

@@ -32,7 +32,7 @@ export class EvidenceBook {
   readonly evidence: EvidenceSet = emptyEvidence()
   readonly now: () => number
   readonly #crashes = new Set<string>()
-  readonly #lives = new Map<NodeId, string[]>()
+  readonly #incarnations = new Map<NodeId, string[]>()
   readonly #firstAnswers = new Set<string>()
   readonly #parts = new EqualParts()
   readonly #down = new NodesDown()
@@ -60,8 +60,8 @@ export class EvidenceBook {
   }
 
   /** A new picture of the supervisor: crashes, the first answer of each life, and changes of leaders and ISRs. */
-  picture(s: ClusterSnapshot): void {
-    this.#down.picture(s, this.now())
+  recordSnapshot(s: ClusterSnapshot): void {
+    this.#down.recordSnapshot(s, this.now())
     for (const node of s.nodes) {
       const {live} = node
       if (!STILL.has(node.state)) this.#stillMs.delete(node.id)
@@ -86,7 +86,7 @@ export class EvidenceBook {
       if (!exit || this.#crashes.has(key)) continue
       this.#crashes.add(key)
       const asked = this.#disksFail && node.detail === `exit ${EXIT.diskFailed}`
-      const incarnation = node.incarnation ?? this.lastLife(node.id)
+      const incarnation = node.incarnation ?? this.lastIncarnation(node.id)
       const afterDamage = lastingDamage(this.evidence, node.id).length > 0 || undefined
       this.evidence.exits.push({node: node.id, incarnation, asked, ...exit, ...(afterDamage && {afterDamage})})
     }
@@ -119,8 +119,8 @@ export class EvidenceBook {
     return own
   }
 
-  topics(answers: readonly MetadataReading[]): void {
-    this.evidence.metadata.push(...answers)
+  topics(responses: readonly MetadataReading[]): void {
+    this.evidence.metadata.push(...responses)
   }
 
   disk(d: DiskReading): void {
@@ -185,9 +185,9 @@ export class EvidenceBook {
     // Dead is what was asked for; a node that had died before the order is as dead, and its own death is another
     // matter.
     const wanted = action.do === 'pause' ? ['paused'] : DEAD
-    const lives = new Map(o.snapshot.nodes.map(n => [n.id, n.incarnation]))
+    const incarnations = new Map(o.snapshot.nodes.map(n => [n.id, n.incarnation]))
     const landed = (node: NodeId): boolean =>
-      action.do === 'restart' ? lives.get(node) !== o.before.get(node) : wanted.includes(states.get(node) ?? '')
+      action.do === 'restart' ? incarnations.get(node) !== o.before.get(node) : wanted.includes(states.get(node) ?? '')
     const missed = nodes.filter(n => !landed(n))
     const ended = action.do === 'pause' ? [] : nodes.filter(landed).map(n => o.before.get(n) ?? '')
     const seenMs = nodes.map(n => this.#stillMs.get(n) ?? o.doneAtMs)
@@ -287,15 +287,15 @@ export class EvidenceBook {
   }
 
   /** The newest incarnation of a node that was heard of; empty when none. */
-  lastLife(node: NodeId): string {
-    return this.#lives.get(node)?.at(-1) ?? ''
+  lastIncarnation(node: NodeId): string {
+    return this.#incarnations.get(node)?.at(-1) ?? ''
   }
 
   /** The life that followed `previous`, when one was heard of. */
-  lifeAfter(node: NodeId, previous: string): string | undefined {
-    const lives = this.#lives.get(node) ?? []
-    const at = lives.indexOf(previous)
-    return at < 0 ? undefined : lives[at + 1]
+  incarnationAfter(node: NodeId, previous: string): string | undefined {
+    const incarnations = this.#incarnations.get(node) ?? []
+    const at = incarnations.indexOf(previous)
+    return at < 0 ? undefined : incarnations[at + 1]
   }
 
   mark(): Mark {
@@ -330,10 +330,12 @@ export class EvidenceBook {
       if (!disk) return []
       const found = disk.groups.find(g => g.group === metadata)?.hardState
       const next = this.evidence.starts.find(s => s.node === node && s.previous === disk.after)?.incarnation
-      const life = this.evidence.readings.filter(r => (r.live?.incarnation ?? (r.told && r.incarnation)) === next)
-      const group = life.find(r => r.live)?.live?.groups.find(g => g.group === metadata)
+      const incarnation = this.evidence.readings.filter(
+        r => (r.live?.incarnation ?? (r.told && r.incarnation)) === next,
+      )
+      const group = incarnation.find(r => r.live)?.live?.groups.find(g => g.group === metadata)
       const report: {term: number; vote?: NodeId; commit?: number} | undefined =
-        life.find(r => r.told?.hardState)?.told?.hardState ?? group?.recovery ?? group?.firstObserved
+        incarnation.find(r => r.told?.hardState)?.told?.hardState ?? group?.recovery ?? group?.firstObserved
       return [
         {
           node,
@@ -357,8 +359,8 @@ export class EvidenceBook {
 
   #live(node: NodeId, incarnation: string): void {
     if (!incarnation) return
-    const lives = this.#lives.get(node)
-    if (!lives) this.#lives.set(node, [incarnation])
-    else if (!lives.includes(incarnation)) lives.push(incarnation)
+    const incarnations = this.#incarnations.get(node)
+    if (!incarnations) this.#incarnations.set(node, [incarnation])
+    else if (!incarnations.includes(incarnation)) incarnations.push(incarnation)
   }
 }

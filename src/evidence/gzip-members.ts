@@ -18,22 +18,22 @@ const TEXT_BYTES_MAX = 4 * 2 ** 30
 
 export function gzipMember(text: string | Uint8Array): Uint8Array {
   const bytes = typeof text === 'string' ? Buffer.from(text) : text
-  const packed = deflateRawSync(bytes, {level: 4})
-  const member = Buffer.alloc(HEADER_BYTES + packed.length + TRAILER_BYTES)
+  const compressed = deflateRawSync(bytes, {level: 4})
+  const member = Buffer.alloc(HEADER_BYTES + compressed.length + TRAILER_BYTES)
   member.set(HEADER)
   member.writeUInt32LE(member.length, HEADER.length)
-  member.set(packed, HEADER_BYTES)
+  member.set(compressed, HEADER_BYTES)
   member.writeUInt32LE(crc32(bytes), member.length - TRAILER_BYTES)
   member.writeUInt32LE(bytes.length, member.length - 4)
   return member
 }
 
 /** The text of a gzip file, a member at a time; of one that was written otherwise all that is left at once. */
-export function* unpackedMembers(path: string): Generator<Uint8Array> {
+export function* decompressedMembers(path: string): Generator<Uint8Array> {
   const fd = openSync(path, 'r')
   try {
     const {size} = fstatSync(fd)
-    let unpacked = 0
+    let decompressed = 0
     for (let at = 0; at < size; ) {
       const memberOf = memberBytes(fd, at)
       // Its writer died over it.
@@ -41,8 +41,8 @@ export function* unpackedMembers(path: string): Generator<Uint8Array> {
       const member = Buffer.alloc(memberOf ?? size - at)
       const bytes = member.subarray(0, readSync(fd, member, 0, member.length, at))
       const text = gunzipSync(bytes, {maxOutputLength: at === 0 && bytes.length === size ? 2 ** 30 : MEMBER_BYTES_MAX})
-      unpacked += text.length
-      if (unpacked > TEXT_BYTES_MAX) throw new Error(`${path} decompresses to more than ${TEXT_BYTES_MAX >> 20} MB`)
+      decompressed += text.length
+      if (decompressed > TEXT_BYTES_MAX) throw new Error(`${path} decompresses to more than ${TEXT_BYTES_MAX >> 20} MB`)
       yield text
       at += member.length
     }

@@ -15,7 +15,7 @@ export class NodesDown {
   #brokers: NodeId[] = []
   #noun = 'nodes'
 
-  picture({nodes, controllers}: ClusterSnapshot, atMs: number): void {
+  recordSnapshot({nodes, controllers}: ClusterSnapshot, atMs: number): void {
     // Partitions keep their leaders while separate controllers are down.
     this.#brokers = brokersOf({nodes, controllers}).map(n => n.id)
     this.#noun = controllers ? 'brokers' : 'nodes'

@@ -11,7 +11,7 @@ import {
 } from '../judge/evidence.ts'
 import type {ClockPoint} from './clock-track.ts'
 import {EqualParts} from './equal-parts.ts'
-import {gzipMember, unpackedMembers} from './gzip-members.ts'
+import {decompressedMembers, gzipMember} from './gzip-members.ts'
 import {readHistoryFile} from './read-history.ts'
 import {keepShared, listsIn, type Piece, SharedList} from './shared-list.ts'
 import {addLines, linesIn, piecesOf} from './text-files.ts'
@@ -191,7 +191,7 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
   const stored: StoredEvidence = {evidence: emptyEvidence(), judged: [], clock}
   const pieces: Array<Piece<unknown>> = []
   const parts = new EqualParts()
-  for (const line of linesIn(unpackedMembers(path), path)) {
+  for (const line of linesIn(decompressedMembers(path), path)) {
     if (line === '' || (!lists && line.startsWith(PIECE))) continue
     const value = JSON.parse(line) as Record<string, unknown>
     if (value.evidence === 1) {

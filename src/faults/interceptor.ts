@@ -98,12 +98,12 @@ export class Interceptor {
   }
 
   /** A held request outlives its client: `tell` passes the close on when the request has been delivered. */
-  clientClosed(tell: () => void): void {
-    senderClosed(this.#request, this.#response, tell)
+  clientClosed(report: () => void): void {
+    senderClosed(this.#request, this.#response, report)
   }
 
-  nodeClosed(tell: () => void): void {
-    senderClosed(this.#response, this.#request, tell)
+  nodeClosed(report: () => void): void {
+    senderClosed(this.#response, this.#request, report)
   }
 
   /** Both sockets are destroyed. */
@@ -175,7 +175,7 @@ export class Interceptor {
       direction.hold = undefined
       flow.resume()
       resolve(how)
-      for (const tell of hold.deferred.splice(0)) tell()
+      for (const report of hold.deferred.splice(0)) report()
     }
     const hold: Hold = {waiting: [], bytes: 0, isReleased: false, deferred: [], settle}
     direction.hold = hold
@@ -202,10 +202,10 @@ export class Interceptor {
   }
 }
 
-function senderClosed(outgoing: Direction, incoming: Direction, tell: () => void): void {
+function senderClosed(outgoing: Direction, incoming: Direction, report: () => void): void {
   abandon(incoming)
-  if (outgoing.hold) outgoing.hold.deferred.push(tell)
-  else tell()
+  if (outgoing.hold) outgoing.hold.deferred.push(report)
+  else report()
 }
 
 function abandon({hold}: Direction): void {

@@ -43,7 +43,7 @@ export class ProtobufWriter {
     this.#at = 0
   }
 
-  #room(n: number): void {
+  #reserve(n: number): void {
     if (this.#at + n <= this.#bytes.length) return
     const bigger = new Uint8Array(Math.max(this.#bytes.length * 2, this.#at + n))
     bigger.set(this.#bytes.subarray(0, this.#at))
@@ -56,7 +56,7 @@ export class ProtobufWriter {
       this.#bytes[this.#at++] = value
       return
     }
-    this.#room(10)
+    this.#reserve(10)
     const bytes = this.#bytes
     let at = this.#at
     let left = value
@@ -105,7 +105,7 @@ export class ProtobufWriter {
   zerosField(field: number, bytes: number): void {
     this.varint((field << 3) | 2)
     this.varint(bytes)
-    this.#room(bytes)
+    this.#reserve(bytes)
     this.#bytes.fill(0, this.#at, this.#at + bytes)
     this.#at += bytes
   }
@@ -121,13 +121,13 @@ export class ProtobufWriter {
 
   fixed32Field(field: number, value: number): void {
     this.varint((field << 3) | 5)
-    this.#room(4)
+    this.#reserve(4)
     new DataView(this.#bytes.buffer).setUint32(this.#at, value, true)
     this.#at += 4
   }
 
   raw(value: Uint8Array): void {
-    this.#room(value.length)
+    this.#reserve(value.length)
     this.#bytes.set(value, this.#at)
     this.#at += value.length
   }

@@ -42,7 +42,7 @@ export interface StateFound {
 }
 
 /** One sound batch: its mark and everything in it are sound. */
-export interface SoundBatch {
+export interface ValidBatch {
   at: number
   end: number
   mark: BatchMark
@@ -67,7 +67,7 @@ export class EntryPool {
 }
 
 /** The batch that begins at `at`; a text says why there is none. Its entries are valid until the pool is used again. */
-export function readBatch(window: FileWindow, at: number, log: LogIdentity, pool: EntryPool): SoundBatch | string {
+export function readBatch(window: FileWindow, at: number, log: LogIdentity, pool: EntryPool): ValidBatch | string {
   const first = scanAt(window, at)
   if (first.found !== 'record') return first.why
   const mark = markOf(window, first.record, log)
@@ -77,7 +77,7 @@ export function readBatch(window: FileWindow, at: number, log: LogIdentity, pool
   if (mark.batchBytes < first.record.bytes) return `invalid batch length ${mark.batchBytes}`
   if (end > window.size) return `${end - window.size} of the batch's ${mark.batchBytes} bytes are missing`
   const seal = first.record.recordCount === 1
-  const batch: SoundBatch = {at, end, mark, seal, records: 1, entries: [], states: [], odd: []}
+  const batch: ValidBatch = {at, end, mark, seal, records: 1, entries: [], states: [], odd: []}
   for (let next = at + first.record.bytes; next < end; ) {
     const scanned = scanAt(window, next)
     if (scanned.found !== 'record') return `${scanned.why} (byte ${next})`
@@ -114,7 +114,7 @@ function ofLog(record: SeenRecord, log: LogIdentity): boolean {
 
 function take(
   window: FileWindow,
-  batch: SoundBatch,
+  batch: ValidBatch,
   record: SeenRecord,
   log: LogIdentity,
   pool: EntryPool,
@@ -156,7 +156,7 @@ function take(
 }
 
 /** Is it the head of a segment: HardState, ConfState and snapshot marker in one batch? */
-export function isHead(batch: SoundBatch): boolean {
+export function isHead(batch: ValidBatch): boolean {
   return batch.at === 0 && !batch.seal && batch.states.length > 0 && !!batch.confState && !!batch.marker
 }
 

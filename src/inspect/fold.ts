@@ -1,6 +1,6 @@
 import type {Index, Term} from '../base/ids.ts'
 import {merged} from '../base/merged.ts'
-import type {EntryFound, SoundBatch, StateFound} from './batches.ts'
+import type {EntryFound, StateFound, ValidBatch} from './batches.ts'
 
 interface Run {
   from: Index
@@ -40,7 +40,7 @@ export class Fold {
   }
 
   /** Adds a batch. Returns a text when it contradicts what came before. */
-  batch(batch: SoundBatch, file: string): string | undefined {
+  batch(batch: ValidBatch, file: string): string | undefined {
     let why: string | undefined
     if (!this.#begun) this.#begin(batch)
     else if (!batch.seal && batch.mark.lastIndex !== this.last)
@@ -54,7 +54,7 @@ export class Fold {
   }
 
   /** The first head says where the log begins and how far it went. Entries between that are missing are a hole. */
-  #begin(head: SoundBatch): void {
+  #begin(head: ValidBatch): void {
     this.#begun = true
     const at = head.marker?.index ?? 0
     this.first = at + 1

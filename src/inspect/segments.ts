@@ -1,5 +1,5 @@
 import type {ReadOnlyFiles} from '../io/ports.ts'
-import {EntryPool, isHead, type LogIdentity, markAfter, readBatch, type SoundBatch} from './batches.ts'
+import {EntryPool, isHead, type LogIdentity, markAfter, readBatch, type ValidBatch} from './batches.ts'
 import {FileWindow} from './file-window.ts'
 
 export interface SegmentFile {
@@ -12,7 +12,7 @@ export interface SegmentFile {
 export interface Segment extends SegmentFile {
   window: FileWindow
   /** Where its sound part ends. */
-  soundEnd: number
+  validEnd: number
   batches: number
   startsWithHead: boolean
   /** Where the seal of the segment before it is, by its head. */
@@ -49,7 +49,7 @@ export function readSegment(
   files: ReadOnlyFiles,
   file: SegmentFile,
   log: LogIdentity,
-  each: (batch: SoundBatch) => void,
+  each: (batch: ValidBatch) => void,
 ): Segment {
   const {bytes, number, path} = file
   const window = new FileWindow(files, path, bytes)
@@ -58,7 +58,7 @@ export function readSegment(
     path,
     bytes,
     window,
-    soundEnd: 0,
+    validEnd: 0,
     batches: 0,
     startsWithHead: false,
     predecessorBytes: 0,
@@ -67,8 +67,8 @@ export function readSegment(
     unsound: undefined,
   }
   const pool = new EntryPool()
-  while (segment.soundEnd < window.size) {
-    const batch = readBatch(window, segment.soundEnd, log, pool)
+  while (segment.validEnd < window.size) {
+    const batch = readBatch(window, segment.validEnd, log, pool)
     if (typeof batch === 'string') {
       segment.unsound = batch
       break
@@ -81,7 +81,7 @@ export function readSegment(
     if (batch.seal) segment.sealAt ??= batch.at
     each(batch)
     segment.batches++
-    segment.soundEnd = batch.end
+    segment.validEnd = batch.end
   }
   segment.bytes = window.size
   return segment
@@ -109,7 +109,7 @@ export function judgeSegments(
     damage.push({path: s.path, at, bytes: Math.max(0, s.bytes - at), why, chain})
   }
   const cut = (s: Segment, why: string): void => {
-    torn.push({path: s.path, at: s.soundEnd, bytes: s.bytes - s.soundEnd, why})
+    torn.push({path: s.path, at: s.validEnd, bytes: s.bytes - s.validEnd, why})
   }
   for (const [i, segment] of segments.entries()) {
     const before = segments[i - 1]
@@ -123,13 +123,13 @@ export function judgeSegments(
   const sound = markAfterUnsound(last, log)
   // Even if the next head says that it was empty: a segment begins with a head.
   if (previous && previous.batches === 0 && !previous.unsound) bad(previous, 0, 'it is empty')
-  if (sound !== undefined) bad(last, last.soundEnd, `${last.unsound}; a valid batch mark follows at ${sound}`)
+  if (sound !== undefined) bad(last, last.validEnd, `${last.unsound}; a valid batch mark follows at ${sound}`)
   else if (last.batches === 0) {
     // An interrupted rotation, or a lost log: that depends on the segment before it.
     if (!previous) bad(last, 0, last.unsound ?? 'it is empty, but groups.log lists the group')
     else if (previous.sealAt !== undefined)
       bad(last, 0, 'it has no valid head, and the segment before it is sealed', true)
-    else if (previous.unsound) bad(previous, previous.soundEnd, previous.unsound)
+    else if (previous.unsound) bad(previous, previous.validEnd, previous.unsound)
     else if (last.bytes > 0) cut(last, 'the head of an interrupted rotation, torn')
   } else {
     if (last.sealAt !== undefined) bad(last, last.sealAt, 'it is sealed, and no segment follows', true)
@@ -144,7 +144,7 @@ export function judgeSegments(
 type Say = (s: Segment, at: number, why: string, chain?: true) => void
 
 function markAfterUnsound(segment: Segment, log: LogIdentity): number | undefined {
-  return segment.unsound ? markAfter(segment.window, segment.soundEnd, log) : undefined
+  return segment.unsound ? markAfter(segment.window, segment.validEnd, log) : undefined
 }
 
 /**
@@ -152,8 +152,8 @@ function markAfterUnsound(segment: Segment, log: LogIdentity): number | undefine
  * says.
  */
 function checkSealed(segment: Segment, next: Segment, bad: Say): void {
-  if (segment.unsound) bad(segment, segment.soundEnd, segment.unsound)
-  else if (segment.sealAt === undefined) bad(segment, segment.soundEnd, 'it has no seal, and segments follow', true)
+  if (segment.unsound) bad(segment, segment.validEnd, segment.unsound)
+  else if (segment.sealAt === undefined) bad(segment, segment.validEnd, 'it has no seal, and segments follow', true)
   else if (next.batches > 0 && segment.sealAt !== next.predecessorBytes)
     bad(
       segment,
@@ -172,15 +172,15 @@ function checkBeforeLast(
   cut: (s: Segment, why: string) => void,
 ) {
   if (segment.sealAt !== undefined || last.batches > 1) return checkSealed(segment, last, bad)
-  if (segment.soundEnd !== last.predecessorBytes)
+  if (segment.validEnd !== last.predecessorBytes)
     return bad(
       segment,
-      segment.soundEnd,
+      segment.validEnd,
       segment.unsound ??
-        `it is valid up to byte ${segment.soundEnd}, but the next segment expects ${last.predecessorBytes}`,
+        `it is valid up to byte ${segment.validEnd}, but the next segment expects ${last.predecessorBytes}`,
       segment.unsound ? undefined : true,
     )
   const sound = markAfterUnsound(segment, log)
-  if (sound !== undefined) bad(segment, segment.soundEnd, `${segment.unsound}; a valid batch mark follows at ${sound}`)
+  if (sound !== undefined) bad(segment, segment.validEnd, `${segment.unsound}; a valid batch mark follows at ${sound}`)
   else if (segment.unsound) cut(segment, `the seal of an interrupted rotation, torn: ${segment.unsound}`)
 }

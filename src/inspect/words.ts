@@ -72,10 +72,10 @@ function batchWords(data: Uint8Array): string {
     const outcome = marker.committed ? 'committed' : 'aborted'
     return `transaction of producer ${marker.producerId} ${outcome}, base offset ${header.baseOffset}`
   }
-  const packed = header.compression === 'none' ? '' : `, ${header.compression ?? 'unknown compression'}`
+  const compressed = header.compression === 'none' ? '' : `, ${header.compression ?? 'unknown compression'}`
   const producer = header.producerId >= 0 ? `, producer ${header.producerId} sequence ${header.baseSequence}` : ''
   const records = `${header.recordCount} record${header.recordCount === 1 ? '' : 's'}`
-  return `${header.control ? 'control batch, ' : ''}${records}, base offset ${header.baseOffset}${producer}${packed}`
+  return `${header.control ? 'control batch, ' : ''}${records}, base offset ${header.baseOffset}${producer}${compressed}`
 }
 
 const CHANGES = Object.fromEntries(Object.entries(ConfChangeType).map(([name, number]) => [number, name]))

@@ -26,7 +26,7 @@ export function drawKept(random: Random): Kept {
  * The content of one file. For each 512-byte sector and for the length it also keeps every version since the last sync,
  * because a power loss may leave any of them, for each sector on its own. Truncations are undone in the same way.
  */
-export class Platter {
+export class DurableImage {
   bytes = new Uint8Array(1024)
   length = 0
   #writes = 0
@@ -40,7 +40,7 @@ export class Platter {
   /** `durable`: the synced content at the beginning. */
   constructor(durable?: Uint8Array) {
     if (!durable) return
-    this.#room(durable.length)
+    this.#reserve(durable.length)
     this.bytes.set(durable)
     this.length = durable.length
   }
@@ -64,7 +64,7 @@ export class Platter {
     const from = this.length
     const to = from + data.length
     this.#before(from, to)
-    this.#room(to)
+    this.#reserve(to)
     this.bytes.set(data, from)
     this.length = to
     this.#after(from, to)
@@ -154,7 +154,7 @@ export class Platter {
       const pick = <T>(versions: ReadonlyArray<Version<T>>): T =>
         kept === 'none' ? versions[0].is : oneOf(random, versions).is
       const length = this.#lengths.length > 0 ? pick(this.#lengths) : this.length
-      this.#room(length)
+      this.#reserve(length)
       if (length > this.length) this.bytes.fill(0, this.length, length)
       for (const [sector, versions] of this.#sectors) {
         const at = sector * SECTOR
@@ -194,7 +194,7 @@ export class Platter {
     return copy
   }
 
-  #room(size: number): void {
+  #reserve(size: number): void {
     if (size <= this.bytes.length) return
     const larger = new Uint8Array(Math.max(size, this.bytes.length * 2))
     larger.set(this.content())

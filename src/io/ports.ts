@@ -14,8 +14,8 @@ export interface Io {
   network: Network
   /** The network of Kafka clients, when it is another one: with TLS. */
   clients?: Network
-  unpack: Unpack
-  pack: Pack
+  decompress: Decompress
+  compress: Compress
   /** Without it, RE2 is loaded when it is first needed. That takes real time, for which virtual time does not wait. */
   re2?: {RE2JS: {compile(expression: string): {matches(text: string): boolean}}}
   /** Writes a line to the node's log. The implementation adds the time and the line end. */
@@ -33,13 +33,13 @@ export interface Io {
  * Unpacks what a Kafka client compressed with gzip, snappy, lz4 or zstd. Rejects when the bytes are broken, or would
  * exceed `bytesMax`; undefined when this machine lacks the codec.
  */
-export type Unpack = (codec: string, packed: Uint8Array, bytesMax: number) => Promise<Uint8Array | undefined>
+export type Decompress = (codec: string, compressed: Uint8Array, bytesMax: number) => Promise<Uint8Array | undefined>
 
 /**
  * Packs the records of a batch with gzip, snappy, lz4 or zstd, as Kafka's clients read them; undefined when this
  * machine lacks the codec. `level`: for gzip and zstd.
  */
-export type Pack = (codec: string, plain: Uint8Array, level?: number) => Promise<Uint8Array | undefined>
+export type Compress = (codec: string, plain: Uint8Array, level?: number) => Promise<Uint8Array | undefined>
 
 export type LogLevel = 'DEBUG' | 'INFO' | 'WARN' | 'ERROR'
 

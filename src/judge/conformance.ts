@@ -4,9 +4,9 @@
 import type {Evidence} from './evidence.ts'
 import {fail, type Judgement, pass, unknown} from './verdict.ts'
 
-export const VISITS_MAX = 3
+export const RUNS_MAX = 3
 
-export interface Visit {
+export interface ConformanceRun {
   /** How many responses were right. */
   right: number
   /** The response that ended it; undefined: all were right. */
@@ -15,7 +15,7 @@ export interface Visit {
   explained: string | undefined
 }
 
-export function judgeVisits(visits: readonly Visit[]): Judgement {
+export function judgeConformanceRuns(visits: readonly ConformanceRun[]): Judgement {
   const expected = "Apache Kafka's response to each request"
   const lines = visits.flatMap(({explained, wrong}, n) =>
     wrong === undefined ? [] : {label: `try ${n + 1}`, text: explained ? `${wrong} (${explained})` : wrong},

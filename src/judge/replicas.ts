@@ -2,7 +2,7 @@ import {type GroupAddress, type GroupName, groupAddress, type Index, type NodeId
 import type {GroupState, MembersInForce, NodeLive} from '../contracts/node-state.ts'
 
 /** Answers of nodes. */
-type Answers<K extends keyof NodeLive> = Iterable<{live?: Pick<NodeLive, K>}>
+type Responses<K extends keyof NodeLive> = Iterable<{live?: Pick<NodeLive, K>}>
 
 /** A group's name together with its topic's id, because another topic may have had the name before. */
 export function addressOf({group, topicId = ''}: Pick<GroupState, 'group' | 'topicId'>): GroupAddress {
@@ -19,9 +19,9 @@ function membersOf({voters, votersOutgoing = [], learners = []}: MembersInForce)
  * nodes" does not describe a group. Each node reports the members that it has applied, so the node that has applied
  * most knows the newest ones.
  */
-export function replicasOfEach(answers: Answers<'groups'>): Map<GroupAddress, NodeId[]> {
+export function replicasOfEach(responses: Responses<'groups'>): Map<GroupAddress, NodeId[]> {
   const newest = new Map<GroupAddress, GroupState>()
-  for (const {live} of answers)
+  for (const {live} of responses)
     for (const group of live?.groups ?? []) {
       const address = addressOf(group)
       const known = newest.get(address)
@@ -34,9 +34,9 @@ export function replicasOfEach(answers: Answers<'groups'>): Map<GroupAddress, No
  * The replicas of one group or partition; undefined when no node reports it. Where partitions are not Raft groups, the
  * metadata says where they are.
  */
-export function replicasOf(answers: Answers<'groups' | 'partitions'>, name: GroupName): NodeId[] | undefined {
+export function replicasOf(responses: Responses<'groups' | 'partitions'>, name: GroupName): NodeId[] | undefined {
   let newest: {applied: Index; replicas: NodeId[]} | undefined
-  for (const {live} of answers) {
+  for (const {live} of responses) {
     for (const group of live?.groups ?? [])
       if (group.group === name && group.applied > (newest?.applied ?? -1))
         newest = {applied: group.applied, replicas: membersOf(group)}

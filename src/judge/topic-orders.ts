@@ -27,25 +27,25 @@ export function wasDeleted(group: GroupName, orders: readonly TopicOrder[]): boo
 }
 
 /** From the first question for these answers to the last answer. */
-function spanOf(answers: readonly MetadataReading[]): {askedMs: number; answeredMs: number} {
+function spanOf(responses: readonly MetadataReading[]): {askedMs: number; answeredMs: number} {
   return {
-    askedMs: Math.min(...answers.map(m => m.askedAtMs ?? m.atMs)),
-    answeredMs: Math.max(...answers.map(m => m.atMs)),
+    askedMs: Math.min(...responses.map(m => m.askedAtMs ?? m.atMs)),
+    answeredMs: Math.max(...responses.map(m => m.atMs)),
   }
 }
 
 /** The last order about each topic, if it was acknowledged before the nodes were asked. All of them have to show it. */
-export function lastAcknowledged(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): TopicOrder[] {
-  const {askedMs, answeredMs} = spanOf(answers)
+export function lastAcknowledged(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): TopicOrder[] {
+  const {askedMs, answeredMs} = spanOf(responses)
   const given = eachOnce(orders).filter(o => o.atMs < answeredMs && o.result !== 'fail')
   const last = new Map(given.sort((a, b) => a.endedAtMs - b.endedAtMs || 0).map(o => [o.name, o]))
   return [...last.values()].filter(o => o.result === 'ok' && o.endedAtMs <= askedMs)
 }
 
 /** Where a node does not show what was acknowledged. */
-export function notCarriedOut(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): WrongTopic[] {
-  return lastAcknowledged(orders, answers).flatMap(order =>
-    answers.flatMap(({node, topics}) => {
+export function notCarriedOut(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): WrongTopic[] {
+  return lastAcknowledged(orders, responses).flatMap(order =>
+    responses.flatMap(({node, topics}) => {
       const text = whyNotCarriedOut(order, topics[order.name]?.partitions)
       return text === undefined ? [] : {node, text: `n${node} ${text}`}
     }),
@@ -62,18 +62,18 @@ function whyNotCarriedOut(order: TopicOrder, has: number | undefined): string | 
 }
 
 /** The topics that the nodes tell of, without those that were being changed while they were asked. */
-export function unchangedTopics(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): string[] {
-  const {askedMs, answeredMs} = spanOf(answers)
+export function unchangedTopics(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): string[] {
+  const {askedMs, answeredMs} = spanOf(responses)
   const changing = new Set(eachOnce(orders).flatMap(o => (o.atMs < answeredMs && o.endedAtMs > askedMs ? o.name : [])))
-  const told = new Set(answers.flatMap(m => Object.keys(m.topics)))
+  const told = new Set(responses.flatMap(m => Object.keys(m.topics)))
   return [...told].filter(name => !changing.has(name)).sort()
 }
 
 /** Where a node says something else of an unchanged topic than the first node that knows it. */
-export function disagreements(orders: readonly TopicOrder[], answers: readonly MetadataReading[]): WrongTopic[] {
-  return unchangedTopics(orders, answers).flatMap(name => {
-    const first = answers.find(m => m.topics[name])?.topics[name]
-    return answers.flatMap(({node, topics}) => {
+export function disagreements(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): WrongTopic[] {
+  return unchangedTopics(orders, responses).flatMap(name => {
+    const first = responses.find(m => m.topics[name])?.topics[name]
+    return responses.flatMap(({node, topics}) => {
       const topic = topics[name]
       if (!topic) return {node, text: `n${node} does not list ${name}`}
       if (topic.id === first?.id && topic.partitions === first.partitions) return []

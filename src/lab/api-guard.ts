@@ -41,7 +41,7 @@ const PARTS: Partial<Record<string, Kind>> = {
  * checked here, and here alone; what does not fit is refused with the lab's file and line. The border also remembers
  * every order that nobody has waited for.
  */
-export class LabBorder {
+export class ApiGuard {
   readonly #orders: Order[] = []
   /** What the lab has, by what it stands for, and the other way round: a node is the same object each time. */
   readonly #outside = new WeakMap<object, object>()
@@ -54,8 +54,8 @@ export class LabBorder {
   }
 
   /** The trial as the lab gets it. */
-  trial(trial: Trial): Trial {
-    const {check} = trial
+  trial(context: Trial): Trial {
+    const {check} = context
     const byIds: AnyFunction = (...ids) => {
       const wrong = ids.findIndex(id => typeof id !== 'string' || !findCheck(id))
       if (wrong < 0) return (check as unknown as AnyFunction)(...ids)
@@ -64,7 +64,7 @@ export class LabBorder {
     const checks = this.#guarded(check, 'check', 'check')
     const {equal, that, history, notApplicable, replicas} = checks
     const bordered = Object.assign(byIds, {equal, that, history, notApplicable, replicas})
-    return this.#guarded({...this.#methodsOf(trial), check: bordered as unknown as Check}, 'trial', '')
+    return this.#guarded({...this.#methodsOf(context), check: bordered as unknown as Check}, 'trial', '')
   }
 
   /** Orders that were given and never waited for: nobody knows what came of them. */
@@ -73,9 +73,9 @@ export class LabBorder {
   }
 
   /** A trial's own fields, with its methods, which labs take apart. */
-  #methodsOf(trial: Trial): Trial {
-    const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = trial
-    const {lateRequests, step, note, impact, time, now} = trial
+  #methodsOf(context: Trial): Trial {
+    const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
+    const {lateRequests, step, note, impact, time, now} = context
     const parts = {cluster, app, load, logs, topics, conformance, visitor, lateRequests}
     return {...parts, check, seed, signal, step, note, impact, time, now}
   }
@@ -105,14 +105,14 @@ export class LabBorder {
     const why = misfit(takes, given)
     if (why !== undefined) throw refused(name, why)
     try {
-      const answer = call(given.map(value => this.#taken(name, value)))
-      if (!isPromise(answer)) return this.#given(answer)
+      const response = call(given.map(value => this.#taken(name, value)))
+      if (!isPromise(response)) return this.#given(response)
       // A stack trace costs too much for the synchronous calls that labs poll.
       const place = inPlace()
       const order: Order = {words: `${name}${place}`, awaited: false}
       this.#orders.push(order)
       const awaited = awaitedBy(name, given)
-      const settled = this.#slowCalls.watch(awaited && `${awaited}${place}`, answer as Promise<unknown>).then(
+      const settled = this.#slowCalls.watch(awaited && `${awaited}${place}`, response as Promise<unknown>).then(
         value => this.#given(value),
         (error: unknown) => {
           throw placed(error, place)

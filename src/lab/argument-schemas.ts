@@ -268,7 +268,7 @@ const app: Rules<App> = {
   slow: {o: z.strictObject({byMs: ms}, 'must be {byMs: MS}')},
 }
 
-const trial: Omit<Rules<Trial>, 'check'> = {
+const context: Omit<Rules<Trial>, 'check'> = {
   step: {
     title: z.preprocess(
       given => (typeof given === 'string' ? {title: given} : given),
@@ -303,7 +303,7 @@ export const RULES = {
   logs,
   topics,
   app,
-  trial,
+  trial: context,
   conformance: {run: {testCase}, visit: {testCase}} satisfies Rules<ConformanceClient>,
   writer: {
     acknowledged: {n: count, o: within},

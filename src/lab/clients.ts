@@ -18,7 +18,7 @@ import {kafkaNodeFetcher, type NodeFetcher} from '../workload/clients/node-reade
 import type {Availability} from '../workload/drain.ts'
 import {FULL_SUPPORT, OWN_CLIENT_SUPPORT, type Support} from '../workload/support.ts'
 import type {LabCluster} from './cluster.ts'
-import {MalformedAnswers} from './malformed-responses.ts'
+import {MalformedResponses} from './malformed-responses.ts'
 
 const CREATE_MS = 10_000
 /** A metadata leader gets this long to apply its log, and to find a topic in it. */
@@ -47,7 +47,7 @@ export interface LabClients extends Support {
 /** Chooses the engine's own client if it has one, else kafkajs if the broker supports it, else chronik's client. */
 export async function labClients(cluster: LabCluster): Promise<LabClients> {
   const snapshot = cluster.snapshot()
-  const malformed = new MalformedAnswers()
+  const malformed = new MalformedResponses()
   const access = accessTo(snapshot, {malformed: malformed.add})
   const own = await logClientOf(snapshot)
   const support = own ? OWN_CLIENT_SUPPORT : await probe(snapshot, access, malformed)
@@ -112,7 +112,7 @@ function declaredUnsupported(snapshot: ClusterSnapshot): Support['unsupported'] 
 }
 
 /** If no node responds, everything is attempted, and the workloads report the errors. */
-async function probe(snapshot: ClusterSnapshot, access: Access, malformed: MalformedAnswers): Promise<Support> {
+async function probe(snapshot: ClusterSnapshot, access: Access, malformed: MalformedResponses): Promise<Support> {
   for (const node of access.foreign ? brokersOf(snapshot).filter(n => n.state === 'up') : []) {
     const support = await malformed.tryApiVersions(clientPorts(access), node.kafka)
     if (support) return support

@@ -30,7 +30,7 @@ interface Outcome<T> {
 }
 
 export const POLL_MS = 30
-export const ANSWER_WITHIN_MS = 1_500
+export const RESPONSE_WITHIN_MS = 1_500
 const ANSWERS: ReadonlySet<string> = new Set(['up', 'starting', 'refused'])
 
 /** Follows the state of a cluster, records it as evidence, and waits for conditions on it. */
@@ -91,7 +91,7 @@ export class ClusterObserver {
 
   #changed(snapshot: ClusterSnapshot): void {
     this.#snapshot = snapshot
-    this.#book.picture(snapshot)
+    this.#book.recordSnapshot(snapshot)
     this.#wake()
   }
 
@@ -118,14 +118,15 @@ export class ClusterObserver {
     orderedAtMs: number,
   ): Promise<void> {
     let open = nodes.filter(n => this.#snapshot.nodes.some(v => v.id === n && v.state !== 'stopped'))
-    const untilMs = this.#book.now() + ANSWER_WITHIN_MS
+    const untilMs = this.#book.now() + RESPONSE_WITHIN_MS
     while (open.length > 0 && this.#book.now() < untilMs && !this.#signal.aborted) {
       const readings = await this.ask(open)
       const left: NodeId[] = []
       for (const node of open) {
         const reading = readings.find(r => r.node === node)
         const written = reading?.told ? reading.incarnation : undefined
-        const incarnation = reading?.live?.incarnation ?? written ?? this.#book.lifeAfter(node, before.get(node) ?? '')
+        const incarnation =
+          reading?.live?.incarnation ?? written ?? this.#book.incarnationAfter(node, before.get(node) ?? '')
         if (incarnation !== undefined && incarnation !== before.get(node))
           this.#book.started({
             node,
@@ -148,12 +149,12 @@ export class ClusterObserver {
     const ask = async (limit: Limit): Promise<boolean> => {
       for (;;) {
         const readings = await this.ask(brokersOf(this.#snapshot).map(n => n.id))
-        const answers = topicsIn(readings, askedAtMs)
-        const differences = notCarriedOut(orders, answers).length + disagreements(orders, answers).length
+        const responses = topicsIn(readings, askedAtMs)
+        const differences = notCarriedOut(orders, responses).length + disagreements(orders, responses).length
         const isSettled = differences === 0 && !readings.some(r => r.live?.topicsUnknown)
         // A node hears of a change a moment after another one has acknowledged it. What differs for longer is judged.
         if (isSettled || this.#book.now() >= askedAtMs + limit.ms || limit.whyImpossible() || this.#signal.aborted) {
-          this.#book.topics(answers)
+          this.#book.topics(responses)
           return isSettled
         }
         await this.#pause(POLL_MS)

@@ -200,7 +200,7 @@ export class LabCluster implements Cluster {
     const awaited = `a leader of ${group ?? this.#snapshot.group}`
     try {
       const leader = described(s => find(s.readings.filter(others)), {awaited})
-      return this.node(await this.until(leader, {withinMs: this.patienceMs}))
+      return this.node(await this.until(leader, {withinMs: this.failoverTimeoutMs}))
     } catch (error) {
       if (!(error instanceof NotSeen) || this.#book.wasDisturbed || except.length > 0) throw error
       throw new ClusterUnusable(error.message)
@@ -239,7 +239,7 @@ export class LabCluster implements Cluster {
         const members = replicasOf(s.readings, group)
         return members && {members, readings: s.readings}
       },
-      {withinMs: this.patienceMs},
+      {withinMs: this.failoverTimeoutMs},
     )
     // Kafka's brokers follow the metadata without being members of its group.
     const follows = (id: NodeId): boolean =>
@@ -249,12 +249,12 @@ export class LabCluster implements Cluster {
 
   kill(who: Selector, how: {losesAll?: boolean} = {}): Promise<Ordered> {
     // Another engine may never elect a leader again: it is not waited for longer than its contract allows.
-    const patience = this.has('internals') ? {} : {patienceMs: this.has('raft-state') ? this.patienceMs : 0}
-    if (!this.losesPower) return this.act({do: 'kill', who, ...patience})
+    const waitLimit = this.has('internals') ? {} : {patienceMs: this.has('raft-state') ? this.failoverTimeoutMs : 0}
+    if (!this.losesPower) return this.act({do: 'kill', who, ...waitLimit})
     return this.act({
       do: 'kill',
       who,
-      ...patience,
+      ...waitLimit,
       powerLoss: true,
       ...(how.losesAll ? {losesAll: true} : {seed: this.#random.u32().toString(16)}),
     })
@@ -376,7 +376,7 @@ export class LabCluster implements Cluster {
       const hasSlowNode = action.do === 'kill' || result.did.some(d => (d.afterMs ?? 0) >= patienceMs)
       return {result, isLate: tookMs >= patienceMs && hasSlowNode}
     }
-    return (await this.waits.wait(action.patienceMs ?? this.patienceMs, send, done => !done.isLate)).result
+    return (await this.waits.wait(action.patienceMs ?? this.failoverTimeoutMs, send, done => !done.isLate)).result
   }
 
   async ask(id: NodeId): Promise<NodeReading> {
@@ -400,7 +400,7 @@ export class LabCluster implements Cluster {
   }
 
   async topics(): Promise<void> {
-    if (this.has('kafka-protocol')) await this.#observer.recordTopics(this.patienceMs)
+    if (this.has('kafka-protocol')) await this.#observer.recordTopics(this.failoverTimeoutMs)
   }
 
   until<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T> {

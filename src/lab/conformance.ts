@@ -7,12 +7,12 @@ import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import {nodeClock} from '../io/node/clock.ts'
 import {given} from '../io/node/given-time.ts'
 import type {Address, Clock} from '../io/ports.ts'
-import {judgeVisits, unplannedElection, VISITS_MAX, type Visit} from '../judge/conformance.ts'
+import {type ConformanceRun, judgeConformanceRuns, RUNS_MAX, unplannedElection} from '../judge/conformance.ts'
 import type {Evidence} from '../judge/evidence.ts'
 import {type Judgement, notApplicable} from '../judge/verdict.ts'
 import {readSpec} from '../supervisor/files/spec.ts'
-import {Asker} from '../workload/conformance/client.ts'
-import {SCENES, type Scene, sceneNamed, visit} from '../workload/conformance/scenarios.ts'
+import {CheckingClient} from '../workload/conformance/client.ts'
+import {runTestCase, SCENES, sceneNamed, type TestCase} from '../workload/conformance/scenarios.ts'
 import {Sessions} from '../workload/conformance/sessions.ts'
 import type {Nodes} from '../workload/conformance/target.ts'
 import type {Cluster, ConformanceClient} from './api.ts'
@@ -34,7 +34,7 @@ export const givenClock: Clock = {
   after: (ms, run) => ({cancel: given.after(ms, run)}),
 }
 
-export interface VisitorWorld {
+export interface ConformanceContext {
   cluster: Cluster
   access: Access
   addressOf(node: NodeId): Address
@@ -45,16 +45,16 @@ export interface VisitorWorld {
 }
 
 /** Runs the conformance test cases, which the simulator runs too, on a cluster of real processes. */
-export class LabVisitor implements ConformanceClient {
+export class LabConformanceClient implements ConformanceClient {
   readonly testCases = SCENES.map(({name}) => name)
   // Deprecated names in `chronik/lab`.
   readonly scenes = this.testCases
   readonly visit = this.run
-  readonly #world: VisitorWorld
+  readonly #world: ConformanceContext
   /** Each visit has a topic of its own. */
-  #visits = 0
+  #runs = 0
 
-  constructor(world: VisitorWorld) {
+  constructor(world: ConformanceContext) {
     this.#world = world
   }
 
@@ -78,12 +78,12 @@ export class LabVisitor implements ConformanceClient {
     const title = 'every response is as expected'
     const {whyNot} = this
     if (whyNot !== undefined) return judged(title, notApplicable(whyNot))
-    const visits: Visit[] = []
+    const visits: ConformanceRun[] = []
     do {
       await this.#comeToRest()
-      visits.push(await this.#visitOnce(sceneNamed(name), 2 ** visits.length))
-    } while (visits.length < VISITS_MAX && visits.at(-1)?.explained !== undefined)
-    const judgement = judgeVisits(visits)
+      visits.push(await this.#runOnce(sceneNamed(name), 2 ** visits.length))
+    } while (visits.length < RUNS_MAX && visits.at(-1)?.explained !== undefined)
+    const judgement = judgeConformanceRuns(visits)
     judged(title, judgement)
     if (judgement.result === 'pass') note(judgement.seen)
   }
@@ -91,25 +91,32 @@ export class LabVisitor implements ConformanceClient {
   async #comeToRest(): Promise<void> {
     const {cluster} = this.#world
     if (cluster.snapshot().nodes.some(({state}) => state !== 'up')) await tidyUp(cluster)
-    const within = {withinMs: 2 * cluster.patienceMs}
+    const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     await Promise.all(cluster.nodes.map(node => cluster.until(node.caughtUp, within)))
   }
 
   /** `timeoutFactor`: how many times as long as in the simulator its sessions are. */
-  async #visitOnce(scene: Scene, timeoutFactor: number): Promise<Visit> {
+  async #runOnce(scene: TestCase, timeoutFactor: number): Promise<ConformanceRun> {
     const {access, addressOf, cluster, evidence, seed} = this.#world
     const nodes = cluster.brokers.map(({id}) => id)
     const ports = {...clientPorts(access), clock: givenClock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
     const foreign = !cluster.has('internals')
     const factor = timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1)
-    const leeway = {graceMs: (factor * cluster.patienceMs) / 2, timeoutFactor: factor}
+    const leeway = {graceMs: (factor * cluster.failoverTimeoutMs) / 2, timeoutFactor: factor}
     const sessions = new Sessions()
-    const asker = new Asker(clients, {nodes, replicas: REPLICAS, address: addressOf, leeway, sessions, foreign})
-    const topic = `visited-${++this.#visits}`
+    const asker = new CheckingClient(clients, {
+      nodes,
+      replicas: REPLICAS,
+      address: addressOf,
+      leeway,
+      sessions,
+      foreign,
+    })
+    const topic = `visited-${++this.#runs}`
     const beganMs = given.now()
     try {
-      const wrong = await visit(asker, scene, {
+      const wrong = await runTestCase(asker, scene, {
         topic,
         nodes: nodesOf(cluster),
         keepsAcls: foreign || cluster.snapshot().settings.acls === 'kept',

@@ -31,5 +31,5 @@ export async function hasLeader(cluster: Cluster, {waits}: {waits: boolean}): Pr
     cluster.has('raft-state') ? s.readings.some(r => s.of(r.node)?.serving) : s.readings.length >= s.snapshot.quorum
   // Nobody starts a node that has crashed again while this waits.
   const outcome = (s: ClusterState) => (majorityCrashed(s.snapshot) ? 'no majority' : leads(s))
-  return (await cluster.seen(outcome, {withinMs: waits ? cluster.patienceMs : 0})) === true
+  return (await cluster.seen(outcome, {withinMs: waits ? cluster.failoverTimeoutMs : 0})) === true
 }

@@ -78,7 +78,7 @@ const DISKS_HOLD: readonly CheckName[] = [
 const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
 
 /** Steps, checks, figures: what a lab says about what it did. Everything is told on at once. */
-export class TrialRun implements Trial {
+export class LabRun implements Trial {
   readonly cluster: Cluster
   readonly app: App
   readonly load: Load
@@ -328,7 +328,7 @@ export class TrialRun implements Trial {
     await tidyUp(cluster)
     if (!this.#lacks('raft-state'))
       await cluster.seen(s => s.changes.some(c => c.role === 'leader' && c.atMs > orderedMs), {
-        withinMs: cluster.patienceMs,
+        withinMs: cluster.failoverTimeoutMs,
       })
     await this.check(...RESTARTS_HOLD, 'leader-elected')
   }

@@ -1,5 +1,5 @@
 import {ChronikError} from '../base/errors.ts'
-import {Unanswered} from '../client/connection.ts'
+import {NoResponse} from '../client/connection.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import {judgeLateRequest, type LateRequestHistory, type TransactionProtocol} from '../judge/late-request.ts'
@@ -61,7 +61,7 @@ export class LabLateRequests implements LateRequests {
       } catch (error) {
         if (error instanceof ChronikError && error.code === 'CHRONIK_NOT_APPLICABLE')
           return {judgement: notApplicable(error.message)}
-        if (!(error instanceof Inconclusive || error instanceof Unanswered)) throw error
+        if (!(error instanceof Inconclusive || error instanceof NoResponse)) throw error
         this.#topic = undefined
         if (attempt < ATTEMPTS) continue
         const because = `the test case did not complete in ${ATTEMPTS} attempts`

@@ -50,7 +50,7 @@ export interface LoadWorld {
   defaultReplicas: number
   seed: number
   /** A new leader may take so long, ms. */
-  patienceMs: number
+  failoverTimeoutMs: number
   now(): number
   replicas(): number
   /** Told before a topic is created. */
@@ -328,8 +328,8 @@ export class LabLoad implements Load {
   }
 
   async stop(o?: {withinMs: number}): Promise<History> {
-    const {history, patienceMs, waits} = this.#world
-    const withinMs = waits.forFinalRead(o?.withinMs ?? Math.max(DRAIN_WITHIN_MS, patienceMs))
+    const {history, failoverTimeoutMs, waits} = this.#world
+    const withinMs = waits.forFinalRead(o?.withinMs ?? Math.max(DRAIN_WITHIN_MS, failoverTimeoutMs))
     const endMs = waits.forCleanup(withinMs)
     const workloads = this.#workloads
     await Promise.all([

@@ -1,6 +1,6 @@
 import {type GroupName, type NodeId, type Offset, splitGroupName} from '../base/ids.ts'
 import {deleteTopic, makeTopic, reassign} from '../client/admin.ts'
-import {Unanswered} from '../client/connection.ts'
+import {NoResponse} from '../client/connection.ts'
 import {endOf, fetchFrom} from '../client/consumer.ts'
 import {electPreferredLeader} from '../client/elect-leader.ts'
 import {upgradeFeatures} from '../client/features.ts'
@@ -133,7 +133,7 @@ export class LabLogs implements Logs {
           const result = await attempt(client)
           if (result !== undefined) return result
         } catch (error) {
-          if (!(error instanceof Unanswered)) throw error
+          if (!(error instanceof NoResponse)) throw error
         }
         await after(RETRY_MS, signal)
       } while (now() < untilMs && !signal.aborted)

@@ -1,10 +1,10 @@
-import {type ClientPorts, KafkaConnection, Unanswered} from '../client/connection.ts'
+import {type ClientPorts, KafkaConnection, NoResponse} from '../client/connection.ts'
 import {API_VERSIONS, CLIENT_SOFTWARE} from '../client/versions.ts'
 import type {Address} from '../io/ports.ts'
 import type {Operation} from '../judge/evidence.ts'
 import {type Support, supportOf} from '../workload/support.ts'
 
-const ANSWER_MS = 5_000
+const RESPONSE_TIMEOUT_MS = 5_000
 /** The newest version of ApiVersions whose request says nothing of the cluster. */
 const VERSION_MAX = 4
 /** What Node.js throws when a client library reads past the end of a response. */
@@ -15,7 +15,7 @@ const KEPT_MAX = 20
  * Answers of somebody else's broker that do not keep to Kafka's protocol. The lab's clients work around them, but other
  * clients may not, so the report names them. They are no verdict: nothing was lost by them.
  */
-export class MalformedAnswers {
+export class MalformedResponses {
   readonly #seen = new Set<string>()
 
   /** A sentence for each kind, in the order in which they were seen. */
@@ -38,13 +38,15 @@ export class MalformedAnswers {
    */
   async tryApiVersions(ports: ClientPorts, broker: Address): Promise<Support | undefined> {
     const connection = new KafkaConnection({...ports, foreign: {malformed: this.add}}, broker, 'chronik-verify')
-    const known = await connection.versions(ANSWER_MS).catch(unanswered)
+    const known = await connection.versions(RESPONSE_TIMEOUT_MS).catch(unanswered)
     const last = Math.min(VERSION_MAX, known?.get(API_VERSIONS.key)?.[1] ?? 0)
     const trusted = connection.needsFlexibleHandshake ? 3 : 0
     for (let version = trusted === 0 ? 1 : 0; known && version <= last; version++) {
-      const answer = await connection.ask({...API_VERSIONS, version}, CLIENT_SOFTWARE, ANSWER_MS).catch(unanswered)
-      if (answer?.errorCode === 0 && answer.apiKeys.length !== known.size)
-        this.add(`ApiVersions v${version} reads as ${answer.apiKeys.length} APIs, v${trusted} as ${known.size}`)
+      const response = await connection
+        .ask({...API_VERSIONS, version}, CLIENT_SOFTWARE, RESPONSE_TIMEOUT_MS)
+        .catch(unanswered)
+      if (response?.errorCode === 0 && response.apiKeys.length !== known.size)
+        this.add(`ApiVersions v${version} reads as ${response.apiKeys.length} APIs, v${trusted} as ${known.size}`)
     }
     connection.close()
     return known && supportOf(known, connection.needsFlexibleHandshake)
@@ -52,6 +54,6 @@ export class MalformedAnswers {
 }
 
 function unanswered(error: unknown): undefined {
-  if (error instanceof Unanswered) return undefined
+  if (error instanceof NoResponse) return undefined
   throw error
 }

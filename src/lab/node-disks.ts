@@ -85,7 +85,7 @@ export class NodeDisks {
   /** Copies and reads the disk of a dead node. One that cannot be read gives an empty result, and no evidence. */
   read(id: NodeId): DiskReading {
     const view = this.dead(id)
-    if (this.#whyUnreadable(view) === undefined) return this.#copy(view, this.#book.lastLife(id))
+    if (this.#whyUnreadable(view) === undefined) return this.#copy(view, this.#book.lastIncarnation(id))
     return {node: id, dir: '', after: '', copiedAtMs: this.#book.now(), groups: [], records: []}
   }
 
@@ -166,8 +166,8 @@ export class NodeDisks {
   async logHash(id: NodeId): Promise<string> {
     if (!this.#shared) {
       const up = this.#observer.snapshot.nodes.filter(n => n.state === 'up').map(n => n.id)
-      const lives = (await this.#observer.ask(up)).flatMap(r => r.live ?? [])
-      this.#shared = new SharedLogs(lives, node => this.#logsOf(node))
+      const incarnations = (await this.#observer.ask(up)).flatMap(r => r.live ?? [])
+      this.#shared = new SharedLogs(incarnations, node => this.#logsOf(node))
     }
     return this.#shared.hashOf(id)
   }

@@ -19,7 +19,7 @@ import type {History, NodeHandle, Topics, Writer} from './api.ts'
 import type {LabClients} from './clients.ts'
 import {labHistory} from './history-verdict.ts'
 
-const ANSWER_WITHIN_MS = 5_000
+const RESPONSE_WITHIN_MS = 5_000
 const RETRY_MS = 20
 const WRITER_RATE = 100
 const RECORDS = 100
@@ -110,7 +110,7 @@ export class LabTopics implements Topics {
         createTopic(
           cluster,
           {topic: name, partitions, replicationFactor: count, replicas, configs: o.configs},
-          ANSWER_WITHIN_MS,
+          RESPONSE_WITHIN_MS,
         ),
       o.configs,
     )
@@ -126,14 +126,14 @@ export class LabTopics implements Topics {
   async addPartitions(name: string, through: Through, partitions: number): Promise<boolean> {
     this.#require('create-partitions')
     return this.#order('enlarge', name, partitions, through, cluster =>
-      addPartitions(cluster, {topic: name, count: partitions}, ANSWER_WITHIN_MS),
+      addPartitions(cluster, {topic: name, count: partitions}, RESPONSE_WITHIN_MS),
     )
   }
 
   async remove(name: string, through: Through): Promise<boolean> {
     this.#require('delete-topics')
     this.#askedToRemove.add(name)
-    return this.#order('delete', name, 0, through, cluster => deleteTopic(cluster, name, ANSWER_WITHIN_MS))
+    return this.#order('delete', name, 0, through, cluster => deleteTopic(cluster, name, RESPONSE_WITHIN_MS))
   }
 
   wasAskedToRemove(name: string): boolean {
@@ -144,10 +144,10 @@ export class LabTopics implements Topics {
     this.#require('delete-records')
     const cluster = this.#cluster(this.nodes().map(this.#addressOf))
     try {
-      const producer = this.#producer(cluster, ANSWER_WITHIN_MS)
+      const producer = this.#producer(cluster, RESPONSE_WITHIN_MS)
       for (let n = 0; n < (o.records ?? RECORDS); n++)
         if ((await producer.send(name, 0, `${n} `.padEnd(RECORD_BYTES, '.'))).result !== 'ok') return false
-      return 'logStart' in (await deleteRecords(cluster, {topic: name, partition: 0, withinMs: ANSWER_WITHIN_MS}, -1))
+      return 'logStart' in (await deleteRecords(cluster, {topic: name, partition: 0, withinMs: RESPONSE_WITHIN_MS}, -1))
     } catch {
       return false
     } finally {
@@ -163,7 +163,7 @@ export class LabTopics implements Topics {
     const value = utf8('.'.repeat(BATCH_VALUE_BYTES))
     try {
       const producer = this.#producer(cluster, withinMs)
-      const client = new RecordingClient(cluster, this.#reading.history, ANSWER_WITHIN_MS)
+      const client = new RecordingClient(cluster, this.#reading.history, RESPONSE_WITHIN_MS)
       const at = {process: `writer-of-${name}`, topic: name, partition: 0}
       let first: number | undefined
       for (let left = records; left > 0; left -= RECORDS) {
@@ -256,7 +256,7 @@ export class LabTopics implements Topics {
     this.#require('kafka-protocol')
     const cluster = this.#cluster([this.#addressOf(node.id)])
     try {
-      return (await cluster.refresh([name], ANSWER_WITHIN_MS)).length > 0
+      return (await cluster.refresh([name], RESPONSE_WITHIN_MS)).length > 0
     } catch {
       return undefined
     } finally {
@@ -271,7 +271,7 @@ export class LabTopics implements Topics {
 
   #producer(cluster: KafkaCluster, deliveryMs: number): Producer {
     const idempotent = !this.#clients.unsupported.idempotence
-    return new Producer(cluster, {acks: -1, idempotent, requestMs: ANSWER_WITHIN_MS, deliveryMs})
+    return new Producer(cluster, {acks: -1, idempotent, requestMs: RESPONSE_WITHIN_MS, deliveryMs})
   }
 
   #cluster(addresses: readonly Address[], clock = nodeClock): KafkaCluster {

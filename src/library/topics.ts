@@ -14,7 +14,7 @@ export interface TopicOptions {
 }
 
 const WITHIN_MS = 30_000
-const ANSWER_MS = 3_000
+const RESPONSE_TIMEOUT_MS = 3_000
 const AGAIN_MS = 20
 
 /** Creates the topic, and waits until each of its partitions has a leader. */
@@ -26,7 +26,7 @@ export async function createTopic(cluster: KafkaCluster, name: string, o: TopicO
   if (errorCode !== 0) throw refused(name, errorMessage ?? nameOf(errorCode))
   const led = await given.until(
     async () => {
-      const [topic] = await cluster.refresh([name], ANSWER_MS).catch(() => [])
+      const [topic] = await cluster.refresh([name], RESPONSE_TIMEOUT_MS).catch(() => [])
       return topic?.partitions.length === partitions && topic.partitions.every(p => p.leader >= 0)
     },
     {withinMs: WITHIN_MS, everyMs: AGAIN_MS},

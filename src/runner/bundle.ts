@@ -7,7 +7,7 @@ import {createGunzip, createGzip} from 'node:zlib'
 import tar from 'tar-stream'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
-import {gzipMember, unpackedMembers} from '../evidence/gzip-members.ts'
+import {decompressedMembers, gzipMember} from '../evidence/gzip-members.ts'
 import {EVIDENCE_FILE} from '../evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../evidence/text-files.ts'
 
@@ -41,7 +41,7 @@ class BundleError extends ChronikError {
 /**
  * Writes the run as one .tgz. Folders of users, as they stand in texts, become `~`. Gives its files and their bytes.
  */
-export async function pack(
+export async function createBundle(
   runDir: string,
   id: string,
   out: string,
@@ -96,7 +96,7 @@ function filesOf(runDir: string): Array<{path: string; bytes: number}> {
 /** The bytes of a file as they go into a bundle, a piece at a time. */
 function* withoutHomes(runDir: string, path: string): Generator<Uint8Array> {
   const file = join(runDir, path)
-  if (path === EVIDENCE_FILE) for (const text of wholeLines(unpackedMembers(file))) yield gzipMember(scrubbed(text))
+  if (path === EVIDENCE_FILE) for (const text of wholeLines(decompressedMembers(file))) yield gzipMember(scrubbed(text))
   else if (TEXT.test(path)) for (const text of wholeLines(piecesOf(file))) yield Buffer.from(scrubbed(text))
   // A piece is good until the next one is asked for; a stream may ask early.
   else for (const piece of piecesOf(file)) yield Buffer.from(piece)
@@ -115,7 +115,7 @@ export function scrubbed(text: string, home = homedir()): string {
  * Unpacks a bundle into `into`, which must not exist yet. Nothing but plain files below one folder, of names that a run
  * has, is taken; anything else, and nothing is.
  */
-export async function unpack(bundle: string, into: string, bytesMax = BUNDLE_BYTES_MAX): Promise<{id: string}> {
+export async function extractBundle(bundle: string, into: string, bytesMax = BUNDLE_BYTES_MAX): Promise<{id: string}> {
   let id: string | undefined
   let bytes = 0
   let entries = 0

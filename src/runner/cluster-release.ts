@@ -1,5 +1,5 @@
 import {messageOf} from '../base/errors.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {given} from '../io/node/given-time.ts'
 import {type ClusterPlace, connect} from '../supervisor/registry.ts'
@@ -20,7 +20,7 @@ export interface GivenBack {
 }
 
 /** Its supervisor undoes what was left: waits until that is over, and tells how it ended. */
-export async function givenBack(place: ClusterPlace, who: Asker, withinMs = WITHIN_MS): Promise<GivenBack> {
+export async function givenBack(place: ClusterPlace, who: Requester, withinMs = WITHIN_MS): Promise<GivenBack> {
   try {
     const client = await connect(place, who)
     try {

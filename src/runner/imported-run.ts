@@ -36,7 +36,7 @@ const NOTHING = (): number => Number.POSITIVE_INFINITY
  * A run that happened somewhere else: the nodes' directories from before and after it, and what they printed when they
  * were started again.
  */
-export interface Elsewhere {
+export interface ImportedRun {
   /** Folders that hold node1, node2, … (or n1, n2, …). */
   before: string
   after: string
@@ -50,7 +50,11 @@ export interface Elsewhere {
  * Judges those directories and logs with the checks of `recovery`, and writes the reports of a run. `began` is told the
  * run folder first; `tell` gets every line as it comes.
  */
-export function judgeElsewhere(o: Elsewhere, began: (dir: string) => void, tell: (line: HostLine) => void): Report {
+export function checkImportedRun(
+  o: ImportedRun,
+  began: (dir: string) => void,
+  report: (line: HostLine) => void,
+): Report {
   const before = nodeFolders(o.before, 'BEFORE')
   const after = nodeFolders(o.after, 'AFTER')
   for (const [node, path] of o.logs) {
@@ -63,12 +67,12 @@ export function judgeElsewhere(o: Elsewhere, began: (dir: string) => void, tell:
     if (why !== undefined) throw new UsageError(`--log ${node}=${oneLine(path)}: ${why}`)
   }
   const startedWallMs = Date.now()
-  const trial = new DirectoryTrial(startedWallMs)
+  const context = new DirectoryRun(startedWallMs)
   let dir = o.out ?? ''
   try {
     dir = makeRunDir('recovery', {out: o.out, atWallMs: startedWallMs})
     began(dir)
-    return trial.run(o, {dir, before, after}, tell)
+    return context.run(o, {dir, before, after}, report)
   } catch (error) {
     throw noRoom(dir, error)
   }
@@ -94,7 +98,7 @@ function nodeFolders(dir: string, what: string): Map<NodeId, string> {
   return new Map([...found].sort(([a], [b]) => a - b))
 }
 
-class DirectoryTrial {
+class DirectoryRun {
   readonly #book = new EvidenceBook(() => performance.now())
   readonly #startedWallMs: number
   readonly #beganMs = performance.now()
@@ -106,9 +110,9 @@ class DirectoryTrial {
   }
 
   run(
-    o: Elsewhere,
+    o: ImportedRun,
     at: {dir: string; before: Map<NodeId, string>; after: Map<NodeId, string>},
-    tell: (line: HostLine) => void,
+    emit: (line: HostLine) => void,
   ): Report {
     const {dir, before, after} = at
     const nodes = [...before.keys()]
@@ -124,7 +128,7 @@ class DirectoryTrial {
       engine: engine.name,
       directories: {before: resolve(o.before), after: resolve(o.after)},
     }
-    tell({say: 'cluster', cluster})
+    emit({say: 'cluster', cluster})
     const about: About = {
       nodes,
       quorum: majorityOf(nodes.length),
@@ -136,7 +140,7 @@ class DirectoryTrial {
     }
     const again = againWords(o)
     const step = (title: string, from: Partial<Record<'disks', number>>, ids: string[], note: string): void => {
-      this.#step({title, from, ids, note, about, again}, tell)
+      this.#step({title, from, ids, note, about, again}, emit)
     }
     step('disk contents', {}, ['D1', 'D2', 'D3', 'D4', 'D5'], sumOf(evidence, metadata))
     for (const node of nodes) this.#log(dir, node, o.logs.get(node), readLog)
@@ -159,7 +163,7 @@ class DirectoryTrial {
   }
 
   #disk(runDir: string, node: NodeId, dataDir: string, which: 'before' | 'after'): void {
-    const after = which === 'before' ? lifeBefore(node) : ''
+    const after = which === 'before' ? incarnationBefore(node) : ''
     const name = join('nodes', `n${node}-${which}`)
     const copies = new Copies(runDir, {linksSealed: false})
     this.#book.disk(collectDisk({node, dataDir, runDir, copies, after, atMs: this.#book.now(), above: NOTHING, name}))
@@ -172,7 +176,7 @@ class DirectoryTrial {
     if (path !== undefined) copyFileSync(path, join(runDir, file))
     const incarnation = `n${node} from ${file}@${told?.began.at ?? 0}`
     const monotonicMs = this.#book.now()
-    this.#book.started({node, incarnation, previous: lifeBefore(node), orderedAtMs: monotonicMs})
+    this.#book.started({node, incarnation, previous: incarnationBefore(node), orderedAtMs: monotonicMs})
     const wallMs = told?.began.wallMs ?? this.#startedWallMs
     const why = path === undefined ? `no log was given (--log ${node}=PATH)` : 'its log shows no recovery'
     const said = told ? {told} : {why}
@@ -188,11 +192,11 @@ class DirectoryTrial {
       about: About
       again: string
     },
-    tell: (line: HostLine) => void,
+    report: (line: HostLine) => void,
   ): void {
     const number = this.#steps.length + 1
     const beganMs = this.#book.now()
-    tell({say: 'step', number, title: o.title})
+    report({say: 'step', number, title: o.title})
     const {evidence} = this.#book
     const seen: EvidenceSet = {...evidence, disks: evidence.disks.slice(o.from.disks ?? 0)}
     const checks = o.ids.map((id, n): NumberedVerdict => {
@@ -218,8 +222,8 @@ class DirectoryTrial {
       checks,
     }
     this.#steps.push(step)
-    for (const verdict of checks) tell({say: 'verdict', step: number, verdict})
-    tell({say: 'stepDone', step})
+    for (const verdict of checks) report({say: 'verdict', step: number, verdict})
+    report({say: 'stepDone', step})
   }
 
   #report(
@@ -253,7 +257,7 @@ class DirectoryTrial {
   }
 }
 
-function lifeBefore(node: NodeId): string {
+function incarnationBefore(node: NodeId): string {
   return `n${node} before the copies`
 }
 
@@ -271,7 +275,7 @@ function sumOf({disks}: EvidenceSet, metadata: GroupName): string {
   return `${entries} entries, ${groups.length} disks`
 }
 
-function againWords(o: Elsewhere): string {
+function againWords(o: ImportedRun): string {
   const logs = [...o.logs].map(([node, path]) => ` --log ${shellArgument(`${node}=${path}`)}`).join('')
   return `chronik verify recovery --from ${shellArgument(o.before)} ${shellArgument(o.after)}${logs}`
 }

@@ -7,7 +7,7 @@ import {type Report, verdictsOf} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'
 
 /** One verdict of a stored run, judged again. */
-export interface Rejudged {
+export interface Rechecked {
   was: NumberedVerdict
   /** Undefined: it cannot be judged again, because the lab compared something itself, or its evidence was not kept. */
   now?: Verdict
@@ -20,8 +20,8 @@ export interface Rejudged {
  * Judges every verdict of a report again, on the evidence that the run left behind. Pure checks, so the same evidence
  * gives the same verdict.
  */
-export function rejudge(report: Report, stored: StoredEvidence): Rejudged[] {
-  return verdictsOf(report).map((was): Rejudged => {
+export function recheck(report: Report, stored: StoredEvidence): Rechecked[] {
+  return verdictsOf(report).map((was): Rechecked => {
     if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
     if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}
     const judged = stored.judged.find(j => j.number === was.number)

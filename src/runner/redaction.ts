@@ -2,7 +2,7 @@
 import {closeSync, existsSync, lstatSync, openSync, readdirSync, renameSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {echoRedactor, redactArguments, redactText, redactValue} from '../base/secrets.ts'
-import {gzipMember, unpackedMembers} from '../evidence/gzip-members.ts'
+import {decompressedMembers, gzipMember} from '../evidence/gzip-members.ts'
 import {EVIDENCE_FILE} from '../evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../evidence/text-files.ts'
 import {redactRequest} from '../report/request.ts'
@@ -87,7 +87,7 @@ function rewrite(path: string, change: Redact, {isGzip = false} = {}): void {
   const temporary = `${path}.tmp`
   const fd = openSync(temporary, 'w', 0o600)
   try {
-    for (const text of wholeLines(isGzip ? unpackedMembers(path) : piecesOf(path)))
+    for (const text of wholeLines(isGzip ? decompressedMembers(path) : piecesOf(path)))
       writeFileSync(fd, isGzip ? gzipMember(change(text)) : change(text))
   } finally {
     closeSync(fd)

@@ -1,5 +1,5 @@
 import {join} from 'node:path'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import {engineWord} from '../engines/index.ts'
 import type {EngineChoice, TypedSettings} from '../engines/settings.ts'
 import type {AppRequest} from '../lab/app.ts'
@@ -24,7 +24,7 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   out?: string
   /** The user's limit for the whole run, which replaces the one for the start of a temporary cluster. */
   withinMs?: number
-  who: Asker
+  who: Requester
 }
 
 /**

@@ -55,7 +55,7 @@ export function drawSeed(): string {
 }
 
 /** Runs one lab in a suite host and writes its reports. `tell` gets every line as it comes. */
-export function startSuite(run: ResolvedRun, tell: (line: HostLine) => void): RunningSuite {
+export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): RunningSuite {
   const startedWallMs = Date.now()
   const begun = performance.now()
   const {dir, log} = runFolder(run, startedWallMs)
@@ -93,7 +93,7 @@ export function startSuite(run: ResolvedRun, tell: (line: HostLine) => void): Ru
     if (line.say === 'lab' && typeof line.withinMs === 'number') limit.takes(line.withinMs)
     if (line.say === 'withheld') limit.withheld(line.ms)
     if (line.say === 'extend') limit.extend(line.ms)
-    tell(line)
+    emit(line)
   }).then(async how => {
     limit.end()
     forgetEnding()
@@ -109,9 +109,9 @@ export function startSuite(run: ResolvedRun, tell: (line: HostLine) => void): Ru
     const tooLate = late === undefined ? undefined : {code: 'CHRONIK_LAB_LATE', message: late, exitCode: EXIT.unknown}
     await advise(run, heard, dir, (changed, text) => {
       if (interrupted) return undefined
-      tell({say: 'progress', text})
+      emit({say: 'progress', text})
       rerun = startSuite(changed, line => {
-        if (line.say === 'waiting') tell(line)
+        if (line.say === 'waiting') emit(line)
       })
       return rerun.done
     })

@@ -7,13 +7,13 @@ export interface Place {
 }
 
 /** Where a planted bug is sought on real processes, and the checks of which one has to catch it there. */
-export interface Sought extends Place {
+export interface SelfTestCase extends Place {
   plant: string
   checks: readonly string[]
 }
 
 /** One row a bug that real processes show within a few runs. */
-export const SOUGHT: readonly Sought[] = [
+export const SELF_TEST_CASES: readonly SelfTestCase[] = [
   // The vote that a new leader counted, beside what is on the voter's disk.
   {plant: 'R01', lab: 'trials/votes', checks: ['D5', 'L1'], powerLoss: true},
   {plant: 'R04', lab: 'recovery', step: 'kill-all', checks: ['D8', 'L2']},

@@ -1,4 +1,4 @@
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import {cpusAllowed} from '../io/node/cpus-allowed.ts'
 import type {Report} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'
@@ -6,7 +6,7 @@ import type {HostLine} from '../report/run-events.ts'
 import {type Change, listChanges} from './plants.ts'
 import {drawSeed, type RunningSuite, startSuite} from './run.ts'
 import {removeRun} from './runs.ts'
-import {CONTROL, type Place, placesOf, SOUGHT, type Sought} from './self-test-plan.ts'
+import {CONTROL, type Place, placesOf, SELF_TEST_CASES, type SelfTestCase} from './self-test-plan.ts'
 import {several} from './several.ts'
 import {findLab} from './suites.ts'
 
@@ -15,7 +15,7 @@ const TRIES = 8
 /** On less than a CPU, two clusters would spend most of it on their heartbeats. */
 const atOnce = (): number => (cpusAllowed() < 1 ? 1 : 2)
 
-export interface PlantTried extends Sought {
+export interface PlantTried extends SelfTestCase {
   name: string
   caught: boolean
   runs: number
@@ -45,13 +45,13 @@ export interface SelfTest {
 /** Puts the verdicts on trial: each bug has to be caught at a check named for it, no harmless change may be accused. */
 export async function selfTest(
   o: {
-    who: Asker
+    who: Requester
     onRun(run: RunningSuite): void
     /** `name`: the planted bug, or the lab of a control run. */
     onEvent(name: string, line: HostLine): void
     stopped(): boolean
   },
-  tell: (text: string) => void,
+  emit: (text: string) => void,
 ): Promise<SelfTest> {
   const listed = await listChanges()
   const failed = new Set<string>()
@@ -70,7 +70,7 @@ export async function selfTest(
     removeRun(running.dir)
     return report
   }
-  const plants = SOUGHT.map((row, at) => async () => {
+  const plants = SELF_TEST_CASES.map((row, at) => async () => {
     const name = listed.find(p => p.id === row.plant)?.name ?? row.plant
     const by = new Set<string>()
     const also = new Set<string>()
@@ -87,11 +87,11 @@ export async function selfTest(
     }
     const caught = by.size > 0
     if (!caught && o.stopped()) return
-    tell(`${row.plant} ${name}: ${caught ? 'caught' : 'ESCAPED'} (${runs} ${runs === 1 ? 'run' : 'runs'})`)
+    emit(`${row.plant} ${name}: ${caught ? 'caught' : 'ESCAPED'} (${runs} ${runs === 1 ? 'run' : 'runs'})`)
     done.plants[at] = {...row, name, caught, runs, by: [...by], also: [...also].sort()}
   })
   const harmless: Array<Place & Change> = [
-    ...placesOf([CONTROL, ...SOUGHT]).map(place => ({
+    ...placesOf([CONTROL, ...SELF_TEST_CASES]).map(place => ({
       ...place,
       name: 'nothing',
       change: 'nothing (unmodified broker)',
@@ -105,7 +105,7 @@ export async function selfTest(
     // What could not be seen on a busy machine is looked at once more; what fails, fails.
     if (report.result === 'unknown' && !o.stopped()) report = await run(control, what)
     const bad = checksOf(report).find(c => c.result === 'fail')
-    tell(`${name}${control.harmless ? '' : ` (${lab})`}: ${bad ? `FALSE POSITIVE in ${bad.check}` : report.result}`)
+    emit(`${name}${control.harmless ? '' : ` (${lab})`}: ${bad ? `FALSE POSITIVE in ${bad.check}` : report.result}`)
     done.controls[at] = {
       lab,
       ...(step === undefined ? {} : {step}),
@@ -118,12 +118,14 @@ export async function selfTest(
   })
   const done: SelfTest = {plants: [], controls: [], vacuous: [], notSought: []}
   await several([...plants, ...controls], atOnce(), o.stopped, job => job())
-  const named = new Set(SOUGHT.map(row => row.checks[0]))
+  const named = new Set(SELF_TEST_CASES.map(row => row.checks[0]))
   return {
     plants: done.plants.filter(Boolean),
     controls: done.controls.filter(Boolean),
     vacuous: [...named].filter(check => !failed.has(check)).sort(),
-    notSought: listed.flatMap(p => (p.id && !SOUGHT.some(row => row.plant === p.id) ? [`${p.id} ${p.name}`] : [])),
+    notSought: listed.flatMap(p =>
+      p.id && !SELF_TEST_CASES.some(row => row.plant === p.id) ? [`${p.id} ${p.name}`] : [],
+    ),
   }
 }
 

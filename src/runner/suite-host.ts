@@ -13,7 +13,7 @@ import type {EngineOptions} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import {contractOf} from '../engines/index.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
-import {Story} from '../evidence/evidence-writer.ts'
+import {EvidenceRecorder} from '../evidence/evidence-recorder.ts'
 import {lackingOf} from '../evidence/lacking.ts'
 import {allCodecs} from '../formats/kafka/codecs.ts'
 import {given} from '../io/node/given-time.ts'
@@ -24,14 +24,14 @@ import {lostRecords} from '../judge/promise/assess.ts'
 import {recordCounts} from '../judge/record-counts.ts'
 import {type Judgement, notApplicable, notOffered, unknown, worst} from '../judge/verdict.ts'
 import type {Lab} from '../lab/api.ts'
-import {LabBorder, misfit} from '../lab/api-guard.ts'
+import {ApiGuard, misfit} from '../lab/api-guard.ts'
 import {LabApp} from '../lab/app.ts'
 import {ABOUT} from '../lab/argument-schemas.ts'
 import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
-import {LabVisitor} from '../lab/conformance.ts'
+import {LabConformanceClient} from '../lab/conformance.ts'
 import {MadeTopics} from '../lab/created-topics.ts'
-import {LabStopped, TrialRun} from '../lab/lab-run.ts'
+import {LabRun, LabStopped} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
 import {LabLoad} from '../lab/load.ts'
 import {LabLogs} from '../lab/logs.ts'
@@ -144,7 +144,7 @@ async function onCluster(
     rate: run.request.rate,
     defaultReplicas: inForce.replicas,
     seed,
-    patienceMs: labCluster.patienceMs,
+    failoverTimeoutMs: labCluster.failoverTimeoutMs,
     now,
     clients,
     replicas: () => labCluster.snapshot().bootstrap.length,
@@ -155,39 +155,39 @@ async function onCluster(
       addresses,
       askTopics: () => labCluster.topics(),
     },
-    window: (window, use) => trial.waited(window, use),
+    window: (window, use) => context.waited(window, use),
     waits: labCluster.waits,
     wasDisturbed: () => book.wasDisturbed,
     search: () => labCluster.nodeDisks.search(),
   })
   book.evidence.history = history.operations
   const app = new LabApp({
-    sinceRunBegan: atMs => story.wallAt(atMs) - run.startedWallMs,
+    sinceRunBegan: atMs => writer.wallAt(atMs) - run.startedWallMs,
     spec: run.app,
     contract,
     runDir: run.runDir,
     snapshot: () => labCluster.snapshot(),
     faults: () => book.evidence.faults,
-    judged: (title, judgement) => trial.found(title, judgement),
-    note: text => trial.note(text),
-    time: (name, ms) => trial.time(name, ms),
+    judged: (title, judgement) => context.found(title, judgement),
+    note: text => context.note(text),
+    time: (name, ms) => context.time(name, ms),
   })
-  const visitor = new LabVisitor({
+  const visitor = new LabConformanceClient({
     cluster: labCluster,
     access,
     addressOf,
     seed,
     evidence: book.evidence,
-    judged: (title, judgement) => trial.found(title, judgement),
-    note: text => trial.note(text),
+    judged: (title, judgement) => context.found(title, judgement),
+    note: text => context.note(text),
   })
   const lateRequests = new LabLateRequests({
     cluster: labCluster,
     topics,
     access,
     seed,
-    judged: (title, judgement) => trial.found(title, judgement),
-    note: text => trial.note(text),
+    judged: (title, judgement) => context.found(title, judgement),
+    note: text => context.note(text),
   })
   // The members that there are now: a lab may add and remove some.
   const about = (): About => ({
@@ -195,7 +195,7 @@ async function onCluster(
     controllers: snapshot.controllers,
     quorum: labCluster.snapshot().quorum,
     replicas: load.replicas,
-    leaderWithinMs: labCluster.patienceMs,
+    leaderWithinMs: labCluster.failoverTimeoutMs,
     losesUnsynced: powerLoss,
     promise: promiseOf({
       name: run.request.promise,
@@ -222,7 +222,7 @@ async function onCluster(
     readsLocally: clients.openOwn === undefined || rules.localReads === true,
     diskRecords: () => labCluster.nodeDisks.records,
   })
-  const trial: TrialRun = new TrialRun({
+  const context: LabRun = new LabRun({
     cluster: labCluster,
     app,
     load,
@@ -245,7 +245,7 @@ async function onCluster(
     replicas,
     say: line => {
       // What a step was judged on is there when it is told.
-      if (line.say === 'stepDone') story.write()
+      if (line.say === 'stepDone') writer.write()
       say(line)
     },
     stepOver: step => {
@@ -254,7 +254,7 @@ async function onCluster(
   })
   let error: unknown
   given.waitsFor(snapshot.supervisorPid)
-  const story = new Story(run.runDir, {evidence: book.evidence, judged: trial.judged})
+  const writer = new EvidenceRecorder(run.runDir, {evidence: book.evidence, judged: context.judged})
   const replay = (): object => ({actions: labCluster.actions, load: load.spec, cluster: lab.about.cluster})
   const writePlan = (): void =>
     writeFileSync(
@@ -265,7 +265,7 @@ async function onCluster(
       },
     )
   const judgeDisks = async (): Promise<void> => {
-    if (!run.cluster && !lab.about.damages) await trial.judgeDisks().catch(() => undefined)
+    if (!run.cluster && !lab.about.damages) await context.judgeDisks().catch(() => undefined)
   }
   try {
     writePlan()
@@ -298,32 +298,32 @@ async function onCluster(
     }
     if (signal.aborted) throw new LabStopped('interrupted')
     const slowCalls = new SlowCalls(text => say({say: 'waiting', text}))
-    const border = new LabBorder(slowCalls)
+    const border = new ApiGuard(slowCalls)
     const unmet = unmetNeed(labCluster.lacks, lab.about.needs)
-    if (unmet) trial.skip({title: lab.about.name}, unmet)
-    else await Promise.race([lab.run(border.trial(trial)), aborted(signal)])
-    trial.forgot(border.forgotten())
+    if (unmet) context.skip({title: lab.about.name}, unmet)
+    else await Promise.race([lab.run(border.trial(context)), aborted(signal)])
+    context.forgot(border.forgotten())
     say({say: 'extend', ms: COMPARISON_FAILOVERS * labCluster.failoverTimeoutMs})
-    await Promise.race([slowCalls.watch('the replicas to be read', trial.finishWithReplicas()), aborted(signal)])
+    await Promise.race([slowCalls.watch('the replicas to be read', context.finishWithReplicas()), aborted(signal)])
     if (lab.about.continueOnFailure) await judgeDisks()
   } catch (thrown) {
-    if (!signal.aborted) trial.failed(thrown)
+    if (!signal.aborted) context.failed(thrown)
     error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
     await judgeDisks()
   }
   say({say: 'progress', text: run.cluster ? 'restoring the cluster' : 'stopping the cluster'})
   await topics.close()
   const violation = clients.violation()
-  if (violation) trial.found('the log client returns valid results', violation)
+  if (violation) context.found('the log client returns valid results', violation)
   const {readerError: seen} = labCluster.nodeDisks
   if (seen)
-    trial.found("the engine's disk reader decodes every disk", unknown({expected: 'no error', seen, because: seen}))
-  trial.close()
+    context.found("the engine's disk reader decodes every disk", unknown({expected: 'no error', seen, because: seen}))
+  context.close()
   const records = history.operations.length > 0 ? recordCounts(history.operations) : undefined
   const loss = lostRecords(book.evidence, about())
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)
-  const result = worst(trial.verdicts.map(v => v.result))
+  const result = worst(context.verdicts.map(v => v.result))
   const left = run.cluster
     ? // What failed stays to be looked at, until the next verification of this cluster.
       await giveBack(client, result === 'fail' ? undefined : made)
@@ -333,10 +333,10 @@ async function onCluster(
         }),
       }
   history.close()
-  story.end()
+  writer.end()
   writePlan()
   const sync = rules.syncsOnlyWith
-  Object.assign(times, trial.times)
+  Object.assign(times, context.times)
   return {
     times,
     withheldMs: Math.round(given.withheldMs),

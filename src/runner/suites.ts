@@ -7,7 +7,7 @@ import {lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/cap
 import type {EngineContract} from '../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import type {LabOptions} from '../lab/api.ts'
-import {SOUGHT} from './self-test-plan.ts'
+import {SELF_TEST_CASES} from './self-test-plan.ts'
 
 export interface Suite extends Pick<LabOptions, 'name' | 'phase' | 'proves' | 'damages' | 'cluster' | 'typicalMs'> {
   /** The lab's `needs`: without these, the suite proves nothing. Its steps may need more. */
@@ -88,8 +88,8 @@ export function whyNotFor(
 }
 
 /** Some trials wait for a write that is not synced yet, which a kill would leave on the disk. */
-function needsPowerLoss(trial: string): boolean {
-  return SOUGHT.some(({lab, powerLoss}) => lab === trial && powerLoss)
+function needsPowerLoss(context: string): boolean {
+  return SELF_TEST_CASES.some(({lab, powerLoss}) => lab === context && powerLoss)
 }
 
 /** The runs that a word means. */
@@ -99,7 +99,7 @@ export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}
     .filter(file => extname(file) !== '.map')
     .sort()
     .map(file => `${TRIALS}/${basename(file, extname(file))}`)
-    .map(trial => ({lab: findLab(trial), ...(needsPowerLoss(trial) ? {powerLoss: true} : {})}))
+    .map(context => ({lab: findLab(context), ...(needsPowerLoss(context) ? {powerLoss: true} : {})}))
 }
 
 export function appLab(): LabModule {

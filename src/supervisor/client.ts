@@ -1,17 +1,17 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {packageVersion} from '../base/package-root.ts'
-import type {ActionResult, Asker, NodeEffect} from '../contracts/action.ts'
+import type {ActionResult, NodeEffect, Requester} from '../contracts/action.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
 import {inWords} from '../contracts/facts-in-words.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
-import {ANSWER_BYTES_MAX, SUPERVISOR_PROTOCOL} from '../contracts/rpc.ts'
-import type {ClusterSnapshot, NodeReading, SupervisorAnswers} from '../contracts/supervisor-protocol.ts'
+import {RESPONSE_BYTES_MAX, SUPERVISOR_PROTOCOL} from '../contracts/rpc.ts'
+import type {ClusterSnapshot, NodeReading, SupervisorResponses} from '../contracts/supervisor-protocol.ts'
 import type {Action} from '../faults/catalogue.ts'
 import {definitionOf} from '../faults/catalogue.ts'
-import {type CallOptions, SocketClient, Unanswered} from '../io/node/socket-client.ts'
+import {type CallOptions, NoResponse, SocketClient} from '../io/node/socket-client.ts'
 import type {SupervisorRequest} from './request.ts'
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never
@@ -23,19 +23,19 @@ interface Listeners {
   group?(g: GroupChange & {node: NodeId; incarnation: string}): void
 }
 
-const ANSWER_MS = 5_000
+const RESPONSE_TIMEOUT_MS = 5_000
 const LOOK_MS = 20_000
 
 /** A conversation with a cluster's supervisor: what command line, dashboard and labs all speak through. */
 export class SupervisorClient {
-  readonly hello: SupervisorAnswers['hello']
+  readonly hello: SupervisorResponses['hello']
   /** Settles when the connection ends, for whatever reason. */
   readonly closed: Promise<void>
   readonly #path: string
   readonly #socket: SocketClient
   readonly #listeners: Listeners[]
 
-  private constructor(path: string, socket: SocketClient, listeners: Listeners[], hello: SupervisorAnswers['hello']) {
+  private constructor(path: string, socket: SocketClient, listeners: Listeners[], hello: SupervisorResponses['hello']) {
     this.#path = path
     this.#socket = socket
     this.#listeners = listeners
@@ -45,10 +45,10 @@ export class SupervisorClient {
 
   static async connect(
     socketPath: string,
-    who: Asker,
+    who: Requester,
     o: {timeoutMs?: number; anyVersion?: boolean} = {},
   ): Promise<SupervisorClient> {
-    const withinMs = o.timeoutMs ?? ANSWER_MS
+    const withinMs = o.timeoutMs ?? RESPONSE_TIMEOUT_MS
     const listeners: Listeners[] = []
     const told = (line: {event?: JournalEvent; changed?: ClusterSnapshot; group?: never}): void => {
       for (const on of listeners)
@@ -56,14 +56,14 @@ export class SupervisorClient {
         else if (line.changed) on.changed?.(line.changed)
         else if (line.group) on.group?.(line.group)
     }
-    const socket = await SocketClient.open(socketPath, {withinMs, bytesMax: ANSWER_BYTES_MAX, told}).catch(
+    const socket = await SocketClient.open(socketPath, {withinMs, bytesMax: RESPONSE_BYTES_MAX, told}).catch(
       (error: unknown) => {
         throw silent(socketPath, messageOf(error))
       },
     )
     try {
       const greeting: Request = {call: 'hello', protocol: SUPERVISOR_PROTOCOL, version: packageVersion(), who}
-      const hello = (await call(socketPath, socket, greeting, {withinMs})) as SupervisorAnswers['hello']
+      const hello = (await call(socketPath, socket, greeting, {withinMs})) as SupervisorResponses['hello']
       if (hello.protocol === SUPERVISOR_PROTOCOL || o.anyVersion)
         return new SupervisorClient(socketPath, socket, listeners, hello)
       throw new ChronikError(
@@ -122,8 +122,8 @@ export class SupervisorClient {
     await this.#call({call: 'release'})
   }
 
-  shutdown(mode: 'stop' | 'kill'): Promise<SupervisorAnswers['shutdown']> {
-    return this.#call({call: 'shutdown', mode}) as Promise<SupervisorAnswers['shutdown']>
+  shutdown(mode: 'stop' | 'kill'): Promise<SupervisorResponses['shutdown']> {
+    return this.#call({call: 'shutdown', mode}) as Promise<SupervisorResponses['shutdown']>
   }
 
   close(): void {
@@ -143,7 +143,7 @@ async function call(path: string, socket: SocketClient, request: Request, o?: Ca
   try {
     return await socket.call(request, o)
   } catch (error) {
-    if (!(error instanceof Unanswered)) throw error
+    if (!(error instanceof NoResponse)) throw error
     if (error.reason === 'late') throw silent(path, error.message)
     const message = 'The supervisor closed the connection without responding.'
     throw new ChronikError('CHRONIK_SUPERVISOR_GONE', EXIT.labState, message, {next: 'chronik status'})

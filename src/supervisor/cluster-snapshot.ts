@@ -83,7 +83,7 @@ function view(
   }
 }
 
-interface Pictured {
+interface SnapshotSource {
   spec: ClusterSpec
   dir: string
   nodes: readonly NodeHandle[]
@@ -96,8 +96,8 @@ interface Pictured {
 }
 
 /** The whole cluster at this moment; role, term and the like are those of `group`. */
-export function picture(
-  c: Pictured,
+export function buildSnapshot(
+  c: SnapshotSource,
   group: string,
   leader: {node: NodeHandle; term: number} | undefined,
   faults: readonly Fault[],
@@ -148,7 +148,7 @@ export function picture(
 }
 
 /** The nodes whose addresses clients are given. */
-function served({brokersStandAlone, nodes}: Pictured, leader: NodeHandle | undefined): readonly NodeHandle[] {
+function served({brokersStandAlone, nodes}: SnapshotSource, leader: NodeHandle | undefined): readonly NodeHandle[] {
   const areAlone = brokersStandAlone && nodes.every(n => (n.live?.brokersNamed ?? 1) <= 1)
   const follower = areAlone ? nodes.find(n => n.running && !n.paused && n !== leader) : undefined
   return follower ? [follower] : brokersAmong(nodes).filter(n => n.config.kafka.port !== 0)

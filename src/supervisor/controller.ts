@@ -4,7 +4,7 @@ import {majorityOf} from '../base/majority.ts'
 import {merged} from '../base/merged.ts'
 import type {Random} from '../base/random.ts'
 import {formatAge} from '../base/units.ts'
-import type {Asker, Selector} from '../contracts/action.ts'
+import type {Requester, Selector} from '../contracts/action.ts'
 import type {Lacks} from '../contracts/capabilities.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
 import type {LinkView} from '../contracts/faults.ts'
@@ -21,7 +21,7 @@ import {given} from '../io/node/given-time.ts'
 import {accounted} from './accounted.ts'
 import {withSeparateControllers} from './attached/controllers.ts'
 import {shutdownOrder} from './brokers.ts'
-import {picture, whatTheyDo} from './cluster-snapshot.ts'
+import {buildSnapshot, whatTheyDo} from './cluster-snapshot.ts'
 import {ElectionJournal} from './election-journal.ts'
 import {InsideFaults} from './faults/inside.ts'
 import {type Fault, FaultList} from './faults/list.ts'
@@ -246,8 +246,8 @@ export class Controller implements Cluster {
   /** Does what is asked, one order after the other. `signal`: whoever asked is gone; what repeats ends then. */
   act(
     action: Action,
-    by: Asker,
-    tell: (fact: Fact) => void,
+    by: Requester,
+    report: (fact: Fact) => void,
     signal: AbortSignal = new AbortController().signal,
   ): Promise<Outcome> {
     const why = this.nodes[0]?.refuses(action)
@@ -258,7 +258,7 @@ export class Controller implements Cluster {
       .at(0)
     if (unmet !== undefined)
       return Promise.reject(new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${unmet}.`))
-    const order = {by, tell, signal}
+    const order = {by, report, signal}
     const verb = verbOf(action)
     const run = (): Promise<Outcome> => {
       if (!signal.aborted) return verb.run(action, this, order)
@@ -268,9 +268,9 @@ export class Controller implements Cluster {
     const busy: Fact[] = []
     const done = accounted(verb.waits?.(action) ? run : () => this.inTurn(run), words => {
       busy.push({fact: 'busy', words})
-      tell(busy[0])
+      report(busy[0])
     })
-    const reported = this.#waits.report(done, `"${actionArguments(action)}" to finish`, tell)
+    const reported = this.#waits.report(done, `"${actionArguments(action)}" to finish`, report)
     return reported.then(({did, facts}) => ({did, facts: [...facts, ...busy]}))
   }
 
@@ -302,11 +302,11 @@ export class Controller implements Cluster {
     const heal: Action = {do: 'heal', faults: [fault.name]}
     const order = {
       by: {name: 'timer', pid: process.pid},
-      tell: () => undefined,
+      report: () => undefined,
       signal: new AbortController().signal,
     }
     const takesTurn = 'act' in fault.undo || fault.state === 'asked'
-    const done = takesTurn ? this.act(heal, order.by, order.tell) : this.alsoDo(heal, order)
+    const done = takesTurn ? this.act(heal, order.by, order.report) : this.alsoDo(heal, order)
     done.catch(error => {
       if (!wasTried) this.journal.add('node', `${fault.name} could not be healed: ${messageOf(error)}`)
       if ('act' in fault.undo) return
@@ -410,7 +410,7 @@ export class Controller implements Cluster {
   }
 
   snapshot(): ClusterSnapshot {
-    const snapshot = picture(this, this.metadataGroup, this.leader(this.metadataGroup), this.faults.all())
+    const snapshot = buildSnapshot(this, this.metadataGroup, this.leader(this.metadataGroup), this.faults.all())
     return snapshot.attached?.separateControllers ? withSeparateControllers(snapshot) : snapshot
   }
 }

@@ -1,17 +1,19 @@
 import {oneLine} from '../base/one-line.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import type {NodeView} from '../contracts/supervisor-protocol.ts'
 import {SupervisorClient} from './client.ts'
 import {lastLine} from './processes/node-output.ts'
 import {readSupervisor} from './registry.ts'
 
-const ANSWER_MS = 1_000
+const RESPONSE_TIMEOUT_MS = 1_000
 const LINE_MAX = 200
 
 /** The nodes of a cluster that is being started; none while its supervisor does not answer. */
-export async function startingNodes(dir: string, who: Asker): Promise<NodeView[]> {
+export async function startingNodes(dir: string, who: Requester): Promise<NodeView[]> {
   try {
-    const client = await SupervisorClient.connect(readSupervisor(dir)?.socket ?? '', who, {timeoutMs: ANSWER_MS})
+    const client = await SupervisorClient.connect(readSupervisor(dir)?.socket ?? '', who, {
+      timeoutMs: RESPONSE_TIMEOUT_MS,
+    })
     return (await client.snapshot().finally(() => client.close())).nodes
   } catch {
     return []

@@ -2,7 +2,7 @@ import type {GroupName, Index, NodeId} from '../base/ids.ts'
 import type {Loss} from '../contracts/fact.ts'
 import {lossInWords} from '../contracts/facts-in-words.ts'
 import {isObserver} from '../contracts/first-members.ts'
-import type {GroupState, LogTold} from '../contracts/node-state.ts'
+import type {GroupState, LoggedState} from '../contracts/node-state.ts'
 import type {Journal} from './journal.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
 
@@ -41,7 +41,7 @@ export class Losses {
     const [before, told] = [this.#before.get(node), n.told()]
     const losses = before && told ? compare(node, before, told, onDisk !== undefined && !onDisk.hardState) : []
     for (const loss of losses) {
-      this.#tell(loss)
+      this.#report(loss)
       if (loss.lost === 'entries') this.#lacked.set(n, loss)
     }
     this.look()
@@ -55,13 +55,13 @@ export class Losses {
       if (state?.role === 'leader') {
         const loss: Loss = {lost: 'for good', node: n.config.node, from, to}
         this.forGood.push(loss)
-        this.#tell(loss)
+        this.#report(loss)
         this.#lacked.clear()
       } else if (state && state.commit >= to) this.#lacked.delete(n)
     }
   }
 
-  #tell(loss: Loss): void {
+  #report(loss: Loss): void {
     this.#journal.add('node', lossInWords(loss), {node: loss.node})
   }
 }
@@ -70,7 +70,7 @@ export class Losses {
 function compare(
   node: NodeId,
   {term, vote, commit}: Before,
-  {hardState, entries}: LogTold,
+  {hardState, entries}: LoggedState,
   hasNoState: boolean,
 ): Loss[] {
   const losses: Loss[] = []

@@ -6,7 +6,7 @@ import {nodeNames} from '../base/node-names.ts'
 import {packageVersion} from '../base/package-root.ts'
 import {SeededRandom} from '../base/random.ts'
 import {printError} from '../base/source-lines.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import type {Fact} from '../contracts/fact.ts'
 import {inWords, withoutLeader} from '../contracts/facts-in-words.ts'
 import {attached} from '../engines/attached/index.ts'
@@ -106,7 +106,7 @@ class Supervising {
   #ready = false
   #ending = false
   /** The first connection of the owner's process: it may have others. */
-  #owner: Asker | undefined
+  #owner: Requester | undefined
 
   constructor(order: SupervisorOrder, dir: string, say: (line: SupervisorSays) => void) {
     this.#order = order
@@ -215,11 +215,11 @@ class Supervising {
   async #finishAdd(controller: Controller): Promise<void> {
     const half = controller.spec.nodes.find(n => n.joining)
     if (!half) return
-    const tell = (fact: Fact): void => {
+    const report = (fact: Fact): void => {
       for (const progress of inWords(fact)) this.#say({progress})
     }
     try {
-      await controller.act({do: 'add'}, {name: 'cluster up', pid: process.pid}, tell)
+      await controller.act({do: 'add'}, {name: 'cluster up', pid: process.pid}, report)
       this.#say({note: `Finished adding n${half.id}: it is now a voter.`})
     } catch (error) {
       this.#say({
@@ -345,7 +345,7 @@ class Supervising {
 async function removeStaleSocket(path: string): Promise<void> {
   const there = lstatSync(path, {throwIfNoEntry: false})
   if (!there) return
-  if (!there.isSocket() || (await answers(path)))
+  if (!there.isSocket() || (await responses(path)))
     throw new ChronikError(
       'CHRONIK_SOCKET',
       EXIT.environment,
@@ -354,7 +354,7 @@ async function removeStaleSocket(path: string): Promise<void> {
   rmSync(path)
 }
 
-function answers(path: string): Promise<boolean> {
+function responses(path: string): Promise<boolean> {
   return new Promise<boolean>(settle => {
     const resolve = (there: boolean): void => void settle(there)
     const socket = net.connect(path)

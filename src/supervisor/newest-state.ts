@@ -14,7 +14,7 @@ const PROGRESS_MS = {least: 100, most: 2_000}
  */
 export function newestState(
   socket: Pick<net.Socket, 'once' | 'writableLength'>,
-  state: {now(): ClusterSnapshot; tell(snapshot: ClusterSnapshot): void},
+  state: {now(): ClusterSnapshot; report(snapshot: ClusterSnapshot): void},
 ): () => void {
   let waits = false
   let told = {atMs: Number.NEGATIVE_INFINITY, outline: ''}
@@ -38,7 +38,7 @@ export function newestState(
     }
     waits = false
     told = {atMs, outline}
-    state.tell(snapshot)
+    state.report(snapshot)
   }
   return look
 }

@@ -13,7 +13,7 @@ import {homedir} from 'node:os'
 import {basename, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {shellWord} from '../base/shell-word.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import {SUPERVISOR_GONE} from '../contracts/node-config.ts'
 import {given} from '../io/node/given-time.ts'
 import {SupervisorClient} from './client.ts'
@@ -126,7 +126,7 @@ export function listClusters(env: Env = process.env): ClusterEntry[] {
 /** A connection to the supervisor of a cluster that is up. `anyVersion`: for what never changes between versions. */
 export async function connect(
   place: ClusterPlace,
-  who: Asker,
+  who: Requester,
   o: {anyVersion?: boolean} = {},
 ): Promise<SupervisorClient> {
   const entry = readCluster(place)

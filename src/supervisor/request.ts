@@ -1,12 +1,12 @@
 import * as z from 'zod/mini'
 import type {NodeId} from '../base/ids.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import {ACTIONS, type Action} from '../faults/catalogue.ts'
 import {integer, MS_MAX, nodes, shapeOf, text} from '../faults/fields.ts'
 
 /** Requests to a supervisor: JSON lines, at most 1 MiB each. */
 export type SupervisorRequest = {id: number} & (
-  | {call: 'hello'; protocol: number; version: string; who?: Asker}
+  | {call: 'hello'; protocol: number; version: string; who?: Requester}
   | {call: 'shutdown'; mode: 'stop' | 'kill'}
   | {call: 'snapshot'}
   /** Answered with a snapshot, then with `event` and `changed` lines. `from`: the first event that is wanted. */

@@ -7,7 +7,7 @@ import {brokersOf, controllersOf, type Layout} from '../contracts/layout.ts'
 import {drawNodes, nodesWithRole, type Replica} from '../faults/roles.ts'
 
 /** What is known of the nodes when a selector is looked at. */
-export interface Picture extends Layout {
+export interface SelectionView extends Layout {
   nodes: NodeId[]
   /** Those from which followers, a majority or a minority are taken: observers are left out. */
   voters: NodeId[]
@@ -21,7 +21,7 @@ export interface Picture extends Layout {
 }
 
 /** Which nodes are meant, and why them. Looked at by the supervisor, at the moment of the act. */
-export function select(who: Selector, picture: Picture, random: Random): NodeId[] {
+export function select(who: Selector, picture: SelectionView, random: Random): NodeId[] {
   if ('nodes' in who) {
     const unknown = who.nodes.find(n => !picture.nodes.includes(n))
     if (unknown !== undefined)

@@ -4,7 +4,7 @@ import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {packageVersion} from '../base/package-root.ts'
 import {formatDuration} from '../base/units.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import {inWords} from '../contracts/facts-in-words.ts'
 import {LINE_BYTES_MAX, SUPERVISOR_PROTOCOL} from '../contracts/rpc.ts'
 import type {SupervisorReply} from '../contracts/supervisor-protocol.ts'
@@ -29,10 +29,10 @@ const UNREAD_BYTES_MAX = 64 * 1024 * 1024
 
 export interface ServerEvents {
   /** All nodes are down, as this client wanted: the supervisor ends. */
-  ended(who: Asker): void
+  ended(who: Requester): void
   /** A client said hello, or its connection ended. */
-  said(who: Asker): void
-  left(who: Asker): void
+  said(who: Requester): void
+  left(who: Requester): void
 }
 
 /** The supervisor's socket: JSON lines. A bad client loses its connection and nothing else. */
@@ -76,7 +76,7 @@ export class Server {
     const undo: Array<() => void> = []
     const gone = new AbortController()
     const open = new Set<number>()
-    let who: Asker = {name: 'somebody', pid: 0}
+    let who: Requester = {name: 'somebody', pid: 0}
     const replies = new Replies(text => {
       if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy()
       if (!socket.destroyed) socket.write(text)
@@ -165,7 +165,7 @@ export class Server {
 
   async #handle(
     request: SupervisorRequest,
-    who: Asker,
+    who: Requester,
     send: (reply: SupervisorReply) => void,
     {socket, undo, gone}: {socket: net.Socket; undo: Array<() => void>; gone: AbortSignal},
   ): Promise<unknown> {
@@ -192,7 +192,7 @@ export class Server {
         if (request.from !== undefined) for (const event of c.journal.from(request.from)) send({event})
         undo.push(
           c.journal.listen(event => send({event})),
-          c.onChange(newestState(socket, {now: () => c.snapshot(), tell: changed => send({changed})})),
+          c.onChange(newestState(socket, {now: () => c.snapshot(), report: changed => send({changed})})),
           c.onGroup(group => send({group})),
         )
         await c.ask(undefined)

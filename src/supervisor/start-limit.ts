@@ -1,6 +1,6 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {formatDuration} from '../base/units.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import {contractOf, type EngineRef} from '../engines/index.ts'
 import {given} from '../io/node/given-time.ts'
 import {lastHeard, startingNodes} from './last-heard.ts'
@@ -21,7 +21,7 @@ export function startLimitMs(o: EngineRef & {nodes: number; typedMs?: number}): 
 /** Ends a start that takes longer than `withinMs`, if that is given, and says what each node printed last. */
 export async function withStartLimit<T>(
   {place, signal, withinMs}: {place: ClusterPlace; signal?: AbortSignal; withinMs?: number},
-  who: Asker,
+  who: Requester,
   start: (signal: AbortSignal | undefined) => Promise<T>,
 ): Promise<T> {
   if (withinMs === undefined) return start(signal)

@@ -1,6 +1,6 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {formatDuration} from '../base/units.ts'
-import type {SupervisorAnswers} from '../contracts/supervisor-protocol.ts'
+import type {SupervisorResponses} from '../contracts/supervisor-protocol.ts'
 import type {SupervisorClient} from './client.ts'
 
 /** Asks the supervisor to end, and waits until it has: what comes next finds ports and files free. */
@@ -8,7 +8,7 @@ export async function takeDown(
   client: SupervisorClient,
   mode: 'stop' | 'kill',
   timeoutMs: number,
-): Promise<SupervisorAnswers['shutdown']> {
+): Promise<SupervisorResponses['shutdown']> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
@@ -26,9 +26,9 @@ export async function takeDown(
     }, timeoutMs)
   })
   try {
-    const answer = await Promise.race([client.shutdown(mode), late])
+    const response = await Promise.race([client.shutdown(mode), late])
     await Promise.race([client.closed, late])
-    return answer
+    return response
   } finally {
     clearTimeout(timer)
     client.close()

@@ -5,7 +5,7 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import {programArgs} from '../base/package-root.ts'
 import {redacted} from '../base/secrets.ts'
 import {NO_TUNING} from '../base/tuning/switch.ts'
-import type {Asker} from '../contracts/action.ts'
+import type {Requester} from '../contracts/action.ts'
 import {brokersOf, rolesOf, sizeInWords} from '../contracts/layout.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
@@ -95,11 +95,11 @@ export async function dryRun(r: UpRequest): Promise<string[]> {
 }
 
 /** Brings a cluster up: creates it, starts again what was stopped, or finds that it runs. */
-export function up(r: UpRequest, who: Asker): Promise<UpResult> {
+export function up(r: UpRequest, who: Requester): Promise<UpResult> {
   return withStartLimit(r, who, signal => bringUp({...r, signal}, who))
 }
 
-async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
+async function bringUp(r: UpRequest, who: Requester): Promise<UpResult> {
   const begun = performance.now()
   const entry = readCluster(r.place)
   if (entry.spec) await checkAsked(r, entry.spec)
@@ -140,7 +140,7 @@ async function bringUp(r: UpRequest, who: Asker): Promise<UpResult> {
 /** A cluster that is nobody's but this process's: it ends, and its folder goes, when the connection closes. */
 export async function scratch(
   r: Omit<UpRequest, 'place'> & {dir?: string; name?: string} & Pick<SupervisorOrder, 'logDir'>,
-  who: Asker,
+  who: Requester,
 ): Promise<{client: SupervisorClient; snapshot: ClusterSnapshot; dir: string; tookMs: number; notes: string[]}> {
   const begun = performance.now()
   r.signal?.throwIfAborted()
@@ -230,7 +230,7 @@ async function checkAsked(r: UpRequest, spec: ClusterSpec): Promise<void> {
  * Another `up` is at work on the same cluster: its result is ours too; when it fails, or a `down` was ending just now,
  * it is our turn.
  */
-async function waitForOther(r: UpRequest, who: Asker, pid: number, begun: number): Promise<UpResult> {
+async function waitForOther(r: UpRequest, who: Requester, pid: number, begun: number): Promise<UpResult> {
   let said = false
   given.waitsFor(pid)
   const isOurTurn = await given.until(
@@ -256,7 +256,7 @@ async function waitForOther(r: UpRequest, who: Asker, pid: number, begun: number
 }
 
 /** ` (2 of 3 nodes ready)`, when that can be seen. */
-async function readyNodes(entry: ClusterEntry, who: Asker): Promise<string> {
+async function readyNodes(entry: ClusterEntry, who: Requester): Promise<string> {
   const nodes = await startingNodes(entry.dir, who)
   return nodes.length === 0 ? '' : ` (${nodes.filter(n => n.state === 'up').length} of ${nodes.length} nodes ready)`
 }

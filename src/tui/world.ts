@@ -31,7 +31,7 @@ export interface World {
   /** `chronik load` as a child that ends with this process. */
   load(): Running & {pid: number | undefined}
   /** `chronik verify recovery` on this cluster. */
-  verify(tell: (line: HostLine) => void): RunningVerify
+  verify(report: (line: HostLine) => void): RunningVerify
   /** Ends the cluster; data is kept. */
   down(client: SupervisorClient): Promise<string>
 }

@@ -59,8 +59,8 @@ export class CompactionWorkload implements Workload {
       const what = {process: 'table', topic, partition: 0, table: true, key, value} as const
       const send = history.invoke({...what, do: 'send', acks: -1, idempotent: true})
       try {
-        const [answer] = await producer.send({topic, messages: [{key, value: value ?? null, partition: 0}]})
-        history.acknowledged(send, Number(answer.baseOffset))
+        const [response] = await producer.send({topic, messages: [{key, value: value ?? null, partition: 0}]})
+        history.acknowledged(send, Number(response.baseOffset))
       } catch (thrown) {
         history.ended(send, 'info', classifyFailure(thrown).error)
       }

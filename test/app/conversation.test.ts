@@ -19,7 +19,7 @@ function request(key: ApiKey, version: number, write: (w: WireWriter) => void): 
   return w.written()
 }
 
-function answer(version: number, write: (w: WireWriter) => void, flexible: number): Uint8Array {
+function response(version: number, write: (w: WireWriter) => void, flexible: number): Uint8Array {
   const w = new WireWriter()
   w.int32(CORRELATION)
   if (version >= flexible) w.tagged()
@@ -46,8 +46,10 @@ describe('a conversation between a program and a broker', () => {
     const asked = request(3, version, w => writeMetadataRequest(w, {topics: []}, version))
     expect(conversation.request(asked)).toBe(asked)
     const brokers = [{nodeId: 2, host: 'elsewhere', port: 9_092}]
-    const given = answer(version, w => APIS[3].write(w, {brokers} as never, version), APIS[3].flexible)
-    expect(bodyOf(3, version, conversation.answer(given)).brokers).toMatchObject([{host: '127.0.0.1', port: 5_002}])
+    const given = response(version, w => APIS[3].write(w, {brokers} as never, version), APIS[3].flexible)
+    expect(bodyOf(3, version, conversation.translateResponse(given)).brokers).toMatchObject([
+      {host: '127.0.0.1', port: 5_002},
+    ])
   })
 
   it('an API in a version that is not read here is not offered', () => {
@@ -57,8 +59,8 @@ describe('a conversation between a program and a broker', () => {
       {apiKey: 1, minVersion: 4, maxVersion: 99},
       {apiKey: 42, minVersion: 0, maxVersion: 99},
     ]
-    const given = answer(0, w => APIS[18].write(w, {apiKeys} as never, 3), 3)
-    const told = bodyOf(18, 3, conversation.answer(given)).apiKeys
+    const given = response(0, w => APIS[18].write(w, {apiKeys} as never, 3), 3)
+    const told = bodyOf(18, 3, conversation.translateResponse(given)).apiKeys
     expect(told.map(k => k.maxVersion)).toEqual([APIS[1].last, 99])
   })
 
@@ -76,8 +78,8 @@ describe('a conversation between a program and a broker', () => {
     r.tagged()
     expect(APIS[0].request(r, 9).topicData[0].partitionData.map(p => [p.index, p.records?.length])).toEqual([[1, 0]])
     const responses = [{name: 'invoices', partitionResponses: [{index: 1, errorCode: 2, baseOffset: 0}]}]
-    const given = answer(9, w => APIS[0].write(w, {responses} as never, 9), 9)
-    const [{partitionResponses}] = bodyOf(0, 9, conversation.answer(given)).responses
+    const given = response(9, w => APIS[0].write(w, {responses} as never, 9), 9)
+    const [{partitionResponses}] = bodyOf(0, 9, conversation.translateResponse(given)).responses
     expect(partitionResponses[0]).toMatchObject({index: 1, errorCode: 19, baseOffset: -1})
     expect(heard).toEqual(['asked 50', 'answered 19'])
   })

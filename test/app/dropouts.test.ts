@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
 import {dropoutsAmong} from '../../src/app/dropouts.ts'
 import {Progress} from '../../src/app/progress.ts'
-import {Witness} from '../../src/app/traffic-observer.ts'
+import {TrafficObserver} from '../../src/app/traffic-observer.ts'
 import {plainCodecs} from '../../src/formats/kafka/codecs.ts'
 import {faultFree, judged, relayEvidence} from '../helpers/app.ts'
 
@@ -9,7 +9,12 @@ import {faultFree, judged, relayEvidence} from '../helpers/app.ts'
 function dropoutsAfter(events: string): number[] {
   const seen = relayEvidence()
   const now = (): number => 0
-  const witness = new Witness({progress: new Progress(seen, now), now, codecs: plainCodecs(), identify: () => []})
+  const witness = new TrafficObserver({
+    progress: new Progress(seen, now),
+    now,
+    codecs: plainCodecs(),
+    identify: () => [],
+  })
   witness.nameTopic('t', 'orders')
   const listeners = new Map([1, 2].map(n => [n, witness.of(n)]))
   for (const [memberId, groupId, , ...partitions] of events.split(' ')) {

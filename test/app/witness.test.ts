@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {Progress} from '../../src/app/progress.ts'
 import type {ApiKey} from '../../src/app/protocol.ts'
-import {Witness} from '../../src/app/traffic-observer.ts'
+import {TrafficObserver} from '../../src/app/traffic-observer.ts'
 import {plainCodecs} from '../../src/formats/kafka/codecs.ts'
 import {encodeBatch} from '../../src/formats/record-batch.ts'
 import {accountsOf} from '../../src/judge/app/account.ts'
@@ -17,10 +17,15 @@ describe('a program that writes its outputs and commits its offsets in transacti
     const seen = relayEvidence()
     const now = (): number => ++nowMs
     const progress = new Progress(seen, now)
-    const witness = new Witness({progress, now, codecs: plainCodecs(), identify: (_, __, {value = []}) => [...value]})
+    const witness = new TrafficObserver({
+      progress,
+      now,
+      codecs: plainCodecs(),
+      identify: (_, __, {value = []}) => [...value],
+    })
     const hears = witness.of(1)
-    const say = (key: ApiKey, request: object, answer: object): void =>
-      (hears(key, request as never) as ((answer: object) => void) | undefined)?.(answer)
+    const say = (key: ApiKey, request: object, response: object): void =>
+      (hears(key, request as never) as ((response: object) => void) | undefined)?.(response)
     const reads = (number: number): void => {
       progress.sent(anInput(number, {partition: 0, sentAtMs: nowMs, offset: number}))
       progress.read({instance: 1, topic: 'orders', partition: 0, from: number, to: number + 1, atMs: ++nowMs})

@@ -12,11 +12,11 @@ describe('what several brokers say together', () => {
   it('one that is cut off has neither what is new nor the newest leader, and changes nothing', () => {
     const now = [topic('old', 2, 5), topic('new', 3, 1)]
     const cutOff = [topic('old', 1, 4), topic('gone', 1, 9)]
-    for (const answers of [
+    for (const responses of [
       [now, now, cutOff],
       [cutOff, now, now],
     ])
-      expect(leaders(agreedTopics(answers)).sort()).toEqual([
+      expect(leaders(agreedTopics(responses)).sort()).toEqual([
         ['new', 3],
         ['old', 2],
       ])

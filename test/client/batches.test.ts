@@ -13,11 +13,11 @@ class SlowProducer {
   sendAll(_topic: string, partition: number, records: ReadonlyArray<{value: Uint8Array}>): Promise<Sent> {
     const {length: bytes} = encodeBatch({records: records.map(r => ({...r, timestamp: 0}))})
     this.batches.push({partition, values: records.map(r => fromUtf8(r.value)), bytes})
-    return new Promise(answer => this.#answers.push(answer))
+    return new Promise(response => this.#answers.push(response))
   }
 
   async answer(sent: Sent = {result: 'ok', offset: 0}): Promise<void> {
-    for (const answer of this.#answers.splice(0)) answer(sent)
+    for (const response of this.#answers.splice(0)) response(sent)
     await settled()
   }
 }

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {KafkaConnection, Unanswered} from '../../src/client/connection.ts'
+import {KafkaConnection, NoResponse} from '../../src/client/connection.ts'
 import {describeQuorum} from '../../src/client/quorum.ts'
 import {FakeClock} from '../helpers/fake-clock.ts'
 import {FakeNetwork} from '../helpers/fake-network.ts'
@@ -27,7 +27,7 @@ describe('a connection to a broker', () => {
   it('a long answer in small pieces is put together once', async () => {
     const {connection, far, clock} = connected()
     far.opened()
-    const unanswered = expect(describeQuorum(connection, 1_000)).rejects.toBeInstanceOf(Unanswered)
+    const unanswered = expect(describeQuorum(connection, 1_000)).rejects.toBeInstanceOf(NoResponse)
     const [length, piece] = [16 * 1024 * 1024, new Uint8Array(2_048)]
     const head = new Uint8Array(8)
     new DataView(head.buffer).setInt32(0, length)
@@ -40,11 +40,11 @@ describe('a connection to a broker', () => {
 
   it('one that does not open is given up after a while: what it dials may be back by now', async () => {
     const {connection, clock} = connected()
-    const quick = expect(describeQuorum(connection, 500)).rejects.toBeInstanceOf(Unanswered)
+    const quick = expect(describeQuorum(connection, 500)).rejects.toBeInstanceOf(NoResponse)
     await clock.advance(500)
     await quick
     expect(connection.lost).toBeUndefined()
-    const patient = expect(describeQuorum(connection, 10_000)).rejects.toBeInstanceOf(Unanswered)
+    const patient = expect(describeQuorum(connection, 10_000)).rejects.toBeInstanceOf(NoResponse)
     await clock.advance(10_000)
     await patient
     expect(connection.lost).toBe('not connected after 10500 ms')

@@ -38,8 +38,8 @@ function leaderOf(batches: readonly Uint8Array[], more: Answers = {}): Answers {
 }
 
 /** Reads until so many records and unreadable batches have come. */
-async function read(answers: Answers, count: number): Promise<{values: string[]; unreadable: Unreadable[]}> {
-  const broker = await fakeBroker(answers)
+async function read(responses: Answers, count: number): Promise<{values: string[]; unreadable: Unreadable[]}> {
+  const broker = await fakeBroker(responses)
   brokers.push(broker)
   const cluster = new KafkaCluster({clock: nodeClock, network: nodeNetwork}, [broker.at], 'test', {asksAll: true})
   const values: string[] = []
@@ -144,13 +144,13 @@ describe('reading a topic', () => {
   })
 
   it('a leader that is not known yet is waited for', async () => {
-    const answers = leaderOf([packedBatch('lz4', ['x'])])
+    const responses = leaderOf([packedBatch('lz4', ['x'])])
     let asked = 0
     const later: Answers = {
-      ...answers,
+      ...responses,
       Metadata: async (at, request) => {
         asked++
-        const told = await (answers.Metadata as NonNullable<Answers['Metadata']>)(at, request)
+        const told = await (responses.Metadata as NonNullable<Answers['Metadata']>)(at, request)
         const partitions = [{partitionIndex: 0, leaderId: -1, errorCode: 5}]
         return asked > 2 ? told : {...told, topics: [{name: 't', partitions}]}
       },

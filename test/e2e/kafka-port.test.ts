@@ -22,10 +22,10 @@ function ask<N extends ApiName>(
   const socket = typeof at === 'number' ? net.connect(at, '127.0.0.1') : at
   return new Promise(resolve => {
     const pieces: Buffer[] = []
-    const end = (answer?: ResponseOf<N>): void => {
+    const end = (response?: ResponseOf<N>): void => {
       socket.removeAllListeners('data')
       if (typeof at === 'number') socket.destroy()
-      void resolve(answer)
+      void resolve(response)
     }
     socket.on('error', () => end())
     socket.on('close', () => end())

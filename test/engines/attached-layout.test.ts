@@ -18,10 +18,10 @@ const voters = (lastFetch: Record<number, number>): Answers => {
 }
 
 /** Broker 1 of a Kafka cluster, which lists only itself in Metadata. */
-async function discovered(answers: Answers, replicaNodes = [1], more: BootstrapAddress[] = []) {
+async function discovered(responses: Answers, replicaNodes = [1], more: BootstrapAddress[] = []) {
   const topics = [{name: 't', partitions: [{replicaNodes}]}]
-  const apis = [3, 18, 55, 64, ...(answers.DescribeCluster ? [60] : []), ...(answers.DescribeConfigs ? [32] : [])]
-  const broker = await fakeBroker({Metadata: at => ({brokers: [{nodeId: 1, ...at}], topics}), ...answers}, apis)
+  const apis = [3, 18, 55, 64, ...(responses.DescribeCluster ? [60] : []), ...(responses.DescribeConfigs ? [32] : [])]
+  const broker = await fakeBroker({Metadata: at => ({brokers: [{nodeId: 1, ...at}], topics}), ...responses}, apis)
   const {nodes, runs: _, ...rest} = await discover([broker.at, ...more], 20_000).finally(broker.close)
   return {others: nodes.slice(1), ...rest}
 }
@@ -56,12 +56,12 @@ describe('a broker that is down when its cluster is attached', () => {
     const [, config] = attachedConfigs(cluster.dir, spec, options)
     expect(invalidField(spec)).toBeUndefined()
     await expect(attached.order('start', config, cluster, {})).rejects.toThrow('2@HOST:PORT')
-    const life = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
-    const attendance = attached.attend(config, life, cluster)
+    const incarnation = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
+    const monitor = attached.attend(config, incarnation, cluster)
     onTestFinished(() => {
-      for (const open of [attendance, back, other]) open.close()
+      for (const open of [monitor, back, other]) open.close()
     })
-    await attendance.ready
+    await monitor.ready
     expect((await attached.order('start', config, cluster, {})).output).toBe(`${back.at.port}\n`)
   })
 })

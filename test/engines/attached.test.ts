@@ -204,10 +204,11 @@ describe('a node that is watched over the Kafka protocol', () => {
   function attend(told: AttachedOptions) {
     const [config] = attachedConfigs(dir, attachedSpec('x', told), told)
     const cluster = {dir, options: {attached: told}}
-    const life = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
-    return {attendance: attached.attend(config, life, cluster), config, cluster}
+    const incarnation = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
+    return {attendance: attached.attend(config, incarnation, cluster), config, cluster}
   }
-  const later = <T>(ms: number, answer: T): Promise<T> => new Promise(resolve => setTimeout(() => resolve(answer), ms))
+  const later = <T>(ms: number, response: T): Promise<T> =>
+    new Promise(resolve => setTimeout(() => resolve(response), ms))
 
   it('one that is slow to tell of its quorum, or of anything, is not gone; what it tells late counts', async () => {
     const voters = [{replicaId: 1, logEndOffset: 8}]
@@ -247,16 +248,16 @@ describe('a node that is watched over the Kafka protocol', () => {
     const nodes = [broker, silent].map(({at}, i) => ({node: i + 1, ...at}))
     const told = {runs: 'kafka' as const, nodes, exec: {}, cwd: dir}
     const [config] = attachedConfigs(dir, attachedSpec('x', told), told)
-    const life = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
-    const attendance = attached.attend(config, life, {dir, options: {attached: told}})
+    const incarnation = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
+    const monitor = attached.attend(config, incarnation, {dir, options: {attached: told}})
     try {
-      await attendance.ready
+      await monitor.ready
       for (let n = 1; n <= 3; n++) {
-        expect(await attendance.ask(800), `question ${n}`).toBeDefined()
+        expect(await monitor.ask(800), `question ${n}`).toBeDefined()
         await later(100, undefined)
       }
     } finally {
-      attendance.close()
+      monitor.close()
       broker.close()
       silent.close()
     }

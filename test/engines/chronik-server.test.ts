@@ -246,17 +246,17 @@ it('a server that takes its time for an answer is ready all the same', async () 
       return {brokers: [{nodeId: 2, host, port}], topics: []}
     },
   })
-  const life = {says: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
-  const attendance = chronikServer.attend(
+  const incarnation = {says: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
+  const monitor = chronikServer.attend(
     config(broker.at.port),
     {
-      ...life,
+      ...incarnation,
       took: () => undefined,
       changed: () => undefined,
     },
     {dir, options: {}},
   )
-  expect(await attendance.ready).toMatchObject({ready: {kafkaPort: broker.at.port}})
-  attendance.close()
+  expect(await monitor.ready).toMatchObject({ready: {kafkaPort: broker.at.port}})
+  monitor.close()
   broker.close()
 })

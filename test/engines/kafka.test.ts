@@ -100,13 +100,13 @@ describe('what a Kafka node says in its log', () => {
 
 it('a node that is gone before it is watched is not watched', async () => {
   const told: unknown[] = []
-  const life = {says: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
+  const incarnation = {says: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
   const tell = (it: unknown): number => told.push(it)
-  const attendance = kafka.attend(config(), {...life, took: tell, changed: tell}, {dir, options: {}})
-  attendance.close()
+  const monitor = kafka.attend(config(), {...incarnation, took: tell, changed: tell}, {dir, options: {}})
+  monitor.close()
   const timers = (): number => process.getActiveResourcesInfo().filter(name => name === 'Timeout').length
   const before = timers()
-  await attendance.watch()
+  await monitor.watch()
   expect([timers() - before, told]).toEqual([0, []])
 })
 

@@ -2,7 +2,7 @@ import {afterEach, expect, it, vi} from 'vitest'
 import type {EngineNode, NodeProcess, RaftState} from '../../src/engines/api.ts'
 import {LeaderReports} from '../../src/engines/defined/leader-reports.ts'
 import {PollingMonitor} from '../../src/engines/defined/polling-monitor.ts'
-import type {Life} from '../../src/engines/engine.ts'
+import type {Incarnation} from '../../src/engines/engine.ts'
 
 const members = [1, 2, 3].map(number => ({number, id: number, roles: ['broker', 'controller']}))
 const monitors: PollingMonitor[] = []
@@ -12,16 +12,16 @@ afterEach(() => {
 
 function monitored(number: number, state: () => RaftState, leaders = new LeaderReports()) {
   const process = {ready: vi.fn(), failed: vi.fn(), changed: vi.fn(), publish: vi.fn()}
-  const life = {stateFailed: vi.fn()}
+  const incarnation = {stateFailed: vi.fn()}
   const definition = {command: () => [], acknowledged: 'fsynced', ready: () => true, state, client: vi.fn()} as const
   const monitor = new PollingMonitor(
     {definition, metadataGroup: 'g/0', leaders},
     {number, members, clusterId: 'c'} as unknown as EngineNode<string>,
     process as unknown as NodeProcess,
-    life as unknown as Life,
+    incarnation as unknown as Incarnation,
   )
   monitors.push(monitor)
-  return {monitor, process, life}
+  return {monitor, process, life: incarnation}
 }
 
 it('a node is ready although state() fails, and the reason is reported', async () => {

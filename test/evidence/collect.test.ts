@@ -5,7 +5,7 @@ import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
 import {collectDisk} from '../../src/evidence/collect.ts'
 import {Copies} from '../../src/evidence/copies.ts'
-import {unpackedMembers} from '../../src/evidence/gzip-members.ts'
+import {decompressedMembers} from '../../src/evidence/gzip-members.ts'
 import {EVIDENCE_FILE, EvidenceWriter, readEvidence} from '../../src/evidence/stored-evidence.ts'
 import {encodeBatch} from '../../src/formats/record-batch.ts'
 import {type DiskReading, emptyEvidence} from '../../src/judge/evidence.ts'
@@ -63,7 +63,7 @@ function take(dataDir: string, o: {above?: number; before?: DiskReading} = {}): 
 /** Bytes of what is kept of these copies, and shared parts once: as they are written. */
 function kept(disks: DiskReading[]): number {
   new EvidenceWriter(dir, {evidence: {...emptyEvidence(), disks}, judged: [], clock: []}).add()
-  return [...unpackedMembers(join(dir, EVIDENCE_FILE))].reduce((sum, text) => sum + text.length, 0)
+  return [...decompressedMembers(join(dir, EVIDENCE_FILE))].reduce((sum, text) => sum + text.length, 0)
 }
 
 describe('what is kept of a disk', () => {

@@ -4,20 +4,20 @@ import {EqualParts} from '../../src/evidence/equal-parts.ts'
 import {group, reading} from '../judge/evidence.ts'
 
 describe('answers of a node that repeat themselves', () => {
-  const answer = (commit: number) => {
+  const response = (commit: number) => {
     const {live, ...one} = reading(1)
     return {...one, live: {...(live as NodeLive), groups: [group({commit}), group({group: 'orders/0'})]}}
   }
 
   it('are kept once where they are equal, and say what they said', () => {
     const parts = new EqualParts()
-    const answers = [answer(33), answer(34), answer(34)]
-    for (const a of answers) parts.share(a)
-    const [first, second, third] = answers.map(a => a.live.groups)
+    const responses = [response(33), response(34), response(34)]
+    for (const a of responses) parts.share(a)
+    const [first, second, third] = responses.map(a => a.live.groups)
     expect(second[0]).not.toBe(first[0])
     expect(second[0].recovery).toBe(first[0].recovery)
     expect(second[1]).toBe(first[1])
     expect(third[0]).toBe(second[0])
-    expect(answers).toEqual([answer(33), answer(34), answer(34)])
+    expect(responses).toEqual([response(33), response(34), response(34)])
   })
 })

@@ -33,7 +33,7 @@ describe('the evidence of a kill', () => {
       [3_200, [2, 3]],
     ] as const) {
       nowMs = atMs
-      book.picture(picture(...dead))
+      book.recordSnapshot(picture(...dead))
     }
     book.acted(order, result, {atMs: 1_000, doneAtMs: 9_000, before, snapshot: picture(2, 3)})
     expect(book.evidence.faults).toMatchObject([{landed: true, atMs: 1_000, landedAtMs: 3_100}])
@@ -72,15 +72,15 @@ describe('the evidence of a node that ends itself', () => {
       return check && runCheck(check, book.evidence, about, '').result
     }
     book.orders({do: 'disk', who: {nodes: [1]}, trouble: {eio: {on: 'sync', times: 1}}})
-    book.picture(crashed('exit 74', 1))
+    book.recordSnapshot(crashed('exit 74', 1))
     expect(judged()).toBe('pass')
-    book.picture(crashed('exit 70', 2))
+    book.recordSnapshot(crashed('exit 70', 2))
     expect(judged()).toBe('fail')
   })
 
   it('nobody made its disk fail: it died by itself', () => {
     const book = new EvidenceBook(() => 0)
-    book.picture(crashed('exit 74', 1))
+    book.recordSnapshot(crashed('exit 74', 1))
     expect(book.evidence.exits).toMatchObject([{asked: false, how: 'CRASHED (exit 74)'}])
   })
 })

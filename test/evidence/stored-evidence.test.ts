@@ -17,7 +17,7 @@ import {CHECKS} from '../../src/judge/checks/index.ts'
 import type {Verdict} from '../../src/judge/verdict.ts'
 import type {Report} from '../../src/report/report.ts'
 import type {NumberedVerdict} from '../../src/report/results.ts'
-import {rejudge} from '../../src/runner/recheck.ts'
+import {recheck} from '../../src/runner/recheck.ts'
 import {about, Book, disk, evidence, reading, start} from '../judge/evidence.ts'
 import {sample} from '../report/sample-report.ts'
 
@@ -114,15 +114,15 @@ describe('stored evidence', () => {
     const was = runCheck(check, all, about, '')
     const stored = {evidence: all, judged: [judged('1.1', 'H1', 99)], clock: []}
     const r = report([was, {check: 'E', result: 'pass', seen: 'a'}, {check: 'L1', result: 'pass', seen: 'x'}])
-    expect(rejudge(r, stored).map(x => [x.same, x.now?.result, x.why])).toEqual([
+    expect(recheck(r, stored).map(x => [x.same, x.now?.result, x.why])).toEqual([
       [true, 'pass', undefined],
       [true, undefined, 'asserted by the lab'],
       [true, undefined, 'its evidence was not stored'],
     ])
-    const sameAs = (seen: string) => rejudge(report([{...was, seen}]), stored)[0].same
+    const sameAs = (seen: string) => recheck(report([{...was, seen}]), stored)[0].same
     expect(sameAs(was.seen.replace('acknowledged', 'worded by another release'))).toBe(true)
     expect(sameAs(was.seen.replace(/\d+/, '99'))).toBe(false)
     const lost = {...all, history: new Book().sent('a', 0).sent('b', 1).drained({1: 'b'}, 2).operations}
-    expect(rejudge(r, {...stored, evidence: lost})[0]).toMatchObject({same: false, now: {result: 'fail'}})
+    expect(recheck(r, {...stored, evidence: lost})[0]).toMatchObject({same: false, now: {result: 'fail'}})
   })
 })

@@ -34,8 +34,8 @@ import type {Configurable} from '../../src/formats/metadata-command.ts'
 import type {Quota, QuotaChange} from '../../src/formats/quota.ts'
 import {type BatchRefusal, checkBatch, readBatchHeader, stampBatch} from '../../src/formats/record-batch.ts'
 import {readMarker} from '../../src/formats/transaction-marker.ts'
-import {pack} from '../../src/programs/shared/compress.ts'
-import {unpacker} from '../../src/programs/shared/decompress.ts'
+import {compress} from '../../src/programs/shared/compress.ts'
+import {decompressor} from '../../src/programs/shared/decompress.ts'
 import {FakeClock} from './fake-clock.ts'
 import {FakeNetwork} from './fake-network.ts'
 
@@ -254,8 +254,8 @@ export class FakeBackend implements Backend {
       clock: this.clock,
       random,
       network: this.net,
-      unpack: unpacker(),
-      pack,
+      decompress: decompressor(),
+      compress,
       log: (level, line) => void this.lines.push(`${level} ${line}`),
     }
   }

@@ -23,17 +23,17 @@ export interface FakeBroker {
  * `handshakeAs`: it responds to every ApiVersions request in the layout of this version.
  */
 export async function fakeBroker(
-  answers: Answers,
+  responses: Answers,
   listed?: readonly number[],
   newest = 100,
   handshakeAs?: number,
 ): Promise<FakeBroker> {
-  const names = Object.keys(answers) as ApiName[]
+  const names = Object.keys(responses) as ApiName[]
   const apiKeys = (listed ?? [APIS.ApiVersions.key, ...names.map(name => APIS[name].key)]).map(apiKey => {
     const known = Object.values(APIS).find(api => api.key === apiKey)
     return {apiKey, minVersion: 0, maxVersion: Math.min(newest, known?.versions.last ?? 0)}
   })
-  const answer = async (request: Uint8Array): Promise<Uint8Array | undefined> => {
+  const response = async (request: Uint8Array): Promise<Uint8Array | undefined> => {
     const r = new WireReader(request)
     const [key, version, correlation] = [r.int16(), r.int16(), r.int32()]
     const w = new WireWriter(1_024)
@@ -48,7 +48,7 @@ export async function fakeBroker(
         w.tagged()
       }
       const asked = APIS[name].readRequest(r, version)
-      const say = answers[name] as ((at: Address, request: unknown) => unknown) | undefined
+      const say = responses[name] as ((at: Address, request: unknown) => unknown) | undefined
       const write = APIS[name].writeResponse as (w: WireWriter, init: unknown, v: number) => void
       write(w, await say?.(at, asked), version)
     } else return undefined
@@ -68,7 +68,7 @@ export async function fakeBroker(
         left = left.subarray(end)
         if (request.readInt16BE(2) > newest) socket.destroy()
         before = before.then(async () => {
-          const frame = await answer(request)
+          const frame = await response(request)
           if (frame && !socket.destroyed) socket.write(frame)
         })
       }

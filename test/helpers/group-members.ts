@@ -47,23 +47,23 @@ export class Member {
     this.#missed = true
   }
 
-  take(answer: ResponseOf<'ConsumerGroupHeartbeat'>): void {
+  take(response: ResponseOf<'ConsumerGroupHeartbeat'>): void {
     this.#missed = false
-    if (answer.errorCode) {
+    if (response.errorCode) {
       this.epoch = 0
       this.owned.clear()
       return
     }
-    this.epoch = answer.memberEpoch
-    this.#changed = answer.assignment !== null
-    if (!answer.assignment) return
-    this.owned = new Set(answer.assignment.topicPartitions.flatMap(t => t.partitions.map(p => `${t.topicId}/${p}`)))
+    this.epoch = response.memberEpoch
+    this.#changed = response.assignment !== null
+    if (!response.assignment) return
+    this.owned = new Set(response.assignment.topicPartitions.flatMap(t => t.partitions.map(p => `${t.topicId}/${p}`)))
   }
 
   async beat(over: RequestOf<'ConsumerGroupHeartbeat'> = {}): Promise<number> {
-    const answer = await this.#client.ask('ConsumerGroupHeartbeat', {...this.request(), ...over})
-    this.take(answer)
-    return answer.errorCode
+    const response = await this.#client.ask('ConsumerGroupHeartbeat', {...this.request(), ...over})
+    this.take(response)
+    return response.errorCode
   }
 }
 
@@ -127,13 +127,13 @@ export class ClassicMember {
   async leave(): Promise<number> {
     this.partitions = []
     const {groupId, ...member} = this.who
-    const answer = await this.#client.ask('LeaveGroup', {groupId, members: [member]})
-    return answer.errorCode || answer.members[0].errorCode
+    const response = await this.#client.ask('LeaveGroup', {groupId, members: [member]})
+    return response.errorCode || response.members[0].errorCode
   }
 
   async join(): Promise<() => void> {
     if (!this.#options.cooperative) this.partitions = []
-    const answer = await this.#client.ask('JoinGroup', {
+    const response = await this.#client.ask('JoinGroup', {
       ...this.who,
       sessionTimeoutMs: CLASSIC_SESSION_MS,
       rebalanceTimeoutMs: REBALANCE_MS,
@@ -141,12 +141,12 @@ export class ClassicMember {
       protocols: [{name: 'in-turns', metadata: subscription(this.partitions)}],
     })
     return () => {
-      if (answer.errorCode === E.MEMBER_ID_REQUIRED) this.id = answer.memberId
-      if (this.#failed(answer.errorCode)) return
-      this.id = answer.memberId
-      this.generation = answer.generationId
-      this.isLeader = answer.leader === this.id
-      this.#assignments = this.#assign(answer.members)
+      if (response.errorCode === E.MEMBER_ID_REQUIRED) this.id = response.memberId
+      if (this.#failed(response.errorCode)) return
+      this.id = response.memberId
+      this.generation = response.generationId
+      this.isLeader = response.leader === this.id
+      this.#assignments = this.#assign(response.members)
       this.next = 'sync'
     }
   }
@@ -167,10 +167,10 @@ export class ClassicMember {
   }
 
   async sync(): Promise<() => void> {
-    const answer = await this.#client.ask('SyncGroup', {...this.who, assignments: this.#assignments})
+    const response = await this.#client.ask('SyncGroup', {...this.who, assignments: this.#assignments})
     return () => {
-      if (this.#failed(answer.errorCode)) return
-      const given = AssignerProtocol.MemberAssignment.decode(Buffer.from(answer.assignment))?.assignment.orders ?? []
+      if (this.#failed(response.errorCode)) return
+      const given = AssignerProtocol.MemberAssignment.decode(Buffer.from(response.assignment))?.assignment.orders ?? []
       // Who has given something up says so at once, by joining again.
       this.next = this.partitions.every(partition => given.includes(partition)) ? 'heartbeat' : 'join'
       this.partitions = given

@@ -28,9 +28,9 @@ export class KafkaClient {
   ): Promise<ResponseOf<N>> {
     const reply = await this.raw(requestFrame(name, version, body, 77, clientId))
     if (reply.close !== undefined || !reply.bytes) throw new Error(`no answer: ${reply.close ?? 'none'}`)
-    const {correlationId, body: answer, left} = decodeAnswer(name, version, reply.bytes.subarray(4))
+    const {correlationId, body: response, left} = decodeAnswer(name, version, reply.bytes.subarray(4))
     if (correlationId !== 77 || left !== 0) throw new Error(`${name} v${version}: ${left} bytes left of the answer`)
-    return answer
+    return response
   }
 
   raw(frame: Uint8Array) {
@@ -44,8 +44,8 @@ export class KafkaClient {
     version?: number,
   ): {answer?: ResponseOf<N>; done: Promise<void>} {
     const begun: {answer?: ResponseOf<N>; done: Promise<void>} = {done: Promise.resolve()}
-    begun.done = this.ask(name, body, version).then(answer => {
-      begun.answer = answer
+    begun.done = this.ask(name, body, version).then(response => {
+      begun.answer = response
     })
     return begun
   }

@@ -6,6 +6,6 @@ export const IDLE_HOST: PartitionHost = {
   diskFull: () => false,
   leadership: () => undefined,
   pause: () => Promise.resolve(),
-  unpack: () => Promise.resolve(undefined),
+  decompress: () => Promise.resolve(undefined),
   log: () => undefined,
 }

@@ -1,14 +1,14 @@
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
 import {SimDisk} from '../../src/embedded/sim/disk.ts'
-import {Platter, SECTOR} from '../../src/io/durable-image.ts'
+import {DurableImage, SECTOR} from '../../src/io/durable-image.ts'
 
 const filled = (bytes: number, value: number): Uint8Array => new Uint8Array(bytes).fill(value)
 
 /** What 200 power losses may leave of a file that `make` made. */
-function leftBy(make: (p: Platter) => void): Uint8Array[] {
+function leftBy(make: (p: DurableImage) => void): Uint8Array[] {
   return Array.from({length: 200}, (_, seed) => {
-    const platter = new Platter()
+    const platter = new DurableImage()
     make(platter)
     platter.powerLoss(new SeededRandom(seed), 'some')
     return platter.content().slice()
@@ -39,7 +39,7 @@ describe('the disk model', () => {
 
   it('disk: where sectors tear, the synced bytes of one that was written again may go too', () => {
     const lost = Array.from({length: 50}, (_, seed) => {
-      const platter = new Platter()
+      const platter = new DurableImage()
       platter.append(filled(100, 1))
       platter.synced(platter.mark())
       platter.append(filled(100, 2))

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import type {LogTold} from '../../src/contracts/node-state.ts'
+import type {LoggedState} from '../../src/contracts/node-state.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import type {ReplicaDifference, ReplicaReading} from '../../src/judge/evidence.ts'
@@ -114,7 +114,7 @@ const twice = (later: Parameters<typeof onDisk>[0]): Partial<EvidenceSet> => ({
   disks: [disk(1), disk(1, {after: '', groups: [onDisk(later)]})],
 })
 /** What logs say of the restart of all three. */
-const told = (change: Partial<LogTold>): Partial<EvidenceSet> => ({
+const told = (change: Partial<LoggedState>): Partial<EvidenceSet> => ({
   disks: all.map(n => disk(n)),
   readings: all.map(n => ({
     ...reading(n),

@@ -124,15 +124,15 @@ function live(node: number, change: Partial<NodeLive> = {}): NodeLive {
 }
 
 export function reading(node: number, change: Partial<NodeLive> = {}, atMs = 1_200): NodeReading {
-  const answer = live(node, change)
+  const response = live(node, change)
   return {
     node,
     source: 'control',
     pushed: false,
-    incarnation: answer.incarnation,
+    incarnation: response.incarnation,
     monotonicMs: atMs,
     wallMs: 0,
-    live: answer,
+    live: response,
   }
 }
 

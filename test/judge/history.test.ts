@@ -31,12 +31,12 @@ function soundHistory(writes: readonly Written[], page: number): {operations: Op
   }
   for (const [i, w] of writes.entries()) {
     const name = `p${w.partition}.${w.producer}`
-    const life = lives.get(name) ?? 1
+    const incarnation = lives.get(name) ?? 1
     const value = `v${i}`
     const there = w.result === 'ok' || (w.result === 'info' && w.happened)
     if (there) logs[w.partition].push(value)
     add({
-      process: `${name}.${life}`,
+      process: `${name}.${incarnation}`,
       do: 'send',
       topic: 't',
       partition: w.partition,
@@ -44,7 +44,7 @@ function soundHistory(writes: readonly Written[], page: number): {operations: Op
       result: w.result,
       ...(w.result === 'ok' ? {offset: logs[w.partition].length - 1} : {}),
     })
-    if (w.result === 'info') lives.set(name, life + 1)
+    if (w.result === 'info') lives.set(name, incarnation + 1)
   }
   for (const [partition, log] of logs.entries())
     for (const [process, final, upTo] of [

@@ -2,8 +2,8 @@ import {describe, expect, it} from 'vitest'
 import type {ClusterSnapshot, NodeStateWord} from '../../src/contracts/supervisor-protocol.ts'
 import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
 import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../../src/lab/api.ts'
-import {LabBorder} from '../../src/lab/api-guard.ts'
-import {TrialRun} from '../../src/lab/lab-run.ts'
+import {ApiGuard} from '../../src/lab/api-guard.ts'
+import {LabRun} from '../../src/lab/lab-run.ts'
 import {LoadNotBegun} from '../../src/lab/load.ts'
 import {isResultDiscarded} from '../../src/lab/source-location.ts'
 import type {NumberedVerdict} from '../../src/report/results.ts'
@@ -18,7 +18,7 @@ function node(id: number): NodeHandle {
 /** Runs a lab against a cluster that is not there, as the suite host does; gives what it said. */
 async function judged(
   run: (trial: Trial, book: EvidenceBook) => Promise<unknown>,
-  host: Partial<ConstructorParameters<typeof TrialRun>[0]> = {},
+  host: Partial<ConstructorParameters<typeof LabRun>[0]> = {},
 ): Promise<NumberedVerdict[]> {
   const nodes = [node(1), node(2), node(3)]
   const book = new EvidenceBook(() => performance.now())
@@ -41,7 +41,7 @@ async function judged(
       return 7
     },
   }
-  const trial: TrialRun = new TrialRun({
+  const trial: LabRun = new LabRun({
     cluster: cluster as unknown as Cluster,
     app: {} as App,
     load: load as unknown as Load,
@@ -60,7 +60,7 @@ async function judged(
     say: () => undefined,
     ...host,
   })
-  const border = new LabBorder()
+  const border = new ApiGuard()
   try {
     await run(border.trial(trial), book)
     trial.forgot(border.forgotten())
@@ -218,9 +218,9 @@ describe('the border between a lab and chronik', () => {
     it('fails when the lab has left no majority: no machine is so quick that it could be written', async () => {
       const verdicts = await judged(async ({load}, book) => {
         book.orders({do: 'kill', who: {nodes: [1]}})
-        book.picture(states('killed', 'up', 'paused'))
+        book.recordSnapshot(states('killed', 'up', 'paused'))
         await load.acknowledged(50, {withinMs: 5_000})
-        book.picture(states('killed', 'up', 'up'))
+        book.recordSnapshot(states('killed', 'up', 'up'))
         await load.acknowledged(60, {withinMs: 5_000})
       })
       expect(verdicts.map(v => [v.result, v.seen, v.expected])).toEqual([
@@ -232,7 +232,7 @@ describe('the border between a lab and chronik', () => {
 
     it('is unknown when the nodes were down before the lab began', async () => {
       const verdicts = await judged(async ({load}, book) => {
-        book.picture(states('killed', 'killed', 'up'))
+        book.recordSnapshot(states('killed', 'killed', 'up'))
         await load.acknowledged(50, {withinMs: 5_000})
         throw new LoadNotBegun(new Error('timed out'))
       })
@@ -243,7 +243,7 @@ describe('the border between a lab and chronik', () => {
     it('comes before what the lab could not go on with', async () => {
       const verdicts = await judged(async ({load}, book) => {
         book.orders({do: 'kill', who: {nodes: [1, 2]}})
-        book.picture(states('killed', 'killed', 'up'))
+        book.recordSnapshot(states('killed', 'killed', 'up'))
         await load.acknowledged(50, {withinMs: 5_000})
         throw new LoadNotBegun(new Error('timed out'))
       })

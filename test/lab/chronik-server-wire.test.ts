@@ -3,7 +3,7 @@ import net from 'node:net'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it} from 'vitest'
 import {clientPorts} from '../../src/io/node/client-ports.ts'
-import {MalformedAnswers} from '../../src/lab/malformed-responses.ts'
+import {MalformedResponses} from '../../src/lab/malformed-responses.ts'
 import {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {fakeBroker} from '../helpers/fake-broker.ts'
@@ -22,7 +22,7 @@ afterEach(() => server?.close())
 
 /** A server that answers with the bytes of a real chronik-server 2.5.0, whichever node it was. */
 function recorded(): Promise<number> {
-  const answers = JSON.parse(readFileSync(WIRE, 'utf8')) as Answer[]
+  const responses = JSON.parse(readFileSync(WIRE, 'utf8')) as Answer[]
   let own = ''
   const made = net.createServer(socket => {
     socket.on('error', () => undefined)
@@ -30,16 +30,16 @@ function recorded(): Promise<number> {
       const key = request.readInt16BE(4)
       const version = request.readInt16BE(6)
       // Versions 5 and 6 of Metadata have the same fields.
-      const found = answers.find(a => a.key === key && a.version === (key === 3 && version === 6 ? 5 : version))
+      const found = responses.find(a => a.key === key && a.version === (key === 3 && version === 6 ? 5 : version))
       if (!found) {
         socket.destroy()
         return
       }
-      const answer = Buffer.from(found.response.replaceAll(PORT, own), 'hex')
-      request.copy(answer, 0, 8, 12)
+      const response = Buffer.from(found.response.replaceAll(PORT, own), 'hex')
+      request.copy(response, 0, 8, 12)
       const size = Buffer.alloc(4)
-      size.writeInt32BE(answer.length)
-      socket.write(Buffer.concat([size, answer]))
+      size.writeInt32BE(response.length)
+      socket.write(Buffer.concat([size, response]))
     })
   })
   server = made
@@ -54,7 +54,7 @@ function recorded(): Promise<number> {
 
 describe('malformed answers', () => {
   const findingsAt = async (port: number): Promise<string[]> => {
-    const malformed = new MalformedAnswers()
+    const malformed = new MalformedResponses()
     await malformed.tryApiVersions(clientPorts({}), {host: '127.0.0.1', port})
     return malformed.findings
   }

@@ -20,12 +20,12 @@ function opensOneByOne(
   o: {deleted?: string; deletedByOthers?: string; copied?: boolean; engine?: EngineName; appliesAt?: number} = {},
 ) {
   const book = new EvidenceBook(() => performance.now())
-  let answers = 0
+  let responses = 0
   const view = {id: 1, state: 'up', incarnation: 'new1'} as ClusterSnapshot['nodes'][number]
   const snapshot = {engine: o.engine ?? 'embedded', group: METADATA, nodes: [view]} as ClusterSnapshot
   const client = {
     ask: async (): Promise<NodeReading[]> => {
-      const groups = [METADATA, ...TOPIC].slice(0, ++answers)
+      const groups = [METADATA, ...TOPIC].slice(0, ++responses)
       return [
         reading(1, {
           incarnation: 'new1',
@@ -35,7 +35,7 @@ function opensOneByOne(
               role: 'leader',
               serving: true,
               recovery: report({group: name}),
-              applied: answers < (o.appliesAt ?? 0) ? 30 : 33,
+              applied: responses < (o.appliesAt ?? 0) ? 30 : 33,
             }),
           ),
         }),
@@ -64,7 +64,7 @@ function opensOneByOne(
     const check = CHECKS.get('D8')
     return check && runCheck(check, book.evidence, about, '').result
   }
-  return {cluster, node: cluster.nodes[0], d8, answered: () => answers}
+  return {cluster, node: cluster.nodes[0], d8, answered: () => responses}
 }
 
 describe('a node that opens its groups one after the other', () => {

@@ -4,7 +4,7 @@ import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
 import type {App, Cluster, ClusterState, Load, Topics, Visitor} from '../../src/lab/api.ts'
 import {NotSeen} from '../../src/lab/cluster-observer.ts'
 import {hasLeader} from '../../src/lab/continue-on-failure.ts'
-import {TrialRun} from '../../src/lab/lab-run.ts'
+import {LabRun} from '../../src/lab/lab-run.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
 import {about} from '../judge/evidence.ts'
 
@@ -25,7 +25,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
   }
   const book = new EvidenceBook(() => performance.now())
   const limits = new WaitLimits(5_000)
-  const trial = new TrialRun({
+  const trial = new LabRun({
     limits,
     cluster: cluster as unknown as Cluster,
     app: {} as App,
@@ -71,7 +71,7 @@ describe('a lab that goes on', () => {
     const {trial, book} = trialOf()
     const nodes = [{id: 1, state: 'CRASHED', detail: 'exit 70', sinceWallMs: 1}]
     await trial.step('first', () => {
-      book.picture({nodes, quorum: 1} as unknown as ClusterState['snapshot'])
+      book.recordSnapshot({nodes, quorum: 1} as unknown as ClusterState['snapshot'])
       return runsOut()
     })
     expect(trial.verdicts).toMatchObject([

@@ -32,11 +32,11 @@ describe('orders about topics', () => {
   it('a broker that repeats an order may answer that it was done before: by itself, so it is open', async () => {
     const {INVALID_TOPIC, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION} = KafkaError
     const codes = [TOPIC_ALREADY_EXISTS, INVALID_TOPIC, 0]
-    const answers: Answers = {
+    const responses: Answers = {
       CreateTopics: () => ({topics: [{name: 't', errorCode: codes.shift()}]}),
       DeleteTopics: () => ({responses: [{name: 't', errorCode: UNKNOWN_TOPIC_OR_PARTITION}]}),
     }
-    broker = await fakeBroker(answers)
+    broker = await fakeBroker(responses)
     const kept: TopicOrder[] = []
     const topics = topicsAt(broker, {keep: order => kept.push(order)})
     const through = node(1)

@@ -5,7 +5,7 @@ import {HISTORY_CHECKS} from '../../src/judge/check-groups.ts'
 import {lostRecords} from '../../src/judge/promise/assess.ts'
 import {recordCounts} from '../../src/judge/record-counts.ts'
 import {labHistory} from '../../src/lab/history-verdict.ts'
-import {TrialRun} from '../../src/lab/lab-run.ts'
+import {LabRun} from '../../src/lab/lab-run.ts'
 import {htmlReport} from '../../src/report/html/page.ts'
 import {junitReport} from '../../src/report/junit.ts'
 import {markdownReport} from '../../src/report/markdown.ts'
@@ -70,7 +70,7 @@ async function reportOf(evidence: Incident['evidence'], {labChecks, promise}: Ru
   Object.assign(book.evidence, evidence)
   const heard = new Heard()
   const {signal} = new AbortController()
-  const trial = new TrialRun({
+  const trial = new LabRun({
     book,
     signal,
     about: () => promise,

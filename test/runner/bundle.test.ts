@@ -16,7 +16,7 @@ import {pipeline} from 'node:stream/promises'
 import {createGunzip, createGzip, gunzipSync, gzipSync} from 'node:zlib'
 import tar from 'tar-stream'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {pack, scrubbed, unpack} from '../../src/runner/bundle.ts'
+import {createBundle, extractBundle, scrubbed} from '../../src/runner/bundle.ts'
 
 let dir: string
 beforeEach(() => {
@@ -53,8 +53,8 @@ async function hostile(entries: Entry[]): Promise<string> {
 describe('bundle', () => {
   it('hardening 44: what is packed is a run, without home folders, lab output, links and files of others', async () => {
     const out = join(dir, 'x.tgz')
-    await pack(run(), ID, out)
-    const {id} = await unpack(out, join(dir, 'in'))
+    await createBundle(run(), ID, out)
+    const {id} = await extractBundle(out, join(dir, 'in'))
     expect(id).toBe(ID)
     expect(readdirSync(join(dir, 'in'), {recursive: true}).sort()).toEqual(
       [
@@ -83,7 +83,7 @@ describe('bundle', () => {
   })
 
   it('hardening 44: a run that is too large is refused, and its largest file named', async () => {
-    await expect(pack(run(), ID, join(dir, 'x.tgz'), 10)).rejects.toThrow(
+    await expect(createBundle(run(), ID, join(dir, 'x.tgz'), 10)).rejects.toThrow(
       /bundles are limited to 1 MB; its largest file is report.json/,
     )
     expect(existsSync(join(dir, 'x.tgz'))).toBe(false)
@@ -112,19 +112,19 @@ describe('bundle', () => {
     const file = await hostile(
       [{name: `${ID}/report.json`, content: '{}'}, ...entries].slice(entries.length === 0 ? 1 : 0),
     )
-    await expect(unpack(file, join(dir, 'in'))).rejects.toThrow(message)
+    await expect(extractBundle(file, join(dir, 'in'))).rejects.toThrow(message)
     expect(readdirSync(dir).sort()).toEqual(['bad.tgz'])
   })
 
   it('hardening 44: a bundle that unpacks to more than a run has is refused', async () => {
     const file = await hostile([{name: `${ID}/report.json`, content: 'x'.repeat(5_000)}])
-    await expect(unpack(file, join(dir, 'in'), 4_000)).rejects.toThrow(/decompresses to more than/)
+    await expect(extractBundle(file, join(dir, 'in'), 4_000)).rejects.toThrow(/decompresses to more than/)
     expect(existsSync(join(dir, 'in'))).toBe(false)
   })
 
   it('bytes that are no bundle are refused', async () => {
     writeFileSync(join(dir, 'bad.tgz'), 'none')
-    await expect(unpack(join(dir, 'bad.tgz'), join(dir, 'in'))).rejects.toThrow(/not a chronik bundle/)
+    await expect(extractBundle(join(dir, 'bad.tgz'), join(dir, 'in'))).rejects.toThrow(/not a chronik bundle/)
     expect(existsSync(join(dir, 'in'))).toBe(false)
   })
 

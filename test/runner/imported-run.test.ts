@@ -6,8 +6,8 @@ import {readEvidence} from '../../src/evidence/stored-evidence.ts'
 import type {Report} from '../../src/report/report.ts'
 import {verdictsOf} from '../../src/report/report.ts'
 import {reportLines} from '../../src/report/tty.ts'
-import {judgeElsewhere, parseLog} from '../../src/runner/imported-run.ts'
-import {rejudge} from '../../src/runner/recheck.ts'
+import {checkImportedRun, parseLog} from '../../src/runner/imported-run.ts'
+import {recheck} from '../../src/runner/recheck.ts'
 import {SAVED_AS} from '../engines/saved-logs.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {reportSchema} from '../report/report-schema.ts'
@@ -95,7 +95,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
   it('the run folder is known before the first line that could name it', () => {
     const told: string[] = []
     const paths = {before: join(fixture, 'before'), after: join(fixture, 'after'), out: join(dir, 'run')}
-    judgeElsewhere(
+    checkImportedRun(
       {...paths, logs: new Map()},
       path => told.push(path),
       line => told.push(line.say),
@@ -124,7 +124,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
       expect(existsSync(join(run, name)), name).toBe(true)
     const stored = readEvidence(run)
     if (!stored) throw new Error('no evidence')
-    const again = rejudge(report, stored)
+    const again = recheck(report, stored)
     expect(again.map(r => [r.was.number, r.why, r.same])).toEqual(again.map(r => [r.was.number, undefined, true]))
     expect(readFileSync(join(run, 'report.md'), 'utf8')).toContain('copied data directories')
   })

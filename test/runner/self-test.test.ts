@@ -6,7 +6,7 @@ import {PLANTS} from '../../src/embedded/plants/index.ts'
 import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../src/judge/check-groups.ts'
 import {CHECKS, findCheck} from '../../src/judge/checks/index.ts'
 import {type SelfTest, selfTestFailed} from '../../src/runner/self-test.ts'
-import {CONTROL, placesOf, SOUGHT} from '../../src/runner/self-test-plan.ts'
+import {CONTROL, placesOf, SELF_TEST_CASES} from '../../src/runner/self-test-plan.ts'
 
 /** The checks that a lab makes, or one step of it. */
 function made(lab: string, step: string | undefined): string[] {
@@ -31,7 +31,7 @@ function made(lab: string, step: string | undefined): string[] {
 
 describe('verify --self-test', () => {
   it('each row names a bug, a lab, a step in which the check is made, and the check named for the bug is among its own', () => {
-    for (const {plant, lab, step, checks} of SOUGHT) {
+    for (const {plant, lab, step, checks} of SELF_TEST_CASES) {
       const known = PLANTS.find(p => p.id === plant)
       expect(known, plant).toBeDefined()
       expect(checks.includes(known?.caughtBy ?? ''), `${plant}: ${known?.caughtBy}`).toBe(true)
@@ -44,18 +44,18 @@ describe('verify --self-test', () => {
         `${plant}: ${lab} ${step ?? ''}`,
       ).not.toEqual([])
     }
-    expect(new Set(SOUGHT.map(r => r.plant)).size).toBe(SOUGHT.length)
+    expect(new Set(SELF_TEST_CASES.map(r => r.plant)).size).toBe(SELF_TEST_CASES.length)
     expect(made(CONTROL.lab, CONTROL.step)).toContain('D7')
   })
 
   it('every scenario of labs/trials has a row', () => {
     const scenarios = readdirSync('labs/trials').map(file => `trials/${file.replace(/\.ts$/, '')}`)
-    expect(scenarios.filter(lab => !SOUGHT.some(row => row.lab === lab))).toEqual([])
+    expect(scenarios.filter(lab => !SELF_TEST_CASES.some(row => row.lab === lab))).toEqual([])
   })
 
   it('where several bugs are sought the broker without one is looked at once', () => {
-    expect(placesOf(SOUGHT).length).toBeLessThan(SOUGHT.length)
-    expect(placesOf([...SOUGHT, ...SOUGHT])).toEqual(placesOf(SOUGHT))
+    expect(placesOf(SELF_TEST_CASES).length).toBeLessThan(SELF_TEST_CASES.length)
+    expect(placesOf([...SELF_TEST_CASES, ...SELF_TEST_CASES])).toEqual(placesOf(SELF_TEST_CASES))
   })
 
   it('there are 20 harmless changes, none of which is called as a bug is', () => {
@@ -68,7 +68,7 @@ describe('verify --self-test', () => {
   })
 
   const sound: SelfTest = {
-    plants: [{...SOUGHT[0], name: 'ignore-hardstate', caught: true, runs: 1, by: ['D8'], also: ['L8']}],
+    plants: [{...SELF_TEST_CASES[0], name: 'ignore-hardstate', caught: true, runs: 1, by: ['D8'], also: ['L8']}],
     controls: [{...CONTROL, name: 'synced-twice', change: 'every file is synced twice', result: 'pass'}],
     vacuous: [],
     notSought: ['R05 commit-old-term-by-counting'],

@@ -8,7 +8,7 @@ import type {SelectorRole} from '../../src/contracts/action.ts'
 import {lacksOfSize, unmetNeed} from '../../src/contracts/capabilities.ts'
 import {nodeOf} from '../../src/engines/defined/node.ts'
 import {kafkaDefinition} from '../../src/engines/kafka/index.ts'
-import {picture} from '../../src/supervisor/cluster-snapshot.ts'
+import {buildSnapshot} from '../../src/supervisor/cluster-snapshot.ts'
 import {create, newSpec, nodeConfigs} from '../../src/supervisor/files/plan.ts'
 import type {NodeHandle} from '../../src/supervisor/processes/node-handle.ts'
 import {select} from '../../src/supervisor/select.ts'
@@ -25,7 +25,7 @@ function status(down: number[]) {
       ({config, state: down.includes(config.node) ? 'killed' : 'up', group: () => undefined}) as unknown as NodeHandle,
   )
   const cluster = {spec, dir, nodes, voters: nodes.slice(2), journal: {}, losses: {forGood: []}}
-  return statusJson(picture(cluster as never, 'meta/0', {node: nodes[4], term: 1}, []))
+  return statusJson(buildSnapshot(cluster as never, 'meta/0', {node: nodes[4], term: 1}, []))
 }
 
 describe('two brokers with three separate controllers', () => {

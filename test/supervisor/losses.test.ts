@@ -1,7 +1,7 @@
 import {describe, expect, it, vi} from 'vitest'
 import {lossInWords} from '../../src/contracts/facts-in-words.ts'
 import type {NodeConfig} from '../../src/contracts/node-config.ts'
-import type {GroupState, LogTold} from '../../src/contracts/node-state.ts'
+import type {GroupState, LoggedState} from '../../src/contracts/node-state.ts'
 import {Losses} from '../../src/supervisor/losses.ts'
 
 /** n2 dies with term 3, a vote for n1 and commit 40, and comes back with this. */
@@ -12,7 +12,7 @@ function restarted(
 ) {
   const losses = new Losses('meta/0', {add: vi.fn()})
   const state = {role: 'follower', term: 3, vote: 1, commit: 40} as GroupState
-  const told = {hardState: {term, vote}, entries: {lastIndex}} as LogTold
+  const told = {hardState: {term, vote}, entries: {lastIndex}} as LoggedState
   const node = {config: {node: 2, ...members} as NodeConfig, group: () => state, told: () => told}
   losses.died(node)
   state.commit = 0

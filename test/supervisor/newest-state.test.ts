@@ -10,7 +10,7 @@ it('a death is told within 20 ms, a log that grows ten times a second, and the l
   const told: string[] = []
   const changed = newestState(
     {once: vi.fn(), writableLength: 0},
-    {now: () => ({nodes: [node]}) as ClusterSnapshot, tell: () => told.push(`${node.state} ${node.commit}`)},
+    {now: () => ({nodes: [node]}) as ClusterSnapshot, report: () => told.push(`${node.state} ${node.commit}`)},
   )
   const change = (to: Partial<typeof node>, thenMs: number): void => {
     Object.assign(node, to)

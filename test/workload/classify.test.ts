@@ -1,25 +1,25 @@
 import {describe, expect, it} from 'vitest'
 import {classifyFailure} from '../../src/workload/clients/classify.ts'
 
-const answer = (code: number, type: string) =>
+const response = (code: number, type: string) =>
   Object.assign(new Error(type), {name: 'KafkaJSProtocolError', type, code})
 const wrapped = (cause: Error) =>
   Object.assign(new Error(cause.message), {name: 'KafkaJSNumberOfRetriesExceeded', cause})
 
 describe('classification of sends that failed', () => {
   it.each([2, 10, 19, 45, 47, 87])('error %i promises that nothing was appended: fail', code => {
-    expect(classifyFailure(answer(code, 'X')).result).toBe('fail')
-    expect(classifyFailure(wrapped(answer(code, 'X'))).result).toBe('fail')
+    expect(classifyFailure(response(code, 'X')).result).toBe('fail')
+    expect(classifyFailure(wrapped(response(code, 'X'))).result).toBe('fail')
   })
 
   it.each([
     2, 10, 19, 45, 47, 87,
   ])('error %i of a send that was tried before says nothing of the first try: info', code => {
-    expect(classifyFailure(answer(code, 'X'), true)).toEqual({result: 'info', error: 'X'})
+    expect(classifyFailure(response(code, 'X'), true)).toEqual({result: 'info', error: 'X'})
   })
 
   it.each([3, 6, 17, 29, 7, 13, 20, 56, -1])('error %i leaves it open: info', code => {
-    expect(classifyFailure(answer(code, 'X')).result).toBe('info')
+    expect(classifyFailure(response(code, 'X')).result).toBe('info')
   })
 
   it.each([
@@ -38,7 +38,7 @@ describe('classification of sends that failed', () => {
   })
 
   it('names the error as Kafka does, from under the wrapping', () => {
-    expect(classifyFailure(wrapped(wrapped(answer(19, 'NOT_ENOUGH_REPLICAS')))).error).toBe('NOT_ENOUGH_REPLICAS')
+    expect(classifyFailure(wrapped(wrapped(response(19, 'NOT_ENOUGH_REPLICAS')))).error).toBe('NOT_ENOUGH_REPLICAS')
     expect(classifyFailure(new Error('x')).error).toBe('Error')
   })
 

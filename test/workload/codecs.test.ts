@@ -5,14 +5,14 @@ import {type Answers, fakeBroker} from '../helpers/fake-broker.ts'
 
 /** What the load's reader, which is kafkajs, finds in a partition that holds this batch. */
 async function read(batch: Uint8Array): Promise<string[]> {
-  const answers: Answers = {
+  const responses: Answers = {
     Metadata: ({host, port}) => ({
       brokers: [{nodeId: 1, host, port}],
       topics: [{name: 't', partitions: [{partitionIndex: 0, leaderId: 1}]}],
     }),
     Fetch: () => ({responses: [{topic: 't', partitions: [{partitionIndex: 0, highWatermark: 9, records: [batch]}]}]}),
   }
-  const broker = await fakeBroker(answers)
+  const broker = await fakeBroker(responses)
   const clients = new KafkaClients(() => [`${broker.at.host}:${broker.at.port}`])
   try {
     const reader = await clients.reader('reader')

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import {judgeVisits, unplannedElection} from '../../src/judge/conformance.ts'
+import {judgeConformanceRuns, unplannedElection} from '../../src/judge/conformance.ts'
 import {Sessions} from '../../src/workload/conformance/sessions.ts'
 import {change, fault} from '../judge/evidence.ts'
 
@@ -10,19 +10,22 @@ describe('the attempts at a test case', () => {
   const disturbed = visit('error 6', 'an election')
 
   it('pass when one is right and every wrong response before it is explained', () => {
-    expect(judgeVisits([visit()])).toMatchObject({result: 'pass', seen: '7 responses'})
-    expect(judgeVisits([disturbed, visit()])).toMatchObject({
+    expect(judgeConformanceRuns([visit()])).toMatchObject({result: 'pass', seen: '7 responses'})
+    expect(judgeConformanceRuns([disturbed, visit()])).toMatchObject({
       result: 'pass',
       seen: '7 responses, at attempt 2; before that error 6 (an election)',
     })
   })
 
   it('fail for one unexplained wrong response, even if another attempt is right', () => {
-    expect(judgeVisits([disturbed, visit('error 25'), visit()])).toMatchObject({result: 'fail', seen: 'error 25'})
+    expect(judgeConformanceRuns([disturbed, visit('error 25'), visit()])).toMatchObject({
+      result: 'fail',
+      seen: 'error 25',
+    })
   })
 
   it('are unknown when all were disturbed', () => {
-    expect(judgeVisits([disturbed, disturbed, disturbed]).result).toBe('unknown')
+    expect(judgeConformanceRuns([disturbed, disturbed, disturbed]).result).toBe('unknown')
   })
 })
 

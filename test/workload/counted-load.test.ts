@@ -35,7 +35,7 @@ async function forgetfulBroker(how: Behaviour = {}): Promise<FakeBroker & {appen
   let end = 0
   let producers = 0
   const partitions = [{partitionIndex: 0, leaderId: 1}]
-  const answers: Answers = {
+  const responses: Answers = {
     Metadata: ({host, port}) => ({
       brokers: [{nodeId: 1, host, port}],
       controllerId: 1,
@@ -88,7 +88,7 @@ async function forgetfulBroker(how: Behaviour = {}): Promise<FakeBroker & {appen
       return {responses: [{topic: 't', partitions: [{partitionIndex: 0, highWatermark, records: seen}]}]}
     },
   }
-  return {...(await fakeBroker(answers)), appended, readTo: () => readTo}
+  return {...(await fakeBroker(responses)), appended, readTo: () => readTo}
 }
 
 /** A load of one partition, of which this broker is the leader. */

@@ -2,7 +2,7 @@ import {gzipSync} from 'node:zlib'
 import {describe, expect, it, onTestFinished} from 'vitest'
 import {BATCH_HEADER_BYTES, stampBatch} from '../../src/formats/record-batch.ts'
 import {clientPorts} from '../../src/io/node/client-ports.ts'
-import {MalformedAnswers} from '../../src/lab/malformed-responses.ts'
+import {MalformedResponses} from '../../src/lab/malformed-responses.ts'
 import {operationTypesOf} from '../../src/workload/background/background.ts'
 import {kafkaLogClient} from '../../src/workload/clients/kafka-log-client.ts'
 import {supportOf} from '../../src/workload/support.ts'
@@ -31,7 +31,7 @@ describe('the workloads that a broker supports', () => {
   it('are found, with a finding, if every ApiVersions response has the layout of v3', async () => {
     const broker = await fakeBroker({}, BASIC, undefined, 3)
     onTestFinished(() => void broker.close())
-    const malformed = new MalformedAnswers()
+    const malformed = new MalformedResponses()
     const support = await malformed.tryApiVersions(clientPorts({}), broker.at)
     expect([support?.kafkajs, support?.unsupported['create-topics']]).toEqual([false, undefined])
     expect(malformed.findings[0]).toContain('ApiVersions v0')

@@ -98,7 +98,7 @@ export abstract class VerifyCommand extends BaseCommand {
   ): Promise<FinishedRun> {
     const live = new LiveRun(this.screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
-    const running = startSuite({...run, withinMs, who: this.asker}, line => live.tell(line))
+    const running = startSuite({...run, withinMs, who: this.requester}, line => live.report(line))
     live.dir = running.dir
     this.#track(running)
     const report = await running.done
@@ -111,7 +111,7 @@ export abstract class VerifyCommand extends BaseCommand {
     if (this.placeTyped) throw new UsageError('--from only reads directories, so -c and --dir do not apply')
     this.goOnUnread()
     // Only here does this process read disks and judge; a lab has a process of its own.
-    const {judgeElsewhere, parseLog} = await import('../../runner/imported-run.ts')
+    const {checkImportedRun: judgeElsewhere, parseLog} = await import('../../runner/imported-run.ts')
     const logs = new Map((flags.log ?? []).map(parseLog))
     const {out} = flags
     const live = new LiveRun(this.screen, {suite: 'recovery', seed: '0', out}, {several: false, beside: false})
@@ -120,7 +120,7 @@ export abstract class VerifyCommand extends BaseCommand {
       dir => {
         live.dir = dir
       },
-      line => live.tell(line),
+      line => live.report(line),
     )
     live.end(report)
     return report.exitCode
@@ -130,7 +130,7 @@ export abstract class VerifyCommand extends BaseCommand {
     if (this.placeTyped) throw new UsageError('The self-test starts its own clusters: omit -c and --dir.')
     const result = await selfTest(
       {
-        who: this.asker,
+        who: this.requester,
         onRun: run => this.#track(run),
         onEvent: (name, line) => showRunEvent(this.screen, line, `${name}  `),
         stopped: () => this.#interrupts > 0,

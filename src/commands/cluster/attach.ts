@@ -96,7 +96,7 @@ export default class ClusterAttach extends BaseCommand {
     // Only a program that is started with the lab's library tells what it has not synced.
     const disk = attached.exec.start?.includes('{lossy}') ? 'lossy' : undefined
     if (disk && dirs.size < nodes.length) throw new UsageError('{lossy} requires --node-dir for every broker')
-    const {client, snapshot} = await up({place, engine: ATTACHED, disk, engineOptions: {attached}}, this.asker)
+    const {client, snapshot} = await up({place, engine: ATTACHED, disk, engineOptions: {attached}}, this.requester)
     client.close()
     if (this.asJson)
       this.json({

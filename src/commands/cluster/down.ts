@@ -28,7 +28,10 @@ export default class ClusterDown extends BaseCommand {
       return EXIT.ok
     }
     const socket = place.supervisor?.socket ?? ''
-    const client = await this.within(SupervisorClient.connect(socket, this.asker, {anyVersion: true}), 'the supervisor')
+    const client = await this.within(
+      SupervisorClient.connect(socket, this.requester, {anyVersion: true}),
+      'the supervisor',
+    )
     const {stopped, notes} = await takeDown(client, 'stop', this.timeoutMs)
     if (this.asJson) this.json({cluster: place.name, stopped, notes})
     else {

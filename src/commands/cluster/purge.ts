@@ -32,7 +32,7 @@ export default class ClusterPurge extends BaseCommand {
     if (place.state === 'up' || place.state === 'starting')
       await takeDown(
         await this.within(
-          SupervisorClient.connect(place.supervisor?.socket ?? '', this.asker, {anyVersion: true}),
+          SupervisorClient.connect(place.supervisor?.socket ?? '', this.requester, {anyVersion: true}),
           'the supervisor',
         ),
         'stop',

@@ -123,7 +123,7 @@ export default class ClusterUp extends BaseCommand {
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : mayBeStuck ? FIRST_START_MS : undefined
     if (flags.scratch) return this.#forCaller({...request, withinMs})
     try {
-      const result = await up({...request, withinMs}, this.asker).catch((error: unknown) => {
+      const result = await up({...request, withinMs}, this.requester).catch((error: unknown) => {
         progress.end()
         if (abort.signal.aborted) this.leave(EXIT.interrupted, 'Interrupted: nothing was left running.')
         throw error
@@ -162,7 +162,7 @@ export default class ClusterUp extends BaseCommand {
   async #forCaller(request: Omit<UpRequest, 'place'>): Promise<ExitCode> {
     if (this.placeTyped) throw new UsageError('--scratch creates a temporary cluster and does not accept -c or --dir')
     const caller = new Caller()
-    const up = await scratch(request, this.asker)
+    const up = await scratch(request, this.requester)
     for (const line of up.notes) if (!this.quiet && !this.asJson) this.err(line)
     warnIfExposed(up.snapshot)
     if (this.asJson) this.json(inJson({...up, created: true, alreadyUp: false}))

@@ -24,7 +24,7 @@ export default class EngineCheck extends BaseCommand {
     if (this.words.length !== 1) throw new UsageError('Specify one engine.', 'chronik engine check ./mine.ts')
     const [word] = this.words
     const chosen = await chooseEngine(word, optionsOf(flags))
-    const {parts, logs} = await checkEngine({...chosen, nodes: flags.nodes}, this.asker, part =>
+    const {parts, logs} = await checkEngine({...chosen, nodes: flags.nodes}, this.requester, part =>
       this.note(`Checking ${part} …`),
     )
     const ok = parts.every(({result}) => result !== 'fail')

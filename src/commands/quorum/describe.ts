@@ -2,7 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {KafkaCommand, type Reached, refused} from '../../cli/kafka.ts'
-import {Unanswered} from '../../client/connection.ts'
+import {NoResponse} from '../../client/connection.ts'
 import {describeQuorum, type Quorum, type QuorumReplica} from '../../client/quorum.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {nodeClock} from '../../io/node/clock.ts'
@@ -53,7 +53,7 @@ export default class QuorumDescribe extends KafkaCommand {
             if (quorum === KafkaError.CLUSTER_AUTHORIZATION_FAILED)
               throw refused('CLUSTER_AUTHORIZATION_FAILED', 'it needs the Describe permission on the cluster')
           } catch (error) {
-            if (!(error instanceof Unanswered)) throw error
+            if (!(error instanceof NoResponse)) throw error
           }
         }
         await cluster.pause(AGAIN_MS)

@@ -5,7 +5,7 @@ import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {reportedRun} from '../../cli/reported-run.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {pack} from '../../runner/bundle.ts'
+import {createBundle} from '../../runner/bundle.ts'
 
 export default class ReportBundle extends BaseCommand {
   static override summary =
@@ -22,10 +22,10 @@ export default class ReportBundle extends BaseCommand {
     const id = run.id.replace(/[^\w.-]+/g, '-')
     const out = resolve(flags.out ?? `${id}.tgz`)
     if (existsSync(out)) throw new UsageError(`${tildePath(out)} already exists; choose another file with --out.`)
-    const {files, bytes} = await pack(run.dir, id, out)
-    const packed = statSync(out).size
-    if (this.asJson) this.json({run: run.id, bundle: out, files, bytes, packedBytes: packed})
-    else this.out(`${tildePath(out)}   ${files} files, ${Math.ceil(packed / 1024)} KB compressed`)
+    const {files, bytes} = await createBundle(run.dir, id, out)
+    const compressed = statSync(out).size
+    if (this.asJson) this.json({run: run.id, bundle: out, files, bytes, packedBytes: compressed})
+    else this.out(`${tildePath(out)}   ${files} files, ${Math.ceil(compressed / 1024)} KB compressed`)
     this.next(`chronik report replay ${tildePath(out)}`)
     return EXIT.ok
   }

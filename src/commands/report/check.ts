@@ -11,13 +11,13 @@ import {outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
 import {exitCodeOf} from '../../report/report.ts'
 import {WORD} from '../../report/text.ts'
 import {detailLines} from '../../report/tty.ts'
-import {type Rejudged, rejudge} from '../../runner/recheck.ts'
+import {type Rechecked, recheck} from '../../runner/recheck.ts'
 import {findRun, type RunEntry} from '../../runner/runs.ts'
 
 export interface JudgedAgain {
   id: string
   dir: string
-  checks: Rejudged[]
+  checks: Rechecked[]
   result: Result
   loss?: DataLoss
   exitCode: ExitCode
@@ -33,8 +33,8 @@ export default class ReportCheck extends BaseCommand {
     if (this.words.length > 1)
       throw new UsageError(`Unexpected argument "${this.words[1]}".`, 'chronik report check -h')
     const judged = judgeAgain(findRun(this.words[0]))
-    if (this.asJson) this.json(rejudgedJson(judged))
-    else for (const line of rejudgedLines(judged, this.colour)) this.verbatim(line)
+    if (this.asJson) this.json(recheckedJson(judged))
+    else for (const line of recheckedLines(judged, this.colour)) this.verbatim(line)
     return judged.exitCode
   }
 }
@@ -48,7 +48,7 @@ export function judgeAgain(run: RunEntry): JudgedAgain {
       EXIT.unknown,
       `${tildePath(run.dir)} has no ${run.report ? 'evidence' : 'report'}: the run was aborted and cannot be rechecked.`,
     )
-  const checks = rejudge(run.report, stored)
+  const checks = recheck(run.report, stored)
   return {
     id: run.id,
     dir: run.dir,
@@ -59,7 +59,7 @@ export function judgeAgain(run: RunEntry): JudgedAgain {
   }
 }
 
-export function rejudgedJson(judged: JudgedAgain) {
+export function recheckedJson(judged: JudgedAgain) {
   return {
     run: judged.id,
     result: judged.result,
@@ -78,7 +78,7 @@ export function rejudgedJson(judged: JudgedAgain) {
 }
 
 /** What did not pass, or not as before; and the sum. */
-export function rejudgedLines({id, dir, checks, loss}: JudgedAgain, colour: boolean): string[] {
+export function recheckedLines({id, dir, checks, loss}: JudgedAgain, colour: boolean): string[] {
   const results = checks.map(r => r.now?.result ?? r.was.result)
   const differ = checks.filter(r => !r.same).length
   const kept = checks.filter(r => !r.now)
@@ -99,7 +99,7 @@ export function rejudgedLines({id, dir, checks, loss}: JudgedAgain, colour: bool
   ]
 }
 
-function linesOf(r: Rejudged, runPath: string, colour: boolean): string[] {
+function linesOf(r: Rechecked, runPath: string, colour: boolean): string[] {
   const verdict = r.now ?? r.was
   const was = r.same ? '' : `   (it was ${WORD[outcomeOf(r.was)]}: ${oneLine(r.was.seen)})`
   const tone = verdict.result === 'fail' ? 'bad' : verdict.result === 'pass' ? 'good' : 'warn'
@@ -114,7 +114,7 @@ function linesOf(r: Rejudged, runPath: string, colour: boolean): string[] {
   ]
 }
 
-function reasons(kept: readonly Rejudged[]): string {
+function reasons(kept: readonly Rechecked[]): string {
   return [...new Set(kept.map(r => r.why ?? ''))].join('; ')
 }
 

@@ -3,10 +3,10 @@ import {basename, join} from 'node:path'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
-import {unpack} from '../../runner/bundle.ts'
+import {extractBundle} from '../../runner/bundle.ts'
 import {RUN_ID, readReport, stampOf} from '../../runner/runs.ts'
 import {runsRoot} from '../../supervisor/registry.ts'
-import {judgeAgain, rejudgedJson, rejudgedLines} from './check.ts'
+import {judgeAgain, recheckedJson, recheckedLines} from './check.ts'
 
 export default class ReportReplay extends BaseCommand {
   static override summary = 'Import a bundle and recheck its evidence. No fault is injected again.'
@@ -24,7 +24,7 @@ export default class ReportReplay extends BaseCommand {
     mkdirSync(root, {recursive: true, mode: 0o700})
     const incoming = join(root, `.incoming-${process.pid}`)
     rmSync(incoming, {recursive: true, force: true})
-    const {id} = await unpack(file, incoming)
+    const {id} = await extractBundle(file, incoming)
     const report = readReport(incoming)
     if (!report) {
       rmSync(incoming, {recursive: true, force: true})
@@ -33,9 +33,9 @@ export default class ReportReplay extends BaseCommand {
     const dir = freeName(root, RUN_ID.test(id) ? id : `${stampOf(report.startedAt)}-${id}`)
     renameSync(incoming, dir)
     const judged = judgeAgain({id: basename(dir), dir, report})
-    if (this.asJson) this.json(rejudgedJson(judged))
+    if (this.asJson) this.json(recheckedJson(judged))
     else {
-      for (const line of rejudgedLines(judged, this.colour)) this.verbatim(line)
+      for (const line of recheckedLines(judged, this.colour)) this.verbatim(line)
       this.out('To rerun it on this machine:', oneLine(report.again))
     }
     return judged.exitCode

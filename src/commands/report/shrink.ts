@@ -103,6 +103,6 @@ export default class ReportShrink extends BaseCommand {
       promise: flags.promise,
       rate: report.load?.rate,
     }
-    return {...engine, options, who: this.asker}
+    return {...engine, options, who: this.requester}
   }
 }

@@ -8,7 +8,7 @@ import {nodeOfBroker} from '../../contracts/attached.ts'
 import type {PartitionState} from '../../contracts/node-state.ts'
 
 /** A leader answers within this time. */
-const ANSWER_MS = 3_000
+const RESPONSE_TIMEOUT_MS = 3_000
 
 export default class TopicDescribe extends KafkaCommand {
   static override summary = 'Show leaders, replicas and high watermarks of a topic.'
@@ -27,7 +27,7 @@ export default class TopicDescribe extends KafkaCommand {
       ? described(own.reported(args.name))
       : await this.withClient(snapshot, async cluster => {
           const topic = await this.topic(cluster, args.name)
-          return {...topic, high: await highWatermarks(cluster, topic, Math.min(ANSWER_MS, this.timeoutMs))}
+          return {...topic, high: await highWatermarks(cluster, topic, Math.min(RESPONSE_TIMEOUT_MS, this.timeoutMs))}
         })
     if (this.asJson)
       for (const p of partitions)

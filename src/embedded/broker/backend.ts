@@ -16,7 +16,7 @@ import type {Permit, PermitRequest} from './partition/producers.ts'
  * peers, and the rest knows nothing of Kafka's protocol.
  */
 export interface Backend {
-  io: Pick<Io, 'clock' | 'random' | 'log' | 'network' | 'unpack' | 'pack' | 're2'>
+  io: Pick<Io, 'clock' | 'random' | 'log' | 'network' | 'decompress' | 'compress' | 're2'>
   node: NodeId
   clusterId: string
   settings: NodeSettings

@@ -109,13 +109,13 @@ export class Control {
           unknown(client, id, call)
           return
         }
-        answer(client, id, this.#events.injectFault(request))
+        response(client, id, this.#events.injectFault(request))
         return
       case 'hand-over':
       case 'peers':
       case 'admit':
       case 'retire':
-        answer(client, id, this.#events.members(request))
+        response(client, id, this.#events.members(request))
         return
       default:
         unknown(client, id, call)
@@ -123,7 +123,7 @@ export class Control {
   }
 }
 
-function answer(client: Connection, id: number, done: Promise<unknown>): void {
+function response(client: Connection, id: number, done: Promise<unknown>): void {
   done.then(
     ok => client.write([encode({id, ok})]),
     thrown => {

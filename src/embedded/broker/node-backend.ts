@@ -38,7 +38,7 @@ type LeadershipListener = (topic: string, partition: number, serving: boolean, e
 
 /** The parts of a node that its Kafka side may use (broker/backend.ts). */
 export class NodeBackend implements Backend {
-  readonly io: Pick<Io, 'clock' | 'random' | 'log' | 'network' | 'unpack' | 'pack'>
+  readonly io: Pick<Io, 'clock' | 'random' | 'log' | 'network' | 'decompress' | 'compress'>
   readonly node: NodeId
   readonly clusterId: string
   readonly settings: NodeConfig['settings']

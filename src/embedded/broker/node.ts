@@ -196,7 +196,7 @@ class Node implements RunningNode {
       now: () => clock.monotonicMs(),
       diskFull: () => this.#backend.diskFull,
       pause: () => pause(clock, 1),
-      unpack: io.unpack,
+      decompress: io.decompress,
       log: (line: string) => io.log('INFO', line),
       leadership: ({partition, topic}: PartitionReplica, leading: boolean, epoch: number) =>
         this.#backend.leadership(topic, partition, leading, epoch),

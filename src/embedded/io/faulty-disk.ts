@@ -83,7 +83,7 @@ export class FaultyDisk implements Disk {
     this.#mayFail('write', path)
     const bytes = this.#trouble.roomBytes === undefined ? 0 : await this.#sizeOf(path)
     await this.#disk.remove(path)
-    this.#room(bytes)
+    this.#reserve(bytes)
   }
 
   async freeBytes(): Promise<number> {
@@ -102,7 +102,7 @@ export class FaultyDisk implements Disk {
         this.#mayFail('write', path)
         const before = await file.size()
         await file.truncate(size)
-        this.#room(Math.max(0, before - size))
+        this.#reserve(Math.max(0, before - size))
       },
       size: () => file.size(),
       close: () => file.close(),
@@ -117,7 +117,7 @@ export class FaultyDisk implements Disk {
     let bytes = 0
     for (const chunk of chunks) bytes += chunk.length
     const fits = Math.min(bytes, roomBytes)
-    this.#room(-fits)
+    this.#reserve(-fits)
     if (fits === bytes) return file.append(chunks)
     const first = firstBytes(chunks, fits)
     if (first.length > 0) await file.append(first)
@@ -133,7 +133,7 @@ export class FaultyDisk implements Disk {
     }
   }
 
-  #room(bytes: number): void {
+  #reserve(bytes: number): void {
     if (this.#trouble.roomBytes !== undefined) this.#trouble.roomBytes += bytes
   }
 

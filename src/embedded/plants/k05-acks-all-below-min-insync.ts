@@ -8,6 +8,6 @@ export const k05: Plant = {
   caughtBy: 'H1',
   scenarios: ['isolated-writers', 'figure-8'],
   parts: {
-    partition: {answersAfter: (acks, internal) => (acks === -1 && !internal ? 1 : acks)},
+    partition: {acknowledgesAfter: (acks, internal) => (acks === -1 && !internal ? 1 : acks)},
   },
 }

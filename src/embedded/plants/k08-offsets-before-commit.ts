@@ -8,6 +8,6 @@ export const k08: Plant = {
   caughtBy: 'H11',
   scenarios: ['coordinators'],
   parts: {
-    partition: {answersAfter: (acks, internal) => (internal ? 0 : acks)},
+    partition: {acknowledgesAfter: (acks, internal) => (internal ? 0 : acks)},
   },
 }

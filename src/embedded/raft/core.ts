@@ -42,7 +42,7 @@ export class Core {
   electionTimeout = 0
 
   /** This factor (at least 1) lengthens every wait for a leader, and a leader's wait for its quorum. */
-  patience = 1
+  timeoutFactor = 1
 
   /**
    * Up to this index the log is known to be the same as that of this term's leader; later entries may come from
@@ -74,7 +74,7 @@ export class Core {
   /** Proposals were accepted, and their appends leave with the next Ready. */
   unsent = false
   /** This leader's acknowledgement of its own appends, which waits for the next unit of the log. */
-  ownAnswer: Message | undefined
+  ownResponse: Message | undefined
 
   readonly debug: ((line: string) => void) | undefined
   readonly info: ((line: string) => void) | undefined

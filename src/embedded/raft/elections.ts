@@ -124,9 +124,9 @@ export function answerVoteRequest(core: Core, m: Message): void {
 
 export function refuseVote(core: Core, m: Message): void {
   core.info?.(describeRequest(core, 'rejected', m))
-  const answer = newMessage(m.type === MsgPreVote ? MsgPreVoteResp : MsgVoteResp, m.from, core.term)
-  answer.reject = true
-  core.send(answer)
+  const response = newMessage(m.type === MsgPreVote ? MsgPreVoteResp : MsgVoteResp, m.from, core.term)
+  response.reject = true
+  core.send(response)
 }
 
 function describeRequest(core: Core, what: 'ignored' | 'cast' | 'rejected', m: Message): string {

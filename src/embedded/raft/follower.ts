@@ -99,19 +99,19 @@ function appended(core: Core, m: Message): void {
     `${core.name} [logterm: ${log.term(m.index) ?? 0}, index: ${m.index}] rejected MsgApp [logterm: ${m.logTerm}, index: ${m.index}] from ${hex(m.from)}`,
   )
   const hint = log.findConflictByTerm(Math.min(m.index, log.lastIndex), m.logTerm)
-  const answer = newMessage(MessageType.MsgAppResp, m.from, 0, m.index, hint.term)
-  answer.reject = true
-  answer.rejectHint = hint.index
-  core.send(answer)
+  const response = newMessage(MessageType.MsgAppResp, m.from, 0, m.index, hint.term)
+  response.reject = true
+  response.rejectHint = hint.index
+  core.send(response)
 }
 
 function heartbeat(core: Core, m: Message): void {
   // A leader never names an index beyond what this log was known to hold. But after a restart the log may hold less, or
   // what another leader had sent.
   core.log.commitTo(Math.min(m.commit, core.agreed))
-  const answer = newMessage(MessageType.MsgHeartbeatResp, m.from)
-  answer.context = m.context
-  core.send(answer)
+  const response = newMessage(MessageType.MsgHeartbeatResp, m.from)
+  response.context = m.context
+  core.send(response)
 }
 
 /**

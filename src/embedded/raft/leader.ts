@@ -117,7 +117,7 @@ export function tickLeader(core: Core): void {
   core.electionElapsed++
   // The transfer took too long and has failed.
   if (core.electionElapsed >= options.electionTicks) core.transferee = 0
-  if (core.electionElapsed >= options.electionTicks * core.patience) {
+  if (core.electionElapsed >= options.electionTicks * core.timeoutFactor) {
     core.electionElapsed = 0
     if (options.checkQuorum) checkQuorum(core)
   }

@@ -158,19 +158,19 @@ export class Member implements RawNode {
   }
 
   transferLeader(to: NodeId): void {
-    this.#tell(MessageType.MsgTransferLeader, to)
+    this.#report(MessageType.MsgTransferLeader, to)
   }
 
   forgetLeader(): void {
-    this.#tell(MessageType.MsgForgetLeader, 0)
+    this.#report(MessageType.MsgForgetLeader, 0)
   }
 
   reportUnreachable(peer: NodeId): void {
-    this.#tell(MessageType.MsgUnreachable, peer)
+    this.#report(MessageType.MsgUnreachable, peer)
   }
 
   reportSnapshot(peer: NodeId, ok: boolean): void {
-    this.#tell(MessageType.MsgSnapStatus, peer, !ok)
+    this.#report(MessageType.MsgSnapStatus, peer, !ok)
   }
 
   reportRestarted(peer: NodeId): void {
@@ -178,7 +178,7 @@ export class Member implements RawNode {
   }
 
   /** Steps a message about `from` into this node's own core. */
-  #tell(type: MessageType, from: NodeId, reject = false): void {
+  #report(type: MessageType, from: NodeId, reject = false): void {
     const m = newMessage(type, 0)
     m.from = from
     m.reject = reject
@@ -199,7 +199,7 @@ export class Member implements RawNode {
 
   waitLonger(factor: number): void {
     invariant(factor >= 1, 'nobody campaigns earlier than after an election timeout', {factor})
-    this.#core.patience = factor
+    this.#core.timeoutFactor = factor
   }
 
   hasReady(): boolean {
@@ -236,7 +236,7 @@ export class Member implements RawNode {
     const ready: Ready = {readStates: core.readStates, messages: core.messages}
     core.readStates = []
     core.messages = []
-    core.ownAnswer = undefined
+    core.ownResponse = undefined
     const handed = this.#handed
     if (core.leader !== handed.leader || core.role !== handed.role) {
       handed.leader = core.leader
@@ -263,18 +263,18 @@ export class Member implements RawNode {
       this.#handed.hardState = hardState
     }
     const after = core.afterAppend
-    const answer = unstable.length > 0 || snapshot ? this.#appendAnswer(snapshot) : undefined
+    const response = unstable.length > 0 || snapshot ? this.#appendAnswer(snapshot) : undefined
     const needed = entries.length > 0 || snapshot || hardState || after.length > 0
     unstable.acceptInProgress()
     if (!this.#async) {
       for (const m of after) if (m.to === core.id) this.#onAdvance.push(m)
-      if (answer) this.#onAdvance.push(answer)
+      if (response) this.#onAdvance.push(response)
     }
     if (!needed) return
     core.afterAppend = []
     const voted = hardState !== undefined && (hardState.term !== before.term || hardState.vote !== before.vote)
     const mustSync = entries.length > 0 || snapshot !== undefined || voted
-    if (answer) after.push(answer)
+    if (response) after.push(response)
     ready.append = {hardState, entries, snapshot, mustSync, after}
   }
 

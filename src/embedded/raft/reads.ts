@@ -11,7 +11,7 @@ import {type Message, MessageType} from './types.ts'
 /** A read request for the leader: its own, or one that a follower has passed on. */
 export function handleReadRequest(core: Core, m: Message): void {
   if (m.entries.length === 0) return
-  if (core.tracker.singleton) answer(core, m, core.log.committed)
+  if (core.tracker.singleton) response(core, m, core.log.committed)
   // Before an entry of its own term is committed, a new leader does not know what is committed.
   else if (!committedInTerm(core)) core.readsTooEarly.push(m)
   else begin(core, m)
@@ -24,7 +24,7 @@ function committedInTerm(core: Core): boolean {
 function begin(core: Core, m: Message): void {
   const {log, reads, options} = core
   if (options.readOnly === 'lease-based') {
-    answer(core, m, log.committed)
+    response(core, m, log.committed)
     return
   }
   reads.add(m, log.committed)
@@ -48,10 +48,10 @@ export function releaseEarlyReads(core: Core): void {
 export function confirmReads(core: Core, m: Message): void {
   if (core.options.readOnly === 'lease-based' || !m.context || m.context.length === 0) return
   core.reads.acknowledge(m.from, m.context)
-  for (const {message, index} of core.reads.takeConfirmed(core.tracker)) answer(core, message, index)
+  for (const {message, index} of core.reads.takeConfirmed(core.tracker)) response(core, message, index)
 }
 
-function answer(core: Core, request: Message, index: Index): void {
+function response(core: Core, request: Message, index: Index): void {
   if (request.from === 0 || request.from === core.id) {
     core.readStates.push({index, context: request.entries[0].data})
     return

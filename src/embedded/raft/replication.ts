@@ -147,11 +147,11 @@ export function appendOwn(core: Core, entries: Entry[]): boolean {
   }
   log.append(entries)
   // A leader acknowledges its own entries like any other member: when they are on its disk (thesis 10.2.1).
-  if (core.ownAnswer) core.ownAnswer.index = index
+  if (core.ownResponse) core.ownResponse.index = index
   else {
-    const answer = newMessage(MessageType.MsgAppResp, core.id, 0, index)
-    core.send(answer)
-    if (options.coalesceProposals) core.ownAnswer = answer
+    const response = newMessage(MessageType.MsgAppResp, core.id, 0, index)
+    core.send(response)
+    if (options.coalesceProposals) core.ownResponse = response
   }
   return true
 }

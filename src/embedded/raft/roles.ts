@@ -30,7 +30,7 @@ function reset(core: Core, term: Term): void {
   core.reads = new ReadRequests()
   core.fetching.clear()
   core.unsent = false
-  core.ownAnswer = undefined
+  core.ownResponse = undefined
 }
 
 export function becomeFollower(core: Core, term: Term, leader: NodeId): void {

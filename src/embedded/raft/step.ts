@@ -22,7 +22,7 @@ export function tick(core: Core): void {
     return
   }
   core.electionElapsed++
-  if (core.electionElapsed >= core.electionTimeout * core.patience && core.promotable) {
+  if (core.electionElapsed >= core.electionTimeout * core.timeoutFactor && core.promotable) {
     core.electionElapsed = 0
     campaign(core)
   }

@@ -1,8 +1,8 @@
 import type {NodeId} from '../../base/ids.ts'
 import {METADATA_GROUP, TRANSACTIONS_TOPIC} from '../../base/ids.ts'
 import {oneOf, type Random} from '../../base/random.ts'
-import type {Asker} from '../../workload/conformance/client.ts'
-import {SCENES, type Scene, sceneNamed, visit} from '../../workload/conformance/scenarios.ts'
+import type {CheckingClient} from '../../workload/conformance/client.ts'
+import {runTestCase, SCENES, sceneNamed, type TestCase} from '../../workload/conformance/scenarios.ts'
 import type {Nodes} from '../../workload/conformance/target.ts'
 import {readTransactionRecord} from '../broker/kafka/transactions/records.ts'
 import {isEnding} from '../broker/kafka/transactions/transaction.ts'
@@ -35,7 +35,7 @@ const STILL_FOR = 150_000
 const DRILL_PERMILLE = 400
 
 /** What the visitor may play in a simulated cluster. */
-export type Play = Scene | Drill
+export type Play = TestCase | Drill
 export const PLAYS: readonly Play[] = [...SCENES, ...DRILLS]
 
 export function playNamed(name: string): Play {
@@ -75,17 +75,17 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   const isSettled = (): boolean => unsettled() === undefined
   if (!(await until(TRANSACTIONS_END_WITHIN, () => unfinishedTransaction(cluster) === undefined)))
     return isOver() ? undefined : `the transaction of ${unfinishedTransaction(cluster)} never completes`
-  const asker = clients.asker(
+  const client = clients.asker(
     machines.map(m => m.id),
     Math.min(3, machines.length),
   )
   const user = clients.client('visitor')
   const watchers = machines.map(machine => {
     const lab = cluster.network.port(user, machine)
-    return {life: machine.life, watcher: new Watcher(lab.connect({path: machine.config.controlPath}))}
+    return {incarnation: machine.incarnation, watcher: new Watcher(lab.connect({path: machine.config.controlPath}))}
   })
   const random = streams.of('visitor')
-  const nodes = nodesOf(cluster, asker)
+  const nodes = nodesOf(cluster, client)
   const clocksAgree = new Set(machines.map(machine => machine.wallOffsetMs)).size === 1
   const keepsAcls = machines[0].config.settings.acls === 'kept'
   for (const [n, play] of (scenes ?? [drawPlay(host, random)]).entries()) {
@@ -94,7 +94,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
     host.endFaults()
     let ended: {wrong: string | undefined} | undefined
     world.schedule(0, user, 'visit', scene.name, 0, () => {
-      void visit(asker, scene, {topic: `visited-${n}`, nodes, keepsAcls, clocksAgree, random}).then(wrong => {
+      void runTestCase(client, scene, {topic: `visited-${n}`, nodes, keepsAcls, clocksAgree, random}).then(wrong => {
         ended = {wrong}
       })
     })
@@ -105,7 +105,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
     count(`at rest: ${scene.name}`)
   }
   const notAtRest = (): string[] =>
-    machines.flatMap(({life}) =>
+    machines.flatMap(({incarnation: life}) =>
       [...(life?.look?.groups() ?? [])].flatMap(group => {
         if (wasMovedAway(life, group.name)) return []
         const waits = waitsFor(group)
@@ -129,9 +129,11 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   if (wasteful) host.overBudget(`when idle, ${wasteful}`)
   let told: Array<string | undefined> | undefined
   world.schedule(0, user, 'watched', '', 0, () => {
-    void Promise.all(watchers.map(({life, watcher}) => (life?.alive ? watcher.wrong() : undefined))).then(all => {
-      told = all
-    })
+    void Promise.all(watchers.map(({incarnation: life, watcher}) => (life?.alive ? watcher.wrong() : undefined))).then(
+      all => {
+        told = all
+      },
+    )
   })
   await world.run(world.now + SETTLED_WITHIN, () => isOver() || told !== undefined)
   for (const {watcher} of watchers) watcher.close()
@@ -146,13 +148,13 @@ function drawPlay({cluster: {machines, streams}, isAsShipped}: AtRestHost, rando
     : oneOf(random, SCENES)
 }
 
-function nodesOf(cluster: SimCluster, {kafka}: Asker): Nodes {
+function nodesOf(cluster: SimCluster, {kafka}: CheckingClient): Nodes {
   return {
     kill: async node => cluster.machine(node).kill(false),
     stop: async node => {
       const machine = cluster.machine(node)
       machine.stop()
-      while (machine.life) await kafka.pause(1)
+      while (machine.incarnation) await kafka.pause(1)
     },
     start: async node => cluster.machine(node).start(),
     restartAll: async () => {
@@ -164,7 +166,7 @@ function nodesOf(cluster: SimCluster, {kafka}: Asker): Nodes {
 
 /** A transactional id whose transaction is open, or is decided and lacks some of its markers. */
 function unfinishedTransaction({machines}: SimCluster): string | undefined {
-  for (const replica of machines.flatMap(({life}) => [...(life?.look?.replicas() ?? [])])) {
+  for (const replica of machines.flatMap(({incarnation: life}) => [...(life?.look?.replicas() ?? [])])) {
     if (replica.topic !== TRANSACTIONS_TOPIC || !replica.leading) continue
     for (const {key, value} of replica.compacted().values) {
       const record = readTransactionRecord(key, value)
@@ -177,7 +179,7 @@ function unfinishedTransaction({machines}: SimCluster): string | undefined {
 
 /** How many batches the nodes have written to their logs in their present lives. */
 function batchesOf({machines}: SimCluster): number {
-  const groups = machines.flatMap(({life}) => [...(life?.look?.groups() ?? [])])
+  const groups = machines.flatMap(({incarnation: life}) => [...(life?.look?.groups() ?? [])])
   return groups.reduce((sum, {log}) => sum + log.figures().batches, 0)
 }
 
@@ -198,14 +200,14 @@ export function waitsFor({
 /** What may be left of a healed fault, although every group is served and all replicas have applied the same. */
 function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string | undefined {
   if (world.now < network.heldUpUntil) return 'data delayed by a fault is still in flight'
-  const full = machines.find(({life}) => life?.look?.isDiskFull())
-  if (full) return `${full.life?.name} still treats its disk as full`
-  for (const {life} of machines) {
+  const full = machines.find(({incarnation: life}) => life?.look?.isDiskFull())
+  if (full) return `${full.incarnation?.name} still treats its disk as full`
+  for (const {incarnation: life} of machines) {
     const alive = life?.look?.alive()
     const unheard = machines.find(({id}) => !alive?.has(id))
     if (unheard) return `${life?.name} has not heard from ${unheard.name}`
   }
-  for (const {life} of machines)
+  for (const {incarnation: life} of machines)
     for (const group of life?.look?.groups() ?? [])
       if (group.leader === 0 && !wasMovedAway(life, group.name)) return `${life?.name} knows no leader of ${group.name}`
   return undefined

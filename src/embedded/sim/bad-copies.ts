@@ -5,7 +5,7 @@ import {oneOf} from '../../base/random.ts'
 import {decodeBatchMark} from '../../formats/batch-mark.ts'
 import {scanWalRecord, WalKind} from '../../formats/wal-record.ts'
 import type {GroupReading} from '../../inspect/reading.ts'
-import type {Platter} from '../../io/durable-image.ts'
+import type {DurableImage} from '../../io/durable-image.ts'
 import type {Machine} from './machine.ts'
 import {between, chance, type Streams} from './streams.ts'
 
@@ -28,7 +28,7 @@ interface Bad {
 }
 
 interface Batch {
-  file: Platter
+  file: DurableImage
   group: GroupName
   from: number
   to: number
@@ -236,7 +236,7 @@ export class BadCopies {
 }
 
 /** All segments of a machine. */
-function* logFiles({disk}: Machine): Generator<{file: Platter; group: GroupName}> {
+function* logFiles({disk}: Machine): Generator<{file: DurableImage; group: GroupName}> {
   for (const [path, file] of disk.files()) {
     const found = SEGMENT.exec(path)
     if (found && !found[1].includes('.deleted-')) yield {file, group: `${found[1]}/${found[2]}`}
@@ -248,7 +248,7 @@ function inWords(group: GroupName): string {
 }
 
 /** The synced batches of a segment that are followed by two more synced ones. */
-function batchesBeforeSound(file: Platter): Array<{from: number; to: number}> {
+function batchesBeforeSound(file: DurableImage): Array<{from: number; to: number}> {
   const bytes = file.content()
   const batches: Array<{from: number; to: number}> = []
   for (let from = 0; from < bytes.length; ) {
@@ -263,7 +263,7 @@ function batchesBeforeSound(file: Platter): Array<{from: number; to: number}> {
 }
 
 /** Where the third line from the end ends. */
-function listedLines(file: Platter): number {
+function listedLines(file: DurableImage): number {
   const ends: number[] = []
   const text = fromUtf8(file.content().subarray(0, file.syncedLength))
   for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) ends.push(at)

@@ -1,7 +1,7 @@
 import {EMPTY, fromUtf8, utf8} from '../../base/bytes.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {addPartitions, createTopic, deleteTopic, type NewTopic, reassign} from '../../client/admin.ts'
-import {type ClientPorts, Unanswered} from '../../client/connection.ts'
+import {type ClientPorts, NoResponse} from '../../client/connection.ts'
 import {endOf, fetchFrom} from '../../client/consumer.ts'
 import {GroupMember} from '../../client/group-member.ts'
 import {GroupOffsets} from '../../client/group-offsets.ts'
@@ -13,7 +13,7 @@ import type {Cancellable} from '../../io/ports.ts'
 import type {Operation as Recorded} from '../../judge/evidence.ts'
 import type {Put, SeenTables} from '../../judge/tables.ts'
 import {type SeenTransactions, valueIn, type WrittenTransaction} from '../../judge/transactions.ts'
-import {Asker} from '../../workload/conformance/client.ts'
+import {CheckingClient} from '../../workload/conformance/client.ts'
 import {Recorder} from '../../workload/recorder.ts'
 import {RecordingClient} from '../../workload/recording-client.ts'
 import {KAFKA_PORT, type SimCluster} from './cluster.ts'
@@ -27,7 +27,7 @@ const DELIVERY_MS = 4_000
 /** For a consumer: how often it sends heartbeats, and how long it and its group wait for each other. */
 const BEAT_MS = 100
 const TRANSACTION_TIMES = {requestMs: 500, timeoutMs: 2_000}
-const MEMBER_TIMES = {sessionMs: 1_500, rebalanceMs: 1_000, answerMs: REQUEST_MS}
+const MEMBER_TIMES = {sessionMs: 1_500, rebalanceMs: 1_000, responseTimeoutMs: REQUEST_MS}
 
 class SimRecorder extends Recorder {
   /** acks=1 promises nothing that survives the leader, so the record may or may not be there in the end. */
@@ -68,10 +68,10 @@ export class Clients {
   }
 
   /** A user whose requests are in no history, because he knows the right answers. */
-  asker(nodes: readonly NodeId[], replicas: number): Asker {
+  asker(nodes: readonly NodeId[], replicas: number): CheckingClient {
     const address = (node: NodeId) => ({host: this.#cluster.machine(node).name, port: KAFKA_PORT})
     const [one, other] = ['visitor', 'visitor-waits'].map(name => this.client(name).kafka)
-    return new Asker([one, other], {nodes, replicas, address})
+    return new CheckingClient([one, other], {nodes, replicas, address})
   }
 
   client(name: string): Client {
@@ -180,15 +180,15 @@ class Client implements Owner, Host {
           return await this.#readCommitted(operation)
       }
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
+      if (!(error instanceof NoResponse)) throw error
     }
   }
 
-  async #order(topic: string, answer: Promise<number>): Promise<void> {
+  async #order(topic: string, response: Promise<number>): Promise<void> {
     const counts = this.#clients.again.has(topic) ? 1 : 0
     this.#clients.ordering += counts
     try {
-      await answer
+      await response
     } finally {
       this.#clients.ordering -= counts
     }
@@ -297,7 +297,7 @@ class Client implements Owner, Host {
         const topics = await this.kafka.refresh(undefined, REQUEST_MS, from)
         return Object.fromEntries(topics.map(t => [t.name, {id: t.id, partitions: t.partitions.length}]))
       } catch (error) {
-        if (!(error instanceof Unanswered)) throw error
+        if (!(error instanceof NoResponse)) throw error
         await this.kafka.pause(50)
       }
     }
@@ -309,7 +309,7 @@ class Client implements Owner, Host {
         const code = await createTopic(this.kafka, wanted, REQUEST_MS)
         if (code === 0 || code === 36) return
       } catch (error) {
-        if (!(error instanceof Unanswered)) throw error
+        if (!(error instanceof NoResponse)) throw error
       }
       await this.kafka.pause(50)
     }

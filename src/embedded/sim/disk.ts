@@ -1,19 +1,19 @@
 import {concat} from '../../base/bytes.ts'
 import {systemError} from '../../base/errors.ts'
 import type {Random} from '../../base/random.ts'
-import {drawKept, Platter} from '../../io/durable-image.ts'
+import {DurableImage, drawKept} from '../../io/durable-image.ts'
 import {Names} from '../../io/names.ts'
 import type {Disk, DiskFile, ReadOnlyFiles} from '../../io/ports.ts'
 
-type Entry = Platter | Folder
+type Entry = DurableImage | Folder
 
 class Folder extends Names<Entry> {}
 
 /** Called after each change of a disk. */
 export interface DiskWatcher {
-  appended(path: string, file: Platter, from: number): void
-  truncated(path: string, file: Platter): void
-  synced(path: string, file: Platter, mark: number): void
+  appended(path: string, file: DurableImage, from: number): void
+  truncated(path: string, file: DurableImage): void
+  synced(path: string, file: DurableImage, mark: number): void
 }
 
 /** A disk that is never full says that it has so much room. */
@@ -70,10 +70,10 @@ export class SimDisk {
     return at instanceof Folder ? at : undefined
   }
 
-  file(path: string): Platter | undefined {
+  file(path: string): DurableImage | undefined {
     const {parent, name} = this.#place(path)
     const entry = parent?.names.get(name)
-    return entry instanceof Platter ? entry : undefined
+    return entry instanceof DurableImage ? entry : undefined
   }
 
   #place(path: string): {parent: Folder | undefined; name: string} {
@@ -81,11 +81,11 @@ export class SimDisk {
     return {parent: this.folder(slash < 0 ? '.' : path.slice(0, slash)), name: path.slice(slash + 1)}
   }
 
-  create(path: string): Platter {
+  create(path: string): DurableImage {
     const {parent, name} = this.#place(path)
     if (!parent) throw systemError('ENOENT', path)
     if (parent.names.has(name)) throw systemError('EEXIST', path)
-    const file = new Platter()
+    const file = new DurableImage()
     parent.change({name, to: file})
     return file
   }
@@ -104,7 +104,7 @@ export class SimDisk {
   empty(path: string): void {
     const folder = this.folder(path)
     if (!folder) return
-    for (const [name, entry] of [...folder.names]) if (entry instanceof Platter) this.drop(`${path}/${name}`)
+    for (const [name, entry] of [...folder.names]) if (entry instanceof DurableImage) this.drop(`${path}/${name}`)
   }
 
   /** Removes a file durably. */
@@ -128,7 +128,7 @@ export class SimDisk {
     let at = this.#root
     for (const name of partsOf(path)) {
       const there = at.names.get(name)
-      if (there instanceof Platter) throw systemError('ENOTDIR', path)
+      if (there instanceof DurableImage) throw systemError('ENOTDIR', path)
       const next = there ?? new Folder()
       if (!there) at.change({name, to: next})
       at = next
@@ -158,10 +158,10 @@ export class SimDisk {
   }
 
   /** Every file with its path, sorted by name. */
-  *files(at: Folder = this.#root, prefix = ''): Iterable<[string, Platter]> {
+  *files(at: Folder = this.#root, prefix = ''): Iterable<[string, DurableImage]> {
     for (const name of [...at.names.keys()].sort()) {
       const entry = at.names.get(name)
-      if (entry instanceof Platter) yield [prefix + name, entry]
+      if (entry instanceof DurableImage) yield [prefix + name, entry]
       else if (entry) yield* this.files(entry, `${prefix}${name}/`)
     }
   }
@@ -287,11 +287,17 @@ export class DiskPort implements Disk {
 class FilePort implements DiskFile {
   readonly #disk: SimDisk
   readonly path: string
-  readonly #file: Platter
+  readonly #file: DurableImage
   readonly #call: <T>(doing: Doing<T>) => Promise<T>
   readonly #open: OpenFiles
 
-  constructor(disk: SimDisk, path: string, file: Platter, call: <T>(doing: Doing<T>) => Promise<T>, open: OpenFiles) {
+  constructor(
+    disk: SimDisk,
+    path: string,
+    file: DurableImage,
+    call: <T>(doing: Doing<T>) => Promise<T>,
+    open: OpenFiles,
+  ) {
     this.#disk = disk
     this.path = path
     this.#file = file

@@ -2,7 +2,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {oneOf} from '../../base/random.ts'
 import type {BadCopies} from './bad-copies.ts'
 import {giveIdentity, type SimCluster} from './cluster.ts'
-import type {CrashPoint, DiskFault, Ending, Life, Machine} from './machine.ts'
+import type {CrashPoint, DiskFault, Ending, Incarnation, Machine} from './machine.ts'
 import type {SimMembers} from './members.ts'
 import {CLEAR, type LinkShape} from './network.ts'
 import type {Fault, Who} from './schedule.ts'
@@ -27,7 +27,7 @@ export class Faults {
   readonly #members: SimMembers
   readonly #awaited: AwaitedRole[] = []
   /** For processes that will end at a crash point: how long the machine stays down, and where its next process ends. */
-  readonly #afterPoint = new WeakMap<Life, Extract<Fault, {do: 'crash-at'}>>()
+  readonly #afterPoint = new WeakMap<Incarnation, Extract<Fault, {do: 'crash-at'}>>()
   /** How long a machine stays down when its process ends because of an injected disk error. */
   readonly #failing = new Map<NodeId, number>()
   #healed = false
@@ -80,7 +80,7 @@ export class Faults {
         return
       }
       case 'crash-at': {
-        const {life} = this.#machine(fault.who)
+        const {incarnation: life} = this.#machine(fault.who)
         if (!life) return
         life.crashPoint = {...fault.point}
         this.#afterPoint.set(life, fault)
@@ -137,13 +137,13 @@ export class Faults {
       }
       case 'disk-error': {
         const machine = this.#machine(fault.who)
-        machine.life?.diskFaults.push({call: fault.call, path: fault.path, skip: fault.skip, what: 'EIO'})
+        machine.incarnation?.diskFaults.push({call: fault.call, path: fault.path, skip: fault.skip, what: 'EIO'})
         this.#failing.set(machine.id, fault.downMs)
         return
       }
       case 'disk-stall': {
         const {call, path, skip, stallMs} = fault
-        this.#machine(fault.who).life?.diskFaults.push({call, path, skip, what: {stallMs}})
+        this.#machine(fault.who).incarnation?.diskFaults.push({call, path, skip, what: {stallMs}})
         return
       }
       case 'read-error': {
@@ -153,8 +153,8 @@ export class Faults {
         const fails: DiskFault = {call: 'read', path, skip, what: 'EIO'}
         if (recovering) {
           machine.kill(false)
-          this.#startLater(machine, downMs, life => life.diskFaults.push(fails))
-        } else machine.life?.diskFaults.push(fails)
+          this.#startLater(machine, downMs, incarnation => incarnation.diskFaults.push(fails))
+        } else machine.incarnation?.diskFaults.push(fails)
         return
       }
       case 'bad-sector': {
@@ -184,7 +184,7 @@ export class Faults {
         const {machines} = this.#cluster
         const meant = this.#machine(fault.who)
         // Not before all nodes have applied its registration, because they know it by its directory.
-        if (!machines.every(m => m.life?.look?.image.brokers.has(meant.id))) return
+        if (!machines.every(m => m.incarnation?.look?.image.brokers.has(meant.id))) return
         const machine = this.#bad.wipe(meant)
         if (!machine) return
         machine.kill(true)
@@ -208,8 +208,8 @@ export class Faults {
   }
 
   /** A process has ended. True: because of a fault. */
-  ended(machine: Machine, life: Life, how: Ending, why: string): boolean {
-    const atPoint = this.#afterPoint.get(life)
+  ended(machine: Machine, incarnation: Incarnation, how: Ending, why: string): boolean {
+    const atPoint = this.#afterPoint.get(incarnation)
     if ((how === 'process' || how === 'power') && atPoint && why.includes(atPoint.point.call)) {
       this.#count(
         `crash ${atPoint.point.when} ${atPoint.point.call}${isNetCall(atPoint.point.call) ? ` ${atPoint.point.path}` : ''}`,
@@ -223,13 +223,13 @@ export class Faults {
       })
       return true
     }
-    if ((how === 'process' || how === 'power') && life.crashPoint && why.includes(' at ')) return true
+    if ((how === 'process' || how === 'power') && incarnation.crashPoint && why.includes(' at ')) return true
     if (how === 'exit') {
       const downMs = this.#failing.get(machine.id)
       this.#startLater(machine, downMs ?? 500)
       const full = machine.disk.room !== Number.POSITIVE_INFINITY
       const expected =
-        (life.failed.size > 0 && /^exit (74|4: .*EIO)/.test(why)) ||
+        (incarnation.failed.size > 0 && /^exit (74|4: .*EIO)/.test(why)) ||
         (full && why.startsWith('exit 74')) ||
         this.#bad.mayEnd(machine, why)
       this.#failing.delete(machine.id)
@@ -241,28 +241,28 @@ export class Faults {
   /**
    * A process refuses a log. If its disk failed to return something, it is started once more, as an operator would do.
    */
-  refused(life: Life): void {
-    if (!life.failed.has('read')) return
-    const {machine} = life
+  refused(incarnation: Incarnation): void {
+    if (!incarnation.failed.has('read')) return
+    const {machine} = incarnation
     const downMs = this.#failing.get(machine.id) ?? 500
     this.#count('started again because of what could not be read')
     this.#later(downMs, 'start again', machine, () => {
-      if (machine.life !== life) return
+      if (machine.incarnation !== incarnation) return
       machine.kill(false)
       machine.start()
     })
   }
 
   /** A process has a new role in a group. */
-  became(life: Life, role: string, group: string): void {
+  became(incarnation: Incarnation, role: string, group: string): void {
     const at = this.#awaited.findIndex(a => a.role === role && a.group === group)
     if (at < 0 || this.#healed) return
     const [fault] = this.#awaited.splice(at, 1)
     const what = fault.do === 'hit-as' ? `${fault.how} as ${role}` : `crash as ${role}`
     this.#count(what)
-    const {machine} = life
+    const {machine} = incarnation
     this.#later(fault.afterMs, what, machine, () => {
-      if (machine.life !== life || this.#healed) return
+      if (machine.incarnation !== incarnation || this.#healed) return
       if (fault.do === 'hit-as') {
         if (fault.how === 'isolate') this.#isolate(machine, fault.forMs)
         else this.#pause(machine, fault.forMs)
@@ -282,9 +282,9 @@ export class Faults {
       machine.disk.room = Number.POSITIVE_INFINITY
       machine.setClockRate(1)
       machine.resume()
-      if (machine.life) {
-        machine.life.crashPoint = undefined
-        machine.life.diskFaults = []
+      if (machine.incarnation) {
+        machine.incarnation.crashPoint = undefined
+        machine.incarnation.diskFaults = []
       } else machine.start()
     }
   }
@@ -297,7 +297,7 @@ export class Faults {
   #stop(machine: Machine, downMs: number): void {
     machine.stop()
     // A stop that hangs is ended by force, as a supervisor does.
-    this.#later(downMs + 1_000, 'grace over', machine, () => machine.life?.stopping && machine.kill(false))
+    this.#later(downMs + 1_000, 'grace over', machine, () => machine.incarnation?.stopping && machine.kill(false))
     this.#startLater(machine, downMs + 1_100)
   }
 
@@ -320,11 +320,11 @@ export class Faults {
   }
 
   /** Starts the next process later. `meets` prepares faults for it, unless everything is healed by then. */
-  #startLater(machine: Machine, downMs: number, prepare?: (life: Life) => void): void {
+  #startLater(machine: Machine, downMs: number, prepare?: (incarnation: Incarnation) => void): void {
     this.#later(downMs, 'start', machine, () => {
-      if (machine.life) return
+      if (machine.incarnation) return
       machine.start()
-      if (machine.life && !this.#healed) prepare?.(machine.life)
+      if (machine.incarnation && !this.#healed) prepare?.(machine.incarnation)
     })
   }
 
@@ -356,7 +356,7 @@ export class Faults {
     const group = 'leaderOf' in who ? who.leaderOf : who.followerOf
     const leader = this.#leaderOf(group)
     if ('leaderOf' in who) return leader ?? machines[0]
-    const voters = leader?.life?.look?.group(group)?.voters ?? []
+    const voters = leader?.incarnation?.look?.group(group)?.voters ?? []
     const rest = machines.filter(m => m !== leader)
     // Nodes with a replica come first. One that is alone is the node that is meant.
     const others = [...rest.filter(m => voters.includes(m.id)), ...rest.filter(m => !voters.includes(m.id))]
@@ -373,7 +373,7 @@ export class Faults {
   #leaderOf(group: string): Machine | undefined {
     let found: {machine: Machine; term: number} | undefined
     for (const machine of this.#cluster.machines) {
-      const raft = machine.life?.look?.group(group)?.raft
+      const raft = machine.incarnation?.look?.group(group)?.raft
       if (raft?.role === 'leader' && raft.term > (found?.term ?? -1)) found = {machine, term: raft.term}
     }
     return found?.machine

@@ -44,21 +44,21 @@ export type Ending = 'process' | 'power' | 'exit' | 'stopped'
 /** Events of a machine, for those who watch the simulation. */
 export interface MachineEvents {
   /** A process begins with this disk. */
-  begins(machine: Machine, life: Life): void
-  ended(machine: Machine, life: Life, how: Ending, why: string): void
+  begins(machine: Machine, incarnation: Incarnation): void
+  ended(machine: Machine, incarnation: Incarnation, how: Ending, why: string): void
   /** A process begins a call to its disk. */
-  calls(life: Life, doing: Doing<unknown>): void
+  calls(incarnation: Incarnation, doing: Doing<unknown>): void
   /** An injected disk fault has happened. */
   happened(what: string): void
-  logged(life: Life, level: LogLevel, line: string): void
+  logged(incarnation: Incarnation, level: LogLevel, line: string): void
   /** A process is still running one second after a failed sync. */
-  outlived(life: Life, path: string): void
+  outlived(incarnation: Incarnation, path: string): void
 }
 
 class Exited extends Error {}
 
 /** One process of a node. When it has ended, none of its calls ever settles, and nothing that it does has an effect. */
-export class Life implements Owner {
+export class Incarnation implements Owner {
   readonly name: string
   readonly number: number
   readonly machine: Machine
@@ -122,8 +122,8 @@ export class Machine implements Host {
   /** No process has used this disk yet. */
   #fresh = true
   #away = false
-  life: Life | undefined
-  lives = 0
+  incarnation: Incarnation | undefined
+  incarnations = 0
   /** It lost power since its last process began, so its disk may have changed. */
   lostPower = false
   /** How far its wall clock is off, ms. */
@@ -167,7 +167,7 @@ export class Machine implements Host {
   }
 
   start(): void {
-    if (this.life || this.#away) return
+    if (this.incarnation || this.#away) return
     // After a failed sync, the page cache shows what is not on the disk. So whoever starts the node again has to
     // restart its machine first (docs/formats.md).
     if (this.disk.untrue) this.#powerOff()
@@ -175,35 +175,35 @@ export class Machine implements Host {
       this.on = true
       this.#network.booted(this)
     }
-    const life = new Life(this, ++this.lives, this.#world.now)
-    life.first = this.#fresh
+    const incarnation = new Incarnation(this, ++this.incarnations, this.#world.now)
+    incarnation.first = this.#fresh
     this.#fresh = false
-    this.life = life
-    this.#events.begins(this, life)
+    this.incarnation = incarnation
+    this.#events.begins(this, incarnation)
     const facts = {
-      pid: 1_000 * this.id + life.number,
+      pid: 1_000 * this.id + incarnation.number,
       residentBytes: () => 0,
       stopAsked: () => this.stop(),
       look: (look: NodeLook) => {
-        life.look = look
+        incarnation.look = look
       },
     }
     this.#world.schedule(
       between(this.#streams.of('start', this.id), 1_000, 30_000),
-      life,
+      incarnation,
       'start',
-      life.name,
+      incarnation.name,
       0,
       () => {
-        runNode(this.#io(life), this.config, this.#parts, facts).then(
+        runNode(this.#io(incarnation), this.config, this.#parts, facts).then(
           node => {
-            life.node = node
+            incarnation.node = node
           },
           // This is how the node program ends when it cannot start (programs/shared).
           error =>
             error instanceof ChronikError
-              ? life.threw(error)
-              : this.end(life, 'exit', `exit ${EXIT.environment}: ${messageOf(error)}`),
+              ? incarnation.threw(error)
+              : this.end(incarnation, 'exit', `exit ${EXIT.environment}: ${messageOf(error)}`),
         )
       },
     )
@@ -211,7 +211,7 @@ export class Machine implements Host {
 
   /** SIGTERM: the node ends by itself. */
   stop(): void {
-    const {life} = this
+    const {incarnation: life} = this
     if (!life?.node || life.stopping) return
     life.stopping = true
     const {node} = life
@@ -225,18 +225,18 @@ export class Machine implements Host {
 
   /** Ends the process at once. With `power` the machine is off, too, and its disk loses what was not synced. */
   kill(power: boolean): void {
-    const {life} = this
+    const {incarnation: life} = this
     if (life) this.end(life, power ? 'power' : 'process', power ? 'power lost' : 'killed')
     else if (power) this.#powerOff()
   }
 
-  end(life: Life, how: Ending, why: string): void {
-    if (!life.alive) return
-    life.alive = false
-    this.life = undefined
-    this.#network.died(life, how === 'power')
+  end(incarnation: Incarnation, how: Ending, why: string): void {
+    if (!incarnation.alive) return
+    incarnation.alive = false
+    this.incarnation = undefined
+    this.#network.died(incarnation, how === 'power')
     if (how === 'power') this.#powerOff()
-    this.#events.ended(this, life, how, why)
+    this.#events.ended(this, incarnation, how, why)
   }
 
   #powerOff(): void {
@@ -280,16 +280,16 @@ export class Machine implements Host {
   }
 
   pause(): void {
-    if (this.life) this.life.paused = true
+    if (this.incarnation) this.incarnation.paused = true
   }
 
   resume(): void {
-    if (!this.life?.paused) return
-    this.life.paused = false
-    this.#world.release(this.life)
+    if (!this.incarnation?.paused) return
+    this.incarnation.paused = false
+    this.#world.release(this.incarnation)
   }
 
-  #io(life: Life): Io {
+  #io(incarnation: Incarnation): Io {
     const world = this.#world
     const timerRandom = this.#streams.of('timer', this.id)
     return {
@@ -299,8 +299,8 @@ export class Machine implements Host {
         after: (ms, run): Cancellable => {
           // Like a real timer, it never fires early and always a little late.
           const inMicros = Math.ceil((Math.max(1, ms) * 1_000) / this.#clockRate) + timerRandom.below(300)
-          if (!life.alive) return {cancel: () => {}}
-          const step = world.schedule(inMicros, life, 'timer', '', Math.round(ms), run)
+          if (!incarnation.alive) return {cancel: () => {}}
+          const step = world.schedule(inMicros, incarnation, 'timer', '', Math.round(ms), run)
           return {
             cancel: () => {
               step.run = undefined
@@ -308,24 +308,24 @@ export class Machine implements Host {
           }
         },
         soon: run => {
-          if (life.alive) world.schedule(1 + timerRandom.below(20), life, 'soon', '', 0, run)
+          if (incarnation.alive) world.schedule(1 + timerRandom.below(20), incarnation, 'soon', '', 0, run)
         },
       },
-      random: new SeededRandom(`${this.#seed}/random/${this.id}/${life.number}`),
-      disk: new DiskPort(this.disk, doing => this.#call(life, doing), life.openFiles),
-      network: this.#network.port(life, this, (call, about) => {
-        const point = life.alive ? this.#pointReached(life, call, about) : undefined
-        return point && {when: point.when, die: () => this.#crash(life, point)}
+      random: new SeededRandom(`${this.#seed}/random/${this.id}/${incarnation.number}`),
+      disk: new DiskPort(this.disk, doing => this.#call(incarnation, doing), incarnation.openFiles),
+      network: this.#network.port(incarnation, this, (call, about) => {
+        const point = incarnation.alive ? this.#pointReached(incarnation, call, about) : undefined
+        return point && {when: point.when, die: () => this.#crash(incarnation, point)}
       }),
       // The simulated clients do not compress anything.
-      unpack: () => Promise.resolve(undefined),
-      pack: () => Promise.resolve(undefined),
+      decompress: () => Promise.resolve(undefined),
+      compress: () => Promise.resolve(undefined),
       re2,
       log: (level, line) => {
-        if (life.alive) this.#events.logged(life, level, line)
+        if (incarnation.alive) this.#events.logged(incarnation, level, line)
       },
       exit: (code: ExitCode): never => {
-        this.end(life, 'exit', `exit ${code}`)
+        this.end(incarnation, 'exit', `exit ${code}`)
         throw new Exited()
       },
       point: () => undefined,
@@ -333,40 +333,40 @@ export class Machine implements Host {
   }
 
   /** Decides when a call to the disk happens, and whether it does. */
-  #call<T>(life: Life, doing: Doing<T>): Promise<T> {
+  #call<T>(incarnation: Incarnation, doing: Doing<T>): Promise<T> {
     return new Promise((settle, refuse) => {
-      if (!life.alive) return
+      if (!incarnation.alive) return
       const {call, path, bytes} = doing
-      this.#events.calls(life, doing)
-      life.underWay.add(doing)
-      if (call === 'create') life.created.add(path)
-      if (call === 'truncate' && path === RESERVE_FILE) life.hasUsedReserve = true
-      const fault = this.#faultOf(life, call, path)
+      this.#events.calls(incarnation, doing)
+      incarnation.underWay.add(doing)
+      if (call === 'create') incarnation.created.add(path)
+      if (call === 'truncate' && path === RESERVE_FILE) incarnation.hasUsedReserve = true
+      const fault = this.#faultOf(incarnation, call, path)
       const stall = typeof fault?.what === 'object' ? fault.what.stallMs * 1_000 : 0
-      if (stall > 0) life.stalledCalls++
-      this.#world.schedule(this.#delay(call) + stall, life, call, path, bytes, () => {
-        life.underWay.delete(doing)
-        if (stall > 0) life.stalledCalls--
-        const point = this.#pointReached(life, call, path)
+      if (stall > 0) incarnation.stalledCalls++
+      this.#world.schedule(this.#delay(call) + stall, incarnation, call, path, bytes, () => {
+        incarnation.underWay.delete(doing)
+        if (stall > 0) incarnation.stalledCalls--
+        const point = this.#pointReached(incarnation, call, path)
         if (point && point.when !== 'after') {
           if (point.when === 'inside') doing.part?.(this.#streams.of('part', this.id).below(1_000))
-          this.#crash(life, point)
+          this.#crash(incarnation, point)
           return
         }
         try {
           if (fault) this.#events.happened(`${fault.what === 'EIO' ? 'EIO' : 'stall'} in ${call}`)
           if (fault?.what === 'EIO') {
             doing.failed?.()
-            life.failed.add(call)
-            if (call === 'sync') this.#mustEnd(life, path)
+            incarnation.failed.add(call)
+            if (call === 'sync') this.#mustEnd(incarnation, path)
             throw systemError('EIO', path)
           }
           const result = doing.whole()
-          if (point) this.#crash(life, point)
+          if (point) this.#crash(incarnation, point)
           else settle(result)
         } catch (error) {
           if (isDiskFull(error)) this.#events.happened(`no room in ${call}`)
-          if (point) this.#crash(life, point)
+          if (point) this.#crash(incarnation, point)
           else refuse(error as Error)
         }
       })
@@ -374,27 +374,27 @@ export class Machine implements Host {
   }
 
   /** A failed sync is final: the node has to end soon. */
-  #mustEnd(life: Life, path: string): void {
-    this.#world.schedule(1_000_000, undefined, 'must have ended', life.name, 0, () => {
-      if (life.alive && !life.paused) this.#events.outlived(life, path)
+  #mustEnd(incarnation: Incarnation, path: string): void {
+    this.#world.schedule(1_000_000, undefined, 'must have ended', incarnation.name, 0, () => {
+      if (incarnation.alive && !incarnation.paused) this.#events.outlived(incarnation, path)
     })
   }
 
-  #crash(life: Life, point: CrashPoint): void {
+  #crash(incarnation: Incarnation, point: CrashPoint): void {
     const at = `${point.when} ${point.call} ${point.path}`
-    this.end(life, point.power ? 'power' : 'process', point.power ? `power lost ${at}` : `killed ${at}`)
+    this.end(incarnation, point.power ? 'power' : 'process', point.power ? `power lost ${at}` : `killed ${at}`)
   }
 
-  #pointReached(life: Life, call: CrashPoint['call'], path: string): CrashPoint | undefined {
-    const point = life.crashPoint
+  #pointReached(incarnation: Incarnation, call: CrashPoint['call'], path: string): CrashPoint | undefined {
+    const point = incarnation.crashPoint
     if (!point || point.call !== call || !path.includes(point.path) || point.skip-- > 0) return undefined
     return point
   }
 
-  #faultOf(life: Life, call: DiskCallName, path: string): DiskFault | undefined {
-    if (life.diskFaults.length === 0) return undefined
-    const at = life.diskFaults.findIndex(f => f.call === call && path.includes(f.path) && f.skip-- <= 0)
-    return at < 0 ? undefined : life.diskFaults.splice(at, 1)[0]
+  #faultOf(incarnation: Incarnation, call: DiskCallName, path: string): DiskFault | undefined {
+    if (incarnation.diskFaults.length === 0) return undefined
+    const at = incarnation.diskFaults.findIndex(f => f.call === call && path.includes(f.path) && f.skip-- <= 0)
+    return at < 0 ? undefined : incarnation.diskFaults.splice(at, 1)[0]
   }
 
   #delay(call: DiskCallName): Micros {

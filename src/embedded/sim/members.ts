@@ -134,7 +134,9 @@ export class SimMembers {
   #askOthers(machine: Machine, groups: ReadonlySet<GroupName>): Map<GroupName, Group> | undefined {
     const found = new Map<GroupName, Group>()
     for (const name of groups) {
-      const others = this.#cluster.machines.flatMap(m => (m === machine ? [] : (m.life?.look?.group(name) ?? [])))
+      const others = this.#cluster.machines.flatMap(m =>
+        m === machine ? [] : (m.incarnation?.look?.group(name) ?? []),
+      )
       const term = Math.max(0, ...others.map(g => g.term))
       const leader = others.find(g => g.serving && g.term === term)
       const voters = new Set(others.flatMap(g => g.voters)).size - 1
@@ -147,7 +149,7 @@ export class SimMembers {
   #tellPeers(): void {
     const {machines} = this.#cluster
     for (const machine of machines) {
-      const {config, life} = machine
+      const {config, incarnation: life} = machine
       const peers = machines
         .filter(m => m !== machine)
         .map(({config: {node, raft, kafka}}) => ({node, raft: {...raft}, kafka: {...kafka}}))
@@ -169,12 +171,12 @@ export class SimMembers {
   async #order(order: MembersOrder): Promise<void> {
     const {world} = this.#cluster
     for (let turn = 0; ; turn++) {
-      const up = this.#cluster.machines.filter(m => m.life?.node && !m.life.paused)
-      const life = up[turn % Math.max(1, up.length)]?.life
+      const up = this.#cluster.machines.filter(m => m.incarnation?.node && !m.incarnation.paused)
+      const incarnation = up[turn % Math.max(1, up.length)]?.incarnation
       let done = false
-      if (life)
-        world.schedule(0, life, order.call, life.name, 0, () => {
-          life.node?.members(order).then(
+      if (incarnation)
+        world.schedule(0, incarnation, order.call, incarnation.name, 0, () => {
+          incarnation.node?.members(order).then(
             () => {
               done = true
             },
@@ -203,14 +205,14 @@ export class SimMembers {
   #othersUp(machine: Machine): Promise<true> {
     const {machines} = this.#cluster
     return this.#until(() =>
-      machines.every(m => m === machine || (m.life?.node && !m.life.paused)) ? true : undefined,
+      machines.every(m => m === machine || (m.incarnation?.node && !m.incarnation.paused)) ? true : undefined,
     )
   }
 
   /** The leader of each group that is served. */
   #leaders(): Map<GroupName, Group> {
     const found = new Map<GroupName, Group>()
-    for (const {life} of this.#cluster.machines)
+    for (const {incarnation: life} of this.#cluster.machines)
       for (const group of life?.look?.groups() ?? [])
         if (group.serving && group.term > (found.get(group.name)?.term ?? -1)) found.set(group.name, group)
     return found
@@ -218,7 +220,7 @@ export class SimMembers {
 
   /** The groups that are open somewhere, and those whose nodes are just starting. */
   #groups(): Set<GroupName> {
-    const looks = this.#cluster.machines.flatMap(m => m.life?.look ?? [])
+    const looks = this.#cluster.machines.flatMap(m => m.incarnation?.look ?? [])
     return new Set([
       ...looks.flatMap(look => [...look.groups()].map(g => g.name)),
       ...looks.flatMap(({image}) =>
@@ -255,7 +257,7 @@ export class SimMembers {
 
   /** The partitions and their replicas, by the newest metadata that a node has applied. */
   #partitions(): Array<{name: GroupName; replicas: readonly NodeId[]}> {
-    const looks = this.#cluster.machines.flatMap(m => (m.life?.look ? [m.life.look] : []))
+    const looks = this.#cluster.machines.flatMap(m => (m.incarnation?.look ? [m.incarnation.look] : []))
     const applied = (look: (typeof looks)[number]): number => look.group(METADATA_GROUP)?.applied ?? -1
     const [newest] = looks.sort((a, b) => applied(b) - applied(a))
     return [...(newest?.image.topics.values() ?? [])].flatMap(topic =>

@@ -7,7 +7,7 @@ import type {NodeLook} from '../broker/node.ts'
 import type {BadCopies} from './bad-copies.ts'
 import {type GroupIdentity, groupIdentity, identityOf, topicIdOn} from './group-identity.ts'
 import type {Known} from './invariants/known.ts'
-import type {Life, Machine} from './machine.ts'
+import type {Incarnation, Machine} from './machine.ts'
 import {hasOrder} from './members.ts'
 import type {Verdicts} from './verdicts.ts'
 import type {World} from './world.ts'
@@ -25,7 +25,7 @@ export class Recoveries {
   readonly #known: Known
   readonly #verdicts: Verdicts
   /** What the independent reader found on the disk when each process began. */
-  readonly #images = new Map<Life, {groups: Imaged[]; unreadable: string[]}>()
+  readonly #images = new Map<Incarnation, {groups: Imaged[]; unreadable: string[]}>()
 
   constructor(world: World, bad: BadCopies, known: Known, verdicts: Verdicts) {
     this.#world = world
@@ -35,7 +35,7 @@ export class Recoveries {
   }
 
   /** To be called before the process reads its disk. */
-  begins(machine: Machine, life: Life): void {
+  begins(machine: Machine, incarnation: Incarnation): void {
     const groups = readNode(machine.disk.readOnly(), '.')
     // A log that is being rebuilt begins with an order, even if an earlier process left something, or nothing is
     // written yet.
@@ -43,7 +43,7 @@ export class Recoveries {
       g => !this.#bad.isRebuilding(machine, g.group) && (g.hardState || !hasOrder(machine, g.group)),
     )
     const imaged = kept.map(g => ({...g, is: identityOn(machine, g.group)}))
-    this.#images.set(life, {groups: imaged, unreadable: this.#bad.unreadable(machine)})
+    this.#images.set(incarnation, {groups: imaged, unreadable: this.#bad.unreadable(machine)})
     this.#countImage(groups)
     this.#bad.seen(machine, groups)
     const mirror = this.#known.mirrors.get(machine.id)
@@ -55,20 +55,20 @@ export class Recoveries {
       mirror?.listing(machine.disk.file('groups.log'))
     }
     machine.lostPower = false
-    if (life.first || this.#bad.isWiped(machine)) return
+    if (incarnation.first || this.#bad.isWiped(machine)) return
     const evidence = emptyEvidence()
     const sound = groups.filter(g => !this.#bad.isDamaged(machine.id, g.group))
     if (sound.length === 0) return
-    evidence.disks = [this.#diskOf(machine, life, sound)]
-    for (const id of AFTER_CRASH) this.#verdicts.judge(id, evidence, `the image that ${life.name} starts from`)
+    evidence.disks = [this.#diskOf(machine, incarnation, sound)]
+    for (const id of AFTER_CRASH) this.#verdicts.judge(id, evidence, `the image that ${incarnation.name} starts from`)
   }
 
   /** D8: this process must have recovered what the independent reader found before it began. */
-  recovered(life: Life, settled: boolean): void {
-    const image = this.#images.get(life)
-    const {look, machine} = life
-    if (!image || !look || life.first) return
-    this.#images.delete(life)
+  recovered(incarnation: Incarnation, settled: boolean): void {
+    const image = this.#images.get(incarnation)
+    const {look, machine} = incarnation
+    if (!image || !look || incarnation.first) return
+    this.#images.delete(incarnation)
     if (this.#bad.isWiped(machine)) return
     // A deleted topic is not open any more, but another one of the same name may be.
     const isOpen = ({group, is}: Imaged): boolean => {
@@ -80,11 +80,11 @@ export class Recoveries {
       if (damage.length > 0 && look.group(group))
         this.#verdicts.violate(
           'P2',
-          `${life.name} opened ${group}, which is damaged at ${damage[0].file}@${damage[0].at}: ${damage[0].why}`,
+          `${incarnation.name} opened ${group}, which is damaged at ${damage[0].file}@${damage[0].at}: ${damage[0].why}`,
         )
     for (const group of image.unreadable)
       if (look.group(group))
-        this.#verdicts.violate('P2', `${life.name} opened ${group}, a part of which cannot be read`)
+        this.#verdicts.violate('P2', `${incarnation.name} opened ${group}, a part of which cannot be read`)
     for (const {group} of look.refused)
       this.#known.count(`refused ${group.startsWith('__raft') ? 'metadata' : 'a partition'}`)
     const evidence = emptyEvidence()
@@ -92,24 +92,24 @@ export class Recoveries {
     const told = known.filter(
       ({group, damage}) =>
         (damage.length > 0 || !this.#bad.isDamaged(machine.id, group)) &&
-        !(life.failed.has('read') && look.refused.some(r => r.group === group)),
+        !(incarnation.failed.has('read') && look.refused.some(r => r.group === group)),
     )
     if (told.length === 0) return
-    evidence.disks = [this.#diskOf(machine, life, told)]
+    evidence.disks = [this.#diskOf(machine, incarnation, told)]
     const nowMs = this.#world.now / 1_000
-    evidence.readings = [readingOf(life, look, nowMs)]
+    evidence.readings = [readingOf(incarnation, look, nowMs)]
     evidence.starts = [
       {
         node: machine.id,
-        incarnation: life.name,
-        previous: `n${machine.id}.${life.number - 1}`,
+        incarnation: incarnation.name,
+        previous: `n${machine.id}.${incarnation.number - 1}`,
         orderedAtMs: nowMs,
         caughtUpAtMs: settled ? nowMs : undefined,
       },
     ]
     // A recovery that finds no room is tried again, and then finds what the first try has written.
-    const tried = machine.disk.refused > life.refusedBefore
-    for (const id of tried ? ['D8'] : ['D8', 'D8e']) this.#verdicts.judge(id, evidence, life.name)
+    const tried = machine.disk.refused > incarnation.refusedBefore
+    for (const id of tried ? ['D8'] : ['D8', 'D8e']) this.#verdicts.judge(id, evidence, incarnation.name)
   }
 
   /** Counts states that only show in the bytes. */
@@ -121,11 +121,11 @@ export class Recoveries {
     }
   }
 
-  #diskOf(machine: Machine, life: Life, groups: GroupReading[]): EvidenceSet['disks'][number] {
+  #diskOf(machine: Machine, incarnation: Incarnation, groups: GroupReading[]): EvidenceSet['disks'][number] {
     return {
       node: machine.id,
       dir: machine.name,
-      after: life.number === 1 ? '' : `n${machine.id}.${life.number - 1}`,
+      after: incarnation.number === 1 ? '' : `n${machine.id}.${incarnation.number - 1}`,
       copiedAtMs: this.#world.now / 1_000,
       groups,
       records: [],
@@ -134,7 +134,11 @@ export class Recoveries {
 }
 
 /** The answer on its control socket, as far as checks need it. */
-export function readingOf({machine, name}: Life, look: NodeLook, nowMs: number): EvidenceSet['readings'][number] {
+export function readingOf(
+  {machine, name}: Incarnation,
+  look: NodeLook,
+  nowMs: number,
+): EvidenceSet['readings'][number] {
   const live = {
     node: machine.id,
     incarnation: name,

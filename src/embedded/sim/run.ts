@@ -16,7 +16,7 @@ import {topicKey} from './group-identity.ts'
 import {Invariants} from './invariants/invariants.ts'
 import {Known} from './invariants/known.ts'
 import type {Violation} from './invariants/truth.ts'
-import type {Life} from './machine.ts'
+import type {Incarnation} from './machine.ts'
 import {SimMembers} from './members.ts'
 import {forgottenOrders, surplusReplicas} from './placements.ts'
 import {AFTER_CRASH, Recoveries, readingOf} from './recoveries.ts'
@@ -45,7 +45,7 @@ export interface RunOptions {
   onStep?(step: Step): void
   /** Has the number of the newest finished event, so that another thread can see whether the run makes progress. */
   pulse?: Int32Array
-  onLog?(life: Life, level: string, line: string): void
+  onLog?(incarnation: Incarnation, level: string, line: string): void
   /** What a new user does when everything is at rest; by default the seed draws one. */
   scenes?: readonly Play[]
 }
@@ -109,27 +109,30 @@ class Run {
         group: {...parts.group, core: o => parts.group.core({...o, ...core}), member: o => this.#invariants.member(o)},
       },
       events: {
-        begins: (machine, life) => this.#recoveries.begins(machine, life),
-        ended: (machine, life, how, why) => {
-          this.#recoveries.recovered(life, false)
-          if (!life.node && how !== 'exit') this.#known.count('ended while it recovered')
-          if (!this.#faults.ended(machine, life, how, why))
-            this.#verdicts.violate('P5', `${life.name} exited unexpectedly: ${why}`)
+        begins: (machine, incarnation) => this.#recoveries.begins(machine, incarnation),
+        ended: (machine, incarnation, how, why) => {
+          this.#recoveries.recovered(incarnation, false)
+          if (!incarnation.node && how !== 'exit') this.#known.count('ended while it recovered')
+          if (!this.#faults.ended(machine, incarnation, how, why))
+            this.#verdicts.violate('P5', `${incarnation.name} exited unexpectedly: ${why}`)
         },
-        outlived: (life, path) =>
-          this.#verdicts.violate('P1', `${life.name} is still running one second after its fsync of ${path} failed`),
-        calls: (life, doing) => this.#invariants.calls(life, doing),
+        outlived: (incarnation, path) =>
+          this.#verdicts.violate(
+            'P1',
+            `${incarnation.name} is still running one second after its fsync of ${path} failed`,
+          ),
+        calls: (incarnation, doing) => this.#invariants.calls(incarnation, doing),
         happened: what => this.#known.count(what),
-        logged: (life, level, line) => {
+        logged: (incarnation, level, line) => {
           const state = stateOf(line)
           if (state) this.#known.count(state)
           const rebuilt = REBUILT.exec(line)
           if (rebuilt) {
-            this.#invariants.rebuilt(life, rebuilt[1])
-            this.#bad.rebuilt(life.machine, rebuilt[1])
+            this.#invariants.rebuilt(incarnation, rebuilt[1])
+            this.#bad.rebuilt(incarnation.machine, rebuilt[1])
           }
-          if (state === REFUSES) this.#faults.refused(life)
-          options.onLog?.(life, level, line)
+          if (state === REFUSES) this.#faults.refused(incarnation)
+          options.onLog?.(incarnation, level, line)
         },
       },
     })
@@ -162,8 +165,8 @@ class Run {
       failed: error => this.#verdicts.violate('client', String((error as Error)?.stack ?? error)),
     })
     this.#faults = new Faults(this.#cluster, this.#bad, this.#members, what => this.#known.count(what))
-    this.#invariants.became = (life, role, group) => this.#faults.became(life, role, group)
-    network.sniffer = (owner, bytes) => this.#invariants.sent(owner as Life, bytes)
+    this.#invariants.became = (incarnation, role, group) => this.#faults.became(incarnation, role, group)
+    network.sniffer = (owner, bytes) => this.#invariants.sent(owner as Incarnation, bytes)
     network.torn = () => this.#known.count('frame torn')
     network.flipped = () => this.#known.count('bit flipped in a batch on its way')
     const again = new Set(options.schedule.list.flatMap(one => (one.do === 'delete-topic' ? [one.topic] : [])))
@@ -176,7 +179,7 @@ class Run {
       options.onStep?.(step)
       if (options.pulse) Atomics.store(options.pulse, 0, world.steps)
       const {owner} = step
-      this.#invariants.after(owner && 'machine' in owner ? (owner as Life) : undefined)
+      this.#invariants.after(owner && 'machine' in owner ? (owner as Incarnation) : undefined)
       if (options.eventsMax !== undefined && world.steps > options.eventsMax && !this.#verdicts.isOver) {
         this.#verdicts.violate('L8', `the cluster is not idle after ${world.steps} events`)
         this.#verdicts.isOver = true
@@ -259,7 +262,7 @@ class Run {
     for (const text of forgottenOrders(this.#clients.placements, topic => this.#replicasOf(topic)))
       this.#verdicts.violate('L9', text)
     for (const text of surplusReplicas(this.#topicsNow())) this.#verdicts.violate('L9', text)
-    const settled = new Set(machines.map(m => m.life))
+    const settled = new Set(machines.map(m => m.incarnation))
     const drainer = this.#clients.client('drainer')
     const partitions = this.#schedule.topics.flatMap(t => {
       const followed = this.#followed.get(t.topic)
@@ -303,7 +306,7 @@ class Run {
       for (const {text} of tornTransactions({written, read})) this.#verdicts.violate('H13', text)
     if (this.#verdicts.isOver) return
     // An earlier order may have stopped a process meanwhile; then the next one has not settled yet.
-    for (const {life} of machines)
+    for (const {incarnation: life} of machines)
       if (life) this.#recoveries.recovered(life, settled.has(life) && !this.#bad.isOut(life.machine))
     this.#invariants.full()
     if (!this.#verdicts.isOver) this.#judgeEnd([...AFTER_CRASH, ...AT_END])
@@ -353,8 +356,8 @@ class Run {
 
   /** The topics as one sound node knows them. */
   #topicsNow(): Topic[] {
-    const node = this.#cluster.machines.find(m => !this.#bad.isOut(m) && m.life?.look)
-    return [...(node?.life?.look?.image.topics.values() ?? [])]
+    const node = this.#cluster.machines.find(m => !this.#bad.isOut(m) && m.incarnation?.look)
+    return [...(node?.incarnation?.look?.image.topics.values() ?? [])]
   }
 
   #replicasOf(topic: string): NodeId[][] {
@@ -403,7 +406,7 @@ class Run {
   #metadataAt(): string {
     return this.#cluster.machines
       .filter(machine => !this.#bad.isOut(machine))
-      .map(({life}) => life?.look?.group(METADATA_GROUP)?.applied)
+      .map(({incarnation: life}) => life?.look?.group(METADATA_GROUP)?.applied)
       .join(' ')
   }
 
@@ -427,7 +430,7 @@ class Run {
       fail: (check, text) => this.#verdicts.violate(check, text),
     })
     this.#evidence.history = history
-    this.#evidence.readings = machines.flatMap(({life}) =>
+    this.#evidence.readings = machines.flatMap(({incarnation: life}) =>
       life?.look && !this.#bad.isOut(life.machine) ? [readingOf(life, life.look, world.now / 1_000)] : [],
     )
     const nowMs = world.now / 1_000 + 1

@@ -53,18 +53,22 @@ export interface SelfTest {
  * Tests the invariants themselves: every planted bug has to be caught by the check that is named for it, and no check
  * may fail for a harmless change.
  */
-export async function selfTest(pool: Pool, options: SelfTestOptions, tell: (text: string) => void): Promise<SelfTest> {
+export async function selfTest(
+  pool: Pool,
+  options: SelfTestOptions,
+  report: (text: string) => void,
+): Promise<SelfTest> {
   const plants: PlantRow[] = []
   const controls: ControlRow[] = []
   const jobs = [
     ...PLANTS.filter(p => options.plant === undefined || p.name === options.plant).map((plant, at) => async () => {
       plants[at] = await search(pool, plant, options)
       const {caught, seeds, id, name} = plants[at]
-      tell(`${id} ${name}: ${caught ? 'caught' : 'ESCAPED'} in ${seeds} seeds`)
+      report(`${id} ${name}: ${caught ? 'caught' : 'ESCAPED'} in ${seeds} seeds`)
     }),
     ...(options.plant === undefined ? CONTROLS : []).map((control, at) => async () => {
       controls[at] = await acquit(pool, control, options)
-      tell(`${control.name}: ${controls[at].accused ? `FALSE POSITIVE in ${controls[at].accused?.check}` : 'green'}`)
+      report(`${control.name}: ${controls[at].accused ? `FALSE POSITIVE in ${controls[at].accused?.check}` : 'green'}`)
     }),
   ]
   // Each search takes one seed after the other, so that its result does not depend on the number of workers.

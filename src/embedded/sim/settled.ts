@@ -3,7 +3,7 @@ import type {BadCopies} from './bad-copies.ts'
 import type {Clients} from './clients.ts'
 import {groupIdentity, identityOf, nameOf, topicKey} from './group-identity.ts'
 import type {Known} from './invariants/known.ts'
-import type {Life, Machine} from './machine.ts'
+import type {Incarnation, Machine} from './machine.ts'
 import type {SimMembers} from './members.ts'
 import type {Schedule} from './schedule.ts'
 
@@ -29,19 +29,19 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
   for (const machine of machines) {
     if (bad.isOut(machine)) {
       // Damage is noticed when it is read. Until then, the node may lead.
-      for (const group of machine.life?.look?.groups() ?? []) if (group.serving) serving.add(identityOf(group))
+      for (const group of machine.incarnation?.look?.groups() ?? []) if (group.serving) serving.add(identityOf(group))
       continue
     }
-    const {look, node} = machine.life ?? {}
-    if (!look || !node || machine.life?.stopping) return `${machine.name} is not up`
-    if (machine.life?.stalledCalls) return `the disk of ${machine.name} still stalls`
+    const {look, node} = machine.incarnation ?? {}
+    if (!look || !node || machine.incarnation?.stopping) return `${machine.name} is not up`
+    if (machine.incarnation?.stalledCalls) return `the disk of ${machine.name} still stalls`
     const open = new Set<string>()
     for (const group of look.groups()) {
       const is = identityOf(group)
       if (known.isDeleted(is)) return `${machine.name} has not put ${is} aside`
       open.add(is)
       if (group.serving) serving.add(is)
-      if (bad.isDamaged(machine.id, group.name) || wasMovedAway(machine.life, group.name)) continue
+      if (bad.isDamaged(machine.id, group.name) || wasMovedAway(machine.incarnation, group.name)) continue
       const at = applied.get(is) ?? new Set()
       applied.set(is, at.add(group.applied))
     }
@@ -82,9 +82,9 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
 }
 
 /** Does this process hold a replica that, by its metadata, a reassignment took away? That gets no more entries. */
-export function wasMovedAway(life: Life | undefined, group: GroupName): boolean {
-  if (!life?.look?.group(group)) return false
+export function wasMovedAway(incarnation: Incarnation | undefined, group: GroupName): boolean {
+  if (!incarnation?.look?.group(group)) return false
   const {topic, partition} = splitGroupName(group)
-  const {replicas = [], sizes = []} = life.look.image.topics.get(topic) ?? {}
-  return sizes.some(([p]) => p === partition) && !replicas[partition].includes(life.machine.id)
+  const {replicas = [], sizes = []} = incarnation.look.image.topics.get(topic) ?? {}
+  return sizes.some(([p]) => p === partition) && !replicas[partition].includes(incarnation.machine.id)
 }

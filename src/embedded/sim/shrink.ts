@@ -9,20 +9,20 @@ export type StillFails = (schedule: Schedule) => Promise<boolean>
  * parts, then single entries, and then shortens the times. That does not change anything else, because delays do not
  * depend on the list.
  */
-export async function shrink(schedule: Schedule, fails: StillFails, tell: (text: string) => void): Promise<Schedule> {
+export async function shrink(schedule: Schedule, fails: StillFails, report: (text: string) => void): Promise<Schedule> {
   let best = schedule
   for (;;) {
     const before = JSON.stringify(best)
-    best = await fewer(best, fails, tell)
+    best = await fewer(best, fails, report)
     best = await shorter(best, fails)
     if (JSON.stringify(best) === before) return best
   }
 }
 
-async function fewer(schedule: Schedule, fails: StillFails, tell: (text: string) => void): Promise<Schedule> {
+async function fewer(schedule: Schedule, fails: StillFails, report: (text: string) => void): Promise<Schedule> {
   const list = await minimize(schedule.list, async list => {
     const stillFails = await fails({...schedule, list})
-    if (stillFails) tell(`${list.length} of ${schedule.list.length} entries`)
+    if (stillFails) report(`${list.length} of ${schedule.list.length} entries`)
     return stillFails
   })
   return {...schedule, list}

@@ -94,7 +94,7 @@ export class Socket implements Connection {
 
   opens(): void {
     if (this.over || this.#open) return
-    this.#tell('open', 0, () => {
+    this.#report('open', 0, () => {
       this.#open = true
       this.#handlers?.open?.()
     })
@@ -104,7 +104,7 @@ export class Socket implements Connection {
     if (this.over) return
     this.over = true
     this.#net.forget(this)
-    this.#tell('fails', 0, () => this.#handlers?.closed(systemError(code, this.remote)))
+    this.#report('fails', 0, () => this.#handlers?.closed(systemError(code, this.remote)))
   }
 
   write(chunks: readonly Uint8Array[]): void {
@@ -177,7 +177,7 @@ export class Socket implements Connection {
   }
 
   /** Calls a handler as its own event, after everything that came before it. */
-  #tell(kind: string, bytes: number, run: () => void): void {
+  #report(kind: string, bytes: number, run: () => void): void {
     this.#world.schedule(0, this.owner, kind, this.remote, bytes, run)
   }
 
@@ -202,7 +202,7 @@ export class Socket implements Connection {
     if (!other) {
       this.over = true
       this.#net.forget(this)
-      this.#tell('closed', 0, () => this.#handlers?.closed())
+      this.#report('closed', 0, () => this.#handlers?.closed())
       return
     }
     this.#net.carry(this.from, this.to, this, 0, 'end', () => other.#hearsEnd())
@@ -211,7 +211,7 @@ export class Socket implements Connection {
 
   #hearsEnd(): void {
     if (this.over) return
-    this.#tell('end', 0, () => {
+    this.#report('end', 0, () => {
       if (this.over) return
       this.#otherEnded = true
       if (this.#handlers?.end) this.#handlers.end()
@@ -224,7 +224,7 @@ export class Socket implements Connection {
     if (!this.#ended || !this.#otherEnded || this.over) return
     this.over = true
     this.#net.forget(this)
-    this.#tell('closed', 0, () => this.#handlers?.closed())
+    this.#report('closed', 0, () => this.#handlers?.closed())
   }
 
   reset(): void {
@@ -233,7 +233,7 @@ export class Socket implements Connection {
     this.#net.forget(this)
     const other = this.#other
     if (other) this.#net.carry(this.from, this.to, this, 0, 'reset', () => other.#broken())
-    this.#tell('closed', 0, () => this.#handlers?.closed())
+    this.#report('closed', 0, () => this.#handlers?.closed())
   }
 
   /** The network breaks the connection. Each end is told when the news arrives. */
@@ -247,7 +247,7 @@ export class Socket implements Connection {
     if (this.over) return
     this.over = true
     this.#net.forget(this)
-    this.#tell('reset', 0, () => this.#handlers?.closed(systemError('ECONNRESET', this.remote)))
+    this.#report('reset', 0, () => this.#handlers?.closed(systemError('ECONNRESET', this.remote)))
   }
 
   ownerDied(quiet: boolean): void {

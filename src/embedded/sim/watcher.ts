@@ -41,7 +41,7 @@ export class Watcher {
 
   constructor(connection: Connection) {
     this.#connection = connection
-    const lines = new LineReader(line => this.#told(JSON.parse(line) as NodeReply), LINE_BYTES_MAX)
+    const lines = new LineReader(line => this.#reported(JSON.parse(line) as NodeReply), LINE_BYTES_MAX)
     const begin = async (): Promise<void> => {
       for (const group of (await this.#ask('watch')).groups) this.#groups.set(group.group, group)
     }
@@ -63,7 +63,7 @@ export class Watcher {
     })
   }
 
-  #told(reply: NodeReply): void {
+  #reported(reply: NodeReply): void {
     if ('change' in reply) this.#changed(reply.change)
     else if ('ok' in reply) this.#waiting.get(reply.id)?.(reply.ok as NodeLive)
   }

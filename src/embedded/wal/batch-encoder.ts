@@ -39,7 +39,7 @@ export class BatchEncoder {
     for (const entry of entries) recordBytes += walRecordSize(topicBytes, entrySize(entry))
     const mark = {logId: this.#logId, at, lastIndex, predecessorBytes: 0}
     const {data, batchBytes} = encodeBatchMark(mark, recordBytes, topicBytes)
-    const bytes = this.#room(batchBytes)
+    const bytes = this.#reserve(batchBytes)
     const places: number[] = []
     let end = this.#record(bytes, 0, WalKind.BatchMark, data, 0, 0)
     for (const entry of entries) {
@@ -53,7 +53,7 @@ export class BatchEncoder {
     return {bytes, places}
   }
 
-  #room(bytes: number): Uint8Array {
+  #reserve(bytes: number): Uint8Array {
     if (bytes > BUFFER_BYTES_KEPT) return new Uint8Array(bytes)
     if (this.#buffer.length < bytes) this.#buffer = new Uint8Array(Math.min(BUFFER_BYTES_KEPT, 2 * bytes))
     return this.#buffer.subarray(0, bytes)

@@ -414,7 +414,7 @@ export class LogWriter {
       if (unit.entries.length === 0 && this.#newest.commit === this.#files.synced.hardState.commit) {
         this.#files.noteHardState(this.#newest)
         this.#needsIdleMark = true
-        this.#answer(batch)
+        this.#respond(batch)
         return
       }
     } else if (this.#files.isFinished) {
@@ -438,10 +438,10 @@ export class LogWriter {
     this.units += batch.length
     this.#endsWithData = entries.some(entry => entry.data.length > 0)
     this.#needsIdleMark = true
-    this.#answer(batch)
+    this.#respond(batch)
   }
 
-  #answer(batch: readonly Waiting[]): void {
+  #respond(batch: readonly Waiting[]): void {
     if (this.#queue.length === 0) this.#overtook = undefined
     for (const {done} of batch) done()
   }

@@ -6,7 +6,7 @@ import type {AttachedEngine} from '../engine.ts'
 import {trackingPrefix} from '../write-tracking/index.ts'
 import {commandFor, lossyProgram, runCommand} from './command.ts'
 import {commandEnvironment, withoutSecrets} from './environment.ts'
-import {ForeignAttendance} from './monitor.ts'
+import {ExternalMonitor} from './monitor.ts'
 
 const WITHIN_MS = 60_000
 /** There may be many files. */
@@ -16,10 +16,10 @@ const SAID_MAX = 200
 /** Nodes that somebody else started, here or elsewhere. */
 export const attached: AttachedEngine = {
   name: 'attached',
-  attend(node, life, {options}) {
+  attend(node, incarnation, {options}) {
     const {nodes} = optionsOf(options)
     const self = nodes.find(n => n.node === node.node) ?? {node: node.node, ...node.kafka}
-    return new ForeignAttendance(node, life, self, optionsOf(options))
+    return new ExternalMonitor(node, incarnation, self, optionsOf(options))
   },
   async order(verb, node, {options}, {dir, signal}) {
     const why = whyNot(verb, options)

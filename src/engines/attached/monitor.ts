@@ -1,16 +1,16 @@
 import type {NodeId} from '../../base/ids.ts'
 import {sharedCall} from '../../base/shared-call.ts'
-import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
+import {type KafkaConnection, NoResponse} from '../../client/connection.ts'
 import {KafkaCluster, type TopicSeen} from '../../client/metadata.ts'
 import {DESCRIBE_QUORUM, describeQuorum, type Quorum, replicaOf} from '../../client/quorum.ts'
 import {type AttachedNode, type AttachedOptions, nodeOfBroker} from '../../contracts/attached.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
-import type {GroupState, LogTold, NodeLive} from '../../contracts/node-state.ts'
+import type {GroupState, LoggedState, NodeLive} from '../../contracts/node-state.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
 import type {Address} from '../../io/ports.ts'
 import {RecoveryReader} from '../chronik-server/log-reader.ts'
-import type {AttachedAttendance, Life} from '../engine.ts'
-import {LifeReporter} from '../incarnation-reporter.ts'
+import type {AttachedMonitor, Incarnation} from '../engine.ts'
+import {IncarnationReporter} from '../incarnation-reporter.ts'
 import {KafkaLogReader} from '../kafka/log-reader.ts'
 import {LogTail} from '../log-tail.ts'
 import {within} from '../within.ts'
@@ -34,19 +34,19 @@ const QUORUM_MS = 5_000
  * requests, and the leader of the quorum says by DescribeQuorum how far each voter is. No broker reports its vote, or
  * what its recovery found, but the node's log may.
  */
-export class ForeignAttendance implements AttachedAttendance {
+export class ExternalMonitor implements AttachedMonitor {
   readonly source = 'kafka'
   readonly ready: Promise<ReadyLine | undefined>
   readonly gone: Promise<string>
   readonly #node: NodeConfig
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #group: string
   readonly #shift: number
   readonly #cluster: KafkaCluster
   /** Separate connections: brokers answer requests in order, so Metadata would have to wait for DescribeQuorum. */
   readonly #quorums: KafkaCluster
   readonly #asking = new Map<string, Promise<boolean>>()
-  readonly #reporter: LifeReporter
+  readonly #reporter: IncarnationReporter
   readonly #log: {tail: LogTail; reader: KafkaLogReader | RecoveryReader} | undefined
   readonly #polling: NodeJS.Timeout
   #settleReady: (line: ReadyLine | undefined) => void = () => undefined
@@ -67,15 +67,15 @@ export class ForeignAttendance implements AttachedAttendance {
 
   constructor(
     node: NodeConfig,
-    life: Life,
+    incarnation: Incarnation,
     self: AttachedNode,
     {runs, shift, credentials, quorumDenied}: AttachedOptions,
   ) {
     this.#node = node
-    this.#life = life
+    this.#incarnation = incarnation
     this.#shift = shift ?? 0
     this.#group = attachedContract(runs).metadataGroup
-    this.#reporter = new LifeReporter(node, life)
+    this.#reporter = new IncarnationReporter(node, incarnation)
     const ports = clientPorts({...credentials, foreign: {}})
     const peers = (): Address[] => node.peers.map(p => p.kafka).filter(({port}) => port !== 0)
     if (quorumDenied) this.#hasQuorum = false
@@ -89,8 +89,8 @@ export class ForeignAttendance implements AttachedAttendance {
     })
     if (self.logFile !== undefined) {
       const file = `nodes/n${node.node}.log`
-      const reader = runs === 'kafka' ? new KafkaLogReader(file, life.logFrom) : new RecoveryReader(file)
-      this.#log = {reader, tail: new LogTail(self.logFile, life.logFrom, line => reader.take(line))}
+      const reader = runs === 'kafka' ? new KafkaLogReader(file, incarnation.logFrom) : new RecoveryReader(file)
+      this.#log = {reader, tail: new LogTail(self.logFile, incarnation.logFrom, line => reader.take(line))}
     }
     this.#polling = setInterval(() => void this.#look(), POLL_MS)
     void this.#look()
@@ -99,7 +99,7 @@ export class ForeignAttendance implements AttachedAttendance {
   async watch(): Promise<void> {
     await this.#look()
     this.#reporter.watch()
-    if (!this.#closed) this.#life.took(this.#live())
+    if (!this.#closed) this.#incarnation.took(this.#live())
   }
 
   async ask(withinMs: number): Promise<NodeLive | undefined> {
@@ -118,7 +118,7 @@ export class ForeignAttendance implements AttachedAttendance {
     await this.#lookNow()
   }
 
-  told(): LogTold | undefined {
+  told(): LoggedState | undefined {
     this.#log?.tail.readNew()
     const told = this.#log?.reader.result()
     return told?.hardState || told?.entries ? told : undefined
@@ -141,8 +141,8 @@ export class ForeignAttendance implements AttachedAttendance {
     await this.#lookAtQuorum()
     if (!this.#answered) this.#began()
     if (this.#closed || !this.#reporter.watched) return
-    this.#life.took(this.#live())
-    this.#tell()
+    this.#incarnation.took(this.#live())
+    this.#report()
   }
 
   /** Does its own broker answer? Calls that come meanwhile share the answer. */
@@ -171,7 +171,7 @@ export class ForeignAttendance implements AttachedAttendance {
     } catch (error) {
       // A connection may end for many reasons. But when the broker does not accept a new one either, it is gone.
       if (own.lost !== undefined) await this.#askAgain(own.lost)
-      else if (error instanceof Unanswered) this.#silent()
+      else if (error instanceof NoResponse) this.#silent()
       else own.close()
       return false
     }
@@ -199,7 +199,7 @@ export class ForeignAttendance implements AttachedAttendance {
   }
 
   #silent(): void {
-    if (this.#life.held?.() !== true) this.#reportGone(`no response for ${SILENT_MS / 1_000} s`)
+    if (this.#incarnation.held?.() !== true) this.#reportGone(`no response for ${SILENT_MS / 1_000} s`)
   }
 
   #began(): void {
@@ -274,7 +274,7 @@ export class ForeignAttendance implements AttachedAttendance {
     return {...quorum, leader: this.#nodeOf(leader), voters: replicas(voters), observers: replicas(observers)}
   }
 
-  #tell(): void {
+  #report(): void {
     const state = this.#state()
     if (!state) return
     const now = `${state.term} ${state.leader} ${state.role} ${state.serving}`

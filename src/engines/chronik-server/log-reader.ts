@@ -11,7 +11,7 @@ const LEADER = /became leader at term (\d{1,15})/
 /** Reads a log line by line: what the last recovery in it said, and which leaderships followed. */
 export class RecoveryReader {
   readonly #file: string
-  #told: LoggedRecovery | undefined
+  #reported: LoggedRecovery | undefined
   #ended: LogLine | undefined
   #recoveries = 0
 
@@ -24,7 +24,7 @@ export class RecoveryReader {
     if (line.wallMs !== undefined) this.#ended = line
     if (BEGAN.test(text)) {
       this.#recoveries++
-      this.#told = {
+      this.#reported = {
         file: this.#file,
         bytes: 0,
         began: line,
@@ -33,7 +33,7 @@ export class RecoveryReader {
         leaderships: [],
       }
     }
-    const told = this.#told
+    const told = this.#reported
     if (!told) return
     told.bytes = line.at + line.bytes + 1
     const hardState = HARD_STATE.exec(text)?.slice(1).map(Number)
@@ -51,6 +51,6 @@ export class RecoveryReader {
 
   /** Undefined when no recovery has begun. */
   result(): LoggedRecovery | undefined {
-    return this.#told && {...this.#told, ended: this.#ended}
+    return this.#reported && {...this.#reported, ended: this.#ended}
   }
 }

@@ -63,7 +63,7 @@ export class ServerMonitor implements NodeMonitor {
       this.#role = role[1] as Role
       this.#term = Number(role[2])
     } else return
-    this.#tell()
+    this.#report()
   }
 
   /** Whether a restarted node finds a leader is for the checks to say, so its start does not wait for one. */
@@ -79,7 +79,7 @@ export class ServerMonitor implements NodeMonitor {
     this.#process.failed(message, {portInUse: true})
   }
 
-  #tell(): void {
+  #report(): void {
     this.#process.changed(this.#group())
   }
 
@@ -91,7 +91,7 @@ export class ServerMonitor implements NodeMonitor {
     if (!metadata) return
     const isFirst = !this.#metadata
     this.#metadata = metadata
-    if (isFirst) this.#tell()
+    if (isFirst) this.#report()
     this.#process.ready()
     this.#process.publish()
   }

@@ -37,8 +37,8 @@ export function engineFrom<Port extends string>(name: string, typed: EngineDefin
       writeConfiguration(definition, node)
       return keepsUnsynced(config, await launchOf(definition, node, file))
     },
-    attend: (config, life, cluster) =>
-      new MonitoredProcess(monitoring, nodeOf(definition, config, cluster), config, life),
+    attend: (config, incarnation, cluster) =>
+      new MonitoredProcess(monitoring, nodeOf(definition, config, cluster), config, incarnation),
   }
 }
 

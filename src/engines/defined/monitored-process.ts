@@ -2,23 +2,23 @@ import {EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
-import type {LogTold, NodeLive} from '../../contracts/node-state.ts'
+import type {LoggedState, NodeLive} from '../../contracts/node-state.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
 import type {EngineNode, NodeMonitor, NodeProcess} from '../api.ts'
-import type {Attendance, Life} from '../engine.ts'
-import {LifeReporter} from '../incarnation-reporter.ts'
+import type {Incarnation, IncarnationMonitor} from '../engine.ts'
+import {IncarnationReporter} from '../incarnation-reporter.ts'
 import {LogTail} from '../log-tail.ts'
 import {within} from '../within.ts'
 import {type Monitoring, PollingMonitor, RESPONSE_MS} from './polling-monitor.ts'
 
 /** Connects the monitor of one process to its output and to the supervisor. */
-export class MonitoredProcess implements Attendance {
+export class MonitoredProcess implements IncarnationMonitor {
   readonly ready: Promise<ReadyLine | undefined>
   readonly incarnation: string
-  readonly source: Attendance['source']
-  readonly #life: Life
-  readonly #reporter: LifeReporter
+  readonly source: IncarnationMonitor['source']
+  readonly #incarnation: Incarnation
+  readonly #reporter: IncarnationReporter
   readonly #monitor: NodeMonitor
   readonly #tail: LogTail | undefined
   readonly #broker: KafkaCluster
@@ -27,9 +27,9 @@ export class MonitoredProcess implements Attendance {
   #settleReady: (line: ReadyLine | undefined) => void = () => undefined
   #closed = false
 
-  constructor(engine: Monitoring, node: EngineNode<string>, config: NodeConfig, life: Life) {
-    this.#life = life
-    this.#reporter = new LifeReporter(config, life)
+  constructor(engine: Monitoring, node: EngineNode<string>, config: NodeConfig, incarnation: Incarnation) {
+    this.#incarnation = incarnation
+    this.#reporter = new IncarnationReporter(config, incarnation)
     this.incarnation = this.#reporter.incarnation
     this.#broker = new KafkaCluster({clock: nodeClock, network: nodeNetwork, foreign: {}}, [config.kafka], 'chronik')
     this.#numbers = new Map(node.members.map(({id, number}) => [String(id), number]))
@@ -37,7 +37,7 @@ export class MonitoredProcess implements Attendance {
       this.#settleReady = resolve
     })
     const process: NodeProcess = {
-      output: {file: `nodes/n${node.number}.log`, from: life.logFrom},
+      output: {file: `nodes/n${node.number}.log`, from: incarnation.logFrom},
       ready: () => this.#settleReady(this.#reporter.readyLine),
       failed: (message, {portInUse} = {}) => {
         const code = portInUse ? 'CHRONIK_PORT_IN_USE' : 'CHRONIK_NODE_SILENT'
@@ -50,10 +50,10 @@ export class MonitoredProcess implements Attendance {
       metadata: () => this.#metadata(node),
     }
     const monitor: NodeMonitor =
-      engine.definition.monitor?.(node, process) ?? new PollingMonitor(engine, node, process, life)
+      engine.definition.monitor?.(node, process) ?? new PollingMonitor(engine, node, process, incarnation)
     this.#monitor = monitor
     this.source = monitor.source
-    this.#tail = monitor.output && new LogTail(life.logFile, life.logFrom, line => monitor.output?.(line))
+    this.#tail = monitor.output && new LogTail(incarnation.logFile, incarnation.logFrom, line => monitor.output?.(line))
   }
 
   async watch(): Promise<void> {
@@ -72,7 +72,7 @@ export class MonitoredProcess implements Attendance {
     return this.#live()
   }
 
-  told(): LogTold | undefined {
+  told(): LoggedState | undefined {
     return this.#monitor.recovery?.()
   }
 
@@ -87,7 +87,7 @@ export class MonitoredProcess implements Attendance {
 
   #publish(): void {
     const live = this.#reporter.watched && !this.#closed && this.#live()
-    if (live) this.#life.took(live)
+    if (live) this.#incarnation.took(live)
   }
 
   #live(): NodeLive | undefined {

@@ -18,7 +18,7 @@ import type {
   PartitionReplica,
   RaftState,
 } from '../api.ts'
-import type {Life, StateError} from '../engine.ts'
+import type {Incarnation, StateError} from '../engine.ts'
 import {within} from '../within.ts'
 import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'
@@ -45,7 +45,7 @@ export class PollingMonitor implements NodeMonitor {
   readonly #node: EngineNode<string>
   readonly #process: NodeProcess
   readonly #groupName: GroupName
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #status: NodeStatus = {}
   readonly #pollState = sharedCall(() => this.#readState().catch(error => this.#stateFailed(error)))
   readonly #pollTopics = sharedCall(() => this.#readTopics())
@@ -63,7 +63,7 @@ export class PollingMonitor implements NodeMonitor {
     {definition, metadataGroup, leaders}: Monitoring,
     node: EngineNode<string>,
     process: NodeProcess,
-    life: Life,
+    incarnation: Incarnation,
   ) {
     this.source = definition.state || definition.client ? 'control' : 'kafka'
     this.#definition = definition
@@ -71,7 +71,7 @@ export class PollingMonitor implements NodeMonitor {
     this.#process = process
     this.#groupName = metadataGroup
     this.#leaders = leaders
-    this.#life = life
+    this.#incarnation = incarnation
     void this.#awaitReady()
   }
 
@@ -157,13 +157,13 @@ export class PollingMonitor implements NodeMonitor {
   #reportStateError(error: StateError | undefined): void {
     if (this.#closed || sameJson(error, this.#stateError)) return
     this.#stateError = error
-    this.#life.stateFailed?.(error)
+    this.#incarnation.stateFailed?.(error)
   }
 
   async #logMistake(error: unknown): Promise<void> {
     if (!isMistake(error) || this.#hasLoggedMistake) return
     this.#hasLoggedMistake = true
-    await appendFile(this.#life.logFile, `chronik: ${messageOf(error)}\n`).catch(() => undefined)
+    await appendFile(this.#incarnation.logFile, `chronik: ${messageOf(error)}\n`).catch(() => undefined)
   }
 
   async #readTopics(): Promise<void> {

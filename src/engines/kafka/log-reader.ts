@@ -5,7 +5,7 @@ import {cutIn, loadedEnd, type Transition, transitionIn} from './log.ts'
 /** What a Kafka node's log says of its process; of the last one when the log has several. */
 export class KafkaLogReader {
   readonly #file: string
-  #told: LoggedRecovery
+  #reported: LoggedRecovery
   #state: Transition | undefined
   /** Where the last line with a change is. */
   #changedAt = 0
@@ -13,7 +13,7 @@ export class KafkaLogReader {
   /** `file`: the name of the log when a place in it is shown. `from`: where the lines of the process begin. */
   constructor(file: string, from = 0) {
     this.#file = file
-    this.#told = this.#born({at: from, bytes: 0}, 1)
+    this.#reported = this.#born({at: from, bytes: 0}, 1)
   }
 
   #born(began: LoggedRecovery['began'], recoveries: number): LoggedRecovery {
@@ -26,11 +26,11 @@ export class KafkaLogReader {
     const to = transitionIn(text)
     // A process begins with a log that is loaded, or with a first state.
     if (this.#state && (end !== undefined || to?.first)) {
-      const cuts = this.#told.cuts?.filter(c => c.at > this.#changedAt)
-      this.#told = {...this.#born(line, this.#told.recoveries + 1), cuts: cuts?.length ? cuts : undefined}
+      const cuts = this.#reported.cuts?.filter(c => c.at > this.#changedAt)
+      this.#reported = {...this.#born(line, this.#reported.recoveries + 1), cuts: cuts?.length ? cuts : undefined}
       this.#state = undefined
     }
-    const told = this.#told
+    const told = this.#reported
     told.bytes = line.at + line.bytes + 1
     if (line.wallMs !== undefined) told.ended = line
     if (end !== undefined) told.entries = {...line, lastIndex: end - 1}
@@ -45,6 +45,6 @@ export class KafkaLogReader {
   }
 
   result(): LoggedRecovery {
-    return structuredClone(this.#told)
+    return structuredClone(this.#reported)
   }
 }

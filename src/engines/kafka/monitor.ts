@@ -19,7 +19,7 @@ import {KafkaLogReader} from './log-reader.ts'
 
 const POLL_MS = 200
 /** On a busy machine an answer may take so long. If it is given up earlier, the node has to make it twice. */
-const ANSWER_MS = 3_000
+const RESPONSE_TIMEOUT_MS = 3_000
 /**
  * How long a node is waited for whose quorum has no leader that answers. Any other is waited for until its broker takes
  * part.
@@ -79,11 +79,11 @@ export class KafkaMonitor implements NodeMonitor {
       for (const connection of this.#connections.values()) connection.close()
     }
     this.#state = to
-    this.#tell(to.votes)
+    this.#report(to.votes)
     void this.#look()
   }
 
-  #tell(votes?: number[]): void {
+  #report(votes?: number[]): void {
     this.#process.changed(this.#group(), votes)
   }
 
@@ -131,7 +131,7 @@ export class KafkaMonitor implements NodeMonitor {
     if (this.#closed || !this.#state || !this.#polling) return
     // The commit position grows twice a second while nothing else happens, so only a change that others wait for is
     // reported.
-    if (this.#group().serving !== served) this.#tell()
+    if (this.#group().serving !== served) this.#report()
   }
 
   async #lookAtQuorum(): Promise<void> {
@@ -145,7 +145,7 @@ export class KafkaMonitor implements NodeMonitor {
       this.#connections.set(key, connection)
     }
     try {
-      const seen = await describeQuorum(connection, ANSWER_MS)
+      const seen = await describeQuorum(connection, RESPONSE_TIMEOUT_MS)
       if (typeof seen === 'number' || seen.epoch !== this.#state?.epoch) return
       const fell = this.#quorum?.epoch === seen.epoch && seen.highWatermark < this.#quorum.highWatermark
       this.#quorum = seen

@@ -2,7 +2,7 @@
 // (native/journal.h): under a tracer, or with a preloaded library.
 import {mkdirSync, realpathSync} from 'node:fs'
 import type {NodeConfig} from '../../contracts/node-config.ts'
-import {beginLife} from '../../io/node/undo-journal/journal.ts'
+import {beginIncarnation} from '../../io/node/undo-journal/journal.ts'
 import type {NodeLaunch} from '../engine.ts'
 import {libraryFor} from './library.ts'
 import {chooseMechanism} from './mechanism.ts'
@@ -23,7 +23,7 @@ export async function trackingPrefix({unsyncedDir, dataDir}: NodeConfig, command
   const mechanism = await chooseMechanism(program)
   mkdirSync(unsyncedDir, {recursive: true, mode: 0o700})
   const side = realpathSync(unsyncedDir)
-  beginLife(side, mechanism)
+  beginIncarnation(side, mechanism)
   // Set by `env`, so that no shell on the way to the program loads the library.
   const prefix = [ENV, `CHRONIK_UNSYNCED_ROOT=${realpathSync(dataDir)}`, `CHRONIK_UNSYNCED_SIDE=${side}`]
   // Both end with `env`, so the command may begin with assignments.

@@ -7,7 +7,7 @@ import type {Compression} from '../record-batch.ts'
 export const PLAIN_BYTES_MAX = 128 * 1024 * 1024
 
 /** Throws `Oversized` before it produces more than `max` bytes. */
-export type Unpack = (packed: Uint8Array, max?: number) => Uint8Array
+export type Decompress = (compressed: Uint8Array, max?: number) => Uint8Array
 
 /** The batch is larger than its reader accepts, though it may be sound. */
 export class Oversized extends Error {
@@ -18,7 +18,7 @@ export class Oversized extends Error {
 }
 
 /** Decompressors by codec: those that were loaded and exist on this machine. */
-export type Codecs = Partial<Record<Compression, Unpack>>
+export type Codecs = Partial<Record<Compression, Decompress>>
 
 /** The codecs that come with Node.js. */
 export const plainCodecs = (): Codecs => ({
@@ -37,11 +37,11 @@ export function isOversized(error: unknown): boolean {
   return error instanceof Oversized || (error as {code?: unknown}).code === 'ERR_BUFFER_TOO_LARGE'
 }
 
-const LOADERS: Partial<Record<Compression, () => Promise<Unpack>>> = {
+const LOADERS: Partial<Record<Compression, () => Promise<Decompress>>> = {
   async snappy() {
     const {uncompressSync} = await import('snappy')
     return (bytes, max = PLAIN_BYTES_MAX) =>
-      unpackSnappy(bytes, max, block => uncompressSync(block, {asBuffer: true}) as Buffer)
+      decompressSnappy(bytes, max, block => uncompressSync(block, {asBuffer: true}) as Buffer)
   },
   async lz4() {
     const {decompressFrameSync} = await import('lz4-napi')
@@ -70,10 +70,10 @@ const LOADERS: Partial<Record<Compression, () => Promise<Unpack>>> = {
 const ZSTD_NO_ROOM = 'code -70'
 
 /** Loaded once per process, because the zstd package returns wrong bytes when it is initialized twice. */
-const loaded = new Map<Compression, Promise<Unpack | undefined>>()
+const loaded = new Map<Compression, Promise<Decompress | undefined>>()
 
 /** Loads the codec of a batch at its first use; undefined when this machine lacks it. */
-export async function loadCodec(codecs: Codecs, name: Compression): Promise<Unpack | undefined> {
+export async function loadCodec(codecs: Codecs, name: Compression): Promise<Decompress | undefined> {
   if (name in codecs) return codecs[name]
   const loading = loaded.get(name) ?? LOADERS[name]?.().catch(() => undefined)
   if (loading) loaded.set(name, loading)
@@ -132,14 +132,14 @@ const XERIAL = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0)
 const XERIAL_HEAD_BYTES = 16
 
 /** Snappy as Kafka's clients write it: blocks after xerial's header, or one plain block without a header. */
-function unpackSnappy(bytes: Uint8Array, max: number, unpack: (block: Buffer) => Uint8Array): Uint8Array {
+function decompressSnappy(bytes: Uint8Array, max: number, decompress: (block: Buffer) => Uint8Array): Uint8Array {
   const framed = bytes.length >= XERIAL_HEAD_BYTES && XERIAL.every((byte, i) => bytes[i] === byte)
   const blocks: Uint8Array[] = []
   let plain = 0
   const take = (block: Uint8Array): void => {
     plain += snappyPlainBytes(block)
     if (plain > max) throw new Oversized(max)
-    blocks.push(unpack(Buffer.from(block)))
+    blocks.push(decompress(Buffer.from(block)))
   }
   if (!framed) {
     take(bytes)

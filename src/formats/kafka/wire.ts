@@ -213,7 +213,7 @@ export class WireWriter {
     return this.#bytes.subarray(0, this.#at)
   }
 
-  #room(bytes: number): number {
+  #reserve(bytes: number): number {
     const at = this.#at
     this.#at += bytes
     if (this.#at > this.#bytes.length) {
@@ -230,12 +230,12 @@ export class WireWriter {
   }
 
   int8(value: number): void {
-    const at = this.#room(1)
+    const at = this.#reserve(1)
     this.#view.setInt8(at, value)
   }
 
   int16(value: number): void {
-    const at = this.#room(2)
+    const at = this.#reserve(2)
     this.#view.setInt16(at, value)
   }
 
@@ -244,7 +244,7 @@ export class WireWriter {
   }
 
   int32(value: number): void {
-    const at = this.#room(4)
+    const at = this.#reserve(4)
     this.#view.setInt32(at, value)
   }
 
@@ -253,12 +253,12 @@ export class WireWriter {
   }
 
   int64(value: number): void {
-    const at = this.#room(8)
+    const at = this.#reserve(8)
     writeInt64(this.#view, at, value, false)
   }
 
   float64(value: number): void {
-    const at = this.#room(8)
+    const at = this.#reserve(8)
     this.#view.setFloat64(at, value)
   }
 
@@ -273,7 +273,7 @@ export class WireWriter {
   }
 
   raw(bytes: Uint8Array): void {
-    const at = this.#room(bytes.length)
+    const at = this.#reserve(bytes.length)
     this.#bytes.set(bytes, at)
   }
 

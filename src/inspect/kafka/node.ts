@@ -159,8 +159,8 @@ function readSegment(
     const {header} = seen
     const term = Math.max(0, header.leaderEpoch)
     // A compressed message from before Kafka 0.11 only gives the last of its offsets.
-    const packed = header.magic < 2 && header.compression !== 'none' && reading.entries > 0
-    const baseOffset: Index = packed ? reading.lastIndex + 1 : Number(header.baseOffset)
+    const compressed = header.magic < 2 && header.compression !== 'none' && reading.entries > 0
+    const baseOffset: Index = compressed ? reading.lastIndex + 1 : Number(header.baseOffset)
     const lastOffsetDelta = Number(header.baseOffset) + header.lastOffsetDelta - baseOffset
     if (reading.entries === 0) reading.firstIndex = baseOffset
     else if (baseOffset > reading.lastIndex + 1) reading.holes.push({from: reading.lastIndex + 1, to: baseOffset - 1})

@@ -72,13 +72,16 @@ export function oldRecords(
 ): {records: KafkaRecord[]; why?: string} {
   const own = recordIn(bytes, 0, header)
   if (header.compression === 'none') return {records: [own]}
-  const unpack = header.compression && codecs[header.compression]
-  if (!unpack)
+  const decompress = header.compression && codecs[header.compression]
+  if (!decompress)
     return {records: [], why: `unsupported compression codec (${header.compression ?? header.attributes & 7})`}
   let plain: Uint8Array
   try {
-    const packed = own.value ?? new Uint8Array(0)
-    plain = header.compression === 'lz4' && header.magic === 0 ? unpackOldLz4(packed, unpack) : unpack(packed)
+    const compressed = own.value ?? new Uint8Array(0)
+    plain =
+      header.compression === 'lz4' && header.magic === 0
+        ? decompressOldLz4(compressed, decompress)
+        : decompress(compressed)
   } catch (error) {
     return {records: [], why: `decompression failed (${header.compression}): ${(error as Error).message}`}
   }
@@ -133,16 +136,16 @@ function recordIn(bytes: Uint8Array, at: number, header: BatchHeader): KafkaReco
  * With magic 0, Kafka computed the checksum of the LZ4 frame's header over the wrong bytes (KAFKA-3160). The right one
  * is found by trying.
  */
-function unpackOldLz4(packed: Uint8Array, unpack: (packed: Uint8Array) => Uint8Array): Uint8Array {
-  const frame = packed.slice()
+function decompressOldLz4(compressed: Uint8Array, decompress: (compressed: Uint8Array) => Uint8Array): Uint8Array {
+  const frame = compressed.slice()
   const hasSize = (frame[4] & 0x08) !== 0
   const checksumAt = hasSize ? 14 : 6
   for (let checksum = 0; checksum < 256; checksum++)
     try {
       frame[checksumAt] = checksum
-      return unpack(frame)
+      return decompress(frame)
     } catch {
       // Try the next one.
     }
-  return unpack(packed)
+  return decompress(compressed)
 }

@@ -103,10 +103,10 @@ function eachRecord(
   }
   let records = bytes.subarray(BATCH_HEADER_BYTES)
   if (header.compression !== 'none') {
-    const unpack = header.compression && codecs[header.compression]
-    if (!unpack) return `unsupported compression codec (${header.compression ?? header.attributes & 7})`
+    const decompress = header.compression && codecs[header.compression]
+    if (!decompress) return `unsupported compression codec (${header.compression ?? header.attributes & 7})`
     try {
-      records = unpack(records)
+      records = decompress(records)
     } catch (error) {
       return `decompression failed (${header.compression}): ${(error as Error).message}`
     }

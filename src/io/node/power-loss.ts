@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import type {Random} from '../../base/random.ts'
-import {drawKept, type Kept, Platter, SECTOR} from '../durable-image.ts'
+import {DurableImage, drawKept, type Kept, SECTOR} from '../durable-image.ts'
 import {Names} from '../names.ts'
 import {type FileEvent, type Id, keptDir, logPath, readSideLog, type Tracked, type Unsynced} from './unsynced.ts'
 
@@ -128,18 +128,18 @@ function kept(before: Uint8Array, from: number, events: readonly FileEvent[], ra
       now = Buffer.concat([now, Buffer.from(event.lost, 'base64')])
     } else done.unshift({event})
   }
-  const platter = new Platter(now)
+  const image = new DurableImage(now)
   const writes: Array<{n: number; mark: number}> = []
   const markOf = (upTo: number): number => writes.findLast(w => w.n <= upTo)?.mark ?? 0
   for (const {event, bytes} of done) {
-    if ('append' in event) platter.append(bytes ?? new Uint8Array(0))
-    else if ('cut' in event) platter.truncate(event.to - from)
-    else if ('failed' in event) platter.syncFailed(markOf(event.upTo))
-    else platter.synced(markOf(event.upTo))
-    if ('n' in event) writes.push({n: event.n, mark: platter.mark()})
+    if ('append' in event) image.append(bytes ?? new Uint8Array(0))
+    else if ('cut' in event) image.truncate(event.to - from)
+    else if ('failed' in event) image.syncFailed(markOf(event.upTo))
+    else image.synced(markOf(event.upTo))
+    if ('n' in event) writes.push({n: event.n, mark: image.mark()})
   }
-  platter.powerLoss(random, share)
-  return platter.content()
+  image.powerLoss(random, share)
+  return image.content()
 }
 
 interface FolderChanges {

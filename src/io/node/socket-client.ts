@@ -4,7 +4,7 @@ import {given} from './given-time.ts'
 import {readLines} from './read-lines.ts'
 
 /** A request without an answer: the connection was closed, or the time was over. */
-export class Unanswered extends Error {
+export class NoResponse extends Error {
   readonly reason: 'closed' | 'late'
 
   constructor(reason: 'closed' | 'late', message: string) {
@@ -16,7 +16,7 @@ export class Unanswered extends Error {
 
 interface Waiting {
   answered(reply: Reply): void
-  refused(why: Unanswered): void
+  refused(why: NoResponse): void
   progress?(seen: unknown): void
 }
 
@@ -57,7 +57,7 @@ export class SocketClient {
         refuse(error)
       }
       if (o.withinMs !== undefined)
-        forget = given.after(o.withinMs, () => failed(new Unanswered('late', `nothing for ${o.withinMs} ms`)))
+        forget = given.after(o.withinMs, () => failed(new NoResponse('late', `nothing for ${o.withinMs} ms`)))
       socket.once('error', failed)
       socket.once('connect', () => {
         forget()
@@ -80,7 +80,7 @@ export class SocketClient {
     this.closed = new Promise(done => {
       socket.once('close', () => {
         for (const {refused} of this.#waiting.values())
-          refused(new Unanswered('closed', 'the connection ended before the answer'))
+          refused(new NoResponse('closed', 'the connection ended before the answer'))
         this.#waiting.clear()
         done()
       })
@@ -89,7 +89,7 @@ export class SocketClient {
 
   /** Settles with the answer; rejects with the other side's error, or with `Unanswered`. */
   async call(request: {call: string}, o: CallOptions = {}): Promise<unknown> {
-    if (this.#socket.destroyed) throw new Unanswered('closed', 'the connection is closed')
+    if (this.#socket.destroyed) throw new NoResponse('closed', 'the connection is closed')
     const id = this.#next++
     let forget = (): void => undefined
     try {
@@ -102,7 +102,7 @@ export class SocketClient {
           }
         }
         this.#waiting.set(id, {answered, refused: refuse, progress: o.progress})
-        const late = (): void => refuse(new Unanswered('late', `no answer to ${request.call} for ${o.withinMs} ms`))
+        const late = (): void => refuse(new NoResponse('late', `no answer to ${request.call} for ${o.withinMs} ms`))
         if (o.withinMs !== undefined) forget = given.after(o.withinMs, late)
         this.#socket.write(`${JSON.stringify({id, ...request})}\n`)
       })

@@ -55,8 +55,8 @@ function wasInterrupted(
   atMs: number,
   {inputs, lives, writes}: AppEvidence,
 ): boolean {
-  const life = lives.findLast(l => l.instance === instance && l.beganAtMs <= atMs)
-  const endedAtMs = life?.endedAtMs
+  const incarnation = lives.findLast(l => l.instance === instance && l.beganAtMs <= atMs)
+  const endedAtMs = incarnation?.endedAtMs
   if (endedAtMs === undefined) return false
   const isLater = (n: number): boolean => n > input.number && inputs[n]?.key === input.key
   return !writes.some(w => w.askedAtMs < endedAtMs && isAcknowledged(w) && w.numbers.some(isLater))

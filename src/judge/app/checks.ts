@@ -4,7 +4,7 @@ import {type Account, lacksWrites, missingOn, needsCommit, overtakenAmong, reads
 import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {type AppEvidence, partitionName, timeIn} from './evidence.ts'
-import {livesOf, SHOWN_MAX} from './input-history.ts'
+import {historiesOf, SHOWN_MAX} from './input-history.ts'
 import {inOrderForEachKey} from './order.ts'
 
 const NO_IDS = 'no observed output carries an id'
@@ -26,7 +26,7 @@ const everyInputHasItsOutput: AppCheck = about => {
   const expected = `the outputs of the baseline for each of ${formatCount(accounts.length)} inputs`
   const {lost, pending} = missingIn(about)
   if (lost.length > 0) {
-    const lines = [...livesOf(lost, seen), ...causesOf(lost, a => whyMissing(a, seen))]
+    const lines = [...historiesOf(lost, seen), ...causesOf(lost, a => whyMissing(a, seen))]
     return fail({expected, seen: `${share(lost, about)} missing`, lines})
   }
   if (pending.length > 0)
@@ -44,7 +44,7 @@ const everyInputIsRead: AppCheck = about => {
   const expected = 'every input is read before its offset is committed'
   if (accounts.length === 0) return unknown({expected, seen: 'no commit', because: 'the service committed no offset'})
   if (skipped.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} read and committed`})
-  const lines = [...livesOf(skipped, seen), ...causesOf(skipped, a => whyMissing(a, seen))]
+  const lines = [...historiesOf(skipped, seen), ...causesOf(skipped, a => whyMissing(a, seen))]
   return fail({expected, seen: `${share(skipped, about)} never read`, lines})
 }
 
@@ -74,7 +74,7 @@ const noneTwice: AppCheck = about => {
   return fail({
     expected,
     seen: words,
-    lines: [...livesOf(twice, seen), ...causesOf(twice, a => whyRepeated(a, seen)), see],
+    lines: [...historiesOf(twice, seen), ...causesOf(twice, a => whyRepeated(a, seen)), see],
   })
 }
 
@@ -83,7 +83,7 @@ const filteredStayOut: AppCheck = about => {
   const leaked = surplusIn(about).filter(a => a.expected.length === 0)
   const expected = 'no output for an input that had none in the baseline'
   if (leaked.length === 0) return pass({expected, seen: 'none'})
-  return fail({expected, seen: `${share(leaked, about)} with an output`, lines: livesOf(leaked, seen)})
+  return fail({expected, seen: `${share(leaked, about)} with an output`, lines: historiesOf(leaked, seen)})
 }
 
 export function isCommittedEarly(account: Account): boolean {
@@ -100,7 +100,7 @@ const committedAfterDone: AppCheck = about => {
   const lost = early.filter(a => missingOn(a) !== undefined)
   const words = `${share(early, about)} committed early`
   if (lost.length === 0) return notApplicable(`${words}, and none of them was lost`)
-  return fail({expected, seen: `${words}, ${formatCount(lost.length)} lost`, lines: livesOf(lost, about.seen)})
+  return fail({expected, seen: `${words}, ${formatCount(lost.length)} lost`, lines: historiesOf(lost, about.seen)})
 }
 
 /** After a fault the service resumes by itself, until no input is pending. */
@@ -114,7 +114,7 @@ const goesOn: AppCheck = about => {
   if (about.dropouts) return droppedOut(about.dropouts, seen)
   const waiting = stoodMs === undefined ? [] : pendingIn(about)
   if (waiting.length === 0) return pass({expected, seen: 'no input is pending'})
-  const lines = livesOf(waiting, seen)
+  const lines = historiesOf(waiting, seen)
   const wait = `${formatCount(waiting.length)} inputs are pending`
   if (allEnded(seen))
     return fail({expected, seen: `${wait}, and no instance runs`, lines: [...lines, cause(ALL_ENDED)]})

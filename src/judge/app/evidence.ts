@@ -21,7 +21,7 @@ export interface AppEvidence {
   reads: Read[]
   writes: Write[]
   commits: Commit[]
-  lives: Life[]
+  lives: Incarnation[]
   assignments: Assignment[]
   faults: AppFault[]
 }
@@ -120,7 +120,7 @@ export interface Commit {
 }
 
 /** One life of an instance. */
-export interface Life {
+export interface Incarnation {
   instance: number
   beganAtMs: number
   endedAtMs?: number

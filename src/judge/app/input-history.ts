@@ -7,12 +7,12 @@ export const SHOWN_MAX = 3
 /** A fault this soon after an input's last event may be why nothing followed. */
 const NEAR_MS = 1_000
 
-export function livesOf(accounts: readonly Account[], seen: AppEvidence): VerdictLine[] {
-  return accounts.slice(0, SHOWN_MAX).map(a => lifeOfInput(a, seen))
+export function historiesOf(accounts: readonly Account[], seen: AppEvidence): VerdictLine[] {
+  return accounts.slice(0, SHOWN_MAX).map(a => historyOfInput(a, seen))
 }
 
 /** The history of an input in one line: its reads, writes and commit, and the faults in between. */
-function lifeOfInput(account: Account, seen: AppEvidence): VerdictLine {
+function historyOfInput(account: Account, seen: AppEvidence): VerdictLine {
   const {input, outputs, expected, commit} = account
   const reads = readsOf(input, seen)
   const events = reads.slice(0, SHOWN_MAX).map(r => ({atMs: r.atMs, text: `read by instance ${r.instance}`}))

@@ -4,7 +4,7 @@ import {type Account, isAcknowledged} from './account.ts'
 import {type AppCheck, accountsOfStep} from './app-case.ts'
 import {cause} from './causes.ts'
 import {type Output, partitionName} from './evidence.ts'
-import {livesOf, SHOWN_MAX} from './input-history.ts'
+import {historiesOf, SHOWN_MAX} from './input-history.ts'
 
 const expected = 'outputs of one key in one partition, in the order of their inputs'
 
@@ -37,7 +37,7 @@ export const inOrderForEachKey: AppCheck = about => {
   const text = `follows the output of "${behind.input.text}", a later input with the same key (${output.key})`
   const lines = [
     {label: `${partitionName(output)}@${output.offset}`, text},
-    ...livesOf(
+    ...historiesOf(
       late.map(l => l.account),
       seen,
     ),

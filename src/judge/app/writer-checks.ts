@@ -6,7 +6,7 @@ import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {ALL_ENDED, allEnded, staysUp} from './checks.ts'
 import type {AppEvidence} from './evidence.ts'
-import {livesOf, SHOWN_MAX} from './input-history.ts'
+import {historiesOf, SHOWN_MAX} from './input-history.ts'
 import {inOrderForEachKey} from './order.ts'
 
 /** An instance that dies this soon after a write may have had no time to retry it. */
@@ -19,7 +19,7 @@ const everyRecordArrives: AppCheck = about => {
   const missing = accounts.filter(a => a.outputs.length === 0 && !diedWithIt(a, seen))
   const sent = `${formatCount(accounts.length)} sent`
   if (missing.length > 0) {
-    const lines = [...livesOf(missing, seen), ...causesOf(missing, a => whyMissing(a, seen))]
+    const lines = [...historiesOf(missing, seen), ...causesOf(missing, a => whyMissing(a, seen))]
     return fail({expected, seen: `${formatCount(missing.length)} of ${sent} missing`, lines})
   }
   if (unsent.length > 0) {
@@ -40,8 +40,8 @@ function sentByThen(about: AppCase): Account[] {
 export function diedWithIt({writes}: Account, seen: AppEvidence): boolean {
   const last = writes.at(-1)
   if (!last || writes.some(isAcknowledged)) return false
-  const life = seen.lives.findLast(l => l.instance === last.instance && l.beganAtMs <= last.askedAtMs)
-  return life?.endedAtMs !== undefined && life.endedAtMs - last.askedAtMs < TIME_TO_RETRY_MS
+  const incarnation = seen.lives.findLast(l => l.instance === last.instance && l.beganAtMs <= last.askedAtMs)
+  return incarnation?.endedAtMs !== undefined && incarnation.endedAtMs - last.askedAtMs < TIME_TO_RETRY_MS
 }
 
 /** A service that writes the same record twice on purpose gets two acknowledgements. */
@@ -56,7 +56,11 @@ const noRecordArrivesTwice: AppCheck = about => {
   const words = `${formatCount(twice.length)} of ${formatCount(accounts.length)} duplicated`
   if (twice.length === 0 || duplicatesAllowed)
     return pass({expected, seen: twice.length === 0 ? 'no duplicate' : words})
-  return fail({expected, seen: words, lines: [...livesOf(twice, seen), ...causesOf(twice, a => whyRepeated(a, seen))]})
+  return fail({
+    expected,
+    seen: words,
+    lines: [...historiesOf(twice, seen), ...causesOf(twice, a => whyRepeated(a, seen))],
+  })
 }
 
 const writesGoOn: AppCheck = ({seen, stoodMs}) => {

@@ -35,11 +35,11 @@ export const damageRefused = defineCheck({
     for (const of of damaged) {
       const {disk, group} = of
       const start = starts.find(s => s.node === disk.node && s.previous === disk.after)
-      const life = start ? readings.filter(r => r.live?.incarnation === start.incarnation) : []
-      const refused = life.flatMap(r => r.live?.refused.find(g => g.group === group.group) ?? [])[0]
-      const opened = life.flatMap(r => r.live?.groups.find(g => g.group === group.group) ?? [])[0]
+      const incarnation = start ? readings.filter(r => r.live?.incarnation === start.incarnation) : []
+      const refused = incarnation.flatMap(r => r.live?.refused.find(g => g.group === group.group) ?? [])[0]
+      const opened = incarnation.flatMap(r => r.live?.groups.find(g => g.group === group.group) ?? [])[0]
       const [{file, at}] = group.damage
-      const cut = life.flatMap(r => r.told?.cuts ?? []).find(c => c.place === placeWords(group.damage[0]))
+      const cut = incarnation.flatMap(r => r.told?.cuts ?? []).find(c => c.place === placeWords(group.damage[0]))
       if (cut && about.engine?.rules.cutsAndFetchesAgain) {
         recut.push(`n${disk.node} truncated its log at ${cut.place} and fetched the rest again`)
         continue

@@ -19,7 +19,7 @@ export function deathsOf(e: Pick<EvidenceSet, 'faults' | 'starts' | 'changes' | 
         const fromMs = f.landedAtMs ?? f.atMs
         const start = e.starts.find(s => s.node === node && s.previous === ended)
         if (start) return {node, fromMs, toMs: start.orderedAtMs, backMs: start.readyAtMs ?? start.orderedAtMs}
-        const backMs = nextLifeMs(e, node, ended, fromMs)
+        const backMs = nextIncarnationMs(e, node, ended, fromMs)
         // Nobody here saw when it was started, as after `kill --for`: it may have been at once.
         return {node, fromMs, toMs: Number.isFinite(backMs) ? fromMs : backMs, backMs}
       }),
@@ -27,7 +27,7 @@ export function deathsOf(e: Pick<EvidenceSet, 'faults' | 'starts' | 'changes' | 
 }
 
 /** When this node was first heard of again after the life `ended`; Infinity: never. */
-function nextLifeMs(
+function nextIncarnationMs(
   {changes, readings}: Pick<EvidenceSet, 'changes' | 'readings'>,
   node: NodeId,
   ended: string,

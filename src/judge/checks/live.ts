@@ -100,14 +100,14 @@ export const termNeverFalls = defineCheck({
      */
     const kept = new Map<string, TermSeen>()
     const falls: Array<{node: NodeId; text: string}> = []
-    const lives = new Map<NodeId, string[]>()
+    const incarnations = new Map<NodeId, string[]>()
     const disks = new Map(e.readings.map(r => [r.incarnation, r.live?.directoryId]))
     for (const s of termsSeen(e)) {
       const key = `${s.node} ${s.group}`
-      const own = lives.get(s.node) ?? []
+      const own = incarnations.get(s.node) ?? []
       // What a life had told may arrive when the next one has spoken.
       if (own.includes(s.incarnation) && own.at(-1) !== s.incarnation) continue
-      if (!own.includes(s.incarnation)) lives.set(s.node, [...own, s.incarnation])
+      if (!own.includes(s.incarnation)) incarnations.set(s.node, [...own, s.incarnation])
       const known = newest.get(key)
       const [was, is] = [known && disks.get(known.incarnation), disks.get(s.incarnation)]
       // The disk that held the term was replaced or damaged.
@@ -235,8 +235,8 @@ function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgemen
       nodes: [elected.node],
       cites: [changeCite(elected)],
     })
-  const lives = (c: PushedChange): boolean => !e.exits.some(exit => exit.incarnation === c.incarnation)
-  const leads = led.find(c => c.term === before && isLeft(c) && lives(c))
+  const incarnations = (c: PushedChange): boolean => !e.exits.some(exit => exit.incarnation === c.incarnation)
+  const leads = led.find(c => c.term === before && isLeft(c) && incarnations(c))
   if (!elected && leads && of.findLast(c => c.incarnation === leads.incarnation)?.role === 'leader')
     return unknown({
       expected,

@@ -1,5 +1,5 @@
 import type {NodeId} from '../../base/ids.ts'
-import type {LogLine, LogTold} from '../../contracts/node-state.ts'
+import type {LoggedState, LogLine} from '../../contracts/node-state.ts'
 import type {DiskReading, GroupReading, Place} from '../evidence.ts'
 import type {Cite, VerdictLine} from '../verdict.ts'
 import {count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
@@ -8,17 +8,17 @@ import {count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} fro
 export interface SaidWrongly {
   disk: DiskReading
   onDisk: GroupReading
-  log: LogTold
+  log: LoggedState
 }
 
 /** The widest text of a line that fits into 80 columns. */
 const WIDE = 68
 
-function logPlace(log: LogTold, line: LogLine): Place {
+function logPlace(log: LoggedState, line: LogLine): Place {
   return {file: log.file, at: line.at, bytes: line.bytes}
 }
 
-function logCite(node: NodeId, log: LogTold, line: LogLine, note: string): Cite {
+function logCite(node: NodeId, log: LoggedState, line: LogLine, note: string): Cite {
   return {kind: 'place', node, file: log.file, at: line.at, bytes: line.bytes, note: `source: log, ${note}`}
 }
 
@@ -157,12 +157,12 @@ export function logCites({disk, log}: SaidWrongly): Cite[] {
   ]
 }
 
-function toldWords({entries, firstIndex, lastIndex}: NonNullable<LogTold['entries']>): string {
+function toldWords({entries, firstIndex, lastIndex}: NonNullable<LoggedState['entries']>): string {
   if (entries === undefined) return `up to ${lastIndex}`
   return `${count(entries, 'entry', 'entries')}${firstIndex === undefined ? '' : ` (${firstIndex}-${lastIndex})`}`
 }
 
-function said(log: LogTold): string {
+function said(log: LoggedState): string {
   return log.hardState ? hardStateWords(log.hardState) : 'not logged'
 }
 
@@ -170,7 +170,7 @@ function entriesWords(g: GroupReading): string {
   return `${count(g.entries, 'entry', 'entries')} (${g.firstIndex}-${g.lastIndex})`
 }
 
-function placeOf(log: LogTold, line: LogLine): string {
+function placeOf(log: LoggedState, line: LogLine): string {
   return placeWords(logPlace(log, line))
 }
 

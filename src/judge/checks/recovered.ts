@@ -1,5 +1,5 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
-import type {LogTold, RecoveryReport, RefusedGroup} from '../../contracts/node-state.ts'
+import type {LoggedState, RecoveryReport, RefusedGroup} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {defineCheck, wouldNeed} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
@@ -32,7 +32,7 @@ interface Pair {
   report?: Partial<RecoveryReport>
   /** The report is the node's first polled state, which may be ahead of what it recovered. */
   isPolled: boolean
-  log?: LogTold
+  log?: LoggedState
   refused?: RefusedGroup
   /** The next process was seen to run completely, so a group that it has not opened by then will not be opened. */
   settled: boolean
@@ -70,9 +70,9 @@ function pairCopies({disks: all, readings, starts, topicOrders, about, exits, ..
       silent.push({node: disk.node, why: 'it was not restarted after its disk was copied'})
       continue
     }
-    const life = readings.filter(r => r.node === disk.node && lifeOf(r) === start.incarnation)
-    if (life.length === 0 && exits.some(e => e.incarnation === start.incarnation && e.afterDamage)) continue
-    if (life.length === 0) {
+    const incarnation = readings.filter(r => r.node === disk.node && incarnationOf(r) === start.incarnation)
+    if (incarnation.length === 0 && exits.some(e => e.incarnation === start.incarnation && e.afterDamage)) continue
+    if (incarnation.length === 0) {
       const why = readings.find(r => r.incarnation === start.incarnation && r.source === 'log')?.why
       silent.push({node: disk.node, why: why ?? 'it never responded after the restart'})
       continue
@@ -81,16 +81,16 @@ function pairCopies({disks: all, readings, starts, topicOrders, about, exits, ..
     for (const onDisk of metadataFirst(disk.groups, about)) {
       const speaks =
         // A node that was queried during its start had not logged its recovery yet.
-        life.find(r => r.told?.group === onDisk.group && r.told.hardState) ??
-        life.find(r => r.told?.group === onDisk.group) ??
-        life.find(
+        incarnation.find(r => r.told?.group === onDisk.group && r.told.hardState) ??
+        incarnation.find(r => r.told?.group === onDisk.group) ??
+        incarnation.find(
           r =>
             r.live?.groups.some(g => g.group === onDisk.group) || r.live?.refused.some(g => g.group === onDisk.group),
         )
       // The group was deleted while the node was dead, or moved to another one, so it must not be opened.
       const isGone = (): boolean => wasDeleted(onDisk.group, topicOrders) || wasSeenDeleted(onDisk, readings)
       if (!speaks && (isGone() || isElsewhere(readings, onDisk.group, disk.node))) continue
-      const reading = speaks ?? life[life.length - 1]
+      const reading = speaks ?? incarnation[incarnation.length - 1]
       // Over the Kafka protocol a broker does not report which logs it has opened.
       const settled = start.caughtUpAtMs !== undefined && about.lacking === undefined
       if (!speaks && settled && reading.live && lacksTopicOf(reading.live, onDisk)) {
@@ -137,11 +137,11 @@ function isElsewhere(readings: readonly NodeReading[], group: GroupName, node: N
 }
 
 /** The id of the process that answered, or that wrote the log. */
-function lifeOf(r: NodeReading): string | undefined {
+function incarnationOf(r: NodeReading): string | undefined {
   return r.live?.incarnation ?? (r.told && r.incarnation)
 }
 
-function reportOf({hardState, entries}: LogTold): Partial<RecoveryReport> {
+function reportOf({hardState, entries}: LoggedState): Partial<RecoveryReport> {
   return {
     ...(hardState ? {term: hardState.term, vote: hardState.vote, commit: hardState.commit} : {}),
     ...(entries ? {entries: entries.entries, firstIndex: entries.firstIndex, lastIndex: entries.lastIndex} : {}),
@@ -159,7 +159,7 @@ interface Difference {
 /** How a check handles recoveries that are only reported in a log. */
 interface OfLogs {
   /** The phrase that the log lacks; undefined when it is there. */
-  missing(log: LogTold): string | undefined
+  missing(log: LoggedState): string | undefined
   lines(all: readonly SaidWrongly[]): VerdictLine[]
   cause(all: readonly SaidWrongly[]): string | undefined
   cites(p: SaidWrongly): Cite[]

@@ -25,13 +25,13 @@ export const metadataEqual = defineCheck({
     const expected = `the same topics with the same ids and partitions on ${nodeWords(brokersOf(about))}`
     const asked = newestMetadata(metadata, brokersOf(about), expected)
     if ('missing' in asked) return asked.missing
-    const answers = [...asked.newest.values()]
-    const names = unchangedTopics(topicOrders, answers)
+    const responses = [...asked.newest.values()]
+    const names = unchangedTopics(topicOrders, responses)
     if (names.length === 0)
       return unknown({expected, seen: 'no topic on any node', because: 'there is nothing to compare'})
-    const wrong = disagreements(topicOrders, answers)
+    const wrong = disagreements(topicOrders, responses)
     if (wrong.length > 0) return failed(wrong, {expected})
-    const nodes = answers.map(m => m.node).sort((a, b) => a - b)
+    const nodes = responses.map(m => m.node).sort((a, b) => a - b)
     return pass({expected, seen: `${count(names.length, 'topic')} on ${nodeWords(nodes)}`})
   },
 })
@@ -49,11 +49,11 @@ export const topicsAsOrdered = defineCheck({
     const expected = `each topic whose creation was acknowledged exists on ${nodeWords(brokersOf(about))} with all its partitions, and no deleted topic exists`
     const asked = newestMetadata(metadata, brokersOf(about), expected)
     if ('missing' in asked) return asked.missing
-    const answers = [...asked.newest.values()]
-    const sure = lastAcknowledged(topicOrders, answers)
+    const responses = [...asked.newest.values()]
+    const sure = lastAcknowledged(topicOrders, responses)
     if (sure.length === 0)
       return unknown({expected, seen: 'no topic request was acknowledged', because: 'there is nothing to compare'})
-    const wrong = notCarriedOut(topicOrders, answers)
+    const wrong = notCarriedOut(topicOrders, responses)
     if (wrong.length > 0) return failed(wrong, {expected, because: 'the broker acknowledged the request'})
     const open = eachOnce(topicOrders).filter(o => o.result === 'info' || o.result === 'open').length
     const there = sure.filter(o => o.do !== 'delete').length

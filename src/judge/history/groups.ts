@@ -22,43 +22,43 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
     let last: Operation | undefined
     /** Was the previous answer right? */
     let right = true
-    const wrong: Array<{o: Operation; answer: Offset; before: Operation | undefined}> = []
+    const wrong: Array<{o: Operation; response: Offset; before: Operation | undefined}> = []
     const questions = places
       .map(at => c.history[at])
       .filter(o => o.do === 'committed' && o.result === 'ok')
       .sort((a, b) => a.invokedAtMs - b.invokedAtMs)
-    const answers = [...questions].sort((a, b) => (a.endedAtMs ?? 0) - (b.endedAtMs ?? 0))
+    const responses = [...questions].sort((a, b) => (a.endedAtMs ?? 0) - (b.endedAtMs ?? 0))
     const refuted = new Set<Operation>()
     let told: Operation | undefined
     let heard = 0
     for (const o of questions) {
       for (; complete < done.length && (done[complete].endedAtMs as number) < o.invokedAtMs; complete++)
         if (!last || done[complete].invokedAtMs > last.invokedAtMs) last = done[complete]
-      const answer = o.offset ?? -1
-      right = allowed(answer, o, last, commits)
+      const response = o.offset ?? -1
+      right = allowed(response, o, last, commits)
       if (!right) {
-        wrong.push({o, answer, before: last})
+        wrong.push({o, response, before: last})
         refuted.add(o)
       }
-      for (; heard < answers.length && (answers[heard].endedAtMs ?? 0) < o.invokedAtMs; heard++)
-        if (!refuted.has(answers[heard]) && !(told && told.invokedAtMs > answers[heard].invokedAtMs))
-          told = answers[heard]
+      for (; heard < responses.length && (responses[heard].endedAtMs ?? 0) < o.invokedAtMs; heard++)
+        if (!refuted.has(responses[heard]) && !(told && told.invokedAtMs > responses[heard].invokedAtMs))
+          told = responses[heard]
       const earlier = told?.offset ?? -1
-      if (right && told && earlier >= 0 && earlier !== answer && (ended.get(answer) ?? -1) < told.invokedAtMs) {
+      if (right && told && earlier >= 0 && earlier !== response && (ended.get(response) ?? -1) < told.invokedAtMs) {
         const {number} = told
         // When this response is the last commit, one of the two is stale, and nothing is lost. It may be the earlier
         // one if that commit replaced its value.
-        const current = last?.offset === answer ? last : undefined
+        const current = last?.offset === response ? last : undefined
         const wasReplaced = current && commits.some(c => c.offset === earlier && c.invokedAtMs < current.invokedAtMs)
         anomalies.add(current ? 'stale-group-offset' : 'group-offset-regress', () => ({
           key,
-          offset: answer,
-          text: `${o.group} fetched offset ${earlier} for ${key}, and then ${answer < 0 ? 'no offset' : answer}, which had not been committed since`,
+          offset: response,
+          text: `${o.group} fetched offset ${earlier} for ${key}, and then ${response < 0 ? 'no offset' : response}, which had not been committed since`,
           operations: [...(wasReplaced ? [current.number] : []), number, o.number],
         }))
       }
     }
-    for (const {o, answer, before} of wrong) {
+    for (const {o, response: answer, before} of wrong) {
       const late = right && before !== undefined && (answer < 0 || commits.some(c => c.offset === answer))
       anomalies.add(late ? 'stale-group-offset' : 'group-offset-regress', () => ({
         key,
@@ -86,16 +86,16 @@ function endOf({endedAtMs, result}: Operation): number {
 }
 
 function allowed(
-  answer: Offset,
+  response: Offset,
   question: Operation,
   last: Operation | undefined,
   commits: readonly Operation[],
 ): boolean {
-  if (last ? last.offset === answer : answer < 0) return true
+  if (last ? last.offset === response : response < 0) return true
   const until = question.endedAtMs ?? Number.POSITIVE_INFINITY
   for (let n = commits.length - 1; n >= 0; n--) {
     const o = commits[n]
-    if (o.offset === answer && o.invokedAtMs <= until && (!last || endOf(o) >= last.invokedAtMs)) return true
+    if (o.offset === response && o.invokedAtMs <= until && (!last || endOf(o) >= last.invokedAtMs)) return true
   }
   return false
 }

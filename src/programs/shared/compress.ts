@@ -1,7 +1,7 @@
 import {promisify} from 'node:util'
 import * as zlib from 'node:zlib'
 import {loadCodec} from '../../formats/kafka/codecs.ts'
-import type {Pack} from '../../io/ports.ts'
+import type {Compress} from '../../io/ports.ts'
 
 const gzip = promisify(zlib.gzip) as (plain: Uint8Array, options: {level?: number}) => Promise<Uint8Array>
 /** The blocks that Kafka's clients make of a snappy stream. */
@@ -34,7 +34,7 @@ const PACKERS: Partial<Record<string, (plain: Uint8Array, level?: number) => Pro
   },
 }
 
-export const pack: Pack = async (codec, plain, level) => {
+export const compress: Compress = async (codec, plain, level) => {
   try {
     return await PACKERS[codec]?.(plain, level)
   } catch {

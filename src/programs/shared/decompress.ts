@@ -2,9 +2,9 @@ import {promisify} from 'node:util'
 import * as zlib from 'node:zlib'
 import {type Codecs, isOversized, loadCodec, Oversized, plainCodecs} from '../../formats/kafka/codecs.ts'
 import type {Compression} from '../../formats/record-batch.ts'
-import type {Unpack} from '../../io/ports.ts'
+import type {Decompress} from '../../io/ports.ts'
 
-type Aside = (packed: Uint8Array, options: {maxOutputLength: number}) => Promise<Uint8Array>
+type Aside = (compressed: Uint8Array, options: {maxOutputLength: number}) => Promise<Uint8Array>
 
 /** The slowest ones run on another thread; zstd only in a Node.js that has it. */
 const ASIDE: Partial<Record<Compression, Aside>> = {
@@ -13,26 +13,26 @@ const ASIDE: Partial<Record<Compression, Aside>> = {
 }
 
 /** One batch at a time, so that clients together cost no more memory than one of them. */
-export function unpacker(): Unpack {
+export function decompressor(): Decompress {
   const codecs: Codecs = plainCodecs()
   let before: Promise<unknown> = Promise.resolve()
-  return (codec, packed, bytesMax) => {
-    const done = before.then(() => unpacked(codecs, codec as Compression, packed, bytesMax))
+  return (codec, compressed, bytesMax) => {
+    const done = before.then(() => decompressed(codecs, codec as Compression, compressed, bytesMax))
     before = done.catch(() => undefined)
     return done
   }
 }
 
-async function unpacked(
+async function decompressed(
   codecs: Codecs,
   codec: Compression,
-  packed: Uint8Array,
+  compressed: Uint8Array,
   bytesMax: number,
 ): Promise<Uint8Array | undefined> {
   const aside = ASIDE[codec]
-  if (!aside) return (await loadCodec(codecs, codec))?.(packed, bytesMax)
+  if (!aside) return (await loadCodec(codecs, codec))?.(compressed, bytesMax)
   try {
-    return await aside(packed, {maxOutputLength: bytesMax})
+    return await aside(compressed, {maxOutputLength: bytesMax})
   } catch (error) {
     throw isOversized(error) ? new Oversized(bytesMax) : error
   }

@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
+import type {InsideOrder, InsideResponses} from '../../contracts/inside.ts'
 import type {FaultyDisk} from '../../embedded/io/faulty-disk.ts'
 import type {MovedClock} from '../../embedded/io/node/offset-clock.ts'
 import {CRASH_POINTS, CrashPoints} from '../../io/crash-points.ts'
@@ -25,7 +25,7 @@ export function armAt(points: CrashPoints, name: string | undefined, times?: num
 export async function injectFault(
   order: InsideOrder,
   at: {disk: FaultyDisk; clock: MovedClock; points: CrashPoints},
-): Promise<InsideAnswers[InsideOrder['call']]> {
+): Promise<InsideResponses[InsideOrder['call']]> {
   switch (order.call) {
     case 'disk': {
       at.disk.set(order.trouble)

@@ -10,8 +10,8 @@ import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
 import {tlsNetwork} from '../../io/node/tls.ts'
 import type {Io} from '../../io/ports.ts'
-import {pack} from './compress.ts'
-import {unpacker} from './decompress.ts'
+import {compress} from './compress.ts'
+import {decompressor} from './decompress.ts'
 import {armAt, crashPoints, injectFault} from './inside.ts'
 
 interface NodeIo {
@@ -34,8 +34,8 @@ export function ioOfNode(config: NodeConfig, log: Io['log'], exit: Io['exit']): 
     disk: points.disk(lossy),
     network: points.network(nodeNetwork, sides),
     ...(keys ? {clients: points.network(tlsNetwork(keys), sides)} : {}),
-    unpack: unpacker(),
-    pack,
+    decompress: decompressor(),
+    compress,
     log,
     exit,
     point: () => undefined,

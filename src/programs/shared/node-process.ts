@@ -18,7 +18,7 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
       // A log that cannot be written must not end the node.
     }
   }
-  const tell = (line: ReadyLine): void => {
+  const report = (line: ReadyLine): void => {
     if (config.readyFd !== undefined) writeSync(config.readyFd, `${JSON.stringify(line)}\n`)
   }
   const end = (code: ExitCode): never => process.exit(code)
@@ -62,11 +62,11 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
     sizeHeapOfNode()
     optimiseLater({forMs: 5_000})
     node = await runNode(io, config, parts, facts)
-    tell({ready: {pid: process.pid, controlPath: config.controlPath, ...node.ready}})
+    report({ready: {pid: process.pid, controlPath: config.controlPath, ...node.ready}})
   } catch (thrown) {
     const shape = whyNotStarted(thrown)
     log('ERROR', shape.message)
-    tell({failed: shape})
+    report({failed: shape})
     end(shape.exitCode)
   }
 }

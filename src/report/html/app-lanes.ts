@@ -31,22 +31,22 @@ type Bar = NonNullable<TimelineData['instances']>[number]['bars'][number]
 function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number, toMs: number): Bar[] {
   return seen.lives
     .filter(l => l.instance === number)
-    .flatMap((life, n, lives) => {
-      const endMs = life.endedAtMs ?? Number.POSITIVE_INFINITY
-      const isOfLife = (atMs: number): boolean => atMs >= life.beganAtMs && atMs < endMs
+    .flatMap((incarnation, n, incarnations) => {
+      const endMs = incarnation.endedAtMs ?? Number.POSITIVE_INFINITY
+      const isOfIncarnation = (atMs: number): boolean => atMs >= incarnation.beganAtMs && atMs < endMs
       const changes = [
-        {atMs: life.beganAtMs, role: 'starting', words: 'starting'},
+        {atMs: incarnation.beganAtMs, role: 'starting', words: 'starting'},
         ...seen.assignments
-          .filter(a => a.instance === number && isOfLife(a.atMs))
+          .filter(a => a.instance === number && isOfIncarnation(a.atMs))
           .map(a => ({atMs: a.atMs, role: 'follower', words: `reads ${a.partitions.join(' ') || 'nothing'}`})),
         ...seen.faults
-          .filter(f => f.instance === number && isOfLife(f.atMs) && f.isPause)
+          .filter(f => f.instance === number && isOfIncarnation(f.atMs) && f.isPause)
           .map(f => ({atMs: f.atMs, role: f.isEnd ? 'starting' : 'paused', words: f.isEnd ? 'goes on' : 'PAUSED'})),
       ].sort((a, b) => a.atMs - b.atMs)
-      const next = lives[n + 1]?.beganAtMs ?? Number.POSITIVE_INFINITY
-      if (life.alone) changes.push({atMs: endMs, role: 'down', words: `ENDED: ${life.alone.how}`})
+      const next = incarnations[n + 1]?.beganAtMs ?? Number.POSITIVE_INFINITY
+      if (incarnation.alone) changes.push({atMs: endMs, role: 'down', words: `ENDED: ${incarnation.alone.how}`})
       return changes.map(({atMs, role, words}, i) => {
-        const end = changes[i + 1]?.atMs ?? (life.alone ? next : endMs)
+        const end = changes[i + 1]?.atMs ?? (incarnation.alone ? next : endMs)
         return {from: time(atMs), to: Number.isFinite(end) ? time(end) : toMs, role, words: cut(words)}
       })
     })

@@ -2,7 +2,7 @@
 import {rmSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {ChronikError, messageOf} from '../../base/errors.ts'
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../../contracts/capabilities.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {checksAddedBy} from '../../judge/checks/index.ts'
@@ -64,7 +64,7 @@ export interface EngineCheckResult {
 /** Throws if the cluster does not start. */
 export async function checkEngine(
   request: Request,
-  who: Asker,
+  who: Requester,
   begins: (part: string) => void,
 ): Promise<EngineCheckResult> {
   const logDir = join(engineChecksRoot(), basename(request.engine ?? DEFAULT_ENGINE))

@@ -13,7 +13,7 @@ import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {hasJournal, readHeader} from '../../io/node/undo-journal/journal.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
-import {MalformedAnswers} from '../../lab/malformed-responses.ts'
+import {MalformedResponses} from '../../lab/malformed-responses.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
 import {quotedOutput} from '../../supervisor/processes/started.ts'
@@ -32,7 +32,7 @@ export class EngineProbes {
   readonly #supervisor: SupervisorClient
   readonly #cluster: ClusterSnapshot
   readonly #contract: EngineContract
-  readonly #malformed = new MalformedAnswers()
+  readonly #malformed = new MalformedResponses()
   readonly #trace = new StateTrace()
   #source: LogClientSource | undefined
   #written: {client: CheckedClient; offset: number; value: string} | undefined

@@ -33,7 +33,7 @@ const NEEDS: Partial<Record<Action['do'], ExecVerb[]>> = {
   mark: [],
 }
 
-interface Life {
+interface Incarnation {
   over: Promise<true>
   end(): void
 }
@@ -44,7 +44,7 @@ export class AttachedHandle extends NodeHandle {
   readonly #engine: AttachedEngine
   readonly #cluster: EngineCluster
   readonly #given = new AbortController()
-  #life: Life | undefined
+  #incarnation: Incarnation | undefined
   #exited: Promise<void> = Promise.resolve()
   #filesFetched: Promise<void> = Promise.resolve()
   /** Who asked for the end that is coming; undefined: nobody did. */
@@ -68,7 +68,7 @@ export class AttachedHandle extends NodeHandle {
   }
 
   get running(): boolean {
-    return this.#life !== undefined
+    return this.#incarnation !== undefined
   }
 
   get exited(): Promise<void> {
@@ -98,9 +98,9 @@ export class AttachedHandle extends NodeHandle {
   async begin(): Promise<{said: string}> {
     const {node} = this.config
     void this.#follow()
-    await given.until(() => this.#life, {withinMs: BEGIN_MS, everyMs: LOOK_MS})
+    await given.until(() => this.#incarnation, {withinMs: BEGIN_MS, everyMs: LOOK_MS})
     this.#known = true
-    if (this.#life) return {said: `n${node} responds`}
+    if (this.#incarnation) return {said: `n${node} responds`}
     this.become('unknown', 'no answer yet')
     return {said: `n${node} does not respond`}
   }
@@ -109,7 +109,7 @@ export class AttachedHandle extends NodeHandle {
   async #follow(): Promise<void> {
     while (!this.#given.signal.aborted) {
       this.logFrom = bytesOf(this.logFile)
-      const attendance = this.#engine.attend(
+      const monitor = this.#engine.attend(
         this.config,
         {
           pid: 0,
@@ -121,15 +121,15 @@ export class AttachedHandle extends NodeHandle {
         },
         this.#cluster,
       )
-      this.attendance = attendance
-      const first = await attendance.ready
+      this.monitor = monitor
+      const first = await monitor.ready
       if (!first || !('ready' in first)) return
       this.incarnation = first.ready.incarnation
       this.live = undefined
-      await attendance.watch()
+      await monitor.watch()
       this.#began()
-      const how = await attendance.gone
-      attendance.close()
+      const how = await monitor.gone
+      monitor.close()
       if (!this.#given.signal.aborted) this.#ended(how)
     }
   }
@@ -139,7 +139,7 @@ export class AttachedHandle extends NodeHandle {
     const over = new Promise<true>(resolve => {
       end = () => resolve(true)
     })
-    this.#life = {over, end}
+    this.#incarnation = {over, end}
     this.startedMs = performance.now()
     this.#expected = undefined
     this.become('up')
@@ -149,8 +149,8 @@ export class AttachedHandle extends NodeHandle {
 
   #ended(how: string): void {
     const expected = this.#expected
-    const life = this.#life
-    this.#life = undefined
+    const incarnation = this.#incarnation
+    this.#incarnation = undefined
     this.paused = false
     this.endedAfterMs = performance.now() - this.startedMs
     if (expected === undefined) {
@@ -161,18 +161,18 @@ export class AttachedHandle extends NodeHandle {
       this.become(this.#expectedState, expected)
       this.events.exited(how, expected)
     }
-    life?.end()
+    incarnation?.end()
   }
 
   signal(signal: NodeJS.Signals, becomes: NodeStateWord, by: string): boolean {
-    const life = this.#life
-    if (!life) return false
+    const incarnation = this.#incarnation
+    if (!incarnation) return false
     this.#expected = by
     this.#expectedState = becomes
     const verb = signal === 'SIGTERM' ? 'stop' : 'kill'
     this.#exited = this.#order(verb).then(async ms => {
       const {node} = this.config
-      if (await within(life.over, GONE_MS)) return
+      if (await within(incarnation.over, GONE_MS)) return
       throw failed(`n${node}: the ${verb} command finished after ${ms} ms, but ${this.label} still responds.`)
     })
     this.#exited.catch(() => {
@@ -199,8 +199,8 @@ export class AttachedHandle extends NodeHandle {
       const ms = await this.#order('start')
       // What was fetched is of the life before; without a start it is still all that is known.
       rmSync(this.#fetched, {recursive: true, force: true})
-      await given.until(() => this.#life, {withinMs: UP_MS, everyMs: LOOK_MS})
-      if (!this.#life)
+      await given.until(() => this.#incarnation, {withinMs: UP_MS, everyMs: LOOK_MS})
+      if (!this.#incarnation)
         throw failed(
           `n${node}: the start command finished after ${ms} ms, but ${this.label} did not respond within ${UP_MS / 1_000} s.`,
         )
@@ -216,7 +216,7 @@ export class AttachedHandle extends NodeHandle {
   }
 
   async pause(): Promise<boolean> {
-    if (!this.#life) return false
+    if (!this.#incarnation) return false
     await this.#order('pause')
     this.paused = true
     this.become('paused')
@@ -224,11 +224,11 @@ export class AttachedHandle extends NodeHandle {
   }
 
   async held(): Promise<string | undefined> {
-    return (await this.attendance?.ask(HELD_ASK_MS)) ? undefined : `${this.label} does not respond`
+    return (await this.monitor?.ask(HELD_ASK_MS)) ? undefined : `${this.label} does not respond`
   }
 
   async resume(): Promise<boolean> {
-    if (!this.#life) return false
+    if (!this.#incarnation) return false
     await this.#order('resume')
     this.paused = false
     this.become('up')
@@ -238,7 +238,7 @@ export class AttachedHandle extends NodeHandle {
   /** It goes on: it is watched no more. */
   async end(): Promise<{stopped: boolean}> {
     this.#given.abort()
-    this.attendance?.close()
+    this.monitor?.close()
     return {stopped: false}
   }
 

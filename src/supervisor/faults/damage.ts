@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {inWords} from '../../contracts/facts-in-words.ts'
 import type {Action} from '../../faults/catalogue.ts'
@@ -19,7 +19,7 @@ interface Where {
 export function damageNodes(
   who: readonly NodeHandle[],
   action: Extract<Action, {do: 'damage'}>,
-  by: Asker,
+  by: Requester,
   {dir, journal}: Where,
 ): Outcome {
   const running = who.find(n => n.running)
@@ -50,7 +50,7 @@ export function damageNodes(
 }
 
 /** Undoes what was done to the files of those of these nodes that do not run. */
-export function undoDamages(who: readonly NodeHandle[], by: Asker, {dir, journal}: Where): Fact[] {
+export function undoDamages(who: readonly NodeHandle[], by: Requester, {dir, journal}: Where): Fact[] {
   return who
     .filter(n => !n.running)
     .flatMap(n => {

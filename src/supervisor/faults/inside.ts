@@ -1,6 +1,6 @@
 import type {NodeId} from '../../base/ids.ts'
 import {formatDuration} from '../../base/units.ts'
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {DiskOrder, InsideOrder} from '../../contracts/inside.ts'
 import type {Action} from '../../faults/catalogue.ts'
@@ -28,7 +28,7 @@ export class InsideFaults {
   async begin(
     who: readonly NodeHandle[],
     action: Extract<Action, {do: 'clock' | 'disk'}>,
-    by: Asker,
+    by: Requester,
   ): Promise<Outcome> {
     const order: InsideOrder =
       action.do === 'clock' ? {call: 'clock', byMs: action.byMs} : {call: 'disk', trouble: action.trouble}
@@ -43,7 +43,7 @@ export class InsideFaults {
         () => ({inside: order}),
       )
       // Proven where the answer comes: a node that refuses keeps nobody else's fault unproven.
-      const telling = this.#tell(node, order.call).then(
+      const telling = this.#report(node, order.call).then(
         seen => {
           this.#faults.proven(fault, 'seen' in seen ? seen.seen : undefined, 'missing' in seen ? seen.missing : '')
           return seen
@@ -83,7 +83,7 @@ export class InsideFaults {
     }
     this.#ending.add(fault)
     try {
-      const seen = await this.#tell(node, call)
+      const seen = await this.#report(node, call)
       const how = 'seen' in seen ? seen.seen : `requested, but ${seen.missing}`
       this.#faults.healed(fault, how)
       return {fact: 'healed', name: fault.name, how}
@@ -93,7 +93,7 @@ export class InsideFaults {
   }
 
   /** Tells a node all that it has to suffer of this kind, and looks at what it measures. */
-  async #tell(node: NodeId, call: InsideOrder['call']): Promise<{seen: string} | {missing: string}> {
+  async #report(node: NodeId, call: InsideOrder['call']): Promise<{seen: string} | {missing: string}> {
     const orders = this.#faults
       .all()
       .filter(f => !this.#ending.has(f))

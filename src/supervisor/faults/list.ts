@@ -1,7 +1,7 @@
 import {readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {FaultKind, FaultView} from '../../contracts/faults.ts'
 import type {InsideOrder} from '../../contracts/inside.ts'
 import type {Action} from '../../faults/catalogue.ts'
@@ -45,7 +45,7 @@ export class FaultList {
   /** Writes the fault and its undoing down; from here on it may act. `undo` is given its name. */
   begin(
     o: {kind: FaultKind; what: string; nodes: NodeId[]; forMs?: number; data?: Record<string, unknown>},
-    by: Asker,
+    by: Requester,
     undo: (name: string) => Undo,
   ): Fault {
     const name = `f${this.#journal.number + 1}`

@@ -1,7 +1,7 @@
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
-import type {Asker, LinkShape} from '../../contracts/action.ts'
+import type {LinkShape, Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 import {BYPASSED} from '../../contracts/faults.ts'
@@ -46,7 +46,7 @@ export class NetworkFaults {
     this.requests = new RequestFaults(context.faults, () => this.#links())
   }
 
-  async partition(action: Partition, chosen: NodeId[], by: Asker): Promise<Outcome> {
+  async partition(action: Partition, chosen: NodeId[], by: Requester): Promise<Outcome> {
     const links = this.#links()
     if (action.clients && this.#c.whyNotClients)
       throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${this.#c.whyNotClients}.`)
@@ -68,7 +68,7 @@ export class NetworkFaults {
   }
 
   /** One direction between two nodes, or all links of the chosen ones. */
-  async shape(action: Link, chosen: NodeId[], by: Asker): Promise<Outcome> {
+  async shape(action: Link, chosen: NodeId[], by: Requester): Promise<Outcome> {
     const links = this.#links()
     const {shape, forMs} = action
     const {what, pairs} = linksOf(action, chosen, this.#c.nodes())

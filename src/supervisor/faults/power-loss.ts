@@ -1,6 +1,6 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {SeededRandom} from '../../base/random.ts'
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {Fact} from '../../contracts/fact.ts'
 import {inWords} from '../../contracts/facts-in-words.ts'
 import {contractOf} from '../../engines/index.ts'
@@ -26,7 +26,7 @@ export function mustBeLossy(spec: ClusterSpec): void {
 }
 
 /** Of each node it has to be known what it has not synced; asked before anything is done. */
-export function mustBeWitnessed(who: readonly NodeHandle[], spec: ClusterSpec): void {
+export function requireWriteTracking(who: readonly NodeHandle[], spec: ClusterSpec): void {
   for (const {running, config} of who) {
     const {node, dataDir, unsyncedDir} = config
     if (unsyncedDir === undefined || contractOf(spec).bundled) continue
@@ -57,7 +57,7 @@ export async function writersMustEnd(who: readonly NodeHandle[]): Promise<void> 
 export function losePower(
   who: readonly NodeHandle[],
   {seed, all, diedWallMs, strictNames}: {seed: string; all: boolean; diedWallMs?: number; strictNames?: boolean},
-  by: Asker,
+  by: Requester,
   {journal}: {journal: Journal},
 ): PowerLostFact[] {
   return who.flatMap(n => {

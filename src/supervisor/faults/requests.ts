@@ -3,7 +3,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {formatDuration} from '../../base/units.ts'
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {kafkaApi} from '../../contracts/kafka-apis.ts'
 import type {Delivery, Message, Rule} from '../../faults/interceptor.ts'
@@ -34,7 +34,7 @@ export class RequestFaults {
   }
 
   /** `nodes` are the receivers of the request. */
-  arm(spec: RequestFault, nodes: NodeId[], by: Asker): Outcome {
+  arm(spec: RequestFault, nodes: NodeId[], by: Requester): Outcome {
     const {how, from = 'clients', clientId, forMs} = spec
     if ((how === 'delay') !== (spec.byMs !== undefined))
       throw new UsageError('byMs is required for a delay, and not allowed for other request faults.')

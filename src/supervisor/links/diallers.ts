@@ -15,7 +15,7 @@ type Look = (connections: readonly Connection[]) => Promise<Dialler[]>
  */
 export class Diallers {
   readonly #look: Look
-  readonly #waiting: Array<{connection: Connection; tell(who: Dialler | undefined): void}> = []
+  readonly #waiting: Array<{connection: Connection; report(who: Dialler | undefined): void}> = []
   #isLooking = false
 
   constructor(look: Look) {
@@ -24,8 +24,8 @@ export class Diallers {
 
   /** Undefined: the lookup failed. To guess "a client" would let a node through a network partition. */
   of(connection: Connection): Promise<Dialler | undefined> {
-    return new Promise(tell => {
-      this.#waiting.push({connection, tell})
+    return new Promise(report => {
+      this.#waiting.push({connection, report})
       if (!this.#isLooking) void this.#answerAll()
     })
   }
@@ -39,7 +39,7 @@ export class Diallers {
         process.stderr.write(`Cannot identify the source of a connection, so it is reset: ${messageOf(error)}\n`)
         return []
       })
-      for (const [at, {tell}] of asked.entries()) tell(found[at])
+      for (const [at, {report}] of asked.entries()) report(found[at])
       await pause(Math.min(performance.now() - begunMs, REST_MS_MAX))
     }
     this.#isLooking = false

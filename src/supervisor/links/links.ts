@@ -3,7 +3,7 @@ import type {Random} from '../../base/random.ts'
 import type {LinkShape} from '../../contracts/action.ts'
 import type {LinkView} from '../../contracts/faults.ts'
 import {rolesOf} from '../../contracts/layout.ts'
-import {type Doors, LOOPBACK, type NodeConfig} from '../../contracts/node-config.ts'
+import {LOOPBACK, type NodeConfig, type SharedProxies} from '../../contracts/node-config.ts'
 import {tlsOf} from '../../contracts/security.ts'
 import type {Rule} from '../../faults/interceptor.ts'
 import {childrenOf} from '../../io/node/cpu-time.ts'
@@ -14,7 +14,7 @@ import type {Lane} from './lane.ts'
 import {OwnAddress, type Place} from './listener.ts'
 import {type Probed, probeHttp2, probeKafka, probePeer, probeProxy} from './probe.ts'
 import {Relay} from './relay.ts'
-import {type Dialler, Door} from './shared-proxy.ts'
+import {type Dialler, SharedProxy} from './shared-proxy.ts'
 
 const PEER_PROBES = {kafka: probeKafka, http2: probeHttp2}
 const PROBE_MS = 400
@@ -92,7 +92,7 @@ export class Links {
     this.#configs.clear()
     for (const config of configs) this.#configs.set(config.node, config)
     for (const config of configs) {
-      if (config.doors) this.#throughDoors(config, config.doors)
+      if (config.doors) this.#throughSharedProxies(config, config.doors)
       else this.#byAddresses(config)
     }
     const isGone = (node: NodeId | 'clients'): boolean => node !== 'clients' && !this.#configs.has(node)
@@ -123,15 +123,18 @@ export class Links {
     }
   }
 
-  #throughDoors({node, kafka, listenHost = kafka.host, raft, peers}: NodeConfig, {listensAbove, more}: Doors): void {
+  #throughSharedProxies(
+    {node, kafka, listenHost = kafka.host, raft, peers}: NodeConfig,
+    {listensAbove, more}: SharedProxies,
+  ): void {
     if (this.#free.has(node)) return
     const others = more.map(above => ({host: LOOPBACK, port: kafka.port + above}))
     const doors = [{...kafka, host: listenHost}, raft, ...others].map(at => ({
-      door: new Door(at, from => this.#diallers.of({from, to: at.port})),
+      door: new SharedProxy(at, from => this.#diallers.of({from, to: at.port})),
       to: {host: LOOPBACK, port: at.port + listensAbove},
     }))
     const relays = (who: Dialler): Relay[] =>
-      doors.map(({door, to}) => new Relay(door.for(who), to, this.#random, {isPatient: true}))
+      doors.map(({door, to}) => new Relay(door.for(who), to, this.#random, {waitsForPeer: true}))
     this.#free.set(node, [...relays(node), ...relays('lab')])
     for (const from of ['clients' as const, ...peers.map(p => p.node)]) this.#link(from, node, () => relays(from))
   }
@@ -244,9 +247,9 @@ export class Links {
       const forth = holds.filter(h => has(h, from, to))
       const back = holds.filter(h => has(h, to, from))
       // Where only the end of a connection goes back, `to` learns of no death that a cut link could not tell.
-      const [answers, mute] = hasAnswers ? [back, false] : [[], back.some(h => !h.shape)]
+      const [responses, mute] = hasAnswers ? [back, false] : [[], back.some(h => !h.shape)]
       for (const relay of relays)
-        if ([set(relay.forth, forth), set(relay.back, answers, mute)].includes(true)) changed.push(relay)
+        if ([set(relay.forth, forth), set(relay.back, responses, mute)].includes(true)) changed.push(relay)
     }
     await Promise.all(changed.map(r => r.changed()))
   }
@@ -254,16 +257,16 @@ export class Links {
 
 /** Further ports behind doors speak protocols of their own, and are not asked: their lanes are set with the others. */
 function probes({relays: [first, toRaft], to, hasAnswers}: Link, config: NodeConfig): Array<Promise<Probed>> {
-  if (!hasAnswers) return [probePeer(first, config, to, patience(first))]
+  if (!hasAnswers) return [probePeer(first, config, to, timeoutMs(first))]
   const {doors} = config
   const keys = tlsOf(config.security)
   const ofKafka = (): Promise<Probed> =>
     doors?.opaqueClients
-      ? probeProxy(first, patience(first))
-      : probeKafka(first, (keys ? TLS_TRIPS : 1) * patience(first), keys?.ca)
+      ? probeProxy(first, timeoutMs(first))
+      : probeKafka(first, (keys ? TLS_TRIPS : 1) * timeoutMs(first), keys?.ca)
   if (!doors) return [ofKafka()]
   const ofPeers = doors.peerProtocol ? PEER_PROBES[doors.peerProtocol] : probeProxy
-  return rolesOf(config, to).map(role => (role === 'broker' ? ofKafka() : ofPeers(toRaft, patience(toRaft))))
+  return rolesOf(config, to).map(role => (role === 'broker' ? ofKafka() : ofPeers(toRaft, timeoutMs(toRaft))))
 }
 
 function has(hold: LinkHold, from: Link['from'], to: Link['from']): boolean {
@@ -278,10 +281,10 @@ function concerns(hold: LinkHold, {from, to}: Link): boolean {
 }
 
 /** How long the answer to a probe may take. One that would come later shows a slow link by its absence. */
-function patience({forth, back, isPatient}: Relay): number {
+function timeoutMs({forth, back, waitsForPeer}: Relay): number {
   const shapes = [forth, back].flatMap(({shape}) => shape ?? [])
   const delayMs = shapes.some(isTooSlow) ? 0 : shapes.reduce((sum, shape) => sum + delayOf(shape), 0)
-  return (isPatient ? FOREIGN_PROBE_MS : PROBE_MS) + delayMs
+  return (waitsForPeer ? FOREIGN_PROBE_MS : PROBE_MS) + delayMs
 }
 
 /** Is an answer on such a link not waited for? */

@@ -5,7 +5,7 @@ import {concat} from '../../base/bytes.ts'
 import {systemCode} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
-import {probeAnswer, probeFrame} from '../../contracts/peer-probe.ts'
+import {probeFrame, probeResponse} from '../../contracts/peer-probe.ts'
 import {within} from '../../engines/within.ts'
 import type {RequestHeader} from '../../formats/kafka/request-header.ts'
 import type {Relay} from './relay.ts'
@@ -37,8 +37,8 @@ export function probePeer(relay: Relay, of: NodeConfig, to: NodeId, withinMs: nu
   return probe(relay, withinMs, {
     bytes: probeFrame(of, to, nonce),
     answered: bytes => {
-      const answer = probeAnswer(bytes)
-      return answer && answer.nonce === nonce && answer.node === to
+      const response = probeResponse(bytes)
+      return response && response.nonce === nonce && response.node === to
     },
   })
 }

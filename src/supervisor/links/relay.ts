@@ -38,11 +38,11 @@ export class Relay {
    * A target that refuses is not there yet, and whoever dials waits for it: for programs that nobody hears saying that
    * a port is open.
    */
-  readonly isPatient: boolean
+  readonly waitsForPeer: boolean
 
-  constructor(entrance: Entrance, to: Place, random: Random, {isPatient = false} = {}) {
+  constructor(entrance: Entrance, to: Place, random: Random, {waitsForPeer = false} = {}) {
     this.#entrance = entrance
-    this.isPatient = isPatient
+    this.waitsForPeer = waitsForPeer
     this.#to = to
     this.#random = random
   }
@@ -85,7 +85,7 @@ export class Relay {
 
   /** The target is being started: who dials is let in, and waits. */
   starting(): Promise<void> {
-    if (this.isPatient) return this.up()
+    if (this.waitsForPeer) return this.up()
     this.#target = 'starting'
     return this.#open()
   }
@@ -193,7 +193,7 @@ class Pair {
     // Until the target is dialled nothing is read: it waits where it is. What a cut swallows is read at once, to see
     // when who dials gives up; so is what a program will get that takes its time.
     if (relay.forth.cut) this.#forth.lost = true
-    if (relay.forth.cut || relay.isPatient) near.resume()
+    if (relay.forth.cut || relay.waitsForPeer) near.resume()
   }
 
   #flows(): Record<Rule['side'], Flow> {
@@ -225,7 +225,7 @@ class Pair {
       this.#dialling = false
       if (this.#over) return
       const isBusy = systemCode(error) === 'EAGAIN'
-      if (isBusy || this.#relay.isPatient) {
+      if (isBusy || this.#relay.waitsForPeer) {
         setTimeout(() => this.dial(to), isBusy ? BUSY_MS : PATIENT_MS)
         return
       }
@@ -280,7 +280,7 @@ class Pair {
 
   #nearEnded(): void {
     // Who waits for a program that may take minutes, or never come, and gives up.
-    if (this.#relay.isPatient && !this.#far) this.destroy()
+    if (this.#relay.waitsForPeer && !this.#far) this.destroy()
     else if (!this.#forth.end() && !this.#far) this.destroy()
   }
 

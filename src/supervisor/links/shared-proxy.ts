@@ -9,7 +9,7 @@ export type Dialler = NodeId | 'lab' | 'clients'
  * One address that everybody dials, with a relay behind it for each who does. For brokers that tell all others the same
  * address of theirs: by that alone nobody could say on which link a connection runs.
  */
-export class Door {
+export class SharedProxy {
   readonly #address: OwnAddress
   readonly #whoDials: (from: number) => Promise<Dialler | undefined>
   readonly #entrances = new Map<Dialler, (socket: net.Socket) => void>()

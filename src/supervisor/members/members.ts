@@ -2,7 +2,7 @@ import {randomBytes} from 'node:crypto'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {type GroupName, groupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
-import type {Asker, NodeEffect} from '../../contracts/action.ts'
+import type {NodeEffect, Requester} from '../../contracts/action.ts'
 import type {Fact, MembersFact, Outcome} from '../../contracts/fact.ts'
 import {inWords, someOf} from '../../contracts/facts-in-words.ts'
 import {type FirstMembers, isObserver} from '../../contracts/first-members.ts'
@@ -37,7 +37,7 @@ export interface MembersWorld {
   /** `No leader of …`, when there is none. */
   leaderless(): string
   hasLostQuorum(): boolean
-  tell(fact: Fact): void
+  report(fact: Fact): void
 }
 
 /**
@@ -50,7 +50,7 @@ export class Members {
   readonly #facts: Fact[] = []
   readonly #begunMs = performance.now()
 
-  constructor(world: MembersWorld, by: Asker) {
+  constructor(world: MembersWorld, by: Requester) {
     this.#w = world
     this.#by = `by ${by.name} (pid ${by.pid})`
   }
@@ -161,7 +161,7 @@ export class Members {
 
   #say(fact: MembersFact): void {
     this.#facts.push(fact)
-    this.#w.tell(fact)
+    this.#w.report(fact)
   }
 
   #done(node: NodeId, effect: string): Outcome {

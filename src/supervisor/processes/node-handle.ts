@@ -1,11 +1,11 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {sameJson} from '../../base/same-json.ts'
-import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
+import type {InsideOrder, InsideResponses} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {MembersOrder} from '../../contracts/node-control.ts'
 import type {GroupChange, GroupState, NodeLive} from '../../contracts/node-state.ts'
 import type {NodeFailure, NodeReading, NodeStateWord} from '../../contracts/supervisor-protocol.ts'
-import type {Attendance, StateError} from '../../engines/engine.ts'
+import type {IncarnationMonitor, StateError} from '../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {ProcessId} from './process-id.ts'
 
@@ -62,7 +62,7 @@ export abstract class NodeHandle {
   /** Set if its last process crashed or did not start. */
   failure: NodeFailure | undefined
   stateError: StateError | undefined
-  protected attendance: Attendance | undefined
+  protected monitor: IncarnationMonitor | undefined
   /** Groups that have told a change, and are in no whole answer yet. */
   readonly #newGroups = new Set<string>()
   /** The groups of `live` by name: a node may have thousands, and each of their changes looks one up. */
@@ -100,7 +100,7 @@ export abstract class NodeHandle {
   /** That it ends itself by SIGKILL is expected from now on, and no other end; undefined: not any more. */
   abstract expectKilled(by: string | undefined): void
   /** Makes the node suffer from within; gives what it measured. */
-  abstract inject<O extends InsideOrder>(order: O): Promise<InsideAnswers[O['call']]>
+  abstract inject<O extends InsideOrder>(order: O): Promise<InsideResponses[O['call']]>
   /** In force when `held` says so. False: it was gone already. */
   abstract pause(): Promise<boolean>
   /** What shows that nothing of it is carried out; undefined: nothing did in time. */
@@ -124,7 +124,7 @@ export abstract class NodeHandle {
 
   /** What the log of this life says, of engines that tell of their recovery nowhere else. */
   told(): NodeReading['told'] {
-    return this.attendance ? this.attendance.told?.() : this.lastTold
+    return this.monitor ? this.monitor.told?.() : this.lastTold
   }
 
   /** Its disk is not the one with which the others know it: they refuse it. */
@@ -136,10 +136,10 @@ export abstract class NodeHandle {
 
   /** Tells the node of a change of the members. */
   async members(order: MembersOrder): Promise<void> {
-    const {attendance} = this
-    if (!this.running || this.paused || !attendance?.members)
+    const {monitor} = this
+    if (!this.running || this.paused || !monitor?.members)
       throw new ChronikError('CHRONIK_NOT_RUNNING', EXIT.labState, `n${this.config.node} is ${this.state}.`)
-    await attendance.members(order, MEMBERS_MS)
+    await monitor.members(order, MEMBERS_MS)
   }
 
   group(name: string): GroupState | undefined {
@@ -199,12 +199,12 @@ export abstract class NodeHandle {
   /** A fresh answer of the node, or why there is none. */
   async ask(): Promise<NodeReading> {
     const {node} = this.config
-    const {attendance} = this
+    const {monitor} = this
     const reading = (live: NodeLive | undefined, why?: string): NodeReading => {
       const told = this.told()
       return {
         node,
-        source: attendance?.source ?? 'control',
+        source: monitor?.source ?? 'control',
         pushed: false,
         incarnation: live?.incarnation ?? this.incarnation ?? '',
         monotonicMs: performance.now(),
@@ -214,9 +214,9 @@ export abstract class NodeHandle {
         ...(why ? {why} : {}),
       }
     }
-    if (!this.running || !attendance) return reading(undefined, `n${node} is ${this.state}`)
+    if (!this.running || !monitor) return reading(undefined, `n${node} is ${this.state}`)
     if (this.paused) return reading(undefined, `n${node} is paused`)
-    const live = await attendance.ask(ASK_MS)
+    const live = await monitor.ask(ASK_MS)
     return live
       ? reading(live)
       : reading(undefined, this.stateError?.message ?? `n${node} did not answer within ${ASK_MS} ms`)

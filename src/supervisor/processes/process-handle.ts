@@ -4,7 +4,7 @@ import type {Duplex} from 'node:stream'
 import {execa} from 'execa'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
-import type {InsideAnswers, InsideOrder} from '../../contracts/inside.ts'
+import type {InsideOrder, InsideResponses} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
 import {ANOTHER_DISK, type NodeFailure, type NodeStateWord, PORT_TAKEN} from '../../contracts/supervisor-protocol.ts'
@@ -179,7 +179,7 @@ export class ProcessHandle extends NodeHandle {
       clearInterval(looking)
       this.#ended(how)
     })
-    const attendance = this.#engine.attend(
+    const monitor = this.#engine.attend(
       this.config,
       {
         says: child.stdio[3],
@@ -195,14 +195,14 @@ export class ProcessHandle extends NodeHandle {
       },
       this.#cluster,
     )
-    this.attendance = attendance
-    if (attendance.incarnation) this.incarnation = attendance.incarnation
+    this.monitor = monitor
+    if (monitor.incarnation) this.incarnation = monitor.incarnation
     const exited = this.#exited.then(() => undefined)
-    const first = await within(Promise.race([attendance.ready, exited]), this.#readyMs)
+    const first = await within(Promise.race([monitor.ready, exited]), this.#readyMs)
     if (!first || 'failed' in first) return this.#failStart(first)
     this.incarnation = first.ready.incarnation
     await this.events.ready()
-    await Promise.race([attendance.watch(), exited])
+    await Promise.race([monitor.watch(), exited])
     if (this.state === 'CRASHED') return this.#failStart(undefined)
     if (this.running) this.become(...this.#upOrRefused())
     return first
@@ -283,9 +283,9 @@ export class ProcessHandle extends NodeHandle {
     this.endedAfterMs = performance.now() - this.startedMs
     this.#processes.gone(this.config.node)
     // Closing reads its log to the end.
-    this.attendance?.close()
-    this.lastTold = this.attendance?.told?.()
-    this.attendance = undefined
+    this.monitor?.close()
+    this.lastTold = this.monitor?.told?.()
+    this.monitor = undefined
     this.stateError = undefined
     const guard = child?.stdio[3] as Duplex | undefined
     guard?.on('error', () => undefined)
@@ -344,23 +344,23 @@ export class ProcessHandle extends NodeHandle {
   }
 
   /** Makes the node suffer from within; gives what it measured. */
-  async inject<O extends InsideOrder>(order: O): Promise<InsideAnswers[O['call']]> {
+  async inject<O extends InsideOrder>(order: O): Promise<InsideResponses[O['call']]> {
     const {node} = this.config
-    const attendance = this.attendance
-    if (!this.running || this.paused || !attendance)
+    const monitor = this.monitor
+    if (!this.running || this.paused || !monitor)
       throw new ChronikError(
         'CHRONIK_NOT_RUNNING',
         EXIT.labState,
         `n${node} is ${this.state}: this requires a running node.`,
         {next: this.paused ? 'chronik resume' : 'chronik start'},
       )
-    if (!attendance.inject)
+    if (!monitor.inject)
       throw new ChronikError(
         'CHRONIK_NOT_APPLICABLE',
         EXIT.labState,
         `Not supported: chronik cannot inject faults inside ${this.#engine.name}.`,
       )
-    return attendance.inject(order, INJECT_MS + (order.call === 'disk' ? (order.trouble.syncDelayMs ?? 0) : 0))
+    return monitor.inject(order, INJECT_MS + (order.call === 'disk' ? (order.trouble.syncDelayMs ?? 0) : 0))
   }
 
   async pause(): Promise<boolean> {

@@ -3,7 +3,7 @@ import {basename, dirname, join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId, splitGroupName} from '../../base/ids.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {Asker, NodeEffect} from '../../contracts/action.ts'
+import type {NodeEffect, Requester} from '../../contracts/action.ts'
 import type {Fact} from '../../contracts/fact.ts'
 import {inWords} from '../../contracts/facts-in-words.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
@@ -30,7 +30,7 @@ export interface RepairWorld extends MendWorld {
 /** Mends the listing of a node, moves its damaged groups aside and has them rebuilt from the other replicas. */
 export async function repairNode(
   n: NodeHandle,
-  by: Asker,
+  by: Requester,
   w: RepairWorld,
 ): Promise<{effect: NodeEffect; facts: Fact[]}> {
   const {node, dataDir} = n.config

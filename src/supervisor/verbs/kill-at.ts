@@ -1,7 +1,7 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {formatDuration} from '../../base/units.ts'
-import {type Asker, inOneWord, type NodeEffect} from '../../contracts/action.ts'
+import {inOneWord, type NodeEffect, type Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {Journal} from '../journal.ts'
@@ -16,11 +16,11 @@ export async function killAt(
   who: readonly NodeHandle[],
   point: string,
   waitMs: number,
-  by: Asker,
+  by: Requester,
   o: {
     journal: Journal
     group: string
-    tell(fact: Fact): void
+    report(fact: Fact): void
     signal: AbortSignal
     /** Starts a node that does not run; settles when it is ready, or gone. */
     start(n: NodeHandle, how: {dieAt: string; by: string}): Promise<unknown>
@@ -55,7 +55,7 @@ export async function killAt(
       if (dead) {
         const fact: Fact = {fact: 'died at point', node, point, afterMs, wasStarted: down}
         facts.push(fact)
-        o.tell(fact)
+        o.report(fact)
         return {
           node,
           outcome: 'applied',

@@ -8,7 +8,7 @@ import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {removedBy} from '../../contracts/power-loss.ts'
 import {within} from '../../engines/within.ts'
 import type {Action} from '../../faults/catalogue.ts'
-import {losePower, mustBeLossy, mustBeWitnessed, writersMustEnd} from '../faults/power-loss.ts'
+import {losePower, mustBeLossy, requireWriteTracking, writersMustEnd} from '../faults/power-loss.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {killAt, waitWhen} from './kill-at.ts'
 import {startAgainAfter} from './start-again.ts'
@@ -41,12 +41,12 @@ async function killNow(action: Kill, cluster: Cluster, order: Order): Promise<Ou
   const {by} = order
   if (action.powerLoss) mustBeLossy(cluster.spec)
   const who = await cluster.chosen(action.who)
-  if (action.powerLoss) mustBeWitnessed(who, cluster.spec)
+  if (action.powerLoss) requireWriteTracking(who, cluster.spec)
   startAgainAfter(action.forMs, 'kill', who, cluster, by)
   const facts: Fact[] = []
   const say = (fact: Fact): void => {
     facts.push(fact)
-    order.tell(fact)
+    order.report(fact)
   }
   const group = action.who.group ?? cluster.metadataGroup
   const led = cluster.leader(group)
@@ -165,7 +165,7 @@ async function killAtPoint(action: Kill, point: string, cluster: Cluster, order:
   const dying = killAt(who, point, action.waitMs ?? MOMENT_MS, order.by, {
     journal: cluster.journal,
     group: action.who.group ?? cluster.metadataGroup,
-    tell: order.tell,
+    report: order.report,
     signal: order.signal,
     start: (n, how) => cluster.inTurn(() => cluster.boot(n, how)),
   })
@@ -186,9 +186,9 @@ async function killWhen(action: Kill, when: string, cluster: Cluster, order: Ord
     until: (fact, withinMs) => cluster.until(fact, withinMs),
   })
   const nodes = await cluster.waitingFor(`${when} in ${group}`, holding)
-  order.tell({fact: 'condition holds', when, nodes})
+  order.report({fact: 'condition holds', when, nodes})
   const {when: _when, waitMs: _waitMs, ...now} = action
-  return cluster.act({...now, who: {nodes, group}}, order.by, order.tell, order.signal)
+  return cluster.act({...now, who: {nodes, group}}, order.by, order.report, order.signal)
 }
 
 /** Kills, waits, starts again, so many times; nodes are drawn anew each time. Others may act in between. */
@@ -202,15 +202,16 @@ async function killRepeatedly(action: Kill, cluster: Cluster, order: Order): Pro
   for (let number = 1; number <= repeat && !order.signal.aborted && !cluster.isOver; number++) {
     const round: Fact = {fact: 'round', number, of: repeat}
     all.facts.push(round)
-    order.tell(round)
-    const done = await cluster.act(once, order.by, order.tell, order.signal)
+    order.report(round)
+    const done = await cluster.act(once, order.by, order.report, order.signal)
     take(done)
     // Over at once when nobody waits for it any more.
     const downtime = setTimeout(forMs, undefined, {signal: order.signal}).catch(() => undefined)
     await cluster.waitingFor('the time given with --for to pass', downtime)
     const nodes = done.did.map(d => d.node)
     // Also for who is gone: nobody else knows that they were to come back.
-    if (nodes.length > 0 && !cluster.isOver) take(await cluster.act({do: 'start', who: {nodes}}, order.by, order.tell))
+    if (nodes.length > 0 && !cluster.isOver)
+      take(await cluster.act({do: 'start', who: {nodes}}, order.by, order.report))
   }
   return all
 }

@@ -20,7 +20,7 @@ export const replace: Verb<'replace'> = {
   run: async ({node}, cluster, order) => membersOf(cluster, order).replace(node),
 }
 
-function membersOf(cluster: Cluster, {by, tell}: Order): Members {
+function membersOf(cluster: Cluster, {by, report}: Order): Members {
   const {spec, dir, journal, nodes} = cluster
   return new Members(
     {
@@ -34,7 +34,7 @@ function membersOf(cluster: Cluster, {by, tell}: Order): Members {
       stop: n => stopOne(n, cluster, by),
       hasLostQuorum: () => cluster.hasLostQuorum,
       leaderless: () => cluster.leaderless(),
-      tell,
+      report,
     },
     by,
   )

@@ -1,4 +1,4 @@
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {alreadyThere, type Cluster, type Effect, onEach, processOf, type Verb} from './verb.ts'
 
@@ -8,7 +8,7 @@ export const pause: Verb<'pause'> = {
 }
 
 /** In force when it is seen that the node is held still. */
-async function pauseOne(n: NodeHandle, forMs: number | undefined, {faults}: Cluster, by: Asker): Promise<Effect> {
+async function pauseOne(n: NodeHandle, forMs: number | undefined, {faults}: Cluster, by: Requester): Promise<Effect> {
   const {node} = n.config
   if (!n.running || n.paused) return alreadyThere(n)
   const {id, label} = n

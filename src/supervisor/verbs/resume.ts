@@ -1,4 +1,4 @@
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {type Cluster, type Effect, onEach, processOf, type Verb} from './verb.ts'
 
@@ -11,7 +11,7 @@ export const resume: Verb<'resume'> = {
     ),
 }
 
-async function resumeOne(n: NodeHandle, {faults, journal}: Cluster, by: Asker): Promise<Effect> {
+async function resumeOne(n: NodeHandle, {faults, journal}: Cluster, by: Requester): Promise<Effect> {
   const {node} = n.config
   if (!n.paused || !(await n.resume()))
     return {effect: {node, outcome: 'unchanged', effect: 'not paused'}, facts: [{fact: 'not paused', node}]}

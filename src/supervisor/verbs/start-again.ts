@@ -1,6 +1,6 @@
 import {nodeNames} from '../../base/node-names.ts'
 import {formatDuration} from '../../base/units.ts'
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import type {Cluster} from './verb.ts'
 
@@ -10,7 +10,7 @@ export function startAgainAfter(
   kind: 'kill' | 'stop',
   who: readonly NodeHandle[],
   {faults}: Cluster,
-  by: Asker,
+  by: Requester,
 ): void {
   if (forMs === undefined) return
   const nodes = who.map(n => n.config.node)

@@ -1,6 +1,6 @@
 import {UsageError} from '../../base/errors.ts'
 import type {Index} from '../../base/ids.ts'
-import type {Asker} from '../../contracts/action.ts'
+import type {Requester} from '../../contracts/action.ts'
 import type {Outcome} from '../../contracts/fact.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import {contractOf, withRelease} from '../../engines/index.ts'
@@ -48,7 +48,12 @@ export function isLate({facts}: Outcome): boolean {
   return facts.some(f => f.fact === 'started' && f.is.now === 'up' && !f.is.caughtUp && !f.is.noQuorum)
 }
 
-export async function startOne(n: NodeHandle, cluster: Cluster, by: Asker, patienceMs = CAUGHT_UP_MS): Promise<Effect> {
+export async function startOne(
+  n: NodeHandle,
+  cluster: Cluster,
+  by: Requester,
+  patienceMs = CAUGHT_UP_MS,
+): Promise<Effect> {
   const {node, dataDir} = n.config
   const {metadataGroup: group, journal} = cluster
   if (n.running) return alreadyThere(n)

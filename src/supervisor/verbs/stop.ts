@@ -1,4 +1,4 @@
-import {type Asker, inOneWord} from '../../contracts/action.ts'
+import {inOneWord, type Requester} from '../../contracts/action.ts'
 import type {Outcome} from '../../contracts/fact.ts'
 import {shutdownOrder} from '../brokers.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -16,7 +16,7 @@ export const stop: Verb<'stop'> = {
   },
 }
 
-export async function stopOne(n: NodeHandle, cluster: Cluster, by: Asker): Promise<Effect> {
+export async function stopOne(n: NodeHandle, cluster: Cluster, by: Requester): Promise<Effect> {
   const {journal, metadataGroup} = cluster
   const {node} = n.config
   if (!n.running) return alreadyThere(n)

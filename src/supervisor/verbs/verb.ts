@@ -1,6 +1,6 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
-import type {Asker, NodeEffect, Selector} from '../../contracts/action.ts'
+import type {NodeEffect, Requester, Selector} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {ReadyLine} from '../../contracts/node-config.ts'
 import type {Action} from '../../faults/catalogue.ts'
@@ -26,9 +26,9 @@ export interface Verb<D extends Action['do']> {
 
 /** Who asked, and how they are told. */
 export interface Order {
-  by: Asker
+  by: Requester
   /** What has happened so far. */
-  tell(fact: Fact): void
+  report(fact: Fact): void
   /** Aborted: whoever asked is gone. */
   signal: AbortSignal
 }
@@ -73,7 +73,7 @@ export interface Cluster {
   membersChanged(): Promise<void>
   inTurn<T>(run: () => Promise<T>): Promise<T>
   /** An order of its own: it waits for its turn. */
-  act(action: Action, by: Asker, tell: Order['tell'], signal?: AbortSignal): Promise<Outcome>
+  act(action: Action, by: Requester, report: Order['report'], signal?: AbortSignal): Promise<Outcome>
   /** As a part of the order that has its turn now. */
   alsoDo(action: Action, order: Order): Promise<Outcome>
 }

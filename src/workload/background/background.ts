@@ -36,7 +36,7 @@ export interface BackgroundWorld extends DrainWorld<KafkaDriver> {
   tag: string
   seed: number
   replicas: number
-  patienceMs: number
+  failoverTimeoutMs: number
 }
 
 /** The operations that the background workload issues on a broker. Topics are created only if they can be deleted. */
@@ -67,7 +67,7 @@ export class BackgroundWorkload implements Workload {
     this.#topic = `crowd-${world.tag}`
     this.#trimmer = new Trimmer(this.#worldOf('trimmer'))
     const position = (): Offset => this.#trimmer.position
-    this.#workers = [new Writer(this.#worldOf('writer'), world.patienceMs), this.#trimmer]
+    this.#workers = [new Writer(this.#worldOf('writer'), world.failoverTimeoutMs), this.#trimmer]
     const types = operationTypesOf(world.unsupported)
     if (types.includes('offset')) {
       this.checks.push('group-offsets-kept')
@@ -135,7 +135,7 @@ export class BackgroundWorkload implements Workload {
   }
 
   #worldOf(name: string): WorkerWorld {
-    const {access, addresses, history, patienceMs, seed, unsupported} = this.#world
+    const {access, addresses, history, failoverTimeoutMs, seed, unsupported} = this.#world
     const {signal} = this.#over
     const random = new SeededRandom(`${seed} crowd ${name}`)
     const client = new KafkaCluster(clientPorts(access), addresses, `chronik-verify-crowd-${name}`)
@@ -149,7 +149,7 @@ export class BackgroundWorkload implements Workload {
       log: {topic: this.#topic, partition: 0},
       rest: async ticks => {
         const share = (50 + random.below(100)) / 100
-        if (!skipsPause) await rest((share * ticks * patienceMs) / TICKS, signal)
+        if (!skipsPause) await rest((share * ticks * failoverTimeoutMs) / TICKS, signal)
         skipsPause = false
         return !signal.aborted
       },

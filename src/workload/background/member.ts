@@ -4,7 +4,7 @@ import {GroupOffsets} from '../../client/group-offsets.ts'
 import {REQUEST_MS, type Worker, type WorkerWorld} from './world.ts'
 
 /** Apache Kafka takes no shorter session. */
-const TIMES = {sessionMs: 6_000, rebalanceMs: 1_000, answerMs: REQUEST_MS}
+const TIMES = {sessionMs: 6_000, rebalanceMs: 1_000, responseTimeoutMs: REQUEST_MS}
 /** A member leaves after one of so many commits. */
 const LEAVES_EVERY = 6
 

@@ -11,7 +11,7 @@ export class Writer implements Worker {
   readonly #world: WorkerWorld
   readonly #deliveryMs: number
   #producer: Producer | undefined
-  #life = 0
+  #incarnation = 0
   #values = 0
 
   /** A batch is sent again and again for `deliveryMs`. */
@@ -33,10 +33,10 @@ export class Writer implements Worker {
     if (!this.#producer) {
       const times = {requestMs: REQUEST_MS, deliveryMs: this.#deliveryMs}
       this.#producer = new Producer(client.kafka, {acks: -1, idempotent: !unsupported.idempotence, ...times})
-      this.#life++
+      this.#incarnation++
     }
     const values = Array.from({length: isLarge ? BATCH_RECORDS : 1}, () => `${log.topic}.${++this.#values}`)
-    const at = {process: `crowd-writer.${this.#life}`, ...log}
+    const at = {process: `crowd-writer.${this.#incarnation}`, ...log}
     const sent = await client.send(at, this.#producer, values, isLarge ? BALLAST : undefined)
     // After an unknown outcome, the next sequence number is unknown too.
     if (sent.result === 'info') this.#producer = undefined

@@ -1,5 +1,5 @@
 import {CompressionCodecs, CompressionTypes} from 'kafkajs'
-import {unpackRecords} from '../../client/unpack.ts'
+import {decompressRecords} from '../../client/unpack.ts'
 
 /** A batch came that kafkajs could not open. */
 export class UnreadableBatch extends Error {
@@ -25,19 +25,19 @@ export function teachCodecs(): void {
     table[type] = () => ({
       // What it could write before it still can.
       compress: encoder => known().compress(encoder),
-      decompress: packed => unpacked(name, packed),
+      decompress: compressed => decompressed(name, compressed),
     })
   }
 }
 
 interface Codec {
   compress(encoder: {buffer: Buffer}): Promise<Buffer>
-  decompress(packed: Buffer): Promise<Buffer>
+  decompress(compressed: Buffer): Promise<Buffer>
 }
 
-async function unpacked(name: keyof typeof TYPES, packed: Buffer): Promise<Buffer> {
+async function decompressed(name: keyof typeof TYPES, compressed: Buffer): Promise<Buffer> {
   try {
-    const {buffer, byteOffset, byteLength} = await unpackRecords(name, packed)
+    const {buffer, byteOffset, byteLength} = await decompressRecords(name, compressed)
     return Buffer.from(buffer, byteOffset, byteLength)
   } catch (error) {
     throw new UnreadableBatch((error as Error).message)

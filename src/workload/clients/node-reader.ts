@@ -38,14 +38,14 @@ export class OneNodeReader {
   async read({withinMs}: {withinMs: number}): Promise<string> {
     const from = this.#from
     const operation = this.#history.invoke({...this.#at, do: 'read', from})
-    const answer = await this.#fetcher.read(this.#at, from, withinMs)
-    if ('error' in answer) {
-      this.#history.ended(operation, 'info', answer.error)
-      return answer.error
+    const response = await this.#fetcher.read(this.#at, from, withinMs)
+    if ('error' in response) {
+      this.#history.ended(operation, 'info', response.error)
+      return response.error
     }
-    this.#history.read(operation, answer.records, answer.highWatermark)
-    this.#from = (answer.records.at(-1)?.offset ?? from - 1) + 1
-    return `end offset ${answer.highWatermark}`
+    this.#history.read(operation, response.records, response.highWatermark)
+    this.#from = (response.records.at(-1)?.offset ?? from - 1) + 1
+    return `end offset ${response.highWatermark}`
   }
 
   close(): void {

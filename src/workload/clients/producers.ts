@@ -14,8 +14,8 @@ export async function kafkajsProducer(clients: KafkaClients, name: string, idemp
   return {
     triesAgain: idempotent,
     async send({topic, partition, value, acks}) {
-      const [answer] = await producer.send({topic, acks, timeout: 1_200, messages: [{value, partition}]})
-      return acks === 0 ? undefined : Number(answer.baseOffset)
+      const [response] = await producer.send({topic, acks, timeout: 1_200, messages: [{value, partition}]})
+      return acks === 0 ? undefined : Number(response.baseOffset)
     },
     // kafkajs reads its metadata anew only when it is told that they are old, and from a node that it is connected to:
     // one that is cut off knows no leader.

@@ -1,5 +1,5 @@
 import type {NodeId} from '../../base/ids.ts'
-import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
+import {type KafkaConnection, NoResponse} from '../../client/connection.ts'
 import type {Coordinator} from '../../client/coordinator.ts'
 import type {KafkaCluster} from '../../client/metadata.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
@@ -43,13 +43,13 @@ export interface Asked {
 }
 
 /** Asks brokers, and compares what they answer with what is known to be right. */
-export class Asker {
+export class CheckingClient {
   readonly kafka: KafkaCluster
   readonly nodes: readonly NodeId[]
   readonly replicas: number
   readonly foreign: boolean
   /** The same with connections of its own, for what waits there: a broker answers each connection in order. */
-  readonly beside: Asker
+  readonly beside: CheckingClient
   /** The coordinators that FindCoordinator has named so far. They do not change while no node dies. */
   readonly coordinators = new Map<string, Coordinator>()
   readonly #asked: Asked
@@ -65,7 +65,7 @@ export class Asker {
     this.replicas = asked.replicas
     this.foreign = asked.foreign ?? false
     this.#asked = asked
-    this.beside = others.length > 0 ? new Asker(others, asked) : this
+    this.beside = others.length > 0 ? new CheckingClient(others, asked) : this
   }
 
   /** How long something may take here that takes so long at most in the simulator. */
@@ -103,7 +103,7 @@ export class Asker {
       if (this.foreign && changesMetadata(call.name, request)) await this.#awaitMetadata(to)
       return response
     } catch (error) {
-      if (error instanceof Unanswered) throw new Wrong(`${call.name} after ${this.#last}: ${error.message}`)
+      if (error instanceof NoResponse) throw new Wrong(`${call.name} after ${this.#last}: ${error.message}`)
       throw error
     }
   }
@@ -153,8 +153,8 @@ export class Asker {
   }
 }
 
-function inWords(answer: unknown): string {
-  if (typeof answer !== 'number') return JSON.stringify(answer)
-  if (answer === KafkaError.NONE) return 'no error'
-  return Object.entries(KafkaError).find(([, code]) => code === answer)?.[0] ?? `error ${answer}`
+function inWords(response: unknown): string {
+  if (typeof response !== 'number') return JSON.stringify(response)
+  if (response === KafkaError.NONE) return 'no error'
+  return Object.entries(KafkaError).find(([, code]) => code === response)?.[0] ?? `error ${response}`
 }

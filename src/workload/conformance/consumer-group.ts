@@ -3,7 +3,7 @@ import type {KafkaConnection} from '../../client/connection.ts'
 import type {Coordinator} from '../../client/coordinator.ts'
 import {GROUP} from '../../formats/kafka/config-resources.ts'
 import {CALLS} from './calls.ts'
-import {type Asker, Wrong} from './client.ts'
+import {type CheckingClient, Wrong} from './client.ts'
 import {
   askCoordinator,
   type Consumer,
@@ -26,8 +26,8 @@ const REGEX_REFRESH_MS = 10_000
  * A consumer group of the visitor's own, of whose members it knows what each one reads. Two things have to hold
  * whatever they do: no partition is ever read by two of them, and soon each has its fair share.
  */
-export class VisitedGroup implements KnownGroup {
-  readonly asker: Asker
+export class ConformanceGroup implements KnownGroup {
+  readonly client: CheckingClient
   readonly groupId: string
   readonly topics = new Map<string, {id: string; partitions: number}>()
   /** Null: Kafka's first one, which is `uniform`. */
@@ -35,21 +35,25 @@ export class VisitedGroup implements KnownGroup {
   members: Consumer[] = []
   #coordinator: Coordinator
 
-  private constructor(asker: Asker, groupId: string, assignor: string | null, coordinator: Coordinator) {
-    this.asker = asker
+  private constructor(client: CheckingClient, groupId: string, assignor: string | null, coordinator: Coordinator) {
+    this.client = client
     this.groupId = groupId
     this.assignor = assignor
     this.#coordinator = coordinator
   }
 
-  static async of(asker: Asker, topics: readonly string[], assignor: string | null): Promise<VisitedGroup> {
+  static async of(
+    client: CheckingClient,
+    topics: readonly string[],
+    assignor: string | null,
+  ): Promise<ConformanceGroup> {
     const groupId = `readers-of-${topics[0]}`
-    const configs = [{name: 'consumer.session.timeout.ms', configOperation: 0, value: `${asker.timeout(SESSION_MS)}`}]
+    const configs = [{name: 'consumer.session.timeout.ms', configOperation: 0, value: `${client.timeout(SESSION_MS)}`}]
     const resources = [{resourceType: GROUP, resourceName: groupId, configs}]
-    const {responses} = await asker.ask(CALLS.IncrementalAlterConfigs, {resources})
-    asker.same('the session timeout of a group is set', responses[0]?.errorCode, 0)
-    const group = new VisitedGroup(asker, groupId, assignor, await coordinatorOf(asker, 'group', groupId))
-    const found = await asker.ask(CALLS.Metadata, {topics: topics.map(name => ({name}))})
+    const {responses} = await client.ask(CALLS.IncrementalAlterConfigs, {resources})
+    client.same('the session timeout of a group is set', responses[0]?.errorCode, 0)
+    const group = new ConformanceGroup(client, groupId, assignor, await coordinatorOf(client, 'group', groupId))
+    const found = await client.ask(CALLS.Metadata, {topics: topics.map(name => ({name}))})
     for (const name of topics)
       for (const {partitions, topicId} of found.topics.filter(topic => topic.name === name))
         group.topics.set(name, {id: topicId, partitions: partitions.length})
@@ -95,12 +99,12 @@ export class VisitedGroup implements KnownGroup {
 
   /** Members go on until each has its share, and the coordinator says the same. `moreMs`: a timeout has to pass. */
   async balance(after: string, moreMs = 0): Promise<void> {
-    const isOver = this.asker.deadline(BALANCED_MS + moreMs + (this.asker.foreign ? REGEX_REFRESH_MS : 0))
+    const isOver = this.client.deadline(BALANCED_MS + moreMs + (this.client.foreign ? REGEX_REFRESH_MS : 0))
     for (;;) {
       const wrong = (await this.round()) ? 'the members do not come to rest' : await this.#whyUnbalanced()
       if (wrong === undefined) return
       if (isOver()) throw new Wrong(`after ${after}: ${wrong}`)
-      await this.asker.kafka.pause(moreMs > 0 ? 5 * POLL_EVERY_MS : POLL_EVERY_MS)
+      await this.client.kafka.pause(moreMs > 0 ? 5 * POLL_EVERY_MS : POLL_EVERY_MS)
     }
   }
 
@@ -163,11 +167,11 @@ export class VisitedGroup implements KnownGroup {
    * have no coordinator.
    */
   async killCoordinator(nodes: Nodes): Promise<NodeId | undefined> {
-    const {replicas} = await this.asker.partition('__consumer_offsets', 0)
+    const {replicas} = await this.client.partition('__consumer_offsets', 0)
     if (replicas.length < 3) return undefined
     const {node} = this.#coordinator
     await nodes.kill(node)
-    this.#coordinator = await nextCoordinatorOf(this.asker, 'group', this.groupId)
+    this.#coordinator = await nextCoordinatorOf(this.client, 'group', this.groupId)
     return node
   }
 }

@@ -3,18 +3,18 @@ import {GroupRequests, type Membership} from '../../client/group-requests.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {WireReader, WireWriter} from '../../formats/kafka/wire.ts'
 import {CALLS, listed, type Named} from './calls.ts'
-import {type Asker, Wrong} from './client.ts'
+import {type CheckingClient, Wrong} from './client.ts'
 
 /** Long enough for a metadata leader to be elected while members wait for their answers. */
 export const SESSION_MS = 2_000
 /** How long a member may take to give up partitions, or to join again. */
 export const REBALANCE_MS = 1_000
 /** A change of a group is committed, and a coordinator may have to wait for a metadata leader first. */
-const ANSWERED_MS = 1_000
+const RESPONDED_MS = 1_000
 
 /** What a member knows of its group. */
 export interface KnownGroup {
-  readonly asker: Asker
+  readonly client: CheckingClient
   readonly groupId: string
   readonly coordinator: KafkaConnection
   /** The topics that members may read: the id and the number of partitions of each, by its name. */
@@ -39,7 +39,7 @@ interface Member {
 }
 
 export function askCoordinator<Q, P>(at: KnownGroup, call: Named<Q, P>, request: Q): Promise<P> {
-  return at.asker.ask(call, request, at.coordinator, ANSWERED_MS)
+  return at.client.ask(call, request, at.coordinator, RESPONDED_MS)
 }
 
 export function partitionsOf({topics}: KnownGroup, names: readonly string[]): string[] {
@@ -102,13 +102,13 @@ export class NewConsumer implements Member {
     const reads = assignment ? this.#named(assignment.topicPartitions) : this.reads
     this.#says = 'all'
     if (this.#isOutdated) {
-      this.#at.asker.same(`a heartbeat of the outdated ${this.id}`, errorCode, KafkaError.FENCED_MEMBER_EPOCH)
+      this.#at.client.same(`a heartbeat of the outdated ${this.id}`, errorCode, KafkaError.FENCED_MEMBER_EPOCH)
       this.#isOutdated = false
       this.epoch = 0
       this.reads = new Set()
       return true
     }
-    this.#at.asker.same(`a heartbeat of ${this.id} with epoch ${this.epoch}`, errorCode, 0)
+    this.#at.client.same(`a heartbeat of ${this.id} with epoch ${this.epoch}`, errorCode, 0)
     if (memberEpoch < Math.max(1, this.epoch))
       throw new Wrong(`${this.id} had epoch ${this.epoch}, then ${memberEpoch}`)
     if (said === 'all' && !assignment) throw new Wrong(`${this.id} says all, and is not told its partitions`)
@@ -128,7 +128,7 @@ export class NewConsumer implements Member {
 
   /** Sends its next heartbeat, or one that differs from it, and does not act on the answer. */
   beat(differs: object = {}) {
-    const {asker, groupId, topics} = this.#at
+    const {client: asker, groupId, topics} = this.#at
     const {assignor, byPattern} = this.options
     const who = {groupId, memberId: this.id, memberEpoch: this.epoch, instanceId: this.instanceId}
     const topicPartitions = byTopic(this.reads).map(t => ({topicId: topics.get(t.topic)?.id, partitions: t.partitions}))
@@ -145,8 +145,8 @@ export class NewConsumer implements Member {
   async leave(forAWhile = false): Promise<void> {
     const memberEpoch = forAWhile ? -2 : -1
     this.reads = new Set()
-    const answer = await this.beat({memberEpoch})
-    this.#at.asker.same(`${this.id} leaves`, [answer.errorCode, answer.memberEpoch], [0, memberEpoch])
+    const response = await this.beat({memberEpoch})
+    this.#at.client.same(`${this.id} leaves`, [response.errorCode, response.memberEpoch], [0, memberEpoch])
   }
 
   #named(assigned: ReadonlyArray<{topicId: string; partitions: number[]}>): Set<string> {
@@ -191,7 +191,7 @@ export class ClassicConsumer implements Member {
     if (!this.#mustJoin) {
       const errorCode = await this.beat()
       if (errorCode === 0) return false
-      this.#at.asker.same(`a heartbeat of ${this.id}`, errorCode, KafkaError.REBALANCE_IN_PROGRESS)
+      this.#at.client.same(`a heartbeat of ${this.id}`, errorCode, KafkaError.REBALANCE_IN_PROGRESS)
     }
     if (this.options.isEager) this.reads = new Set()
     const assigned = await this.#sync(await this.#join())
@@ -209,7 +209,7 @@ export class ClassicConsumer implements Member {
   async leave(): Promise<void> {
     this.reads = new Set()
     const {members} = await this.#group.leave(this.#who)
-    this.#at.asker.same(`${this.id} leaves`, members[0]?.errorCode, 0)
+    this.#at.client.same(`${this.id} leaves`, members[0]?.errorCode, 0)
   }
 
   get #who(): Membership {
@@ -218,7 +218,7 @@ export class ClassicConsumer implements Member {
 
   /** True: it is the leader. */
   async #join(): Promise<boolean> {
-    const {asker} = this.#at
+    const {client: asker} = this.#at
     const times = {sessionTimeoutMs: asker.timeout(SESSION_MS), rebalanceTimeoutMs: asker.timeout(REBALANCE_MS)}
     const protocols = [{name: 'range', metadata: subscriptionOf(this.topics, this.reads)}]
     const fields = {...times, groupInstanceId: this.instanceId, protocols}
@@ -235,7 +235,7 @@ export class ClassicConsumer implements Member {
   async #sync(isLeader: boolean): Promise<Set<string>> {
     const all = {memberId: this.id, assignment: assignmentOf(partitionsOf(this.#at, this.topics))}
     const {assignment, errorCode} = await this.#group.assign(this.#who, isLeader ? [all] : [])
-    this.#at.asker.same(`${this.id} asks for its partitions`, errorCode, 0)
+    this.#at.client.same(`${this.id} asks for its partitions`, errorCode, 0)
     return partitionsIn(assignment)
   }
 }

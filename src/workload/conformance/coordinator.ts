@@ -1,8 +1,8 @@
-import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
+import {type KafkaConnection, NoResponse} from '../../client/connection.ts'
 import {type Coordinator, findCoordinator} from '../../client/coordinator.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {CALLS} from './calls.ts'
-import {type Asker, Wrong} from './client.ts'
+import {type CheckingClient, Wrong} from './client.ts'
 
 /** The first one that is asked for makes a topic. */
 const FIRST_MS = 2_000
@@ -27,25 +27,25 @@ const PROBES = {
 type Kind = keyof typeof PROBES
 
 /** The coordinator of a group or of a transactional id, once it answers. It is looked for once. */
-export async function coordinatorOf(asker: Asker, kind: Kind, id: string): Promise<Coordinator> {
-  return asker.coordinators.get(`${kind} ${id}`) ?? lookFor(asker, kind, id, FIRST_MS)
+export async function coordinatorOf(client: CheckingClient, kind: Kind, id: string): Promise<Coordinator> {
+  return client.coordinators.get(`${kind} ${id}`) ?? lookFor(client, kind, id, FIRST_MS)
 }
 
 /** The successor of a coordinator that was killed. */
-export function nextCoordinatorOf(asker: Asker, kind: Kind, id: string): Promise<Coordinator> {
-  return lookFor(asker, kind, id, NEXT_MS)
+export function nextCoordinatorOf(client: CheckingClient, kind: Kind, id: string): Promise<Coordinator> {
+  return lookFor(client, kind, id, NEXT_MS)
 }
 
-async function lookFor(asker: Asker, kind: Kind, id: string, limitMs: number): Promise<Coordinator> {
-  const withinMs = asker.limit(limitMs)
-  for (const isOver = asker.deadline(limitMs); !isOver(); await asker.kafka.pause(AGAIN_MS))
+async function lookFor(client: CheckingClient, kind: Kind, id: string, limitMs: number): Promise<Coordinator> {
+  const withinMs = client.limit(limitMs)
+  for (const isOver = client.deadline(limitMs); !isOver(); await client.kafka.pause(AGAIN_MS))
     try {
-      const found = await findCoordinator(asker.kafka, kind, id, withinMs)
+      const found = await findCoordinator(client.kafka, kind, id, withinMs)
       if (!found || NOT_YET.includes(await PROBES[kind](found.connection, id, withinMs))) continue
-      asker.coordinators.set(`${kind} ${id}`, found)
+      client.coordinators.set(`${kind} ${id}`, found)
       return found
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error
+      if (!(error instanceof NoResponse)) throw error
     }
   throw new Wrong(`no coordinator of ${id} for ${withinMs} ms`)
 }

@@ -2,9 +2,9 @@
 import type {NodeId} from '../../base/ids.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {CALLS} from './calls.ts'
-import {type Asker, Wrong} from './client.ts'
+import {type CheckingClient, Wrong} from './client.ts'
 import {batchOf, Log} from './records.ts'
-import type {Nodes, Visited} from './target.ts'
+import type {ConformanceTarget, Nodes} from './target.ts'
 import {reassign} from './topics.ts'
 
 /** Several changes of members are committed one after the other, and a new replica is filled. */
@@ -15,68 +15,68 @@ const HANDED_OVER_MS = 250
 /** A leader whose process is dead is replaced at once, and not after an election timeout. */
 const ELECTED_MS = 1_500
 
-export async function writeWithoutLeader(asker: Asker, topic: string, nodes: Nodes): Promise<void> {
-  const {leader, replicas} = await asker.partition(topic, 0)
+export async function writeWithoutLeader(client: CheckingClient, topic: string, nodes: Nodes): Promise<void> {
+  const {leader, replicas} = await client.partition(topic, 0)
   if (replicas.length < 3) return
-  const {clock} = asker.kafka
+  const {clock} = client.kafka
   await nodes.kill(leader)
-  const isLate = asker.deadline(ELECTED_MS)
+  const isLate = client.deadline(ELECTED_MS)
   const [other] = replicas.filter(n => n !== leader)
   for (let isWritten = false; !isWritten; ) {
-    if (isLate()) throw new Wrong(`no write for ${asker.limit(ELECTED_MS)} ms without n${leader}`)
-    await asker.kafka.pause(10)
-    const {topics} = await asker.ask(CALLS.Metadata, {topics: [{name: topic}]}, asker.to(other), ELECTED_MS)
+    if (isLate()) throw new Wrong(`no write for ${client.limit(ELECTED_MS)} ms without n${leader}`)
+    await client.kafka.pause(10)
+    const {topics} = await client.ask(CALLS.Metadata, {topics: [{name: topic}]}, client.to(other), ELECTED_MS)
     const next = topics[0].partitions.find(p => p.partitionIndex === 0)?.leaderId ?? -1
     if (next < 0 || next === leader) continue
-    const done = await new Log(asker, topic, 0).write(batchOf([clock.wallMs()]), {to: asker.to(next)})
+    const done = await new Log(client, topic, 0).write(batchOf([clock.wallMs()]), {to: client.to(next)})
     isWritten = typeof done === 'string'
   }
   await nodes.start(leader)
 }
 
 /** A node that is asked to end hands over what it leads: nobody waits for an election timeout, or has to vote twice. */
-export async function stopLeader(asker: Asker, {nodes, topic}: Visited): Promise<void> {
-  const {epoch, leader, replicas} = await asker.partition(topic, 0)
+export async function stopLeader(client: CheckingClient, {nodes, topic}: ConformanceTarget): Promise<void> {
+  const {epoch, leader, replicas} = await client.partition(topic, 0)
   if (replicas.length < 3) return
-  const log = new Log(asker, topic, 0)
-  asker.same('a write before the leader is stopped', await log.write(batchOf([asker.kafka.clock.wallMs()])), 'at 0')
+  const log = new Log(client, topic, 0)
+  client.same('a write before the leader is stopped', await log.write(batchOf([client.kafka.clock.wallMs()])), 'at 0')
   await nodes.stop(leader)
   const others = replicas.filter(node => node !== leader)
   const served = async (): Promise<unknown> => {
-    const answers = await Promise.all(others.map(node => log.read(0, {to: asker.to(node), epoch: epoch + 1})))
-    return answers.filter(answer => typeof answer === 'string')
+    const responses = await Promise.all(others.map(node => log.read(0, {to: client.to(node), epoch: epoch + 1})))
+    return responses.filter(response => typeof response === 'string')
   }
   // On Kafka the follower serves them too.
-  await asker.soon('the records of the leader of the next epoch', served, asker.foreign ? ['0', '0'] : ['0'])
+  await client.soon('the records of the leader of the next epoch', served, client.foreign ? ['0', '0'] : ['0'])
   await nodes.start(leader)
 }
 
 /** A partition with records is taken from its leader, and given to that node alone; it gains and loses replicas. */
-export async function movePartition(asker: Asker, {topic}: Visited): Promise<void> {
-  const {leader, replicas} = await asker.partition(topic, 0)
+export async function movePartition(client: CheckingClient, {topic}: ConformanceTarget): Promise<void> {
+  const {leader, replicas} = await client.partition(topic, 0)
   if (replicas.length < 3) return
-  const log = new Log(asker, topic, 0)
-  const batch = batchOf([asker.kafka.clock.wallMs()])
-  asker.same('a write before the partition is moved', await log.write(batch), 'at 0')
+  const log = new Log(client, topic, 0)
+  const batch = batchOf([client.kafka.clock.wallMs()])
+  client.same('a write before the partition is moved', await log.write(batch), 'at 0')
   const move = async (to: NodeId[], batches: string, withinMs: number): Promise<void> => {
-    asker.same(`a reassignment to ${to}`, await reassign(asker, topic, to), 0)
+    client.same(`a reassignment to ${to}`, await reassign(client, topic, to), 0)
     const seen = async (): Promise<unknown> => {
-      const moving = await asker.ask(CALLS.ListPartitionReassignments, {topics: null, timeoutMs: MOVED_MS})
-      const {topics} = await asker.ask(CALLS.Metadata, {topics: [{name: topic}]}, asker.any(), withinMs)
+      const moving = await client.ask(CALLS.ListPartitionReassignments, {topics: null, timeoutMs: MOVED_MS})
+      const {topics} = await client.ask(CALLS.Metadata, {topics: [{name: topic}]}, client.any(), withinMs)
       const [{isrNodes, leaderId, replicaNodes}] = topics[0].partitions.filter(p => p.partitionIndex === 0)
-      const read = to.includes(leaderId) && (await log.read(0, {to: asker.to(leaderId)}))
+      const read = to.includes(leaderId) && (await log.read(0, {to: client.to(leaderId)}))
       return {moving: moving.topics.length, replicas: replicaNodes, inSync: isrNodes.length, batches: read}
     }
-    await asker.soon('the moved partition', seen, {moving: 0, replicas: to, inSync: to.length, batches}, withinMs)
+    await client.soon('the moved partition', seen, {moving: 0, replicas: to, inSync: to.length, batches}, withinMs)
   }
   await move(
     replicas.filter(node => node !== leader),
     '0',
     HANDED_OVER_MS,
   )
-  const refused = await log.write(batch, {to: asker.to(leader)})
-  asker.same('a write to the node that led it', refused, KafkaError.NOT_LEADER_OR_FOLLOWER)
-  await asker.soon('a write to the node that leads it now', () => log.write(batch), 'at 1')
+  const refused = await log.write(batch, {to: client.to(leader)})
+  client.same('a write to the node that led it', refused, KafkaError.NOT_LEADER_OR_FOLLOWER)
+  await client.soon('a write to the node that leads it now', () => log.write(batch), 'at 1')
   await move([leader], '0,1', MOVED_MS)
   await move(replicas, '0,1', MOVED_MS)
   await move([leader], '0,1', MOVED_MS)

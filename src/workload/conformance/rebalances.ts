@@ -2,10 +2,10 @@ import type {NodeId} from '../../base/ids.ts'
 import {oneOf} from '../../base/random.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {CALLS} from './calls.ts'
-import {type Asker, Wrong} from './client.ts'
+import {type CheckingClient, Wrong} from './client.ts'
 import {askCoordinator, ClassicConsumer, type Consumer, NewConsumer, REBALANCE_MS, SESSION_MS} from './consumer.ts'
-import {VisitedGroup} from './consumer-group.ts'
-import type {Visited} from './target.ts'
+import {ConformanceGroup} from './consumer-group.ts'
+import type {ConformanceTarget} from './target.ts'
 import {addPartitions, createTopic} from './topics.ts'
 
 /** Kafka requires this version of KIP-848 members. */
@@ -17,13 +17,21 @@ const MEMBERS_MAX = 5
  * Members of both protocols come to one group and go, in an order that the seed draws, and its coordinator dies once.
  * One member with the new protocol stays all the time, so the coordinator assigns.
  */
-export async function comeAndGo(asker: Asker, visited: Visited, assignor: 'uniform' | 'range'): Promise<void> {
-  const {nodes, random, topic} = visited
+export async function comeAndGo(
+  client: CheckingClient,
+  target: ConformanceTarget,
+  assignor: 'uniform' | 'range',
+): Promise<void> {
+  const {nodes, random, topic} = target
   const topics = [topic, `${topic}-too`]
-  await createTopic(asker, topics[1])
+  await createTopic(client, topics[1])
   // Members that name no assignor get `uniform`.
-  const group = await VisitedGroup.of(asker, topics, assignor === 'range' ? assignor : oneOf(random, [null, assignor]))
-  const moves = new Moves(group, visited)
+  const group = await ConformanceGroup.of(
+    client,
+    topics,
+    assignor === 'range' ? assignor : oneOf(random, [null, assignor]),
+  )
+  const moves = new Moves(group, target)
   const first = await group.join(moves.newConsumer())
   const killedAt = MOVES / 2 + random.below(MOVES / 2)
   let killed: NodeId | undefined
@@ -42,18 +50,18 @@ export async function comeAndGo(asker: Asker, visited: Visited, assignor: 'unifo
   // `first` leaves last, or Kafka would downgrade the group.
   for (const member of group.members.toReversed()) await member.leave()
   const {groupState, members} = await group.describe()
-  asker.same('the group that all have left', [groupState, members], ['Empty', []])
+  client.same('the group that all have left', [groupState, members], ['Empty', []])
   await remove(group)
   if (killed !== undefined) await nodes.start(killed)
 }
 
 /** What may happen to a group. Each settles to what it was, in words. */
 class Moves {
-  readonly #group: VisitedGroup
-  readonly #random: Visited['random']
+  readonly #group: ConformanceGroup
+  readonly #random: ConformanceTarget['random']
   #made = 0
 
-  constructor(group: VisitedGroup, {random}: Visited) {
+  constructor(group: ConformanceGroup, {random}: ConformanceTarget) {
     this.#group = group
     this.#random = random
   }
@@ -121,9 +129,9 @@ class Moves {
   /** It stays a member for its session, and no longer. */
   async #vanish(member: Consumer): Promise<string> {
     const group = this.#group
-    const {clock} = group.asker.kafka
+    const {clock} = group.client.kafka
     await group.balance(`all before ${member.id} vanishes`)
-    const sessionMs = group.asker.timeout(SESSION_MS)
+    const sessionMs = group.client.timeout(SESSION_MS)
     // Sessions run by the clock on the wall, also where the limits of the visitor go slower.
     const goneMs = clock.wallMs()
     group.forget(member)
@@ -136,7 +144,7 @@ class Moves {
   /** The next process of a static member gets its partitions, and the one before is fenced. */
   async #restart(member: Consumer): Promise<string> {
     const group = this.#group
-    const {asker} = group
+    const {client: asker} = group
     await group.balance(`all before ${member.id} is restarted`)
     const {epoch, instanceId, reads} = member
     group.forget(member)
@@ -150,22 +158,22 @@ class Moves {
     const group = this.#group
     const {instanceId, options, topics} = former
     const next = new NewConsumer(group, {...options, topics, id: `consumer-${++this.#made}`})
-    group.asker.same(`a second ${instanceId}`, (await next.beat()).errorCode, KafkaError.UNRELEASED_INSTANCE_ID)
+    group.client.same(`a second ${instanceId}`, (await next.beat()).errorCode, KafkaError.UNRELEASED_INSTANCE_ID)
     await former.leave(true)
     await group.join(next)
-    group.asker.same(`the former ${instanceId}`, (await former.beat()).errorCode, KafkaError.FENCED_INSTANCE_ID)
+    group.client.same(`the former ${instanceId}`, (await former.beat()).errorCode, KafkaError.FENCED_INSTANCE_ID)
     return next
   }
 
   async #succeedClassic(former: ClassicConsumer): Promise<Consumer> {
     const group = this.#group
     const next = await group.join(new ClassicConsumer(group, {...former.options, topics: former.topics}))
-    group.asker.same(`the former ${former.instanceId}`, await former.beat(), KafkaError.FENCED_INSTANCE_ID)
+    group.client.same(`the former ${former.instanceId}`, await former.beat(), KafkaError.FENCED_INSTANCE_ID)
     return next
   }
 
   async #addPartition(): Promise<string> {
-    const {asker, topics} = this.#group
+    const {client: asker, topics} = this.#group
     const [name, topic] = oneOf(this.#random, [...topics])
     asker.same(`one more partition of ${name}`, await addPartitions(asker, {name, count: ++topic.partitions}), 0)
     return `${name} got another partition`
@@ -176,22 +184,22 @@ class Moves {
  * A classic group is upgraded by a member with the new protocol, which then does all that it must not; when that one is
  * removed, the group is a classic one again. The coordinator dies in one of the two protocols.
  */
-export async function changeProtocol(asker: Asker, {nodes, random, topic}: Visited): Promise<void> {
-  const group = await VisitedGroup.of(asker, [topic], null)
+export async function changeProtocol(client: CheckingClient, {nodes, random, topic}: ConformanceTarget): Promise<void> {
+  const group = await ConformanceGroup.of(client, [topic], null)
   const wants = {instanceId: oneOf(random, [null, 'classic']), topics: [topic]}
   const classic = await group.join(new ClassicConsumer(group, {...wants, isEager: random.below(2) === 0}))
   await group.balance('a classic member joined')
   const options = {id: 'newcomer', instanceId: null, topics: [topic], assignor: null, byPattern: false}
-  await joinWrongly(new NewConsumer(group, options), asker)
+  await joinWrongly(new NewConsumer(group, options), client)
   const newcomer = await group.join(new NewConsumer(group, options))
   await group.balance('a member with the new protocol joined')
   await commit(group, newcomer)
   await commit(group, classic)
-  await beatWrongly(asker, newcomer, classic)
+  await beatWrongly(client, newcomer, classic)
   let killed = random.below(2) === 0 ? await outliveCoordinator(group, nodes) : undefined
   await hang(group, await group.join(new ClassicConsumer(group, {...wants, instanceId: null, isEager: false})), classic)
   await hang(group, newcomer, classic)
-  asker.same('the group is a classic one again', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)
+  client.same('the group is a classic one again', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)
   killed ??= await outliveCoordinator(group, nodes)
   await commit(group, classic)
   await classic.leave()
@@ -200,14 +208,17 @@ export async function changeProtocol(asker: Asker, {nodes, random, topic}: Visit
 }
 
 /** The next coordinator goes on with the same members, epochs and partitions. */
-async function outliveCoordinator(group: VisitedGroup, nodes: Visited['nodes']): Promise<NodeId | undefined> {
+async function outliveCoordinator(
+  group: ConformanceGroup,
+  nodes: ConformanceTarget['nodes'],
+): Promise<NodeId | undefined> {
   const killed = await group.killCoordinator(nodes)
-  group.asker.same('a rebalance under the next coordinator', await group.round(), false)
+  group.client.same('a rebalance under the next coordinator', await group.round(), false)
   await group.balance('the coordinator died')
   return killed
 }
 
-async function joinWrongly(stranger: NewConsumer, asker: Asker): Promise<void> {
+async function joinWrongly(stranger: NewConsumer, client: CheckingClient): Promise<void> {
   const {INVALID_REQUEST} = KafkaError
   const wrong: Array<[differs: object, right: number]> = [
     [{groupId: ''}, INVALID_REQUEST],
@@ -225,26 +236,26 @@ async function joinWrongly(stranger: NewConsumer, asker: Asker): Promise<void> {
     [{memberEpoch: -1}, KafkaError.GROUP_ID_NOT_FOUND],
   ]
   for (const [differs, right] of wrong)
-    asker.same(`a first heartbeat with ${JSON.stringify(differs)}`, (await stranger.beat(differs)).errorCode, right)
+    client.same(`a first heartbeat with ${JSON.stringify(differs)}`, (await stranger.beat(differs)).errorCode, right)
 }
 
-async function beatWrongly(asker: Asker, newcomer: NewConsumer, classic: ClassicConsumer): Promise<void> {
+async function beatWrongly(client: CheckingClient, newcomer: NewConsumer, classic: ClassicConsumer): Promise<void> {
   const {FENCED_MEMBER_EPOCH, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID} = KafkaError
   const ofNew = async (differs: object): Promise<number> => (await newcomer.beat(differs)).errorCode
-  asker.same('an epoch that is yet to come', await ofNew({memberEpoch: newcomer.epoch + 1}), FENCED_MEMBER_EPOCH)
+  client.same('an epoch that is yet to come', await ofNew({memberEpoch: newcomer.epoch + 1}), FENCED_MEMBER_EPOCH)
   // Kafka would convert that member to the new protocol.
-  if (!asker.foreign) asker.same('the id of a classic member', await ofNew({memberId: classic.id}), UNKNOWN_MEMBER_ID)
+  if (!client.foreign) client.same('the id of a classic member', await ofNew({memberId: classic.id}), UNKNOWN_MEMBER_ID)
   const asNew = {memberId: newcomer.id, groupInstanceId: null}
-  asker.same('a classic heartbeat of the other protocol', await classic.beat(asNew), UNKNOWN_MEMBER_ID)
-  asker.same('a generation to come', await classic.beat({generationId: classic.epoch + 1}), ILLEGAL_GENERATION)
+  client.same('a classic heartbeat of the other protocol', await classic.beat(asNew), UNKNOWN_MEMBER_ID)
+  client.same('a generation to come', await classic.beat({generationId: classic.epoch + 1}), ILLEGAL_GENERATION)
 }
 
 /**
  * Its program hangs while `other` comes for its share, and only its heartbeats go on. It is removed after its rebalance
  * timeout, and keeps its partitions until then.
  */
-async function hang(group: VisitedGroup, member: Consumer, other: Consumer): Promise<void> {
-  const {asker} = group
+async function hang(group: ConformanceGroup, member: Consumer, other: Consumer): Promise<void> {
+  const {client: asker} = group
   other.subscribe([])
   await group.balance(`${other.id} gave up its topics`)
   other.subscribe(member.topics)
@@ -264,8 +275,8 @@ async function hang(group: VisitedGroup, member: Consumer, other: Consumer): Pro
 }
 
 /** An older epoch is valid only for a partition that the member has owned since then (KIP-1251). */
-async function commit(group: VisitedGroup, member: Consumer): Promise<void> {
-  const {asker, groupId} = group
+async function commit(group: ConformanceGroup, member: Consumer): Promise<void> {
+  const {client: asker, groupId} = group
   const [name] = member.topics
   const committed = async (epoch: number, committedOffset: number): Promise<number> => {
     const who = {groupId, memberId: member.id, groupInstanceId: member.instanceId, generationIdOrMemberEpoch: epoch}
@@ -281,8 +292,8 @@ async function commit(group: VisitedGroup, member: Consumer): Promise<void> {
   asker.same(`what ${member.id} has committed`, `at ${topics[0].partitions[0].committedOffset}`, `at ${member.epoch}`)
 }
 
-async function remove(group: VisitedGroup): Promise<void> {
-  const {asker, groupId} = group
+async function remove(group: ConformanceGroup): Promise<void> {
+  const {client: asker, groupId} = group
   const {results} = await askCoordinator(group, CALLS.DeleteGroups, {groupsNames: [groupId]})
   asker.same('the deletion of the group', results[0]?.errorCode, 0)
   asker.same('the deleted group', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)

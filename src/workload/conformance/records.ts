@@ -5,32 +5,32 @@ import {KafkaError} from '../../formats/kafka/errors.ts'
 import {READ_COMMITTED} from '../../formats/kafka/isolation.ts'
 import {BATCH_HEADER_BYTES, encodeBatch, readBatchHeader, repackBatch} from '../../formats/record-batch.ts'
 import {CALLS} from './calls.ts'
-import {type Asker, Wrong} from './client.ts'
+import {type CheckingClient, Wrong} from './client.ts'
 
 /** How long a reader waits for what is written meanwhile. */
 const WAIT_MS = 2_000
 
 /** Writes to one partition and reads it, as its only client. */
 export class Log {
-  readonly #asker: Asker
+  readonly #client: CheckingClient
   readonly #topic: string
   readonly #partition: number
 
-  constructor(asker: Asker, topic: string, partition: number) {
-    this.#asker = asker
+  constructor(client: CheckingClient, topic: string, partition: number) {
+    this.#client = client
     this.#topic = topic
     this.#partition = partition
   }
 
   async leader(): Promise<KafkaConnection> {
-    return this.#asker.to((await this.#asker.partition(this.#topic, this.#partition)).leader)
+    return this.#client.to((await this.#client.partition(this.#topic, this.#partition)).leader)
   }
 
   /** Returns the error, or the offset of the first record as text. */
   async write(records: Uint8Array, {acks = -1, to = undefined as KafkaConnection | undefined, id = ''} = {}) {
     const topicData = [{name: this.#topic, partitionData: [{index: this.#partition, records}]}]
-    const request = {acks, timeoutMs: this.#asker.limit(WAIT_MS), topicData, transactionalId: id || null}
-    const {responses} = await this.#asker.ask(CALLS.Produce, request, to ?? (await this.leader()))
+    const request = {acks, timeoutMs: this.#client.limit(WAIT_MS), topicData, transactionalId: id || null}
+    const {responses} = await this.#client.ask(CALLS.Produce, request, to ?? (await this.leader()))
     const {errorCode, baseOffset} = responses[0].partitionResponses[0]
     return errorCode || `at ${baseOffset}`
   }
@@ -43,10 +43,10 @@ export class Log {
     const about = {partition: this.#partition, fetchOffset, partitionMaxBytes: bytes, currentLeaderEpoch: epoch}
     const topics = [{topic: this.#topic, partitions: [about]}]
     const isolationLevel = committed ? READ_COMMITTED : 0
-    const maxWaitMs = waitMs && this.#asker.limit(waitMs)
+    const maxWaitMs = waitMs && this.#client.limit(waitMs)
     const request = {maxWaitMs, minBytes: 1, maxBytes: 1 << 20, isolationLevel, sessionEpoch: -1, topics}
-    const answer = await this.#asker.ask(CALLS.Fetch, request, to ?? (await this.leader()), waitMs || undefined)
-    const [{abortedTransactions, errorCode, records}] = answer.responses[0].partitions
+    const response = await this.#client.ask(CALLS.Fetch, request, to ?? (await this.leader()), waitMs || undefined)
+    const [{abortedTransactions, errorCode, records}] = response.responses[0].partitions
     if (errorCode) return errorCode
     const aborted = (abortedTransactions ?? []).map(a => `aborted from ${a.firstOffset}`)
     return [...aborted, ...firstOffsets(records ?? new Uint8Array(0))].join()
@@ -57,15 +57,15 @@ export class Log {
     const partitions = [{partitionIndex: this.#partition, currentLeaderEpoch: epoch, timestamp}]
     const isolationLevel = committed ? READ_COMMITTED : 0
     const request = {replicaId: -1, isolationLevel, topics: [{name: this.#topic, partitions}]}
-    const {topics} = await this.#asker.ask(CALLS.ListOffsets, request, await this.leader())
+    const {topics} = await this.#client.ask(CALLS.ListOffsets, request, await this.leader())
     const [{errorCode, offset}] = topics[0].partitions
     return errorCode || `at ${offset}`
   }
 
   async deleteBefore(offset: number): Promise<number | string> {
     const partitions = [{partitionIndex: this.#partition, offset}]
-    const request = {timeoutMs: this.#asker.limit(WAIT_MS), topics: [{name: this.#topic, partitions}]}
-    const {topics} = await this.#asker.ask(CALLS.DeleteRecords, request, await this.leader())
+    const request = {timeoutMs: this.#client.limit(WAIT_MS), topics: [{name: this.#topic, partitions}]}
+    const {topics} = await this.#client.ask(CALLS.DeleteRecords, request, await this.leader())
     const [{errorCode, lowWatermark}] = topics[0].partitions
     return errorCode || `at ${lowWatermark}`
   }
@@ -73,14 +73,14 @@ export class Log {
   /** What it takes on the leader's disk. */
   async bytes(): Promise<number> {
     const request = {topics: [{topic: this.#topic, partitions: [this.#partition]}]}
-    const {results} = await this.#asker.ask(CALLS.DescribeLogDirs, request, await this.leader())
+    const {results} = await this.#client.ask(CALLS.DescribeLogDirs, request, await this.leader())
     return results[0].topics[0]?.partitions[0]?.partitionSize ?? Number.NaN
   }
 
   async endOfEpoch(leaderEpoch: number): Promise<string> {
     const partitions = [{partition: this.#partition, currentLeaderEpoch: -1, leaderEpoch}]
     const request = {topics: [{topic: this.#topic, partitions}]}
-    const {topics} = await this.#asker.ask(CALLS.OffsetForLeaderEpoch, request, await this.leader())
+    const {topics} = await this.#client.ask(CALLS.OffsetForLeaderEpoch, request, await this.leader())
     const [{endOffset, errorCode, leaderEpoch: epoch}] = topics[0].partitions
     return `${errorCode}: ${epoch} ends at ${endOffset}`
   }
@@ -111,31 +111,32 @@ interface Producer {
 }
 
 /** Six records in a new partition, in batches of 3, 2 and 1. */
-export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
-  const log = new Log(asker, topic, 0)
-  const {epoch, leader} = await asker.partition(topic, 0)
-  const others = asker.nodes.filter(n => n !== leader)
-  const now = asker.kafka.clock.wallMs()
-  const waits = new Log(asker.beside, topic, 0).read(0, {waitMs: WAIT_MS})
+export async function writeAndRead(client: CheckingClient, topic: string): Promise<void> {
+  const log = new Log(client, topic, 0)
+  const {epoch, leader} = await client.partition(topic, 0)
+  const others = client.nodes.filter(n => n !== leader)
+  const now = client.kafka.clock.wallMs()
+  const waits = new Log(client.beside, topic, 0).read(0, {waitMs: WAIT_MS})
   // What is wrong before may end the visit.
   waits.catch(() => undefined)
   // The reader has to be there first. An answer that comes without a record would be wrong.
-  await asker.kafka.pause(30)
-  asker.same('the first batch', await log.write(batchOf([now, now + 10, now + 20])), 'at 0')
-  const isLate = asker.deadline(50)
-  asker.same('what a reader gets that waited for it', await waits, '0')
+  await client.kafka.pause(30)
+  client.same('the first batch', await log.write(batchOf([now, now + 10, now + 20])), 'at 0')
+  const isLate = client.deadline(50)
+  client.same('what a reader gets that waited for it', await waits, '0')
   if (isLate()) throw new Wrong('a reader that waits is told late')
-  asker.same('the second batch', await log.write(batchOf([now + 30, now + 40]), {acks: 1}), 'at 3')
-  asker.same('the third batch', await log.write(batchOf([now + 5])), 'at 5')
-  asker.same('a batch with acks=2', await log.write(batchOf([now]), {acks: 2}), KafkaError.INVALID_REQUIRED_ACKS)
+  client.same('the second batch', await log.write(batchOf([now + 30, now + 40]), {acks: 1}), 'at 3')
+  client.same('the third batch', await log.write(batchOf([now + 5])), 'at 5')
+  client.same('a batch with acks=2', await log.write(batchOf([now]), {acks: 2}), KafkaError.INVALID_REQUIRED_ACKS)
   const damaged = batchOf([now])
   damaged[damaged.length - 1] ^= 1
-  asker.same('a damaged batch', await log.write(damaged), KafkaError.CORRUPT_MESSAGE)
+  client.same('a damaged batch', await log.write(damaged), KafkaError.CORRUPT_MESSAGE)
   for (const other of others.slice(0, 1)) {
-    const to = asker.to(other)
-    asker.same('a batch for a follower', await log.write(batchOf([now]), {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
+    const to = client.to(other)
+    client.same('a batch for a follower', await log.write(batchOf([now]), {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
     // Kafka serves consumers from followers too (KIP-392).
-    if (!asker.foreign) asker.same('records of a follower', await log.read(0, {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
+    if (!client.foreign)
+      client.same('records of a follower', await log.read(0, {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
   }
   const reads: Array<[what: string, seen: Promise<number | string>, right: number | string]> = [
     ['all batches', log.read(0), '0,3,5'],
@@ -162,22 +163,22 @@ export async function writeAndRead(asker: Asker, topic: string): Promise<void> {
   ]
   // The first wrong one ends the visit, and nobody waits for the others then.
   for (const [, seen] of reads) seen.catch(() => undefined)
-  for (const [what, seen, right] of reads) asker.same(what, await seen, right)
+  for (const [what, seen, right] of reads) client.same(what, await seen, right)
   const bytesBefore = await log.bytes()
-  asker.same('deletion behind the end', await log.deleteBefore(7), KafkaError.OFFSET_OUT_OF_RANGE)
-  asker.same('deletion before the beginning', await log.deleteBefore(-2), KafkaError.OFFSET_OUT_OF_RANGE)
-  asker.same('deletion of three records', await log.deleteBefore(3), 'at 3')
-  asker.same('deletion of what is deleted', await log.deleteBefore(2), 'at 3')
-  asker.same('the beginning after a deletion', await log.offsetOf(-2), 'at 3')
-  asker.same('deleted records', await log.read(2), KafkaError.OFFSET_OUT_OF_RANGE)
-  asker.same('what is left', await log.read(3), '3,5')
-  asker.same('a batch after a deletion', await log.write(batchOf([now])), 'at 6')
-  asker.same('batches from before and after a deletion', await log.read(5), '5,6')
-  asker.same('deletion of all records', await log.deleteBefore(7), 'at 7')
-  asker.same('what is left then', await log.read(7), '')
+  client.same('deletion behind the end', await log.deleteBefore(7), KafkaError.OFFSET_OUT_OF_RANGE)
+  client.same('deletion before the beginning', await log.deleteBefore(-2), KafkaError.OFFSET_OUT_OF_RANGE)
+  client.same('deletion of three records', await log.deleteBefore(3), 'at 3')
+  client.same('deletion of what is deleted', await log.deleteBefore(2), 'at 3')
+  client.same('the beginning after a deletion', await log.offsetOf(-2), 'at 3')
+  client.same('deleted records', await log.read(2), KafkaError.OFFSET_OUT_OF_RANGE)
+  client.same('what is left', await log.read(3), '3,5')
+  client.same('a batch after a deletion', await log.write(batchOf([now])), 'at 6')
+  client.same('batches from before and after a deletion', await log.read(5), '5,6')
+  client.same('deletion of all records', await log.deleteBefore(7), 'at 7')
+  client.same('what is left then', await log.read(7), '')
   // Kafka deletes segments at its next retention check.
-  if (!asker.foreign)
-    await asker.soon('the log takes less room then', async () => (await log.bytes()) < bytesBefore, true)
+  if (!client.foreign)
+    await client.soon('the log takes less room then', async () => (await log.bytes()) < bytesBefore, true)
 }
 
 /** How many writes are timed. */
@@ -186,12 +187,12 @@ const TIMED = 7
 const MEDIAN_MS_MAX = 6
 
 /** Each write is answered at once, and so is each reader that waits for it. Now and then a disk or a link is slow. */
-export async function writePromptly(asker: Asker, topic: string): Promise<void> {
-  const log = new Log(asker, topic, 0)
-  const reader = new Log(asker.beside, topic, 0)
+export async function writePromptly(client: CheckingClient, topic: string): Promise<void> {
+  const log = new Log(client, topic, 0)
+  const reader = new Log(client.beside, topic, 0)
   const to = await log.leader()
   const readsFrom = await reader.leader()
-  const {clock} = asker.kafka
+  const {clock} = client.kafka
   const written: number[] = []
   const read: number[] = []
   for (let offset = 0; offset < TIMED; offset++) {
@@ -201,31 +202,31 @@ export async function writePromptly(asker: Asker, topic: string): Promise<void> 
       return seen
     })
     waits.catch(() => undefined)
-    asker.same('one of several writes', await log.write(batchOf([clock.wallMs()]), {to}), `at ${offset}`)
+    client.same('one of several writes', await log.write(batchOf([clock.wallMs()]), {to}), `at ${offset}`)
     written.push(clock.monotonicMs() - begunMs)
-    asker.same('what its reader gets', await waits, `${offset}`)
+    client.same('what its reader gets', await waits, `${offset}`)
   }
   for (const [what, took] of Object.entries({written, read})) {
     const median = took.sort((a, b) => a - b)[TIMED >> 1]
-    if (median > asker.limit(MEDIAN_MS_MAX))
+    if (median > client.limit(MEDIAN_MS_MAX))
       throw new Wrong(`records are ${what} after ${median.toFixed(1)} ms, mostly`)
   }
 }
 
 /** A write with acks=0 gets no answer. A broker that cannot take it says so by closing the connection. */
-export async function writeUnanswered(asker: Asker, topic: string): Promise<void> {
-  const log = new Log(asker, topic, 1)
-  const records = batchOf([asker.kafka.clock.wallMs()])
+export async function writeUnanswered(client: CheckingClient, topic: string): Promise<void> {
+  const log = new Log(client, topic, 1)
+  const records = batchOf([client.kafka.clock.wallMs()])
   const request = {acks: 0, timeoutMs: 0, topicData: [{name: topic, partitionData: [{index: 1, records}]}]}
-  const {leader} = await asker.partition(topic, 1)
-  const toLeader = asker.beside.to(leader)
-  toLeader.tell(CALLS.Produce, request)
-  await asker.soon('the end after a write with acks=0', () => log.offsetOf(-1), 'at 1')
-  asker.same('a write behind it', await log.write(records, {to: toLeader}), 'at 1')
-  for (const other of asker.nodes.filter(node => node !== leader).slice(0, 1)) {
-    const toOther = asker.beside.to(other)
-    toOther.tell(CALLS.Produce, request)
-    await asker.soon(
+  const {leader} = await client.partition(topic, 1)
+  const toLeader = client.beside.to(leader)
+  toLeader.send(CALLS.Produce, request)
+  await client.soon('the end after a write with acks=0', () => log.offsetOf(-1), 'at 1')
+  client.same('a write behind it', await log.write(records, {to: toLeader}), 'at 1')
+  for (const other of client.nodes.filter(node => node !== leader).slice(0, 1)) {
+    const toOther = client.beside.to(other)
+    toOther.send(CALLS.Produce, request)
+    await client.soon(
       'the connection is closed after acks=0 to a follower',
       async () => toOther.lost !== undefined,
       true,
@@ -234,27 +235,27 @@ export async function writeUnanswered(asker: Asker, topic: string): Promise<void
 }
 
 /** To a topic whose batches may have 300 bytes. */
-export async function writeTooMuch(asker: Asker, topic: string): Promise<void> {
-  const log = new Log(asker, topic, 1)
-  const now = asker.kafka.clock.wallMs()
+export async function writeTooMuch(client: CheckingClient, topic: string): Promise<void> {
+  const log = new Log(client, topic, 1)
+  const now = client.kafka.clock.wallMs()
   const more = 300 - batchOf([now], {bytes: 150}).length
-  asker.same('a batch of the size that is allowed', await log.write(batchOf([now], {bytes: 150 + more})), 'at 0')
+  client.same('a batch of the size that is allowed', await log.write(batchOf([now], {bytes: 150 + more})), 'at 0')
   const tooLarge = await log.write(batchOf([now], {bytes: 151 + more}))
-  asker.same('a batch of one byte more', tooLarge, KafkaError.MESSAGE_TOO_LARGE)
+  client.same('a batch of one byte more', tooLarge, KafkaError.MESSAGE_TOO_LARGE)
 }
 
 const YEAR_MS = 365 * 24 * 3_600_000
 
 /** Batches that are refused for what is inside them. */
-export async function writeUnfit(asker: Asker, topic: string): Promise<void> {
-  const log = new Log(asker, topic, 2)
-  const now = asker.kafka.clock.wallMs()
+export async function writeUnfit(client: CheckingClient, topic: string): Promise<void> {
+  const log = new Log(client, topic, 2)
+  const now = client.kafka.clock.wallMs()
   const junk = await log.write(repackBatch(batchOf([now]), 'gzip', utf8('not packed')))
-  asker.same('a batch that cannot be unpacked is refused', typeof junk, 'number')
+  client.same('a batch that cannot be unpacked is refused', typeof junk, 'number')
   const refuses = async (name: string, value: string, batch: Uint8Array, right: number): Promise<void> => {
     const resources = [{resourceType: TOPIC, resourceName: topic, configs: [{name, value}]}]
-    asker.same(`${name}=${value}`, (await asker.ask(CALLS.AlterConfigs, {resources})).responses[0]?.errorCode, 0)
-    await asker.soon(`a batch that does not fit ${name}=${value}`, () => log.write(batch), right)
+    client.same(`${name}=${value}`, (await client.ask(CALLS.AlterConfigs, {resources})).responses[0]?.errorCode, 0)
+    await client.soon(`a batch that does not fit ${name}=${value}`, () => log.write(batch), right)
   }
   const late = batchOf([now + 2 * YEAR_MS])
   await refuses('message.timestamp.after.max.ms', `${YEAR_MS}`, late, KafkaError.INVALID_TIMESTAMP)
@@ -262,35 +263,35 @@ export async function writeUnfit(asker: Asker, topic: string): Promise<void> {
 }
 
 /** An idempotent producer. A broker that has yet to fetch a block of producer ids asks the client to retry. */
-export async function newProducer(asker: Asker): Promise<{producerId: number; producerEpoch: number}> {
-  const isOver = asker.deadline(0)
-  for (; ; await asker.kafka.pause(10)) {
-    const response = await asker.ask(CALLS.InitProducerId, {transactionalId: null, transactionTimeoutMs: 1_000})
+export async function newProducer(client: CheckingClient): Promise<{producerId: number; producerEpoch: number}> {
+  const isOver = client.deadline(0)
+  for (; ; await client.kafka.pause(10)) {
+    const response = await client.ask(CALLS.InitProducerId, {transactionalId: null, transactionTimeoutMs: 1_000})
     if (response.errorCode === KafkaError.COORDINATOR_LOAD_IN_PROGRESS && !isOver()) continue
-    asker.same('a producer id', response.errorCode, 0)
+    client.same('a producer id', response.errorCode, 0)
     return response
   }
 }
 
 /** A producer with sequence numbers: what it repeats is there once. */
-export async function repeat(asker: Asker, topic: string): Promise<void> {
-  const log = new Log(asker, topic, 2)
-  const now = asker.kafka.clock.wallMs()
-  const {producerEpoch, producerId} = await newProducer(asker)
+export async function repeat(client: CheckingClient, topic: string): Promise<void> {
+  const log = new Log(client, topic, 2)
+  const now = client.kafka.clock.wallMs()
+  const {producerEpoch, producerId} = await newProducer(client)
   const batch = (baseSequence: number, times = [now, now]): Uint8Array =>
     batchOf(times, {producerId, producerEpoch, baseSequence})
-  asker.same('the first batch of a producer', await log.write(batch(0)), 'at 0')
-  asker.same('the second one', await log.write(batch(2)), 'at 2')
-  asker.same('the first one again', await log.write(batch(0)), 'at 0')
-  asker.same('the second one again', await log.write(batch(2)), 'at 2')
-  asker.same('one after a gap', await log.write(batch(5)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
-  asker.same('the end', await log.offsetOf(-1), 'at 4')
+  client.same('the first batch of a producer', await log.write(batch(0)), 'at 0')
+  client.same('the second one', await log.write(batch(2)), 'at 2')
+  client.same('the first one again', await log.write(batch(0)), 'at 0')
+  client.same('the second one again', await log.write(batch(2)), 'at 2')
+  client.same('one after a gap', await log.write(batch(5)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  client.same('the end', await log.offsetOf(-1), 'at 4')
   const asked = {topics: [{name: topic, partitionIndexes: [2]}]}
-  const {topics} = await asker.ask(CALLS.DescribeProducers, asked, await log.leader())
+  const {topics} = await client.ask(CALLS.DescribeProducers, asked, await log.leader())
   const seen = topics[0].partitions[0].activeProducers.map(p => [p.producerId, p.producerEpoch, p.lastSequence])
-  asker.same('the producers of a partition', seen, [[producerId, producerEpoch, 3]])
+  client.same('the producers of a partition', seen, [[producerId, producerEpoch, 3]])
   const anew = (baseSequence: number) =>
     log.write(batchOf([now], {producerId, producerEpoch: producerEpoch + 1, baseSequence}))
-  asker.same('a new epoch that goes on counting', await anew(4), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
-  asker.same('a new epoch that begins with 0', await anew(0), 'at 4')
+  client.same('a new epoch that goes on counting', await anew(4), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  client.same('a new epoch that begins with 0', await anew(0), 'at 4')
 }

@@ -12,7 +12,7 @@ export interface Nodes {
 }
 
 /** What a visitor finds. */
-export interface Visited {
+export interface ConformanceTarget {
   /** The visitor's own topic, which is new. Its groups and transactions are named after it. */
   topic: string
   nodes: Nodes

@@ -2,7 +2,7 @@ import type {KafkaConnection} from '../../client/connection.ts'
 import {TransactionSession} from '../../client/transaction-session.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {CALLS, listed} from './calls.ts'
-import type {Asker} from './client.ts'
+import type {CheckingClient} from './client.ts'
 import {coordinatorOf} from './coordinator.ts'
 import {batchOf, Log} from './records.ts'
 
@@ -18,15 +18,15 @@ export const PARTITION = 1
 
 /** The client's transaction session with the time limits of the test cases, bound to one partition. */
 export class TransactionFixture extends TransactionSession {
-  readonly #asker: Asker
+  readonly #client: CheckingClient
   readonly #topic: string
 
-  constructor(asker: Asker, topic: string, id = `writer-of-${topic}`) {
+  constructor(client: CheckingClient, topic: string, id = `writer-of-${topic}`) {
     super(id, TIMEOUT_MS, (kind, key) => async (call, request) => {
-      const {connection} = await coordinatorOf(asker, kind, key)
-      const isOver = asker.deadline(ENDED_MS)
-      for (; ; await asker.kafka.pause(AGAIN_MS)) {
-        const response = await asker.ask(
+      const {connection} = await coordinatorOf(client, kind, key)
+      const isOver = client.deadline(ENDED_MS)
+      for (; ; await client.kafka.pause(AGAIN_MS)) {
+        const response = await client.ask(
           listed(call),
           request,
           connection,
@@ -35,25 +35,25 @@ export class TransactionFixture extends TransactionSession {
         if (!RETRIED.includes((response as {errorCode?: number}).errorCode) || isOver()) return response
       }
     })
-    this.#asker = asker
+    this.#client = client
     this.#topic = topic
   }
 
   async coordinator(): Promise<KafkaConnection> {
-    return (await coordinatorOf(this.#asker, 'transactions', this.id)).connection
+    return (await coordinatorOf(this.#client, 'transactions', this.id)).connection
   }
 
   /** Its transactional id is new. */
   async begin(): Promise<this> {
-    this.#asker.same('a transactional producer', [await this.open(), this.producerEpoch], [0, 0])
+    this.#client.same('a transactional producer', [await this.open(), this.producerEpoch], [0, 0])
     return this
   }
 
   /** The state of its transaction, then its partitions. */
   async state(): Promise<string[]> {
     const request = {transactionalIds: [this.id]}
-    const answer = await this.#asker.ask(CALLS.DescribeTransactions, request, await this.coordinator())
-    const [{topics, transactionState}] = answer.transactionStates
+    const response = await this.#client.ask(CALLS.DescribeTransactions, request, await this.coordinator())
+    const [{topics, transactionState}] = response.transactionStates
     return [transactionState, ...topics.map(t => `${t.topic}/${t.partitions}`)]
   }
 
@@ -61,7 +61,7 @@ export class TransactionFixture extends TransactionSession {
   override async end(committed: boolean): Promise<number> {
     const error = await super.end(committed)
     const complete = [committed ? 'CompleteCommit' : 'CompleteAbort']
-    if (!error) await this.#asker.soon('the state after EndTxn', () => this.state(), complete, ENDED_MS)
+    if (!error) await this.#client.soon('the state after EndTxn', () => this.state(), complete, ENDED_MS)
     return error
   }
 
@@ -72,13 +72,13 @@ export class TransactionFixture extends TransactionSession {
   /** One record. Returns the error, or its offset as text. */
   write(baseSequence: number, to?: KafkaConnection): Promise<number | string> {
     const {id, producerEpoch, producerId} = this
-    const batch = batchOf([this.#asker.kafka.clock.wallMs()], {
+    const batch = batchOf([this.#client.kafka.clock.wallMs()], {
       producerId,
       producerEpoch,
       baseSequence,
       transactional: true,
     })
-    return new Log(this.#asker, this.#topic, PARTITION).write(batch, {to, id})
+    return new Log(this.#client, this.#topic, PARTITION).write(batch, {to, id})
   }
 
   commitOffset(groupId: string, offset: number): Promise<number> {

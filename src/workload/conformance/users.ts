@@ -2,8 +2,8 @@
 import {OPERATION, PATTERN_TYPE, PERMISSION, RESOURCE_TYPE} from '../../formats/acl.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {CALLS} from './calls.ts'
-import type {Asker} from './client.ts'
-import type {Visited} from './target.ts'
+import type {CheckingClient} from './client.ts'
+import type {ConformanceTarget} from './target.ts'
 
 const [SHA_256, SHA_512] = [1, 2]
 const [EXACT, DEFAULT, ANY] = [0, 1, 2]
@@ -11,12 +11,12 @@ const [EXACT, DEFAULT, ANY] = [0, 1, 2]
 /** A user of the visitor's own, and what brokers say of it. Each order returns its error. */
 export class User {
   readonly name: string
-  readonly #asker: Asker
+  readonly #client: CheckingClient
   readonly #topic: string
 
-  constructor(asker: Asker, topic: string) {
+  constructor(client: CheckingClient, topic: string) {
     this.name = `user-of-${topic}`
-    this.#asker = asker
+    this.#client = client
     this.#topic = topic
   }
 
@@ -24,7 +24,7 @@ export class User {
   async setQuota(key: string, value: number | null, {of = [['user', this.name]], validateOnly = false} = {}) {
     const entity = of.map(([entityType, entityName]) => ({entityType, entityName}))
     const ops = [{key, value: value ?? 0, remove: value === null}]
-    return (await this.#asker.ask(CALLS.AlterClientQuotas, {entries: [{entity, ops}], validateOnly})).entries[0]
+    return (await this.#client.ask(CALLS.AlterClientQuotas, {entries: [{entity, ops}], validateOnly})).entries[0]
       .errorCode
   }
 
@@ -32,25 +32,25 @@ export class User {
   async quotas(strict = true, ...more: Array<[entityType: string, matchType: number]>): Promise<number | string[]> {
     const others = more.map(([entityType, matchType]) => ({entityType, matchType, match: null}))
     const components = [{entityType: 'user', matchType: EXACT, match: this.name}, ...others]
-    const {entries, errorCode} = await this.#asker.ask(CALLS.DescribeClientQuotas, {components, strict})
+    const {entries, errorCode} = await this.#client.ask(CALLS.DescribeClientQuotas, {components, strict})
     return errorCode || (entries ?? []).flatMap(({values}) => values.map(v => `${v.key}=${v.value}`)).sort()
   }
 
   async setPassword(...differ: object[]): Promise<number> {
     const usual = {name: this.name, mechanism: SHA_256, iterations: 4_096}
     const upsertions = differ.map(d => ({...usual, salt: Uint8Array.of(1), saltedPassword: Uint8Array.of(2), ...d}))
-    return (await this.#asker.ask(CALLS.AlterUserScramCredentials, {upsertions})).results[0].errorCode
+    return (await this.#client.ask(CALLS.AlterUserScramCredentials, {upsertions})).results[0].errorCode
   }
 
   async deletePassword(mechanism: number): Promise<number> {
     const deletions = [{name: this.name, mechanism}]
-    return (await this.#asker.ask(CALLS.AlterUserScramCredentials, {deletions})).results[0].errorCode
+    return (await this.#client.ask(CALLS.AlterUserScramCredentials, {deletions})).results[0].errorCode
   }
 
   /** The mechanism and the iterations of each. `times`: how often the request names the user. */
   async passwords(times = 1): Promise<number | number[][]> {
     const users = Array.from({length: times}, () => ({name: this.name}))
-    const [{credentialInfos, errorCode}] = (await this.#asker.ask(CALLS.DescribeUserScramCredentials, {users})).results
+    const [{credentialInfos, errorCode}] = (await this.#client.ask(CALLS.DescribeUserScramCredentials, {users})).results
     return errorCode || credentialInfos.map(({iterations, mechanism}) => [mechanism, iterations]).sort()
   }
 
@@ -62,18 +62,18 @@ export class User {
       resourcePatternType: PATTERN_TYPE.LITERAL,
     }
     const who = {principal: `User:${this.name}`, host: '*', operation: OPERATION.READ, permissionType: PERMISSION.ALLOW}
-    return (await this.#asker.ask(CALLS.CreateAcls, {creations: [{...what, ...who, ...differs}]})).results[0].errorCode
+    return (await this.#client.ask(CALLS.CreateAcls, {creations: [{...what, ...who, ...differs}]})).results[0].errorCode
   }
 
   /** The operations in its lists. */
   async acls(differs: object = {}): Promise<number | number[]> {
-    const {errorCode, resources} = await this.#asker.ask(CALLS.DescribeAcls, this.#filter(differs))
+    const {errorCode, resources} = await this.#client.ask(CALLS.DescribeAcls, this.#filter(differs))
     return errorCode || resources.flatMap(({acls}) => acls.map(acl => acl.operation)).sort()
   }
 
   /** Returns the operations in the lists that it deleted. */
   async deleteAcls(differs: object = {}): Promise<number | number[]> {
-    const {filterResults} = await this.#asker.ask(CALLS.DeleteAcls, {filters: [this.#filter(differs)]})
+    const {filterResults} = await this.#client.ask(CALLS.DeleteAcls, {filters: [this.#filter(differs)]})
     return filterResults[0].errorCode || filterResults[0].matchingAcls.map(acl => acl.operation).sort()
   }
 
@@ -85,16 +85,16 @@ export class User {
 }
 
 /** Each answer comes from another broker than the order before it went to. */
-export async function changeUsers(asker: Asker, {keepsAcls, topic}: Visited): Promise<void> {
-  const user = new User(asker, topic)
-  await changeQuotas(asker, user)
-  await changePasswords(asker, user)
-  if (keepsAcls) return changeAcls(asker, user, topic)
-  const answers = [await user.allow(), await user.acls(), await user.deleteAcls()]
-  asker.same('ACLs where none are kept', answers, Array(3).fill(KafkaError.SECURITY_DISABLED))
+export async function changeUsers(client: CheckingClient, {keepsAcls, topic}: ConformanceTarget): Promise<void> {
+  const user = new User(client, topic)
+  await changeQuotas(client, user)
+  await changePasswords(client, user)
+  if (keepsAcls) return changeAcls(client, user, topic)
+  const responses = [await user.allow(), await user.acls(), await user.deleteAcls()]
+  client.same('ACLs where none are kept', responses, Array(3).fill(KafkaError.SECURITY_DISABLED))
 }
 
-async function changeQuotas(asker: Asker, user: User): Promise<void> {
+async function changeQuotas(client: CheckingClient, user: User): Promise<void> {
   const {INVALID_REQUEST} = KafkaError
   const [rate, share] = ['producer_byte_rate', 'request_percentage']
   const own = ['user', user.name]
@@ -108,37 +108,37 @@ async function changeQuotas(asker: Asker, user: User): Promise<void> {
     [rate, 1, [own, ['ip', '127.0.0.1']]],
   ]
   // Kafka accepts a repeated entity type, an empty salt and an empty ACL host.
-  if (!asker.foreign) wrong.push([rate, 1, [own, own]])
+  if (!client.foreign) wrong.push([rate, 1, [own, own]])
   for (const [key, value, of] of wrong)
-    asker.same(
+    client.same(
       `the quota ${key}=${value} of ${JSON.stringify(of)}`,
       await user.setQuota(key, value, {of}),
       INVALID_REQUEST,
     )
-  asker.same('a quota that is only validated', await user.setQuota(rate, 1, {validateOnly: true}), 0)
-  asker.same('the quotas of a new user', await user.quotas(false), [])
+  client.same('a quota that is only validated', await user.setQuota(rate, 1, {validateOnly: true}), 0)
+  client.same('the quotas of a new user', await user.quotas(false), [])
   const withClient = {of: [own, ['client-id', 'visitor']]}
   const set = [
     await user.setQuota(rate, 1_000),
     await user.setQuota(share, 1.5),
     await user.setQuota(rate, 7, withClient),
   ]
-  asker.same('three quotas', set, [0, 0, 0])
-  asker.same('those of the user alone', await user.quotas(), [`${rate}=1000`, `${share}=1.5`])
-  asker.same('those with the user in them', await user.quotas(false), [`${rate}=1000`, `${rate}=7`, `${share}=1.5`])
-  asker.same('those with any client', await user.quotas(true, ['client-id', ANY]), [`${rate}=7`])
-  asker.same('those with the default client', await user.quotas(true, ['client-id', DEFAULT]), [])
-  asker.same('quotas of a type that is named twice', await user.quotas(true, ['user', ANY]), INVALID_REQUEST)
-  asker.same('quotas of no type', await user.quotas(true, ['planet', ANY]), KafkaError.UNSUPPORTED_VERSION)
-  asker.same(
+  client.same('three quotas', set, [0, 0, 0])
+  client.same('those of the user alone', await user.quotas(), [`${rate}=1000`, `${share}=1.5`])
+  client.same('those with the user in them', await user.quotas(false), [`${rate}=1000`, `${rate}=7`, `${share}=1.5`])
+  client.same('those with any client', await user.quotas(true, ['client-id', ANY]), [`${rate}=7`])
+  client.same('those with the default client', await user.quotas(true, ['client-id', DEFAULT]), [])
+  client.same('quotas of a type that is named twice', await user.quotas(true, ['user', ANY]), INVALID_REQUEST)
+  client.same('quotas of no type', await user.quotas(true, ['planet', ANY]), KafkaError.UNSUPPORTED_VERSION)
+  client.same(
     'quotas are taken away',
     [await user.setQuota(rate, null), await user.setQuota(rate, null, withClient)],
     [0, 0],
   )
-  asker.same('the quota that is left', await user.quotas(false), [`${share}=1.5`])
+  client.same('the quota that is left', await user.quotas(false), [`${share}=1.5`])
 }
 
-async function changePasswords(asker: Asker, user: User): Promise<void> {
+async function changePasswords(client: CheckingClient, user: User): Promise<void> {
   const {DUPLICATE_RESOURCE, RESOURCE_NOT_FOUND, UNACCEPTABLE_CREDENTIAL, UNSUPPORTED_SASL_MECHANISM} = KafkaError
   const wrong: Array<[differs: object, right: number]> = [
     [{name: ''}, UNACCEPTABLE_CREDENTIAL],
@@ -146,30 +146,30 @@ async function changePasswords(asker: Asker, user: User): Promise<void> {
     [{iterations: 16_385}, UNACCEPTABLE_CREDENTIAL],
     [{mechanism: 3}, UNSUPPORTED_SASL_MECHANISM],
   ]
-  if (!asker.foreign) wrong.push([{salt: new Uint8Array(0)}, UNACCEPTABLE_CREDENTIAL])
+  if (!client.foreign) wrong.push([{salt: new Uint8Array(0)}, UNACCEPTABLE_CREDENTIAL])
   for (const [differs, right] of wrong)
-    asker.same(`a password with ${JSON.stringify(differs)}`, await user.setPassword(differs), right)
-  asker.same('two passwords for one mechanism', await user.setPassword({}, {}), DUPLICATE_RESOURCE)
-  asker.same('the passwords of a new user', await user.passwords(), RESOURCE_NOT_FOUND)
-  asker.same('the deletion of no password', await user.deletePassword(SHA_256), RESOURCE_NOT_FOUND)
-  asker.same('a password', await user.setPassword({}), 0)
-  asker.same('one for another mechanism', await user.setPassword({mechanism: SHA_512, iterations: 16_384}), 0)
-  asker.same('both passwords', await user.passwords(), [
+    client.same(`a password with ${JSON.stringify(differs)}`, await user.setPassword(differs), right)
+  client.same('two passwords for one mechanism', await user.setPassword({}, {}), DUPLICATE_RESOURCE)
+  client.same('the passwords of a new user', await user.passwords(), RESOURCE_NOT_FOUND)
+  client.same('the deletion of no password', await user.deletePassword(SHA_256), RESOURCE_NOT_FOUND)
+  client.same('a password', await user.setPassword({}), 0)
+  client.same('one for another mechanism', await user.setPassword({mechanism: SHA_512, iterations: 16_384}), 0)
+  client.same('both passwords', await user.passwords(), [
     [SHA_256, 4_096],
     [SHA_512, 16_384],
   ])
-  asker.same('passwords of a user who is named twice', await user.passwords(2), DUPLICATE_RESOURCE)
-  asker.same('the deletion of a password', await user.deletePassword(SHA_256), 0)
-  asker.same('the password that is left', await user.passwords(), [[SHA_512, 16_384]])
-  asker.same('the deletion of the last one', await user.deletePassword(SHA_512), 0)
-  asker.same('a user without passwords', await user.passwords(), RESOURCE_NOT_FOUND)
+  client.same('passwords of a user who is named twice', await user.passwords(2), DUPLICATE_RESOURCE)
+  client.same('the deletion of a password', await user.deletePassword(SHA_256), 0)
+  client.same('the password that is left', await user.passwords(), [[SHA_512, 16_384]])
+  client.same('the deletion of the last one', await user.deletePassword(SHA_512), 0)
+  client.same('a user without passwords', await user.passwords(), RESOURCE_NOT_FOUND)
 }
 
-async function changeAcls(asker: Asker, user: User, topic: string): Promise<void> {
+async function changeAcls(client: CheckingClient, user: User, topic: string): Promise<void> {
   const {READ, WRITE} = OPERATION
   const wrong: object[] = [{resourceType: RESOURCE_TYPE.CLUSTER}, {resourceName: ''}, {principal: 'nobody'}]
   // Kafka fails with an internal error on values that only a filter may have.
-  if (!asker.foreign)
+  if (!client.foreign)
     wrong.push(
       {resourceType: RESOURCE_TYPE.ANY},
       {resourcePatternType: PATTERN_TYPE.MATCH},
@@ -178,20 +178,20 @@ async function changeAcls(asker: Asker, user: User, topic: string): Promise<void
       {host: ''},
     )
   for (const differs of wrong)
-    asker.same(`an ACL with ${JSON.stringify(differs)}`, await user.allow(differs), KafkaError.INVALID_REQUEST)
+    client.same(`an ACL with ${JSON.stringify(differs)}`, await user.allow(differs), KafkaError.INVALID_REQUEST)
   const byPrefix = {operation: WRITE, resourcePatternType: PATTERN_TYPE.PREFIXED, resourceName: topic.slice(0, 3)}
-  asker.same(
+  client.same(
     'two ACLs, one of them twice',
     [await user.allow(), await user.allow(), await user.allow(byPrefix)],
     [0, 0, 0],
   )
-  asker.same('the ACLs of the user', await user.acls(), [READ, WRITE])
+  client.same('the ACLs of the user', await user.acls(), [READ, WRITE])
   const ofTopic = {resourceNameFilter: topic}
-  asker.same('those that name the topic', await user.acls(ofTopic), [READ])
-  asker.same('those that apply to it', await user.acls({...ofTopic, patternTypeFilter: PATTERN_TYPE.MATCH}), [
+  client.same('those that name the topic', await user.acls(ofTopic), [READ])
+  client.same('those that apply to it', await user.acls({...ofTopic, patternTypeFilter: PATTERN_TYPE.MATCH}), [
     READ,
     WRITE,
   ])
-  asker.same('the deletion of an ACL', await user.deleteAcls({operation: READ}), [READ])
-  asker.same('the ACL that is left', await user.acls(), [WRITE])
+  client.same('the deletion of an ACL', await user.deleteAcls({operation: READ}), [READ])
+  client.same('the ACL that is left', await user.acls(), [WRITE])
 }

@@ -287,15 +287,15 @@ export class CountedLoad implements Workload {
         await after(20)
         continue
       }
-      const answer = await this.#fetch(lane.reader, lane, lane.from, 100)
-      if ('error' in answer) continue
-      for (const {value} of answer.records) {
+      const response = await this.#fetch(lane.reader, lane, lane.from, 100)
+      if ('error' in response) continue
+      for (const {value} of response.records) {
         const number = this.#numberOf(value)
         if (number !== undefined && !lane.unread.delete(number) && lane.offsets[number] === undefined)
           lane.early.add(number)
       }
-      if (answer.next > lane.from) {
-        lane.from = answer.next
+      if (response.next > lane.from) {
+        lane.from = response.next
         for (const number of lane.unread)
           if ((lane.offsets[number] ?? 0) < lane.from) {
             lane.unread.delete(number)

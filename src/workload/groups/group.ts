@@ -6,7 +6,7 @@ import type {KafkaClients} from '../clients/kafkajs.ts'
 import type {Recorder} from '../recorder.ts'
 import {rest} from '../rest.ts'
 import {untilAborted, type Workload} from '../workload.ts'
-import {GroupAsker} from './offset-reader.ts'
+import {GroupOffsetReader} from './offset-reader.ts'
 
 /** The member rests after each commit. Without that, a commit for every second record would be most of the load. */
 const REST_MS = 100
@@ -29,7 +29,7 @@ export class GroupWorkload implements Workload {
   readonly name: string
   readonly #world: GroupWorld
   #consumer: Consumer | undefined
-  readonly #asker: GroupAsker
+  readonly #reader: GroupOffsetReader
   /** Partition and offset of each commit that a coordinator has confirmed, until it is written down. */
   readonly #committed = new Set<string>()
   #stopping = false
@@ -38,7 +38,7 @@ export class GroupWorkload implements Workload {
     this.name = name
     this.#world = world
     const partitions = Array.from({length: world.partitions}, (_, partition) => partition)
-    this.#asker = new GroupAsker(name, {...world, partitions, stable: true})
+    this.#reader = new GroupOffsetReader(name, {...world, partitions, stable: true})
   }
 
   async setup(): Promise<void> {
@@ -109,7 +109,7 @@ export class GroupWorkload implements Workload {
   /** The member has been reading since it joined, in `setup`. */
   async run(stop: AbortSignal): Promise<void> {
     const {topic} = this.#world
-    this.#asker.start()
+    this.#reader.start()
     await untilAborted(stop)
     this.#stopping = true
     try {
@@ -121,6 +121,6 @@ export class GroupWorkload implements Workload {
   }
 
   finalRead(withinMs: number): Promise<void> {
-    return this.#asker.stop(this.#world.now() + withinMs)
+    return this.#reader.stop(this.#world.now() + withinMs)
   }
 }

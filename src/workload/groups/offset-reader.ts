@@ -9,12 +9,12 @@ import {rest} from '../rest.ts'
 const ASK_EVERY_MS = 200
 /** After a question that was not answered: the first answer of a new coordinator tells the most. */
 const AGAIN_MS = 60
-const ANSWER_WITHIN_MS = 2_000
+const RESPONSE_WITHIN_MS = 2_000
 
 /** -1: no offset is committed. */
 type Fetched = {offsets: number[]} | {error: string}
 
-interface AskerWorld {
+interface OffsetReaderContext {
   history: Recorder
   clients: KafkaClients
   now(): number
@@ -25,15 +25,15 @@ interface AskerWorld {
 }
 
 /** Asks all the time which offsets a consumer group has committed. */
-export class GroupAsker {
+export class GroupOffsetReader {
   readonly #group: string
-  readonly #world: AskerWorld
+  readonly #world: OffsetReaderContext
   #admin: Admin | undefined
   #offsets: GroupOffsets | undefined
   readonly #stop = new AbortController()
   #asking: Promise<void> | undefined
 
-  constructor(group: string, world: AskerWorld) {
+  constructor(group: string, world: OffsetReaderContext) {
     this.#group = group
     this.#world = world
   }
@@ -67,7 +67,7 @@ export class GroupAsker {
 
   #fetchStable(): Promise<Fetched> {
     const {clients, topic, partitions} = this.#world
-    this.#offsets ??= clients.groupOffsets(this.#group, ANSWER_WITHIN_MS)
+    this.#offsets ??= clients.groupOffsets(this.#group, RESPONSE_WITHIN_MS)
     return this.#offsets.readAll(topic, partitions)
   }
 
@@ -75,9 +75,9 @@ export class GroupAsker {
     const {clients, topic, partitions} = this.#world
     try {
       this.#admin ??= await inTime(clients.admin(`asker-of-${this.#group}`))
-      const [answer] = await inTime(this.#admin.fetchOffsets({groupId: this.#group, topics: [topic]}))
+      const [response] = await inTime(this.#admin.fetchOffsets({groupId: this.#group, topics: [topic]}))
       return {
-        offsets: partitions.map(index => Number(answer.partitions.find(p => p.partition === index)?.offset ?? -1)),
+        offsets: partitions.map(index => Number(response.partitions.find(p => p.partition === index)?.offset ?? -1)),
       }
     } catch (thrown) {
       const {error} = classifyFailure(thrown)
@@ -100,11 +100,11 @@ export class GroupAsker {
 }
 
 /** kafkajs may ask on and on for a coordinator that is not there. */
-function inTime<T>(answer: Promise<T>): Promise<T> {
+function inTime<T>(response: Promise<T>): Promise<T> {
   return Promise.race([
-    answer,
-    after(ANSWER_WITHIN_MS).then((): never => {
-      throw Object.assign(new Error(`no answer within ${ANSWER_WITHIN_MS} ms`), {name: 'NoAnswer'})
+    response,
+    after(RESPONSE_WITHIN_MS).then((): never => {
+      throw Object.assign(new Error(`no answer within ${RESPONSE_WITHIN_MS} ms`), {name: 'NoAnswer'})
     }),
   ])
 }

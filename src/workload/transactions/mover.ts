@@ -57,7 +57,7 @@ export class Mover {
   readonly #world: MoverWorld
   #reader: PartitionReader | undefined
   #producer: Producer | undefined
-  #lives = 0
+  #incarnations = 0
   #transactions = 0
   #next: Offset
   /** It has fetched the records before this offset. */
@@ -100,7 +100,7 @@ export class Mover {
   async replaceBy(producer: Producer): Promise<void> {
     const before = this.#producer
     this.#producer = producer
-    this.#lives++
+    this.#incarnations++
     this.#settled()
     if (before) await this.#world.clients.drop(before)
   }
@@ -147,8 +147,8 @@ export class Mover {
         const what = {process: this.#process, topic: output.topic, partition, value, transaction: name} as const
         const send = history.invoke({...what, do: 'send', acks: -1, idempotent: true})
         open.sends.set(send, undefined)
-        const [answer] = await transaction.send({topic: output.topic, messages: [{value, partition}]})
-        open.sends.set(send, Number(answer.baseOffset))
+        const [response] = await transaction.send({topic: output.topic, messages: [{value, partition}]})
+        open.sends.set(send, Number(response.baseOffset))
         this.#settled()
       }
       await comesTo('sendOffsets')
@@ -195,7 +195,7 @@ export class Mover {
   }
 
   get #process(): string {
-    return `${this.id}.${this.#lives}`
+    return `${this.id}.${this.#incarnations}`
   }
 
   /** How many of the records that come next it takes; 0 when there are none yet. */

@@ -1,5 +1,5 @@
 import {utf8} from '../../base/bytes.ts'
-import {type KafkaConnection, Unanswered} from '../../client/connection.ts'
+import {type KafkaConnection, NoResponse} from '../../client/connection.ts'
 import {findCoordinator} from '../../client/coordinator.ts'
 import type {KafkaCluster} from '../../client/metadata.ts'
 import {INIT_PRODUCER_ID, nameOf, PRODUCE} from '../../client/producer.ts'
@@ -76,7 +76,7 @@ export class ScriptedProducer {
         this.#sequences.clear()
       }
       if (!RETRIABLE.has(errorCode)) return errorCode
-      if (client.clock.monotonicMs() > untilMs) throw new Unanswered(`${nameOf(errorCode)} for ${withinMs} ms`)
+      if (client.clock.monotonicMs() > untilMs) throw new NoResponse(`${nameOf(errorCode)} for ${withinMs} ms`)
     }
   }
 

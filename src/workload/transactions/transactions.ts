@@ -8,7 +8,7 @@ import {classifyFailure} from '../clients/classify.ts'
 import type {KafkaDriver} from '../clients/kafka-driver.ts'
 import type {PartitionReader} from '../clients/kafkajs.ts'
 import {type DrainWorld, drain} from '../drain.ts'
-import {GroupAsker} from '../groups/offset-reader.ts'
+import {GroupOffsetReader} from '../groups/offset-reader.ts'
 import {rest} from '../rest.ts'
 import {untilAborted, type Workload} from '../workload.ts'
 import type {TransactionCall, TransactionHeld} from './calls.ts'
@@ -27,7 +27,7 @@ export interface TransactionsWorld extends DrainWorld<KafkaDriver> {
   tag: string
   seed: number
   /** A new leader may take so long. */
-  patienceMs: number
+  failoverTimeoutMs: number
   /** Each transaction stays open so long before it ends, unless the lab waits for its end. */
   openMs: number
   /** What the movers read, and where each partition of it begins. */
@@ -52,7 +52,7 @@ interface Hold {
 export class TransactionWorkload implements Workload {
   readonly #world: TransactionsWorld
   readonly #movers: Mover[] = []
-  readonly #askers: GroupAsker[] = []
+  readonly #offsetReaders: GroupOffsetReader[] = []
   readonly #holds: Hold[] = []
   readonly #watching = new Set<(mover: Mover, committed: boolean, error?: string) => void>()
   #moving: Array<Promise<void>> = []
@@ -87,14 +87,14 @@ export class TransactionWorkload implements Workload {
         input: {topic: input.topic, partition, from: input.begins[partition]},
         output,
         comesTo: (call, mover, partitions) => this.#comesTo(call, mover, partitions),
-        fetchOffset: transaction => this.#askers[n].askAfter(transaction),
+        fetchOffset: transaction => this.#offsetReaders[n].askAfter(transaction),
         over: (...what) => {
           for (const watch of [...this.#watching]) watch(...what)
         },
       })
       this.#movers.push(mover)
       const world = {history, clients, now, topic: input.topic, partitions: [partition]}
-      this.#askers.push(new GroupAsker(mover.group, world))
+      this.#offsetReaders.push(new GroupOffsetReader(mover.group, world))
     }
     const partitions = Array.from({length: output.partitions}, (_, partition) => partition)
     this.#followers = await Promise.all(
@@ -110,7 +110,7 @@ export class TransactionWorkload implements Workload {
   async run(stop: AbortSignal): Promise<void> {
     for (const follower of this.#followers) void this.#read(follower)
     this.#moving = this.#movers.map(mover => mover.run())
-    for (const asker of this.#askers) asker.start()
+    for (const asker of this.#offsetReaders) asker.start()
     await untilAborted(stop)
     if (!this.#stopping) await this.#end()
   }
@@ -213,32 +213,32 @@ export class TransactionWorkload implements Workload {
   /** Ends what is under way. */
   async #end(): Promise<void> {
     const {now, waits} = this.#world
-    const patienceMs = waits.forCleanup(this.#world.patienceMs)
+    const failoverTimeoutMs = waits.forCleanup(this.#world.failoverTimeoutMs)
     for (const mover of this.#movers) mover.stop()
     this.#hurry.abort()
     this.#holds.length = 0
-    await Promise.race([Promise.all(this.#moving), after(patienceMs)])
-    const untilMs = now() + patienceMs
+    await Promise.race([Promise.all(this.#moving), after(failoverTimeoutMs)])
+    const untilMs = now() + failoverTimeoutMs
     const ending = Promise.all(this.#movers.map(mover => mover.end(untilMs)))
     // One attempt of kafkajs may go on for minutes.
-    const ended = await (waits.hasFailed ? Promise.race([ending, after(patienceMs)]) : ending)
+    const ended = await (waits.hasFailed ? Promise.race([ending, after(failoverTimeoutMs)]) : ending)
     if (!ended || ended.includes(false)) this.#openAfterEndMs = TRANSACTION_TIMEOUT_MS
     this.#stopping = true
   }
 
   /** Reads everything that is committed, and asks for the offsets of the groups. */
-  async finalRead(patienceMs: number): Promise<void> {
+  async finalRead(failoverTimeoutMs: number): Promise<void> {
     const world = this.#world
     const {now, output, signal, waits} = world
     // A machine that was busier then than now has made such a timeout longer than the final reads wait.
     await after(this.#leftOpenUntilWallMs - performance.now(), signal)
-    const limits = {withinMs: waits.forFinalRead(this.#openAfterEndMs + patienceMs), committed: true} as const
-    const untilMs = now() + waits.forFinalRead(patienceMs)
+    const limits = {withinMs: waits.forFinalRead(this.#openAfterEndMs + failoverTimeoutMs), committed: true} as const
+    const untilMs = now() + waits.forFinalRead(failoverTimeoutMs)
     await Promise.all([
       ...Array.from({length: output.partitions}, (_, partition) =>
         drain(world, {topic: output.topic, partition, from: 0}, limits),
       ),
-      ...this.#askers.map(asker => asker.stop(untilMs)),
+      ...this.#offsetReaders.map(asker => asker.stop(untilMs)),
     ])
   }
 
@@ -289,8 +289,8 @@ export class TransactionWorkload implements Workload {
       const shows = committed ? {} : ({uncommitted: true} as const)
       const operation = history.invoke({process: name, do: 'read', topic, partition, from, ...shows})
       try {
-        const answer = await reader.fetch(topic, partition, from, READ_WAIT_MS, committed)
-        const {highWatermark, lastStable, next, records} = answer
+        const response = await reader.fetch(topic, partition, from, READ_WAIT_MS, committed)
+        const {highWatermark, lastStable, next, records} = response
         history.read(operation, records, highWatermark, {next, lastStable})
         from = next
         await rest(READ_EVERY_MS)

@@ -68,7 +68,7 @@ describe('elections (Raft paper 5.2)', () => {
       const {messages, readStates} = node.ready()
       expect(readStates).toEqual([])
       for (const message of messages) if (message.to === 1) follower.step(message)
-      for (const answer of follower.ready().messages) node.step(answer)
+      for (const response of follower.ready().messages) node.step(response)
       expect(node.ready().readStates).toEqual([{index: 0, context: bytes('r')}])
     })
 

@@ -110,12 +110,12 @@ describe('elections (paper 5.2)', () => {
     [5, [2, 3], 'leader'],
     [5, [2, -3, -4], 'candidate'],
     [5, [-2, -3, -4], 'follower'],
-  ] as const)('5.2: of %i voters, with the answers %j, one is a %s', (size, answers, role) => {
+  ] as const)('5.2: of %i voters, with the answers %j, one is a %s', (size, responses, role) => {
     const node = new CoreNode(1, {voters: Array.from({length: size}, (_, i) => i + 1)})
     node.raft.campaign()
     node.turn()
-    for (const answer of answers)
-      node.raft.step(message(MsgVoteResp, {from: Math.abs(answer), to: 1, term: 2, reject: answer < 0}))
+    for (const response of responses)
+      node.raft.step(message(MsgVoteResp, {from: Math.abs(response), to: 1, term: 2, reject: response < 0}))
     expect(node.raft.role).toBe(role)
   })
 

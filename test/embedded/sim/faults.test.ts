@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {ALL_SCENARIOS, scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
 import {generate} from '../../../src/embedded/sim/generate.ts'
-import type {Life} from '../../../src/embedded/sim/machine.ts'
+import type {Incarnation} from '../../../src/embedded/sim/machine.ts'
 import {type RunResult, runSchedule} from '../../../src/embedded/sim/run.ts'
 import type {Schedule, Scheduled} from '../../../src/embedded/sim/schedule.ts'
 
@@ -31,7 +31,8 @@ function sends(forMs: number): Scheduled[] {
 
 async function run(schedule: Schedule): Promise<RunResult & {lines: string[]}> {
   const lines: string[] = []
-  const onLog = (life: Life, _level: string, line: string): number => lines.push(`${life.name} ${line}`)
+  const onLog = (incarnation: Incarnation, _level: string, line: string): number =>
+    lines.push(`${incarnation.name} ${line}`)
   // What a user does afterwards has elections of its own.
   const result = await runSchedule({schedule, scenes: [], onLog})
   return {...result, lines}
@@ -103,8 +104,10 @@ describe('faults of the simulator', () => {
     ]
     const done = await run(quiet(list))
     expect(done.violations).toEqual([])
-    for (const life of ['n2.2', 'n2.3'])
-      expect(done.lines.some(line => line.startsWith(`${life} refuses `) && line.includes('cannot be read'))).toBe(true)
+    for (const incarnation of ['n2.2', 'n2.3'])
+      expect(
+        done.lines.some(line => line.startsWith(`${incarnation} refuses `) && line.includes('cannot be read')),
+      ).toBe(true)
   }, 60_000)
 
   it('misdirect: a write that went elsewhere is noticed at both places, and nothing is lost', async () => {

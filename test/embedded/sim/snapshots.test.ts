@@ -45,9 +45,9 @@ describe('compacted logs', () => {
     let recoveredBehind = 0
     const result = await runSchedule({
       schedule: schedule(1),
-      onLog: (life, _level, line) => {
+      onLog: (incarnation, _level, line) => {
         const said = /^(\S+) installed a snapshot of index/.exec(line)
-        if (said) installed.add(`${life.name} ${said[1]}`)
+        if (said) installed.add(`${incarnation.name} ${said[1]}`)
         const recovered = /^Recovered \d+ Raft entries \(index (\d+)-/.exec(line)
         if (recovered && Number(recovered[1]) > 1) recoveredBehind++
       },
@@ -62,8 +62,8 @@ describe('compacted logs', () => {
     const {violations} = await runSchedule({
       schedule: retained(2),
       settings: {'retention.bytes': 3_000, 'log.retention.check.interval.ms': 200},
-      onLog: (life, _level, line) => {
-        if (/^orders\/0 installed a snapshot/.test(line)) installed.push(life.name)
+      onLog: (incarnation, _level, line) => {
+        if (/^orders\/0 installed a snapshot/.test(line)) installed.push(incarnation.name)
       },
     })
     expect(installed).toContain('n3.2')

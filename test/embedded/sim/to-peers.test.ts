@@ -7,7 +7,7 @@ import {MessageType} from '../../../src/embedded/raft/types.ts'
 import {type InvariantsHost, Known} from '../../../src/embedded/sim/invariants/known.ts'
 import {ToPeers} from '../../../src/embedded/sim/invariants/to-peers.ts'
 import type {WalMirror} from '../../../src/embedded/sim/invariants/wal-mirror.ts'
-import type {Life} from '../../../src/embedded/sim/machine.ts'
+import type {Incarnation} from '../../../src/embedded/sim/machine.ts'
 
 /** What is found when n1 acknowledges entry 4 in term 2. It has synced this term, and entries of these terms. */
 function foundWith({entries, term}: {term: Term; entries: Term[]}): string[] {
@@ -24,7 +24,7 @@ function foundWith({entries, term}: {term: Term; entries: Term[]}): string[] {
   known.mirrors.set(1, disk as unknown as WalMirror)
   const frame = new RaftFrame()
   frame.add(METADATA_GROUP, {...emptyMessage(MessageType.MsgAppResp), from: 1, to: 2, term: 2, index: 4})
-  new ToPeers(known).sent({machine: {id: 1, disks: 1}} as Life, concat(frame.take()))
+  new ToPeers(known).sent({machine: {id: 1, disks: 1}} as Incarnation, concat(frame.take()))
   return found
 }
 

@@ -4,7 +4,7 @@ import {WalMirror} from '../../../src/embedded/sim/invariants/wal-mirror.ts'
 import {BatchEncoder} from '../../../src/embedded/wal/batch-encoder.ts'
 import {defaultWalParts} from '../../../src/embedded/wal/parts.ts'
 import {type Entry, EntryType} from '../../../src/formats/eraftpb.ts'
-import {Platter} from '../../../src/io/durable-image.ts'
+import {DurableImage} from '../../../src/io/durable-image.ts'
 
 const PATH = 'wal/orders/0/wal_0_0.log'
 
@@ -19,7 +19,7 @@ function lab(topicId: () => string | undefined = () => undefined) {
     },
     topicId,
   )
-  let file = new Platter()
+  let file = new DurableImage()
   const encoder = new BatchEncoder('orders', 0, new Uint8Array(8), defaultWalParts.records)
   const write = (term: number, ...indexes: number[]): void => {
     const entries = indexes.map((index): Entry => ({type: EntryType.Normal, term, index, data: EMPTY, context: EMPTY}))
@@ -29,7 +29,7 @@ function lab(topicId: () => string | undefined = () => undefined) {
   }
   const sync = (): void => mirror.synced(PATH, file, file.mark())
   const begin = (): void => {
-    file = new Platter()
+    file = new DurableImage()
   }
   const synced = (group = 'orders/0') => mirror.groups.get(group)?.synced.last
   return {told, mirror, begin, write, sync, synced}
@@ -90,6 +90,6 @@ describe('mirror of a log', () => {
   })
 })
 
-function listingOf(...lines: string[]): Platter {
-  return new Platter(utf8(lines.map(line => `1 ${line}\n`).join('')))
+function listingOf(...lines: string[]): DurableImage {
+  return new DurableImage(utf8(lines.map(line => `1 ${line}\n`).join('')))
 }

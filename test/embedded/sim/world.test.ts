@@ -27,7 +27,7 @@ async function traceOf(seed: number): Promise<{lines: number; hash: string; step
       if (steps.length < 10) steps.push(step)
       hash.update(`${step.at} ${step.order} ${step.owner?.name ?? ''} ${step.kind} ${step.about} ${step.figure}\n`)
     },
-    onLog: (life, level, line) => hash.update(`${life.name} ${level} ${line}\n`),
+    onLog: (incarnation, level, line) => hash.update(`${incarnation.name} ${level} ${line}\n`),
   })
   return {lines, hash: hash.digest('hex'), steps}
 }

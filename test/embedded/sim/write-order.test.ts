@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {type DiskCallName, type Doing, SimDisk} from '../../../src/embedded/sim/disk.ts'
 import {orderOutlivesRebuild, outOfOrder} from '../../../src/embedded/sim/invariants/write-order.ts'
-import {Life, type Machine} from '../../../src/embedded/sim/machine.ts'
+import {Incarnation, type Machine} from '../../../src/embedded/sim/machine.ts'
 import {RESERVE_BYTES, RESERVE_FILE} from '../../../src/embedded/wal/reserve.ts'
 import {WalKind, walRecordSize, writeWalRecord} from '../../../src/formats/wal-record.ts'
 
@@ -11,12 +11,12 @@ const segment = (number: number): string => `${DIR}/wal_0_${number}.log`
 const doing = (call: DiskCallName, path: string, bytes = 0): Doing<void> => ({call, path, bytes, whole: () => {}})
 
 /** A process whose disk has a topic with so many segments, all of it durable. */
-function withSegments(count: number): {disk: SimDisk; life: Life; syncDir(dir?: string): void} {
+function withSegments(count: number): {disk: SimDisk; life: Incarnation; syncDir(dir?: string): void} {
   const disk = new SimDisk()
   disk.put('wal/orders/topic.json', utf8('{}'))
   for (let number = 0; number < count; number++) disk.put(segment(number), utf8('head and batch'))
   const syncDir = (dir = DIR): void => disk.folder(dir)?.synced(Number.POSITIVE_INFINITY)
-  return {disk, life: new Life({id: 1, disk} as Machine, 1, 0), syncDir}
+  return {disk, life: new Incarnation({id: 1, disk} as Machine, 1, 0), syncDir}
 }
 
 describe('the order of calls to the disk', () => {

@@ -150,7 +150,7 @@ async function workload(seed: string, n: number): Promise<Recorded> {
   let base = 0
   let handed: Entry[] = []
   let newest: HardState = {term: 0, vote: 0, commit: 0}
-  for (let life = 0; life < 2; life++) {
+  for (let incarnation = 0; incarnation < 2; incarnation++) {
     const opened = await open(small.disk, clock, defaultWalParts, segmentBytesMax, small)
     if ('refused' in opened) throw new Error(`refused: ${JSON.stringify(opened.refused)}`)
     const {log} = opened

@@ -286,7 +286,7 @@ interface Life {
  */
 async function crashes(random: SeededRandom, segmentBytesMax: number, calls: number, power: boolean): Promise<void> {
   let lab = new LogLab(undefined, {segmentBytesMax, tails: new TailBudget(1)})
-  let life: Life = {states: [{log: '', hardState: {term: 0, vote: 0, commit: 0}}], answered: 0}
+  let incarnation: Life = {states: [{log: '', hardState: {term: 0, vote: 0, commit: 0}}], answered: 0}
   for (let n = 0; n < 3; n++) {
     let left = random.below(calls) + 1
     let struck: () => void = () => {}
@@ -301,20 +301,20 @@ async function crashes(random: SeededRandom, segmentBytesMax: number, calls: num
     const run = (async () => {
       const log = await lab.open()
       // What recovery answered counts as synced from here on.
-      life = {states: [await found(log, life)], answered: 0}
-      await liveOn(log, life, random)
+      incarnation = {states: [await found(log, incarnation)], answered: 0}
+      await liveOn(log, incarnation, random)
       if (random.below(2) === 0) await log.close()
     })()
     await Promise.race([run, strike])
     await drained()
     lab = lab.on(power ? lab.disk.powerLoss(random) : lab.disk.crash())
   }
-  await found(await lab.open(), life)
+  await found(await lab.open(), incarnation)
 }
 
-async function liveOn(log: GroupLog, life: Life, random: SeededRandom): Promise<void> {
+async function liveOn(log: GroupLog, incarnation: Life, random: SeededRandom): Promise<void> {
   let handed = await contents(log)
-  let newest = life.states[0].hardState
+  let newest = incarnation.states[0].hardState
   const pending: Promise<void>[] = []
   for (let n = 0; n < 12; n++) {
     const overwrites = handed.length > newest.commit && random.below(4) === 0
@@ -323,10 +323,10 @@ async function liveOn(log: GroupLog, life: Life, random: SeededRandom): Promise<
     const more = entries(begin, begin + random.below(4), term, random.below(700))
     handed = [...handed.slice(0, begin - 1), ...more]
     newest = {term, vote: random.below(4), commit: Math.min(newest.commit + random.below(2), handed.length)}
-    const state = life.states.push({log: print(handed), hardState: newest}) - 1
+    const state = incarnation.states.push({log: print(handed), hardState: newest}) - 1
     pending.push(
       log.append({entries: more, hardState: newest, mustSync: true, after: []}).then(() => {
-        life.answered = state
+        incarnation.answered = state
       }),
     )
     if (random.below(3) === 0) await pending[pending.length - 1]
@@ -334,10 +334,10 @@ async function liveOn(log: GroupLog, life: Life, random: SeededRandom): Promise<
   await Promise.all(pending)
 }
 
-async function found(log: GroupLog, life: Life): Promise<Life['states'][number]> {
+async function found(log: GroupLog, incarnation: Life): Promise<Life['states'][number]> {
   const {hardState} = log.initialState()
   const there = {log: print(await contents(log)), hardState}
-  const allowed = life.states.slice(life.answered)
+  const allowed = incarnation.states.slice(incarnation.answered)
   const same = allowed.some(
     s =>
       s.log === there.log &&

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {allCodecs, Oversized, type Unpack} from '../../../src/formats/kafka/codecs.ts'
+import {allCodecs, type Decompress, Oversized} from '../../../src/formats/kafka/codecs.ts'
 import {PACK} from '../../helpers/compressed-batch.ts'
 
 const codecs = await allCodecs()
@@ -25,7 +25,7 @@ describe('codecs of record batches', () => {
 
   for (const [name, pack] of Object.entries(PACK))
     it(`${name}: what was packed comes back, and nothing that is larger than it may be`, () => {
-      const unpack = codecs[name as keyof typeof PACK] as Unpack
+      const unpack = codecs[name as keyof typeof PACK] as Decompress
       for (const [what, text] of Object.entries(texts)) {
         const packed = pack(text)
         expect(Buffer.compare(unpack(packed), text), what).toBe(0)
@@ -35,7 +35,7 @@ describe('codecs of record batches', () => {
     })
 
   it('zstd: a frame that does not say what it holds is opened however small it is', () => {
-    const unpack = codecs.zstd as Unpack
+    const unpack = codecs.zstd as Decompress
     const packed = zstdOfUnknownSize(50)
     expect(unpack(packed)).toHaveLength(5_000_000)
     expect(() => unpack(packed, 4_999_999)).toThrow(Oversized)

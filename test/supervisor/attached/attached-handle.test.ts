@@ -8,7 +8,7 @@ import type {AttachedOptions} from '../../../src/contracts/attached.ts'
 import type {NodeConfig} from '../../../src/contracts/node-config.ts'
 import type {GroupChange, NodeLive} from '../../../src/contracts/node-state.ts'
 import type {AttachedEngine} from '../../../src/engines/engine.ts'
-import {LifeReporter} from '../../../src/engines/incarnation-reporter.ts'
+import {IncarnationReporter} from '../../../src/engines/incarnation-reporter.ts'
 import {attachedConfigs, attachedSpec} from '../../../src/supervisor/attached/attached.ts'
 import {Controller} from '../../../src/supervisor/controller.ts'
 import {Journal} from '../../../src/supervisor/journal.ts'
@@ -44,9 +44,9 @@ function engine(): Scripted {
     answer: undefined,
     engine: {
       name: 'attached',
-      attend: (_node, life) => {
-        took = life.took
-        changed = life.changed
+      attend: (_node, incarnation) => {
+        took = incarnation.took
+        changed = incarnation.changed
         return {
           source: 'kafka',
           // The one life that there is.
@@ -146,15 +146,18 @@ describe('a node that the lab did not start', () => {
 })
 
 function follower(synced: number): NodeLive {
-  const life = new LifeReporter(attachedConfigs('/', attachedSpec('seen', OPTIONS), OPTIONS)[0] as NodeConfig, {
-    pid: 0,
-    logFile: '',
-    logFrom: 0,
-    took: () => undefined,
-    changed: () => undefined,
-  })
+  const incarnation = new IncarnationReporter(
+    attachedConfigs('/', attachedSpec('seen', OPTIONS), OPTIONS)[0] as NodeConfig,
+    {
+      pid: 0,
+      logFile: '',
+      logFrom: 0,
+      took: () => undefined,
+      changed: () => undefined,
+    },
+  )
   const at = {commit: synced, applied: synced, firstIndex: 0, lastIndex: synced, synced}
-  return life.live(
+  return incarnation.live(
     {group: METADATA_GROUP, role: 'follower', leader: 2, term: 3, voters: [1, 2, 3], serving: false, ...at},
     [],
   )

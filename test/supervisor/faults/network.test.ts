@@ -81,8 +81,8 @@ async function answering(config: NodeConfig): Promise<void> {
     socket.on('data', bytes => {
       reader.push(bytes, (kind, body) => {
         const nonce = kind === FrameKind.Probe ? probeNonce(config, config.node, body) : undefined
-        const answer = {nonce, node: config.node, incarnation: 'i'}
-        socket.end(encodeFrame(FrameKind.Probe, Buffer.from(JSON.stringify(answer))))
+        const response = {nonce, node: config.node, incarnation: 'i'}
+        socket.end(encodeFrame(FrameKind.Probe, Buffer.from(JSON.stringify(response))))
       })
     })
   })

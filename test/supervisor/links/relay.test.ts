@@ -125,7 +125,7 @@ describe('a relay', () => {
 
   it('that waits for a program lets go whoever gives up, and hands on what was sent before it was there', async () => {
     const address = new OwnAddress({path: join(dir, 'r.sock')})
-    relay = new Relay(address, {path: join(dir, 't.sock')}, new SeededRandom(1), {isPatient: true})
+    relay = new Relay(address, {path: join(dir, 't.sock')}, new SeededRandom(1), {waitsForPeer: true})
     await relay.starting()
     const [first, second] = [dial(), dial()]
     for (const {socket} of [first, second]) socket.write('hello')

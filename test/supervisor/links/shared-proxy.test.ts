@@ -5,7 +5,7 @@ import {afterEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../src/base/random.ts'
 import {Diallers} from '../../../src/supervisor/links/diallers.ts'
 import {Relay} from '../../../src/supervisor/links/relay.ts'
-import {type Dialler, Door} from '../../../src/supervisor/links/shared-proxy.ts'
+import {type Dialler, SharedProxy} from '../../../src/supervisor/links/shared-proxy.ts'
 import {whoDialled} from '../../../src/supervisor/processes/port-owner.ts'
 import {until} from '../../helpers/nodes.ts'
 
@@ -14,10 +14,10 @@ afterEach(() => {
   for (const close of closing.splice(0)) close()
 })
 
-async function server(answer: string): Promise<number> {
+async function server(response: string): Promise<number> {
   const listening = net.createServer(socket => {
     socket.on('error', () => undefined)
-    socket.on('data', () => socket.write(answer))
+    socket.on('data', () => socket.write(response))
   })
   listening.listen(0, '127.0.0.1')
   await once(listening, 'listening')
@@ -50,7 +50,7 @@ describe('a door', () => {
     const at = {host: '127.0.0.1', port: await freePort()}
     const to = {host: '127.0.0.1', port: await server('here')}
     let dialler: Dialler = 2
-    const door = new Door(at, async () => dialler)
+    const door = new SharedProxy(at, async () => dialler)
     const [two, clients] = ([2, 'clients'] as const).map(who => new Relay(door.for(who), to, new SeededRandom(1)))
     closing.push(
       () => two.close(),
@@ -76,14 +76,14 @@ describe('a door', () => {
   it('waits for a target that is not there yet, when it is patient', async () => {
     const at = {host: '127.0.0.1', port: await freePort()}
     const to = {host: '127.0.0.1', port: await freePort()}
-    const relay = new Relay(new Door(at, async () => 1).for(1), to, new SeededRandom(1), {isPatient: true})
+    const relay = new Relay(new SharedProxy(at, async () => 1).for(1), to, new SeededRandom(1), {waitsForPeer: true})
     closing.push(() => relay.close())
     await relay.starting()
-    const answer = asked(net.connect(at))
+    const response = asked(net.connect(at))
     await until(async () => (relay.connections === 1 ? true : undefined), {what: 'let in', withinMs: 20_000})
     const late = net.createServer(socket => socket.end('late')).listen(to.port, to.host)
     closing.push(() => late.close())
-    expect(await answer).toBe('late')
+    expect(await response).toBe('late')
   })
 })
 

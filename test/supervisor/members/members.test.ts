@@ -78,7 +78,7 @@ describe('a disk without room for the specification', () => {
           stop: async () => undefined,
           hasLostQuorum: () => false,
           leaderless: () => '',
-          tell: () => undefined,
+          report: () => undefined,
         },
         {name: 'the test', pid: 7},
       )

@@ -274,8 +274,8 @@ describe('repair of a damaged groups.log', () => {
     const [, , leads] = w.nodes as unknown as Array<{ask: () => Promise<{live: {groups: GroupState[]}}>}>
     const {ask} = leads
     leads.ask = async () => {
-      const answer = await ask()
-      return {...answer, live: {...answer.live, groups: answer.live.groups.map(g => ({...g, serving: false}))}}
+      const response = await ask()
+      return {...response, live: {...response.live, groups: response.live.groups.map(g => ({...g, serving: false}))}}
     }
     await expect(repair(w.nodes[1], BY, w)).rejects.toThrow('__raft_metadata/0 has no leader')
   })

@@ -36,7 +36,7 @@ function kill(program: string, waitMs = 20_000) {
       },
     } as unknown as Journal,
     group: '__raft_metadata/0',
-    tell: () => undefined,
+    report: () => undefined,
     signal: new AbortController().signal,
     start: async (n, how) => {
       await n.start(how)

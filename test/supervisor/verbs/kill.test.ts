@@ -21,7 +21,7 @@ it('a signal that does not end a node keeps no other order waiting, and is no en
     } as unknown as Cluster
     const order = {
       by: {name: 'the test', pid: process.pid},
-      tell: () => undefined,
+      report: () => undefined,
       signal: new AbortController().signal,
     }
     const hangUp = kill.run({do: 'kill', who: {nodes: [1]}, signal: 'SIGHUP', waitMs: 100}, cluster, order)

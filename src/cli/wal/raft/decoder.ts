@@ -3,7 +3,7 @@ import {ChronikError, EXIT, UsageError} from '../../../base/errors.ts'
 import {signalTree} from '../../../io/node/signal-tree.ts'
 
 /** An answer that takes longer does not count. */
-const ANSWER_MS = 10_000
+const RESPONSE_TIMEOUT_MS = 10_000
 const LINE_MAX = 64 * 1024
 
 /**
@@ -31,7 +31,7 @@ export class Decoder {
     createInterface({input: child.stdout}).on('line', line => this.#waiting.shift()?.(line.slice(0, LINE_MAX)))
     void child.then(({exitCode, signal, originalMessage}) => {
       this.#ended ??= signal || exitCode !== undefined ? `exited with ${signal ?? exitCode}` : originalMessage
-      for (const answer of this.#waiting.splice(0)) answer(undefined)
+      for (const response of this.#waiting.splice(0)) response(undefined)
     })
   }
 
@@ -43,11 +43,11 @@ export class Decoder {
       this.#waiting.push(resolve)
       this.#child.stdin.write(`${JSON.stringify(record)}\n`)
       timer = setTimeout(() => {
-        this.#ended ??= `no response within ${ANSWER_MS / 1000} s`
+        this.#ended ??= `no response within ${RESPONSE_TIMEOUT_MS / 1000} s`
         // `npm start` is not the program itself.
         if (this.#child.pid !== undefined) void signalTree(this.#child.pid, 'SIGKILL')
         resolve(undefined)
-      }, ANSWER_MS)
+      }, RESPONSE_TIMEOUT_MS)
     })
     clearTimeout(timer)
     if (line !== undefined) return line

@@ -26,12 +26,12 @@ const TRIPS_COVERED = 1.5
  * begin anew before any vote can have arrived (paper 5.6): so it also measures how long answers take. The factor only
  * delays campaigns: what voters promise, and how long a leader relies on that, stays the same.
  */
-export class Patience {
+export class AdaptiveTimeout {
   readonly #tickMs: number
   readonly #electionMs: number
   #tickedMs: number
   #stalls: Array<{atMs: number; ms: number}> = []
-  readonly #told = new Map<NodeId, {atMs: number; ms: number}>()
+  readonly #reported = new Map<NodeId, {atMs: number; ms: number}>()
   /** How long the last answers of each node took. */
   readonly #trips = new Map<NodeId, {atMs: number; ms: number[]}>()
   /** When the answers of a node were last found to be too slow for the usual timeout. */
@@ -51,7 +51,7 @@ export class Patience {
     if (ms >= STALL_MS) this.#stalls.push({atMs: nowMs, ms})
     const since = nowMs - WINDOW_MS
     while (this.#stalls.length > 0 && this.#stalls[0].atMs < since) this.#stalls.shift()
-    for (const [node, {atMs}] of this.#told) if (atMs < since) this.#told.delete(node)
+    for (const [node, {atMs}] of this.#reported) if (atMs < since) this.#reported.delete(node)
     for (const [node, {atMs}] of this.#trips) if (atMs < nowMs - SILENT_TICKS * this.#tickMs) this.#trips.delete(node)
   }
 
@@ -84,14 +84,14 @@ export class Patience {
 
   /** To be called with what another node says of its timers. */
   observe(node: NodeId, lateMs: number, nowMs: number): void {
-    if (lateMs > 0) this.#told.set(node, {atMs: nowMs, ms: lateMs})
-    else this.#told.delete(node)
+    if (lateMs > 0) this.#reported.set(node, {atMs: nowMs, ms: lateMs})
+    else this.#reported.delete(node)
   }
 
   /** How late the timers of the busiest node fire. */
   get #worstLateMs(): number {
     let lateMs = this.lateMs
-    for (const {ms} of this.#told.values()) lateMs = Math.max(lateMs, ms)
+    for (const {ms} of this.#reported.values()) lateMs = Math.max(lateMs, ms)
     return lateMs
   }
 

@@ -64,7 +64,7 @@ export interface GroupHost {
   /** Does this other node answer heartbeats? */
   isAlive(node: NodeId): boolean
   /** How much longer than usual a leader is waited for, and a leader waits for its quorum. */
-  patience(): number
+  timeoutFactor(): number
   /** When this process began (monotonic ms). */
   startedMs: number
   /** True for the group whose log lines people search for (docs/formats.md). */
@@ -179,7 +179,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     this.#rebuild = parts.rebuild
     const earlier = parts.raft.term > 0 || !parts.log.report.born
     this.#lease = new Lease(host.promiseMs, earlier ? host.startedMs : undefined)
-    this.#reads = new ReadBarrier(parts.raft, () => 2 * host.electionMs * host.patience())
+    this.#reads = new ReadBarrier(parts.raft, () => 2 * host.electionMs * host.timeoutFactor())
     this.#reporter = new Reporter(this)
   }
 
@@ -198,7 +198,9 @@ export class Group implements QuiescentGroup, ElectingGroup {
    * and clients are served after a round trip; there a leader is one that serves until it misses its quorum.
    */
   get countsAsServing(): boolean {
-    return this.serving || (this.leading && this.#host.patience() > 1 && !this.#lease.isTransferring(this.raft.term))
+    return (
+      this.serving || (this.leading && this.#host.timeoutFactor() > 1 && !this.#lease.isTransferring(this.raft.term))
+    )
   }
 
   /**
@@ -281,7 +283,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
    */
   #answeredLately(node: NodeId): boolean {
     if (this.raft.progress.get(node)?.recentActive) return true
-    return this.#heardMs(node) >= this.#host.now() - this.#host.electionMs * this.#host.patience()
+    return this.#heardMs(node) >= this.#host.now() - this.#host.electionMs * this.#host.timeoutFactor()
   }
 
   heardLeader(): void {
@@ -337,7 +339,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
    */
   tick(beats: boolean): void {
     const {raft} = this
-    raft.waitLonger(this.#host.patience() * (this.#host.isAlive(this.#awaited) ? FIRST_PATIENCE : 1))
+    raft.waitLonger(this.#host.timeoutFactor() * (this.#host.isAlive(this.#awaited) ? FIRST_PATIENCE : 1))
     // A follower's ticks only count towards elections.
     if (raft.role === 'leader' || this.#mayCampaign) raft.tick()
     if (raft.role === 'leader') {

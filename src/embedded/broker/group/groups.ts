@@ -15,7 +15,7 @@ import type {Damage, GroupLog, GroupLogOptions} from '../../wal/types.ts'
 import type {BrokerParts} from '../parts.ts'
 import {HEARTBEAT_TICKS, type Led} from '../peers/heartbeat.ts'
 import {Waits} from '../waits.ts'
-import {Patience} from './adaptive-timeout.ts'
+import {AdaptiveTimeout} from './adaptive-timeout.ts'
 import {ElectionTurns} from './election-turns.ts'
 import {FullDisk} from './full-disk.ts'
 import {Group, type GroupHost} from './group.ts'
@@ -107,7 +107,7 @@ export class Groups {
   readonly #quiescence: Quiescence<Group>
   readonly #elections = new ElectionTurns<Group>()
   readonly #full: FullDisk
-  readonly #patience: Patience
+  readonly #adaptiveTimeout: AdaptiveTimeout
   /** The patience factor of the current tick. */
   #factor = 1
   #lastBeatMs: number
@@ -134,10 +134,10 @@ export class Groups {
     this.#turns = new CommitTurns(COMMIT_PROFILES[settings['wal.profile']])
     this.#tickMs = TICK_MS * (settings.timing === 'calm' ? CALM : 1)
     const electionMs = this.#tickMs * ELECTION_TICKS
-    this.#patience = new Patience({tickMs: this.#tickMs, electionMs}, io.clock.monotonicMs())
-    this.#patience.nodes(at.peers.length + 1)
+    this.#adaptiveTimeout = new AdaptiveTimeout({tickMs: this.#tickMs, electionMs}, io.clock.monotonicMs())
+    this.#adaptiveTimeout.nodes(at.peers.length + 1)
     this.#host = {
-      patience: () => this.#factor,
+      timeoutFactor: () => this.#factor,
       now: () => parts.group.contact.nowMs(io.clock),
       monotonicMs: () => io.clock.monotonicMs(),
       send: (group, message) => events.send(group, message),
@@ -174,11 +174,11 @@ export class Groups {
         group: address => this.#addressed.get(address),
         send: (to, body) => events.beat(to, body),
         heard: (from, led, lateMs) => {
-          this.#patience.observe(from, lateMs, io.clock.monotonicMs())
+          this.#adaptiveTimeout.observe(from, lateMs, io.clock.monotonicMs())
           events.heard(from, led)
         },
-        answered: (from, afterMs) => this.#patience.answered(from, afterMs, io.clock.monotonicMs()),
-        lateMs: () => this.#patience.lateMs,
+        answered: (from, afterMs) => this.#adaptiveTimeout.answered(from, afterMs, io.clock.monotonicMs()),
+        lateMs: () => this.#adaptiveTimeout.lateMs,
       },
       {
         node,
@@ -205,7 +205,7 @@ export class Groups {
   /** The list of the other nodes has changed. */
   peers(nodes: readonly NodeId[]): void {
     this.#quiescence.peers(nodes)
-    this.#patience.nodes(nodes.length + 1)
+    this.#adaptiveTimeout.nodes(nodes.length + 1)
   }
 
   start(): void {
@@ -517,10 +517,10 @@ export class Groups {
   #tick(): void {
     if (this.#stopped) return
     const now = this.#io.clock.monotonicMs()
-    this.#patience.tick(now)
-    this.#factor = this.#patience.factor
+    this.#adaptiveTimeout.tick(now)
+    this.#factor = this.#adaptiveTimeout.factor
     // A late tick counts once, however late it is.
-    this.#quiescence.tick(this.#patience.slackMs + Math.floor(this.#groups.size / 100) * WAKING_100_MS)
+    this.#quiescence.tick(this.#adaptiveTimeout.slackMs + Math.floor(this.#groups.size / 100) * WAKING_100_MS)
     // All groups that are led here send their heartbeats in the same tick, together with the node's: one write per
     // peer.
     const together = ++this.#ticks % HEARTBEAT_TICKS === 0

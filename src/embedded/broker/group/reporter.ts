@@ -28,7 +28,7 @@ interface Reported {
 /** Decides what the watchers of a node are told of one group, and when. */
 export class Reporter {
   readonly #group: Reported
-  #told: Told
+  #reported: Told
   #toldMembers: ConfState
   #ledWhenTold = false
   /** The last turn has left a change for the next tick. */
@@ -40,7 +40,7 @@ export class Reporter {
 
   constructor(group: Reported) {
     this.#group = group
-    this.#told = {...this.current(), commit: 0, synced: 0, syncedTerm: 0}
+    this.#reported = {...this.current(), commit: 0, synced: 0, syncedTerm: 0}
     this.#toldMembers = group.configuration
   }
 
@@ -86,7 +86,7 @@ export class Reporter {
    */
   lookForChanges(): boolean {
     // Between turns, only time changes anything: a lease runs out.
-    this.#tellsAll ||= this.#hasUntold || this.#told.serving !== this.#group.countsAsServing
+    this.#tellsAll ||= this.#hasUntold || this.#reported.serving !== this.#group.countsAsServing
     return this.#tellsAll
   }
 
@@ -95,14 +95,14 @@ export class Reporter {
     const now = this.current()
     const {configuration, leading} = this.#group
     const members = configuration === this.#toldMembers ? undefined : this.members()
-    if (!members && leading === this.#ledWhenTold && !isNewsForNow(this.#told, now)) {
-      this.#hasUntold = hasWrittenOrApplied(this.#told, now)
+    if (!members && leading === this.#ledWhenTold && !isNewsForNow(this.#reported, now)) {
+      this.#hasUntold = hasWrittenOrApplied(this.#reported, now)
       const isDue = this.#hasUntold && this.#tellsAll
       this.#tellsAll = false
       if (!isDue) return undefined
     }
-    const elected = now.role === 'leader' && this.#told.role !== 'leader'
-    this.#told = now
+    const elected = now.role === 'leader' && this.#reported.role !== 'leader'
+    this.#reported = now
     this.#toldMembers = configuration
     this.#ledWhenTold = leading
     this.#hasUntold = false

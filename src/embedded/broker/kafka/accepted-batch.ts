@@ -88,9 +88,9 @@ export function afterLookingInside<T>(
   if (!before && asItIs) return append(batch)
   const accepted = asItIs ? batch : lookInside(backend, batch, policy)
   // The next batch does not wait for the append to be answered.
-  const turn = Promise.all([accepted, before]).then(([ready]) => ({answer: append(ready)}))
+  const turn = Promise.all([accepted, before]).then(([ready]) => ({respond: append(ready)}))
   busy.set(partition, turn)
-  return turn.then(({answer}) => {
+  return turn.then(({respond: answer}) => {
     if (busy.get(partition) === turn) busy.delete(partition)
     return answer
   })
@@ -99,12 +99,12 @@ export function afterLookingInside<T>(
 async function lookInside(backend: Backend, batch: Uint8Array, policy: BatchPolicy): Promise<Uint8Array | Refused> {
   const header = readBatchHeader(batch)
   const {compression = 'none', recordCount} = header
-  const packed = batch.subarray(BATCH_HEADER_BYTES)
-  let records: Uint8Array | undefined = packed
+  const compressed = batch.subarray(BATCH_HEADER_BYTES)
+  let records: Uint8Array | undefined = compressed
   if (compression !== 'none') {
     const plainBytesMax = Math.min(PLAIN_BYTES_MAX, GROWS_MAX * policy.bytesMax)
     try {
-      records = await backend.io.unpack(compression, packed, plainBytesMax)
+      records = await backend.io.decompress(compression, compressed, plainBytesMax)
     } catch (error) {
       const {message} = error as Error
       // Producers react to this error by splitting the batch.
@@ -121,7 +121,7 @@ async function lookInside(backend: Backend, batch: Uint8Array, policy: BatchPoli
   }
   const wanted = policy.compression ?? compression
   if (wanted === compression) return batch
-  const repacked = wanted === 'none' ? records : await backend.io.pack(wanted, records, policy.level)
+  const repacked = wanted === 'none' ? records : await backend.io.compress(wanted, records, policy.level)
   // Without the codec, the batch stays as its producer packed it.
   return repacked ? repackBatch(batch, wanted, repacked) : batch
 }

@@ -25,7 +25,7 @@ export interface Request {
 export const CLOSE = 'close'
 
 /** Writes the body of a response. Undefined: no response (acks=0). */
-export type Answer = ((w: WireWriter) => void) | typeof CLOSE | undefined
+export type ResponseWriter = ((w: WireWriter) => void) | typeof CLOSE | undefined
 
 export interface Api {
   key: number
@@ -41,8 +41,8 @@ export interface Api {
    * For what needs DESCRIBE of the cluster: the only broker that can answer now; 0 when it is not known. Others pass
    * the request on to it.
    */
-  answeredBy?(backend: Backend): NodeId
-  handle(request: Request, backend: Backend): Promise<Answer>
+  handledBy?(backend: Backend): NodeId
+  handle(request: Request, backend: Backend): Promise<ResponseWriter>
 }
 
 /** The part of a message's definition that an API needs. */
@@ -58,10 +58,10 @@ export function api<Q, P extends object>(of: {
   versions: Versions
   advertisedFirst?: number
   flexible: number
-  answeredBy?(backend: Backend): NodeId
+  handledBy?(backend: Backend): NodeId
   read(r: WireReader, v: number): Q
   write(w: WireWriter, response: P, v: number): void
-  answer(
+  respond(
     request: Q,
     context: {backend: Backend; version: number; clientId: string | null; remote: string; login: Login},
   ): Promise<P | typeof CLOSE | undefined>
@@ -73,7 +73,7 @@ export function api<Q, P extends object>(of: {
     last: of.versions.last,
     advertisedFirst: of.advertisedFirst,
     flexible: of.flexible,
-    answeredBy: of.answeredBy,
+    handledBy: of.handledBy,
     async handle(request, backend) {
       const {version, clientId, remote, login, may} = request
       const asked = of.read(request.body, version)
@@ -86,10 +86,10 @@ export function api<Q, P extends object>(of: {
       }
       if (guarded.closes) return CLOSE
       const answered =
-        guarded.request && (await of.answer(guarded.request, {backend, version, clientId, remote, login}))
+        guarded.request && (await of.respond(guarded.request, {backend, version, clientId, remote, login}))
       // Without an answer (acks=0) there is none to say what was refused.
       const isSilent = answered === CLOSE || (guarded.request !== undefined && answered === undefined)
-      const response = isSilent || !guarded.answer ? answered : guarded.answer(answered as P | undefined)
+      const response = isSilent || !guarded.respond ? answered : guarded.respond(answered as P | undefined)
       if (response === CLOSE) return CLOSE
       return response && (w => of.write(w, response as P, version))
     },

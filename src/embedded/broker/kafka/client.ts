@@ -200,7 +200,7 @@ export class Client {
   #answerAndClose(reply: Reply): void {
     this.#closing = true
     this.#slots.push({done: true, ...reply})
-    this.#answer()
+    this.#respond()
   }
 
   /** One commit often settles several requests: their answers leave in one write. */
@@ -209,11 +209,11 @@ export class Client {
     this.#answersSoon = true
     void Promise.resolve().then(() => {
       this.#answersSoon = false
-      if (!this.#closed) this.#answer()
+      if (!this.#closed) this.#respond()
     })
   }
 
-  #answer(): void {
+  #respond(): void {
     const ready: Uint8Array[] = []
     let why: string | undefined
     while (why === undefined && this.#slots[0]?.done) {

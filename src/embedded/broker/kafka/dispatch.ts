@@ -6,7 +6,7 @@ import * as versionRequests from '../../../formats/kafka/generated/api-versions-
 import * as versionResponses from '../../../formats/kafka/generated/api-versions-response.ts'
 import {WireError, WireReader, WireWriter} from '../../../formats/kafka/wire.ts'
 import type {Backend} from '../backend.ts'
-import {type Answer, type Api, api, CLOSE} from './api.ts'
+import {type Api, api, CLOSE, type ResponseWriter} from './api.ts'
 import type {GroupCoordinator} from './coordinator/coordinator.ts'
 import {type CoordinatorRules, defaultCoordinatorRules} from './coordinator/rules.ts'
 import {passOn, wasPassedOn} from './forwarding.ts'
@@ -76,7 +76,7 @@ export class Dispatch {
       flexible: versionRequests.apiVersionsRequestFlexible,
       read: versionRequests.readApiVersionsRequest,
       write: versionResponses.writeApiVersionsResponse,
-      answer: async (request, {version}) => {
+      respond: async (request, {version}) => {
         const {clientSoftwareName, clientSoftwareVersion} = request
         const named = SOFTWARE_NAME.test(clientSoftwareName) && SOFTWARE_NAME.test(clientSoftwareVersion)
         if (version >= 3 && !named) return {errorCode: KafkaError.INVALID_REQUEST}
@@ -176,27 +176,27 @@ export class Dispatch {
     const {principal = ''} = login
     const isGuarded = this.#backend.authorizes && !SUPER_USERS.includes(principal)
     const may = isGuarded ? mayOf(this.#backend, principal, remote) : undefined
-    const isElsewhere = found.answeredBy && found.answeredBy(this.#backend) !== this.#backend.node
+    const isElsewhere = found.handledBy && found.handledBy(this.#backend) !== this.#backend.node
     // What is passed on is asked in this node's own name, so it is refused here.
-    if (found.answeredBy && isElsewhere && !wasPassedOn(clientId) && (!may || may.cluster(OPERATION.DESCRIBE))) {
-      const {answeredBy} = found
+    if (found.handledBy && isElsewhere && !wasPassedOn(clientId) && (!may || may.cluster(OPERATION.DESCRIBE))) {
+      const {handledBy} = found
       const body = frame.subarray(frame.length - r.left)
-      const bytes = await passOn(this.#backend, () => answeredBy(this.#backend), {key, version, correlationId, body})
+      const bytes = await passOn(this.#backend, () => handledBy(this.#backend), {key, version, correlationId, body})
       if (bytes) return {bytes}
     }
     const flexible = version >= found.flexible
     if (flexible) r.tagged()
-    let answer: Answer
+    let writeResponse: ResponseWriter
     try {
-      answer = await found.handle({version, correlationId, clientId, body: r, remote, login, may}, this.#backend)
+      writeResponse = await found.handle({version, correlationId, clientId, body: r, remote, login, may}, this.#backend)
     } catch (error) {
       if (error instanceof WireError) throw error
       this.#backend.io.log('ERROR', `${found.name} v${version} of ${remote} failed: ${messageOf(error)}`)
       throw error
     }
-    if (answer === CLOSE) return {close: `${found.name} without an answer failed`}
+    if (writeResponse === CLOSE) return {close: `${found.name} without an answer failed`}
     // The header of an ApiVersions response never has tagged fields, because its reader may not know them.
-    const reply = answer ? respond(correlationId, flexible && key !== API_VERSIONS, answer) : {}
+    const reply = writeResponse ? respond(correlationId, flexible && key !== API_VERSIONS, writeResponse) : {}
     return login.failed ? {...reply, close: LOGIN_FAILED} : reply
   }
 }

@@ -10,7 +10,7 @@ const PASSED_ON = 'chronik-passed-on'
 /** How long a leader is looked for. Clients repeat requests that nobody could answer. */
 const WITHIN_MS = 3_000
 const AGAIN_MS = 50
-const ANSWER_BYTES_MAX = 16 * 1024 * 1024
+const RESPONSE_BYTES_MAX = 16 * 1024 * 1024
 
 export function wasPassedOn(clientId: string | null): boolean {
   return clientId === PASSED_ON
@@ -34,8 +34,8 @@ export async function passOn(
     const broker = backend.metadata.brokers().find(b => b.node === node)
     const left = deadline - clock.monotonicMs()
     if (node === backend.node || left <= 0) return undefined
-    const answer = broker && (await ask(backend, broker, frame, left))
-    if (answer) return answer
+    const respond = broker && (await ask(backend, broker, frame, left))
+    if (respond) return respond
     await pause(clock, AGAIN_MS)
   }
 }
@@ -59,9 +59,9 @@ export async function askBroker<Q, P>(
     if (version >= flexible) w.tagged()
     api.write(w, request, version)
   })
-  const answer = await ask(backend, broker, frame, withinMs)
-  if (!answer) return undefined
-  const r = new WireReader(answer, 8)
+  const respond = await ask(backend, broker, frame, withinMs)
+  if (!respond) return undefined
+  const r = new WireReader(respond, 8)
   if (version >= flexible) r.tagged()
   return api.read(r, version)
 }
@@ -95,9 +95,9 @@ function ask(
     const queue = new ByteQueue()
     const frames = [...(backend.logins ? loginFrames(backend.logins.own) : []), frame]
     let step = 0
-    const end = (answer?: Uint8Array): void => {
+    const end = (respond?: Uint8Array): void => {
       timer.cancel()
-      void resolve(answer)
+      void resolve(respond)
       connection.reset()
     }
     const timer = backend.io.clock.after(withinMs, () => end())
@@ -107,12 +107,12 @@ function ask(
         queue.push(bytes)
         const size = queue.peek(4)
         const length = size ? viewOf(size).getInt32(0) : 0
-        if (length < 0 || length > ANSWER_BYTES_MAX) end()
+        if (length < 0 || length > RESPONSE_BYTES_MAX) end()
         else if (size) {
-          const answer = queue.take(4 + length)
-          if (!answer) return
-          if (step === frames.length - 1) end(answer)
-          else if (isLoginRefused(answer.subarray(4), step)) end()
+          const respond = queue.take(4 + length)
+          if (!respond) return
+          if (step === frames.length - 1) end(respond)
+          else if (isLoginRefused(respond.subarray(4), step)) end()
           else connection.write([frames[++step]])
         }
       },

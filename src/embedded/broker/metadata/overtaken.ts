@@ -14,8 +14,8 @@ export async function untilNotOvertaken<R extends Refusal>(
   attempt: () => Attempt<R>,
 ): Promise<R | Refusal> {
   for (let n = 0; n < TRIES; n++) {
-    const answer = await attempt()
-    if (answer !== OVERTAKEN) return answer
+    const response = await attempt()
+    if (response !== OVERTAKEN) return response
   }
   return {error: KafkaError.REQUEST_TIMED_OUT, message: `others change ${what} all the time`}
 }

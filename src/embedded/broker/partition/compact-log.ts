@@ -11,7 +11,7 @@ import {
   recordsIn,
 } from '../../../formats/record-batch.ts'
 import {readMarker} from '../../../formats/transaction-marker.ts'
-import type {Unpack} from '../../../io/ports.ts'
+import type {Decompress} from '../../../io/ports.ts'
 import {keptRecords} from '../../formats/kept-records.ts'
 import {AppliedState} from './applied.ts'
 import {type Newer, NewestRecords} from './newest-records.ts'
@@ -19,7 +19,7 @@ import {type Newer, NewestRecords} from './newest-records.ts'
 /** What compactions leave is held in memory, and sent to other replicas in one piece. */
 const KEPT_BYTES_MAX = 128 * 1024 * 1024
 const KEYS_MAX = 4_000_000
-const UNPACKED_BYTES_MAX = 128 * 1024 * 1024
+const DECOMPRESSED_BYTES_MAX = 128 * 1024 * 1024
 
 /** A partition's log as its replica holds it. */
 export interface CompactableLog {
@@ -48,7 +48,7 @@ export async function compactLog(
   {topic, partition}: {topic: string; partition: number},
   log: CompactableLog,
   order: CompactionState,
-  unpack: Unpack,
+  decompress: Decompress,
   newer: Newer,
 ): Promise<CompactedLog | string> {
   const before = log.state && decodePartitionState(log.state)
@@ -58,7 +58,7 @@ export async function compactLog(
   /** The base offsets of batches whose records could not be read, and so count for no key. */
   const unread = new Set<Offset>()
   const read = async (batch: Uint8Array, header: BatchHeader): Promise<Iterable<KafkaRecord>> => {
-    const records = await plain(batch, header, unpack)
+    const records = await plain(batch, header, decompress)
     if (!records) unread.add(header.baseOffset)
     return recordsIn(records ?? EMPTY, header)
   }
@@ -100,7 +100,7 @@ export async function compactLog(
   const stays: Uint8Array[] = []
   let bytes = 0
   const take = async (batch: Uint8Array): Promise<void> => {
-    const left = await keptOf(batch, order, newest, unread, unpack)
+    const left = await keptOf(batch, order, newest, unread, decompress)
     if (!left) return
     stays.push(left.slice())
     bytes += left.length
@@ -144,11 +144,15 @@ async function each(
 }
 
 /** The records of a batch, unpacked; undefined when this machine cannot read them. */
-async function plain(batch: Uint8Array, {compression}: BatchHeader, unpack: Unpack): Promise<Uint8Array | undefined> {
-  const packed = batch.subarray(BATCH_HEADER_BYTES)
-  if (compression === 'none') return packed
+async function plain(
+  batch: Uint8Array,
+  {compression}: BatchHeader,
+  decompress: Decompress,
+): Promise<Uint8Array | undefined> {
+  const compressed = batch.subarray(BATCH_HEADER_BYTES)
+  if (compression === 'none') return compressed
   if (!compression) return undefined
-  return unpack(compression, packed, UNPACKED_BYTES_MAX).catch(() => undefined)
+  return decompress(compression, compressed, DECOMPRESSED_BYTES_MAX).catch(() => undefined)
 }
 
 async function keptOf(
@@ -156,7 +160,7 @@ async function keptOf(
   {logStart, offset: end, tombstonesBelow}: CompactionState,
   newest: NewestRecords,
   unread: ReadonlySet<Offset>,
-  unpack: Unpack,
+  decompress: Decompress,
 ): Promise<Uint8Array | undefined> {
   const header = readBatchHeader(batch)
   const lastOffset = header.baseOffset + header.lastOffsetDelta
@@ -166,7 +170,7 @@ async function keptOf(
   const isLast = lastOffset === end - 1
   if (header.control || newest.isAborted(header)) return isLast ? batch : undefined
   // Unpacking may fail for a moment, for want of memory: what was not counted then must not go now.
-  const records = unread.has(header.baseOffset) ? undefined : await plain(batch, header, unpack)
+  const records = unread.has(header.baseOffset) ? undefined : await plain(batch, header, decompress)
   if (!records) return batch
   return keptRecords(batch, records, ({key, offset, value}) => {
     if (offset === end - 1) return true

@@ -1,7 +1,7 @@
 import type {Index} from '../../../base/ids.ts'
 import type {ConfState} from '../../../formats/eraftpb.ts'
 import {type CompactionState, decodePartitionState, encodePartitionState} from '../../../formats/partition-state.ts'
-import type {Unpack} from '../../../io/ports.ts'
+import type {Decompress} from '../../../io/ports.ts'
 import type {Group} from '../group/group.ts'
 import type {AppliedState} from './applied.ts'
 import {type CompactableLog, compactLog} from './compact-log.ts'
@@ -15,7 +15,7 @@ const READ_BYTES = 256 * 1024
 export interface CompactingHost {
   /** Lets everything else that waits have its turn. */
   pause(): Promise<void>
-  unpack: Unpack
+  decompress: Decompress
   log(line: string): void
 }
 
@@ -138,7 +138,7 @@ export class Compacting {
         return group.closed ? [] : log.read(low, high + 1, READ_BYTES)
       },
     }
-    const found = await compactLog(this.#at, view, order, this.#host.unpack, this.#newer)
+    const found = await compactLog(this.#at, view, order, this.#host.decompress, this.#newer)
     if (typeof found === 'string') return found
     const {changed, state} = found
     const known = this.#members.findLast(({after}) => after <= index && after >= changed)

@@ -222,11 +222,11 @@ export class PartitionReplica implements Partition, StateMachine {
     if (!first || first.index !== index || this.#leadingTerm === 0) return
     this.#pending.shift()
     if (first.settle.length === 0) return
-    if (this.#syncedReplicas(index) >= this.#settings.minInsyncReplicas) this.#answer(first)
+    if (this.#syncedReplicas(index) >= this.#settings.minInsyncReplicas) this.#respond(first)
     else this.#untilReplicated.push({index, pending: first})
   }
 
-  #answer(pending: Pending): void {
+  #respond(pending: Pending): void {
     for (const settle of pending.settle) settle(this.#result(pending.baseOffset))
   }
 
@@ -274,7 +274,7 @@ export class PartitionReplica implements Partition, StateMachine {
       this.#untilReplicated.length > 0 &&
       this.#syncedReplicas(this.#untilReplicated[0].index) >= this.#settings.minInsyncReplicas
     )
-      this.#answer((this.#untilReplicated.shift() as {pending: Pending}).pending)
+      this.#respond((this.#untilReplicated.shift() as {pending: Pending}).pending)
   }
 
   /** This node cannot answer the writes that wait: they may be committed or not. */
@@ -387,7 +387,7 @@ export class PartitionReplica implements Partition, StateMachine {
     else overlay.add(producer, baseOffset)
     const pending: Pending = {index: proposed.index, baseOffset, settle: []}
     this.#pending.push(pending)
-    const after = this.#rules.answersAfter(acks, options?.internal ?? false)
+    const after = this.#rules.acknowledgesAfter(acks, options?.internal ?? false)
     if (after === 0) return Promise.resolve(this.#result(baseOffset))
     return new Promise(settle => {
       if (after === 1) this.#untilSynced.push({index: proposed.index, baseOffset, settle})

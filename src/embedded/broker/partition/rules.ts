@@ -22,7 +22,7 @@ export interface PartitionRules {
    * What the answer to an append waits for. -1: the commit · 1: the sync on this node · 0: nothing. `internal` marks
    * writes of the group coordinator.
    */
-  answersAfter(acks: Acks, internal: boolean): Acks
+  acknowledgesAfter(acks: Acks, internal: boolean): Acks
   /**
    * Is the batch at `index` added to the producer table? `recovered` is the last index that was found in the log at the
    * start.
@@ -52,7 +52,7 @@ export interface PartitionRules {
 }
 
 export const defaultPartitionRules: PartitionRules = {
-  answersAfter: acks => acks,
+  acknowledgesAfter: acks => acks,
   remembers: () => true,
   sequence: check => check,
   refusal: checkBatch,

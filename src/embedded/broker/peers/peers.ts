@@ -3,7 +3,7 @@ import {systemCode} from '../../../base/errors.ts'
 import {hmacSha256, sameSecret} from '../../../base/hash.ts'
 import type {GroupAddress, NodeId} from '../../../base/ids.ts'
 import type {NodeConfig} from '../../../contracts/node-config.ts'
-import {type ProbeAnswer, probeNonce} from '../../../contracts/peer-probe.ts'
+import {type ProbeResponse, probeNonce} from '../../../contracts/peer-probe.ts'
 import {ProtobufReader} from '../../../formats/protobuf.ts'
 import type {Address, Cancellable, Connection, Io, Listener} from '../../../io/ports.ts'
 import {decodeMessage} from '../../raft/codec.ts'
@@ -181,10 +181,10 @@ export class Peers {
         const why = reader.push(bytes, (kind, body) => {
           if (refused) return
           if (from === undefined && kind === FrameKind.Probe) {
-            const answer = this.#probed(body)
-            if (!answer) refused = 'a probe of a stranger'
+            const response = this.#probed(body)
+            if (!response) refused = 'a probe of a stranger'
             else {
-              connection.write([encodeFrame(FrameKind.Probe, utf8(JSON.stringify(answer)))])
+              connection.write([encodeFrame(FrameKind.Probe, utf8(JSON.stringify(response)))])
               connection.close()
             }
           } else if (from === undefined) {
@@ -218,7 +218,7 @@ export class Peers {
     this.#events.restarted(node)
   }
 
-  #probed(body: Uint8Array): ProbeAnswer | undefined {
+  #probed(body: Uint8Array): ProbeResponse | undefined {
     const {node} = this.#config
     const nonce = probeNonce(this.#config, node, body)
     return nonce === undefined ? undefined : {nonce, node, incarnation: this.#self.incarnation}

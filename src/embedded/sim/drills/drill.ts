@@ -1,9 +1,9 @@
 import {type GroupName, groupName, type Index, type NodeId, splitGroupName} from '../../../base/ids.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
-import {type Asker, Wrong} from '../../../workload/conformance/client.ts'
+import {type CheckingClient, Wrong} from '../../../workload/conformance/client.ts'
 import {batchOf, Log} from '../../../workload/conformance/records.ts'
-import type {Scene} from '../../../workload/conformance/scenarios.ts'
-import type {Nodes, Visited} from '../../../workload/conformance/target.ts'
+import type {TestCase} from '../../../workload/conformance/scenarios.ts'
+import type {ConformanceTarget, Nodes} from '../../../workload/conformance/target.ts'
 import type {Group} from '../../broker/group/group.ts'
 import {MessageType} from '../../raft/types.ts'
 import type {SimCluster} from '../cluster.ts'
@@ -28,7 +28,7 @@ const STUCK_MS = 5_000
  * a new topic of three partitions with three replicas. No sync and no link is slow by chance meanwhile, so it is known
  * beforehand how much work each thing takes, and how long.
  */
-export interface Drill extends Pick<Scene, 'name' | 'configs' | 'withinMs'> {
+export interface Drill extends Pick<TestCase, 'name' | 'configs' | 'withinMs'> {
   play(on: Ground): Promise<void>
 }
 
@@ -40,13 +40,13 @@ export function sceneOf(
   {configs, name, play, withinMs = 20_000}: Drill,
   cluster: SimCluster,
   overBudget: OverBudget,
-): Scene {
-  const run = async (asker: Asker, visited: Visited): Promise<void> => {
-    const ground = new Ground(cluster, asker, visited, text => overBudget(`${name}: ${text}`))
+): TestCase {
+  const run = async (client: CheckingClient, target: ConformanceTarget): Promise<void> => {
+    const ground = new Ground(cluster, client, target, text => overBudget(`${name}: ${text}`))
     // An earlier drill may have killed them.
-    asker.coordinators.clear()
+    client.coordinators.clear()
     cluster.network.isSteady = true
-    ground.setSyncs(asker.nodes)
+    ground.setSyncs(client.nodes)
     try {
       await ground.calm()
       await ground.opened()
@@ -62,7 +62,7 @@ export function sceneOf(
 /** What a drill works with. Where no group is named, it is that of partition 0 of the drill's topic. */
 export class Ground {
   readonly cluster: SimCluster
-  readonly asker: Asker
+  readonly client: CheckingClient
   readonly nodes: Nodes
   readonly topic: string
   readonly group: GroupName
@@ -71,15 +71,15 @@ export class Ground {
   readonly folder: string
   readonly #overBudget: OverBudget
 
-  constructor(cluster: SimCluster, asker: Asker, visited: Visited, overBudget: OverBudget) {
+  constructor(cluster: SimCluster, client: CheckingClient, target: ConformanceTarget, overBudget: OverBudget) {
     this.#overBudget = overBudget
     this.cluster = cluster
-    this.asker = asker
-    this.nodes = visited.nodes
-    this.topic = visited.topic
-    this.group = groupName(visited.topic, 0)
-    this.log = new Log(asker, visited.topic, 0)
-    this.folder = `wal/${visited.topic}/0`
+    this.client = client
+    this.nodes = target.nodes
+    this.topic = target.topic
+    this.group = groupName(target.topic, 0)
+    this.log = new Log(client, target.topic, 0)
+    this.folder = `wal/${target.topic}/0`
   }
 
   get nowMs(): number {
@@ -87,12 +87,12 @@ export class Ground {
   }
 
   pause(ms: number): Promise<void> {
-    return this.asker.kafka.pause(ms)
+    return this.client.kafka.pause(ms)
   }
 
   /** Undefined: the node is down, or has not opened the group. */
   find(node: NodeId, group = this.group): Group | undefined {
-    return this.cluster.machine(node).life?.look?.group(group)
+    return this.cluster.machine(node).incarnation?.look?.group(group)
   }
 
   replica(node: NodeId, group = this.group): Group {
@@ -103,7 +103,7 @@ export class Ground {
 
   /** Who leads the group, when one does, and its other voters. */
   async roles(group = this.group): Promise<{leader: NodeId; followers: NodeId[]}> {
-    const leads = (): NodeId | undefined => this.asker.nodes.find(node => this.find(node, group)?.serving)
+    const leads = (): NodeId | undefined => this.client.nodes.find(node => this.find(node, group)?.serving)
     await this.until(`${group} is served`, () => leads() !== undefined, BACK_MS)
     const leader = leads() as NodeId
     return {leader, followers: this.replica(leader, group).voters.filter(node => node !== leader)}
@@ -127,7 +127,8 @@ export class Ground {
 
   /** Until no node takes its machine for busy. */
   calm(): Promise<void> {
-    const isCalm = (): boolean => this.cluster.machines.every(({life}) => life?.look?.electionMs() === ELECTION_MS)
+    const isCalm = (): boolean =>
+      this.cluster.machines.every(({incarnation: life}) => life?.look?.electionMs() === ELECTION_MS)
     return this.until(`the election timeout is ${ELECTION_MS} ms`, isCalm, CALM_MS)
   }
 
@@ -135,7 +136,7 @@ export class Ground {
   opened(): Promise<void> {
     const areOpen = (): boolean =>
       this.cluster.machines
-        .flatMap(({life}) => [...(life?.look?.groups() ?? [])])
+        .flatMap(({incarnation: life}) => [...(life?.look?.groups() ?? [])])
         .filter(({name}) => splitGroupName(name).topic === this.topic)
         .every(({name, voters}) => voters.every(voter => this.find(voter, name)))
     return this.until(`every replica of ${this.topic} is open`, areOpen, BACK_MS)
@@ -178,18 +179,18 @@ export class Ground {
     brokerIds: readonly NodeId[],
     {at = brokerIds[0], partitions = 1, timeoutMs = 0} = {},
   ): Promise<string> {
-    const {asker} = this
+    const {client: asker} = this
     const name = `${this.topic}-${suffix}`
     const assignments = range(0, partitions).map(partitionIndex => ({partitionIndex, brokerIds: [...brokerIds]}))
     const topics = [{name, numPartitions: -1, replicationFactor: -1, assignments}]
-    const answer = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs}, asker.to(at), TIMED_OUT_MS)
-    asker.same(`creation of ${name}`, answer.topics[0].errorCode, 0)
+    const response = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs}, asker.to(at), TIMED_OUT_MS)
+    asker.same(`creation of ${name}`, response.topics[0].errorCode, 0)
     return name
   }
 
   /** Asks the node `at` to move a partition; null cancels a move. */
   async reassign(at: NodeId, name: string, nodes: readonly NodeId[] | null, partitionIndex = 0): Promise<void> {
-    const {asker} = this
+    const {client: asker} = this
     const request = {
       topics: [{name, partitions: [{partitionIndex, replicas: nodes && [...nodes]}]}],
       timeoutMs: TIMED_OUT_MS,
@@ -212,9 +213,9 @@ export class Ground {
   /** Writes `count` batches of one record to that leader, each after the answer to the one before. */
   async write(leader: NodeId, count = 1, {acks = -1, bytes = 3} = {}): Promise<void> {
     for (let n = 0; n < count; n++) {
-      const batch = batchOf([this.asker.kafka.clock.wallMs()], {bytes})
-      const answer = await this.log.write(batch, {acks, to: this.asker.to(leader)})
-      this.asker.same(`a write to n${leader}`, typeof answer === 'string' ? 0 : answer, 0)
+      const batch = batchOf([this.client.kafka.clock.wallMs()], {bytes})
+      const response = await this.log.write(batch, {acks, to: this.client.to(leader)})
+      this.client.same(`a write to n${leader}`, typeof response === 'string' ? 0 : response, 0)
     }
   }
 
@@ -242,9 +243,14 @@ export class Ground {
 }
 
 /** A write to partition 0 with acks=all that may take so long. Returns its error. */
-export async function produce(asker: Asker, topic: string, leader: NodeId, timeoutMs: number): Promise<number> {
-  const topicData = [{name: topic, partitionData: [{index: 0, records: batchOf([asker.kafka.clock.wallMs()])}]}]
-  const {responses} = await asker.ask(CALLS.Produce, {acks: -1, timeoutMs, topicData}, asker.to(leader), TIMED_OUT_MS)
+export async function produce(
+  client: CheckingClient,
+  topic: string,
+  leader: NodeId,
+  timeoutMs: number,
+): Promise<number> {
+  const topicData = [{name: topic, partitionData: [{index: 0, records: batchOf([client.kafka.clock.wallMs()])}]}]
+  const {responses} = await client.ask(CALLS.Produce, {acks: -1, timeoutMs, topicData}, client.to(leader), TIMED_OUT_MS)
   return responses[0].partitionResponses[0].errorCode
 }
 

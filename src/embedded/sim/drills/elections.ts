@@ -21,6 +21,6 @@ export const MANY_ELECTIONS: Drill = {
     on.setLinksBetween(nodes)
     // The groups that have the first turns wait for their timeouts on all nodes alike.
     on.atMost('partitions that their first replica does not lead', followers.flatMap(ledBy).length, PARTITIONS / 2)
-    await untilAllLead(on.asker)
+    await untilAllLead(on.client)
   },
 }

@@ -26,8 +26,8 @@ export const DEAD_LEADER: Drill = {
       await on.until(`another one leads ${on.group}`, () => next() !== undefined, ELECTION_MS - 20)
       await on.pause(2)
       const asked = {topics: [{name: alone}]}
-      const [{partitions}] = (await on.asker.ask(CALLS.Metadata, asked, on.asker.to(followers[1]))).topics
-      on.asker.same(`the leader of ${alone}, which lives`, `n${partitions[0].leaderId}`, `n${followers[0]}`)
+      const [{partitions}] = (await on.client.ask(CALLS.Metadata, asked, on.client.to(followers[1]))).topics
+      on.client.same(`the leader of ${alone}, which lives`, `n${partitions[0].leaderId}`, `n${followers[0]}`)
       await on.asleep(followers)
       await on.start(leader)
     })
@@ -51,7 +51,7 @@ export const SILENT_LEADER: Drill = {
     const cutMs = on.nowMs
     setCut(on, leader, true)
     await on.write(leader, 3, {acks: 1})
-    const refusal = produce(on.asker.beside, on.topic, leader, 2 * TIMED_OUT_MS)
+    const refusal = produce(on.client.beside, on.topic, leader, 2 * TIMED_OUT_MS)
     // What is wrong before may end the drill.
     refusal.catch(() => undefined)
     const isConfirmed = on.replica(leader).readable()
@@ -63,7 +63,7 @@ export const SILENT_LEADER: Drill = {
     // The last heartbeat may have left 40 ms before the cut.
     if (on.nowMs - cutMs < ELECTION_MS - 50) throw new Wrong(`a new leader after ${on.nowMs - cutMs} ms of silence`)
     await on.until(`n${leader} steps down`, () => on.replica(leader).role !== 'leader', 3 * ELECTION_MS)
-    on.asker.same('a write that waited for its commit', await refusal, KafkaError.NOT_LEADER_OR_FOLLOWER)
+    on.client.same('a write that waited for its commit', await refusal, KafkaError.NOT_LEADER_OR_FOLLOWER)
     if (await isConfirmed) throw new Wrong(`n${leader} is sure that it leads, without an answer of anybody`)
     // The leader after the next one has to find out where the logs agree.
     const {leader: second} = await on.roles()
@@ -125,6 +125,6 @@ async function stopLeader(on: Ground, {behind}: {behind: boolean}): Promise<void
   const unsynced = [...disk.files()].flatMap(([path, file]) =>
     path.startsWith(on.folder) && file.unsynced ? path : [],
   )
-  on.asker.same(`files that n${leader} has not synced`, unsynced, [])
+  on.client.same(`files that n${leader} has not synced`, unsynced, [])
   await on.start(leader)
 }

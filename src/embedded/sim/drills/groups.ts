@@ -33,14 +33,14 @@ interface DrillGroup extends KnownGroup {
 }
 
 async function knownGroup(on: Ground): Promise<DrillGroup> {
-  const {asker, topic} = on
+  const {client: asker, topic} = on
   if (!(await findCoordinator(asker.kafka, 'group', GROUP.id, 2_000)))
     throw new Wrong('no coordinator at the first try')
   const {connection, node} = await coordinatorOf(asker, 'group', GROUP.id)
   asker.same(`the coordinator of ${GROUP.id}`, `n${node}`, `n${(await on.roles(OFFSETS)).leader}`)
   const [{topicId}] = (await asker.ask(CALLS.Metadata, {topics: [{name: topic}]})).topics
   const topics = new Map([[topic, {id: topicId, partitions: 3}]])
-  return {asker, groupId: GROUP.id, coordinator: connection, topics, node}
+  return {client: asker, groupId: GROUP.id, coordinator: connection, topics, node}
 }
 
 function memberOf(group: KnownGroup, id: string): NewConsumer {
@@ -65,7 +65,7 @@ async function beatInVain(on: Ground, group: DrillGroup): Promise<void> {
 }
 
 /** A commit that is refused stores nothing. */
-async function commitInVain(on: Ground, {asker, coordinator, groupId, node}: DrillGroup): Promise<void> {
+async function commitInVain(on: Ground, {client: asker, coordinator, groupId, node}: DrillGroup): Promise<void> {
   const commit = async (partitionIndex: number): Promise<number> => {
     const topics = [{name: on.topic, partitions: [{partitionIndex, committedOffset: 7}]}]
     const request = {groupId, memberId: '', generationIdOrMemberEpoch: -1, topics}
@@ -90,7 +90,7 @@ export const FEW_MOVES: Drill = {
     const {id: topicId} = group.topics.get(on.topic) ?? {}
     await first.beat({topicPartitions: [{topicId, partitions: [0, 1, 2]}]})
     await second.poll()
-    on.asker.same(`what ${second.id} gets while ${first.id} reads all`, [...second.reads], [])
+    on.client.same(`what ${second.id} gets while ${first.id} reads all`, [...second.reads], [])
     await agree(on, [first, second])
     on.atMost('partitions that move for a third member', await agree(on, [first, second, third]), 1)
     await second.leave()
@@ -106,12 +106,12 @@ async function agree(on: Ground, members: readonly NewConsumer[]): Promise<numbe
     isChanging = false
     for (const member of members) if (await member.poll()) isChanging = true
   }
-  on.asker.same('partitions that are read', [members.flatMap(({reads}) => [...reads]).length], [3])
+  on.client.same('partitions that are read', [members.flatMap(({reads}) => [...reads]).length], [3])
   return members.flatMap(({reads}, n) => [...reads].filter(partition => !before[n].has(partition))).length
 }
 
 async function endAtOnce(on: Ground): Promise<void> {
-  const {asker} = on
+  const {client: asker} = on
   const producer = await new TransactionFixture(asker, on.topic).begin()
   asker.same('a transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 0'])
   asker.same('its partition once more', await producer.addPartition(), 0)
@@ -122,7 +122,7 @@ async function endAtOnce(on: Ground): Promise<void> {
   asker.same('a second transaction', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])
   const stall = {call: 'sync', path: `wal/${on.topic}/${PARTITION}/`, skip: 0, what: {stallMs: 60}} as const
   const {leader, followers} = await on.roles(groupName(on.topic, PARTITION))
-  for (const node of [leader, ...followers]) on.cluster.machine(node).life?.diskFaults.push({...stall})
+  for (const node of [leader, ...followers]) on.cluster.machine(node).incarnation?.diskFaults.push({...stall})
   asker.same('its commit, whose marker waits for the disks', await producer.end(true), 0)
   asker.same(
     'what is committed then',
@@ -133,7 +133,7 @@ async function endAtOnce(on: Ground): Promise<void> {
 
 /** A leader asks the coordinator about the first write of a transaction, and about no other. */
 async function writeWithoutCoordinator(on: Ground): Promise<void> {
-  const {asker} = on
+  const {client: asker} = on
   const producer = await new TransactionFixture(asker, on.topic, `second-writer-of-${on.topic}`).begin()
   const {node} = await coordinatorOf(asker, 'transactions', producer.id)
   const {leader} = await on.roles(groupName(on.topic, PARTITION))

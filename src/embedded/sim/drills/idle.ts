@@ -25,7 +25,7 @@ export async function idleWaste(cluster: SimCluster, isOver: () => boolean): Pro
 function wasteIn(meter: Meter, machines: readonly Machine[]): string | undefined {
   // Observers are told of their leader by its heartbeats. A replica that was away when a reassignment took it out of
   // its group never learns of that, and asks for votes now and then.
-  const hasFormer = (group: GroupName): boolean => machines.some(({life}) => wasMovedAway(life, group))
+  const hasFormer = (group: GroupName): boolean => machines.some(({incarnation: life}) => wasMovedAway(life, group))
   const other = meter.messages.find(({group}) => group !== METADATA_GROUP && !hasFormer(group))
   if (other) return `n${other.from} sends messages in ${other.group}, which sleeps`
   for (const {id: from, name} of machines) {

@@ -52,7 +52,7 @@ export const LONG_REST: Drill = {
     const nodes = [first, ...followers]
     await on.handOver(first, leader)
     await on.asleep(nodes)
-    await on.log.read(0, {to: on.asker.to(leader)})
+    await on.log.read(0, {to: on.client.to(leader)})
     await on.pause(ELECTION_MS)
     const meter = await on.measure(() => on.pause(SERVER_LIMITS.frameMs + ELECTION_MS))
     on.atMost('leaderships that are handed over', meter.messages.filter(isHandOver).length, 0)

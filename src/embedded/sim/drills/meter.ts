@@ -4,7 +4,7 @@ import {decodeMessage} from '../../raft/codec.ts'
 import type {Message, MessageType} from '../../raft/types.ts'
 import type {SimCluster} from '../cluster.ts'
 import {nameOf} from '../group-identity.ts'
-import {Life} from '../machine.ts'
+import {Incarnation} from '../machine.ts'
 import {eachRaftMessage} from '../peer-frames.ts'
 import type {Step} from '../world.ts'
 
@@ -29,7 +29,7 @@ export class Meter {
     }
     network.sniffer = (from, bytes, to) => {
       const receiver = all.find(machine => machine.name === to)
-      if (from instanceof Life && receiver) this.#sent(from.machine.id, receiver.id, bytes)
+      if (from instanceof Incarnation && receiver) this.#sent(from.machine.id, receiver.id, bytes)
       sniffer?.(from, bytes, to)
     }
     this.stop = () => {
@@ -40,7 +40,7 @@ export class Meter {
 
   #happened({about, kind, owner}: Step): void {
     if (kind === 'connect') this.dialled.add(about)
-    if (owner instanceof Life) this.#steps.push({node: owner.machine.id, kind, about})
+    if (owner instanceof Incarnation) this.#steps.push({node: owner.machine.id, kind, about})
   }
 
   #sent(from: NodeId, to: NodeId, bytes: Uint8Array): void {

@@ -18,10 +18,10 @@ export const MOVES: Drill = {
       throw new Wrong(`n${leader} has left ${on.group} without a successor`)
     const former = (): NodeId[] => [leader, ...followers].filter(node => on.replica(node).isFormer)
     await on.asleep(followers)
-    on.asker.same('replicas that count as removed', former(), [leader])
+    on.client.same('replicas that count as removed', former(), [leader])
     await on.reassign(leader, on.topic, [...followers, leader])
     await untilMoved(on, leader)
-    on.asker.same('replicas that count as removed after the move back', former(), [])
+    on.client.same('replicas that count as removed after the move back', former(), [])
     await cancelMoves(on, leader, followers)
   },
 }
@@ -33,13 +33,13 @@ async function cancelMoves(on: Ground, first: NodeId, [second, dead]: readonly N
   await on.pause(TIMED_OUT_MS / 2)
   for (const partition of [0, 1]) await on.reassign(first, topic, [dead], partition)
   await on.reassign(first, topic, [dead, second])
-  on.asker.same('partitions that are being moved', await moving(on, first), [0, 1])
+  on.client.same('partitions that are being moved', await moving(on, first), [0, 1])
   for (const partition of [0, 1]) await on.reassign(first, topic, null, partition)
   await on.nodes.start(dead)
   await untilMoved(on, first)
-  const {topics} = await on.asker.ask(CALLS.Metadata, {topics: [{name: topic}]}, on.asker.to(first), TIMED_OUT_MS)
+  const {topics} = await on.client.ask(CALLS.Metadata, {topics: [{name: topic}]}, on.client.to(first), TIMED_OUT_MS)
   const replicas = topics[0].partitions.map(partition => partition.replicaNodes)
-  on.asker.same('replicas after the moves are cancelled', replicas, [[first], [first]])
+  on.client.same('replicas after the moves are cancelled', replicas, [[first], [first]])
 }
 
 const PARTITIONS = 8
@@ -66,18 +66,18 @@ export const MISSED_MOVES: Drill = {
     })
     const sentBy = (node: NodeId): number => messages.filter(m => m.from === node && groups.includes(m.group)).length
     on.atMost(`messages of n${leader} in ${topic}, which sleeps`, sentBy(leader), 0)
-    const {topics} = await on.asker.ask(CALLS.Metadata, {topics: [{name: topic}]}, on.asker.to(away))
+    const {topics} = await on.client.ask(CALLS.Metadata, {topics: [{name: topic}]}, on.client.to(away))
     const named = topics[0].partitions.map(partition => partition.leaderId)
     const leaders = groups.map(group => on.replica(leader, group).leader)
-    on.asker.same(`the leaders that n${away} names`, named, leaders)
+    on.client.same(`the leaders that n${away} names`, named, leaders)
   },
 }
 
-async function moving({asker}: Ground, node: NodeId): Promise<number[]> {
+async function moving({client: asker}: Ground, node: NodeId): Promise<number[]> {
   const {topics} = await asker.ask(CALLS.ListPartitionReassignments, {topics: null}, asker.to(node), TIMED_OUT_MS)
   return topics.flatMap(topic => topic.partitions.map(partition => partition.partitionIndex))
 }
 
 function untilMoved(on: Ground, node: NodeId): Promise<void> {
-  return on.asker.soon('partitions that are still being moved', () => moving(on, node), [], 2 * TIMED_OUT_MS)
+  return on.client.soon('partitions that are still being moved', () => moving(on, node), [], 2 * TIMED_OUT_MS)
 }

@@ -41,14 +41,14 @@ export const SIDECARS: Drill = {
     const sidecars = range(0, segments.length - 1).map(number => `${on.folder}/wal_0_${number}.idx`)
     const {disk} = on.cluster.machine(node)
     const lacking = (): string[] => sidecars.filter(path => disk.file(path)?.unsynced !== false)
-    on.asker.same(`sidecars that n${node} has not synced`, lacking(), [])
+    on.client.same(`sidecars that n${node} has not synced`, lacking(), [])
     // From a segment without a sidecar on, the entries are applied again.
     for (const lost of [undefined, 2]) {
       await on.nodes.kill(node)
       if (lost !== undefined) disk.drop(sidecars[lost])
       await on.start(node)
       const {first} = segments[lost ?? segments.length - 1]
-      on.asker.same(`the entry after which n${node} goes on`, [on.replica(node).log.resumed?.index], [first - 1])
+      on.client.same(`the entry after which n${node} goes on`, [on.replica(node).log.resumed?.index], [first - 1])
       await on.until(`n${node} has all sidecars`, () => lacking().length === 0, TIDY_MS)
     }
     await readFromDisk(on, [leader, ...followers])
@@ -61,14 +61,14 @@ async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
   for (const node of replicas) await on.nodes.kill(node)
   await on.start(...replicas)
   const {leader} = await on.roles()
-  const to = on.asker.to(leader)
+  const to = on.client.to(leader)
   await on.pause(CHECKED_MS)
   const meter = await on.measure(async () => {
-    on.asker.same('all records, from the disk', await on.log.read(0, {to}), range(0, RECORDS).join())
+    on.client.same('all records, from the disk', await on.log.read(0, {to}), range(0, RECORDS).join())
   })
   const segments = on.replica(leader).log.segments().length
   on.atMost(`reads for ${segments} segments`, meter.events(leader, 'read', on.folder), segments)
-  on.asker.same('one record, from the disk', await on.log.read(1, {to, bytes: 1}), '1')
+  on.client.same('one record, from the disk', await on.log.read(1, {to, bytes: 1}), '1')
 }
 
 /** A segment goes with its last record. */
@@ -76,7 +76,7 @@ async function deleteSegments(on: Ground, replicas: NodeId[]): Promise<void> {
   const {leader} = await on.roles()
   const {first} = on.replica(leader).log.segments()[3]
   // The first entry has offset 0.
-  on.asker.same('a deletion up to the end of a segment', await on.log.deleteBefore(first - 1), `at ${first - 1}`)
+  on.client.same('a deletion up to the end of a segment', await on.log.deleteBefore(first - 1), `at ${first - 1}`)
   const {disk} = on.cluster.machine(leader)
   const isGone = (): boolean => !disk.file(`${on.folder}/wal_0_2.log`)
   await on.until(`n${leader} has removed three segments`, isGone, TIDY_MS)
@@ -90,7 +90,7 @@ export const COMPACTION: Drill = {
   name: 'a compacted topic keeps the newest record of each key',
   configs: {...SMALL_SEGMENTS, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': 0},
   async play(on) {
-    const {asker, cluster, topic} = on
+    const {client: asker, cluster, topic} = on
     for (const {config} of cluster.machines) config.settings['log.retention.check.interval.ms'] = LOOK_MS
     await on.nodes.restartAll()
     await untilAllLead(asker)
@@ -137,18 +137,18 @@ class Table {
 
   constructor(on: Ground) {
     this.#on = on
-    this.log = new Log(on.asker, on.topic, PARTITION)
+    this.log = new Log(on.client, on.topic, PARTITION)
   }
 
   /** Returns the offset. `counts`: its transaction will be committed. */
   async put(key: string, within?: {producer: TransactionFixture; sequence: number; counts: boolean}): Promise<number> {
-    const {asker} = this.#on
+    const {client: asker} = this.#on
     const records = [{key: utf8(key), value: new Uint8Array(300), timestamp: asker.kafka.clock.wallMs()}]
     const {id, producerEpoch, producerId} = within?.producer ?? {}
     const about = within && {producerId, producerEpoch, baseSequence: within.sequence, transactional: true}
-    const answer = await this.log.write(encodeBatch({records, ...about}), {id})
-    asker.same(`a write of key ${key}`, typeof answer === 'string' ? 0 : answer, 0)
-    const offset = Number(String(answer).slice('at '.length))
+    const response = await this.log.write(encodeBatch({records, ...about}), {id})
+    asker.same(`a write of key ${key}`, typeof response === 'string' ? 0 : response, 0)
+    const offset = Number(String(response).slice('at '.length))
     this.#written.add(offset)
     if (within?.counts ?? true) this.#offsets.set(key, offset)
     return offset
@@ -177,29 +177,29 @@ export const METADATA_SNAPSHOTS: Drill = {
     // It will learn of the deletion from a snapshot, if the log is shortened.
     const away = (await on.roles()).followers.find(node => followers.includes(node))
     const gone = `${on.topic}-gone`
-    await createTopic(on.asker, gone)
+    await createTopic(on.client, gone)
     if (away) await on.nodes.kill(away)
-    const deletion = await on.asker.ask(CALLS.DeleteTopics, {topicNames: [gone], timeoutMs: 200}, on.asker.to(leader))
-    on.asker.same(`deletion of ${gone}`, deletion.responses[0].errorCode, 0)
+    const deletion = await on.client.ask(CALLS.DeleteTopics, {topicNames: [gone], timeoutMs: 200}, on.client.to(leader))
+    on.client.same(`deletion of ${gone}`, deletion.responses[0].errorCode, 0)
     const interval = on.cluster.machine(leader).config.settings['snapshot.interval.entries']
     const starts = new Set<number>()
     for (const value of range(1, 4 * Math.min(interval, 10))) {
       const configs = [{name: 'max.message.bytes', value: `${1_000 + value}`}]
       const resources = [{resourceType: TOPIC, resourceName: on.topic, configs}]
-      const {responses} = await on.asker.ask(CALLS.IncrementalAlterConfigs, {resources}, on.asker.to(leader))
-      on.asker.same('a change of the metadata', responses[0].errorCode, 0)
+      const {responses} = await on.client.ask(CALLS.IncrementalAlterConfigs, {resources}, on.client.to(leader))
+      on.client.same('a change of the metadata', responses[0].errorCode, 0)
       await on.pause(10)
       starts.add(on.replica(leader, METADATA_GROUP).log.firstIndex())
     }
     // The first snapshot may have been taken when many entries were applied at once.
     const [, ...own] = starts
     const steps = own.slice(1).map((start, n) => start - own[n])
-    on.asker.same(
+    on.client.same(
       'entries between two snapshots',
       steps,
       steps.map(() => interval),
     )
-    if (interval <= 10) on.asker.same('the log was shortened twice', own.length >= 2, true)
+    if (interval <= 10) on.client.same('the log was shortened twice', own.length >= 2, true)
     if (away) await on.start(away)
     const isAside = (): boolean => on.cluster.machines.every(({disk}) => !disk.folder(`wal/${gone}`))
     await on.until(`all have put ${gone} aside`, isAside, 500)

@@ -10,12 +10,12 @@ export const FULL_DISK: Drill = {
   name: 'a node whose disk is full gives its leadership away, and still votes',
   async play(on) {
     const {leader: full, followers} = await on.roles()
-    const {disk, life} = on.cluster.machine(full)
+    const {disk, incarnation: life} = on.cluster.machine(full)
     await on.until(`n${full} has its reserve`, () => disk.file(RESERVE_FILE)?.length === RESERVE_BYTES, 2_000)
     await on.write(full)
     await on.asleep([full, ...followers])
     disk.room = 0
-    await produce(on.asker, on.topic, full, 0)
+    await produce(on.client, on.topic, full, 0)
     await on.until('a follower takes over', () => followers.some(node => on.replica(node).serving), ELECTION_MS)
     const {leader} = await on.roles()
     const [last] = followers.filter(node => node !== leader)
@@ -40,7 +40,7 @@ export const MISSING_REPLICA: Drill = {
   name: 'a partition that needs three replicas in sync takes no write with two',
   configs: {'min.insync.replicas': 3},
   async play(on) {
-    const {asker, cluster, topic} = on
+    const {client: asker, cluster, topic} = on
     const {leader, followers} = await on.roles()
     const [dead, other] = followers
     const inSync = async (): Promise<NodeId[]> => {

@@ -7,7 +7,7 @@ import type {Drill, Ground} from './drill.ts'
 
 const SLOW_SYNC_MS = 25
 /** A new log takes a dozen syncs. */
-const ANSWERED_MS = 1_500
+const RESPONDED_MS = 1_500
 
 export const SLOW_NODE: Drill = {
   name: 'a node with a slow disk answers with what is acknowledged',
@@ -34,7 +34,7 @@ class Brokers {
   }
 
   #ask<Q, P>(node: NodeId, call: Named<Q, P>, request: Q): Promise<P> {
-    return this.#on.asker.ask(call, request, this.#on.asker.to(node), ANSWERED_MS)
+    return this.#on.client.ask(call, request, this.#on.client.to(node), RESPONDED_MS)
   }
 
   #create(suffix: string, brokerIds: NodeId[], timeoutMs = 0): Promise<string> {
@@ -59,17 +59,17 @@ class Brokers {
       this.#ask(slow, CALLS.CreatePartitions, more).then(a => a.results[0]),
     ])
     const codes = errors.map(({errorCode}) => errorCode)
-    this.#on.asker.same(`errors of n${slow} about the new ${name}`, codes, [0, 0, 0, 0, 0])
+    this.#on.client.same(`errors of n${slow} about the new ${name}`, codes, [0, 0, 0, 0, 0])
   }
 
   /** A move to the slow node cannot have ended when that has just learned of it. */
   async knowReassignment(): Promise<void> {
-    const name = await this.#create('moved', [this.#quick], ANSWERED_MS)
+    const name = await this.#create('moved', [this.#quick], RESPONDED_MS)
     await this.#on.reassign(this.#quick, name, [this.#slow])
     const list = async (): Promise<string[]> =>
       (await this.#ask(this.#slow, CALLS.ListPartitionReassignments, {topics: null})).topics.map(topic => topic.name)
-    this.#on.asker.same(`reassignments by n${this.#slow}`, await list(), [name])
-    await this.#on.asker.soon('reassignments in the end', list, [], 2 * ANSWERED_MS)
+    this.#on.client.same(`reassignments by n${this.#slow}`, await list(), [name])
+    await this.#on.client.soon('reassignments in the end', list, [], 2 * RESPONDED_MS)
   }
 
   /** The slow node is the first leader of new partitions, and the quick one is asked for them. */
@@ -80,9 +80,9 @@ class Brokers {
         throw new Wrong(`n${quick} answers ${what} before ${name}/${partition} has its first leader`)
     }
     const name = await this.#create('asked', replicas)
-    const {asker} = this.#on
+    const {client: asker} = this.#on
     // Each over a connection of its own, so that no answer waits for another.
-    const beside = asker.beside.ask(CALLS.Metadata, {topics: null}, asker.beside.to(quick), ANSWERED_MS)
+    const beside = asker.beside.ask(CALLS.Metadata, {topics: null}, asker.beside.to(quick), RESPONDED_MS)
     await Promise.all([
       beside.then(() => isLed('Metadata for all topics', name)),
       this.#ask(quick, CALLS.Metadata, {topics: [{name}]}).then(() => isLed('Metadata', name)),
@@ -90,9 +90,9 @@ class Brokers {
     const described = await this.#create('described', replicas)
     await this.#ask(quick, CALLS.DescribeTopicPartitions, {topics: [{name: described}], cursor: null})
     isLed('DescribeTopicPartitions', described)
-    isLed('CreateTopics', await this.#create('awaited', replicas, ANSWERED_MS))
+    isLed('CreateTopics', await this.#create('awaited', replicas, RESPONDED_MS))
     const topics = [{name, count: 2, assignments: [{brokerIds: replicas}]}]
-    await this.#ask(quick, CALLS.CreatePartitions, {topics, timeoutMs: ANSWERED_MS})
+    await this.#ask(quick, CALLS.CreatePartitions, {topics, timeoutMs: RESPONDED_MS})
     isLed('CreatePartitions', name, 1)
   }
 }

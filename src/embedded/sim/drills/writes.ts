@@ -21,7 +21,7 @@ export const CHEAP_WRITES: Drill = {
     const meter = await on.measure(async () => {
       for (let n = 0; n < WRITES; n++) {
         await on.write(leader)
-        await on.log.read(0, {to: on.asker.to(leader)})
+        await on.log.read(0, {to: on.client.to(leader)})
         await on.pause(BETWEEN_MS)
       }
     })
@@ -49,7 +49,7 @@ export const GROUP_COMMIT: Drill = {
     on.setSyncs(nodes)
     on.atMost(`syncs of n${leader} for ${WRITES} writes at once`, meter.events(leader, 'sync', on.folder), 2)
     on.atMost('ms for the next write', Math.floor(await on.time(() => on.write(leader))), WRITE_MS)
-    const readEnd = (): Promise<unknown> => on.log.read(WRITES + 2, {to: on.asker.to(leader)})
+    const readEnd = (): Promise<unknown> => on.log.read(WRITES + 2, {to: on.client.to(leader)})
     on.atMost('ms for a read that may not wait', Math.floor(await on.time(readEnd)), 0)
   },
 }
@@ -81,9 +81,9 @@ export const SLOW_FOLLOWERS: Drill = {
 async function readWithoutLease(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
   for (const node of followers) on.setLink(node, leader, {delayMs: SLOW_LINK_MS})
   await on.until(`the lease of n${leader} runs out`, () => !on.replica(leader).serving, 2 * ELECTION_MS)
-  const answer = await on.log.read(0, {to: on.asker.to(leader), bytes: 1})
+  const response = await on.log.read(0, {to: on.client.to(leader), bytes: 1})
   for (const node of followers) on.setLink(node, leader)
-  on.asker.same('a read without a lease', answer, '0')
+  on.client.same('a read without a lease', response, '0')
 }
 
 export const CATCH_UP: Drill = {

@@ -38,7 +38,7 @@ export function fullPass(host: FullPassHost): void {
  */
 function states(host: FullPassHost, machine: Machine): void {
   const {mirrors, truths} = host
-  const {life} = machine
+  const {incarnation: life} = machine
   for (const group of life?.look?.groups() ?? []) {
     const is = identityOf(group)
     const mirror = mirrors.get(machine.id)?.groups.get(is)

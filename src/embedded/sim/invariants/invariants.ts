@@ -1,7 +1,7 @@
 import type {GroupName} from '../../../base/ids.ts'
 import type {RaftOptions, RawNode} from '../../raft/types.ts'
 import type {Doing} from '../disk.ts'
-import type {Life} from '../machine.ts'
+import type {Incarnation} from '../machine.ts'
 import {CheckedMember} from './checked-member.ts'
 import {folderOfLog} from './durable.ts'
 import {FULL_EVERY, fullPass} from './full-pass.ts'
@@ -28,38 +28,41 @@ export class Invariants {
   }
 
   /** Called for every change of role. */
-  set became(heard: (life: Life, role: string, group: GroupName) => void) {
+  set became(heard: (incarnation: Incarnation, role: string, group: GroupName) => void) {
     this.#running.became = heard
   }
 
   /** A Raft core for a node, each of whose steps is checked. */
   member(options: RaftOptions): RawNode {
     const machine = this.#known.machines[options.id - 1]
-    const name = machine.life?.name
+    const name = machine.incarnation?.name
     return new CheckedMember(options, text => this.#known.fail('S2', `${name} ${text}`))
   }
 
   /** Checks everything that a node writes to a peer, before it can arrive. Each write has complete frames. */
-  sent(life: Life, bytes: Uint8Array): void {
-    this.#toPeers.sent(life, bytes)
+  sent(incarnation: Incarnation, bytes: Uint8Array): void {
+    this.#toPeers.sent(incarnation, bytes)
   }
 
   /** Checks each call of a node to its disk, before it begins. */
-  calls(life: Life, doing: Doing<unknown>): void {
-    const wrong = outOfOrder(life, doing)
-    if (wrong) this.#known.fail('S1', `${life.name} begins to ${doing.call} ${doing.path}; ${wrong}`)
+  calls(incarnation: Incarnation, doing: Doing<unknown>): void {
+    const wrong = outOfOrder(incarnation, doing)
+    if (wrong) this.#known.fail('S1', `${incarnation.name} begins to ${doing.call} ${doing.path}; ${wrong}`)
   }
 
   /** A node says that it has rebuilt the log of this group. */
-  rebuilt(life: Life, group: GroupName): void {
-    const replica = life.look?.group(group)
-    if (replica && orderOutlivesRebuild(life.machine.disk, folderOfLog(replica)))
-      this.#known.fail('S1', `${life.name} votes in ${group} again before the removal of its rebuild marker is synced`)
+  rebuilt(incarnation: Incarnation, group: GroupName): void {
+    const replica = incarnation.look?.group(group)
+    if (replica && orderOutlivesRebuild(incarnation.machine.disk, folderOfLog(replica)))
+      this.#known.fail(
+        'S1',
+        `${incarnation.name} votes in ${group} again before the removal of its rebuild marker is synced`,
+      )
   }
 
   /** To be called after each event; `life` is the process that it was about. */
-  after(life: Life | undefined): void {
-    if (life) this.#running.touched(life)
+  after(incarnation: Incarnation | undefined): void {
+    if (incarnation) this.#running.touched(incarnation)
     if (this.#known.event() % FULL_EVERY === 0) this.full()
   }
 

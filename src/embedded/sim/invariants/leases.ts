@@ -1,7 +1,7 @@
 import type {Term} from '../../../base/ids.ts'
 import type {Group} from '../../broker/group/group.ts'
 import type {GroupIdentity} from '../group-identity.ts'
-import type {Life} from '../machine.ts'
+import type {Incarnation} from '../machine.ts'
 import type {Known} from './known.ts'
 
 /**
@@ -18,24 +18,24 @@ export class Leases {
   }
 
   /** To be called after each event that may have changed a group that leads. */
-  leads(life: Life, group: Group, is: GroupIdentity): void {
+  leads(incarnation: Incarnation, group: Group, is: GroupIdentity): void {
     if (group.term <= (this.#latest.get(is)?.term ?? 0)) {
-      this.#mustBeOver(life, group, is)
+      this.#mustBeOver(incarnation, group, is)
       return
     }
-    this.#latest.set(is, {term: group.term, name: life.name})
+    this.#latest.set(is, {term: group.term, name: incarnation.name})
     for (const machine of this.#known.machines) {
       const other = this.#known.open(machine, is)
-      if (other && machine.life?.alive) this.#mustBeOver(machine.life, other, is)
+      if (other && machine.incarnation?.alive) this.#mustBeOver(machine.incarnation, other, is)
     }
   }
 
-  #mustBeOver(life: Life, group: Group, is: GroupIdentity): void {
+  #mustBeOver(incarnation: Incarnation, group: Group, is: GroupIdentity): void {
     const latest = this.#latest.get(is)
     if (latest && group.term < latest.term && group.serving)
       this.#known.fail(
         'H10',
-        `${life.name} would serve reads of ${group.name} under its lease from term ${group.term}; ${latest.name} leads term ${latest.term}`,
+        `${incarnation.name} would serve reads of ${group.name} under its lease from term ${group.term}; ${latest.name} leads term ${latest.term}`,
       )
   }
 }

@@ -140,7 +140,7 @@ export class OnDisk {
           `n${machine.id} ${group}: the synced commit decreases from ${before.commit} to ${state.commit}`,
         )
       if (state.vote !== 0) this.#known.vote(machine, group, state.term, state.vote, 'synced')
-      else if (this.#known.truth(group).asked.has(`${machine.id}.${machine.lives} ${state.term}`))
+      else if (this.#known.truth(group).asked.has(`${machine.id}.${machine.incarnations} ${state.term}`))
         this.#known.fail(
           'D5',
           `n${machine.id} campaigns in ${group} in term ${state.term}, and stores no vote for itself`,

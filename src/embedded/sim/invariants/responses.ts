@@ -9,7 +9,7 @@ const ANSWERS: readonly MessageType[] = [MsgAppResp, MsgHeartbeatResp, MsgPreVot
 
 interface Request {
   from: NodeId
-  answer: MessageType
+  response: MessageType
   /** The answer has to come, and has not yet. */
   isOwed: boolean
 }
@@ -20,7 +20,8 @@ export class Requests {
 
   /** `term`: that of the replica before this message. */
   got(m: Message, term: Term): void {
-    const add = (answer: MessageType, isOwed: boolean): void => void this.#requests.push({from: m.from, answer, isOwed})
+    const add = (response: MessageType, isOwed: boolean): void =>
+      void this.#requests.push({from: m.from, response, isOwed})
     if (m.type === MsgApp) add(MsgAppResp, true)
     // A leader of an old term learns of the new one from the answer.
     else if (m.type === MsgHeartbeat) add(m.term < term ? MsgAppResp : MsgHeartbeatResp, true)
@@ -33,7 +34,7 @@ export class Requests {
   /** Says what is wrong with a message for another node. */
   sends(m: Message): string | undefined {
     if (!ANSWERS.includes(m.type)) return undefined
-    const at = this.#requests.findIndex(({answer, from}) => from === m.to && answer === m.type)
+    const at = this.#requests.findIndex(({response: answer, from}) => from === m.to && answer === m.type)
     if (at < 0) return `sends n${m.to} an unsolicited ${messageName(m.type)}`
     this.#requests.splice(at, 1)
     return undefined
@@ -43,6 +44,6 @@ export class Requests {
   end(): string | undefined {
     if (this.#requests.length === 0) return undefined
     const owed = this.#requests.splice(0).find(({isOwed}) => isOwed)
-    return owed && `has not sent n${owed.from} the required ${messageName(owed.answer)}`
+    return owed && `has not sent n${owed.from} the required ${messageName(owed.response)}`
   }
 }

@@ -5,7 +5,7 @@ import type {Group} from '../../broker/group/group.ts'
 import type {NodeLook} from '../../broker/node.ts'
 import {PartitionReplica} from '../../broker/partition/partition.ts'
 import {type GroupIdentity, groupIdentity, identityOf, idOf, topicKey} from '../group-identity.ts'
-import type {Life} from '../machine.ts'
+import type {Incarnation} from '../machine.ts'
 import {CheckedMember} from './checked-member.ts'
 import {decides, sameMembers} from './configurations.ts'
 import {notDurable} from './durable.ts'
@@ -45,67 +45,68 @@ export class Running {
   readonly #known: Known
   readonly #leases: Leases
   /** The groups of each process in order, for the check after every event. */
-  readonly #seen = new WeakMap<Life, Seen[]>()
+  readonly #seen = new WeakMap<Incarnation, Seen[]>()
   /** What each leader showed at the last check. */
   readonly #shown = new WeakMap<PartitionReplica, {epoch: Term; offset: number}>()
   /** The topic that each process knew by each name at the last check. */
-  readonly #knows = new WeakMap<Life, Map<string, string>>()
+  readonly #knows = new WeakMap<Incarnation, Map<string, string>>()
   /**
    * By topic id, the replicas of topics that each process knew to have leaders from the beginning. A topic may be
    * deleted or reassigned while a slow disk still creates its logs.
    */
-  readonly #ledFirst = new WeakMap<Life, Map<string, ReadonlyArray<readonly NodeId[]>>>()
+  readonly #ledFirst = new WeakMap<Incarnation, Map<string, ReadonlyArray<readonly NodeId[]>>>()
   /** Called for every change of role. */
-  became: (life: Life, role: string, group: GroupName) => void = () => {}
+  became: (incarnation: Incarnation, role: string, group: GroupName) => void = () => {}
 
   constructor(known: Known) {
     this.#known = known
     this.#leases = new Leases(known)
   }
 
-  touched(life: Life): void {
-    const {look} = life
-    if (!look || !life.alive) return
-    this.#knowsNow(life, look)
-    if (this.#known.bad.isWiped(life.machine)) {
+  touched(incarnation: Incarnation): void {
+    const {look} = incarnation
+    if (!look || !incarnation.alive) return
+    this.#knowsNow(incarnation, look)
+    if (this.#known.bad.isWiped(incarnation.machine)) {
       for (const {name, raft} of look.groups())
         if (raft.role === 'leader')
-          this.#known.fail('L5', `${life.name} leads ${name}; its disk was replaced by an empty one`)
+          this.#known.fail('L5', `${incarnation.name} leads ${name}; its disk was replaced by an empty one`)
       return
     }
-    const all = this.#seenIn(life)
+    const all = this.#seenIn(incarnation)
     let at = 0
     for (const group of look.groups()) {
-      const seen = all[at]?.group === group ? all[at] : this.#putAt(all, at, life, group)
+      const seen = all[at]?.group === group ? all[at] : this.#putAt(all, at, incarnation, group)
       at++
       if (!mayHaveMoved(group, seen)) continue
       seen.queued = group.queued
-      this.#group(life, group, seen)
+      this.#group(incarnation, group, seen)
       // Until the turn of its group, a deposed leader still has a leader's state, but shows it to nobody.
       if (group.raft.role !== 'leader') continue
-      if (group.leading) this.#leases.leads(life, group, seen.is)
+      if (group.leading) this.#leases.leads(incarnation, group, seen.is)
       const {machine} = group
-      if (machine instanceof PartitionReplica && machine.leading && group.leading) this.#highWatermark(life, machine)
+      if (machine instanceof PartitionReplica && machine.leading && group.leading)
+        this.#highWatermark(incarnation, machine)
     }
   }
 
-  #noteFirstLeaders(life: Life): void {
-    if (!this.#ledFirst.has(life)) this.#ledFirst.set(life, new Map())
-    const known = this.#ledFirst.get(life)
-    for (const {id, led, born, replicas} of life.look?.image.topics.values() ?? [])
+  #noteFirstLeaders(incarnation: Incarnation): void {
+    if (!this.#ledFirst.has(incarnation)) this.#ledFirst.set(incarnation, new Map())
+    const known = this.#ledFirst.get(incarnation)
+    for (const {id, led, born, replicas} of incarnation.look?.image.topics.values() ?? [])
       if (led && !born) known?.set(id, replicas)
   }
 
   /** Who leads the group from its beginning, as the metadata said; undefined: its members elect somebody. */
-  #firstLeaderOf(life: Life, {name, topicId}: Group): NodeId | undefined {
-    return this.#ledFirst.get(life)?.get(topicId)?.[splitGroupName(name).partition]?.[0]
+  #firstLeaderOf(incarnation: Incarnation, {name, topicId}: Group): NodeId | undefined {
+    return this.#ledFirst.get(incarnation)?.get(topicId)?.[splitGroupName(name).partition]?.[0]
   }
 
   /** A node only answers for the topic that it knows by the name. */
-  #knowsNow(life: Life, {image}: NodeLook): void {
+  #knowsNow(incarnation: Incarnation, {image}: NodeLook): void {
     if (this.#known.again.size === 0) return
-    const before = this.#knows.get(life) ?? new Map<string, string>()
-    this.#knows.set(life, before)
+    const before = this.#knows.get(incarnation) ?? new Map<string, string>()
+    this.#knows.set(incarnation, before)
     for (const name of this.#known.again) {
       const topic = image.topics.get(name)
       const key = topic && topicKey(name, topic.id)
@@ -118,21 +119,21 @@ export class Running {
     }
   }
 
-  #group(life: Life, group: Group, seen: Seen): void {
+  #group(incarnation: Incarnation, group: Group, seen: Seen): void {
     const {raft, applied} = group
     const {term, role, commit} = raft
     if (term !== seen.term) {
       if (term < seen.term)
-        this.#known.fail('L2', `${life.name} ${group.name}: the term decreases from ${seen.term} to ${term}`)
+        this.#known.fail('L2', `${incarnation.name} ${group.name}: the term decreases from ${seen.term} to ${term}`)
       seen.term = term
     }
     if (commit !== seen.commit) {
       if (commit < seen.commit)
         this.#known.fail(
           'L3',
-          `${life.name} ${group.name}: the commit index decreases from ${seen.commit} to ${commit}`,
+          `${incarnation.name} ${group.name}: the commit index decreases from ${seen.commit} to ${commit}`,
         )
-      else if (role === 'leader' && seen.role === 'leader') this.#ledCommit(life, group)
+      else if (role === 'leader' && seen.role === 'leader') this.#ledCommit(incarnation, group)
       seen.commit = commit
     }
     if (group.asleep !== seen.asleep) {
@@ -141,57 +142,57 @@ export class Running {
     }
     if (role !== seen.role) {
       this.#known.count(role)
-      this.became(life, role, group.name)
-      if (role === 'leader') this.#leads(life, group, seen)
+      this.became(incarnation, role, group.name)
+      if (role === 'leader') this.#leads(incarnation, group, seen)
       else if (role !== 'follower' && group.state().rebuilding)
-        this.#known.fail('S2', `${life.name} campaigns in ${group.name}, whose log it is rebuilding`)
+        this.#known.fail('S2', `${incarnation.name} campaigns in ${group.name}, whose log it is rebuilding`)
       seen.role = role
     }
     if (applied !== seen.applied) {
-      this.#applied(life, group, seen)
+      this.#applied(incarnation, group, seen)
       seen.applied = applied
-      this.#configured(life, group, seen)
+      this.#configured(incarnation, group, seen)
     }
-    if (seen.newLeader) this.#complete(life, group, seen)
+    if (seen.newLeader) this.#complete(incarnation, group, seen)
     const undone = group.asleep && !group.queued ? leftUndone(group) : undefined
-    if (undone) this.#known.fail('L8', `${life.name} ${group.name} is quiescent ${undone}`)
+    if (undone) this.#known.fail('L8', `${incarnation.name} ${group.name} is quiescent ${undone}`)
   }
 
-  #seenIn(life: Life): Seen[] {
-    let all = this.#seen.get(life)
+  #seenIn(incarnation: Incarnation): Seen[] {
+    let all = this.#seen.get(incarnation)
     if (!all) {
       all = []
-      this.#seen.set(life, all)
+      this.#seen.set(incarnation, all)
     }
     return all
   }
 
   /** The group now has this position among the groups of its process: it is new, or an earlier one was closed. */
-  #putAt(all: Seen[], at: number, life: Life, group: Group): Seen {
+  #putAt(all: Seen[], at: number, incarnation: Incarnation, group: Group): Seen {
     const elsewhere = all.findIndex(s => s.group === group)
-    const [seen] = elsewhere < 0 ? [this.#first(life, group)] : all.splice(elsewhere, 1)
+    const [seen] = elsewhere < 0 ? [this.#first(incarnation, group)] : all.splice(elsewhere, 1)
     all.splice(at, 0, seen)
     return seen
   }
 
-  #first(life: Life, group: Group): Seen {
+  #first(incarnation: Incarnation, group: Group): Seen {
     const is = identityOf(group)
-    const mirror = this.#known.mirrors.get(life.machine.id)?.groups.get(is)
+    const mirror = this.#known.mirrors.get(incarnation.machine.id)?.groups.get(is)
     const {term, commit} = group.raft
     if (group.raft instanceof CheckedMember) group.raft.group = group
     this.#known.truth(is).configurations.born(group.configuration)
     if (mirror && term < mirror.hardState.term)
       this.#known.fail(
         'L2',
-        `${life.name} ${group.name} starts in term ${term}; the synced term was ${mirror.hardState.term}`,
+        `${incarnation.name} ${group.name} starts in term ${term}; the synced term was ${mirror.hardState.term}`,
       )
     if (mirror && commit < mirror.hardState.commit)
       this.#known.fail(
         'L3',
-        `${life.name} ${group.name} starts with commit ${commit}; the synced commit was ${mirror.hardState.commit}`,
+        `${incarnation.name} ${group.name} starts with commit ${commit}; the synced commit was ${mirror.hardState.commit}`,
       )
-    const lacks = notDurable(life.machine.disk, group)
-    if (lacks) this.#known.fail('S1', `${life.name} has opened ${group.name}; ${lacks} is not synced`)
+    const lacks = notDurable(incarnation.machine.disk, group)
+    if (lacks) this.#known.fail('S1', `${incarnation.name} has opened ${group.name}; ${lacks} is not synced`)
     // A node that leads from its first moment on counts as a new leader.
     return {
       group,
@@ -207,20 +208,20 @@ export class Running {
     }
   }
 
-  #leads(life: Life, group: Group, seen: Seen): void {
+  #leads(incarnation: Incarnation, group: Group, seen: Seen): void {
     const {leaders} = this.#known.truth(seen.is)
     const {term} = group.raft
     const other = leaders.get(term)
-    if (other !== undefined && other !== life.name)
-      this.#known.fail('L1', `${other} and ${life.name} both lead ${group.name} in term ${term}`)
-    leaders.set(term, life.name)
+    if (other !== undefined && other !== incarnation.name)
+      this.#known.fail('L1', `${other} and ${incarnation.name} both lead ${group.name} in term ${term}`)
+    leaders.set(term, incarnation.name)
     seen.newLeader = true
-    this.#elected(life, group, seen.is)
+    this.#elected(incarnation, group, seen.is)
   }
 
   /** A leader has votes from a majority of its configuration, and of both halves in a joint one. */
-  #elected(life: Life, group: Group, is: GroupIdentity): void {
-    const {machine, name} = life
+  #elected(incarnation: Incarnation, group: Group, is: GroupIdentity): void {
+    const {machine, name} = incarnation
     const {term} = group.raft
     const {votes} = this.#known.truth(is)
     const has = (voter: NodeId): boolean => {
@@ -229,7 +230,7 @@ export class Running {
       return false
     }
     // Every log of the group begins with this vote, also one that is not there yet: another vote of that term is D5.
-    if (term === 1 && this.#firstLeaderOf(life, group) === machine.id)
+    if (term === 1 && this.#firstLeaderOf(incarnation, group) === machine.id)
       for (const voter of group.voters)
         this.#known.vote(this.#known.machines[voter - 1], is, term, machine.id, 'as it begins')
     if (!decides(group.configuration, has))
@@ -243,12 +244,12 @@ export class Running {
    * Leader completeness. It is checked when the leader's first entry is in its log, because then everything of earlier
    * terms has to be there, too.
    */
-  #complete(life: Life, group: Group, seen: Seen): void {
+  #complete(incarnation: Incarnation, group: Group, seen: Seen): void {
     if (group.raft.role !== 'leader') {
       seen.newLeader = false
       return
     }
-    const written = this.#known.mirrors.get(life.machine.id)?.groups.get(seen.is)?.written
+    const written = this.#known.mirrors.get(incarnation.machine.id)?.groups.get(seen.is)?.written
     if (!written || written.term(written.last) !== group.raft.term) return
     seen.newLeader = false
     if (this.#known.isDeleted(seen.is)) return
@@ -260,56 +261,56 @@ export class Running {
       if (is === undefined || committedBy[at] >= group.raft.term || written.term(at) === is) continue
       this.#known.fail(
         'L5',
-        `${life.name} leads ${group.name} in term ${group.raft.term}; its entry ${at} has term ${written.term(at) ?? 'none'}, but the committed entry has term ${is}`,
+        `${incarnation.name} leads ${group.name} in term ${group.raft.term}; its entry ${at} has term ${written.term(at) ?? 'none'}, but the committed entry has term ${is}`,
       )
       return
     }
   }
 
-  #applied(life: Life, group: Group, seen: Seen): void {
+  #applied(incarnation: Incarnation, group: Group, seen: Seen): void {
     const truth = this.#known.truth(seen.is)
-    const mirror = this.#known.mirrors.get(life.machine.id)?.groups.get(seen.is)
+    const mirror = this.#known.mirrors.get(incarnation.machine.id)?.groups.get(seen.is)
     const {applied} = group
     if (applied < seen.applied)
       this.#known.fail(
         'L3',
-        `${life.name} ${group.name}: the applied index decreases from ${seen.applied} to ${applied}`,
+        `${incarnation.name} ${group.name}: the applied index decreases from ${seen.applied} to ${applied}`,
       )
     for (let at = seen.applied + 1; at <= applied; at++) {
       const term = mirror?.synced.term(at) ?? mirror?.written.term(at)
       if (term === undefined) {
         if (at > (mirror?.written.base ?? 0))
-          this.#known.fail('D7', `${life.name} applies entry ${at} of ${group.name}, which is not on its disk`)
+          this.#known.fail('D7', `${incarnation.name} applies entry ${at} of ${group.name}, which is not on its disk`)
         continue
       }
       const is = truth.committed[at]
       if (is === undefined) {
         truth.committed[at] = term
         truth.committedBy[at] = group.raft.term
-        this.#onQuorum(life, group, seen.is, at, term)
+        this.#onQuorum(incarnation, group, seen.is, at, term)
         truth.configurations.committed(at, term)
       } else if (is !== term)
         this.#known.fail(
           'L3',
-          `${life.name} applies entry ${at} of ${group.name} with term ${term}; the committed entry has term ${is}`,
+          `${incarnation.name} applies entry ${at} of ${group.name} with term ${term}; the committed entry has term ${is}`,
         )
     }
     if (group.name === METADATA_GROUP) {
-      this.#deletions(life)
-      this.#noteFirstLeaders(life)
+      this.#deletions(incarnation)
+      this.#noteFirstLeaders(incarnation)
     }
     const hash = group.machine.stateHash()
     const known = truth.states.get(applied)
-    if (!known) truth.states.set(applied, {hash, by: life.name})
+    if (!known) truth.states.set(applied, {hash, by: incarnation.name})
     else if (known.hash !== hash)
       this.#known.fail(
         'L4',
-        `${life.name} and ${known.by} have different states of ${group.name} at applied index ${applied}`,
+        `${incarnation.name} and ${known.by} have different states of ${group.name} at applied index ${applied}`,
       )
   }
 
   /** A deletion that one node has applied is committed. */
-  #deletions({look}: Life): void {
+  #deletions({look}: Incarnation): void {
     for (const id of look?.image.deleted ?? []) {
       const digits = idOf(groupIdentity('', id))
       if (this.#known.deleted.has(digits)) continue
@@ -319,18 +320,18 @@ export class Running {
   }
 
   /** Paper 5.4.2: a leader counts replicas only for entries of its own term; earlier ones are committed with them. */
-  #ledCommit(life: Life, group: Group): void {
+  #ledCommit(incarnation: Incarnation, group: Group): void {
     const {term, commit} = group.raft
-    const is = this.#known.mirrors.get(life.machine.id)?.groups.get(identityOf(group))?.written.term(commit)
+    const is = this.#known.mirrors.get(incarnation.machine.id)?.groups.get(identityOf(group))?.written.term(commit)
     if (is !== undefined && is !== term)
       this.#known.fail(
         'L5',
-        `${life.name} leads ${group.name} in term ${term} and commits entry ${commit} of term ${is}`,
+        `${incarnation.name} leads ${group.name} in term ${term} and commits entry ${commit} of term ${is}`,
       )
   }
 
   /** An entry is committed only when a majority has synced it. */
-  #onQuorum(life: Life, group: Group, is: GroupIdentity, at: Index, term: Term): void {
+  #onQuorum(incarnation: Incarnation, group: Group, is: GroupIdentity, at: Index, term: Term): void {
     // A node that knows of the topic's deletion keeps nothing of it, and the others may go on without it.
     if (this.#known.isDeleted(is)) return
 
@@ -345,7 +346,7 @@ export class Running {
     const holders = group.voters.filter(has).length
     this.#known.fail(
       'D7',
-      `${life.name} applies entry ${at} of ${group.name}, term ${term}: it is synced on ${holders} of ${group.voters.length} nodes`,
+      `${incarnation.name} applies entry ${at} of ${group.name}, term ${term}: it is synced on ${holders} of ${group.voters.length} nodes`,
     )
   }
 
@@ -353,13 +354,13 @@ export class Running {
    * The configuration must be the one that results from the log up to the applied index, and the leader must be one of
    * its voters.
    */
-  #configured(life: Life, {name, applied, configuration, voters, raft}: Group, seen: Seen): void {
+  #configured(incarnation: Incarnation, {name, applied, configuration, voters, raft}: Group, seen: Seen): void {
     const {configurations} = this.#known.truth(seen.is)
     const is = configurations.at(applied)
     if (is && !sameMembers(is, configuration))
       this.#known.fail(
         'L7',
-        `${life.name} ${name}: the members at applied index ${applied} are ${membersInWords(configuration)}; the log specifies ${membersInWords(is)}`,
+        `${incarnation.name} ${name}: the members at applied index ${applied} are ${membersInWords(configuration)}; the log specifies ${membersInWords(is)}`,
       )
     if (seen.configuration !== configuration) {
       seen.configuration = configuration
@@ -368,18 +369,18 @@ export class Running {
       if (is && !configurations.isFrom(applied, confState))
         this.#known.fail(
           'L7',
-          `${life.name} ${name}: the Raft core uses ${membersInWords(confState)} at applied index ${applied}; the log specifies ${membersInWords(is)}`,
+          `${incarnation.name} ${name}: the Raft core uses ${membersInWords(confState)} at applied index ${applied}; the log specifies ${membersInWords(is)}`,
         )
     }
-    if (raft.role === 'leader' && !voters.includes(life.machine.id))
+    if (raft.role === 'leader' && !voters.includes(incarnation.machine.id))
       this.#known.fail(
         'L7',
-        `${life.name} leads ${name} in term ${raft.term}; its voters are ${membersInWords(configuration)}`,
+        `${incarnation.name} leads ${name} in term ${raft.term}; its voters are ${membersInWords(configuration)}`,
       )
   }
 
   /** Leaders of later terms never show a lower high watermark than those of earlier terms. */
-  #highWatermark(life: Life, replica: PartitionReplica): void {
+  #highWatermark(incarnation: Incarnation, replica: PartitionReplica): void {
     const {highWatermark: offset, epoch} = replica
     const last = this.#shown.get(replica)
     if (last && last.epoch === epoch && last.offset === offset) return
@@ -391,11 +392,11 @@ export class Running {
       if (fell)
         this.#known.fail(
           'L3',
-          `${life.name} shows high watermark ${offset} of ${name} in epoch ${epoch}; ${other.by} had shown ${other.offset} in epoch ${other.epoch}`,
+          `${incarnation.name} shows high watermark ${offset} of ${name} in epoch ${epoch}; ${other.by} had shown ${other.offset} in epoch ${other.epoch}`,
         )
     }
     const own = shown.find(s => s.epoch === epoch)
     if (own) own.offset = Math.max(own.offset, offset)
-    else shown.push({epoch, offset, by: life.name})
+    else shown.push({epoch, offset, by: incarnation.name})
   }
 }

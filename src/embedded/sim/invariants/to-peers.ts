@@ -5,7 +5,7 @@ import {eachFrame, FrameKind} from '../../broker/peers/frame.ts'
 import {decodeMessage} from '../../raft/codec.ts'
 import {type Message, MessageType} from '../../raft/types.ts'
 import {type GroupIdentity, identityOf, idOf, nameOf} from '../group-identity.ts'
-import type {Life, Machine} from '../machine.ts'
+import type {Incarnation, Machine} from '../machine.ts'
 import {eachRaftMessage} from '../peer-frames.ts'
 import {folderOfLog} from './durable.ts'
 import type {Known} from './known.ts'
@@ -28,20 +28,20 @@ export class ToPeers {
   }
 
   /** Checks everything that a node writes to a peer, before it can arrive. Each write has complete frames. */
-  sent(life: Life, bytes: Uint8Array): void {
+  sent(incarnation: Incarnation, bytes: Uint8Array): void {
     // The others refuse a node whose disk was replaced, so it makes no promises.
-    if (this.#known.bad.isWiped(life.machine)) return
+    if (this.#known.bad.isWiped(incarnation.machine)) return
     eachFrame(bytes, (kind, body) => {
       if (kind !== FrameKind.Raft) return
       eachRaftMessage(body, (message, group) => {
         if (PROMISES.has(typeOf(message)))
-          this.#message(life.machine, this.#addressed(life, group()), decodeMessage(message))
+          this.#message(incarnation.machine, this.#addressed(incarnation, group()), decodeMessage(message))
       })
     })
   }
 
   /** A message without a topic's id is about the topic that its sender has open. */
-  #addressed({look}: Life, address: GroupAddress): GroupIdentity {
+  #addressed({look}: Incarnation, address: GroupAddress): GroupIdentity {
     if (address === METADATA_GROUP || idOf(address) !== '') return address
     const open = look?.group(address)
     return open ? identityOf(open) : address
@@ -51,7 +51,7 @@ export class ToPeers {
     const mirror = this.#known.mirrors.get(machine.id)?.groups.get(group)
     if (m.type === MessageType.MsgVote) {
       // A candidate has voted for itself, so from then on every HardState of this process in that term has this vote.
-      this.#known.truth(group).asked.add(`${machine.id}.${machine.lives} ${m.term}`)
+      this.#known.truth(group).asked.add(`${machine.id}.${machine.incarnations} ${m.term}`)
       // If the term were forgotten, it could be won again with another log.
       const synced = mirror?.hardState.term ?? 0
       if (synced < m.term)

@@ -12,7 +12,7 @@ import {
 } from '../../../formats/eraftpb.ts'
 import {scanWalRecord, WalKind} from '../../../formats/wal-record.ts'
 import type {GroupReading} from '../../../inspect/reading.ts'
-import type {Platter} from '../../../io/durable-image.ts'
+import type {DurableImage} from '../../../io/durable-image.ts'
 import type {DiskWatcher} from '../disk.ts'
 import {type GroupIdentity, groupIdentity, nameOf} from '../group-identity.ts'
 
@@ -74,7 +74,7 @@ export interface LogMirror {
   synced: Terms
   /** The last synced HardState. */
   hardState: HardState
-  waiting: Array<{file: Platter; mark: number; batch: Batch}>
+  waiting: Array<{file: DurableImage; mark: number; batch: Batch}>
 }
 
 export interface MirrorEvents {
@@ -98,7 +98,7 @@ export class WalMirror implements DiskWatcher {
   /** The groups in groups.log, as far as it is synced. */
   readonly listed = new Set<GroupIdentity>()
   /** For each segment, the groups that were written to it. */
-  readonly #writers = new WeakMap<Platter, Set<GroupIdentity>>()
+  readonly #writers = new WeakMap<DurableImage, Set<GroupIdentity>>()
   readonly #events: MirrorEvents
   readonly #topicId: (topic: string) => string | undefined
 
@@ -108,7 +108,7 @@ export class WalMirror implements DiskWatcher {
     this.#topicId = topicId
   }
 
-  appended(path: string, file: Platter, from: number): void {
+  appended(path: string, file: DurableImage, from: number): void {
     if (!SEGMENT.test(path)) return
     const bytes = file.content()
     const first = scanWalRecord(bytes, from)
@@ -150,13 +150,13 @@ export class WalMirror implements DiskWatcher {
     this.listed.clear()
   }
 
-  truncated(_path: string, file: Platter): void {
+  truncated(_path: string, file: DurableImage): void {
     // Logs are only cut where nothing was acknowledged, so the complete batches there were not synced.
     for (const mirror of this.#writtenTo(file))
       mirror.waiting = mirror.waiting.filter(w => w.file !== file || w.mark > file.mark())
   }
 
-  synced(path: string, file: Platter, mark: number): void {
+  synced(path: string, file: DurableImage, mark: number): void {
     if (path === LISTING) this.listing(file)
     if (!SEGMENT.test(path)) return
     for (const mirror of this.#writtenTo(file)) {
@@ -180,7 +180,7 @@ export class WalMirror implements DiskWatcher {
   }
 
   /** Reads groups.log, all of which is durable. */
-  listing(file: Platter | undefined): void {
+  listing(file: DurableImage | undefined): void {
     this.listed.clear()
     // For a deleted topic, its lines are removed before its directory is renamed. For a new one, they are added after
     // its name is durable. So the directory always tells which topic a line is about.
@@ -193,7 +193,7 @@ export class WalMirror implements DiskWatcher {
   }
 
   /** A segment belongs to the topic in whose directory it was created, even if that is renamed. */
-  #writerOf(file: Platter, group: GroupName): GroupIdentity {
+  #writerOf(file: DurableImage, group: GroupName): GroupIdentity {
     for (const writer of this.#writers.get(file) ?? []) if (nameOf(writer) === group) return writer
     return this.#now(group)
   }
@@ -214,7 +214,7 @@ export class WalMirror implements DiskWatcher {
     }
   }
 
-  #writtenTo(file: Platter): LogMirror[] {
+  #writtenTo(file: DurableImage): LogMirror[] {
     return [...(this.#writers.get(file) ?? [])].flatMap(group => this.groups.get(group) ?? [])
   }
 
@@ -253,7 +253,7 @@ function termsOf(reading: GroupReading): Terms {
 }
 
 /** The groups that this groups.log lists. */
-export function listedIn(file: Platter | undefined): Set<GroupName> {
+export function listedIn(file: DurableImage | undefined): Set<GroupName> {
   const names = new Set<GroupName>()
   for (const line of fromUtf8(file?.content() ?? new Uint8Array(0)).split('\n')) {
     const [, sign, , group] = line.split(' ')

@@ -7,7 +7,7 @@ import {decodeSnapshotMetadata} from '../../../formats/eraftpb.ts'
 import {scanWalRecord, WalKind, type WalRecord} from '../../../formats/wal-record.ts'
 import {RESERVE_BYTES, RESERVE_FILE} from '../../wal/reserve.ts'
 import type {DiskCallName, Doing, SimDisk} from '../disk.ts'
-import type {Life} from '../machine.ts'
+import type {Incarnation} from '../machine.ts'
 import {notSynced} from './durable.ts'
 import {listedIn} from './wal-mirror.ts'
 
@@ -24,22 +24,22 @@ interface Segment {
   sibling(number: number): string
 }
 
-export function outOfOrder(life: Life, doing: Doing<unknown>): string | undefined {
+export function outOfOrder(incarnation: Incarnation, doing: Doing<unknown>): string | undefined {
   // After a failed sync, no later one makes those bytes durable.
-  if (life.machine.disk.untrue) return undefined
-  if (doing.call === 'syncDir') return overlaps(life, doing) ?? namesUnsyncedHead(life, doing.path)
-  return overlaps(life, doing) ?? (CHANGES.has(doing.call) ? tooEarly(life, doing) : undefined)
+  if (incarnation.machine.disk.untrue) return undefined
+  if (doing.call === 'syncDir') return overlaps(incarnation, doing) ?? namesUnsyncedHead(incarnation, doing.path)
+  return overlaps(incarnation, doing) ?? (CHANGES.has(doing.call) ? tooEarly(incarnation, doing) : undefined)
 }
 
-function tooEarly(life: Life, {bytes, call, data, path}: Doing<unknown>): string | undefined {
-  if (call === 'rename') return stillOpen(life, path) ?? stillListed(life.machine.disk, path)
-  const {disk} = life.machine
+function tooEarly(incarnation: Incarnation, {bytes, call, data, path}: Doing<unknown>): string | undefined {
+  if (call === 'rename') return stillOpen(incarnation, path) ?? stillListed(incarnation.machine.disk, path)
+  const {disk} = incarnation.machine
   const segment = segmentAt(path)
   if (!segment) return undefined
   if (call === 'create') return beforeCreate(disk, segment)
   if (call === 'append' && !disk.file(path)?.length) return beforeHead(disk, segment, data)
-  if (call === 'append') return beforeBatch(disk, segment) ?? beforeEntries(life, data)
-  return call === 'truncate' ? beforeCut(life, segment, bytes) : beforeRemove(disk, segment)
+  if (call === 'append') return beforeBatch(disk, segment) ?? beforeEntries(incarnation, data)
+  return call === 'truncate' ? beforeCut(incarnation, segment, bytes) : beforeRemove(disk, segment)
 }
 
 function segmentAt(path: string): Segment | undefined {
@@ -50,7 +50,7 @@ function segmentAt(path: string): Segment | undefined {
 }
 
 /** A disk may carry out two calls in any order, so nothing is done to a file or folder while a change is under way. */
-function overlaps({underWay}: Life, {call, path}: Doing<unknown>): string | undefined {
+function overlaps({underWay}: Incarnation, {call, path}: Doing<unknown>): string | undefined {
   // Readers only ask for what was synced. Old snapshots are removed while new ones are stored.
   if (call === 'read' || path.includes('/snapshots')) return undefined
   for (const other of underWay) {
@@ -66,7 +66,7 @@ function folderOf(path: string): string {
 }
 
 /** The folder of a topic is put aside when its logs are closed. */
-function stillOpen({openFiles}: Life, folder: string): string | undefined {
+function stillOpen({openFiles}: Incarnation, folder: string): string | undefined {
   for (const {path} of openFiles) if (path.startsWith(`${folder}/`)) return `${path} is still open`
   return undefined
 }
@@ -110,7 +110,7 @@ function recordIn(kind: WalKind, bytes: Uint8Array = EMPTY): WalRecord | undefin
 }
 
 /** The head of a new segment is synced before its name. Another call may sync the folder while that is under way. */
-function namesUnsyncedHead({created, machine: {disk}, underWay}: Life, dir: string): string | undefined {
+function namesUnsyncedHead({created, machine: {disk}, underWay}: Incarnation, dir: string): string | undefined {
   const {durable, names = []} = disk.folder(dir) ?? {}
   for (const [name] of names) {
     const path = `${dir}/${name}`
@@ -121,7 +121,10 @@ function namesUnsyncedHead({created, machine: {disk}, underWay}: Life, dir: stri
 }
 
 /** Entries never take the room that a node has released from its reserve for votes. */
-function beforeEntries({hasUsedReserve, machine: {disk}}: Life, batch: Uint8Array | undefined): string | undefined {
+function beforeEntries(
+  {hasUsedReserve, machine: {disk}}: Incarnation,
+  batch: Uint8Array | undefined,
+): string | undefined {
   const reserve = hasUsedReserve ? disk.file(RESERVE_FILE) : undefined
   if (!reserve || (reserve.length === RESERVE_BYTES && !reserve.unsynced)) return undefined
   return recordIn(WalKind.Entry, batch) && 'its reserved space has not been restored'
@@ -136,7 +139,11 @@ function beforeBatch(disk: SimDisk, {dir, name, number, sibling}: Segment): stri
 }
 
 /** A start cuts a torn end only when its copy is complete and durable. */
-function beforeCut({created, machine: {disk}}: Life, {dir, name, path}: Segment, size: number): string | undefined {
+function beforeCut(
+  {created, machine: {disk}}: Incarnation,
+  {dir, name, path}: Segment,
+  size: number,
+): string | undefined {
   const copy = `${dir}/cut/${name}@${size}`
   const kept = created.delete(copy) ? disk.file(copy) : undefined
   if (!kept) return undefined

@@ -146,7 +146,7 @@ export function hasJournal(side: string): boolean {
 }
 
 /** Before each start of the program. What the process before has not synced stays so. */
-export function beginLife(side: string, mechanism: Mechanism): void {
+export function beginIncarnation(side: string, mechanism: Mechanism): void {
   prepare(side, Date.now(), mechanism)
 }
 

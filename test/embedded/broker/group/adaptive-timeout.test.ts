@@ -1,5 +1,5 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {Patience} from '../../../../src/embedded/broker/group/adaptive-timeout.ts'
+import {AdaptiveTimeout} from '../../../../src/embedded/broker/group/adaptive-timeout.ts'
 import {encodeBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
 import {MessageType} from '../../../../src/embedded/raft/types.ts'
 import {MemoryDisk} from '../../../helpers/memory-disk.ts'
@@ -10,68 +10,68 @@ const ELECTION_MS = 150
 
 describe('patience', () => {
   let now: number
-  let patience: Patience
+  let timeout: AdaptiveTimeout
   beforeEach(() => {
     now = 1_000
-    patience = new Patience({tickMs: TICK_MS, electionMs: ELECTION_MS}, now)
+    timeout = new AdaptiveTimeout({tickMs: TICK_MS, electionMs: ELECTION_MS}, now)
   })
 
   /** Ticks that come so late, each. */
   const ticks = (...lateMs: number[]): void => {
     for (const late of lateMs) {
       now += TICK_MS + late
-      patience.tick(now)
+      timeout.tick(now)
     }
   }
 
   it('timers that are on time, or a little late, or late twice, change nothing', () => {
     ticks(...Array(100).fill(0), ...Array(100).fill(20), 5_000, 80)
-    expect([patience.lateMs, patience.factor, patience.slackMs]).toEqual([0, 1, 0])
+    expect([timeout.lateMs, timeout.factor, timeout.slackMs]).toEqual([0, 1, 0])
   })
 
   it('timers that come late time and again make it wait as long as three such stalls more', () => {
     ticks(100, 0, 100, 0, 400)
-    expect([patience.lateMs, patience.factor, patience.slackMs]).toEqual([100, 3, 400])
+    expect([timeout.lateMs, timeout.factor, timeout.slackMs]).toEqual([100, 3, 400])
   })
 
   it('it goes back when the machine has time again', () => {
     ticks(100, 100, 100)
-    expect(patience.factor).toBe(3)
+    expect(timeout.factor).toBe(3)
     ticks(...Array(501).fill(0))
-    expect([patience.lateMs, patience.factor]).toEqual([0, 1])
+    expect([timeout.lateMs, timeout.factor]).toEqual([0, 1])
   })
 
   it('what a peer says of its timers counts like its own, until it says otherwise or is silent for long', () => {
-    patience.observe(2, 50, now)
-    expect([patience.lateMs, patience.factor]).toEqual([0, 2])
-    patience.observe(2, 0, now)
-    expect(patience.factor).toBe(1)
-    patience.observe(3, 50, now)
+    timeout.observe(2, 50, now)
+    expect([timeout.lateMs, timeout.factor]).toEqual([0, 2])
+    timeout.observe(2, 0, now)
+    expect(timeout.factor).toBe(1)
+    timeout.observe(3, 50, now)
     ticks(...Array(501).fill(0))
-    expect(patience.factor).toBe(1)
+    expect(timeout.factor).toBe(1)
   })
 
   it('over slow links a candidate waits until a quorum can have answered; one slow answer, or one slow node, is no slow link', () => {
-    patience.nodes(3)
-    const answers = (node: number, ...ms: number[]): void => {
-      for (const after of ms) patience.answered(node, after, now)
+    timeout.nodes(3)
+    const responses = (node: number, ...ms: number[]): void => {
+      for (const after of ms) timeout.answered(node, after, now)
     }
-    answers(2, 5, 900, 400)
-    expect(patience.factor).toBe(1)
-    answers(2, ...Array(8).fill(400))
-    expect(patience.factor).toBe(4)
-    answers(3, 5)
-    expect(patience.factor).toBe(1)
+    responses(2, 5, 900, 400)
+    expect(timeout.factor).toBe(1)
+    responses(2, ...Array(8).fill(400))
+    expect(timeout.factor).toBe(4)
+    responses(3, 5)
+    expect(timeout.factor).toBe(1)
     ticks(...Array(30).fill(0))
-    answers(2, 400)
+    responses(2, 400)
     ticks(...Array(30).fill(0))
-    expect(patience.factor).toBe(4)
+    expect(timeout.factor).toBe(4)
   })
 
   it('there is an end to it, whatever the machine does and a peer says', () => {
     ticks(9_000, 4_000, 900)
-    patience.observe(2, Number.MAX_SAFE_INTEGER, now)
-    expect([patience.factor, patience.slackMs]).toEqual([6, 5_000])
+    timeout.observe(2, Number.MAX_SAFE_INTEGER, now)
+    expect([timeout.factor, timeout.slackMs]).toEqual([6, 5_000])
   })
 })
 

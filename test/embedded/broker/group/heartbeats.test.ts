@@ -30,7 +30,7 @@ function led(): {group: Group; core: {role: string; term: number; ticks: number}
     electionMs: 150,
     isAlive: () => false,
     standsBack: () => false,
-    patience: () => 1,
+    timeoutFactor: () => 1,
   } as unknown as GroupHost
   const parts = {
     raft,

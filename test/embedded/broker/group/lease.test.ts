@@ -76,18 +76,18 @@ describe('a lease: from when a promise is counted', () => {
       [1_000.25, undefined],
       [1_040.5, context],
     ] as const) {
-      const answer = beat(sentMs, {context: own})
-      expect(answer.context).toHaveLength(8 + (own?.length ?? 0))
-      lease.readAnswer(answer)
-      expect(answer.context).toEqual(own)
+      const response = beat(sentMs, {context: own})
+      expect(response.context).toHaveLength(8 + (own?.length ?? 0))
+      lease.readAnswer(response)
+      expect(response.context).toEqual(own)
       expect(lease.promisedFromMs(2)).toBe(sentMs)
     }
     lease.readAnswer(beat(1_030))
     expect(lease.promisedFromMs(2)).toBe(1_040.5)
     for (const none of [undefined, Uint8Array.of(1, 2)]) {
-      const answer = of(MsgHeartbeatResp, {from: 2, context: none})
-      lease.readAnswer(answer)
-      expect(answer.context).toBe(none)
+      const response = of(MsgHeartbeatResp, {from: 2, context: none})
+      lease.readAnswer(response)
+      expect(response.context).toBe(none)
     }
   })
 
@@ -101,11 +101,11 @@ describe('a lease: from when a promise is counted', () => {
     lease.stampOutgoing(append(0, 3), 1_000)
     lease.readAnswer(acknowledged(3))
     const old = beat(1_050)
-    const answer = beat(1_100, {term: 4})
+    const response = beat(1_100, {term: 4})
     lease.readAnswer(acknowledged(3))
     lease.readAnswer(old)
     expect(lease.promisedFromMs(2)).toBe(NEVER)
-    lease.readAnswer(answer)
+    lease.readAnswer(response)
     expect(lease.promisedFromMs(2)).toBe(1_100)
   })
 
@@ -127,8 +127,8 @@ describe('a lease: from when a promise is counted', () => {
     const before = beat(990)
     lease.stampOutgoing(of(MsgTimeoutNow, {to: 2}), 1_000)
     const [other, later] = [beat(1_010, {to: 3}), beat(1_020)]
-    for (const answer of [before, other]) {
-      lease.readAnswer(answer)
+    for (const response of [before, other]) {
+      lease.readAnswer(response)
       expect([lease.isTransferring(1), lease.isTransferring(2)]).toEqual([true, false])
     }
     lease.stampOutgoing(of(MsgTimeoutNow, {to: 3}), 1_030)

@@ -149,8 +149,8 @@ describe('administration of topics', () => {
   it('reassignments: ordered, listed while they last, taken back', async () => {
     const order = async (replicas: number[] | null, allowReplicationFactorChange = true) => {
       const topics = [{name: 'orders', partitions: [{partitionIndex: 1, replicas}]}]
-      const answer = await client.ask('AlterPartitionReassignments', {topics, allowReplicationFactorChange})
-      return answer.responses[0].partitions[0].errorCode
+      const response = await client.ask('AlterPartitionReassignments', {topics, allowReplicationFactorChange})
+      return response.responses[0].partitions[0].errorCode
     }
     const list = async () => (await client.ask('ListPartitionReassignments', {topics: null})).topics
     expect(await order(null)).toBe(E.NO_REASSIGNMENT_IN_PROGRESS)
@@ -218,12 +218,12 @@ describe('administration of groups', () => {
 
   async function commit(groupId: string, topic: string, partitionIndex: number): Promise<void> {
     const partitions = [{partitionIndex, committedOffset: 4}]
-    const answer = await client.ask(
+    const response = await client.ask(
       'OffsetCommit',
       {groupId, generationIdOrMemberEpoch: -1, topics: [{name: topic, partitions}]},
       9,
     )
-    expect(answer.topics[0].partitions[0].errorCode).toBe(0)
+    expect(response.topics[0].partitions[0].errorCode).toBe(0)
   }
 
   /** All offsets of the group, as `topic/partition`. */
@@ -263,8 +263,8 @@ describe('administration of groups', () => {
   it('OffsetDelete: the offsets of topics that nobody reads; a group with members keeps the others', async () => {
     const remove = async (groupId: string, name: string, partitionIndex = 0) => {
       const topics = [{name, partitions: [{partitionIndex}]}]
-      const answer = await client.ask('OffsetDelete', {groupId, topics})
-      return answer.errorCode || answer.topics[0].partitions[0].errorCode
+      const response = await client.ask('OffsetDelete', {groupId, topics})
+      return response.errorCode || response.topics[0].partitions[0].errorCode
     }
     await commit('g', 'orders', 0)
     await commit('g', 'other', 0)

@@ -43,8 +43,8 @@ describe('configurations of topics', () => {
     return (await client.ask('CreateTopics', {topics, timeoutMs: 1_000})).topics[0]
   }
   const describeConfigs = async (over: object = {}, resourceType = TOPIC, resourceName = 'orders') => {
-    const answer = await client.ask('DescribeConfigs', {resources: [{resourceType, resourceName}], ...over})
-    return new Map(answer.results[0].configs.map(c => [c.name, c]))
+    const response = await client.ask('DescribeConfigs', {resources: [{resourceType, resourceName}], ...over})
+    return new Map(response.results[0].configs.map(c => [c.name, c]))
   }
 
   it('what ordinary programs set is taken, kept and shown', async () => {
@@ -119,8 +119,8 @@ describe('configurations of topics', () => {
     const produce = async (configs: Record<string, string>, records: Uint8Array) => {
       backend.topic('orders', 1, configs)
       const topicData = [{name: 'orders', partitionData: [{index: 0, records}]}]
-      const answer = await client.ask('Produce', {acks: -1, timeoutMs: 1_000, topicData}, 9)
-      return {...answer.responses[0].partitionResponses[0], stored: backend.replica('orders').batches[0]}
+      const response = await client.ask('Produce', {acks: -1, timeoutMs: 1_000, topicData}, 9)
+      return {...response.responses[0].partitionResponses[0], stored: backend.replica('orders').batches[0]}
     }
     const at = (...timestamps: number[]) => encodeBatch({records: timestamps.map(timestamp => ({timestamp}))})
 
@@ -173,7 +173,7 @@ describe('configurations of topics', () => {
         const {compression = 'none', recordCount} = readBatchHeader(stored)
         expect([errorCode, recordCount, batchCrcOk(stored)]).toEqual([0, 3, true])
         expect(compression).toBe(type === 'uncompressed' ? 'none' : type)
-        const unpacked = await backend.io.unpack(compression, stored.subarray(BATCH_HEADER_BYTES), 1_000_000)
+        const unpacked = await backend.io.decompress(compression, stored.subarray(BATCH_HEADER_BYTES), 1_000_000)
         expect(Buffer.from(unpacked ?? []).equals(plain.subarray(BATCH_HEADER_BYTES))).toBe(true)
       }
     })

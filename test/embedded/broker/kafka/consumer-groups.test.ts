@@ -38,14 +38,14 @@ describe('groups with the consumer protocol', () => {
 
   async function commit(over: RequestOf<'OffsetCommit'>, offset = 7): Promise<number> {
     const topics = [{name: 'orders', partitions: [{partitionIndex: 0, committedOffset: offset}]}]
-    const answer = await client.ask('OffsetCommit', {groupId: 'g', topics, ...over}, 9)
-    return answer.topics[0].partitions[0].errorCode
+    const response = await client.ask('OffsetCommit', {groupId: 'g', topics, ...over}, 9)
+    return response.topics[0].partitions[0].errorCode
   }
 
   async function committed(over: {memberId?: string; memberEpoch?: number} = {}): Promise<number> {
     const group = {groupId: 'g', topics: [{name: 'orders', partitionIndexes: [0]}], ...over}
-    const [answer] = (await client.ask('OffsetFetch', {groups: [group]}, 9)).groups
-    return answer.errorCode || answer.topics[0].partitions[0].committedOffset
+    const [response] = (await client.ask('OffsetFetch', {groups: [group]}, 9)).groups
+    return response.errorCode || response.topics[0].partitions[0].committedOffset
   }
 
   it('one has everything at once; a second one gets its part when the first has given it up', async () => {
@@ -236,9 +236,9 @@ describe('groups with the consumer protocol', () => {
 
   it('what cannot be: no name, no id, no topics, an unknown assignor, an expression that is none', async () => {
     const refused = async (over: RequestOf<'ConsumerGroupHeartbeat'>) => {
-      const answer = await client.ask('ConsumerGroupHeartbeat', {...new Member(client, 'a').request(), ...over})
-      expect(answer.errorMessage).toBeTruthy()
-      return answer.errorCode
+      const response = await client.ask('ConsumerGroupHeartbeat', {...new Member(client, 'a').request(), ...over})
+      expect(response.errorMessage).toBeTruthy()
+      return response.errorCode
     }
     for (const over of [
       {groupId: ''},
@@ -380,11 +380,11 @@ describe('groups with the consumer protocol', () => {
         else if (what === 3 && !backend.topics.has('more')) backend.topic('more', 3)
         else {
           const member = members[random.below(members.length)]
-          const answer = await client.ask('ConsumerGroupHeartbeat', member.request())
+          const response = await client.ask('ConsumerGroupHeartbeat', member.request())
           // Who misses two new epochs has to begin anew.
-          expect([0, E.FENCED_MEMBER_EPOCH], `seed ${seed}, step ${step}`).toContain(answer.errorCode)
+          expect([0, E.FENCED_MEMBER_EPOCH], `seed ${seed}, step ${step}`).toContain(response.errorCode)
           // Some answers do not arrive.
-          if (random.below(5) > 0) member.take(answer)
+          if (random.below(5) > 0) member.take(response)
           else member.miss()
         }
         const owned = members.flatMap(m => [...m.owned])

@@ -33,9 +33,9 @@ describe('consumer groups', () => {
   }
 
   async function newId(): Promise<string> {
-    const answer = await client.ask('JoinGroup', joining())
-    expect(answer.errorCode).toBe(E.MEMBER_ID_REQUIRED)
-    return answer.memberId
+    const response = await client.ask('JoinGroup', joining())
+    expect(response.errorCode).toBe(E.MEMBER_ID_REQUIRED)
+    return response.memberId
   }
 
   /** Members that join a group together, and sync: the first that the answer names assigns `[n]` to the n-th. */
@@ -84,7 +84,7 @@ describe('consumer groups', () => {
     (await client.ask('Heartbeat', {groupId: 'g', memberId, generationId, groupInstanceId})).errorCode
 
   async function commit(offset: number, over: RequestOf<'OffsetCommit'> = {}): Promise<number> {
-    const answer = await client.ask(
+    const response = await client.ask(
       'OffsetCommit',
       {
         groupId: 'g',
@@ -94,16 +94,16 @@ describe('consumer groups', () => {
       },
       9,
     )
-    return answer.topics[0].partitions[0].errorCode
+    return response.topics[0].partitions[0].errorCode
   }
 
   async function committed(groupId = 'g', on: KafkaClient = client): Promise<number> {
-    const answer = await on.ask(
+    const response = await on.ask(
       'OffsetFetch',
       {groups: [{groupId, topics: [{name: 'orders', partitionIndexes: [0]}]}]},
       9,
     )
-    return answer.groups[0].errorCode || answer.groups[0].topics[0].partitions[0].committedOffset
+    return response.groups[0].errorCode || response.groups[0].topics[0].partitions[0].committedOffset
   }
 
   it('a name that could not be stored is refused before anybody joins', async () => {
@@ -279,8 +279,8 @@ describe('consumer groups', () => {
     await backend.clock.advance(50)
     await joined.done
     for (let p = 0; p < 3; p++) backend.replica(OFFSETS, p).refuses = {error: E.NOT_ENOUGH_REPLICAS}
-    const answer = await client.ask('SyncGroup', {groupId: 'g', memberId, generationId: 1, assignments: []})
-    expect(answer.errorCode).toBe(E.COORDINATOR_NOT_AVAILABLE)
+    const response = await client.ask('SyncGroup', {groupId: 'g', memberId, generationId: 1, assignments: []})
+    expect(response.errorCode).toBe(E.COORDINATOR_NOT_AVAILABLE)
   })
 
   it('a static member that comes back takes its place without a rebalance; who it was is fenced (KIP-345)', async () => {

@@ -27,13 +27,13 @@ describe('metadata', () => {
 
   it('brokers that are alive, the controller, leaders, replicas, ids', async () => {
     backend.down.add(2)
-    const answer = await client.ask('Metadata', {topics: [{name: 'orders'}]})
-    expect(answer.brokers.map(b => [b.nodeId, b.host, b.port])).toEqual([
+    const response = await client.ask('Metadata', {topics: [{name: 'orders'}]})
+    expect(response.brokers.map(b => [b.nodeId, b.host, b.port])).toEqual([
       [1, 'h1', 9_091],
       [3, 'h3', 9_093],
     ])
-    expect([answer.clusterId, answer.controllerId]).toEqual([backend.clusterId, 1])
-    const [topic] = answer.topics
+    expect([response.clusterId, response.controllerId]).toEqual([backend.clusterId, 1])
+    const [topic] = response.topics
     expect([topic.errorCode, topic.topicId, topic.isInternal]).toEqual([0, backend.topics.get('orders')?.id, false])
     expect(topic.partitions.map(p => [p.errorCode, p.leaderId, p.leaderEpoch, p.offlineReplicas])).toEqual([
       [0, 1, 5, [2]],
@@ -52,14 +52,14 @@ describe('metadata', () => {
 
   it('a topic by its id, and one whose id nobody knows', async () => {
     const topicId = backend.topics.get('orders')?.id
-    const answer = await client.ask('Metadata', {
+    const response = await client.ask('Metadata', {
       topics: [
         {name: null, topicId},
         {name: '', topicId},
         {name: null, topicId: 'f'.repeat(32)},
       ],
     })
-    expect(answer.topics.map(t => [t.name, t.errorCode])).toEqual([
+    expect(response.topics.map(t => [t.name, t.errorCode])).toEqual([
       ['orders', 0],
       ['orders', 0],
       [null, E.UNKNOWN_TOPIC_ID],
@@ -193,7 +193,7 @@ describe('metadata', () => {
   it('DeleteTopics: by name and by id; unknown and internal ones are refused', async () => {
     backend.topic('other')
     const topicId = backend.topics.get('other')?.id
-    const answer = await client.ask('DeleteTopics', {
+    const response = await client.ask('DeleteTopics', {
       topics: [
         {name: 'orders'},
         {name: null, topicId},
@@ -202,7 +202,7 @@ describe('metadata', () => {
         {name: '__consumer_offsets'},
       ],
     })
-    expect(answer.responses.map(t => [t.name, t.errorCode])).toEqual([
+    expect(response.responses.map(t => [t.name, t.errorCode])).toEqual([
       ['orders', 0],
       ['other', 0],
       ['none', E.UNKNOWN_TOPIC_OR_PARTITION],

@@ -59,8 +59,8 @@ describe('groups with members of both protocols', () => {
 
   async function commit({who}: ClassicMember, generation = who.generationId): Promise<number> {
     const topics = [{name: 'orders', partitions: [{partitionIndex: 0, committedOffset: 7}]}]
-    const answer = await client.ask('OffsetCommit', {...who, generationIdOrMemberEpoch: generation, topics}, 9)
-    return answer.topics[0].partitions[0].errorCode
+    const response = await client.ask('OffsetCommit', {...who, generationIdOrMemberEpoch: generation, topics}, 9)
+    return response.topics[0].partitions[0].errorCode
   }
 
   for (const cooperative of [false, true])
@@ -186,8 +186,8 @@ describe('groups with members of both protocols', () => {
     await old.step()
     expect(await young.beat()).toBe(E.COORDINATOR_LOAD_IN_PROGRESS)
     await settle(old)
-    const answer = await client.ask('ConsumerGroupHeartbeat', young.request())
-    expect([answer.errorCode, answer.errorMessage]).toEqual([
+    const response = await client.ask('ConsumerGroupHeartbeat', young.request())
+    expect([response.errorCode, response.errorMessage]).toEqual([
       E.GROUP_ID_NOT_FOUND,
       expect.stringContaining('user data'),
     ])

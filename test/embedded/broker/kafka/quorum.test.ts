@@ -9,8 +9,12 @@ it('DescribeQuorum: the leader tells how far each voter is and when it was heard
   const backend = new FakeBackend()
   const client = new KafkaClient(backend)
   const ask = async (topicName = '__cluster_metadata', partitionIndex = 0, version?: number) => {
-    const answer = await client.ask('DescribeQuorum', {topics: [{topicName, partitions: [{partitionIndex}]}]}, version)
-    return {...answer.topics[0].partitions[0], nodes: answer.nodes}
+    const response = await client.ask(
+      'DescribeQuorum',
+      {topics: [{topicName, partitions: [{partitionIndex}]}]},
+      version,
+    )
+    return {...response.topics[0].partitions[0], nodes: response.nodes}
   }
   expect((await ask()).errorCode).toBe(E.NOT_LEADER_OR_FOLLOWER)
   backend.quorum = {
@@ -63,8 +67,8 @@ it('DescribeQuorum: another broker passes the question on to the leader, and giv
   // What the leader would say to this request, which came over the wire.
   const there = new FakeBackend()
   there.quorum = {leader: 2, epoch: 9, highWatermark: 60, voters: [], observers: []}
-  const answer = await new KafkaClient(there).raw(leader.answers()[0])
-  leader.send(answer.bytes ?? new Uint8Array(0))
+  const response = await new KafkaClient(there).raw(leader.answers()[0])
+  leader.send(response.bytes ?? new Uint8Array(0))
   await asked.done
   expect(asked.answer?.topics[0].partitions[0]).toMatchObject({errorCode: 0, leaderId: 2, leaderEpoch: 9})
   expect(leader.ended).toBeDefined()

@@ -30,8 +30,8 @@ describe('records', () => {
   }
 
   async function produce(records: Uint8Array | null, over: RequestOf<'Produce'> = {}, index = 0, version = 9) {
-    const answer = await client.ask('Produce', producing(records, over, index), version)
-    return answer.responses[0].partitionResponses[0]
+    const response = await client.ask('Produce', producing(records, over, index), version)
+    return response.responses[0].partitionResponses[0]
   }
 
   function fetching(
@@ -179,8 +179,8 @@ describe('records', () => {
 
     it('batches keep the order of their requests, though packed ones take longer', async () => {
       const sent = [packedBatch('gzip', ['x'.repeat(100_000)]), batch(), packedBatch('lz4', ['a']), batch(), batch()]
-      const answers = await Promise.all(sent.map(records => produce(records)))
-      expect(answers.map(a => a.baseOffset)).toEqual([0, 1, 2, 3, 4])
+      const responses = await Promise.all(sent.map(records => produce(records)))
+      expect(responses.map(a => a.baseOffset)).toEqual([0, 1, 2, 3, 4])
       expect((await produce(batch())).baseOffset).toBe(5)
     })
 

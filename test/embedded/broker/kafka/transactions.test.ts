@@ -39,8 +39,8 @@ describe('transactions', () => {
     const {producerEpoch: v3AndBelowProducerEpoch, producerId: v3AndBelowProducerId} = producer
     const v3AndBelowTopics = [{name: 'orders', partitions}]
     const request = {v3AndBelowTransactionalId: 't', v3AndBelowProducerId, v3AndBelowProducerEpoch, v3AndBelowTopics}
-    const answer = await client.ask('AddPartitionsToTxn', request, version)
-    return answer.resultsByTopicV3AndBelow.flatMap(t => t.resultsByPartition.map(p => p.partitionErrorCode))
+    const response = await client.ask('AddPartitionsToTxn', request, version)
+    return response.resultsByTopicV3AndBelow.flatMap(t => t.resultsByPartition.map(p => p.partitionErrorCode))
   }
 
   async function write({producerEpoch, producerId}: Producer, value: string, index = 0, sequence = 0): Promise<number> {
@@ -52,12 +52,12 @@ describe('transactions', () => {
       transactional: true,
     })
     const topicData = [{name: 'orders', partitionData: [{index, records}]}]
-    const answer = await client.ask(
+    const response = await client.ask(
       'Produce',
       {transactionalId: 't', acks: -1, timeoutMs: 9_000, topicData},
       produceVersion,
     )
-    return answer.responses[0].partitionResponses[0].errorCode
+    return response.responses[0].partitionResponses[0].errorCode
   }
 
   /** Also waits for the markers. */
@@ -73,8 +73,8 @@ describe('transactions', () => {
   async function committed(index = 0): Promise<string[]> {
     const partitions = [{partition: index, partitionMaxBytes: 1 << 20}]
     const request = {maxWaitMs: 0, minBytes: 0, maxBytes: 1 << 20, isolationLevel: 1}
-    const answer = await client.ask('Fetch', {...request, topics: [{topic: 'orders', partitions}]}, 11)
-    const [{abortedTransactions, records}] = answer.responses[0].partitions
+    const response = await client.ask('Fetch', {...request, topics: [{topic: 'orders', partitions}]}, 11)
+    const [{abortedTransactions, records}] = response.responses[0].partitions
     const aborted = [...(abortedTransactions ?? [])]
     const values: string[] = []
     const bytes = records as Uint8Array
@@ -242,8 +242,8 @@ describe('transactions', () => {
     }
     const offsets = async (requireStable = false) => {
       const topics = [{name: 'orders', partitionIndexes: [0]}]
-      const answer = await client.ask('OffsetFetch', {requireStable, groups: [{groupId: 'g', topics}]}, 8)
-      const [{committedOffset, errorCode}] = answer.groups[0].topics[0].partitions
+      const response = await client.ask('OffsetFetch', {requireStable, groups: [{groupId: 'g', topics}]}, 8)
+      const [{committedOffset, errorCode}] = response.groups[0].topics[0].partitions
       return errorCode || committedOffset
     }
     expect(await commit(5)).toBe(E.INVALID_TXN_STATE)

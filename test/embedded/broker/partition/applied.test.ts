@@ -83,7 +83,7 @@ describe('what a partition has applied', () => {
     const batch = {producerId: 7, producerEpoch: 0, baseSequence: 2, count: 2}
     expect(two.state.producers.overlay().check(batch)).toMatchObject({baseOffset: 2})
     two.index = one.index
-    for (const life of [one, two]) life.put([['b']])
+    for (const incarnation of [one, two]) incarnation.put([['b']])
     expect(Buffer.compare(encodePartitionState(one.state.state()), encodePartitionState(two.state.state()))).toBe(0)
   })
 
@@ -138,13 +138,13 @@ describe('what a partition has applied', () => {
   })
 
   it('what is dropped from the log is not shown any more, and the log start is the first batch that is there', () => {
-    const {state} = ((life: Life) => {
-      life.put([
+    const {state} = ((incarnation: Life) => {
+      incarnation.put([
         ['a', '1'],
         ['b', '1'],
       ])
-      life.put([['a', '2']])
-      return life
+      incarnation.put([['a', '2']])
+      return incarnation
     })(new Life(OFFSETS))
     expect([state.logStartOffset, state.batches.length]).toEqual([0, 2])
     state.dropped(1)

@@ -20,7 +20,7 @@ import {
   stampBatch,
 } from '../../../../src/formats/record-batch.ts'
 import {encodeMarker} from '../../../../src/formats/transaction-marker.ts'
-import type {Unpack} from '../../../../src/io/ports.ts'
+import type {Decompress} from '../../../../src/io/ports.ts'
 
 const AT = {topic: 'table', partition: 0}
 
@@ -73,7 +73,7 @@ describe('compaction', () => {
   async function compact(
     order: CompactionState,
     begun?: {state: PartitionState; index: number},
-    unpack: Unpack = async (_codec, packed) => gunzipSync(packed),
+    unpack: Decompress = async (_codec, packed) => gunzipSync(packed),
   ): Promise<PartitionState> {
     const log: CompactableLog = {
       state: begun && encodePartitionState(begun.state),

@@ -398,7 +398,7 @@ describe('topics', () => {
 
   it('topics: orders and Orders have a folder each on a disk that ignores case, in later lives, too', async () => {
     const disk = new MemoryDisk()
-    for (let life = 0; life < 2; life++) {
+    for (let incarnation = 0; incarnation < 2; incarnation++) {
       const node = await topicsOn(caseBlind(disk))
       make(node, 'orders')
       make(node, 'Orders')

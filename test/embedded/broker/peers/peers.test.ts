@@ -1,7 +1,7 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../../../src/contracts/node-config.ts'
-import {probeAnswer, probeFrame} from '../../../../src/contracts/peer-probe.ts'
+import {probeFrame, probeResponse} from '../../../../src/contracts/peer-probe.ts'
 import {encodeFrame, FRAME_BYTES_MAX, FrameKind, RaftFrame} from '../../../../src/embedded/broker/peers/frame.ts'
 import {readBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
 import {Peers} from '../../../../src/embedded/broker/peers/peers.ts'
@@ -216,7 +216,7 @@ describe('the peer port of n1', () => {
   it('a probe of who knows the secret is answered with its nonce and closed; it is no member, and its connection no way in', () => {
     const connection = net.open(PORT)
     connection.send(probeFrame(configOf(1), 1, 'abc'))
-    expect(probeAnswer(connection.written())).toEqual({nonce: 'abc', node: 1, incarnation: '1'})
+    expect(probeResponse(connection.written())).toEqual({nonce: 'abc', node: 1, incarnation: '1'})
     expect(connection.ended).toBe('close')
     for (const [what, frame] of [
       ['another secret', probeFrame(configOf(1, {secret: '0'}), 1, 'abc')],

@@ -138,10 +138,10 @@ export class Group {
     if (this.type === 'classic' && !this.consumer.isUsed) return asClassicGroup()
     // Who knows less of the topics than the members do would take partitions from them.
     if (!this.#metadata.current()) await this.#metadata.caughtUp()
-    const {answer} = await this.consumer.inTurn(async () => {
+    const {respond: answer} = await this.consumer.inTurn(async () => {
       const ofConsumerGroup = this.type === 'consumer' ? await asConsumerGroup() : undefined
       // Not awaited: a classic group waits for other members, and no change could be made meanwhile.
-      return {answer: ofConsumerGroup ?? asClassicGroup()}
+      return {respond: ofConsumerGroup ?? asClassicGroup()}
     })
     return answer
   }

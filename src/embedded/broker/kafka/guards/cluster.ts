@@ -22,7 +22,7 @@ const errorMessage = 'Cluster authorization failed.'
 /** Where the brokers are is open to everybody. */
 export const describeCluster: Guard<DescribeClusterRequest, DescribeClusterResponseInit> = (request, may) => ({
   request,
-  answer: response => ({
+  respond: response => ({
     ...response,
     clusterAuthorizedOperations: clusterOperationsOf(may, request.includeClusterAuthorizedOperations),
   }),
@@ -98,7 +98,7 @@ export function describeConfigs<
   const [resources, denied] = parted(request.resources, r => mayConfigure(may, OPERATION.DESCRIBE_CONFIGS, r))
   return {
     request: {...request, resources},
-    answer: (response: P | undefined) =>
+    respond: (response: P | undefined) =>
       ({...response, results: [...(response?.results ?? []), ...denied.map(refusal)]}) as P & {results: Refusal[]},
   }
 }
@@ -110,7 +110,7 @@ export function alterConfigs<R extends Resource, Q extends {resources: R[]}, P e
   const [resources, denied] = parted(request.resources, r => mayConfigure(may, OPERATION.ALTER_CONFIGS, r))
   return {
     request: {...request, resources},
-    answer: (response: P | undefined) =>
+    respond: (response: P | undefined) =>
       ({...response, responses: [...(response?.responses ?? []), ...denied.map(refusal)]}) as P & {
         responses: Refusal[]
       },

@@ -30,7 +30,7 @@ function groupOperationsOf(may: May, isAsked: boolean, groupId = ''): number {
 
 /** JoinGroup, SyncGroup, Heartbeat, LeaveGroup: who is a member of a group may read it. */
 export const membership: Guard<{groupId: string}, {errorCode?: number}> = (request, may) =>
-  may.group(OPERATION.READ, request.groupId) ? {request} : {answer: () => ({errorCode})}
+  may.group(OPERATION.READ, request.groupId) ? {request} : {respond: () => ({errorCode})}
 
 /** `sees`: which topics a regular expression may find. Absent: all. */
 export interface SeeingHeartbeat extends ConsumerGroupHeartbeatRequest {
@@ -38,9 +38,9 @@ export interface SeeingHeartbeat extends ConsumerGroupHeartbeatRequest {
 }
 
 export const consumerGroupHeartbeat: Guard<SeeingHeartbeat, ConsumerGroupHeartbeatResponseInit> = (request, may) => {
-  if (!may.group(OPERATION.READ, request.groupId)) return {answer: () => ({errorCode})}
+  if (!may.group(OPERATION.READ, request.groupId)) return {respond: () => ({errorCode})}
   const sees = (topic: string): boolean => may.topic(OPERATION.DESCRIBE, topic)
-  if (!(request.subscribedTopicNames ?? []).every(sees)) return {answer: () => ({errorCode: topicErrorCode})}
+  if (!(request.subscribedTopicNames ?? []).every(sees)) return {respond: () => ({errorCode: topicErrorCode})}
   return {request: {...request, sees}}
 }
 
@@ -53,7 +53,7 @@ export const consumerGroupDescribe: Guard<ConsumerGroupDescribeRequest, Consumer
   const sees = (topic: string | undefined): boolean => may.topic(OPERATION.DESCRIBE, topic ?? '')
   return {
     request: {...request, groupIds},
-    answer: response => ({
+    respond: response => ({
       ...response,
       groups: [
         ...(response?.groups ?? []).map(group => {
@@ -84,11 +84,11 @@ export const findCoordinator: Guard<FindCoordinatorRequest, FindCoordinatorRespo
   const allowed = (key: string): boolean =>
     isOfTransactions ? may.transaction(OPERATION.DESCRIBE, key) : may.group(OPERATION.DESCRIBE, key)
   const nowhere = {errorCode: code, nodeId: -1, host: '', port: -1}
-  if (version < 4) return allowed(request.key) ? {request} : {answer: () => nowhere}
+  if (version < 4) return allowed(request.key) ? {request} : {respond: () => nowhere}
   const [coordinatorKeys, denied] = parted(request.coordinatorKeys, allowed)
   return {
     request: {...request, coordinatorKeys},
-    answer: withRefused(
+    respond: withRefused(
       'coordinators',
       denied.map(key => ({key, ...nowhere})),
     ),
@@ -99,7 +99,7 @@ export const describeGroups: Guard<DescribeGroupsRequest, DescribeGroupsResponse
   const [groups, denied] = parted(request.groups, id => may.group(OPERATION.DESCRIBE, id))
   return {
     request: {...request, groups},
-    answer: response => ({
+    respond: response => ({
       ...response,
       groups: [
         ...(response?.groups ?? []).map(group => ({
@@ -114,7 +114,7 @@ export const describeGroups: Guard<DescribeGroupsRequest, DescribeGroupsResponse
 
 export const listGroups: Guard<ListGroupsRequest, ListGroupsResponseInit> = (request, may) => ({
   request,
-  answer: response => ({
+  respond: response => ({
     ...response,
     groups: response?.groups?.filter(
       ({groupId = ''}) => may.cluster(OPERATION.DESCRIBE) || may.group(OPERATION.DESCRIBE, groupId),
@@ -126,7 +126,7 @@ export const deleteGroups: Guard<DeleteGroupsRequest, DeleteGroupsResponseInit> 
   const [groupsNames, denied] = parted(request.groupsNames, id => may.group(OPERATION.DELETE, id))
   return {
     request: {...request, groupsNames},
-    answer: withRefused(
+    respond: withRefused(
       'results',
       denied.map(groupId => ({groupId, errorCode})),
     ),
@@ -147,23 +147,23 @@ export function refusedOffsets<T extends {name: string; topicId?: string; partit
 
 export const offsetCommit: Guard<OffsetCommitRequest, OffsetCommitResponseInit> = (request, may, {backend}) => {
   if (!may.group(OPERATION.READ, request.groupId))
-    return {answer: () => ({topics: refusedOffsets(request.topics, errorCode)})}
+    return {respond: () => ({topics: refusedOffsets(request.topics, errorCode)})}
   const [topics, denied] = parted(
     request.topics,
     t => isUnknownId(backend, t) || may.topic(OPERATION.READ, topicNameOf(backend, t)),
   )
   return {
     request: {...request, topics},
-    answer: withRefused('topics', refusedOffsets(denied, topicErrorCode)),
+    respond: withRefused('topics', refusedOffsets(denied, topicErrorCode)),
   }
 }
 
 export const offsetDelete: Guard<OffsetDeleteRequest, OffsetDeleteResponseInit> = (request, may) => {
-  if (!may.group(OPERATION.DELETE, request.groupId)) return {answer: () => ({errorCode})}
+  if (!may.group(OPERATION.DELETE, request.groupId)) return {respond: () => ({errorCode})}
   const [topics, denied] = parted(request.topics, t => may.topic(OPERATION.READ, t.name))
   return {
     request: {...request, topics},
-    answer: withRefused('topics', refusedOffsets(denied, topicErrorCode)),
+    respond: withRefused('topics', refusedOffsets(denied, topicErrorCode)),
   }
 }
 
@@ -183,11 +183,11 @@ export const offsetFetch: Guard<OffsetFetchRequest, OffsetFetchResponseInit> = (
       })),
     }))
   if (version < 8) {
-    if (!mayGroup(may, request.groupId)) return {answer: () => ({errorCode, topics: []})}
+    if (!mayGroup(may, request.groupId)) return {respond: () => ({errorCode, topics: []})}
     const [topics, denied] = parted(request.topics ?? [], mayTopic)
     return {
       request: {...request, topics: request.topics && topics},
-      answer: response => ({
+      respond: response => ({
         ...response,
         topics: [...(response?.topics ?? []).filter(mayTopic), ...none(denied)],
       }),
@@ -197,7 +197,7 @@ export const offsetFetch: Guard<OffsetFetchRequest, OffsetFetchResponseInit> = (
   const deniedTopics = new Map(groups.map(g => [g.groupId, (g.topics ?? []).filter(t => !mayTopic(t))]))
   return {
     request: {...request, groups: groups.map(g => ({...g, topics: g.topics?.filter(mayTopic) ?? null}))},
-    answer: response => ({
+    respond: response => ({
       ...response,
       groups: [
         ...(response?.groups ?? []).map(g => ({

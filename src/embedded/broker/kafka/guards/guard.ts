@@ -29,7 +29,7 @@ export interface Guarded<Q, P> {
   /** It is refused by the end of the connection, because no answer is expected. */
   closes?: true
   /** Gets the answer to `request`, and gives the one that is sent. */
-  answer?(response: P | undefined): P
+  respond?(response: P | undefined): P
 }
 
 /**
@@ -73,7 +73,7 @@ export function hostOf(remote: string): string {
 
 /** All of it, or this answer. */
 function allOr<Q, P>(allowed: boolean, request: Q, refused: () => P): Guarded<Q, P> {
-  return allowed ? {request} : {answer: refused}
+  return allowed ? {request} : {respond: refused}
 }
 
 /** For requests that ask for something of the whole cluster. */

@@ -24,7 +24,7 @@ export const produce: Guard<ProduceRequest, ProduceResponseInit> = (request, may
       partitionResponses: partitionData.map(({index}) => ({index, errorCode: code, baseOffset: -1})),
     }))
   if (transactionalId !== null && !may.transaction(OPERATION.WRITE, transactionalId))
-    return {answer: () => ({responses: refused(topicData, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)})}
+    return {respond: () => ({responses: refused(topicData, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)})}
   const [allowed, denied] = parted(
     topicData,
     t => isUnknownId(backend, t) || may.topic(OPERATION.WRITE, topicNameOf(backend, t)),
@@ -32,7 +32,7 @@ export const produce: Guard<ProduceRequest, ProduceResponseInit> = (request, may
   if (denied.length > 0 && request.acks === 0) return {closes: true}
   return {
     ...(allowed.length > 0 || denied.length === 0 ? {request: {...request, topicData: allowed}} : {}),
-    answer: withRefused('responses', refused(denied, errorCode)),
+    respond: withRefused('responses', refused(denied, errorCode)),
   }
 }
 
@@ -57,7 +57,7 @@ export const fetch: Guard<FetchRequest, FetchResponseInit> = (request, may, {bac
   return {
     // What is refused is told at once: nothing is waited for.
     ...(allowed.length > 0 ? {request: {...request, topics: allowed, maxWaitMs: 0}} : {}),
-    answer: withRefused('responses', refused),
+    respond: withRefused('responses', refused),
   }
 }
 
@@ -69,7 +69,7 @@ export const listOffsets: Guard<ListOffsetsRequest, ListOffsetsResponseInit> = (
   }))
   return {
     request: {...request, topics},
-    answer: withRefused('topics', refused),
+    respond: withRefused('topics', refused),
   }
 }
 
@@ -84,7 +84,7 @@ export const offsetForLeaderEpoch: Guard<OffsetForLeaderEpochRequest, OffsetForL
   }))
   return {
     request: {...request, topics},
-    answer: withRefused('topics', refused),
+    respond: withRefused('topics', refused),
   }
 }
 
@@ -96,7 +96,7 @@ export const deleteRecords: Guard<DeleteRecordsRequest, DeleteRecordsResponseIni
   }))
   return {
     request: {...request, topics},
-    answer: withRefused('topics', refused),
+    respond: withRefused('topics', refused),
   }
 }
 
@@ -108,6 +108,6 @@ export const describeProducers: Guard<DescribeProducersRequest, DescribeProducer
   }))
   return {
     request: {...request, topics},
-    answer: withRefused('topics', refused),
+    respond: withRefused('topics', refused),
   }
 }

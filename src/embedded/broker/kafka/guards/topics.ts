@@ -34,7 +34,7 @@ export const metadata: Guard<MetadataRequest, MetadataResponseInit> = (request, 
       }))
   const clusterAuthorizedOperations = clusterOperationsOf(may, includeClusterAuthorizedOperations)
   if (!request.topics || (version === 0 && request.topics.length === 0))
-    return {request, answer: response => ({...response, clusterAuthorizedOperations, topics: seen(response)})}
+    return {request, respond: response => ({...response, clusterAuthorizedOperations, topics: seen(response)})}
   const creates = request.allowAutoTopicCreation && backend.settings['auto.create.topics.enable']
   const mayCreate = (name: string): boolean =>
     backend.metadata.topic(name) !== undefined || may.cluster(OPERATION.CREATE) || may.topic(OPERATION.CREATE, name)
@@ -49,7 +49,7 @@ export const metadata: Guard<MetadataRequest, MetadataResponseInit> = (request, 
   return {
     request: {...request, topics},
     // In version 0 no topics are all topics.
-    answer: response => ({
+    respond: response => ({
       ...response,
       clusterAuthorizedOperations,
       topics: [...(topics.length > 0 ? seen(response) : []), ...refused],
@@ -64,7 +64,7 @@ export const createTopics: Guard<CreateTopicsRequest, CreateTopicsResponseInit> 
   )
   return {
     request: {...request, topics},
-    answer: withRefused(
+    respond: withRefused(
       'topics',
       denied.map(({name}) => ({name, errorCode, errorMessage})),
     ),
@@ -86,7 +86,7 @@ export const deleteTopics: Guard<DeleteTopicsRequest, DeleteTopicsResponseInit> 
   })
   return {
     request: {...request, topics, topicNames},
-    answer: withRefused('responses', refused),
+    respond: withRefused('responses', refused),
   }
 }
 
@@ -94,7 +94,7 @@ export const createPartitions: Guard<CreatePartitionsRequest, CreatePartitionsRe
   const [topics, denied] = parted(request.topics, t => may.topic(OPERATION.ALTER, t.name))
   return {
     request: {...request, topics},
-    answer: withRefused(
+    respond: withRefused(
       'results',
       denied.map(({name}) => ({name, errorCode, errorMessage})),
     ),
@@ -109,7 +109,7 @@ export const describeTopicPartitions: Guard<SeeingDescription, DescribeTopicPart
   may,
 ) => ({
   request: {...request, sees: name => may.topic(OPERATION.DESCRIBE, name)},
-  answer: response => ({
+  respond: response => ({
     ...response,
     topics: response?.topics?.map(t => ({
       ...t,

@@ -31,7 +31,7 @@ export const initProducerId: Guard<InitProducerIdRequest, InitProducerIdResponse
       : may.transaction(OPERATION.WRITE, transactionalId)
   if (allowed) return {request}
   const code = transactionalId === null ? KafkaError.CLUSTER_AUTHORIZATION_FAILED : errorCode
-  return {answer: () => ({errorCode: code, producerId: -1, producerEpoch: -1})}
+  return {respond: () => ({errorCode: code, producerId: -1, producerEpoch: -1})}
 }
 
 export const addPartitionsToTxn: Guard<AddPartitionsToTxnRequest, AddPartitionsToTxnResponseInit> = (
@@ -42,7 +42,7 @@ export const addPartitionsToTxn: Guard<AddPartitionsToTxnRequest, AddPartitionsT
   if (version >= OF_BROKERS)
     return may.cluster(OPERATION.CLUSTER_ACTION)
       ? {request}
-      : {answer: () => ({errorCode: KafkaError.CLUSTER_AUTHORIZATION_FAILED})}
+      : {respond: () => ({errorCode: KafkaError.CLUSTER_AUTHORIZATION_FAILED})}
   const {v3AndBelowTopics: topics, v3AndBelowTransactionalId: id} = request
   const all = (codeOf: (topic: string) => number): AddPartitionsToTxnResponseInit => ({
     resultsByTopicV3AndBelow: topics.map(({name, partitions}) => ({
@@ -50,25 +50,25 @@ export const addPartitionsToTxn: Guard<AddPartitionsToTxnRequest, AddPartitionsT
       resultsByPartition: partitions.map(partitionIndex => ({partitionIndex, partitionErrorCode: codeOf(name)})),
     })),
   })
-  if (!may.transaction(OPERATION.WRITE, id)) return {answer: () => all(() => errorCode)}
+  if (!may.transaction(OPERATION.WRITE, id)) return {respond: () => all(() => errorCode)}
   const mayWrite = (topic: string): boolean => may.topic(OPERATION.WRITE, topic)
   if (topics.every(t => mayWrite(t.name))) return {request}
   // All of them or none.
   return {
-    answer: () =>
+    respond: () =>
       all(topic => (mayWrite(topic) ? KafkaError.OPERATION_NOT_ATTEMPTED : KafkaError.TOPIC_AUTHORIZATION_FAILED)),
   }
 }
 
 export const addOffsetsToTxn: Guard<AddOffsetsToTxnRequest, AddOffsetsToTxnResponseInit> = (request, may) => {
-  if (!may.transaction(OPERATION.WRITE, request.transactionalId)) return {answer: () => ({errorCode})}
+  if (!may.transaction(OPERATION.WRITE, request.transactionalId)) return {respond: () => ({errorCode})}
   return may.group(OPERATION.READ, request.groupId)
     ? {request}
-    : {answer: () => ({errorCode: KafkaError.GROUP_AUTHORIZATION_FAILED})}
+    : {respond: () => ({errorCode: KafkaError.GROUP_AUTHORIZATION_FAILED})}
 }
 
 export const endTxn: Guard<EndTxnRequest, EndTxnResponseInit> = (request, may) =>
-  may.transaction(OPERATION.WRITE, request.transactionalId) ? {request} : {answer: () => ({errorCode})}
+  may.transaction(OPERATION.WRITE, request.transactionalId) ? {request} : {respond: () => ({errorCode})}
 
 export const txnOffsetCommit: Guard<TxnOffsetCommitRequest, TxnOffsetCommitResponseInit> = (
   request,
@@ -77,16 +77,16 @@ export const txnOffsetCommit: Guard<TxnOffsetCommitRequest, TxnOffsetCommitRespo
 ) => {
   const {groupId, topics: asked, transactionalId} = request
   if (!may.transaction(OPERATION.WRITE, transactionalId))
-    return {answer: () => ({topics: refusedOffsets(asked, errorCode)})}
+    return {respond: () => ({topics: refusedOffsets(asked, errorCode)})}
   if (!may.group(OPERATION.READ, groupId))
-    return {answer: () => ({topics: refusedOffsets(asked, KafkaError.GROUP_AUTHORIZATION_FAILED)})}
+    return {respond: () => ({topics: refusedOffsets(asked, KafkaError.GROUP_AUTHORIZATION_FAILED)})}
   const [topics, denied] = parted(
     asked,
     t => isUnknownId(backend, t) || may.topic(OPERATION.READ, topicNameOf(backend, t)),
   )
   return {
     request: {...request, topics},
-    answer: withRefused('topics', refusedOffsets(denied, KafkaError.TOPIC_AUTHORIZATION_FAILED)),
+    respond: withRefused('topics', refusedOffsets(denied, KafkaError.TOPIC_AUTHORIZATION_FAILED)),
   }
 }
 
@@ -110,7 +110,7 @@ export const describeTransactions: Guard<DescribeTransactionsRequest, DescribeTr
   const [transactionalIds, denied] = parted(request.transactionalIds, id => may.transaction(OPERATION.DESCRIBE, id))
   return {
     request: {...request, transactionalIds},
-    answer: response => ({
+    respond: response => ({
       ...response,
       transactionStates: [
         ...(response?.transactionStates ?? []).map(state => ({
@@ -125,7 +125,7 @@ export const describeTransactions: Guard<DescribeTransactionsRequest, DescribeTr
 
 export const listTransactions: Guard<ListTransactionsRequest, ListTransactionsResponseInit> = (request, may) => ({
   request,
-  answer: response => ({
+  respond: response => ({
     ...response,
     transactionStates: response?.transactionStates?.filter(({transactionalId = ''}) =>
       may.transaction(OPERATION.DESCRIBE, transactionalId),

@@ -30,7 +30,7 @@ const describeAcls = api<describeRequests.DescribeAclsRequest, describeResponses
   flexible: describeRequests.describeAclsRequestFlexible,
   read: describeRequests.readDescribeAclsRequest,
   write: describeResponses.writeDescribeAclsResponse,
-  answer: async (filter, {backend}) => {
+  respond: async (filter, {backend}) => {
     if (!keepsAcls(backend)) return DISABLED
     await backend.metadata.caughtUp()
     const resources = new Map<string, {of: Acl; acls: Acl[]}>()
@@ -65,7 +65,7 @@ const createAcls = api<createRequests.CreateAclsRequest, createResponses.CreateA
   flexible: createRequests.createAclsRequestFlexible,
   read: createRequests.readCreateAclsRequest,
   write: createResponses.writeCreateAclsResponse,
-  answer: async ({creations}, {backend}) => {
+  respond: async ({creations}, {backend}) => {
     if (!keepsAcls(backend)) return {results: creations.map(() => DISABLED)}
     const asked = creations.map(({permissionType: permission, resourcePatternType: patternType, ...rest}) => {
       const acl: Acl = {...rest, patternType, permission}
@@ -107,7 +107,7 @@ const deleteAcls = api<deleteRequests.DeleteAclsRequest, deleteResponses.DeleteA
   flexible: deleteRequests.deleteAclsRequestFlexible,
   read: deleteRequests.readDeleteAclsRequest,
   write: deleteResponses.writeDeleteAclsResponse,
-  answer: async ({filters}, {backend}) => {
+  respond: async ({filters}, {backend}) => {
     if (!keepsAcls(backend)) return {filterResults: filters.map(() => DISABLED)}
     if (!(await backend.metadata.caughtUp())) {
       // This node may not know all ACLs yet. An empty change goes through the log, and brings it up to date.

@@ -28,7 +28,7 @@ export const alterConfigs = api<alterRequests.AlterConfigsRequest, alterResponse
   flexible: alterRequests.alterConfigsRequestFlexible,
   read: alterRequests.readAlterConfigsRequest,
   write: alterResponses.writeAlterConfigsResponse,
-  async answer({resources, validateOnly}, {backend}) {
+  async respond({resources, validateOnly}, {backend}) {
     const responses = resources.map(async ({configs, resourceName, resourceType}) => {
       const steps = configs.map(c => ({name: c.name, operation: SET, value: c.value}))
       const {error, message} = await alter(backend, {resourceName, resourceType}, steps, {validateOnly, anew: true})
@@ -48,7 +48,7 @@ export const incrementalAlterConfigs = api<
   flexible: stepRequests.incrementalAlterConfigsRequestFlexible,
   read: stepRequests.readIncrementalAlterConfigsRequest,
   write: stepResponses.writeIncrementalAlterConfigsResponse,
-  async answer({resources, validateOnly}, {backend}) {
+  async respond({resources, validateOnly}, {backend}) {
     const responses = resources.map(async ({configs, resourceName, resourceType}) => {
       const steps = configs.map(c => ({name: c.name, operation: c.configOperation, value: c.value}))
       const {error, message} = await alter(backend, {resourceName, resourceType}, steps, {validateOnly, anew: false})

@@ -18,7 +18,7 @@ export const describeCluster = api<
   flexible: clusterRequests.describeClusterRequestFlexible,
   read: clusterRequests.readDescribeClusterRequest,
   write: clusterResponses.writeDescribeClusterResponse,
-  async answer(request, {backend}) {
+  async respond(request, {backend}) {
     if (request.endpointType !== BROKERS)
       return {errorCode: KafkaError.MISMATCHED_ENDPOINT_TYPE, errorMessage: 'brokers only', endpointType: BROKERS}
     const alive = backend.metadata.alive()

@@ -16,7 +16,7 @@ export const describeConfigs = api<requests.DescribeConfigsRequest, responses.De
   flexible: requests.describeConfigsRequestFlexible,
   read: requests.readDescribeConfigsRequest,
   write: responses.writeDescribeConfigsResponse,
-  async answer(request, {backend}) {
+  async respond(request, {backend}) {
     // They may just have been changed on another node.
     await backend.metadata.caughtUp()
     return {
@@ -70,7 +70,7 @@ export const listConfigResources = api<
   flexible: listRequests.listConfigResourcesRequestFlexible,
   read: listRequests.readListConfigResourcesRequest,
   write: listResponses.writeListConfigResourcesResponse,
-  async answer({resourceTypes}, {backend, version}) {
+  async respond({resourceTypes}, {backend, version}) {
     if (version < OF_ALL_TYPES) return {configResources: []}
     const wanted = (type: number): boolean => resourceTypes.length === 0 || resourceTypes.includes(type)
     const topics = wanted(TOPIC) ? [...backend.metadata.topics()].map(t => t.name) : []

@@ -32,7 +32,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
     flexible: beatRequests.consumerGroupHeartbeatRequestFlexible,
     read: beatRequests.readConsumerGroupHeartbeatRequest,
     write: beatResponses.writeConsumerGroupHeartbeatResponse,
-    async answer(request, {backend, clientId, remote, version}) {
+    async respond(request, {backend, clientId, remote, version}) {
       await coordinator.patterns.ready(backend.io.re2)
       const wrong = invalid(request, version) ?? unsupported(coordinator, request)
       if (wrong) return {errorCode: wrong.error, errorMessage: wrong.message}
@@ -86,7 +86,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
     flexible: describeRequests.consumerGroupDescribeRequestFlexible,
     read: describeRequests.readConsumerGroupDescribeRequest,
     write: describeResponses.writeConsumerGroupDescribeResponse,
-    async answer({groupIds, includeAuthorizedOperations}, {backend}) {
+    async respond({groupIds, includeAuthorizedOperations}, {backend}) {
       const one = async (groupId: string): Promise<describeResponses.DescribedGroupInit> => {
         const current = await coordinator.readable(groupId)
         const group = current ? coordinator.group(groupId, 'known') : KafkaError.NOT_COORDINATOR

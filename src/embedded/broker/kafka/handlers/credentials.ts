@@ -28,7 +28,7 @@ const describeCredentials = api<
   flexible: describeRequests.describeUserScramCredentialsRequestFlexible,
   read: describeRequests.readDescribeUserScramCredentialsRequest,
   write: describeResponses.writeDescribeUserScramCredentialsResponse,
-  answer: async ({users}, {backend}) => {
+  respond: async ({users}, {backend}) => {
     await backend.metadata.caughtUp()
     const all = backend.credentials()
     const asked = users && users.length > 0 ? users.map(u => u.name) : [...all.keys()]
@@ -57,7 +57,7 @@ const alterCredentials = api<Alter, alterResponses.AlterUserScramCredentialsResp
   flexible: alterRequests.alterUserScramCredentialsRequestFlexible,
   read: alterRequests.readAlterUserScramCredentialsRequest,
   write: alterResponses.writeAlterUserScramCredentialsResponse,
-  answer: async (request, {backend}) => {
+  respond: async (request, {backend}) => {
     await backend.metadata.caughtUp()
     const users = [...new Set([...request.deletions, ...request.upsertions].map(({name}) => name))]
     const refused = new Map(

@@ -30,7 +30,7 @@ export const electLeaders = api<requests.ElectLeadersRequest, responses.ElectLea
   flexible: requests.electLeadersRequestFlexible,
   read: requests.readElectLeadersRequest,
   write: responses.writeElectLeadersResponse,
-  async answer(request, {backend, clientId}) {
+  async respond(request, {backend, clientId}) {
     const {electionType, timeoutMs, topicPartitions} = request
     // Whose turn it is may just have been changed on another node.
     await backend.metadata.caughtUp()

@@ -28,7 +28,7 @@ export const updateFeatures = api<requests.UpdateFeaturesRequest, responses.Upda
   flexible: requests.updateFeaturesRequestFlexible,
   read: requests.readUpdateFeaturesRequest,
   write: responses.writeUpdateFeaturesResponse,
-  async answer({featureUpdates}) {
+  async respond({featureUpdates}) {
     const levelOf = (feature: string): number => LEVELS.get(feature) ?? 0
     const other = featureUpdates.find(u => u.maxVersionLevel !== levelOf(u.feature))
     if (!other) return {errorMessage: null, results: featureUpdates.map(({feature}) => ({feature, errorMessage: null}))}

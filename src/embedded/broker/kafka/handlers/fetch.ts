@@ -21,7 +21,7 @@ export const fetch = api<requests.FetchRequest, responses.FetchResponseInit>({
   flexible: requests.fetchRequestFlexible,
   read: requests.readFetchRequest,
   write: responses.writeFetchResponse,
-  async answer(request, {backend, version}) {
+  async respond(request, {backend, version}) {
     // A request within a session names only what changed. There are no sessions here, so the client has to begin anew.
     if (request.sessionId !== 0 && !FULL_EPOCHS.includes(request.sessionEpoch))
       return {errorCode: KafkaError.FETCH_SESSION_ID_NOT_FOUND, responses: []}

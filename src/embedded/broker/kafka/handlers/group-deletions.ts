@@ -13,7 +13,7 @@ export function groupDeletions(coordinator: GroupCoordinator): Api[] {
     flexible: groupRequests.deleteGroupsRequestFlexible,
     read: groupRequests.readDeleteGroupsRequest,
     write: groupResponses.writeDeleteGroupsResponse,
-    async answer({groupsNames}) {
+    async respond({groupsNames}) {
       const results = groupsNames.map(async groupId => ({groupId, errorCode: await coordinator.delete(groupId)}))
       return {results: await Promise.all(results)}
     },
@@ -26,7 +26,7 @@ export function groupDeletions(coordinator: GroupCoordinator): Api[] {
     flexible: offsetRequests.offsetDeleteRequestFlexible,
     read: offsetRequests.readOffsetDeleteRequest,
     write: offsetResponses.writeOffsetDeleteResponse,
-    async answer({groupId, topics}) {
+    async respond({groupId, topics}) {
       const places = topics.flatMap(t => t.partitions.map(p => ({topic: t.name, partition: p.partitionIndex})))
       const errors = await coordinator.deleteOffsets(groupId, places)
       if (typeof errors === 'number') return {errorCode: errors}

@@ -22,7 +22,7 @@ export function groupReads(coordinator: GroupCoordinator): Api[] {
     flexible: listRequests.listGroupsRequestFlexible,
     read: listRequests.readListGroupsRequest,
     write: listResponses.writeListGroupsResponse,
-    async answer({statesFilter, typesFilter}) {
+    async respond({statesFilter, typesFilter}) {
       const groups = await coordinator.list()
       if (typeof groups === 'number') return {errorCode: groups}
       const wanted = (filter: readonly string[], word: string): boolean =>
@@ -46,7 +46,7 @@ export function groupReads(coordinator: GroupCoordinator): Api[] {
     flexible: describeRequests.describeGroupsRequestFlexible,
     read: describeRequests.readDescribeGroupsRequest,
     write: describeResponses.writeDescribeGroupsResponse,
-    async answer(request, {version}) {
+    async respond(request, {version}) {
       const authorizedOperations = operationsOf('group', request.includeAuthorizedOperations)
       const one = async (groupId: string): Promise<describeResponses.DescribedGroupInit> => {
         const current = await coordinator.readable(groupId)

@@ -40,7 +40,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     flexible: findRequests.findCoordinatorRequestFlexible,
     read: findRequests.readFindCoordinatorRequest,
     write: findResponses.writeFindCoordinatorResponse,
-    async answer(request, {version}) {
+    async respond(request, {version}) {
       const keys = version >= 4 ? request.coordinatorKeys : [request.key]
       const coordinators = await Promise.all(
         keys.map(async key => {
@@ -73,7 +73,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     flexible: joinRequests.joinGroupRequestFlexible,
     read: joinRequests.readJoinGroupRequest,
     write: joinResponses.writeJoinGroupResponse,
-    async answer(request, {version, clientId, remote}) {
+    async respond(request, {version, clientId, remote}) {
       const refuse = (errorCode: number, memberId = request.memberId): joinResponses.JoinGroupResponseInit => ({
         errorCode,
         generationId: -1,
@@ -128,7 +128,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     flexible: syncRequests.syncGroupRequestFlexible,
     read: syncRequests.readSyncGroupRequest,
     write: syncResponses.writeSyncGroupResponse,
-    async answer(request) {
+    async respond(request) {
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group, assignment: NOTHING}
       if (!group) return {errorCode: KafkaError.UNKNOWN_MEMBER_ID, assignment: NOTHING}
@@ -152,7 +152,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     flexible: beatRequests.heartbeatRequestFlexible,
     read: beatRequests.readHeartbeatRequest,
     write: beatResponses.writeHeartbeatResponse,
-    async answer(request) {
+    async respond(request) {
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group}
       const {memberId, groupInstanceId, generationId} = request
@@ -168,7 +168,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     flexible: leaveRequests.leaveGroupRequestFlexible,
     read: leaveRequests.readLeaveGroupRequest,
     write: leaveResponses.writeLeaveGroupResponse,
-    async answer(request, {version}) {
+    async respond(request, {version}) {
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group}
       const leaves = async (memberId: string, instanceId: string | null): Promise<number> =>
@@ -192,7 +192,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     flexible: commitRequests.offsetCommitRequestFlexible,
     read: commitRequests.readOffsetCommitRequest,
     write: commitResponses.writeOffsetCommitResponse,
-    async answer(request, {version, backend}) {
+    async respond(request, {version, backend}) {
       const nameOf = (t: commitRequests.OffsetCommitRequestTopic): string | undefined =>
         version >= BY_ID ? backend.metadata.topicById(t.topicId)?.name : t.name
       const offsets = request.topics.flatMap(t =>
@@ -224,7 +224,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     flexible: fetchRequests.offsetFetchRequestFlexible,
     read: fetchRequests.readOffsetFetchRequest,
     write: fetchResponses.writeOffsetFetchResponse,
-    async answer(request, {version, backend}) {
+    async respond(request, {version, backend}) {
       const nameOf =
         version >= BY_ID ? (t: Asked) => backend.metadata.topicById(t.topicId ?? '')?.name : (t: Asked) => t.name
       const ids = version < 8 ? [request.groupId] : request.groups.map(g => g.groupId)

@@ -13,7 +13,7 @@ export const describeLogDirs = api<requests.DescribeLogDirsRequest, responses.De
   flexible: requests.describeLogDirsRequestFlexible,
   read: requests.readDescribeLogDirsRequest,
   write: responses.writeDescribeLogDirsResponse,
-  async answer({topics: asked}, {backend}) {
+  async respond({topics: asked}, {backend}) {
     const {freeBytes, partitions, path} = await backend.logDir()
     const topics = new Map<string, responses.DescribeLogDirsPartitionInit[]>()
     for (const {bytes, lag, partition, topic} of partitions) {
@@ -38,7 +38,7 @@ export const alterReplicaLogDirs = api<
   flexible: alterRequests.alterReplicaLogDirsRequestFlexible,
   read: alterRequests.readAlterReplicaLogDirsRequest,
   write: alterResponses.writeAlterReplicaLogDirsResponse,
-  async answer({dirs}, {backend}) {
+  async respond({dirs}, {backend}) {
     const own = await backend.logDir()
     const errorOf = (path: string, topic: string, partition: number): number => {
       if (path !== own.path) return KafkaError.LOG_DIR_NOT_FOUND

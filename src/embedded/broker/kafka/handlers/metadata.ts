@@ -16,7 +16,7 @@ export const metadata = api<requests.MetadataRequest, responses.MetadataResponse
   flexible: requests.metadataRequestFlexible,
   read: requests.readMetadataRequest,
   write: responses.writeMetadataResponse,
-  async answer(request, {backend, version}) {
+  async respond(request, {backend, version}) {
     // Waits for topics that were created on another node. A node that reaches nobody answers with what it knows.
     await backend.metadata.caughtUp()
     const asked = version === 0 && request.topics?.length === 0 ? null : request.topics

@@ -22,7 +22,7 @@ export const listOffsets = api<listRequests.ListOffsetsRequest, listResponses.Li
   flexible: listRequests.listOffsetsRequestFlexible,
   read: listRequests.readListOffsetsRequest,
   write: listResponses.writeListOffsetsResponse,
-  async answer(request, {backend}) {
+  async respond(request, {backend}) {
     const committed = request.isolationLevel === READ_COMMITTED
     const topics = await Promise.all(
       request.topics.map(async t => ({
@@ -94,7 +94,7 @@ export const offsetForLeaderEpoch = api<
   flexible: epochRequests.offsetForLeaderEpochRequestFlexible,
   read: epochRequests.readOffsetForLeaderEpochRequest,
   write: epochResponses.writeOffsetForLeaderEpochResponse,
-  async answer(request, {backend}) {
+  async respond(request, {backend}) {
     const end = async (topic: string, p: epochRequests.OffsetForLeaderPartition) => {
       const {partition} = p
       const found = replicaOf(backend, topic, partition, p.currentLeaderEpoch)

@@ -19,7 +19,7 @@ export const createPartitions = api<
   flexible: createRequests.createPartitionsRequestFlexible,
   read: createRequests.readCreatePartitionsRequest,
   write: createResponses.writeCreatePartitionsResponse,
-  async answer({timeoutMs, topics, validateOnly}, {backend}) {
+  async respond({timeoutMs, topics, validateOnly}, {backend}) {
     const {clock} = backend.io
     const deadlineMs = clock.monotonicMs() + timeoutMs
     const one = async ({assignments, count, name}: createRequests.CreatePartitionsTopic): Promise<Refusal> => {
@@ -51,7 +51,7 @@ export const alterPartitionReassignments = api<
   flexible: alterRequests.alterPartitionReassignmentsRequestFlexible,
   read: alterRequests.readAlterPartitionReassignmentsRequest,
   write: alterResponses.writeAlterPartitionReassignmentsResponse,
-  async answer({allowReplicationFactorChange: mayChange, topics}, {backend}) {
+  async respond({allowReplicationFactorChange: mayChange, topics}, {backend}) {
     const one = async (name: string, partition: number, replicas: number[] | null): Promise<Refusal> => {
       const present = backend.metadata.topic(name)?.partitions[partition]?.replicas
       if (!mayChange && replicas && present && present.length !== replicas.length)
@@ -81,7 +81,7 @@ export const listPartitionReassignments = api<
   flexible: listRequests.listPartitionReassignmentsRequestFlexible,
   read: listRequests.readListPartitionReassignmentsRequest,
   write: listResponses.writeListPartitionReassignmentsResponse,
-  async answer({topics: asked}, {backend}) {
+  async respond({topics: asked}, {backend}) {
     await backend.metadata.caughtUp()
     const topics = [...backend.metadata.topics()].flatMap(({name, partitions}) => {
       const wanted = asked?.find(t => t.name === name)?.partitionIndexes

@@ -16,7 +16,7 @@ const ZSTD = 7
 /** From this version on, a write adds its partition to the transaction (KIP-890). */
 const ADDS_ITSELF = 12
 
-type Answered = responses.PartitionProduceResponseInit
+type PartitionResult = responses.PartitionProduceResponseInit
 
 /** The log starts with the first version for record batches (KIP-98); older message formats are not accepted. */
 export const produceApi = (verification: Verification): Api =>
@@ -29,10 +29,10 @@ export const produceApi = (verification: Verification): Api =>
     flexible: requests.produceRequestFlexible,
     read: requests.readProduceRequest,
     write: responses.writeProduceResponse,
-    async answer(request, {backend, version}) {
+    async respond(request, {backend, version}) {
       const {acks} = request
       const byId = version >= BY_ID
-      const appends: Array<{index: number; done: Answered | Promise<Answered>}> = []
+      const appends: Array<{index: number; done: PartitionResult | Promise<PartitionResult>}> = []
       // Every batch is proposed, or queued in its partition, before anything is awaited: so batches keep the order of
       // their requests.
       for (const topic of request.topicData) {
@@ -59,7 +59,7 @@ export const produceApi = (verification: Verification): Api =>
     },
   })
 
-function refusal(index: number, errorCode: number, errorMessage: string | null = null): Answered {
+function refusal(index: number, errorCode: number, errorMessage: string | null = null): PartitionResult {
   return {index, errorCode, errorMessage, baseOffset: -1}
 }
 
@@ -71,10 +71,10 @@ function append(
   data: requests.PartitionProduceData,
   request: requests.ProduceRequest,
   version: number,
-): Answered | Promise<Answered> {
+): PartitionResult | Promise<PartitionResult> {
   const {index, records} = data
   const {acks} = request
-  const refuse = (code: number, message?: string): Answered => refusal(index, code, message)
+  const refuse = (code: number, message?: string): PartitionResult => refusal(index, code, message)
   if (acks !== -1 && acks !== 0 && acks !== 1) return refuse(KafkaError.INVALID_REQUIRED_ACKS)
   if (!topic) return refuse(byId ? KafkaError.UNKNOWN_TOPIC_ID : KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   if (isInternalTopic(topic.name))
@@ -92,7 +92,7 @@ function append(
   if (bad) return refuse(bad.error, bad.message)
   if (version < ZSTD && readBatchHeader(records).compression === 'zstd')
     return refuse(KafkaError.UNSUPPORTED_COMPRESSION_TYPE, 'zstd needs a newer version of Produce')
-  const take = (options?: AppendOptions): Answered | Promise<Answered> =>
+  const take = (options?: AppendOptions): PartitionResult | Promise<PartitionResult> =>
     afterLookingInside(backend, partition, records, policy, accepted => {
       if ('error' in accepted) {
         const recordErrors = accepted.culprits?.map(batchIndex => ({batchIndex}))

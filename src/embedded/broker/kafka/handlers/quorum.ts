@@ -16,10 +16,10 @@ export const describeQuorum = api<requests.DescribeQuorumRequest, responses.Desc
   name: 'DescribeQuorum',
   versions: requests.describeQuorumRequestVersions,
   flexible: requests.describeQuorumRequestFlexible,
-  answeredBy: backend => backend.metadata.controller(),
+  handledBy: backend => backend.metadata.controller(),
   read: requests.readDescribeQuorumRequest,
   write: responses.writeDescribeQuorumResponse,
-  async answer(request, {backend}) {
+  async respond(request, {backend}) {
     const quorum = backend.metadata.quorum()
     const now = backend.io.clock.wallMs()
     const at = (agoMs: number | undefined): number => (agoMs === undefined ? -1 : Math.round(now - agoMs))

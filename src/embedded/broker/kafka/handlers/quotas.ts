@@ -31,7 +31,7 @@ const describeQuotas = api<
   flexible: describeRequests.describeClientQuotasRequestFlexible,
   read: describeRequests.readDescribeClientQuotasRequest,
   write: describeResponses.writeDescribeClientQuotasResponse,
-  async answer({components, strict}, {backend}) {
+  async respond({components, strict}, {backend}) {
     const types = components.map(c => c.entityType)
     const unknown = components.find(
       ({entityType, matchType}) => !Object.hasOwn(KEYS, entityType) || matchType > MATCH.ANY,
@@ -73,7 +73,7 @@ const alterQuotas = api<alterRequests.AlterClientQuotasRequest, alterResponses.A
   flexible: alterRequests.alterClientQuotasRequestFlexible,
   read: alterRequests.readAlterClientQuotasRequest,
   write: alterResponses.writeAlterClientQuotasResponse,
-  async answer({entries, validateOnly}, {backend}) {
+  async respond({entries, validateOnly}, {backend}) {
     const refused = entries.map(refusalOf)
     const changes = entries.flatMap((entry, n) => (refused[n] === undefined ? changesOf(entry) : []))
     const done = validateOnly || changes.length === 0 ? {error: 0} : await backend.changeQuotas(changes)

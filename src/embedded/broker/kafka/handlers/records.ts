@@ -10,7 +10,7 @@ import {within} from '../within.ts'
 /** With a timeout of 0, Kafka's leader still deletes its own records first. Here that takes a commit. */
 const COMMIT_MS = 5_000
 
-type Answered = responses.DeleteRecordsPartitionResultInit
+type PartitionResult = responses.DeleteRecordsPartitionResultInit
 
 /** KIP-107: answered when the new log start is committed. */
 export const deleteRecords = api<requests.DeleteRecordsRequest, responses.DeleteRecordsResponseInit>({
@@ -20,7 +20,7 @@ export const deleteRecords = api<requests.DeleteRecordsRequest, responses.Delete
   flexible: requests.deleteRecordsRequestFlexible,
   read: requests.readDeleteRecordsRequest,
   write: responses.writeDeleteRecordsResponse,
-  async answer(request, {backend}) {
+  async respond(request, {backend}) {
     const asked = request.topics.flatMap(({name, partitions}) => partitions.map(p => ({name, ...p})))
     const answered = await within(
       backend,
@@ -35,11 +35,11 @@ export const deleteRecords = api<requests.DeleteRecordsRequest, responses.Delete
   },
 })
 
-function refusal(partitionIndex: number, errorCode: number): Answered {
+function refusal(partitionIndex: number, errorCode: number): PartitionResult {
   return {partitionIndex, errorCode, lowWatermark: -1}
 }
 
-async function deleteBefore(backend: Backend, topic: string, index: number, offset: number): Promise<Answered> {
+async function deleteBefore(backend: Backend, topic: string, index: number, offset: number): Promise<PartitionResult> {
   const view = backend.metadata.topic(topic)
   if (!view?.partitions.some(p => p.partition === index)) return refusal(index, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   // As in Kafka, clients cannot delete records of internal topics, nor of topics that are only compacted.

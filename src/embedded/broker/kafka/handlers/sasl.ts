@@ -15,7 +15,7 @@ const saslHandshake = api<handshakeRequests.SaslHandshakeRequest, handshakeRespo
   flexible: handshakeRequests.saslHandshakeRequestFlexible,
   read: handshakeRequests.readSaslHandshakeRequest,
   write: handshakeResponses.writeSaslHandshakeResponse,
-  answer: async ({mechanism}, {login, version}) => {
+  respond: async ({mechanism}, {login, version}) => {
     const {error, mechanisms} = login.handshake(mechanism, version)
     return {errorCode: error, mechanisms}
   },
@@ -31,7 +31,7 @@ const saslAuthenticate = api<
   flexible: authenticateRequests.saslAuthenticateRequestFlexible,
   read: authenticateRequests.readSaslAuthenticateRequest,
   write: authenticateResponses.writeSaslAuthenticateResponse,
-  answer: async ({authBytes}, {login}) => {
+  respond: async ({authBytes}, {login}) => {
     const {error, message, bytes, lastsMs} = await login.authenticate(authBytes)
     return {
       errorCode: error,

@@ -18,7 +18,7 @@ export const describeTopicPartitions = api<SeeingDescription, responses.Describe
   flexible: requests.describeTopicPartitionsRequestFlexible,
   read: requests.readDescribeTopicPartitionsRequest,
   write: responses.writeDescribeTopicPartitionsResponse,
-  async answer({cursor, responsePartitionLimit, sees = () => true, topics: asked}, {backend}) {
+  async respond({cursor, responsePartitionLimit, sees = () => true, topics: asked}, {backend}) {
     const {metadata} = backend
     const named = [...new Set(asked.map(t => t.name))]
     if (cursor && (cursor.partitionIndex < 0 || (named.length > 0 && !named.includes(cursor.topicName))))

@@ -16,7 +16,7 @@ export const createTopics = api<createRequests.CreateTopicsRequest, createRespon
   flexible: createRequests.createTopicsRequestFlexible,
   read: createRequests.readCreateTopicsRequest,
   write: createResponses.writeCreateTopicsResponse,
-  async answer(request, {backend}) {
+  async respond(request, {backend}) {
     const {clock} = backend.io
     const deadlineMs = clock.monotonicMs() + request.timeoutMs
     const topics = await Promise.all(
@@ -84,7 +84,7 @@ export const deleteTopics = api<deleteRequests.DeleteTopicsRequest, deleteRespon
   flexible: deleteRequests.deleteTopicsRequestFlexible,
   read: deleteRequests.readDeleteTopicsRequest,
   write: deleteResponses.writeDeleteTopicsResponse,
-  async answer(request, {backend, version}) {
+  async respond(request, {backend, version}) {
     const asked =
       version >= 6
         ? request.topics.map(t => ({name: t.name ?? backend.metadata.topicById(t.topicId)?.name, topicId: t.topicId}))

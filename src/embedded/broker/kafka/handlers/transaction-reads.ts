@@ -26,7 +26,7 @@ export function transactionReads(coordinator: TransactionCoordinator): Api[] {
     flexible: describeRequests.describeTransactionsRequestFlexible,
     read: describeRequests.readDescribeTransactionsRequest,
     write: describeResponses.writeDescribeTransactionsResponse,
-    async answer(request) {
+    async respond(request) {
       const states = request.transactionalIds.map(async transactionalId => {
         const found = await coordinator.describe(transactionalId)
         if (typeof found === 'number') return {transactionalId, errorCode: found}
@@ -52,7 +52,7 @@ export function transactionReads(coordinator: TransactionCoordinator): Api[] {
     flexible: listRequests.listTransactionsRequestFlexible,
     read: listRequests.readListTransactionsRequest,
     write: listResponses.writeListTransactionsResponse,
-    async answer(request, {backend}) {
+    async respond(request, {backend}) {
       const {durationFilter, producerIdFilters, stateFilters} = request
       const unknownStateFilters = stateFilters.filter(name => !(STATES as readonly string[]).includes(name))
       const found = await coordinator.list()
@@ -88,7 +88,7 @@ const describeProducers = api<
   flexible: producersRequests.describeProducersRequestFlexible,
   read: producersRequests.readDescribeProducersRequest,
   write: producersResponses.writeDescribeProducersResponse,
-  async answer(request, {backend}) {
+  async respond(request, {backend}) {
     const topics = request.topics.map(async ({name, partitionIndexes}) => ({
       name,
       partitions: await Promise.all(partitionIndexes.map(index => producersOf(backend, name, index))),

@@ -21,7 +21,7 @@ export function txnOffsetCommit(groups: GroupCoordinator, verification: Verifica
     flexible: requests.txnOffsetCommitRequestFlexible,
     read: requests.readTxnOffsetCommitRequest,
     write: responses.writeTxnOffsetCommitResponse,
-    async answer(request, {backend, version}) {
+    async respond(request, {backend, version}) {
       const {groupId, producerEpoch, producerId, transactionalId} = request
       const offsets = request.topics.flatMap(t =>
         t.partitions.map(p => ({

@@ -41,7 +41,7 @@ export function transactionApis(
     flexible: initRequests.initProducerIdRequestFlexible,
     read: initRequests.readInitProducerIdRequest,
     write: initResponses.writeInitProducerIdResponse,
-    async answer(request, {backend, version}) {
+    async respond(request, {backend, version}) {
       const {producerEpoch, producerId, transactionalId, transactionTimeoutMs} = request
       const refuse = (errorCode: number): initResponses.InitProducerIdResponseInit => ({
         errorCode,
@@ -94,7 +94,7 @@ export function transactionApis(
     flexible: addRequests.addPartitionsToTxnRequestFlexible,
     read: addRequests.readAddPartitionsToTxnRequest,
     write: addResponses.writeAddPartitionsToTxnResponse,
-    async answer(request, {backend, version}) {
+    async respond(request, {backend, version}) {
       const one = async (t: addRequests.AddPartitionsToTxnRequest['transactions'][number]) => {
         const errors = await add(backend, t.transactionalId, t, placesOf(t.topics), t.verifyOnly)
         return t.topics.map(({name, partitions}) => ({
@@ -130,7 +130,7 @@ export function transactionApis(
     flexible: offsetsRequests.addOffsetsToTxnRequestFlexible,
     read: offsetsRequests.readAddOffsetsToTxnRequest,
     write: offsetsResponses.writeAddOffsetsToTxnResponse,
-    async answer(request, {backend, version}) {
+    async respond(request, {backend, version}) {
       const {groupId, transactionalId} = request
       if (groupId === '') return {errorCode: KafkaError.INVALID_GROUP_ID}
       // Makes the log for offsets, which need not have a leader now.
@@ -148,7 +148,7 @@ export function transactionApis(
     flexible: endRequests.endTxnRequestFlexible,
     read: endRequests.readEndTxnRequest,
     write: endResponses.writeEndTxnResponse,
-    async answer(request, {version}) {
+    async respond(request, {version}) {
       if (version >= OWN_EPOCH) {
         const next = await coordinator.endWithEpoch(request.transactionalId, request, request.committed)
         return typeof next === 'number' ? {errorCode: next} : next
@@ -165,7 +165,7 @@ export function transactionApis(
     flexible: markerRequests.writeTxnMarkersRequestFlexible,
     read: markerRequests.readWriteTxnMarkersRequest,
     write: markerResponses.writeWriteTxnMarkersResponse,
-    async answer(request) {
+    async respond(request) {
       const one = async (m: markerRequests.WriteTxnMarkersRequest['markers'][number]) => {
         const {coordinatorEpoch, producerEpoch, producerId, transactionResult: committed} = m
         const marker = {producerId, producerEpoch, committed, coordinatorEpoch}

@@ -19,7 +19,7 @@ const WRITE_MARKERS = {
   write: writeWriteTxnMarkersRequest,
   read: readWriteTxnMarkersResponse,
 }
-const ANSWER_MS = 5_000
+const RESPONSE_TIMEOUT_MS = 5_000
 
 /** Is there such a partition, as far as this node knows? */
 export function exists(place: string, {metadata}: Backend): boolean {
@@ -108,11 +108,11 @@ export class Markers {
     const request: WriteTxnMarkersRequestInit = {
       markers: [{producerId, producerEpoch, transactionResult, topics, coordinatorEpoch}],
     }
-    const answer = await askBroker(this.#backend, broker, WRITE_MARKERS, request, ANSWER_MS)
+    const respond = await askBroker(this.#backend, broker, WRITE_MARKERS, request, RESPONSE_TIMEOUT_MS)
     return (
-      answer &&
+      respond &&
       new Map(
-        answer.markers.flatMap(m =>
+        respond.markers.flatMap(m =>
           m.topics.flatMap(t => t.partitions.map(p => [`${t.name}/${p.partitionIndex}`, p.errorCode] as const)),
         ),
       )

@@ -60,7 +60,7 @@ export class Verification {
     const key = `${groupName(partition.topic, partition.partition)} ${producer.producerId}`
     const turn = this.#after(this.#turns.get(key), partition, producer, append)
     this.#turns.set(key, turn)
-    const {answer} = await turn
+    const {respond: answer} = await turn
     if (this.#turns.get(key) === turn) this.#turns.delete(key)
     return answer
   }
@@ -71,7 +71,7 @@ export class Verification {
     partition: Partition,
     producer: TransactionalProducer,
     append: (known: {permit: Permit | undefined} | PartitionRefusal) => T | Promise<T>,
-  ): Promise<{answer: T | Promise<T>}> {
+  ): Promise<{respond: T | Promise<T>}> {
     await before
     let permit = partition.permit(producer)
     let error = permit ? await this.#ask(producer, partition) : 0
@@ -80,7 +80,7 @@ export class Verification {
       permit = partition.permit(producer)
       error = await this.#ask(producer, partition)
     }
-    return {answer: append(error ? {error} : {permit})}
+    return {respond: append(error ? {error} : {permit})}
   }
 
   async #ask(producer: TransactionalProducer, {partition, topic}: Partition): Promise<number> {
@@ -106,9 +106,9 @@ export class Verification {
     const request: AddPartitionsToTxnRequestInit = {
       transactions: [{...producer, topics: [{name: topic, partitions: [partition]}]}],
     }
-    const answer = await askBroker(this.#backend, broker, ADD_PARTITIONS, request, withinMs)
-    const [result] = answer?.resultsByTransaction ?? []
+    const respond = await askBroker(this.#backend, broker, ADD_PARTITIONS, request, withinMs)
+    const [result] = respond?.resultsByTransaction ?? []
     const known = result?.topicResults[0]?.resultsByPartition[0]?.partitionErrorCode
-    return answer?.errorCode || (known ?? KafkaError.COORDINATOR_NOT_AVAILABLE)
+    return respond?.errorCode || (known ?? KafkaError.COORDINATOR_NOT_AVAILABLE)
   }
 }

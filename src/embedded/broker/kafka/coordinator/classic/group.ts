@@ -247,12 +247,12 @@ export class ClassicGroup {
     const joined = this.#joinedOf(member)
     // KIP-814: a leader that came back must not assign anew. If it does not know the flag for that, it is not told that
     // it leads.
-    const answer = !led
+    const respond = !led
       ? joined
       : request.maySkipAssignment
         ? {...joined, skipAssignment: true}
         : {...joined, leader: formerId, members: []}
-    return this.#store(m => m.assignment).then(error => (error ? notJoined(member.memberId, error) : answer))
+    return this.#store(m => m.assignment).then(error => (error ? notJoined(member.memberId, error) : respond))
   }
 
   #awaitGeneration(member: Member): Promise<Joined> {
@@ -425,11 +425,11 @@ export class ClassicGroup {
     if (this.state === 'Stable') return this.#syncedOf(member)
     settleSync(member, notSynced(KafkaError.REBALANCE_IN_PROGRESS))
     member.expiry?.cancel()
-    const answer = new Promise<Synced>(resolve => {
+    const respond = new Promise<Synced>(resolve => {
       member.syncing = resolve
     })
     if (memberId === this.#leader && this.#assigning !== generation) void this.#assign(generation, request.assignments)
-    return answer
+    return respond
   }
 
   /** The leader's assignment is valid when its generation is in the log. */

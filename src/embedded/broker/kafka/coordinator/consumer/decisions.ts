@@ -217,6 +217,6 @@ export function refused(error: number, message: string): Refused {
   return {error, message}
 }
 
-export function isRefused(answer: unknown): answer is Refused {
-  return typeof answer === 'object' && answer !== null && 'error' in answer
+export function isRefused(respond: unknown): respond is Refused {
+  return typeof respond === 'object' && respond !== null && 'error' in respond
 }

@@ -199,8 +199,8 @@ export class ConsumerGroup {
   #expire(id: string, isOver: () => boolean): void {
     void this.#change(draft => (draft.state.members.has(id) && isOver() ? removed(draft, id, this.#host) : undefined))
       .catch(() => notWritten(KafkaError.COORDINATOR_NOT_AVAILABLE))
-      .then(answer => {
-        if (isRefused(answer) && !this.#dropped) this.#host.clock.after(AGAIN_MS, () => this.#expire(id, isOver))
+      .then(respond => {
+        if (isRefused(respond) && !this.#dropped) this.#host.clock.after(AGAIN_MS, () => this.#expire(id, isOver))
       })
   }
 

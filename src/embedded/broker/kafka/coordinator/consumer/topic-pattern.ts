@@ -23,8 +23,8 @@ export class TopicPatterns {
     const {RE2JS} = loaded ?? (await import('re2js'))
     this.#compile = expression => {
       const compiled = RE2JS.compile(expression)
-      const answers = new Map<string, boolean>()
-      return {matches: name => kept(answers, NAMES_MAX, name, () => compiled.matches(name))}
+      const responses = new Map<string, boolean>()
+      return {matches: name => kept(responses, NAMES_MAX, name, () => compiled.matches(name))}
     }
   }
 

@@ -8,7 +8,7 @@ const CLOCKS_EVERY_MS = 100
 const WRITTEN_EVERY_MS = 1_000
 
 /** Writes down what a run sees while it sees it, so that one that is cut off has its timeline, journal and evidence. */
-export class Story {
+export class EvidenceRecorder {
   readonly #clock = new ClockTrack()
   readonly #writer: EvidenceWriter
   readonly #timers: NodeJS.Timeout[]
