@@ -15,7 +15,7 @@ export default defineEngine({
     '-advertise',
     advertise.client,
   ],
-  acknowledged: 'fsynced',
+  durability: {acknowledged: 'fsynced'},
   maxNodes: 1,
   nodeId: number => number - 1,
   // These do not survive SIGKILL (persist.go and 21_delete_records.go of kfake). Remove them to see the suite fail.

@@ -4,7 +4,7 @@ import {formatAge, formatBytes, formatDuration} from '../base/units.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import {lossInWords} from '../contracts/facts-in-words.ts'
 import {type ProcessRole, rolesOf, sizeInWords} from '../contracts/layout.ts'
-import {leaderInWords, quorumInWords} from '../contracts/quorum-in-words.ts'
+import {groupInWords, leaderInWords, quorumInWords} from '../contracts/quorum-in-words.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
 import {columns, painted} from './terminal.ts'
@@ -66,7 +66,7 @@ export function statusTable(
   })
   const table = columns([[...head, ...more], ...rows], new Set([3, 4, 5, 6, 7, 8, 10]))
   const lines = [headline(snapshot, now, o.colour ?? false), table]
-  lines.push(`group ${snapshot.group}   ${quorumInWords(snapshot)}   data ${tildePath(snapshot.dir)}`)
+  lines.push(`${groupInWords(snapshot)}   ${quorumInWords(snapshot)}   data ${tildePath(snapshot.dir)}`)
   for (const n of snapshot.nodes)
     if (n.detail && n.detail.length > DETAIL_MAX && !o.wide && n.state !== 'refused')
       lines.push(`n${n.id} ${n.state} ${oneLine(n.detail)}`)

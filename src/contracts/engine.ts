@@ -65,6 +65,9 @@ export type Capability =
   /** At least three brokers and three controllers, combined or not, so that any one node may fail. */
   | 'failover'
 
+/** The metadata group of an engine file that does not name it. */
+export const DEFAULT_METADATA_GROUP: GroupName = '__metadata/0'
+
 /** What an engine promises, and how its state may change. Checks and displays use it. */
 export interface EngineContract {
   /** The group that stores topics and brokers. */
@@ -92,35 +95,25 @@ export interface EngineContract {
   lightweight?: boolean
 }
 
-export interface EngineRules {
-  /** The disk says up to where the log is committed. Otherwise only term and vote are compared. */
-  commitOnDisk: boolean
-  /** A candidate that wins deletes its own vote from the disk in the same term. */
-  winnerForgetsItsVote: boolean
-  /** Topics are not Raft groups: only the frames of their logs are checked. */
-  opaqueTopics: boolean
-  /** Recovery may cut damaged entries, and fetch them from the leader again. */
-  cutsAndFetchesAgain: boolean
-  /**
-   * After an election, clients may be told a lower high watermark than before, and an older committed offset of a
-   * consumer group. `judge/promise/permissions.ts` has the limits and sources of this exception and the next.
-   */
-  highWatermarkMayLag: boolean
-  /**
-   * Records whose deletion was acknowledged may be there again after a crash: Apache Kafka stores where its logs begin
-   * once a minute (`log.flush.start.offset.checkpoint.interval.ms`).
-   */
-  logStartMayFall?: boolean
-  /**
-   * A node that is cut off goes on naming the leaders that it knew last: clients that ask it may write nothing until it
-   * is healed.
-   */
-  cutOffNodesMislead: boolean
+/** The flat form that clusters and reports store. */
+export interface EngineRules extends BrokerRules, DurabilityRules, QuirkRules {}
+
+/** Limits and permitted behaviour that any broker may declare. */
+export interface BrokerRules {
+  /** The time limit (ms) for an election after a kill, or after the start of all nodes, even on a busy machine. */
+  leaderWithinMs: number
+  /** A leader that is cut off from the majority does not step down until it sees a higher term (no CheckQuorum). */
+  leadsWithoutQuorum?: boolean
   /**
    * A follower copies the leader's commit index even if its own is higher, as in RabbitMQ's Ra. A leader's commit index
    * only grows, so a follower's may then fall once in each term.
    */
   followerCommitMayFall?: boolean
+  /**
+   * After an election, clients may get a lower high watermark than before, and an older committed offset of a consumer
+   * group. `judge/promise/permissions.ts` has the limits and sources of this exception.
+   */
+  highWatermarkMayLag: boolean
   /** A read returns every record that was acknowledged before it began, so a stale read fails H10. */
   linearizableReads?: boolean
   /**
@@ -128,39 +121,65 @@ export interface EngineRules {
    * when it compares the replicas.
    */
   localReads?: boolean
-  /** A leader that hears of no majority goes on leading, as in the Raft paper, until it hears of a higher term. */
-  leadsWithoutQuorum?: boolean
-  /**
-   * Each broker names itself alone in its metadata, and knows only the topics that it was asked to create. The one that
-   * leads the metadata group refuses writes to partitions that it says it leads. So clients are given the address of
-   * one follower, unless the brokers turn out to name each other, as those of a later release may.
-   */
-  brokersStandAlone?: boolean
-  /**
-   * What is acknowledged lies in page caches, and is synced first only with this setting. Undefined: it always is.
-   */
-  syncsOnlyWith?: {name: string; brokerName?: string; value: string; since?: string}
+  /** Recovery may truncate the log at a damaged entry, and fetch the rest from the leader. */
+  cutsAndFetchesAgain: boolean
   /** DescribeConfigs returns every setting of a broker, so chronik reads them back. */
   describesConfigs?: boolean
-  /** Suites warn when one of these has another value, and `verify durability` tries the safe one after a loss. */
-  safeSettings?: readonly SafeSetting[]
+  /**
+   * The broker promises Apache Kafka's exact responses, so `verify answers` applies. That suite starts it with these
+   * properties, which must allow short sessions and store ACLs.
+   */
+  conformsWith?: Record<string, string>
+}
+
+/** Derived from the `durability` of an engine definition. */
+export interface DurabilityRules {
   /** Records are acknowledged before they are fsynced, unless `syncsOnlyWith` is set and in force. */
   acksBeforeFsync?: boolean
   /** The same holds for the creation of a topic, so a power loss may remove whole topics. */
   createsBeforeFsync?: boolean
   /** acks=all waits for every in-sync replica, of which there are min.insync.replicas or more, not for a majority. */
   acksFromIsr?: boolean
+  syncsOnlyWith?: FsyncSetting
+  safeSettings?: readonly SafeSetting[]
+}
+
+/** The behaviour of single built-in brokers. */
+export interface QuirkRules {
+  /** The HardState on disk includes the commit index. */
+  commitOnDisk: boolean
+  /** Partitions are not Raft groups that chronik decodes: only the frames of their logs are checked. */
+  opaqueTopics: boolean
   /** A node has caught up only when it is in the ISR of all its partitions. */
   catchesUpByIsr?: boolean
+  /** An isolated node keeps naming the leaders that it last knew, so its clients may be unable to write. */
+  cutOffNodesMislead: boolean
+  /** Kafka: a candidate that wins deletes its own vote from the disk in the same term. */
+  winnerForgetsItsVote: boolean
   /**
-   * The broker promises Apache Kafka's exact responses, so `verify answers` applies. That suite starts it with these
-   * properties, which must allow short sessions and store ACLs.
+   * Kafka: records whose deletion was acknowledged may reappear after a crash, because log start offsets are
+   * checkpointed once a minute (`log.flush.start.offset.checkpoint.interval.ms`). See `judge/promise/permissions.ts`.
    */
-  conformsWith?: Record<string, string>
-  /** The acks that labs use for their own load. */
+  logStartMayFall?: boolean
+  /**
+   * chronik-server: each broker lists only itself in Metadata, and knows only the topics that were created through it.
+   * The leader of the metadata group rejects writes. Clients therefore get the address of one follower, unless the
+   * brokers do list each other, as those of a later release may.
+   */
+  brokersStandAlone?: boolean
+  /** The acks of the labs' workload. */
   loadAcks: '1' | 'all'
-  /** How soon (ms) there has to be a leader after a kill, or after the start of all nodes, even on a busy machine. */
-  leaderWithinMs: number
+}
+
+/** A broker setting that makes it fsync before it acknowledges. */
+export interface FsyncSetting {
+  /** As given with `--set`, or in the configuration of a topic. */
+  name: string
+  /** Its name in the broker's configuration, if that differs. */
+  brokerName?: string
+  value: string
+  /** The first release in which it has that effect. */
+  since?: string
 }
 
 export interface SafeSetting {
@@ -173,16 +192,20 @@ export interface SafeSetting {
   risk: string
 }
 
+/** The options of the `kafka` engine. */
+export interface KafkaOptions {
+  /** From `--kafka-home`: a distribution, or a directory of jars. */
+  kafkaHome?: string
+  /** From CHRONIK_KAFKA_JVM_OPTS: these replace chronik's JVM options. */
+  jvmOptions?: string[]
+}
+
 /** What the user configured for an engine that is not part of chronik; stored with the cluster. */
-export interface EngineOptions {
+export interface EngineOptions extends KafkaOptions {
   /** The version in `--engine NAME@VERSION`. */
   release?: string
   /** The path given with `--binary`. */
   binary?: string
-  /** kafka: a distribution, or a folder of jars. */
-  kafkaHome?: string
-  /** kafka: JVM options that replace the lab's, from CHRONIK_KAFKA_JVM_OPTS. */
-  jvmOptions?: string[]
   /** The broker's own settings, from `--set` and `--config`. */
   properties?: Record<string, string>
   /** The names given with `--set`, the path given with `--config`, and the engine's notes on them. */

@@ -1,4 +1,10 @@
+import {DEFAULT_METADATA_GROUP} from './engine.ts'
 import type {ClusterSnapshot} from './supervisor-protocol.ts'
+
+/** `group orders/0`. The default name is shown only for a broker with Kafka's protocol, whose term it is. */
+export function groupInWords({group, hasOwnClient}: ClusterSnapshot): string {
+  return hasOwnClient && group === DEFAULT_METADATA_GROUP ? 'Raft group' : `group ${group}`
+}
 
 /** `quorum 2 of 3` */
 export function quorumInWords({attached, controllerQuorum, nodes, quorum, voters}: ClusterSnapshot): string {

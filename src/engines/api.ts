@@ -5,16 +5,35 @@
 
 import type {TopicSeen} from '../client/agreed-topics.ts'
 import type {KAFKA_FEATURES} from '../contracts/capabilities.ts'
-import type {EngineContract, EngineOptions, EngineRules} from '../contracts/engine.ts'
+import type {
+  BrokerRules,
+  EngineContract,
+  EngineOptions,
+  EngineRules,
+  FsyncSetting,
+  SafeSetting,
+} from '../contracts/engine.ts'
 import type {ProcessRole} from '../contracts/layout.ts'
 import type {LogAddress, LogClientFactory} from '../contracts/log-client.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../contracts/node-state.ts'
+import type {DeprecatedFields} from './deprecated-fields.ts'
 
 export type * from '../contracts/log-client.ts'
 export {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 export {cacheDir, isOlder} from './releases.ts'
-export type {EngineContract, EngineOptions, EngineRules, GroupState, LogLine, NodeSettings, ProcessRole}
+export type {
+  BrokerRules,
+  EngineContract,
+  EngineOptions,
+  EngineRules,
+  FsyncSetting,
+  GroupState,
+  LogLine,
+  NodeSettings,
+  ProcessRole,
+  SafeSetting,
+}
 export type Role = RoleWord
 export type TopicMetadata = TopicSeen
 /** What a node's output says about its recovery, with the position of each line. */
@@ -144,20 +163,37 @@ export interface DiskState extends DiskLog {
 
 export type KafkaFeature = (typeof KAFKA_FEATURES)[number]
 
+/** What the broker promises for an acknowledged record. Only a loss that breaks this promise fails a run. */
+export interface Durability {
+  /** `in-page-cache`: the replicas have written it without fsync, so it may be lost if they lose power together. */
+  acknowledged: 'fsynced' | 'in-page-cache'
+  /** The replicas that have it. `isr`: all in-sync replicas, and at least min.insync.replicas. Default: `majority`. */
+  replicas?: 'majority' | 'isr'
+  /** The same as `acknowledged`, for the creation of a topic. Default: `fsynced`. */
+  metadata?: 'fsynced' | 'in-page-cache'
+  /** The setting that changes `in-page-cache` to `fsynced`. */
+  fsyncSetting?: FsyncSetting
+  /** Suites warn when one of these has another value, and `verify durability` tries the safe one after a loss. */
+  safeSettings?: readonly SafeSetting[]
+}
+
 type Awaitable<T> = T | Promise<T>
 
-export interface EngineDefinition<Port extends string = never> {
+export interface EngineDefinition<Port extends string = never> extends DeprecatedFields {
   /**
    * The program and its arguments. It must stay in the foreground. No shell is involved; a word that starts with `./`
    * or `../` is relative to the engine file.
    */
   command(node: EngineNode<Port>): Awaitable<ReadonlyArray<string | number | Address>>
-  /**
-   * What the broker promises for an acknowledged record. `fsynced`: it is on the disks of a majority of the replicas.
-   * `in-page-cache`: they have written it without fsync, so it may be lost if they lose power together.
-   */
-  acknowledged: 'fsynced' | 'in-page-cache'
+  /** Required. The type allows its absence only for files that still use `acknowledged`. */
+  durability?: Durability
 
+  /** Limits and permitted behaviour. */
+  rules?: Partial<BrokerRules>
+  /** Three clusters fit on two CPUs, so `explore` runs more of them in parallel. */
+  lightweight?: boolean
+  /** The name of the Raft group that `state` reports, as `topic/partition`. Default: `__metadata/0`. */
+  metadataGroup?: string
   /** The most nodes that a cluster can have (9). Use 1 for a broker that does not replicate. */
   maxNodes?: number
   /** The fewest (1). */
@@ -225,10 +261,6 @@ export interface EngineDefinition<Port extends string = never> {
   portLayout?: PortLayout<NoInfer<Port>>
   /** Replaces `ready` and `state`, for a broker whose state has to be followed in its output. */
   monitor?(node: EngineNode<Port>, process: NodeProcess): NodeMonitor
-  /** Replaces what chronik derives from the other parts. `rules` are merged with the defaults. */
-  contract?: Partial<Omit<EngineContract, 'rules' | 'bundled' | 'maxNodes' | 'minNodes' | 'separateControllers'>> & {
-    rules?: Partial<EngineRules>
-  }
 }
 
 export interface UserSettings {

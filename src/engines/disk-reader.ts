@@ -3,7 +3,8 @@ import {join, relative, resolve} from 'node:path'
 import {systemCode} from '../base/errors.ts'
 import {type GroupName, groupName, type NodeId} from '../base/ids.ts'
 import type {BrokerId, DiskEntry, DiskLog, DiskProblem, DiskRecord, FilePosition} from './api.ts'
-import {DATA, type Definition, numberOf} from './defined/node.ts'
+import type {Definition} from './defined/definition.ts'
+import {DATA, numberOf} from './defined/node.ts'
 import type {Engine} from './engine.ts'
 
 type Position = Required<FilePosition>

@@ -6,8 +6,8 @@ import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersOrder} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
-import type {EngineDefinition} from './api.ts'
 import type {Ended} from './attached/command.ts'
+import type {Definition} from './defined/definition.ts'
 
 /**
  * What a node runs. Supervisor, checks, dashboard and reports use engines only through this interface; a new one
@@ -18,7 +18,7 @@ export interface Engine {
   readonly contract: EngineContract
   readonly ports: EnginePorts
   /** Absent for the embedded broker, which is controlled from within. */
-  readonly definition?: EngineDefinition<string>
+  readonly definition?: Definition
   /** What is installed and what is missing. Uses no network, and starts nothing that lasts. */
   availability(options: EngineOptions): Promise<Availability>
   /**

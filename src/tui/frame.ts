@@ -1,6 +1,6 @@
 import {oneLine} from '../base/one-line.ts'
 import {formatAge} from '../base/units.ts'
-import {quorumInWords} from '../contracts/quorum-in-words.ts'
+import {groupInWords, quorumInWords} from '../contracts/quorum-in-words.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
 import {commandRows, type Format, helpOf, keyRows} from './footer.ts'
@@ -84,14 +84,14 @@ function groupRow(model: Model, shown: ClusterSnapshot, width: number, format: F
   const quorum = quorumInWords(shown)
   const refused = unwritableWords(model)
   if (model.gone) {
-    const text = ` group ${shown.group}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u starts it, '}q quits`
+    const text = ` ${groupInWords(shown)}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u starts it, '}q quits`
     return fitted([span(text, 'dim')], width)
   }
   if (format === 'full') {
     const rest = refused ?? span(`data ${oneLine(model.dir)}`)
-    return fitted([span(` group ${shown.group} (g next)   ${quorum}   `), rest], width)
+    return fitted([span(` ${groupInWords(shown)} (g next)   ${quorum}   `), rest], width)
   }
-  const begin = refused ? [span(' '), refused, span('   ')] : [span(` group ${shown.group}  ${quorum}   `)]
+  const begin = refused ? [span(' '), refused, span('   ')] : [span(` ${groupInWords(shown)}  ${quorum}   `)]
   return fitted([...begin, ...loadWords(model)], width)
 }
 

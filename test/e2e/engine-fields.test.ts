@@ -53,7 +53,7 @@ it('engine check finds a term that is not the current one, and keeps the logs', 
 
 // Fields that do not depend on each other share a run.
 it.for([
-  'maxNodes,minNodes,env,files,format,ready,damage,locate,release,defaults,contract',
+  'maxNodes,minNodes,env,files,format,ready,damage,locate,release,defaults,rules,lightweight,metadataGroup',
   'state',
   'partitions',
   'disk',

@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 const COMMAND = "command: () => ['true']"
-const PROMISE = "acknowledged: 'fsynced'"
+const PROMISE = "durability: {acknowledged: 'fsynced'}"
 
 /** The first part is on line 3. */
 function file(...parts: string[]): string {
@@ -37,13 +37,15 @@ async function launch(path: string) {
 
 describe('a mistake in an engine file gives its line and cause', () => {
   it.each([
-    [[COMMAND], "mine.ts:2: acknowledged must be 'fsynced' or 'in-page-cache'; got undefined."],
+    [[COMMAND], 'mine.ts:2: add durability'],
+    [[COMMAND, 'durability: {}'], "mine.ts:4: durability.acknowledged must be 'fsynced' or 'in-page-cache'"],
+    [[PROMISE, COMMAND, 'rules: {brokersStandAlone: true}'], 'mine.ts:5: unknown property rules.brokersStandAlone'],
     [[PROMISE, 'comand: () => []'], 'mine.ts:4: unknown property comand. Did you mean command?'],
     [[PROMISE, "command: ['true']"], 'mine.ts:4: command must be a function'],
     [[PROMISE, 'command: () => [;'], 'mine.ts:4: ParseError'],
     [[PROMISE, COMMAND, 'maxNodes: three'], 'mine.ts:5: three is not defined'],
     [[PROMISE, COMMAND, "damage: ['../*']"], 'mine.ts:5: damage[0] must be a pattern inside the data directory'],
-    [[PROMISE, COMMAND, 'contract: {rules: {leaderWithin: 5}}'], 'Did you mean leaderWithinMs?'],
+    [[PROMISE, COMMAND, 'rules: {leaderWithin: 5}'], 'Did you mean leaderWithinMs?'],
     [[PROMISE, COMMAND, 'portLayout: {first: 9, step: 2, offsets: {peer: 1}, listenOffset: 2}'], 'uses a port twice'],
     [[PROMISE, "command: n => ['true', n.dataDir]"], 'mine.ts:4: command()[1] must be a string, a number or an'],
     [[PROMISE, "command: n => [\n'true',\nn.listen.http.port]"], 'mine.ts:6: command() failed: Cannot read'],
@@ -91,7 +93,9 @@ it.each([
   ['fsynced', undefined],
   ['in-page-cache', 'an fsync'],
 ])('stores the promise %s with the cluster', async (promise, lacked) => {
-  const stored = JSON.parse(JSON.stringify(await chooseEngine(file(COMMAND, `acknowledged: '${promise}'`))))
+  const stored = JSON.parse(
+    JSON.stringify(await chooseEngine(file(COMMAND, `durability: {acknowledged: '${promise}'}`))),
+  )
   expect(lackedForSync(contractOf(stored).rules, {})).toBe(lacked)
 })
 

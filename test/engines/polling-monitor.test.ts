@@ -13,7 +13,13 @@ afterEach(() => {
 function monitored(number: number, state: () => RaftState, leaders = new LeaderReports()) {
   const process = {ready: vi.fn(), failed: vi.fn(), changed: vi.fn(), publish: vi.fn()}
   const incarnation = {stateFailed: vi.fn()}
-  const definition = {command: () => [], acknowledged: 'fsynced', ready: () => true, state, client: vi.fn()} as const
+  const definition = {
+    command: () => [],
+    durability: {acknowledged: 'fsynced'},
+    ready: () => true,
+    state,
+    client: vi.fn(),
+  } as const
   const monitor = new PollingMonitor(
     {definition, metadataGroup: 'g/0', leaders},
     {number, members, clusterId: 'c'} as unknown as EngineNode<string>,

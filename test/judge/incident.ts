@@ -1,4 +1,4 @@
-import {contract as kafka} from '../../src/engines/kafka/contract.ts'
+import {kafka} from '../../src/engines/built-in.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {findCheck} from '../../src/judge/checks/index.ts'
 import type {About, FaultRecord, Operation} from '../../src/judge/evidence.ts'
@@ -8,7 +8,7 @@ import {about, evidence, reading} from './evidence.ts'
 export const KAFKA: About = {
   ...about,
   leaderWithinMs: 20_000,
-  engine: kafka,
+  engine: kafka.contract,
   promise: {inSyncMin: 2, unsynced: {setting: 'flush.messages=1', exceptTopics: []}},
 }
 

@@ -233,7 +233,11 @@ describe('a foreign broker', () => {
 
 describe('an engine with its own protocol, no Raft state and no disk reader', () => {
   function smallest() {
-    const contract = contractFor({command: () => [], acknowledged: 'fsynced', client: () => expect.unreachable()})
+    const contract = contractFor({
+      command: () => [],
+      durability: {acknowledged: 'fsynced'},
+      client: () => expect.unreachable(),
+    })
     const nodes = [1, 2, 3].map(id => ({id, state: 'up'}))
     const snapshot = {
       engineFile: {contract},

@@ -2,7 +2,7 @@ import {appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync
 import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {describe, expect, it, onTestFinished} from 'vitest'
-import {contract as kafka} from '../../src/engines/kafka/contract.ts'
+import {kafka} from '../../src/engines/built-in.ts'
 import {DeadNodeFiles} from '../../src/evidence/node-files.ts'
 import type {ClusterState, Condition, History, LabContext} from '../../src/lab/api.ts'
 import {type Damage, DamageTest} from '../../src/lab/damage/damage-test.ts'
@@ -47,8 +47,8 @@ describe('the byte to damage', () => {
 
   it('is in a different kind of file for each pattern of Apache Kafka', () => {
     const kinds = ['data/orders-0/0.log', 'data/__cluster_metadata-0/0.log', 'data/__cluster_metadata-0/9-1.checkpoint']
-    const {files} = directory(Object.fromEntries(kinds.map(file => [file, 'xx'])), kafka.damage)
-    expect(kafka.damage?.map(pattern => patternTarget(files, {...wanted, pattern})?.file)).toEqual(kinds)
+    const {files} = directory(Object.fromEntries(kinds.map(file => [file, 'xx'])), kafka.contract.damage)
+    expect(kafka.contract.damage?.map(pattern => patternTarget(files, {...wanted, pattern})?.file)).toEqual(kinds)
   })
 })
 

@@ -37,9 +37,9 @@ export default defineEngine({
   ],
 
   // Use 'in-page-cache' if the broker acknowledges a record before it calls fsync.
-  acknowledged: 'fsynced',
+  durability: {acknowledged: 'fsynced'},
 
-  // Optional: maxNodes, ports, env, config, format, ready, state, disk, damage, client, install.
+  // Optional: maxNodes, ports, env, config, format, ready, state, disk, damage, client, rules, install.
 })
 `
 }

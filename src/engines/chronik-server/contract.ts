@@ -1,35 +1,20 @@
 import {METADATA_GROUP} from '../../base/ids.ts'
-import type {EngineContract} from '../api.ts'
+import {EMBEDDED_ONLY_FAULTS} from '../defined/contract.ts'
+import type {Definition} from '../defined/definition.ts'
 
-const OWN = 'only the embedded broker has this fault'
-
-/**
- * What chronik-server claims. The embedded broker took over its log phrases, its metadata group and its framing on
- * disk.
- */
-export const contract: EngineContract = {
+/** What chronik-server claims. The embedded broker has the same log messages, metadata group and record framing. */
+export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules' | 'quirks'> = {
   metadataGroup: METADATA_GROUP,
-  acknowledged: 'synced on the leader for acks=1, on the in-sync replicas for acks=all',
-  rules: {
-    commitOnDisk: true,
-    winnerForgetsItsVote: false,
-    opaqueTopics: true,
-    cutsAndFetchesAgain: false,
-    highWatermarkMayLag: false,
-    cutOffNodesMislead: true,
-    leadsWithoutQuorum: true,
-    brokersStandAlone: true,
-    catchesUpByIsr: false,
-    loadAcks: '1',
-    leaderWithinMs: 10_000,
-  },
-  lacks: {'partition-raft': 'partitions are not Raft groups', damage: 'no files to damage'},
-  cannot: {
-    'client-links': 'chronik-server 2.5.0 advertises its listening port, so clients bypass the proxy',
-    disk: OWN,
-    clock: OWN,
-    'crash-points': OWN,
-    plants: OWN,
-    members: 'chronik cannot change the members of a chronik-server cluster',
+  durability: {acknowledged: 'fsynced'},
+  rules: {leaderWithinMs: 10_000},
+  quirks: {
+    acknowledged: 'synced on the leader for acks=1, on the in-sync replicas for acks=all',
+    rules: {commitOnDisk: true, brokersStandAlone: true, catchesUpByIsr: false, loadAcks: '1'},
+    lacks: {'partition-raft': 'partitions are not Raft groups', damage: 'no files to damage'},
+    cannot: {
+      'client-links': 'chronik-server 2.5.0 advertises its listening port, so clients bypass the proxy',
+      ...EMBEDDED_ONLY_FAULTS,
+      members: 'chronik cannot change the members of a chronik-server cluster',
+    },
   },
 }

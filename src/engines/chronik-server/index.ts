@@ -1,6 +1,7 @@
 import {statSync} from 'node:fs'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import {defineEngine, type EngineOptions} from '../api.ts'
+import type {EngineOptions} from '../api.ts'
+import type {Definition} from '../defined/definition.ts'
 import {ABOVE, configFile, fileArgs, flagArgs, type Generation, generationOf} from './command-line.ts'
 import {contract} from './contract.ts'
 import {ServerMonitor} from './monitor.ts'
@@ -9,9 +10,8 @@ import {ServerMonitor} from './monitor.ts'
 const RUST_LOG = 'error,raft=info,chronik_raft=info,chronik_server::raft=info,chronik_wal::raft=info'
 
 /** The Rust server that chronik's framing and log phrases come from. The user provides the program. */
-export const chronikServerDefinition = defineEngine({
-  acknowledged: 'fsynced',
-  contract,
+export const chronikServerDefinition: Definition<'admin' | 'metrics' | 'wal'> = {
+  ...contract,
   ports: ['admin', 'metrics', 'wal'],
   portLayout: {
     first: 39_092,
@@ -34,7 +34,7 @@ export const chronikServerDefinition = defineEngine({
     return [binary, ...(generation === 'start' ? fileArgs(node) : flagArgs(node))]
   },
   monitor: (node, process) => new ServerMonitor(node, process),
-})
+}
 
 const GENERATIONS = new Map<string, Generation | string>()
 

@@ -1,5 +1,12 @@
-import type {EngineContract, EngineRules} from '../../contracts/engine.ts'
-import {DATA, type Definition} from './node.ts'
+import {
+  DEFAULT_METADATA_GROUP,
+  type DurabilityRules,
+  type EngineContract,
+  type EngineRules,
+} from '../../contracts/engine.ts'
+import type {Durability} from '../api.ts'
+import type {Definition} from './definition.ts'
+import {DATA} from './node.ts'
 
 /** A broker that chronik does not know gets no exception: acks=all means fsynced on a majority. */
 export const DEFAULT_RULES: EngineRules = {
@@ -14,37 +21,49 @@ export const DEFAULT_RULES: EngineRules = {
 }
 
 const INTERNAL = 'only the embedded broker has this fault'
+export const EMBEDDED_ONLY_FAULTS = {disk: INTERNAL, clock: INTERNAL, 'crash-points': INTERNAL, plants: INTERNAL}
 
-/** What follows from the parts that a definition has. */
+/** Derives the contract from the fields that a definition has. */
 export function contractFor(definition: Definition): EngineContract {
-  const {acknowledged, client, damage, maxNodes, contract: {rules, ...own} = {}} = definition
-  const isFsynced = acknowledged === 'fsynced'
+  const {durability, client, damage, maxNodes, quirks: {rules: quirkRules, ...quirks} = {}} = definition
   return {
-    metadataGroup: 'raft-group/0',
-    acknowledged: `${isFsynced ? 'fsynced to the disks' : 'in the page caches'} of a majority of the replicas`,
-    cannot: {
-      disk: INTERNAL,
-      clock: INTERNAL,
-      'crash-points': INTERNAL,
-      plants: INTERNAL,
-      members: 'chronik cannot change the members of this broker',
-    },
+    metadataGroup: definition.metadataGroup ?? DEFAULT_METADATA_GROUP,
+    acknowledged: describeDurability(durability),
+    cannot: {...EMBEDDED_ONLY_FAULTS, members: 'chronik cannot change the members of this broker'},
     lacks: lackedBy(definition),
     damage: damage?.map(pattern => `${DATA}/${pattern.replace(/^\.\//, '')}`),
     maxNodes,
     minNodes: definition.minNodes,
     separateControllers: definition.separateControllers,
-    ...own,
+    lightweight: definition.lightweight,
+    ...quirks,
     rules: {
       ...DEFAULT_RULES,
       // Raft requires neither that an isolated node stops naming old leaders nor that an isolated leader steps down.
       cutOffNodesMislead: true,
       leadsWithoutQuorum: true,
       catchesUpByIsr: !client || definition.partitions !== undefined,
-      acksBeforeFsync: !isFsynced,
-      ...rules,
+      ...durabilityRules(durability),
+      ...quirkRules,
+      ...definition.rules,
     },
   }
+}
+
+function durabilityRules({acknowledged, replicas, metadata, fsyncSetting, safeSettings}: Durability): DurabilityRules {
+  return {
+    acksBeforeFsync: acknowledged === 'in-page-cache',
+    createsBeforeFsync: metadata === 'in-page-cache' || undefined,
+    acksFromIsr: replicas === 'isr' || undefined,
+    syncsOnlyWith: fsyncSetting,
+    safeSettings,
+  }
+}
+
+function describeDurability({acknowledged, replicas, fsyncSetting: setting}: Durability): string {
+  const where = acknowledged === 'fsynced' ? 'fsynced to the disks' : 'in the page caches'
+  const fsync = setting ? `; with ${setting.name}=${setting.value} fsynced there first` : ''
+  return `${where} of ${replicas === 'isr' ? 'the in-sync replicas' : 'a majority of the replicas'}${fsync}`
 }
 
 function lackedBy(definition: Definition): EngineContract['lacks'] {

@@ -4,16 +4,17 @@ import {dirname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, messageOf, UsageError} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {isProgram, onPath} from '../../io/node/on-path.ts'
-import type {EngineDefinition, EngineNode} from '../api.ts'
+import type {EngineNode} from '../api.ts'
 import type {Engine, NodeLaunch} from '../engine.ts'
 import {keepsUnsynced} from '../write-tracking/index.ts'
 import {contractFor} from './contract.ts'
+import type {Definition} from './definition.ts'
 import {LeaderReports} from './leader-reports.ts'
 import {MonitoredProcess} from './monitored-process.ts'
-import {type Definition, nodeOf, portsOf} from './node.ts'
+import {nodeOf, portsOf} from './node.ts'
 
 /** `file`: the engine file that the definition comes from. */
-export function engineFrom<Port extends string>(name: string, typed: EngineDefinition<Port>, file?: string): Engine {
+export function engineFrom<Port extends string>(name: string, typed: Definition<Port>, file?: string): Engine {
   const definition = typed as Definition
   const contract = contractFor(definition)
   const monitoring = {definition, metadataGroup: contract.metadataGroup, leaders: new LeaderReports()}

@@ -7,10 +7,9 @@ import type {EnginePorts} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import {rolesOf} from '../../contracts/layout.ts'
 import {LOOPBACK, type NodeConfig, type NodeIdentity} from '../../contracts/node-config.ts'
-import type {Address, Addresses, BrokerId, EngineDefinition, EngineNode, Member, PortLayout} from '../api.ts'
+import type {Address, Addresses, BrokerId, EngineNode, Member, PortLayout} from '../api.ts'
 import type {EngineCluster} from '../engine.ts'
-
-export type Definition = EngineDefinition<string>
+import type {Definition} from './definition.ts'
 
 /** The broker's own directory, inside the one that chronik keeps for the node. */
 export const DATA = 'data'

@@ -20,9 +20,9 @@ import type {
 } from '../api.ts'
 import type {Incarnation, StateError} from '../engine.ts'
 import {within} from '../within.ts'
+import type {Definition} from './definition.ts'
 import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'
-import type {Definition} from './node.ts'
 
 export const RESPONSE_MS = 3_000
 const POLL_MS = 100

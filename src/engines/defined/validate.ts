@@ -4,11 +4,13 @@ import {inspect} from 'node:util'
 import * as z from 'zod/mini'
 import {nearest} from '../../base/nearest.ts'
 import {KAFKA_FEATURES} from '../../contracts/capabilities.ts'
-import type {EngineRules} from '../../contracts/engine.ts'
+import type {BrokerRules, EngineRules} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
-import type {BrokerId, DiskLog, DiskState} from '../api.ts'
+import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition} from '../api.ts'
+import type {Definition} from './definition.ts'
+import {migrated} from './migrate.ts'
 import {mistakeIn, thrownBy} from './mistakes.ts'
-import {type Definition, numberOf, portsOf} from './node.ts'
+import {numberOf, portsOf} from './node.ts'
 
 const text = z.string('a string')
 const flag = z.boolean('true or false')
@@ -36,15 +38,21 @@ function object(required: Shape, optional: Shape = {}): z.ZodMiniType {
   })
 }
 
+const storage = oneOf('fsynced', 'in-page-cache')
+const fsyncSetting = object({name: text, value: text}, {brokerName: text, since: text})
+const safeSettings = list(
+  object({name: text, safe: id, protects: oneOf('records', 'last-replica', 'offsets', 'transactions'), risk: text}),
+)
+
+const DURABILITY = object({acknowledged: storage}, {
+  replicas: oneOf('majority', 'isr'),
+  metadata: storage,
+  fsyncSetting,
+  safeSettings,
+} satisfies Record<Exclude<keyof Durability, 'acknowledged'>, z.ZodMiniType>)
+
 const RULES = {
-  acksBeforeFsync: flag,
-  acksFromIsr: flag,
-  brokersStandAlone: flag,
-  catchesUpByIsr: flag,
-  commitOnDisk: flag,
   conformsWith: z.record(text, text),
-  createsBeforeFsync: flag,
-  cutOffNodesMislead: flag,
   cutsAndFetchesAgain: flag,
   describesConfigs: flag,
   followerCommitMayFall: flag,
@@ -52,18 +60,31 @@ const RULES = {
   leaderWithinMs: count,
   leadsWithoutQuorum: flag,
   linearizableReads: flag,
-  loadAcks: oneOf('1', 'all'),
   localReads: flag,
+} satisfies Record<keyof BrokerRules, z.ZodMiniType>
+
+const DEPRECATED_RULES = {
+  ...RULES,
+  acksBeforeFsync: flag,
+  acksFromIsr: flag,
+  brokersStandAlone: flag,
+  catchesUpByIsr: flag,
+  commitOnDisk: flag,
+  createsBeforeFsync: flag,
+  cutOffNodesMislead: flag,
+  loadAcks: oneOf('1', 'all'),
   logStartMayFall: flag,
   opaqueTopics: flag,
-  safeSettings: list(
-    object({name: text, safe: id, protects: oneOf('records', 'last-replica', 'offsets', 'transactions'), risk: text}),
-  ),
-  syncsOnlyWith: object({name: text, value: text}, {brokerName: text, since: text}),
+  safeSettings,
+  syncsOnlyWith: fsyncSetting,
   winnerForgetsItsVote: flag,
 } satisfies Record<keyof EngineRules, z.ZodMiniType>
 
-const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-page-cache')}, {
+const DEFINITION = object({command: func}, {
+  durability: DURABILITY,
+  rules: object({}, RULES),
+  lightweight: flag,
+  metadataGroup: text.check(z.regex(/^[^/]+\/\d+$/, 'a name such as metadata/0')),
   maxNodes: size,
   minNodes: size,
   separateControllers: flag,
@@ -94,19 +115,20 @@ const DEFINITION = object({command: func, acknowledged: oneOf('fsynced', 'in-pag
     {direct: list(text), peerProtocol: oneOf('kafka', 'http2')},
   ),
   monitor: func,
+  acknowledged: storage,
   contract: object(
     {},
     {
       metadataGroup: text,
       acknowledged: text,
       lightweight: flag,
-      rules: object({}, RULES),
+      rules: object({}, DEPRECATED_RULES),
       cannot: reasons,
       lacks: reasons,
       damage: list(text),
     },
   ),
-} satisfies Record<Exclude<keyof Definition, 'command' | 'acknowledged'>, z.ZodMiniType>)
+} satisfies Record<Exclude<keyof EngineDefinition, 'command'>, z.ZodMiniType>)
 
 const POSITION = {file: text, at: z.optional(count), bytes: z.optional(count)}
 const content = z.union([text, z.instanceof(Uint8Array)], 'a string or bytes')
@@ -198,7 +220,9 @@ export function validated(exported: unknown, file: string): Definition {
     throw mistakeIn(file, undefined, 'an engine file needs `export default defineEngine({…})`.')
   const problem = problemOf(DEFINITION, exported)
   if (problem) throw mistakeIn(file, problem.part, problem.message)
-  const definition = {...exported} as Definition
+  const definition = migrated(exported as EngineDefinition<string>)
+  if (!definition)
+    throw mistakeIn(file, 'durability', "add durability: {acknowledged: 'fsynced'}, or 'in-page-cache' without fsync.")
   for (const [part, schema] of Object.entries(resultsOf(definition))) {
     const call: unknown = Reflect.get(definition, part)
     if (typeof call === 'function') Reflect.set(definition, part, checked(call.bind(exported), schema, file, part))

@@ -1,8 +1,8 @@
-import type {EngineContract, EngineRules} from '../api.ts'
+import type {SafeSetting} from '../api.ts'
+import {EMBEDDED_ONLY_FAULTS} from '../defined/contract.ts'
+import type {Definition} from '../defined/definition.ts'
 
 export const CLUSTER_METADATA = '__cluster_metadata/0'
-
-const JVM = 'only the embedded broker has this fault'
 
 const CONFORMANCE = {
   // The test cases wait for sessions and transactions to expire.
@@ -29,7 +29,7 @@ const CONFORMANCE = {
   'super.users': 'User:ANONYMOUS',
 }
 
-const SAFE_SETTINGS: EngineRules['safeSettings'] = [
+const SAFE_SETTINGS: readonly SafeSetting[] = [
   {
     name: 'unclean.leader.election.enable',
     safe: 'false',
@@ -58,36 +58,29 @@ const SAFE_SETTINGS: EngineRules['safeSettings'] = [
 ]
 
 /** What Kafka promises in KRaft mode, and how its state may change (KIP-595, KIP-966). */
-export const contract: EngineContract = {
+export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules' | 'quirks'> = {
   metadataGroup: CLUSTER_METADATA,
-  acknowledged:
-    'in the page caches of the in-sync replicas; with flush.messages=1 synced there first. The metadata log and quorum-state are always synced',
-  rules: {
-    commitOnDisk: false,
-    winnerForgetsItsVote: true,
-    opaqueTopics: true,
-    cutsAndFetchesAgain: true,
-    highWatermarkMayLag: true,
-    logStartMayFall: true,
-    cutOffNodesMislead: true,
-    leadsWithoutQuorum: false,
-    syncsOnlyWith: {name: 'flush.messages', brokerName: 'log.flush.interval.messages', value: '1'},
-    describesConfigs: true,
+  durability: {
+    acknowledged: 'in-page-cache',
+    replicas: 'isr',
+    fsyncSetting: {name: 'flush.messages', brokerName: 'log.flush.interval.messages', value: '1'},
     safeSettings: SAFE_SETTINGS,
-    acksFromIsr: true,
-    catchesUpByIsr: true,
-    conformsWith: CONFORMANCE,
-    loadAcks: 'all',
+  },
+  rules: {
     leaderWithinMs: 20_000,
+    leadsWithoutQuorum: false,
+    highWatermarkMayLag: true,
+    cutsAndFetchesAgain: true,
+    describesConfigs: true,
+    conformsWith: CONFORMANCE,
   },
-  lacks: {'partition-raft': 'partitions are not Raft groups'},
-  cannot: {
-    disk: JVM,
-    clock: JVM,
-    'crash-points': JVM,
-    plants: JVM,
-    members: "Kafka's own kafka-metadata-quorum.sh adds and removes controllers; chronik does not drive it",
+  quirks: {
+    rules: {winnerForgetsItsVote: true, logStartMayFall: true},
+    // chronik decodes Kafka's files itself, so the engine needs no `disk`.
+    lacks: {'partition-raft': 'partitions are not Raft groups'},
+    cannot: {
+      ...EMBEDDED_ONLY_FAULTS,
+      members: "Kafka's own kafka-metadata-quorum.sh adds and removes controllers; chronik does not drive it",
+    },
   },
-  // Partition logs, the metadata log, and its snapshots.
-  damage: ['data/[!_]*/*.log', 'data/__cluster_metadata-0/*.log', 'data/__cluster_metadata-0/*.checkpoint'],
 }

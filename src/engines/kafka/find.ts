@@ -11,13 +11,13 @@ export const KAFKA_VERSION = '4.4.0'
 /** The default of chronik 0.2 and earlier, whose clusters do not store it. */
 const FORMER_DEFAULT = '4.3.1'
 
-export interface KafkaOptions extends EngineOptions {
+export interface StoredOptions extends EngineOptions {
   /** What runs if no release or location is given. A cluster stores it, so a later default does not upgrade it. */
   defaultRelease?: string
 }
 
 /** The options of a new cluster. It runs the former default where only that one is installed. */
-export function kafkaDefaults(env: Readonly<Record<string, string | undefined>>): KafkaOptions {
+export function kafkaDefaults(env: Readonly<Record<string, string | undefined>>): StoredOptions {
   return {
     kafkaHome: env.KAFKA_HOME,
     jvmOptions: env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g) ?? undefined,
@@ -79,7 +79,7 @@ export interface KafkaInstall {
  * Finds Kafka by the command line, KAFKA_HOME, or as installed by chronik. Throws, with what to do, when something is
  * missing.
  */
-export function findKafka(options: KafkaOptions): KafkaInstall {
+export function findKafka(options: StoredOptions): KafkaInstall {
   const {release, defaultRelease = FORMER_DEFAULT} = options
   if (release) checkSupported(release)
   const java = findJava()

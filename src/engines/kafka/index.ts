@@ -1,4 +1,4 @@
-import {defineEngine} from '../api.ts'
+import type {Definition} from '../defined/definition.ts'
 import {configure} from './configure.ts'
 import {contract} from './contract.ts'
 import {findKafka, installedReleases, KAFKA_VERSION, kafkaDefaults} from './find.ts'
@@ -9,9 +9,8 @@ import {KafkaMonitor} from './monitor.ts'
 import {serverProperties} from './properties.ts'
 
 /** Apache Kafka in KRaft mode: each node is one Java process. */
-export const kafkaDefinition = defineEngine({
-  acknowledged: 'in-page-cache',
-  contract,
+export const kafkaDefinition: Definition<never> = {
+  ...contract,
   separateControllers: true,
   portLayout: {first: 29_092, step: 20, offsets: {peer: 1}, listenOffset: 2, peerProtocol: 'kafka'},
   accepts: ['kafkaHome', 'properties', 'release'],
@@ -37,4 +36,6 @@ export const kafkaDefinition = defineEngine({
     return [install.java, ...javaArgs(install, node)]
   },
   monitor: (node, process) => new KafkaMonitor(node, process),
-})
+  // Partition logs, the metadata log, and its snapshots.
+  damage: ['[!_]*/*.log', '__cluster_metadata-0/*.log', '__cluster_metadata-0/*.checkpoint'],
+}

@@ -1,4 +1,4 @@
-import {defineEngine} from '../api.ts'
+import type {Definition} from '../defined/definition.ts'
 import {serverConfig, settingsOf} from './config.ts'
 import {readStore} from './disk/index.ts'
 import {META_GROUP, peerId} from './names.ts'
@@ -6,24 +6,23 @@ import {findServer, install, LATEST_RELEASE, releaseOfServer} from './program.ts
 import {metaState, streamReplicas} from './state.ts'
 
 /** NATS JetStream. The metadata is one Raft group, and each replicated stream is another. */
-export const natsDefinition = defineEngine({
-  acknowledged: 'in-page-cache',
-  contract: {
-    metadataGroup: `${META_GROUP}/0`,
-    acknowledged: 'in the page caches of a majority of the replicas; with sync_interval=always fsynced there first',
-    lightweight: true,
-    rules: {
-      // Earlier releases do not apply it to Raft logs (createRaftGroup and setupMetaGroup in jetstream_cluster.go).
-      syncsOnlyWith: {name: 'sync_interval', brokerName: 'jetstream.sync_interval', value: 'always', since: '2.10.23'},
-      // The metadata log is a file store with the same interval (setupMetaGroup in jetstream_cluster.go).
-      createsBeforeFsync: true,
-      // An election starts after 4 to 9 s. A leader checks every 10 s whether a quorum has responded within 10 s.
-      leaderWithinMs: 30_000,
-      leadsWithoutQuorum: false,
-      // A node that leads, or sees no leader, reports its local end (jsStreamInfoRequest in jetstream_api.go).
-      highWatermarkMayLag: true,
-    },
+export const natsDefinition: Definition<'http'> = {
+  durability: {
+    acknowledged: 'in-page-cache',
+    // The metadata log is a file store with the same interval (setupMetaGroup in jetstream_cluster.go).
+    metadata: 'in-page-cache',
+    // Earlier releases do not apply it to Raft logs (createRaftGroup and setupMetaGroup in jetstream_cluster.go).
+    fsyncSetting: {name: 'sync_interval', brokerName: 'jetstream.sync_interval', value: 'always', since: '2.10.23'},
   },
+  rules: {
+    // An election starts after 4 to 9 s. A leader checks every 10 s whether a quorum has responded within 10 s.
+    leaderWithinMs: 30_000,
+    leadsWithoutQuorum: false,
+    // A node that leads, or sees no leader, reports its local end (jsStreamInfoRequest in jetstream_api.go).
+    highWatermarkMayLag: true,
+  },
+  metadataGroup: `${META_GROUP}/0`,
+  lightweight: true,
   // A single server runs JetStream without Raft.
   minNodes: 2,
   nodeId: number => peerId(`n${number}`),
@@ -45,4 +44,4 @@ export const natsDefinition = defineEngine({
   disk: readStore,
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
   client: async brokers => (await import('./client.ts')).connectClient(brokers),
-})
+}

@@ -17,7 +17,7 @@ function* entries(dir: string) {
 export default defineEngine({
   // The shell stays the broker's parent, as a wrapper such as `go run` does.
   command: node => ['sh', '-c', '"$@"; exit', 'sh', process.execPath, './broker.mjs', node.configFile],
-  acknowledged: 'fsynced',
+  durability: {acknowledged: 'fsynced'},
   maxNodes: 1,
   nodeId: number => `node-${number}`,
   ports: ['status'],

@@ -22,7 +22,7 @@ const query = ({topic, partition}: LogAddress): string => `log=${topic}/${partit
 
 export const base: EngineDefinition<'http'> = {
   command: node => [process.execPath, './broker.mjs', node.configFile],
-  acknowledged: 'fsynced',
+  durability: {acknowledged: 'fsynced'},
   ports: ['http'],
   nodeId: number => `node-${number}`,
   config: ({id, dir, listen, members}) =>

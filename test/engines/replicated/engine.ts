@@ -71,6 +71,8 @@ export default without(
     locate: () => 'a mock',
     release: () => '1.0',
     defaults: () => ({}),
-    contract: {rules: {leaderWithinMs: 10_000}},
+    rules: {leaderWithinMs: 10_000},
+    lightweight: true,
+    metadataGroup: 'raft/0',
   }),
 )

@@ -11,7 +11,7 @@ export function toy(mode: 'sound' | 'forget' | 'nosync', damage?: string[]) {
       listen.client.port,
       ...members.map(m => m.advertise.client.port),
     ],
-    acknowledged: 'fsynced',
+    durability: {acknowledged: 'fsynced'},
     damage,
   })
 }

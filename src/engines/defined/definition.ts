@@ -1,0 +1,14 @@
+import type {EngineContract, QuirkRules} from '../../contracts/engine.ts'
+import type {Durability, EngineDefinition} from '../api.ts'
+import type {DeprecatedFields} from '../deprecated-fields.ts'
+
+/** A built-in engine, or an engine file after the translation of its deprecated fields. */
+export interface Definition<Port extends string = string> extends Omit<EngineDefinition<Port>, keyof DeprecatedFields> {
+  durability: Durability
+  quirks?: Quirks
+}
+
+/** What one broker needs beyond the public fields. Each value replaces the one that chronik derives. */
+export interface Quirks extends Partial<Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage'>> {
+  rules?: Partial<QuirkRules>
+}
