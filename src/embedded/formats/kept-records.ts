@@ -9,9 +9,9 @@ import {
 } from '../../formats/record-batch.ts'
 
 /**
- * A batch with those of its records that stay; undefined when none does. Offsets, times and the offsets that the batch
- * covers are as before. `plain`: its records, unpacked. When one goes, the others are stored like that, because packing
- * them again need not give the same bytes on every node.
+ * Filters the records of a batch; undefined if none remains. Offsets, timestamps and the batch's offset range are
+ * preserved. `plain`: its decompressed records. A changed batch is stored uncompressed, because recompression may not
+ * give the same bytes on every node.
  */
 export function keptRecords(
   batch: Uint8Array,
@@ -34,7 +34,7 @@ export function keptRecords(
     at = end
     seen++
   }
-  // What cannot be read is not taken apart.
+  // A batch that cannot be fully decoded is kept whole.
   if (seen < header.recordCount || kept.length === seen) return batch
   if (kept.length === 0) return undefined
   const changed = batch.slice(0, BATCH_HEADER_BYTES)

@@ -1,17 +1,14 @@
 import type {Offset} from '../../base/ids.ts'
 import {ProtobufReader, ProtobufWriter} from '../../formats/protobuf.ts'
 
-/**
- * The data of a log-start entry, {1 offset}: clients see nothing below this offset any more, and records there may be
- * removed.
- */
+/** The data of a log-start entry, {1 offset}. Records below this offset are hidden from clients and may be removed. */
 export function encodeLogStart(offset: Offset): Uint8Array {
   const w = new ProtobufWriter(16)
   w.numberField(1, offset)
   return w.finish()
 }
 
-/** Throws ProtobufError when the bytes are not such data. */
+/** Throws ProtobufError on invalid data. */
 export function decodeLogStart(bytes: Uint8Array): Offset {
   const r = new ProtobufReader(bytes)
   let offset = 0

@@ -3,29 +3,29 @@ import {systemError} from '../../base/errors.ts'
 import {pause} from '../../io/pause.ts'
 import type {Clock, Disk, DiskFile} from '../../io/ports.ts'
 
-/** What is wrong with a disk; `{}`: nothing. Every field may be changed while files are open. */
+/** The faults of a disk; `{}`: none. Every field may be changed while files are open. */
 export interface DiskTrouble {
   /**
-   * Bytes that still fit before writes fail with ENOSPC. Truncating and removing files makes room again. Absent:
-   * whatever the disk below has.
+   * The free space before writes fail with ENOSPC. Truncating and removing files frees space. Absent: that of the
+   * underlying disk.
    */
   roomBytes?: number
   /** Calls that fail with EIO and do nothing. */
   eio?: DiskError
-  /** How much longer (ms) every sync takes. */
+  /** The delay added to every sync. */
   syncDelayMs?: number
 }
 
 export interface DiskError {
   /** `write`: also truncate, create, rename, remove, makeDir · `sync`: of files and directories · `read`: of bytes. */
   on: 'read' | 'write' | 'sync'
-  /** How many calls fail; absent: all of them, for good. */
+  /** How many calls fail; absent: all of them. */
   times?: number
   /** Only calls on this path, as the caller writes it. */
   path?: string
 }
 
-/** A disk that passes all calls on to another one, and can be made full, failing or slow. */
+/** A wrapper that can make a disk full, failing or slow. */
 export class FaultyDisk implements Disk {
   readonly #disk: Disk
   readonly #clock: Clock
@@ -36,18 +36,18 @@ export class FaultyDisk implements Disk {
     this.#clock = clock
   }
 
-  /** The current trouble; the count of errors that are left decreases. */
+  /** The current faults, with the remaining error count. */
   get trouble(): Readonly<DiskTrouble> {
     return this.#trouble
   }
 
-  /** No trouble is set, so appends and syncs go straight to the disk below. */
+  /** No fault is set, so appends and syncs go straight to the underlying disk. */
   get #isSound(): boolean {
     const {eio, roomBytes, syncDelayMs} = this.#trouble
     return !eio && !syncDelayMs && roomBytes === undefined
   }
 
-  /** Replaces the current trouble. */
+  /** Replaces the current faults. */
   set(trouble: DiskTrouble): void {
     this.#trouble = {...trouble, eio: trouble.eio && {...trouble.eio}}
   }
@@ -109,7 +109,7 @@ export class FaultyDisk implements Disk {
     }
   }
 
-  /** A disk without enough room takes what fits: a short write, then the error. */
+  /** Without enough free space, it makes a short write and then fails. */
   async #append(file: DiskFile, path: string, chunks: readonly Uint8Array[]): Promise<void> {
     this.#mayFail('write', path)
     const {roomBytes} = this.#trouble

@@ -1,6 +1,6 @@
 import type {Disk, DiskFile} from '../../io/ports.ts'
 
-/** A disk that passes all calls on to another one, except those that are given here. */
+/** Wraps a disk, overriding the given calls. */
 export function changedDisk(
   disk: Disk,
   change: {

@@ -1,9 +1,9 @@
 import type {FollowerLog} from '../raft/types.ts'
 
 /**
- * Cuts a log at its commit index, as far as this format allows: entries only disappear when another one takes their
- * place. So the first entry after the commit index is appended again, and nothing follows it any more. False: that
- * entry has to be read first.
+ * Truncates a log at its commit index, as far as the format allows: entries only disappear when they are overwritten.
+ * The first uncommitted entry is therefore appended again, which drops all later ones. Returns false if that entry is
+ * not in memory.
  */
 export function cutAfterCommit(log: FollowerLog): boolean {
   const low = log.committed + 1

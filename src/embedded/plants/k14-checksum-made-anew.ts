@@ -4,11 +4,11 @@ import {batchCrcOk} from '../../formats/record-batch.ts'
 import {defaultBrokerParts} from '../broker/parts.ts'
 import type {Plant} from './plant.ts'
 
-/** Where a batch has its CRC-32C, and from where on that counts. */
+/** The position of a batch's CRC-32C, and the start of the bytes that it covers. */
 const CRC_AT = 17
 const COVERED_FROM = 21
 
-/** So damage from the network gets a right checksum. The kind of bug that CORDS describes (FAST 2017). */
+/** Corruption from the network gets a valid checksum. The kind of bug that CORDS describes (FAST 2017). */
 export const k14: Plant = {
   id: 'K14',
   name: 'checksum-made-anew',

@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** So when writers pause, nobody can read the last write. */
+/** When writers pause, the last write stays unreadable. */
 export const k31: Plant = {
   id: 'K31',
   name: 'newest-batch-not-shown',

@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** That is where a reader stands that has waited through an election. */
+/** That is the position of a reader that has waited through an election. */
 export const k33: Plant = {
   id: 'K33',
   name: 'first-of-epoch-passed-over',

@@ -1,7 +1,7 @@
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {Plant} from './plant.ts'
 
-/** But the next leader may have them. */
+/** The next leader may still commit these writes. */
 export const k34: Plant = {
   id: 'K34',
   name: 'waiting-writes-refused',

@@ -1,7 +1,7 @@
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {Plant} from './plant.ts'
 
-/** So its producer believes that a write is lost which is there. */
+/** The producer then treats a stored write as failed. */
 export const k35: Plant = {
   id: 'K35',
   name: 'retry-refused',

@@ -2,8 +2,8 @@ import {defaultBrokerParts} from '../broker/parts.ts'
 import type {Plant} from './plant.ts'
 
 /**
- * On a busy machine the lease may have run out at that moment. Then these groups cannot be joined for as long as it
- * leads. Seen in chronik's own broker.
+ * On a busy machine, the lease may have expired at that moment. These groups then cannot be joined for as long as the
+ * node leads. Seen in the embedded broker.
  */
 export const k36: Plant = {
   id: 'K36',

@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** So a reader gets records that its answer says are not committed yet. */
+/** A fetch returns records above the high watermark of the same response. */
 export const k37: Plant = {
   id: 'K37',
   name: 'reads-above-high-watermark',

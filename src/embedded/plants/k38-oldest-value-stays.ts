@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** So a consumer that reads the topic later gets values that were replaced long ago. */
+/** A later consumer reads values that were replaced long ago. */
 export const k38: Plant = {
   id: 'K38',
   name: 'oldest-value-stays',

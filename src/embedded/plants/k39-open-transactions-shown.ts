@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** So a consumer acts on what is aborted a moment later. */
+/** A consumer acts on records that are aborted a moment later. */
 export const k39: Plant = {
   id: 'K39',
   name: 'open-transactions-shown',

@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** Readers leave out what they are told to leave out, and nothing else. */
+/** Consumers filter out only the aborted transactions that the response lists. */
 export const k40: Plant = {
   id: 'K40',
   name: 'aborted-transactions-not-named',

@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** A client that is gone then hides all that follows it, for ever. */
+/** An abandoned transaction then blocks the last stable offset forever. */
 export const k41: Plant = {
   id: 'K41',
   name: 'open-transactions-forgotten',

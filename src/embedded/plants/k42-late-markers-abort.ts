@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** Where a leader has died meanwhile, a part of the transaction is missing. */
+/** After a leader failure, a part of the transaction is missing. */
 export const k42: Plant = {
   id: 'K42',
   name: 'late-markers-abort',

@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** So a group passes over records whose outputs were aborted. */
+/** A group then skips records whose outputs were aborted. */
 export const k43: Plant = {
   id: 'K43',
   name: 'offsets-before-outcome',

@@ -1,6 +1,6 @@
 import type {BrokerParts} from '../broker/parts.ts'
 
-/** The functions that a planted bug or a harmless change replaces, by the room of the broker that they belong to. */
+/** The functions that a planted bug or a harmless change replaces, by broker component. */
 export type ChangedParts = {readonly [Room in keyof BrokerParts]?: Partial<BrokerParts[Room]>}
 
 /** A planted bug. Only the path of the node program shows that it is in use. */
@@ -11,13 +11,13 @@ export interface Plant {
   /** The bug in one line. */
   change: string
   /**
-   * The check of `chronik verify` that has to catch it; in simulation, too, unless `caughtInSim` names others. Where
-   * only the simulator can make the check, it is that one.
+   * The check of `chronik verify` that must catch it, also in simulation unless `caughtInSim` is set. It may be a
+   * simulator-only check.
    */
   caughtBy: string
   /** In simulation, one of these checks has to catch it. */
   caughtInSim?: readonly string[]
-  /** The simulator's scenarios in which it shows. */
+  /** The simulator scenarios that expose it. */
   scenarios: readonly string[]
   parts: ChangedParts
 }

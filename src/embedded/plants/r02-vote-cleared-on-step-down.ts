@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** So it may vote again. Seen in etcd#2461 and CCF#8094. */
+/** The node may then vote again. Seen in etcd#2461 and CCF#8094. */
 export const r02: Plant = {
   id: 'R02',
   name: 'vote-cleared-on-step-down',

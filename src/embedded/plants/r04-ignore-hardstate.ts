@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** So it may vote twice in a term. Seen in PySyncObj#202. */
+/** The node may then vote twice in a term. Seen in PySyncObj#202. */
 export const r04: Plant = {
   id: 'R04',
   name: 'ignore-hardstate',

@@ -1,7 +1,7 @@
 import {defaultBrokerParts} from '../broker/parts.ts'
 import type {Plant} from './plant.ts'
 
-/** So it applies entries that will be cut. Seen in KAFKA-14704. */
+/** The follower applies entries that will be truncated. Seen in KAFKA-14704. */
 export const r31: Plant = {
   id: 'R31',
   name: 'commit-before-match',

@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** A log can grow long in an old term, without anything of it being committed. */
+/** A log can grow long in an old term without any of it being committed. */
 export const r33: Plant = {
   id: 'R33',
   name: 'longest-log-wins',

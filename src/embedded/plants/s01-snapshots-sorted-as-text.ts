@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** Seen in the system that this lab grew up with. */
+/** Seen in the broker that chronik was first written to test. */
 export const s01: Plant = {
   id: 'S01',
   name: 'snapshots-sorted-as-text',

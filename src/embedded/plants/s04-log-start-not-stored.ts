@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** So after a compaction the beginning of the log is not known. Seen in spur#368. */
+/** After a compaction, the start of the log is unknown. Seen in spur#368. */
 export const s04: Plant = {
   id: 'S04',
   name: 'log-start-not-stored',

@@ -1,10 +1,10 @@
 import {viewOf} from '../../base/bytes.ts'
 import {scanWalRecord, walRecordCrc} from '../../formats/wal-record.ts'
 
-/** Reads a record as if its CRC were right. Whatever else is wrong with it stays wrong. */
+/** Reads a record as if its CRC were valid. Other errors are still reported. */
 export const scanUnchecked: typeof scanWalRecord = (bytes, at, end = bytes.length) => {
   const scanned = scanWalRecord(bytes, at, end)
-  // Only for a wrong CRC is the stored one known.
+  // The stored CRC is reported only for a CRC mismatch.
   if (scanned.found !== 'corrupt' || scanned.crc32 === undefined) return scanned
   const size = 12 + viewOf(bytes).getUint32(at + 4, true)
   const copy = bytes.slice(at, at + size)

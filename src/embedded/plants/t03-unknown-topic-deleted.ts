@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** They are taken for leftovers. Seen in nats#7556 and #5382. */
+/** They are mistaken for leftovers. Seen in nats#7556 and #5382. */
 export const t03: Plant = {
   id: 'T03',
   name: 'unknown-topic-deleted',
@@ -13,7 +13,7 @@ export const t03: Plant = {
       unknownTopics: async (disk, dirs) => {
         for (const dir of dirs)
           for (const name of await disk.list(dir)) {
-            // topic.json lies next to the partitions.
+            // topic.json is next to the partitions.
             if (!/^\d+$/.test(name)) continue
             const inner = await disk.list(`${dir}/${name}`)
             for (const file of inner) if (file.endsWith('.log')) await disk.remove(`${dir}/${name}/${file}`)

@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** All nodes agree on the wrong topic, so only those who were answered know better. */
+/** All nodes agree on the wrong topic, so only the client that got the acknowledgement can detect it. */
 export const t31: Plant = {
   id: 'T31',
   name: 'added-partitions-forgotten',

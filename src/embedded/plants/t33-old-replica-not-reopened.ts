@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** A move needs the votes and the records of the old replicas, so it may never end. */
+/** A reassignment needs the votes and records of the old replicas, so it may never finish. */
 export const t33: Plant = {
   id: 'T33',
   name: 'old-replica-not-reopened',

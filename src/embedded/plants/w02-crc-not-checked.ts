@@ -2,7 +2,7 @@ import {defaultBrokerParts} from '../broker/parts.ts'
 import type {Plant} from './plant.ts'
 import {scanUnchecked} from './scan-unchecked.ts'
 
-/** Seen in the system that this lab grew up with, and in neon#395. */
+/** Seen in the broker that chronik was first written to test, and in neon#395. */
 export const w02: Plant = {
   id: 'W02',
   name: 'crc-not-checked',

@@ -1,7 +1,7 @@
 import {decide} from '../wal/rules.ts'
 import type {Plant} from './plant.ts'
 
-/** Nobody was promised that batch. Seen in etcd#5230 and ra#170. */
+/** That batch was never acknowledged. Seen in etcd#5230 and ra#170. */
 export const w05: Plant = {
   id: 'W05',
   name: 'torn-tail-is-fatal',

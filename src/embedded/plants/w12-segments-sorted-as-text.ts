@@ -1,6 +1,6 @@
 import type {Plant} from './plant.ts'
 
-/** Seen in the system that this lab grew up with. */
+/** Seen in the broker that chronik was first written to test. */
 export const w12: Plant = {
   id: 'W12',
   name: 'segments-sorted-as-text',

@@ -14,8 +14,7 @@ export const w17: Plant = {
     wal: {
       recovered: ({hardState, first, last}) => {
         const kept = Math.min(last, first + KEPT - 1)
-        // Without this, the core would refuse to start with a commit index that its log does not have, and the bug
-        // would show itself.
+        // Otherwise the core would refuse to start with a commit index beyond its log, which would give the bug away.
         return {hardState: {...hardState, commit: Math.min(hardState.commit, kept)}, first, last: kept}
       },
     },

@@ -10,7 +10,7 @@ const write: typeof writeWalRecord = (into, at, kind, topic, partition, data, of
   return end
 }
 
-/** If the CRC of the payload is right, the record is read as if everything were. */
+/** Accepts a record whose payload CRC is valid. */
 const scan: typeof scanWalRecord = (bytes, at, end = bytes.length) => {
   const scanned = scanWalRecord(bytes, at, end)
   if (scanned.found !== 'corrupt' || scanned.crc32 === undefined) return scanned
@@ -18,7 +18,7 @@ const scan: typeof scanWalRecord = (bytes, at, end = bytes.length) => {
   return read.found === 'record' && crc32(read.record.data) !== scanned.crc32 ? scanned : read
 }
 
-/** So nobody notices when the kind, group or index of a record has changed. */
+/** Corruption of a record's kind, group or index goes undetected. */
 export const w19: Plant = {
   id: 'W19',
   name: 'crc-of-payload-only',

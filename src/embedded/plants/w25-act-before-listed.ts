@@ -5,8 +5,8 @@ export const w25: Plant = {
   name: 'act-before-listed',
   change: 'a new group votes before it is listed in groups.log',
   caughtBy: 'D5',
-  // There is no second vote: a log that is not listed and holds more than a head is refused. The checks notice what was
-  // promised too early.
+  // No double vote results, because an unlisted log with more than a head is refused. The checks detect the premature
+  // acknowledgement.
   caughtInSim: ['D5', 'L1', 'S1'],
   scenarios: ['births'],
   parts: {

@@ -7,8 +7,8 @@ const TYPES_MAX = MessageType.MsgForgetLeader
 
 /**
  * Writes a message as etcd's raftpb.Message{1 type, 2 to, 3 from, 4 term, 5 logTerm, 6 index, 7 entries, 8 commit, 9
- * snapshot, 10 reject, 11 rejectHint, 12 context, 13 vote}, with eraftpb's entries. `responses` are not written: they
- * stay on the node that made them.
+ * snapshot, 10 reject, 11 rejectHint, 12 context, 13 vote}, with eraftpb's entries. `responses` are local and not
+ * written.
  */
 export function encodeMessage(m: Message, w: ProtobufWriter): void {
   w.numberField(1, m.type)

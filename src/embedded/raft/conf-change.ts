@@ -24,7 +24,7 @@ export interface Membership {
   members: Map<NodeId, Progress>
 }
 
-/** What a change begins with. New members are probed from `lastIndex` on, each with its own window. */
+/** The input of a change. New members are probed from `lastIndex`, each with its own inflight window. */
 export interface ChangeBase extends Membership {
   lastIndex: Index
   newInflights(): Inflights
@@ -81,7 +81,7 @@ export function enterJoint(base: ChangeBase, autoLeave: boolean, changes: readon
   return draft.finish(autoLeave)
 }
 
-/** Drops the old half. Its voters that are to be learners become that now. */
+/** Drops the outgoing voters, and turns those in `learnersNext` into learners. */
 export function leaveJoint(base: ChangeBase): Membership {
   const draft = new Draft(base)
   if (!isJoint(base.config)) throw new ConfChangeError("can't leave a non-joint config")
@@ -121,7 +121,7 @@ export function sameMembers(a: ConfState, b: ConfState): boolean {
   )
 }
 
-/** A copy of a membership, to change it; the original stays as it was. */
+/** A mutable copy of a membership. */
 class Draft {
   readonly voters: Set<NodeId>
   outgoing: Set<NodeId>
@@ -181,8 +181,7 @@ class Draft {
 
   #add(node: NodeId): Progress {
     const progress = new Progress(node, Math.max(this.#base.lastIndex, 1), false, this.#base.newInflights())
-    // It counts as heard from, or check-quorum might depose the leader before the new member has had a chance to
-    // answer.
+    // Marked active, or check-quorum might depose the leader before the new member has had a chance to respond.
     progress.recentActive = true
     this.members.set(node, progress)
     return progress

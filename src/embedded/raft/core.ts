@@ -8,15 +8,11 @@ import {ReadRequests} from './read-requests.ts'
 import {Tracker} from './tracker.ts'
 import {type Message, MessageType, type RaftOptions, type RaftParts, type ReadState, type Role} from './types.ts'
 
-/**
- * Why a node campaigns. After a timeout it may have to ask first (pre-vote); when its leader told it to campaign, it
- * does not.
- */
+/** Why a node campaigns. An election timeout may start with a pre-vote; a leadership transfer skips it. */
 export type Campaign = 'pre-election' | 'election' | 'transfer'
 
 /**
- * The state of one member of one group, and the messages that it sends. The other files in this folder are the rules
- * that change it.
+ * The state and outgoing messages of one member of one group. The other files in this directory are its transitions.
  */
 export class Core {
   readonly id: NodeId
@@ -33,35 +29,32 @@ export class Core {
   leader: NodeId = 0
 
   /**
-   * Followers and candidates: ticks since the leader was heard or the campaign began. Leaders: since the last
+   * Followers and candidates: ticks since the last leader contact or the start of the campaign. Leaders: since the last
    * check-quorum.
    */
   electionElapsed = 0
   heartbeatElapsed = 0
-  /** Drawn anew with each change of term or role, from electionTicks to 2 × electionTicks - 1. */
+  /** Randomised at each change of term or role, from electionTicks to 2 × electionTicks - 1. */
   electionTimeout = 0
 
-  /** This factor (at least 1) lengthens every wait for a leader, and a leader's wait for its quorum. */
+  /** Multiplies the election timeout and the check-quorum interval. At least 1. */
   timeoutFactor = 1
 
-  /**
-   * Up to this index the log is known to be the same as that of this term's leader; later entries may come from
-   * another. Not used by leaders.
-   */
+  /** The log is known to match that of this term's leader up to this index. Not used by leaders. */
   agreed: Index = 0
 
-  /** The member that is to lead next; proposals are dropped until it does (thesis 3.10). */
+  /** The target of a leadership transfer; proposals are dropped meanwhile (thesis 3.10). */
   transferee: NodeId = 0
   /** A leader accepts no change of the configuration before this index is applied (thesis 4.1). */
   pendingConfIndex: Index = 0
-  /** It leads by the votes with which all logs began (`RaftOptions.firstLeader`). */
+  /** It leads by the initial votes of a new log (`RaftOptions.firstLeader`). */
   leadsFirst = false
   /** Leaders only: bytes of proposals that are not committed yet. */
   uncommittedBytes = 0
 
-  /** Messages that may leave at once. */
+  /** Messages that may be sent at once. */
   messages: Message[] = []
-  /** Messages that promise something: they wait until the next unit of the log is synced. */
+  /** Votes and acknowledgements, which wait until the next write of the log is synced. */
   afterAppend: Message[] = []
   readStates: ReadState[] = []
   /** Read requests that wait until an entry of this leader's term is committed (thesis 6.4). */
@@ -71,9 +64,9 @@ export class Core {
   readonly fetching = new Set<NodeId>()
   /** A campaign that waits for entries from the disk. */
   waitingCampaign: Campaign | undefined
-  /** Proposals were accepted, and their appends leave with the next Ready. */
+  /** Proposals were accepted, and their appends are sent with the next Ready. */
   unsent = false
-  /** This leader's acknowledgement of its own appends, which waits for the next unit of the log. */
+  /** The leader's acknowledgement of its own appends, which waits for the next write of the log. */
   ownResponse: Message | undefined
 
   readonly debug: ((line: string) => void) | undefined
@@ -119,17 +112,17 @@ export class Core {
     return own !== undefined && !own.learner && !this.log.unstable.snapshot
   }
 
-  /** This node's number as etcd/raft logs it. */
+  /** This node's id as etcd/raft logs it. */
   get name(): string {
     return hex(this.id)
   }
 
-  /** Queues a message: one that promises something waits for the log, others leave at once. */
+  /** Queues a message. Votes and acknowledgements wait for the log's sync; others are sent at once. */
   send(m: Message): void {
     if (m.from === 0) m.from = this.id
     const {type} = m
-    // Votes and their answers already name the term that they are about. Proposals and reads name none, because a later
-    // leader may handle them.
+    // Vote requests and responses already carry their term. Proposals and reads carry none, because a later leader may
+    // handle them.
     if (m.term === 0 && !isTermless(type)) m.term = this.term
     if (type === MessageType.MsgAppResp || type === MessageType.MsgVoteResp || type === MessageType.MsgPreVoteResp)
       this.afterAppend.push(m)

@@ -58,7 +58,7 @@ function askForVotes(core: Core, campaign: Campaign): void {
   const {lastIndex, lastTerm} = core.log
   for (const voter of allVoters(core.tracker.config)) {
     if (voter === core.id) {
-      // The node's own vote counts like any other: once what it promises is synced.
+      // The node's own vote, like any other, counts only once it is synced.
       core.send(newMessage(pre ? MsgPreVoteResp : MsgVoteResp, core.id, term))
       continue
     }
@@ -71,7 +71,7 @@ function askForVotes(core: Core, campaign: Campaign): void {
   }
 }
 
-/** An answer to this candidate's (or pre-candidate's) request. */
+/** Handles a vote or pre-vote response. */
 export function countVote(core: Core, m: Message): void {
   const type = messageName(m.type)
   core.info?.(`${core.name} received ${type}${m.reject ? ' rejection' : ''} from ${hex(m.from)} at term ${core.term}`)
@@ -88,8 +88,8 @@ export function countVote(core: Core, m: Message): void {
 }
 
 /**
- * Thesis 4.2.3: a node that heard its leader within an election timeout ignores candidates, unless the leader itself
- * sent them. True: ignored.
+ * Thesis 4.2.3: a node that heard from its leader within an election timeout ignores candidates, except in a leadership
+ * transfer. Returns true if the request is ignored.
  */
 export function refusedByLease(core: Core, m: Message): boolean {
   if (m.type !== MsgVote && m.type !== MsgPreVote) return false
@@ -102,7 +102,7 @@ export function refusedByLease(core: Core, m: Message): boolean {
   return true
 }
 
-/** Answers MsgVote or MsgPreVote, of this term or (pre-vote) a later one. */
+/** Responds to MsgVote or MsgPreVote, of this term or (pre-vote) a later one. */
 export function answerVoteRequest(core: Core, m: Message): void {
   const {log, parts} = core
   const pre = m.type === MsgPreVote
@@ -113,8 +113,7 @@ export function answerVoteRequest(core: Core, m: Message): void {
     return
   }
   core.info?.(describeRequest(core, 'cast', m))
-  // A granted pre-vote is answered with the term that was asked for: ours may be lower, and the candidate would ignore
-  // that.
+  // A granted pre-vote carries the requested term: ours may be lower, and the candidate would ignore it.
   core.send(newMessage(pre ? MsgPreVoteResp : MsgVoteResp, m.from, m.term))
   if (!pre) {
     core.electionElapsed = 0

@@ -14,7 +14,7 @@ export function stepFollower(core: Core, m: Message): Refused | undefined {
     case MessageType.MsgSnap:
       core.electionElapsed = 0
       core.leader = m.from
-      // The campaign that waited for entries was for a time without a leader.
+      // There is a leader again, so a pending campaign is obsolete.
       core.waitingCampaign = undefined
       hearLeader(core, m)
       return undefined
@@ -106,8 +106,8 @@ function appended(core: Core, m: Message): void {
 }
 
 function heartbeat(core: Core, m: Message): void {
-  // A leader never names an index beyond what this log was known to hold. But after a restart the log may hold less, or
-  // what another leader had sent.
+  // A leader never sends a commit index beyond this follower's match index. But after a restart, the log may be shorter
+  // or hold another leader's entries.
   core.log.commitTo(Math.min(m.commit, core.agreed))
   const response = newMessage(MessageType.MsgHeartbeatResp, m.from)
   response.context = m.context

@@ -2,8 +2,8 @@ import type {Index} from '../../base/ids.ts'
 import {invariant} from '../../base/invariant.ts'
 
 /**
- * The appends that a leader has sent to one follower and that are not acknowledged yet, oldest first. It is a ring,
- * limited by count and by bytes of payload, which grows only when it is needed.
+ * A leader's unacknowledged appends to one follower, oldest first. It is a ring buffer that grows on demand, limited by
+ * count and by payload bytes.
  */
 export class Inflights {
   readonly #max: number

@@ -34,7 +34,7 @@ function stepMember(core: Core, m: Message, from: Progress): void {
     case MessageType.MsgHeartbeatResp:
       from.recentActive = true
       from.appendPaused = false
-      // An append may have been lost, which nobody else would notice.
+      // An append may have been lost, and nothing else would detect that.
       if (from.match < core.log.lastIndex || from.state === 'probe') sendAppend(core, from, true)
       confirmReads(core, m)
       return
@@ -42,7 +42,7 @@ function stepMember(core: Core, m: Message, from: Progress): void {
       snapshotReported(core, from, m.reject)
       return
     case MessageType.MsgUnreachable:
-      // Appends that were sent without waiting may be lost: ask the member again how far it is.
+      // Pipelined appends may have been lost, so probe the member again.
       if (from.state === 'replicate') from.becomeProbe()
       core.debug?.(`${core.name} failed to send message to ${hex(from.id)} because it is unreachable [${from}]`)
       return
@@ -58,13 +58,13 @@ function appendAnswered(core: Core, m: Message, from: Progress): void {
     appendRefused(core, m, from)
     return
   }
-  // No member can have what was never sent.
+  // A member cannot have entries that were never sent.
   if (m.index > core.log.lastIndex) return
   if (!from.maybeUpdate(m.index) && !(from.match === m.index && from.state === 'probe')) return
   if (from.state === 'probe') from.becomeReplicate()
   else if (from.state === 'replicate') from.inflights.freeTo(m.index)
   else if (from.match + 1 >= core.log.firstIndex) {
-    // The member got this far without the snapshot, or by one from elsewhere.
+    // The member caught up without this snapshot, or with another one.
     core.debug?.(
       `${core.name} recovered from needing snapshot, resumed sending replication messages to ${hex(from.id)} [${from}]`,
     )
@@ -83,7 +83,7 @@ function appendAnswered(core: Core, m: Message, from: Progress): void {
   } else if ((announces || isUntold) && !own && from.mayLearnCommit(core.log.committed)) sendAppend(core, from, true)
   if (own) return
   while (sendAppend(core, from, false)) {
-    // There may be room for more than one.
+    // The inflight window may allow more than one.
   }
   transfereeCaughtUp(core, from)
 }
@@ -107,7 +107,7 @@ function snapshotReported(core: Core, member: Progress, failed: boolean): void {
   core.debug?.(
     `${core.name} snapshot ${failed ? 'failed' : 'succeeded'}, resumed sending replication messages to ${hex(member.id)} [${member}]`,
   )
-  // Installed: wait for its acknowledgement. Failed: wait for the answer to the next heartbeat.
+  // Installed: wait for its acknowledgement. Failed: wait for the next heartbeat response.
   member.appendPaused = true
 }
 
@@ -127,10 +127,7 @@ export function tickLeader(core: Core): void {
   }
 }
 
-/**
- * Thesis 6.2: a leader steps down when no quorum has answered it for an election timeout, so that its clients go
- * elsewhere.
- */
+/** Thesis 6.2: a leader steps down if no quorum has responded for an election timeout, so that its clients move on. */
 function checkQuorum(core: Core): void {
   if (!core.tracker.quorumActive()) {
     core.warn?.(`${core.name} stepped down to follower since quorum is not active`)

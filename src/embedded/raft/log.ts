@@ -4,18 +4,18 @@ import {type Entry, EntryType, type Snapshot} from '../../formats/eraftpb.ts'
 import type {EntriesWanted, RaftStorage} from './types.ts'
 import {Unstable} from './unstable.ts'
 
-/** How a log is limited and what it tells. */
+/** The limits and the logger of a log. */
 export interface LogOptions {
-  /** Applying pauses while so many bytes of entries were handed out and are not applied. */
+  /** Applying pauses while this many bytes of entries are handed out but not yet applied. */
   maxApplyingBytes: number
   entrySize(entry: Entry): number
   info?: (line: string) => void
 }
 
 /**
- * The log as the core sees it: the stable entries in the storage, followed by those that are not stable yet.
+ * The log as the core sees it: the stable entries in the storage, followed by the unstable ones.
  *
- * Always: firstIndex - 1 ≤ applied ≤ applying ≤ committed ≤ lastIndex.
+ * Invariant: firstIndex - 1 ≤ applied ≤ applying ≤ committed ≤ lastIndex.
  */
 export class RaftLog {
   readonly unstable: Unstable
@@ -100,8 +100,8 @@ export class RaftLog {
   }
 
   /**
-   * A follower's append (paper 5.3). Returns the last index of the new entries; undefined when the entry before them is
-   * not here.
+   * A follower's append (paper 5.3). Returns the last index of the new entries; undefined if the previous entry does
+   * not match.
    */
   maybeAppend(index: Index, logTerm: Term, entries: readonly Entry[], leaderCommit: Index): Index | undefined {
     if (!this.matches(index, logTerm)) return undefined
@@ -139,8 +139,8 @@ export class RaftLog {
   }
 
   /**
-   * The largest index ≤ `index` whose term is ≤ `term` or unknown, and that term: the logs may still agree there. So a
-   * refusal skips a whole term instead of one entry (paper 5.3, end).
+   * The largest index ≤ `index` whose term is ≤ `term` or unknown, and that term: the logs may still match there. A
+   * rejection can thus skip a whole term instead of one entry (paper 5.3, end).
    */
   findConflictByTerm(index: Index, term: Term): {index: Index; term: Term} {
     for (let at = index; at > 0; at--) {

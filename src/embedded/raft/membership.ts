@@ -18,9 +18,8 @@ import {allVoters, confStateOf, describeConfiguration, isJoint} from './tracker.
 /** The current configuration, and which changes a leader accepts. Raft thesis 4. */
 
 /**
- * Checks a proposed change at `index`; undefined when it cannot follow now. Only one change may be on its way (thesis
- * 4.1), and a joint configuration has to be left before the next change begins (4.3). Entries that are not changes
- * pass.
+ * Checks a proposed change at `index`; undefined if it is not allowed now. Only one change may be pending (thesis 4.1),
+ * and a joint configuration must be left before the next change (4.3). Other entries always pass.
  */
 export function checkedChange(core: Core, entry: Entry, index: Index): Entry | undefined {
   if (entry.type === EntryType.Normal) return entry
@@ -37,7 +36,7 @@ export function checkedChange(core: Core, entry: Entry, index: Index): Entry | u
   return entry
 }
 
-/** Undefined when the bytes are not a change: nobody could apply them. */
+/** Undefined if the bytes are not a valid change. */
 function decoded(entry: Entry): ConfChangeV2 | undefined {
   try {
     return asV2(decodeChange(entry))

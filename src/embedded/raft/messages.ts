@@ -2,10 +2,10 @@ import type {Index, NodeId, Term} from '../../base/ids.ts'
 import type {Entry} from '../../formats/eraftpb.ts'
 import {LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, MessageType} from './types.ts'
 
-/** All messages without entries share it: never write to it. */
+/** Shared by all messages without entries. Never modify it. */
 const NO_ENTRIES: Entry[] = []
 
-/** A message with every field at its zero, and an array of its own for entries. */
+/** A message with zero values and its own entries array. */
 export function emptyMessage(type: MessageType): Message {
   const message = newMessage(type, 0)
   message.entries = []
@@ -44,7 +44,7 @@ export function messageName(type: MessageType): string {
   return NAMES[type] ?? `${type}`
 }
 
-/** Messages that only a node and its storage send to this core: from a peer they are refused. */
+/** Messages that only the local node and its storage may send. They are rejected from peers. */
 export function isLocal(type: MessageType): boolean {
   return (
     type === MessageType.MsgHup ||
@@ -69,7 +69,7 @@ export function isResponse(type: MessageType): boolean {
   )
 }
 
-/** Requests that name no term, because a later leader may handle them. */
+/** Requests that carry no term, because a later leader may handle them. */
 export function isTermless(type: MessageType): boolean {
   return type === MessageType.MsgProp || type === MessageType.MsgReadIndex
 }

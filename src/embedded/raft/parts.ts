@@ -13,7 +13,7 @@ export const defaultRaftParts: RaftParts = {
   mayVote: (state, candidate) => state.vote === candidate || (state.vote === 0 && state.leader === 0),
   // Paper 5.2: a vote counts for its whole term, whatever happens to the node meanwhile.
   voteAsFollower: vote => vote,
-  // Committed entries never change, so such an append is late and has nothing new.
+  // Committed entries never change, so such an append is stale.
   late: (log, m) => m.index < log.committed,
   accept: (log, m) => log.maybeAppend(m.index, m.logTerm, m.entries, m.commit),
   // Paper 5.2: servers start as followers; a restarted leader may have lost entries that others have.

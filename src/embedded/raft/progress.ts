@@ -7,11 +7,11 @@ export type ProgressState = 'probe' | 'replicate' | 'snapshot'
 const STATE_WORDS = {probe: 'StateProbe', replicate: 'StateReplicate', snapshot: 'StateSnapshot'} as const
 
 /**
- * What a leader knows of one member, as in etcd/raft's tracker.
+ * A leader's view of one member, as in etcd/raft's tracker. Invariant: match < next.
  *
- * probe: one append at a time, until it is known where the logs agree · replicate: appends follow without waiting for
- * answers, within the inflight window · snapshot: nothing is sent until the snapshot is installed or has failed. Always
- * match < next.
+ * - probe: one append at a time, until the point where the logs match is found.
+ * - replicate: appends are pipelined within the inflight window.
+ * - snapshot: nothing is sent until the snapshot is installed or has failed.
  */
 export class Progress {
   readonly id: NodeId
@@ -24,9 +24,9 @@ export class Progress {
   pendingSnapshot: Index = 0
   /** The member was heard from since the last check-quorum. */
   recentActive = false
-  /** Wait for an answer: in state probe an append with entries was sent, or the window is full. */
+  /** Waiting for a response: a probe with entries was sent, or the window is full. */
   appendPaused = false
-  /** The highest commit index that the member was told, as far as it had the entries. */
+  /** The highest commit index sent to the member, capped at the entries that it had. */
   sentCommit: Index = 0
   learner: boolean
   readonly inflights: Inflights
@@ -38,7 +38,10 @@ export class Progress {
     this.inflights = inflights
   }
 
-  /** Shares the inflight window: copies are made to try a configuration, and only one of the two is used afterwards. */
+  /**
+   * The copy shares the inflight window. Copies serve to try a configuration, and only one of the two is used
+   * afterwards.
+   */
   copy(): Progress {
     const copy = new Progress(this.id, this.next, this.learner, this.inflights)
     copy.match = this.match
@@ -50,7 +53,7 @@ export class Progress {
     return copy
   }
 
-  /** Forgets what was known: at a new term, or when the member's process is another one. */
+  /** Resets the progress, in a new term or after the member has restarted. */
   forget(match: Index, next: Index): void {
     this.#enter('probe')
     this.match = match
@@ -94,7 +97,7 @@ export class Progress {
     this.sentCommit = Math.min(this.sentCommit, this.next - 1)
   }
 
-  /** An append with so many entries and `bytes` of payload was sent. */
+  /** Records a sent append with this many entries and payload bytes. */
   sent(entries: number, bytes: number): void {
     invariant(this.state !== 'snapshot', 'no append is sent while a snapshot is', {to: this.id})
     if (this.state === 'replicate') {
@@ -106,12 +109,12 @@ export class Progress {
     } else if (entries > 0) this.appendPaused = true
   }
 
-  /** Would the commit index `committed` be news for the member, given the entries that it was sent? */
+  /** Would `committed` advance the member's commit index, given the entries that it was sent? */
   mayLearnCommit(committed: Index): boolean {
     return committed > this.sentCommit && this.sentCommit < this.next - 1
   }
 
-  /** The member acknowledged `index`. False when that was known. */
+  /** The member acknowledged `index`. Returns false if that is not new. */
   maybeUpdate(index: Index): boolean {
     if (index <= this.match) return false
     this.match = index
@@ -121,8 +124,8 @@ export class Progress {
   }
 
   /**
-   * The member refused the append that follows `rejected`, and the logs may agree at `hint`. False when the refusal
-   * answers an older append.
+   * The member rejected the append after `rejected`, and the logs may match at `hint`. Returns false for a stale
+   * rejection.
    */
   maybeDecrease(rejected: Index, hint: Index): boolean {
     if (this.state === 'replicate') {

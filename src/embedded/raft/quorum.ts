@@ -8,8 +8,8 @@ export type VoteResult = 'pending' | 'lost' | 'won'
 export const NO_LIMIT: Index = Number.POSITIVE_INFINITY
 
 /**
- * The highest index that a majority of the voters has acknowledged; no answer counts as 0. Without voters it is
- * `NO_LIMIT`, so the empty half of a configuration that is not joint decides nothing (thesis 4.3).
+ * The highest index that a majority of the voters has acknowledged; no response counts as 0. Without voters it is
+ * `NO_LIMIT`, so the empty half of a non-joint configuration has no effect (thesis 4.3).
  */
 export function majorityIndex(
   voters: readonly NodeId[],
@@ -62,7 +62,7 @@ export function majorityVote(
   return granted + open >= needed ? 'pending' : 'lost'
 }
 
-/** Both halves need to grant it; one refusal decides. */
+/** Both halves must grant it; a rejection by either is final. */
 export function jointVote(
   incoming: readonly NodeId[],
   outgoing: readonly NodeId[],

@@ -45,8 +45,7 @@ export function createRawNode(options: RaftOptions): RawNode {
 }
 
 /**
- * Connects the core with its node: passes calls in and hands out Readies, and remembers what was handed out and not
- * answered.
+ * Connects the core to its node: passes calls in, hands out Readies, and tracks those that are not yet acknowledged.
  */
 export class Member implements RawNode {
   readonly #core: Core
@@ -279,9 +278,9 @@ export class Member implements RawNode {
   }
 
   /**
-   * The message that says, once this unit is synced, up to where the log is stable. It names the newest unstable entry
-   * even when this unit has none: after a change of term, answers of earlier units no longer count, and this one
-   * confirms their entries again.
+   * The message that reports the stable index once this write is synced. It names the newest unstable entry even if
+   * this write has none: after a change of term, responses to earlier writes are ignored, so this one confirms their
+   * entries again.
    */
   #appendAnswer(snapshot: Snapshot | undefined): Message {
     const core = this.#core

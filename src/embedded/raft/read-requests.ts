@@ -9,8 +9,8 @@ interface Request {
 }
 
 /**
- * Reads that wait until a quorum has confirmed that this node still leads (paper 8, thesis 6.4). They are numbered from
- * 1. A heartbeat carries the number of the newest one, and its answer confirms all up to that number.
+ * Reads that wait until a quorum confirms that this node still leads (paper 8, thesis 6.4). They are numbered from 1. A
+ * heartbeat carries the newest number, and its response confirms all reads up to that number.
  */
 export class ReadRequests {
   #waiting: Request[] = []
@@ -18,7 +18,7 @@ export class ReadRequests {
   readonly #acked = new Map<NodeId, number>()
   readonly #ackedOf = (voter: NodeId): number | undefined => this.#acked.get(voter)
 
-  /** Adds a request; `index` is the commit index at its arrival, and its answer. */
+  /** Adds a request. `index`, the commit index at its arrival, will be its result. */
   add(message: Message, index: Index): void {
     this.#waiting.push({message, index})
   }
@@ -35,7 +35,7 @@ export class ReadRequests {
     if (context?.length !== 8) return
     const number = readInt64(viewOf(context), 0, true)
     if (number === undefined || number <= (this.#acked.get(from) ?? 0)) return
-    // Nobody can have seen a number that was not used yet.
+    // Caps the number at the highest one issued.
     this.#acked.set(from, Math.min(number, this.#confirmed + this.#waiting.length))
   }
 

@@ -4,11 +4,9 @@ import {newMessage} from './messages.ts'
 import {broadcastHeartbeat} from './replication.ts'
 import {type Message, MessageType} from './types.ts'
 
-/**
- * Reads that see every write that was answered before them. Raft paper 8; thesis 6.4 (read index) and 6.4.1 (lease).
- */
+/** Linearizable reads. Raft paper 8; thesis 6.4 (read index) and 6.4.1 (lease). */
 
-/** A read request for the leader: its own, or one that a follower has passed on. */
+/** Handles a read request on the leader: its own, or one that a follower forwarded. */
 export function handleReadRequest(core: Core, m: Message): void {
   if (m.entries.length === 0) return
   if (core.tracker.singleton) response(core, m, core.log.committed)
@@ -32,7 +30,7 @@ function begin(core: Core, m: Message): void {
   broadcastHeartbeat(core)
 }
 
-/** The commit index has moved, so reads that came too early may begin. */
+/** The commit index has advanced, so deferred reads may start. */
 export function releaseEarlyReads(core: Core): void {
   if (core.readsTooEarly.length === 0) return
   if (!committedInTerm(core)) {
@@ -44,7 +42,7 @@ export function releaseEarlyReads(core: Core): void {
   for (const m of early) begin(core, m)
 }
 
-/** A follower answered a heartbeat, which may confirm the reads up to the number in it. */
+/** A heartbeat response may confirm the reads up to the number in it. */
 export function confirmReads(core: Core, m: Message): void {
   if (core.options.readOnly === 'lease-based' || !m.context || m.context.length === 0) return
   core.reads.acknowledge(m.from, m.context)

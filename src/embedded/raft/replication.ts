@@ -50,8 +50,7 @@ export function sendAppend(core: Core, to: Progress, evenEmpty: boolean): boolea
 }
 
 /**
- * Sends the applied state, because entries that the member needs are compacted (paper 7). A member that does not answer
- * gets nothing.
+ * Sends a snapshot, because the entries that the member needs are compacted (paper 7). An inactive member gets none.
  */
 function sendSnapshot(core: Core, to: Progress): boolean {
   if (!to.recentActive) {
@@ -93,15 +92,15 @@ export function entriesFetched(core: Core, to: NodeId): void {
 }
 
 /**
- * The process of a member was restarted, so `match` may decrease, which otherwise never happens within a term. What is
- * committed stays committed; everything else has to be acknowledged again.
+ * A member has restarted, so `match` may decrease, which otherwise never happens within a term. Committed entries stay
+ * committed; all others must be acknowledged again.
  */
 export function memberRestarted(core: Core, node: NodeId): void {
   const member = core.tracker.get(node)
   if (core.role !== 'leader' || !member || node === core.id) return
   const {match, next, recentActive, state} = member
-  // A member that lost nothing accepts the first append, so it counts again after one round trip. A probe goes on where
-  // it was: `match` is 0 for a member that was away when this leader was elected, whatever it has.
+  // A member that lost nothing accepts the first append, so it counts again after one round trip. A probe keeps its
+  // position: `match` is 0 for a member that was down when this leader was elected, whatever its log holds.
   member.forget(0, state === 'probe' ? next : match + 1)
   member.recentActive = recentActive
   sendAppend(core, member, true)
@@ -121,8 +120,8 @@ export function broadcastHeartbeat(core: Core): void {
 }
 
 /**
- * Appends entries as leader, with its term and the next indexes. False when too many bytes wait to be committed. One
- * proposal is always accepted, and so are entries without content, or a leader might be unable to commit anything.
+ * Appends entries as leader, with its term and the next indexes. Returns false if too many bytes are uncommitted. One
+ * proposal is always accepted, as are empty entries, or a leader might be unable to commit anything.
  */
 export function appendOwn(core: Core, entries: Entry[]): boolean {
   const {log, options} = core

@@ -6,9 +6,9 @@ import type {Core} from './core.ts'
 import {ReadRequests} from './read-requests.ts'
 import {appendOwn} from './replication.ts'
 
-/** The changes of role, and what a node forgets then. Raft paper 5.1 and 5.2. */
+/** Role transitions. Raft paper 5.1 and 5.2. */
 
-/** Begins a new term or role: forgets what was known of the other members, and in a new term the vote. */
+/** Starts a new term or role: resets the progress of the other members, and in a new term the vote. */
 function reset(core: Core, term: Term): void {
   if (core.term !== term) {
     invariant(term > core.term || core.options.acceptTermless, 'the term never goes back', {from: core.term, to: term})
@@ -42,7 +42,7 @@ export function becomeFollower(core: Core, term: Term, leader: NodeId): void {
   core.info?.(`${core.name} became follower at term ${core.term}`)
 }
 
-/** Term and vote stay: asking whether one could win must not disturb the group (thesis 9.6). */
+/** Term and vote are unchanged, because a pre-vote must not disrupt the group (thesis 9.6). */
 export function becomePreCandidate(core: Core): void {
   invariant(core.role !== 'leader', 'a leader does not campaign')
   core.tracker.resetVotes()
@@ -72,8 +72,8 @@ export function resumeRole(core: Core): void {
 }
 
 /**
- * The first leader of a new log. Others need an entry of their own term to know what is committed; here that is
- * nothing. The members have empty logs, so each of them is known to agree.
+ * The first leader of a new log. It needs no entry of its own term to learn the commit index, because nothing is
+ * committed. All logs are empty, so they are known to match.
  */
 function leadFirst(core: Core): void {
   const {log, term, vote} = core

@@ -12,7 +12,7 @@ import {becomeFollower} from './roles.ts'
 import {describeConfiguration} from './tracker.ts'
 import {type Message, MessageType, type Refused} from './types.ts'
 
-/** The rules for all roles: the term of a message (paper 5.1), answers of the storage, and ticks. */
+/** The rules for all roles: the term of a message (paper 5.1), storage responses, and ticks. */
 
 const {MsgApp, MsgHeartbeat, MsgSnap, MsgVote, MsgPreVote, MsgPreVoteResp, MsgStorageAppendResp} = MessageType
 
@@ -61,10 +61,9 @@ export function step(core: Core, m: Message): Refused | undefined {
   return core.role === 'follower' ? stepFollower(core, m) : stepCandidate(core, m)
 }
 
-/** A node that sees a later term joins it (paper 5.1). */
+/** A node that sees a later term adopts it (paper 5.1). */
 function raiseTerm(core: Core, m: Message): void {
-  // A pre-vote never changes a node's term, and neither does its approval: the term that it names begins only with a
-  // real campaign.
+  // Neither a pre-vote nor its grant changes a node's term: the term that it carries starts only with a real campaign.
   if (m.type === MsgPreVote || (m.type === MsgPreVoteResp && !m.reject)) return
   core.info?.(
     `${core.name} [term: ${core.term}] received a ${messageName(m.type)} message with higher term from ${hex(m.from)} [term: ${m.term}]`,
@@ -73,11 +72,11 @@ function raiseTerm(core: Core, m: Message): void {
   becomeFollower(core, m.term, fromLeader ? m.from : 0)
 }
 
-/** Messages of an old term change nothing (paper 5.1). Some are answered, so that the sender learns of the new term. */
+/** Messages of an old term change nothing (paper 5.1). Some get a response, so that the sender learns the new term. */
 function answerOldTerm(core: Core, m: Message): void {
   const {options} = core
-  // With these options, a node whose votes are not heard may have a higher term than its leader. This answer tells the
-  // leader.
+  // With these options, a node whose vote requests are ignored may have a higher term than its leader. This response
+  // informs the leader.
   if ((options.checkQuorum || options.preVote) && (m.type === MsgHeartbeat || m.type === MsgApp))
     core.send(newMessage(MessageType.MsgAppResp, m.from))
   else if (m.type === MsgPreVote) refuseVote(core, m)

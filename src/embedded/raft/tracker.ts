@@ -62,10 +62,10 @@ export function byNumber(a: number, b: number): number {
   return a - b
 }
 
-/** The members of a group: their configuration, what is known of each, and the votes of the current election. */
+/** The members of a group: their configuration, their progress, and the votes of the current election. */
 export class Tracker {
   config: Configuration = NO_CONFIGURATION
-  /** Everybody in the configuration, sorted by node. */
+  /** All members, sorted by id. */
   members: readonly Progress[] = []
   #byId = new Map<NodeId, Progress>()
   readonly #votes = new Map<NodeId, boolean>()
@@ -123,7 +123,7 @@ export class Tracker {
     this.#votes.clear()
   }
 
-  /** Only the first answer of a node counts. */
+  /** Only a node's first response counts. */
   recordVote(node: NodeId, granted: boolean): void {
     if (!this.#votes.has(node)) this.#votes.set(node, granted)
   }

@@ -32,8 +32,8 @@ export const MessageType = {
 export type MessageType = (typeof MessageType)[keyof typeof MessageType]
 
 /**
- * The storage threads, as recipients of messages in asynchronous mode. In etcd/raft they are 2^64 - 1 and - 2; these
- * are safe numbers.
+ * The storage threads, as recipients of messages in asynchronous mode. etcd/raft uses 2^64 - 1 and 2^64 - 2, which are
+ * not safe integers.
  */
 export const LOCAL_APPEND_THREAD: NodeId = Number.MAX_SAFE_INTEGER
 export const LOCAL_APPLY_THREAD: NodeId = Number.MAX_SAFE_INTEGER - 1
@@ -73,21 +73,18 @@ export interface ReadState {
 export interface Ready {
   softState?: SoftState
   readStates: ReadState[]
-  /** May leave at once: they do not depend on anything that is not synced. */
+  /** May be sent at once: they do not depend on unsynced state. */
   messages: Message[]
   /**
-   * One unit for the log, written and synced together. Only after that sync the messages in `after` are delivered:
-   * those to this node are stepped into the core, the others are sent.
+   * One unit for the log, written and synced together. The messages in `after` are delivered only after that sync:
+   * those to this node are stepped into the core, and the others are sent.
    */
   append?: {hardState?: HardState; entries: Entry[]; snapshot?: Snapshot; mustSync: boolean; after: Message[]}
   /** Committed entries, in order. When they are applied, step `done` into the core. */
   apply?: {entries: Entry[]; done: Message}
 }
 
-/**
- * Entries that the core wanted and the log answered with `pending`. The node reads them and then calls
- * `entriesFetched`.
- */
+/** Entries for which the log returned `pending`. The node reads them and then calls `entriesFetched`. */
 export interface EntriesWanted {
   low: Index
   high: Index
@@ -96,7 +93,7 @@ export interface EntriesWanted {
   to?: NodeId
 }
 
-/** What the core needs of its log. It answers at once, from memory or with `pending`. */
+/** What the core needs from its log. Every call returns at once, from memory or with `pending`. */
 export interface RaftStorage {
   initialState(): {hardState: HardState; confState: ConfState}
   /** The snapshot's index + 1. Entries may exist from here on. */
@@ -124,8 +121,8 @@ export interface RaftOptions {
   /** The last index that was applied before this start. */
   applied?: Index
   /**
-   * The log is new, and each member's begins with this term and a vote for this one. So it leads without an election,
-   * and nothing can have been committed before.
+   * The log is new, and every member starts in this term with a vote for this node. It leads without an election, since
+   * nothing can have been committed before.
    */
   firstLeader?: NodeId
   preVote: boolean
@@ -139,7 +136,7 @@ export interface RaftOptions {
    * How many bytes of proposals may wait to be committed; beyond that, proposals are dropped as `full`. 0: no limit.
    */
   maxUncommittedSize: number
-  /** How many appends may be on their way to one follower. */
+  /** How many appends may be in flight to one follower. */
   maxInflightMessages: number
   /** Bytes of payload in them. Default 0: no limit. */
   maxInflightBytes?: number
@@ -148,8 +145,9 @@ export interface RaftOptions {
   disableConfChangeValidation?: boolean
   stepDownOnRemoval?: boolean
   /**
-   * Accepts a leader's snapshot whose configuration does not include this node yet: the change that adds it comes later
-   * in the log. Otherwise such a snapshot is ignored, as in etcd/raft, whose leaders make a new one for each transfer.
+   * Accepts a leader's snapshot whose configuration does not include this node yet, because the change that adds it
+   * comes later in the log. Otherwise such a snapshot is ignored, as in etcd/raft, whose leaders create a new one for
+   * each transfer.
    */
   acceptSnapshotOfOthers?: boolean
   /** Receives every line in the wording of etcd/raft: the node's number in hexadecimal, then what happened. */
@@ -157,14 +155,14 @@ export interface RaftOptions {
   /** Also write lines of level DEBUG. */
   debug?: boolean
   /**
-   * Appends for proposals leave with the next `ready()`: one message per follower, however many proposals there were.
-   * Otherwise each proposal is sent at once.
+   * Appends are sent with the next `ready()`, as one message per follower for all proposals. Otherwise each proposal is
+   * sent at once.
    */
   coalesceProposals?: boolean
   /**
    * Followers learn a new commit index from the next append or heartbeat, as in the Raft paper. Otherwise each gets an
-   * empty append for it, and answers that, which doubles the messages of a write. The first commit of a term and a
-   * change of the members are always announced at once.
+   * empty append and responds to it, which doubles the messages per write. The first commit of a term and membership
+   * changes are always announced at once.
    */
   piggybackCommit?: boolean
   /**
@@ -179,7 +177,7 @@ export interface RaftOptions {
 }
 
 /**
- * Decisions of the core as separate functions, so that a planted bug can replace one. `raft/parts.ts` has the sound
+ * Decisions of the core as separate functions, so that a planted bug can replace one. `raft/parts.ts` has the correct
  * ones.
  */
 export interface RaftParts {
@@ -195,7 +193,10 @@ export interface RaftParts {
   mayVote(state: {vote: NodeId; leader: NodeId}, candidate: NodeId): boolean
   /** The vote that a node keeps when it becomes a follower again in a term in which it was `role`. */
   voteAsFollower(vote: NodeId, role: Role): NodeId
-  /** Does an append begin before the commit index? Then the answer is the commit index, and its entries are ignored. */
+  /**
+   * Does an append start before the commit index? Then its entries are ignored, and the response carries the commit
+   * index.
+   */
   late(log: FollowerLog, append: {index: Index; logTerm: Term}): boolean
   /**
    * Appends a leader's entries to a follower's log. Returns the last index up to which both logs are the same;
@@ -235,9 +236,9 @@ export interface ProgressStatus {
   /** Heard from since the last check-quorum. */
   recentActive: boolean
   learner: boolean
-  /** Nothing is sent until there is an answer. */
+  /** Nothing is sent until a response arrives. */
   paused: boolean
-  /** The index of the snapshot that was sent and not answered, else 0. */
+  /** The index of the snapshot in flight, or 0. */
   pendingSnapshot: Index
 }
 
@@ -268,21 +269,20 @@ export interface RawNode {
   step(message: Message): Refused | undefined
   campaign(): void
   /**
-   * Proposes an entry; `context` says what its data is. Index 0: the proposal was passed on to the leader. When
-   * forwarding is off, only a leader accepts proposals.
+   * Proposes an entry; `context` describes its data. Index 0: the proposal was forwarded to the leader. When forwarding
+   * is off, only a leader accepts proposals.
    */
   propose(data: Uint8Array, context?: Uint8Array): {index: Index} | {dropped: Dropped}
   /**
-   * Proposes a change of the configuration; undefined: to leave a joint configuration. When it is not possible now
-   * (another change is on its way, or a joint configuration has to be left first), its index gets an entry without
-   * content.
+   * Proposes a configuration change; undefined leaves a joint configuration. If it is not allowed now (another change
+   * is pending, or a joint configuration must be left first), it becomes an empty entry.
    */
   proposeConfChange(change: ConfChange | ConfChangeV2 | undefined): {index: Index} | {dropped: Dropped}
   /** To be called when a committed entry with a change is applied. Throws ConfChangeError when it does not fit. */
   applyConfChange(change: ConfChange | ConfChangeV2): ConfState
   /**
-   * Asks for an index that includes every write answered so far. It arrives in `readStates` with this context, or never
-   * when the leader changes.
+   * Requests an index that includes every write acknowledged so far. It arrives in `readStates` with this context, or
+   * never if the leader changes.
    */
   readIndex(context: Uint8Array): void
   /**
@@ -295,20 +295,20 @@ export interface RawNode {
   reportUnreachable(peer: NodeId): void
   reportSnapshot(peer: NodeId, ok: boolean): void
   /**
-   * A member's process is a new one. What the old one acknowledged may have been cut from its log as a torn end, or was
-   * lost and rebuilt. So a leader ignores these acknowledgements until the new process has said what it has.
+   * A member has restarted. Entries that it acknowledged may since have been truncated as a torn write, or lost in a
+   * rebuild, so a leader discards its acknowledgements until the new process reports its log.
    */
   reportRestarted(peer: NodeId): void
   entriesFetched(want: EntriesWanted): void
-  /** Sets the ticks without a leader after which this node campaigns, until they are drawn again. */
+  /** Sets the election timeout until it is next randomised. */
   pinElectionTimeout(ticks: number): void
-  /** Lengthens every wait for a leader, and a leader's wait for its quorum, by this factor (at least 1). */
+  /** Multiplies the election timeout and the check-quorum interval by this factor (at least 1). */
   waitLonger(factor: number): void
   hasReady(): boolean
   ready(): Ready
   advance(): void
   status(): RaftStatus
-  /** It leads, and has applied every change of the members so far. Otherwise a change would be an empty entry. */
+  /** It leads, and has applied every membership change. Otherwise a change would become an empty entry. */
   readonly mayChange: boolean
   /** For hot paths: the leader's own table, empty on other nodes. Read it at once and do not keep it. */
   readonly progress: ReadonlyMap<NodeId, ProgressStatus>
@@ -318,6 +318,6 @@ export interface RawNode {
   readonly commit: Index
   readonly lastTerm: Term
   readonly lastIndex: Index
-  /** Up to here, what the storage has is this log. After it, the storage may still have what was overwritten. */
+  /** The storage matches this log up to this index. After it, the storage may still hold overwritten entries. */
   readonly stableIndex: Index
 }

@@ -7,13 +7,13 @@ import type {BatchContent, RecordBytes} from './parts.ts'
 
 const BUFFER_BYTES_KEPT = 256 * 1024
 
-/** One batch as it goes to the disk, and where each entry's record lies in it: offset, bytes, offset, bytes, … */
+/** An encoded batch, and the position of each entry's record in it: offset, bytes, offset, bytes, … */
 interface Encoded {
   bytes: Uint8Array
   places: number[]
 }
 
-/** Encodes the batches of one group. One batch is written at a time, so the next one uses its memory again. */
+/** Encodes the batches of one group. One batch is written at a time, so the buffer is reused. */
 export class BatchEncoder {
   readonly #topic: Uint8Array
   readonly #partition: number

@@ -6,14 +6,14 @@ import type {Batch} from './batch.ts'
 import type {WalParts} from './parts.ts'
 import type {SegmentReader} from './segment-reader.ts'
 
-/** A longer record is not a mark: even with its filler a mark takes a sector or two. */
+/** A longer record is not a mark: even with its padding, a mark takes one or two sectors. */
 const MARK_BYTES_MAX = 20_000
 
 export interface GroupIdentity {
   topic: string
   partition: number
   topicBytes: number
-  /** Undefined: any log's. */
+  /** Undefined: matches any log. */
   logId: Uint8Array | undefined
 }
 
@@ -33,7 +33,7 @@ export async function scanBatch(
   }
 }
 
-/** The same for the bytes of the file from `at` on, as far as they are in memory. `needs`: they are too few. */
+/** The same for buffered bytes from `at` on. `needs`: more bytes are required. */
 export function batchIn(
   bytes: Uint8Array,
   at: number,
@@ -76,7 +76,7 @@ export function batchIn(
   return batch
 }
 
-/** The mark in a record, if it belongs to this log; which byte it names does not matter here. */
+/** The mark in a record, if it belongs to this log. Its stored position is not checked here. */
 function markOf(record: WalRecord, group: GroupIdentity): BatchMark | string {
   if (record.kind !== WalKind.BatchMark) return `kind ${record.kind} where a batch mark should stand`
   if (record.topic !== group.topic || record.partition !== group.partition)
@@ -105,7 +105,7 @@ function takeRecord(
     switch (parts.reading.payloadKind(record)) {
       case WalKind.Entry: {
         const entry = parts.reading.decodeEntry(record.data)
-        // Only a reader that guesses (a planted bug) meets an entry whose record names another index.
+        // The indexes differ only with a reader that guesses the record kind (a planted bug).
         if (record.kind === WalKind.Entry && (entry.index !== record.baseOffset || entry.index !== record.lastOffset))
           return `entry ${entry.index} in a record of index ${record.baseOffset}`
         batch.entries.push({index: entry.index, term: entry.term, at, bytes})
@@ -131,9 +131,9 @@ function takeRecord(
 }
 
 /**
- * Does a sound mark of this log, which names its own byte, stand anywhere after `after`? Whether its batch is sound
- * does not matter. Beyond the batch that begins at `after`, any mark of this log counts, whatever byte it names: only
- * one batch can be torn, but that one's bytes may look like anything.
+ * Is there a valid mark of this log after `after`, whether or not its batch is valid? Within the batch that starts at
+ * `after`, a mark must also store its own position, because the payload of a torn batch may look like anything. Beyond
+ * it any mark of this log counts, since only one batch can be torn.
  */
 export async function soundMarkAfter(
   reader: SegmentReader,

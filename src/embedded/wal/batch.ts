@@ -2,7 +2,7 @@ import type {Index, Term} from '../../base/ids.ts'
 import type {BatchMark} from '../../formats/batch-mark.ts'
 import type {ConfState, HardState} from '../../formats/eraftpb.ts'
 
-/** Where an entry's record lies; its payload is not kept. */
+/** The position of an entry's record; its payload is not kept. */
 export interface BatchEntry {
   index: Index
   term: Term
@@ -10,12 +10,12 @@ export interface BatchEntry {
   bytes: number
 }
 
-/** One sound batch: its mark, and what its records say. */
+/** One valid batch: its mark, and the content of its records. */
 export interface Batch {
   at: number
   end: number
   mark: BatchMark
-  /** It only ends its segment: a mark alone, with record count 1. */
+  /** It ends its segment: a lone mark with record count 1. */
   seal: boolean
   entries: BatchEntry[]
   hardState?: HardState

@@ -3,8 +3,8 @@ import type {Cancellable, Clock} from '../../io/ports.ts'
 /** How many writes group commit puts into one batch, and how long it waits for them. */
 export interface CommitProfile {
   /**
-   * How many entries, and bytes of their payload, one batch takes. As many may wait for the next one; then clients have
-   * to wait.
+   * The most entries and payload bytes in one batch. As many may queue for the next one before clients get
+   * backpressure.
    */
   writesMax: number
   bytesMax: number
@@ -20,13 +20,12 @@ export const COMMIT_PROFILES = {
 } satisfies Record<string, CommitProfile>
 
 /**
- * How many batches of one node may be on their way to the disk at the same time. A node learns of finished ones once in
- * each round of its event loop, which is long when it has many groups: with fewer, the disk would wait for the node.
- * With more, reads would wait longer behind them.
+ * How many batches of one node may be in flight. A node sees completions once per event loop iteration, which is long
+ * with many groups, so with fewer the disk would idle. With more, reads would queue longer behind them.
  */
 const SYNCS_MAX = 32
 
-/** Decides which log of a node writes next. A log that has just written queues up behind those that wait. */
+/** Schedules the writes of a node's logs, first come, first served. */
 export class CommitTurns {
   readonly profile: CommitProfile
   #running = 0
@@ -42,7 +41,7 @@ export class CommitTurns {
     return this.#running
   }
 
-  /** Calls `go` when the log may write, at once if it may now. Call `give` when the write is done. */
+  /** Calls `go` when the log may write, possibly at once. Call `release` when the write is done. */
   take(go: () => void): void {
     if (this.#running >= SYNCS_MAX) {
       this.#waiting.push(go)
@@ -65,7 +64,7 @@ export class CommitTurns {
     for (const go of ended) go()
   }
 
-  /** Calls `go` when the disk is idle, or when the time of the profile is over. */
+  /** Calls `go` when the disk is idle, or after the profile's `waitMs`. */
   gather(clock: Clock, go: () => void): Cancellable {
     const late = clock.after(this.profile.waitMs, () => {
       this.#gathering.delete(end)

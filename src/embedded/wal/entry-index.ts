@@ -1,7 +1,7 @@
 import type {Index, Term} from '../../base/ids.ts'
 import type {EntryTable} from '../../formats/sidecar.ts'
 
-/** Where an entry lies, and the term that it has. */
+/** The position and term of an entry. */
 export interface EntryPlace {
   segment: number
   at: number
@@ -10,9 +10,9 @@ export interface EntryPlace {
 }
 
 /**
- * Where each entry of a log lies, in plain number arrays: about 32 bytes an entry, without the payloads. An entry whose
- * segment was deleted is a hole. Holes come before all other entries (a new entry drops every index above its own,
- * holes too), so their number is enough to know them.
+ * The position of each entry of a log, in plain number arrays: about 32 bytes per entry, without payloads. An entry
+ * whose segment was deleted is a hole. Holes precede all other entries (a new entry drops every higher index, including
+ * holes), so a count describes them.
  */
 export class EntryIndex {
   /** Index of the first entry; the marker's index + 1. */
@@ -90,7 +90,7 @@ export class EntryIndex {
     return this.#terms[index - this.first - this.#holes]
   }
 
-  /** Index of the first entry that lies in this segment or a later one; last + 1 when there is none. */
+  /** The index of the first entry in this segment or a later one; last + 1 if there is none. */
   firstFrom(segment: number): Index {
     let low = 0
     let high = this.#segments.length
@@ -102,7 +102,7 @@ export class EntryIndex {
     return this.first + this.#holes + low
   }
 
-  /** The entries that lie in this segment or a later one. */
+  /** The entries in this segment or a later one. */
   tableFrom(segment: number): EntryTable {
     const first = this.firstFrom(segment)
     const from = first - this.first - this.#holes

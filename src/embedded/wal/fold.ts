@@ -13,9 +13,9 @@ export interface Marker {
 }
 
 /**
- * What a log holds, computed from its sound batches in the order of the file: an entry with index i replaces every
- * entry from i on, whatever its term (Raft paper, figure 8), a marker drops the entries that its snapshot covers, and
- * the last HardState counts.
+ * The content of a log, computed from its valid batches in file order: an entry with index i replaces every entry from
+ * i on, whatever its term (Raft paper, figure 8), a marker drops the entries that its snapshot covers, and the last
+ * HardState wins.
  */
 export class Fold {
   index = new EntryIndex(1)
@@ -75,8 +75,8 @@ export class Fold {
   }
 
   /**
-   * The first head says where the log begins and how far it went. The entries between are holes until they are dropped
-   * or written again.
+   * The first head gives the log's first and last index. The entries between are holes until they are dropped or
+   * rewritten.
    */
   #begin(head: Batch): void {
     this.#begun = true
@@ -91,7 +91,7 @@ export class Fold {
     this.marker = marker
   }
 
-  /** At the end of the log: the batch that contradicts the others, or why a log cannot look like this. */
+  /** Call at the end of the log. Returns the first contradiction, or why the final state is impossible. */
   end(): Damage | undefined {
     const why = this.#refusesBroken && !this.broken ? this.#atEnd() : undefined
     return why === undefined ? this.broken : {...this.#last, why}

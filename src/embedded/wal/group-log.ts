@@ -31,8 +31,8 @@ import type {Damage, GroupLog, GroupLogOptions, LogFigures, WriteUnit} from './t
 import {LogWriter} from './writer.ts'
 
 /**
- * Opens the log of a group: a new one, a recovered one, or none when it is damaged. What recovery read counts as synced
- * from here on. `isFirst`: the log is new, and there was no trace of an earlier one in its place.
+ * Opens the log of a group: creates it, recovers it, or refuses it if it is corrupt. Recovered data counts as synced
+ * from here on. `isFirst`: the log is new, with no trace of an earlier one.
  */
 export async function openGroupLog(
   options: GroupLogOptions,
@@ -50,8 +50,8 @@ export async function openGroupLog(
       marker: {index: 0, term: 0},
     }
     const segment = await createSegment(options, options.newLogId, 0, {head, lastIndex: 0, predecessorBytes: 0})
-    // In this order: the head, its name in the directory, the line in groups.log. After a crash before the last, the
-    // log is created again.
+    // In this order: the head, its directory entry, the line in groups.log. After a crash before the last step, the log
+    // is created again.
     try {
       await syncParents(options)
       await options.listed(options.newLogId)
@@ -61,7 +61,7 @@ export async function openGroupLog(
     }
     const report = reportOf(options, {
       ...head,
-      // What recovery found, and not what the new log begins with.
+      // What recovery found, not the initial state of the new log.
       hardState: {term: 0, vote: 0, commit: 0},
       index: new EntryIndex(1),
       records: 0,
@@ -101,7 +101,7 @@ async function syncParents(options: GroupLogOptions): Promise<void> {
 }
 
 /**
- * Makes what recovery found durable before anybody relies on it: keeps a copy of what is cut, cuts it, completes an
+ * Makes the recovered state durable before it is used: saves a copy of the torn tail, truncates it, completes an
  * interrupted rotation, and syncs what was read from the page cache.
  */
 async function makeDurable(
@@ -121,7 +121,7 @@ async function makeDurable(
   }
   for (const cut of cuts) await segments.find(s => s.path === cut.file)?.file.truncate(cut.at)
   if (rotation?.head) {
-    // A new file takes the place of the one with the torn head.
+    // A new file replaces the one with the torn head.
     const torn = segments.pop() as Segment
     await torn.file.close()
     await options.disk.remove(torn.path)
@@ -186,14 +186,12 @@ class OpenLog implements GroupLog {
   states: readonly SegmentState[]
   resumed: SnapshotMetadata | undefined
   #snapshot: Snapshot | undefined
-  /**
-   * Entries that were read from the disk for the core, by the purpose that it named. They are kept until it asks again.
-   */
+  /** Entries read from the disk for the core, by purpose. They are kept until it requests them again. */
   readonly #fetched = new Map<string, {low: Index; entries: Entry[]}>()
   readonly #reads = new Set<Promise<unknown>>()
   /** This node's own snapshot, while it is being stored. */
   #storing: Promise<unknown> | undefined
-  /** Files are removed and sidecars written one after the other. */
+  /** Serialises file removals and sidecar writes. */
   #tidying: Promise<void> = Promise.resolve()
   #closing = false
 
@@ -279,7 +277,7 @@ class OpenLog implements GroupLog {
     try {
       this.#fetched.set(wantKey(why), {low, entries: await this.read(low, high, bytesMax)})
     } catch (error) {
-      // The log was closed meanwhile: nobody waits for these entries.
+      // The log was closed meanwhile, so these entries are not needed.
       if (this.#closing) return
       const file = error instanceof LogReadError ? `${error.file}@${error.at}` : this.#options.dir
       if (!isUnreadable(error)) this.#options.fail(error, file)
@@ -320,7 +318,7 @@ class OpenLog implements GroupLog {
     return taken
   }
 
-  /** Settles to false when the disk has no room for it: then the log stays as long as it is. */
+  /** Resolves to false if the disk is full, in which case the log is not shortened. */
   async #store(snapshot: Snapshot): Promise<boolean> {
     if (!this.#options.reserve.whole) return false
     try {
@@ -354,8 +352,8 @@ class OpenLog implements GroupLog {
   }
 
   /**
-   * Removes old snapshots, and segments that lie before the first entry. The oldest segment goes first, and its removal
-   * is durable before the next one goes.
+   * Removes old snapshots, and the segments before the first entry, oldest first. Each segment's removal is durable
+   * before the next one starts.
    */
   removeUseless(): Promise<void> {
     this.#tidying = this.#tidying.then(() => this.#remove())
@@ -370,10 +368,10 @@ class OpenLog implements GroupLog {
       if (files.synced.marker.index > 0) await this.#snapshots.removeOthers(() => files.synced.marker)
       for (let useless = files.releaseUseless(); useless; useless = files.releaseUseless()) {
         path = useless.path
-        // New reads do not find it any more; those that began before may finish.
+        // New reads no longer find it; wait for those in progress.
         await Promise.allSettled(this.#reads)
         await useless.file.close()
-        // The sidecar first: a crash in between leaves a segment without one, which is read.
+        // The sidecar first: a crash in between leaves a segment without one, which recovery scans.
         if (useless.hasSidecar) await removeSidecar(disk, useless)
         await disk.remove(path)
         await disk.syncDir(dir)
@@ -386,8 +384,8 @@ class OpenLog implements GroupLog {
   read(low: Index, high: Index, bytesMax: number): Promise<Entry[]> {
     const reading = this.#during(this.#read(low, high, bytesMax))
     reading.catch(error => {
-      // Even when only a client asked: otherwise a leader that cannot read its log would go on leading, and nobody
-      // could read what the others hold.
+      // Also for a client's read. Otherwise a leader that cannot read its log would keep leading, and the other
+      // replicas' data would stay unavailable.
       if (isUnreadable(error)) void this.#damaged(error)
     })
     return reading
@@ -419,7 +417,7 @@ class OpenLog implements GroupLog {
     return !this.#closing && this.#files.all.includes(segment)
   }
 
-  /** Runs after the start: does a segment that the start did not read match its sidecar? */
+  /** Runs after startup: checks a segment that recovery skipped against its sidecar. */
   async #check(segment: Segment, pause: () => Promise<void>): Promise<void> {
     if (!this.#has(segment)) return
     const wrong: unknown = await this.#during(this.#compare(segment, pause)).catch(error => error)
@@ -482,7 +480,7 @@ class OpenLog implements GroupLog {
     const scanned = parts.records.scan(bytes, from)
     if (scanned.found === 'record') {
       const {record} = scanned
-      // A write that went to the wrong place leaves bytes that are sound, but belong to something else.
+      // A misdirected write leaves valid bytes that belong elsewhere.
       if (record.kind === WalKind.Entry && record.topic === topic && record.partition === partition) {
         const entry = decodeEntry(record.data)
         if (entry.index === index && entry.term === place.term) return entry
@@ -537,7 +535,7 @@ class OpenLog implements GroupLog {
   }
 }
 
-/** Entries that are read for one follower must not take the place of another's, or of those that are to be applied. */
+/** Entries fetched for one follower must not evict those for another, or those to be applied. */
 function wantKey(want: EntriesWanted): string {
   return want.why === 'send' ? `send ${want.to}` : want.why
 }

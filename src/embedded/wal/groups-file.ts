@@ -24,7 +24,7 @@ const FILE = 'groups.log'
 export interface GroupsFile {
   listed(group: GroupName): Uint8Array | undefined
   all(): ReadonlyMap<GroupName, Uint8Array>
-  /** Settles when the line is synced. */
+  /** Resolves when the line is synced. */
   add(group: GroupName, logId: Uint8Array): Promise<void>
   remove(group: GroupName): Promise<void>
   close(): Promise<void>
@@ -60,7 +60,7 @@ export async function openGroupsFile(disk: Disk): Promise<{file: GroupsFile} | {
     else groups.delete(line.group)
     at = end + 1
   }
-  // What was read may have been in the page cache only, the file's name too. From here on both are durable.
+  // The content and the directory entry may have been only in the page cache, so both are synced.
   await handle.sync()
   await disk.syncDir('.')
   return {file: new OpenGroupsFile(handle, groups, at)}
@@ -87,7 +87,7 @@ class OpenGroupsFile implements GroupsFile {
   #waiting: Waiting[] = []
   #writing = false
   #flushed: Promise<void> = Promise.resolve()
-  /** The write or sync that failed: nobody knows what is in the file then, so nothing is added any more. */
+  /** The write or sync that failed. The file's content is then unknown, so nothing more is appended. */
   #dead: {error: unknown} | undefined
 
   constructor(file: DiskFile, groups: Map<GroupName, Uint8Array>, size: number) {
@@ -168,7 +168,7 @@ class OpenGroupsFile implements GroupsFile {
     for (const line of lines) this.#size += line.length
   }
 
-  /** After a full disk: removes the part of a line that was written. */
+  /** After a full disk: removes the partly written line. */
   async #back(): Promise<void> {
     try {
       await this.#file.truncate(this.#size)

@@ -3,13 +3,12 @@ import type {Disk, DiskFile} from '../../io/ports.ts'
 import {readFully} from './segment-reader.ts'
 
 const PIECE_BYTES = 1 << 20
-/** In the group's folder. No reader takes these names for segments. */
+/** A subdirectory of the group's, so that readers do not mistake the copies for segments. */
 const FOLDER = 'cut'
 
 /**
- * Copies what is about to be cut to `cut/wal_0_3.log@1024` in the group's folder, durably, before anything is changed.
- * An older copy of that name is replaced. Undefined when the disk has no room for it, because a node must start on a
- * full disk, too.
+ * Durably copies the bytes that are about to be truncated to `cut/wal_0_3.log@1024` in the group's directory, replacing
+ * an older copy. Undefined if the disk is full, because a node must start even then.
  */
 export async function keepAside(
   disk: Disk,

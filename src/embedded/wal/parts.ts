@@ -6,9 +6,9 @@ import type {EntryIndex} from './entry-index.ts'
 import {decide, type Facts, type Rule} from './rules.ts'
 import {AT_START_BYTES_MAX} from './segment-checks.ts'
 
-/** How records are understood. These belong together, because one reader uses all of them. */
+/** How records are decoded. One reader uses all of these together. */
 export interface RecordReading {
-  /** What kind of record a sound one is. */
+  /** The kind of a valid record. */
   payloadKind(record: WalRecord): number
   decodeEntry(data: Uint8Array): Entry
   /** Is a log with contradicting records refused? */
@@ -18,7 +18,7 @@ export interface RecordReading {
 export interface PlacedEntry {
   index: Index
   term: Term
-  /** Segment, byte in it and length of its record. */
+  /** The segment, position and length of its record. */
   segment: number
   place: number
   bytes: number
@@ -45,7 +45,7 @@ interface Start {
 export interface WalParts {
   reading: RecordReading
   records: RecordBytes
-  /** When the end of a batch is torn, are its sound records kept? */
+  /** When the end of a batch is torn, are its valid records kept? */
   keepsHalf(): boolean
   /** The HardState and the last index that a log starts with, given what is in its files. */
   recovered(found: Start): Start
@@ -57,9 +57,9 @@ export interface WalParts {
   batches(all: BatchContent): readonly BatchContent[]
   /** Sorts the segment files. */
   segmentOrder(a: {name: string; number: number}, b: {name: string; number: number}): number
-  /** The HardState in the head of a new segment: the synced one, because `newest` may still wait. */
+  /** The HardState in the head of a new segment: the synced one, because `newest` may still be queued. */
   headHardState(synced: HardState, newest: HardState): HardState
-  /** Where the log begins, as the head of a new segment says. */
+  /** The log start that the head of a new segment records. */
   headMarker(marker: {index: Index; term: Term}): {index: Index; term: Term}
   /** Which of a group's snapshot files is kept; `named` is the one that the newest head names. */
   keptSnapshot(names: readonly string[], named: string): string
@@ -67,7 +67,7 @@ export interface WalParts {
   installDropsTail(): boolean
   /** Wraps the disk that the logs use. */
   disk(disk: Disk): Disk
-  /** How many bytes of sealed segments a start reads, over all logs of a node. The others are read after it. */
+  /** How many bytes of sealed segments are read at startup, over all logs of a node. The rest is read afterwards. */
   readAtStart(): number
 }
 

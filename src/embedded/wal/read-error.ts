@@ -1,7 +1,4 @@
-/**
- * Bytes that the disk does not return, or returns differently from what was written. `code` is the system's; EIO when
- * only the content is wrong.
- */
+/** A failed or corrupt read. `code` is the system's error code, or EIO if only the content is wrong. */
 export class LogReadError extends Error {
   readonly file: string
   readonly at: number

@@ -18,7 +18,7 @@ import type {Damage, GroupLogOptions} from './types.ts'
 
 type Cut = RecoveryReport['cuts'][number]
 
-/** The result of reading a group's directory, and what has to be cut; rules.ts has the rules. */
+/** The result of reading a group's directory, and what must be truncated; see rules.ts. */
 export type Recovered =
   | {
       outcome: 'sound'
@@ -32,8 +32,8 @@ export type Recovered =
       records: number
       cuts: Cut[]
       /**
-       * The states in the sidecars of the oldest segments: what was applied at the end of each. All of it is committed,
-       * and no segment between them lacks one.
+       * The applied state at the end of each of the oldest segments, from their sidecars. All are committed, and no
+       * segment in between lacks one.
        */
       states: SegmentState[]
       /** Sidecars that cannot be used. */
@@ -52,7 +52,7 @@ interface SegmentName {
   number: number
 }
 
-/** The facts for the rules, and the places that a refusal may name. */
+/** The facts for the rules, and the positions that a refusal may report. */
 interface Findings {
   facts: Facts
   places: Partial<Record<Place, Damage>>
@@ -126,8 +126,8 @@ function filesOf(names: readonly SegmentName[]): Facts['files'] {
 }
 
 /**
- * The group is not listed, so this node never promised anything for it, unless there is more than an interrupted
- * creation leaves.
+ * The group is not listed, so this node never voted or acknowledged in it, unless there is more data than an
+ * interrupted creation leaves.
  */
 async function unlisted(options: GroupLogOptions, names: SegmentName[], sidecars: Set<string>): Promise<Recovered> {
   const other = names.find(n => n.number !== 0)
@@ -144,12 +144,12 @@ async function unlisted(options: GroupLogOptions, names: SegmentName[], sidecars
   )
 }
 
-/** A head is much smaller. This is how much may remain of one whose mark cannot be read. */
+/** A head is much smaller. This is the most that may remain of one whose mark is unreadable. */
 const HEAD_BYTES_MAX = 4096
 
 /**
- * The byte after segment 0's head, if the file is longer than that. The mark says how long the head is, whatever log id
- * it names.
+ * The position after segment 0's head, if the file is longer than that. The mark gives the head's length, whatever its
+ * log id.
  */
 async function byteAfterHead(options: GroupLogOptions, path: string): Promise<number | undefined> {
   const file = await options.disk.open(path, 'read')
@@ -169,10 +169,7 @@ async function byteAfterHead(options: GroupLogOptions, path: string): Promise<nu
   }
 }
 
-/**
- * How long the batch at the beginning of segment 0 is, by its mark; 0 when a sound record stands there that is not a
- * mark.
- */
+/** The length of the first batch of segment 0, from its mark; 0 if the first record is valid but not a mark. */
 function lengthOfHead(record: WalRecord): number {
   if (record.kind !== WalKind.BatchMark) return 0
   try {
@@ -254,10 +251,7 @@ async function listed(
   }
 }
 
-/**
- * The states that may be used: from the beginning of the log up to the first segment without one, and only what this
- * log knows to be committed.
- */
+/** The usable states: the committed ones from the start of the log up to the first segment without one. */
 function usableStates(standing: readonly Sidecar[], commit: number, {index, marker}: Fold): SegmentState[] {
   const usable: SegmentState[] = []
   let to = marker.index
@@ -302,8 +296,8 @@ async function findings(
 }
 
 /**
- * Checks a segment before the last two: all of it has to be sound, with a head at its beginning, and a seal where the
- * next head says.
+ * Checks a segment before the last two: it must be fully valid, start with a head, and have its seal where the next
+ * head says.
  */
 function earlierSegment(s: ScannedSegment, next: ScannedSegment): {earlier: Facts['earlier']; at: number; why: string} {
   if (s.unsound !== undefined) return {earlier: 'unsound', at: s.size, why: s.unsound}
@@ -383,7 +377,7 @@ async function lookAtPrevious(
   places['previous named'] = {file, at: Math.min(end, last.predecessorBytes), why: named}
 }
 
-/** The segments are sound, but their content is refused. */
+/** The segments are valid, but their records contradict each other. */
 function brokenFold(options: GroupLogOptions, {facts, places}: Findings, fold: Fold): Recovered | undefined {
   const broken = fold.end()
   return broken && refusal(options, {facts: {...facts, fold: 'broken'}, places: {...places, fold: broken}})

@@ -3,31 +3,28 @@ import type {Disk, DiskFile} from '../../io/ports.ts'
 
 export const RESERVE_FILE = 'reserve'
 export const RESERVE_BYTES = 1 << 20
-/** How much is released at once: room for about 128 votes. */
+/** How much is released at once: enough for about 128 votes. */
 const PIECE_BYTES = 64 * 1024
 
-/**
- * Disk space that a node keeps free of its own entries, so that it can store terms and votes even when the disk is
- * full.
- */
+/** Disk space that a node reserves, so that it can store terms and votes even when the disk is full. */
 export interface Reserve {
   /**
-   * Is all of the reserve in place? While it is not, entries wait as on a full disk, so that they never use the room
-   * that was released for votes.
+   * Is the reserve complete? If not, entries wait as on a full disk, so that they never use the space released for
+   * votes.
    */
   readonly whole: boolean
-  /** Releases a piece to the disk. Settles to false when nothing is left. */
+  /** Releases a piece. Resolves to false if nothing is left. */
   give(): Promise<boolean>
-  /** Takes the released room back. Rejects with ENOSPC while the disk has no room for all of it. */
+  /** Reclaims the released space. Rejects with ENOSPC if not all of it is available. */
   refill(): Promise<void>
 }
 
-/** For logs without votes: a full disk takes nothing. */
+/** For logs without votes: nothing can be written to a full disk. */
 export const NO_RESERVE: Reserve = {whole: true, give: async () => false, refill: async () => {}}
 
 /**
- * Does work that has to succeed on a full disk, too: releases a piece of the reserve whenever there is no room. `work`
- * must leave nothing behind when it rejects.
+ * Runs work that must succeed even on a full disk, releasing a piece of the reserve after each ENOSPC. `work` must
+ * leave nothing behind when it rejects.
  */
 export async function withReserve<T>(reserve: Reserve, work: () => Promise<T>): Promise<T> {
   for (;;)
@@ -39,9 +36,8 @@ export async function withReserve<T>(reserve: Reserve, work: () => Promise<T>): 
 }
 
 /**
- * The reserve as a file, `reserve` in the data directory: 1 MiB of random bytes, because zeros take no room on a disk
- * that compresses. Its content has no meaning, and whatever length a crash leaves is filled up again, so the order of
- * its writes does not matter.
+ * The file `reserve` in the data directory: 1 MiB of random bytes, because zeros take no space on a compressing file
+ * system. Its content is meaningless and it is refilled after a crash, so the order of its writes does not matter.
  */
 export class ReserveFile implements Reserve {
   readonly #file: DiskFile
@@ -65,7 +61,7 @@ export class ReserveFile implements Reserve {
     return !this.#given
   }
 
-  /** For the start of a node: on a disk without room for the whole reserve, it takes what there is. */
+  /** Used at startup. If the whole reserve does not fit, it takes the available space. */
   async fill(): Promise<void> {
     try {
       await this.refill()
@@ -81,7 +77,7 @@ export class ReserveFile implements Reserve {
       const left = Math.max(0, this.#bytes - PIECE_BYTES)
       await this.#file.truncate(left)
       this.#bytes = left
-      // Until the truncation is synced, its room may not be free.
+      // The space may not be free until the truncation is synced.
       await this.#file.sync()
       return true
     })
@@ -93,7 +89,7 @@ export class ReserveFile implements Reserve {
         try {
           await this.#file.append([noise(RESERVE_BYTES - this.#bytes)])
         } finally {
-          // A full disk may have taken a part of it.
+          // A full disk may have accepted a partial write.
           this.#bytes = await this.#file.size()
         }
         await this.#file.sync()

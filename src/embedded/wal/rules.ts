@@ -42,9 +42,9 @@ export interface Facts {
   previous: 'none' | 'no head' | 'head'
   previousSeal: Seal
   previousUnsound: Unsound
-  /** It ends where the head of the last segment says: at its seal, or at its last sound byte when it has no seal. */
+  /** It ends where the head of the last segment says: at its seal, or at its last valid byte if it has no seal. */
   previousEndsAsNamed: boolean
-  /** What sound batches the last segment has: none, a first one that is not a head, only its head, or more. */
+  /** The valid batches of the last segment: none, a first one that is not a head, only its head, or more. */
   last: 'none' | 'no head' | 'head' | 'used'
   lastSeal: Seal
   lastUnsound: Unsound
@@ -52,9 +52,9 @@ export interface Facts {
   snapshot: 'none' | 'sound' | 'bad'
 }
 
-/** `last batch`: the last sound batch is a seal · `batch after`: a sound batch follows a seal. */
+/** `last batch`: the last valid batch is a seal. `batch after`: a valid batch follows a seal. */
 type Seal = 'none' | 'last batch' | 'batch after'
-/** `mark after`: unsound bytes, followed by a sound mark of this log. */
+/** `mark after`: invalid bytes, followed by a valid mark of this log. */
 type Unsound = 'no' | 'yes' | 'mark after'
 
 export type Place =
@@ -73,9 +73,9 @@ export type Place =
 
 export type Decision =
   | {do: 'birth'}
-  /** Refused; `at` is the place that the message names. */
+  /** Refused; `at` is the position that the error reports. */
   | {do: 'refuse'; at: Place}
-  /** Opened, after unsound bytes were cut in these segments and an interrupted rotation was completed. */
+  /** Opened, after truncating invalid bytes in these segments and completing an interrupted rotation. */
   | {do: 'open'; cut: ReadonlyArray<'previous' | 'last'>; write: ReadonlyArray<'head' | 'seal'>}
 
 export interface Rule {

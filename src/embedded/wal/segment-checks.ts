@@ -2,8 +2,8 @@ import {pause} from '../../io/pause.ts'
 import type {Clock} from '../../io/ports.ts'
 
 /**
- * How much of the sealed segments a start reads although it has their sidecars, over all logs of a node: so a small
- * damaged log is refused before it votes.
+ * How much of the sealed segments is read at startup despite their sidecars, over all logs of a node, so that a small
+ * corrupt log is refused before it votes.
  */
 export const AT_START_BYTES_MAX = 64 << 20
 const BEGIN_MS = 1_000
@@ -14,8 +14,8 @@ const PAUSE_MS = 10
 type Check = (pause: () => Promise<void>) => Promise<void>
 
 /**
- * Reads, after the start, the sealed segments that the start did not read: one after the other, over all logs of a
- * node. So a bit that flipped in them is found even when nobody reads them.
+ * A background scrub of the sealed segments that startup skipped, one at a time over all logs of a node. It finds a
+ * flipped bit even in data that no client reads.
  */
 export class SegmentChecks {
   readonly #clock: Clock
@@ -28,7 +28,7 @@ export class SegmentChecks {
     this.#left = atStartBytes
   }
 
-  /** May a start read a segment of this size? */
+  /** May a segment of this size be read at startup? */
   mayAtStart = (bytes: number): boolean => {
     if (bytes > this.#left) return false
     this.#left -= bytes

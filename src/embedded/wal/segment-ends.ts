@@ -14,7 +14,7 @@ import {segmentName} from './recovery.ts'
 import type {Segment} from './segment-scan.ts'
 import type {GroupLogOptions} from './types.ts'
 
-/** What the head of a segment says: the synced state, and where the log begins. */
+/** The content of a segment's head: the synced state and the log start. */
 export interface HeadState {
   hardState: HardState
   confState: ConfState
@@ -30,7 +30,7 @@ export interface HeadAbout {
   installed?: boolean
 }
 
-/** Creates a segment file and syncs its head. Its name in the directory is not durable yet. */
+/** Creates a segment file and syncs its head. Its directory entry is not durable yet. */
 export async function createSegment(
   options: GroupLogOptions,
   logId: Uint8Array,
@@ -45,9 +45,7 @@ export async function createSegment(
 /** Batch mark, HardState, ConfState, snapshot marker. */
 const HEAD_RECORDS = 4
 
-/**
- * Creates a segment file with its head, without a sync. When the disk has no room for the head, the file is removed.
- */
+/** Creates a segment file with its head, without a sync. If the disk is full, the file is removed. */
 export async function writeHead(
   options: GroupLogOptions,
   logId: Uint8Array,
@@ -89,8 +87,8 @@ function headBytes(options: GroupLogOptions, logId: Uint8Array, about: HeadAbout
 }
 
 /**
- * Seals a segment: writes a mark alone with record count 1, after which nothing follows in that file. When the disk has
- * no room for it, nothing of it is left.
+ * Seals a segment by writing a lone mark with record count 1, which ends the file. If the disk is full, no partial seal
+ * remains.
  */
 export async function writeSeal(
   options: GroupLogOptions,
@@ -110,7 +108,7 @@ export async function writeSeal(
   countBatch(segment, bytes, 1)
 }
 
-/** A batch of so many records was synced at the end of the segment. */
+/** Accounts for a batch that was synced at the end of the segment. */
 export function countBatch(segment: Segment, batch: Uint8Array, records: number): void {
   segment.size += batch.length
   segment.crc32 = crc32(batch, segment.crc32)

@@ -17,11 +17,11 @@ export interface NewHead extends HeadState {
 }
 
 /**
- * The segments of one log: batches at the end of the last one, the next one, and the seal of the one before. One call
- * at a time. All of them reject when the disk is full, and then leave nothing behind. Any other error is final, and was
- * reported by `options.fail` when a call rejects with it.
+ * The segments of one log: appends batches to the last one, creates the next, and seals the previous. Calls must not
+ * overlap. On a full disk they reject and leave nothing behind. Any other error is fatal, and is reported to
+ * `options.fail` before the call rejects.
  *
- * The index says what is synced, and nothing more.
+ * The index describes only synced entries.
  */
 export class SegmentFiles {
   readonly figures = {batches: 0, writes: 0, bytes: 0, syncMs: 0}
@@ -82,7 +82,7 @@ export class SegmentFiles {
     return this.#last.size >= segmentBytesMax || isOld
   }
 
-  /** Takes the oldest segment out of the log when it holds no entry of it; its files are the caller's to remove. */
+  /** Detaches the oldest segment if it holds no live entry. The caller removes its files. */
   releaseUseless(): Segment | undefined {
     return this.#segments[0].number < this.#firstLiveSegment ? this.#segments.shift() : undefined
   }
@@ -99,7 +99,7 @@ export class SegmentFiles {
     return {segment, entries}
   }
 
-  /** What was synced says the same as this HardState. */
+  /** Records a HardState that is equivalent to the synced one. */
   noteHardState(hardState: HardState): void {
     this.#synced = merged(this.#synced, {hardState})
   }
@@ -128,8 +128,8 @@ export class SegmentFiles {
   }
 
   /**
-   * The first step to the next segment: its head is synced, then its name in the directory. `seal` and `switchTo`
-   * follow. Recovery completes what a crash leaves between them.
+   * The first step of a rotation: syncs the new head, then its directory entry. `seal` and `switchTo` follow. Recovery
+   * completes a rotation that a crash interrupts.
    */
   async createNext(head: NewHead): Promise<Segment> {
     const options = this.#options
@@ -142,8 +142,7 @@ export class SegmentFiles {
       next = await writeHead(options, this.#logId, number + 1, about)
     } catch (error) {
       if (!isDiskFull(error)) throw this.failed(error, path)
-      // If the power failed, the head might come back and name a length that the segment before it has outgrown by
-      // then.
+      // Otherwise a power loss could bring the head back, with a length that the previous segment has since outgrown.
       await this.#durable(() => options.disk.syncDir(options.dir), options.dir)
       throw error
     }
@@ -152,7 +151,7 @@ export class SegmentFiles {
     return next
   }
 
-  /** Seals the last segment, with room of the reserve if need be. */
+  /** Seals the last segment, using the reserve if necessary. */
   async seal(): Promise<void> {
     const segment = this.#last
     const sealAt = segment.size
@@ -184,7 +183,7 @@ export class SegmentFiles {
     this.#firstLiveSegment = index.count > 0 ? index.place(index.first).segment : this.#last.number
   }
 
-  /** Entries must not use the room that was released for votes. */
+  /** Entries must not use the space that was released for votes. */
   async refillReserve(): Promise<void> {
     const {reserve} = this.#options
     if (reserve.whole) return
@@ -208,7 +207,7 @@ export class SegmentFiles {
       await segment.file.append([bytes])
     } catch (error) {
       if (!isDiskFull(error)) throw this.failed(error, segment.path)
-      // None of it was acknowledged: the file goes back to its synced length.
+      // Nothing of it was acknowledged, so the file is truncated to its synced length.
       await this.#durable(() => segment.file.truncate(segment.size), segment.path)
       await this.#durable(() => segment.file.sync(), segment.path)
       throw error
@@ -218,8 +217,8 @@ export class SegmentFiles {
   }
 
   /**
-   * A failed sync is final, whatever the error says: nobody knows what is on the disk then, and another try might only
-   * seem to succeed.
+   * A failed sync is fatal, whatever the error: the disk's content is then unknown, and a retry might only appear to
+   * succeed.
    */
   async #durable(sync: () => Promise<void>, path: string): Promise<void> {
     try {
@@ -230,7 +229,7 @@ export class SegmentFiles {
     }
   }
 
-  /** Returns the error. Everything but a full disk ends the node. */
+  /** Returns the error. Every error except a full disk stops the node. */
   failed(error: unknown, path: string): unknown {
     if (!isDiskFull(error)) this.#fail(error, path)
     return error

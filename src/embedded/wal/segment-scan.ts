@@ -12,14 +12,14 @@ export interface Segment {
   path: string
   file: DiskFile
   /**
-   * The length of the sound part, where the next batch is written; its CRC-32, and how many batches and records (marks
-   * included) it holds.
+   * The length of the valid part, where the next batch is written; its CRC-32; and its numbers of batches and records,
+   * including marks.
    */
   size: number
   crc32: number
   batches: number
   records: number
-  /** After which index the log began when the segment did; 0 at its birth. */
+  /** The index after which the log started when the segment was created; 0 for a new log. */
   markerIndex: Index
   /** Where the seal begins; undefined while there is none. */
   sealAt?: number | undefined
@@ -35,20 +35,20 @@ export interface Segment {
 export interface ScannedSegment extends Segment {
   reader: SegmentReader
   fileBytes: number
-  /** Where the last sound batch begins. */
+  /** Where the last valid batch begins. */
   lastBatchAt: number
   hasHead: boolean
   /** The ConfState in its head. */
   confState: ConfState | undefined
-  /** Where the seal of the segment before it is, by the first batch. */
+  /** The position of the previous segment's seal, according to the first batch. */
   predecessorBytes: number
-  /** The first sound batch after the seal. */
+  /** The first valid batch after the seal. */
   afterSeal: number | undefined
-  /** Why the byte at `size` is not sound; undefined when the whole file is. */
+  /** Why the byte at `size` is invalid; undefined if the whole file is valid. */
   unsound: string | undefined
 }
 
-/** Reads a segment up to the first unsound byte. */
+/** Reads a segment up to the first invalid byte. */
 export async function scanSegment(
   path: string,
   number: number,
@@ -85,7 +85,7 @@ export async function scanSegment(
       segment.unsound = first.unsound
       break
     }
-    // That read has brought many batches into memory. They need no promise each, and share one checksum call.
+    // That read buffered many batches, which are processed synchronously with one checksum call.
     let batch: ReturnType<typeof batchIn> = first
     while ('mark' in batch) {
       count(segment, batch)

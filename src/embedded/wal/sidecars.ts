@@ -47,7 +47,7 @@ export function sidecarPath(segment: string): string {
   return segment.replace(/\.log$/, '.idx')
 }
 
-/** Notes, when a segment is sealed, which entries of the log it holds. */
+/** Records which entries a segment holds when it is sealed. */
 export function noteEntries(segment: Segment, index: EntryIndex): void {
   const table = index.tableFrom(segment.number)
   // A segment that holds no entry of the log needs no sidecar.
@@ -55,8 +55,8 @@ export function noteEntries(segment: Segment, index: EntryIndex): void {
 }
 
 /**
- * The sidecar that replaces a sealed segment at the start; undefined when the segment has to be read. Rejects as the
- * disk does when the segment cannot be read.
+ * The sidecar that replaces a sealed segment at startup; undefined if the segment has to be read. Rejects with the
+ * disk's error if the segment is unreadable.
  */
 export async function usableSidecar(
   at: {path: string; number: number; file: DiskFile},
@@ -76,7 +76,7 @@ export async function usableSidecar(
   const seal = await scanBatch(reader, sidecar.sealAt, group, parts)
   if ('unsound' in head || 'unsound' in seal || !isHead(head) || !seal.seal || seal.end !== fileBytes) return undefined
   if (!follows(sidecar, head)) return undefined
-  // The CRC comes last: it reads the whole segment, and uses up what other logs could check.
+  // The CRC is checked last, because it reads the whole segment and uses up the budget of other logs.
   const checked = mayCheck(fileBytes)
   if (checked && (await crcOf(path, file, fileBytes)) !== sidecar.crc32) return undefined
   const segment: ScannedSegment = {
@@ -103,7 +103,7 @@ export async function usableSidecar(
   return {sidecar, segment, head, seal}
 }
 
-/** Do the entries of the sidecar lie between head and seal and after the marker, with none missing before them? */
+/** Are the sidecar's entries between head and seal and after the marker, with no gap before them? */
 function follows({entries, sealAt}: Sidecar, head: Batch): boolean {
   const {ats, first, lengths} = entries
   const marker = head.marker ?? {index: 0, installed: false}
@@ -136,7 +136,7 @@ async function readSidecar(disk: Disk, path: string): Promise<Sidecar | undefine
   }
 }
 
-/** The CRC-32 of a segment, read piece by piece. Undefined when `goOn`, asked between two pieces, says no. */
+/** The CRC-32 of a segment, read in pieces. Undefined if `shouldContinue` returns false between two pieces. */
 export async function crcOf(
   path: string,
   file: DiskFile,
@@ -151,10 +151,7 @@ export async function crcOf(
   return crc
 }
 
-/**
- * Writes a sidecar durably, or none when the disk has no room or a table cannot hold it. Only the speed of a start
- * depends on it.
- */
+/** Writes a sidecar durably, unless the disk is full or the entries do not fit a table. It only speeds up startup. */
 export async function writeSidecar(
   disk: Disk,
   logId: Uint8Array,

@@ -50,7 +50,7 @@ export class SnapshotFiles {
   }
 
   /**
-   * Writes a snapshot durably. Rejects as the disk does; when it is full, nothing is left of the file. `removeOthers`
+   * Writes a snapshot durably. Rejects with the disk's error; on a full disk, no partial file remains. `removeOthers`
    * keeps the snapshot until `settled` is called.
    */
   async store(snapshot: Snapshot): Promise<void> {
@@ -108,7 +108,7 @@ export class SnapshotFiles {
     for (const name of names) {
       const finished = name.replace(/\.tmp$/, '')
       if (name === this.#kept(wholes, snapshotName(named())) || this.#underWay.has(finished)) continue
-      // The writer of a snapshot that was given up may have removed it already.
+      // The writer of an abandoned snapshot may already have removed it.
       await this.#removeIfThere(`${this.#dir}/${name}`)
     }
   }

@@ -2,20 +2,17 @@ import {EMPTY} from '../../base/bytes.ts'
 import type {Index} from '../../base/ids.ts'
 import {type Entry, EntryType, entrySize} from '../../formats/eraftpb.ts'
 
-/** About what an entry takes without its payload. */
+/** The approximate memory overhead of an entry. */
 const ENTRY_BYTES = 100
-/** So much stays after a release: a follower that becomes leader sends its newest entries first. */
+/** This much is kept after a release, because a follower that becomes leader sends its newest entries first. */
 const BYTES_NOT_RELEASED = 64 * 1024
-/** From this size on there is room for so many entries, in up to so many times the usual memory. */
+/** For entries of at least this size, the budget grows to hold those in flight, up to a multiple of its usual size. */
 const LARGE_BYTES = 64 * 1024
 const ON_THEIR_WAY = 32
 const LARGE_TIMES = 4
 const GONE: Entry = {type: EntryType.Normal, term: 0, index: 0, data: EMPTY, context: EMPTY}
 
-/**
- * Limits the memory for the newest entries of all logs of a node. When there is too much, the log that was written to
- * longest ago drops its entries first.
- */
+/** Limits the memory for the newest entries of all logs of a node. The least recently written log is evicted first. */
 export class TailBudget {
   readonly #usualBytes: number
   #bytesMax: number
@@ -28,7 +25,7 @@ export class TailBudget {
     this.#bytesMax = usualBytes
   }
 
-  /** While entries are large there is more room, so that those on their way need not be read back to be applied. */
+  /** Grows the budget for large entries, so that those in flight need not be read back to be applied. */
   expect(entryBytes: number): void {
     const wanted = Math.min(ON_THEIR_WAY * entryBytes, LARGE_TIMES * this.#usualBytes)
     this.#bytesMax = entryBytes < LARGE_BYTES ? this.#usualBytes : Math.max(wanted, this.#usualBytes)
@@ -38,7 +35,7 @@ export class TailBudget {
     return this.#bytes
   }
 
-  /** `tail` takes `more` bytes than before (fewer when negative). */
+  /** `tail` has grown by `more` bytes, which may be negative. */
   took(tail: TailCache, more: number): void {
     this.#tails.delete(tail)
     this.#tails.add(tail)
@@ -121,7 +118,7 @@ export class TailCache {
     this.#budget.took(this, -this.give(this.#bytes - BYTES_NOT_RELEASED, Math.max(1, last - index)))
   }
 
-  /** The log begins anew after a snapshot. */
+  /** Restarts the cache after a snapshot. */
   restart(first: Index): void {
     const before = this.#bytes
     this.#entries = []

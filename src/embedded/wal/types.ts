@@ -10,10 +10,10 @@ import type {Reserve} from './reserve.ts'
 import type {SegmentChecks} from './segment-checks.ts'
 import type {TailBudget} from './tail-cache.ts'
 
-/** Damage that keeps a node from starting. */
+/** Corruption that prevents a node from starting. */
 export interface Damage {
   file: string
-  /** Where the sound part of the file ends, or the mark of the batch that contradicts the others. */
+  /** The end of the file's valid part, or the mark of the batch that contradicts the others. */
   at: number
   why: string
 }
@@ -21,20 +21,19 @@ export interface Damage {
 export type WriteUnit = NonNullable<Ready['append']>
 
 /**
- * The log of one group on a Disk. It answers the Raft core from memory, and writes everything that waits as one batch
- * with one sync.
+ * The log of one group on a Disk. It serves the Raft core from memory, and writes everything queued as one batch with
+ * one sync.
  */
 export interface GroupLog extends RaftStorage {
   /**
-   * Settles when the unit is synced, in the order of the calls. A snapshot in it replaces the whole log. After a failed
-   * sync it never settles, because the node exits with code 74. On a full disk it waits, and `voted` is called once at
-   * least the term and vote are synced.
+   * Resolves when the unit is synced, in call order. A snapshot in it replaces the whole log. After a failed sync it
+   * never settles, because the node exits with code 74. On a full disk it waits, and `voted` is called once at least
+   * the term and vote are synced.
    */
   append(unit: WriteUnit, voted?: () => void): Promise<void>
   /**
-   * Takes this node's own snapshot of what it applied: stores it, begins the log after it, and removes segments that
-   * are no longer needed. Settles when the head that names the snapshot is synced; to false when there is no room for
-   * it, or the log begins after it already.
+   * Stores this node's own snapshot, starts the log after it, and removes obsolete segments. Resolves when the head
+   * that names the snapshot is synced; to false if the disk is full, or the log already starts after it.
    */
   compact(snapshot: Snapshot): Promise<boolean>
   /** The snapshot after which the log began when it was opened. */
@@ -44,11 +43,11 @@ export interface GroupLog extends RaftStorage {
    * after `low` by now.
    */
   read(low: Index, high: Index, bytesMax: number): Promise<Entry[]>
-  /** The entries up to `index` are synced, and will hardly be read again: they need not stay in memory. */
+  /** The entries up to `index` are synced and unlikely to be read again, so they may be evicted from memory. */
   release(index: Index): void
   /**
-   * The segments, oldest first: their size, and the index of the first entry in each, or of the next later one when it
-   * holds none. `shortened`: it was begun to shorten the log, not because the one before was full or old.
+   * The segments, oldest first: their size, and the index of the first entry in or after each. `shortened`: it was
+   * started to shorten the log, not because its predecessor was full or old.
    */
   segments(): Array<{bytes: number; first: Index; shortened: boolean}>
   /** How many bytes the records of the entries `low` … `high` - 1 take. */
@@ -57,7 +56,7 @@ export interface GroupLog extends RaftStorage {
   beginsSegment(index: Index): boolean
   /** What was applied at the ends of the oldest segments, in order, by their sidecars. All of it is committed. */
   readonly states: readonly SegmentState[]
-  /** The state machine continues from the newest of `states`. To be called before the Raft core is made of this log. */
+  /** The state machine resumes from the newest of `states`. Call it before creating the Raft core on this log. */
   resume(): void
   /** The state that `resume` used: applying continues after it. */
   readonly resumed: SnapshotMetadata | undefined
@@ -71,7 +70,7 @@ export interface GroupLog extends RaftStorage {
   /** The HardState that is synced. */
   readonly syncedHardState: HardState
   readonly report: RecoveryReport
-  /** So much waits to be written that clients have to wait, too. */
+  /** The write queue is full, so clients have to wait. */
   readonly backpressured: boolean
   figures(): LogFigures
   /** Waits for what is queued, writes the idle mark, syncs, closes the files. */
@@ -80,8 +79,8 @@ export interface GroupLog extends RaftStorage {
 
 export interface LogFigures {
   /**
-   * Since the start: batches written, each with one sync; units, entries and bytes in them; and how long (ms) their
-   * writes and syncs took.
+   * Totals since startup: batches written, each with one sync; the units, entries and bytes in them; and the time spent
+   * in writes and syncs.
    */
   batches: number
   units: number
@@ -110,8 +109,8 @@ export interface GroupLogOptions {
   /** The HardState there; all 0 when absent. */
   birthHardState?: HardState
   /**
-   * A segment that is larger or older is closed, and a new one begins; without `ms`, segments do not age. Asked before
-   * each batch, because a topic's settings may change at any time.
+   * A larger or older segment is rolled; without `ms`, segments do not age. Called before each batch, because a topic's
+   * configs may change at any time.
    */
   segmentLimits(): {bytes: number; ms?: number}
   /**
@@ -123,26 +122,26 @@ export interface GroupLogOptions {
   disk: Disk
   clock: Clock
   /**
-   * Do sealed segments get sidecars? Only useful where the state machine hands over its states; other logs are read
-   * again to be applied.
+   * Do sealed segments get sidecars? They help only if the state machine stores its state in them; other logs are
+   * reread to be applied.
    */
   sidecars: boolean
-  /** Checks sealed segments after the start; shared by all logs of a node. */
+  /** Checks sealed segments after startup; shared by all logs of a node. */
   checks: SegmentChecks
   /** Decides which log writes next; shared by all logs of a node. */
   turns: CommitTurns
   /** Do other groups of the node wait for a turn to elect their leader? Absent: never. */
   electionsWait?(): boolean
-  /** Room for terms and votes on a full disk; shared by all logs of a node. */
+  /** Space for terms and votes on a full disk; shared by all logs of a node. */
   reserve: Reserve
   /**
-   * Called when the first head is synced, before the log is used. When it settles, the group has to be listed durably.
+   * Called when the first head is synced, before the log is used. The group must be durably listed when it resolves.
    */
   listed(logId: Uint8Array): Promise<void>
-  /** Called after a failed write or sync: the node has to end. */
+  /** Called after a failed write or sync. The node must exit. */
   fail(error: unknown, file: string): void
-  /** Called when the disk has no room (true), and when it has room again (false). */
+  /** Called when the disk becomes full (true), and when it has free space again (false). */
   full(full: boolean): void
-  /** Called when entries that were answered with `pending` are in memory. */
+  /** Called when entries that were `pending` are in memory. */
   fetched(want: EntriesWanted): void
 }

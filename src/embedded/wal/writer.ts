@@ -7,29 +7,29 @@ import type {NewHead, SegmentFiles} from './segment-files.ts'
 import type {SnapshotFiles} from './snapshot-files.ts'
 import type {GroupLogOptions, WriteUnit} from './types.ts'
 
-/** With nothing to write for so long, an idle mark ends the file. */
+/** After this long without writes, an idle mark ends the file. */
 const IDLE_MS = 50
-/** While the node elects hundreds of leaders, the marks behind their votes would be a third of its syncs. */
+/** While the node elects hundreds of leaders, the idle marks after their votes would be a third of its syncs. */
 const IDLE_MS_IN_ELECTIONS = 5_000
 /** How often a full disk is tried again. */
 const FULL_RETRY_MS = 200
 
 /**
- * What the writer is doing. `until` is the timer that ends a stage; it is cancelled when the writer goes on before. A
- * writer that was asked to close goes through the same stages until all is written.
+ * The writer's state. `until` is the timer that ends a stage, and is cancelled if the stage ends earlier. A closing
+ * writer goes through the same stages until everything is written.
  */
 type Stage =
-  /** Nothing waits that must be written. `until`: the idle mark is due; undefined when the file ends with one. */
+  /** Nothing needs writing. `until`: when the idle mark is due; undefined if the file ends with one. */
   | {at: 'idle'; until?: Cancellable}
   /** Other logs keep the disk busy, and more may join the next batch meanwhile. */
   | {at: 'gathering'; until: Cancellable}
   /** The next batch waits for its turn at the disk. */
   | {at: 'queued'}
-  /** It has the turn: a batch, a rotation or an idle mark is on its way to the disk. */
+  /** A batch, a rotation or an idle mark is being written. */
   | {at: 'writing'}
-  /** The disk had no room for it. `until`: it is tried again. */
+  /** The disk is full. `until`: the next retry. */
   | {at: 'full'; until: Cancellable}
-  /** The same, and terms and votes go ahead of what waits. `until`: as before; undefined once that time has come. */
+  /** The disk is full, and terms and votes bypass the queue. `until`: the next retry; undefined once it is due. */
   | {at: 'voting'; until: Cancellable | undefined}
   /** Nothing more is written: the log was closed, or the disk failed, which ends the node. */
   | {at: 'closed'}
@@ -54,7 +54,7 @@ interface Waiting {
   done: () => void
   /** Called once, when the term and vote of the unit are synced before its entries are. */
   voted: (() => void) | undefined
-  /** Its snapshot is in place, and only its entries still wait for room. */
+  /** Its snapshot is installed, and only its entries still wait for free space. */
   installed?: true
 }
 
@@ -64,17 +64,16 @@ interface OwnSnapshot {
 }
 
 /**
- * Group commit of one group: all units that wait become one batch, with one write and one sync. The units of the next
- * batch gather meanwhile.
+ * Group commit for one group: all queued units become one batch, with one write and one sync. The next batch
+ * accumulates meanwhile.
  *
- * A batch is written only after the sync of the one before it, so its mark stands where the synced bytes end. If the
- * power fails before its own sync, the whole batch is torn, and recovery cuts it; nobody was told that its units are
- * stored.
+ * A batch is written only after the previous one is synced, so its mark is at the end of the synced bytes. If the power
+ * fails before its own sync, recovery truncates the whole batch, none of which was acknowledged.
  *
- * A full disk takes nothing of a batch: its units go back to the head of the queue, and everything that waits is tried
- * again together. Meanwhile terms and votes may go ahead of the entries, in a batch of their own for which the reserve
- * makes room. That is safe: the entries were promised to nobody, and the commit index that is written with the vote is
- * the synced one, so the log below it does not change.
+ * On a full disk, nothing of a batch is written: its units return to the front of the queue, and the whole queue is
+ * retried. Meanwhile terms and votes may overtake the entries, in a separate batch that uses the reserve. That is safe:
+ * the entries were not acknowledged, and the vote is written with the synced commit index, so the log below it does not
+ * change.
  */
 export class LogWriter {
   readonly #options: GroupLogOptions
@@ -95,11 +94,11 @@ export class LogWriter {
   #needsIdleMark = false
   /** The last batch held more than an election writes: a vote, and the empty entry of a new leader. */
   #endsWithData = false
-  /** `close` was called: this ends its wait. */
+  /** Resolves the promise of `close`. */
   #whenClosed: (() => void) | undefined
-  /** What `options.full` was told last. */
+  /** The last value reported to `options.full`. */
   #toldFull = false
-  /** The newest HardState handed in; synced or not. */
+  /** The newest HardState submitted, synced or not. */
   #newest: HardState
   /** The HardState that was synced ahead of older units, while one of them still waits. */
   #overtook: HardState | undefined
@@ -116,7 +115,7 @@ export class LogWriter {
     return this.#writes
   }
 
-  /** As much waits as one batch takes: clients have to wait. */
+  /** A full batch is queued, so clients have to wait. */
   get backpressured(): boolean {
     const {bytesMax, writesMax} = this.#options.turns.profile
     return this.#writes >= writesMax || this.#bytes >= bytesMax
@@ -138,9 +137,8 @@ export class LogWriter {
   }
 
   /**
-   * Begins a segment whose head names this node's own snapshot, whose file is durable: the entries that it holds are no
-   * longer part of the log. Settles to false when the log begins after it already, or the disk has no room for the
-   * segment.
+   * Starts a segment whose head names this node's own durable snapshot, which drops the covered entries from the log.
+   * Resolves to false if the log already starts after it, or the disk is full.
    */
   startAfter(snapshot: Snapshot): Promise<boolean> {
     return new Promise(done => {
@@ -151,8 +149,8 @@ export class LogWriter {
   }
 
   /**
-   * Settles when all that waits is synced, and an idle mark ends the file. A full disk is not waited for: what waits
-   * was promised to nobody.
+   * Resolves when the queue is synced and an idle mark ends the file. It does not wait on a full disk, since queued
+   * units were never acknowledged.
    */
   close(): Promise<void> {
     return new Promise(resolve => {
@@ -183,13 +181,13 @@ export class LogWriter {
     this.#whenClosed?.()
   }
 
-  /** Decides what follows when nothing is on its way to the disk. */
+  /** Chooses the next stage when no write is in flight. */
   #next(): void {
     if (this.#ownSnapshots.length > 0 || this.#queue.some(mustWrite)) {
       this.#gather()
       return
     }
-    // Nothing but commit indexes: they are written with the next batch, and nobody has to wait for that.
+    // Only commit indexes are queued. They are written with the next batch, and need not be awaited.
     for (const {done} of this.#takeBatch()) done()
     const isMarked = !this.#needsIdleMark && this.#newest === this.#files.synced.hardState
     if (this.#whenClosed && isMarked) this.#endClosed()
@@ -203,9 +201,8 @@ export class LogWriter {
   }
 
   /**
-   * While other logs keep the disk busy, a queue that is shorter than the last batch gathers: whoever was answered by
-   * that batch may be about to write again. Once the queue is as long, there is nobody left to wait for. Only entries
-   * ever wait like this.
+   * While other logs keep the disk busy, a queue shorter than the last batch waits for more, because the clients
+   * acknowledged by that batch may be about to write again. Only entries are delayed in this way.
    */
   #gather(): void {
     const {clock, turns} = this.#options
@@ -240,7 +237,7 @@ export class LogWriter {
     }
   }
 
-  /** Does what this turn is for, and gives it back. What a full disk did not take of `batch` is next again. */
+  /** Runs the work of this turn, then releases the turn. On a full disk, `batch` returns to the front of the queue. */
   async #run(work: () => Promise<void>, batch: readonly Waiting[] = []): Promise<void> {
     const {turns} = this.#options
     try {
@@ -279,7 +276,7 @@ export class LogWriter {
     else this.#next()
   }
 
-  /** The disk is full, and the answer to a vote waits: term and vote go ahead of what waits. */
+  /** The disk is full and a vote response is waiting, so term and vote bypass the queue. */
   async #writeVotes(until: Cancellable): Promise<void> {
     this.#enter({at: 'voting', until})
     for (let voting = this.#queue.filter(w => w.voted); voting.length > 0; voting = this.#queue.filter(w => w.voted)) {
@@ -384,8 +381,8 @@ export class LogWriter {
   }
 
   /**
-   * The segment has a successor by now and takes nothing else, not even a vote. So when there is no room for the seal,
-   * not even in the reserve, everything waits here until there is.
+   * The segment already has a successor and accepts nothing else, not even a vote. If even the reserve has no space for
+   * the seal, all writes wait here.
    */
   async #seal(): Promise<void> {
     for (;;)
@@ -454,8 +451,8 @@ export class LogWriter {
 }
 
 /**
- * `state`, with the term and vote of `floor` where those are newer, and the higher commit index of both: what is synced
- * never goes back.
+ * `state`, with the term and vote of `floor` if those are newer, and the higher commit index, so that the synced state
+ * never regresses.
  */
 function notBelow(state: HardState, floor: HardState): HardState {
   const votedLater = floor.term > state.term || (floor.term === state.term && state.vote === 0 && floor.vote !== 0)

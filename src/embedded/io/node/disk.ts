@@ -13,7 +13,7 @@ const openFile = promisify(fs.open)
 /** The files of one data directory. The directory itself may be a link; links in it are not followed. */
 export class NodeDisk implements Disk {
   readonly #root: string
-  /** Folders that were seen to be no links. Nobody else puts anything into them while this node runs. */
+  /** Directories known not to be links. No other process modifies them while this node runs. */
   readonly #folders = new Set<string>()
   /** By path. */
   readonly #dirSyncs = new Map<string, DirSync>()
@@ -32,8 +32,8 @@ export class NodeDisk implements Disk {
   }
 
   /**
-   * The path in the file system, after a check that no folder on the way is a link. The caller makes sure that the last
-   * name is not followed, by O_NOFOLLOW or by not opening it.
+   * The file system path, after checking that no parent is a link. The caller must not follow the last component: it
+   * uses O_NOFOLLOW or does not open it.
    */
   #unlinkedPath(path: string): string {
     const full = this.#path(path)
@@ -56,7 +56,7 @@ export class NodeDisk implements Disk {
     const flags = mode === 'create' ? O_RDWR | O_CREAT | O_EXCL : mode === 'append' ? O_RDWR : O_RDONLY
     const fd = await this.#descriptor(this.#unlinkedPath(path), flags)
     try {
-      // What is known of an open file is in memory, so this waits for no disk.
+      // An open file's metadata is cached, so this does not block.
       const stat = fs.fstatSync(fd)
       if (!stat.isFile()) throw systemError('EINVAL', path, `${path} is not a regular file`)
       return new NodeFile(fd, stat.size)
@@ -67,7 +67,7 @@ export class NodeDisk implements Disk {
   }
 
   #descriptor(full: string, access: number): Promise<number> {
-    // Without O_NONBLOCK, a named pipe in the place of a file would be waited for.
+    // Without O_NONBLOCK, opening a FIFO would block.
     const flags = access | O_NOFOLLOW | O_NONBLOCK
     return openFile(full, flags, 0o600)
   }
@@ -96,8 +96,8 @@ export class NodeDisk implements Disk {
   }
 
   /**
-   * Calls that come while the directory is being synced share the sync after that: it covers what all of them have
-   * done. So a topic of 1,000 partitions does not sync the directories above them 1,000 times.
+   * Calls during a running sync share the next one, which covers all their changes. A topic with 1,000 partitions
+   * therefore does not sync their parent directories 1,000 times.
    */
   async syncDir(dir: string): Promise<void> {
     const path = this.#unlinkedPath(dir)
@@ -123,12 +123,12 @@ export class NodeDisk implements Disk {
     try {
       await new Promise<void>((done, refuse) => fs.fsync(fd, error => (error ? refuse(error) : done())))
     } finally {
-      // Nothing was written through it, so closing it waits for no disk.
+      // Nothing was written through it, so closing does not block.
       fs.closeSync(fd)
     }
   }
 
-  /** A folder is open while it is synced: a thousand at once would take as many descriptors again as their logs. */
+  /** Limits concurrent directory syncs, each of which holds a descriptor. */
   async #inTurn(sync: () => Promise<void>): Promise<void> {
     if (this.#syncing >= FOLDERS_OPEN_MAX) await new Promise<void>(go => this.#waitToSync.push(go))
     else this.#syncing++
@@ -155,7 +155,7 @@ export class NodeDisk implements Disk {
   }
 }
 
-/** A sync of a directory that is running, and the one for those who came too late for it. */
+/** The running sync of a directory, and the next one for callers that arrived after it started. */
 interface DirSync {
   running: Promise<void>
   next?: Promise<void>

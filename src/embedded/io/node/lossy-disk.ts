@@ -4,9 +4,9 @@ import {type Id, keptDir, SideLog, type Tracked} from '../../../io/node/unsynced
 import type {Disk, DiskFile} from '../../../io/ports.ts'
 
 /**
- * A disk that can lose power. Everything is written to the disk below, and a side log in a folder next to the data
- * remembers what was not synced. Once the process is dead, `cutPower` (power-loss.ts) can undo any part of that. Files
- * that are removed or replaced are kept there until their directory is synced.
+ * A disk that can simulate a power loss. Writes go to the underlying disk, and a side log next to the data records what
+ * was not synced. After the process dies, `cutPower` (power-loss.ts) can undo any part of that. Removed and replaced
+ * files are kept there until their directory is synced.
  */
 export class LossyDisk implements Disk {
   readonly #disk: Disk
@@ -101,7 +101,7 @@ export class LossyDisk implements Disk {
     this.#log.write({is: id, kind, path, kept: kept || undefined})
   }
 
-  /** Gives a file that is about to lose its name a second one. */
+  /** Hard-links a file that is about to be removed or replaced. */
   #keep(path: string): Tracked | undefined {
     const full = join(this.#root, this.#name(path))
     if (!lstatSync(full, {throwIfNoEntry: false})?.isFile()) return undefined

@@ -1,9 +1,9 @@
 import type {Clock} from '../../../io/ports.ts'
 
-/** A clock whose wall time can be moved. The monotonic time stays, as on a real machine. */
+/** A clock whose wall time can be shifted. Monotonic time is unaffected, as on a real machine. */
 export class MovedClock implements Clock {
   readonly #clock: Clock
-  /** How far (ms) the wall time is from that of the clock below. */
+  /** The offset from the underlying clock's wall time. */
   byMs = 0
 
   constructor(clock: Clock) {
