@@ -2,8 +2,7 @@ import {crc32} from './crc32.ts'
 import type {Index} from './ids.ts'
 
 /**
- * Entries per block. The first block has the entries 1 to BLOCK, wherever a log begins, so the blocks of two logs can
- * be compared.
+ * Entries per block. Blocks are aligned to index 1 wherever a log starts, so the blocks of two logs can be compared.
  */
 export const BLOCK = 1_024
 

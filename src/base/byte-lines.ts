@@ -16,8 +16,8 @@ export interface LongLine {
 }
 
 /**
- * Cuts what people pipe into a program into lines. The bytes stay as they are: no encoding is assumed. A line ends with
- * LF or CRLF. Only a byte order mark changes anything: that of UTF-8 is dropped, and UTF-16 becomes UTF-8.
+ * Splits piped input into lines that end with LF or CRLF. No encoding is assumed, unless there is a byte order mark:
+ * that of UTF-8 is dropped, and UTF-16 is converted to UTF-8.
  */
 export class ByteLines {
   readonly #max: number
@@ -37,7 +37,7 @@ export class ByteLines {
     return this.#long
   }
 
-  /** How many bytes there are of a line whose end has not come. */
+  /** The number of bytes of the incomplete last line. */
   get unended(): number {
     return this.#restBytes + (this.#start?.length ?? 0)
   }
@@ -115,7 +115,7 @@ export class ByteLines {
     this.#long.bytes = this.#restBytes
   }
 
-  /** True when reading on is useless: a line is too long, and it has ended or never ends. */
+  /** True when further input is useless: a line is too long, and it has ended or exceeds `COUNTED_MAX`. */
   get over(): boolean {
     return this.#long !== undefined && (this.#long.whole || this.#long.bytes > COUNTED_MAX)
   }

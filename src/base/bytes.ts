@@ -9,8 +9,8 @@ let slab = new ArrayBuffer(0)
 let slabUsed = 0
 
 /**
- * Zeroed bytes for something that is sent and forgotten. An ArrayBuffer is dear to make and to collect, so small
- * requests share one. Whoever keeps such bytes keeps all of that buffer alive.
+ * Zeroed bytes for short-lived messages. An ArrayBuffer is expensive to allocate and collect, so small allocations
+ * share a slab. Retaining the result keeps the whole slab alive.
  */
 export function shortLivedBytes(length: number): Uint8Array {
   if (length > SLAB_BYTES / 4) return new Uint8Array(length)

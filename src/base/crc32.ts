@@ -1,9 +1,9 @@
 import {crc32 as zlibCrc32} from 'node:zlib'
 import {nativeChecksums} from './native-checksums.ts'
 
-/** From this size on the native function is quicker than that of zlib, although it is dearer to call. */
+/** From this size on, the native function is faster than zlib despite its higher call overhead. */
 const NATIVE_BYTES_MIN = 4_096
-/** zlib gets through this much in the time that it takes to load the native function. */
+/** zlib processes this many bytes in the time that it takes to load the native function. */
 const BYTES_BEFORE_NATIVE = 4 * 1024 * 1024
 
 let bytesSoFar = 0

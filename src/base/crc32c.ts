@@ -1,9 +1,8 @@
 import {nativeChecksums} from './native-checksums.ts'
 
 /**
- * CRC-32C (Castagnoli), reflected polynomial 0x82f63b78, as in Kafka's record batches. Two ways to the same number:
- * @node-rs/crc32 for long inputs, and slicing by 16 (sixteen tables, 16 bytes per step) for short ones, and for all
- * where that package has no binary.
+ * CRC-32C (Castagnoli), reflected polynomial 0x82f63b78, as in Kafka's record batches. Long inputs use @node-rs/crc32.
+ * Short ones, and all where that package has no binary, use slicing by 16 (sixteen tables, 16 bytes per step).
  */
 const NATIVE_BYTES_MIN = 512
 

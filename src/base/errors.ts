@@ -30,14 +30,14 @@ export interface ErrorShape {
   code: string
   message: string
   next?: string
-  /** Tells programs which of its causes the code has, where it has several. */
+  /** Distinguishes the causes of a code that has several. */
   reason?: string
   exitCode: ExitCode
 }
 
 /**
- * An error meant for people: a stable `code` (CHRONIK_…), the exit code, a message with the actual values, and, if
- * there is one, the next step as a command that works as printed.
+ * A user-facing error: a stable `code` (CHRONIK_…), the exit code, a message with the actual values, and optionally the
+ * next step as a command that works as printed.
  */
 export class ChronikError extends Error {
   readonly code: string
@@ -59,7 +59,7 @@ export class ChronikError extends Error {
     this.reason = options.reason
   }
 
-  /** The same error with other words for people. What programs go by stays: code, reason and exit code. */
+  /** The same error with another message. The code, reason and exit code are kept. */
   reworded({message = this.message, next = this.next}: {message?: string; next?: string}): ChronikError {
     return new ChronikError(this.code, this.exitCode, message, {next, reason: this.reason, cause: this.cause ?? this})
   }
@@ -99,8 +99,8 @@ export function systemCode(thrown: unknown): string | undefined {
   return typeof code === 'string' ? code : undefined
 }
 
-/** How Node.js reports that a disk, a folder or a limit of this machine is the problem. */
-const OF_ENVIRONMENT =
+/** System error codes that point to a disk, a directory or a limit of this machine. */
+const ENVIRONMENT_CODES =
   /^(ENOSPC|EDQUOT|EROFS|EACCES|EPERM|EMFILE|ENFILE|EIO|ENOTDIR|EISDIR|ELOOP|ENAMETOOLONG|ENODEV|ENXIO|ESTALE|ERR_FS_EISDIR)$/
 
 /**
@@ -108,18 +108,15 @@ const OF_ENVIRONMENT =
  * path.
  */
 export function environmentError(thrown: unknown, where?: string): ChronikError | undefined {
-  if (!OF_ENVIRONMENT.test(systemCode(thrown) ?? '')) return undefined
+  if (!ENVIRONMENT_CODES.test(systemCode(thrown) ?? '')) return undefined
   const {path = where} = thrown as {path?: string}
   // `ENOSPC: no space left on device, write`, or `Path is a directory: rm returned EISDIR (is a directory) PATH`
-  const [, words = messageOf(thrown)] = /(?:^E[A-Z]+: |returned E[A-Z]+ \()([^,)]+)/.exec(messageOf(thrown)) ?? []
-  const message = path === undefined ? messageOf(thrown) : `${path}: ${words}`
+  const [, description = messageOf(thrown)] = /(?:^E[A-Z]+: |returned E[A-Z]+ \()([^,)]+)/.exec(messageOf(thrown)) ?? []
+  const message = path === undefined ? messageOf(thrown) : `${path}: ${description}`
   return new ChronikError('CHRONIK_ENVIRONMENT', EXIT.environment, message, {cause: thrown})
 }
 
-/**
- * True when the disk, or the user's quota, has no room left. Other failed writes are final; this one can be tried
- * again.
- */
+/** True when the disk or the user's quota has no free space. Unlike other write errors, this one can be retried. */
 export function isDiskFull(thrown: unknown): boolean {
   const code = systemCode(thrown)
   return code === 'ENOSPC' || code === 'EDQUOT'

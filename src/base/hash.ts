@@ -25,9 +25,9 @@ export function hmacSha256(key: Uint8Array, ...pieces: Uint8Array[]): Uint8Array
 export type HashName = 'sha256' | 'sha512'
 
 export function digestOf(hash: HashName, ...pieces: Uint8Array[]): Uint8Array {
-  const made = createHash(hash)
-  for (const piece of pieces) made.update(piece)
-  return made.digest()
+  const hasher = createHash(hash)
+  for (const piece of pieces) hasher.update(piece)
+  return hasher.digest()
 }
 
 export function hmacOf(hash: HashName, key: Uint8Array, ...pieces: Uint8Array[]): Uint8Array {
@@ -37,7 +37,7 @@ export function hmacOf(hash: HashName, key: Uint8Array, ...pieces: Uint8Array[])
 }
 
 /** PBKDF2 with a key as long as the hash: `Hi` of RFC 5802. */
-export function stretched(hash: HashName, password: Uint8Array, salt: Uint8Array, iterations: number): Uint8Array {
+export function pbkdf2Of(hash: HashName, password: Uint8Array, salt: Uint8Array, iterations: number): Uint8Array {
   return pbkdf2Sync(password, salt, iterations, hash === 'sha256' ? 32 : 64, hash)
 }
 

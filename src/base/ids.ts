@@ -1,25 +1,22 @@
-/**
- * Numbers that must not be mixed up. A plain number can be given where one of these is asked for,
- * but a `Term` is never accepted as an `Index`: the compiler tells them apart by their flavour.
- */
-type Flavoured<T, F extends string> = T & {readonly __flavour?: F}
+/** A branded type. A plain number is accepted for any of them, but a `Term` is never accepted as an `Index`. */
+type Branded<T, F extends string> = T & {readonly __flavour?: F}
 
 /** Raft term, 0 (before any election) to 2^53 - 1. Kafka's leader epoch of a partition is the same number. */
-export type Term = Flavoured<number, 'Term'>
+export type Term = Branded<number, 'Term'>
 /** Raft log index, 1-based; 0 means "none". */
-export type Index = Flavoured<number, 'Index'>
+export type Index = Branded<number, 'Index'>
 /** Kafka record offset in a partition, 0-based. Not a Raft index: no-ops and configuration changes take no offset. */
-export type Offset = Flavoured<number, 'Offset'>
+export type Offset = Branded<number, 'Offset'>
 /** A member of a cluster, 1 to 2^31 - 1; 0 means "none" (no vote, no leader). */
-export type NodeId = Flavoured<number, 'NodeId'>
+export type NodeId = Branded<number, 'NodeId'>
 /** `topic/partition`, such as `__raft_metadata/0`: the name of one Raft group. */
-export type GroupName = Flavoured<string, 'GroupName'>
+export type GroupName = Branded<string, 'GroupName'>
 
 export const METADATA_TOPIC = '__raft_metadata'
 export const METADATA_GROUP: GroupName = '__raft_metadata/0'
 export const OFFSETS_TOPIC = '__consumer_offsets'
 export const TRANSACTIONS_TOPIC = '__transaction_state'
-/** Of one topic. */
+/** Per topic. */
 export const PARTITIONS_MAX = 5_000
 
 const INTERNAL_TOPICS = new Set([OFFSETS_TOPIC, TRANSACTIONS_TOPIC, '__share_group_state'])
@@ -39,9 +36,9 @@ export function groupName(topic: string, partition: number): GroupName {
 }
 
 /**
- * The name by which nodes call a group among each other; for a partition also the first 16 hex digits of its topic's
- * id. When a topic is deleted and created again, a node that lags behind still has the old log, and must not count as a
- * member of the new group.
+ * Identifies a group in peer messages: its name, and for a partition the first 16 hex digits of the topic id. When a
+ * topic is deleted and re-created, a lagging node still has the old log and must not count as a member of the new
+ * group.
  */
 export type GroupAddress = string
 
@@ -61,8 +58,8 @@ export function isTopicName(name: string): boolean {
 }
 
 /**
- * The folder of a topic in `wal`: its name. A topic whose name differed from another's in case alone when it was
- * created also has a part of its id there, because many disks ignore case. `~` is in no topic's name.
+ * A topic's directory in `wal`, normally its name. Many file systems ignore case, so a topic whose name differed from
+ * another's only in case at creation also gets a part of its id. `~` is illegal in topic names.
  */
 export function topicFolder({name, id, apart}: {name: string; id: string; apart?: boolean}): string {
   return apart ? `${name}~${id.slice(0, 5)}` : name

@@ -1,21 +1,25 @@
 import {ChronikError, EXIT} from './errors.ts'
 
-/** Something that the program relies on is false. Going on would turn a bug into lost data. */
+/** An invariant is violated. Continuing could turn a bug into data loss. */
 export class InvariantError extends ChronikError {
   readonly belief: string
   readonly values: Record<string, unknown>
 
-  constructor(belief: string, values: Record<string, unknown>) {
-    super('CHRONIK_BUG', EXIT.bug, `${belief} ${JSON.stringify(values, printable)}`)
+  constructor(description: string, values: Record<string, unknown>) {
+    super('CHRONIK_BUG', EXIT.bug, `${description} ${JSON.stringify(values, printable)}`)
     this.name = 'InvariantError'
-    this.belief = belief
+    this.belief = description
     this.values = values
   }
 }
 
 /** Stops the program when a condition that it relies on is false, in every build. State it positively. */
-export function invariant(condition: unknown, belief: string, values: Record<string, unknown> = {}): asserts condition {
-  if (!condition) throw new InvariantError(belief, values)
+export function invariant(
+  condition: unknown,
+  description: string,
+  values: Record<string, unknown> = {},
+): asserts condition {
+  if (!condition) throw new InvariantError(description, values)
 }
 
 function printable(_key: string, value: unknown): unknown {

@@ -1,6 +1,6 @@
 import {concat, fromUtf8} from './bytes.ts'
 
-/** Cuts a stream of bytes into lines, each of at most `max` bytes. */
+/** Splits a byte stream into lines of at most `max` bytes. */
 export class LineReader {
   readonly #line: (line: string) => void
   readonly #max: number
@@ -12,7 +12,7 @@ export class LineReader {
     this.#max = max
   }
 
-  /** False: a line is too long, and the stream must not be used any more. The caller may use `chunk` again. */
+  /** Returns false if a line is too long, after which the stream is unusable. The caller may reuse `chunk`. */
   push(chunk: Uint8Array): boolean {
     const from = chunk.lastIndexOf(10) + 1
     if (from > 0) {

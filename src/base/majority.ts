@@ -1,4 +1,4 @@
-/** The fewest of so many voters that are more than half of them. */
+/** The size of the smallest majority. */
 export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1
 }

@@ -6,8 +6,8 @@ type Checksums = Record<'crc32' | 'crc32c', Checksum>
 let loaded: {checksums?: Checksums} | undefined
 
 /**
- * The functions of @node-rs/crc32, which use the processor's own instructions. Undefined where the package has no
- * binary for this machine. It is loaded at the first use, because that takes longer than a small command runs.
+ * The hardware-accelerated functions of @node-rs/crc32; undefined if it has no binary for this machine. Loaded lazily,
+ * because loading takes longer than a small command runs.
  */
 export function nativeChecksums(): Checksums | undefined {
   try {

@@ -1,6 +1,6 @@
 import type {NodeId} from './ids.ts'
 
-/** From so many numbers in a row on, only the first and the last are named. */
+/** At least this many consecutive ids are shown as a range. */
 const RUN_MIN = 10
 
 /** `n1 n2 n5`, in the order given; `n1-n19 n21 n22` in a large cluster. */

@@ -1,6 +1,6 @@
 /**
- * Makes text from outside safe for a terminal: one line, on which line breaks are ↵, tabs are spaces, and other control
- * and bidi characters are �.
+ * Makes untrusted text safe for a terminal: line breaks become ↵, tabs become spaces, and other control and bidi
+ * characters become �.
  */
 export function oneLine(text: string): string {
   // Most texts have neither.

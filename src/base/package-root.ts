@@ -22,7 +22,7 @@ export function packageRoot(): string {
   }
 }
 
-/** Read once: a process is of the version that it was started from. */
+/** Cached, so that a process keeps reporting the version that it was started from. */
 let version: string | undefined
 
 export function packageVersion(): string {
@@ -31,8 +31,8 @@ export function packageVersion(): string {
 }
 
 /**
- * The arguments with which Node.js runs a program of a cluster. V8 gets one helper thread instead of four: a cluster
- * has as many processes as a small machine has cores, and helpers that compile or collect would keep them waiting.
+ * The Node.js arguments for a cluster process. V8 gets one helper thread instead of four: a cluster has as many
+ * processes as a small machine has cores, so compiler and GC threads would compete with them.
  */
 export function programArgs(name: string): string[] {
   return ['--v8-pool-size=1', programPath(name)]

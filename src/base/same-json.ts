@@ -1,6 +1,6 @@
 /**
- * Would both values be the same JSON, whatever the order of their keys? A property that is undefined counts as absent.
- * `util.isDeepStrictEqual` also compares prototypes and symbols, which takes several times as long.
+ * Compares two values as JSON, ignoring key order and undefined properties. `util.isDeepStrictEqual` also compares
+ * prototypes and symbols, which takes several times as long.
  */
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true

@@ -1,4 +1,4 @@
-/** Runs `work` once at a time: calls that come meanwhile share its result. */
+/** Deduplicates concurrent calls: those made while `work` is running share its result. */
 export function sharedCall<T>(work: () => Promise<T>): () => Promise<T> {
   let running: Promise<T> | undefined
   return () => {

@@ -23,8 +23,8 @@ export function formatDuration(ms: number): string {
   return `${Math.floor(ms / 3_600_000)} h ${Math.floor((ms % 3_600_000) / 60_000)} min`
 }
 
-/** How much of a time a machine gave to processes that could have run; undefined where that was most of it. */
-export function busyWords(tookMs: number, withheldMs: number): string | undefined {
+/** Describes the share of the time in which runnable processes got a CPU; undefined if that was most of it. */
+export function describeCpuShare(tookMs: number, withheldMs: number): string | undefined {
   const percent = Math.max(0, Math.round((1 - withheldMs / tookMs) * 100))
   const share = percent < 1 ? 'less than 1 %' : `${percent} %`
   return percent < 80 ? `this machine is busy: CPU was available for ${share} of ${formatDuration(tookMs)}` : undefined

@@ -2,7 +2,7 @@ import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import {isInternalTopic, isTopicName} from '../base/ids.ts'
 import {nearest} from '../base/nearest.ts'
 import {formatDuration} from '../base/units.ts'
-import {CREATE_TOPICS, makeTopic, type TopicToMake} from '../client/admin.ts'
+import {CREATE_TOPICS, makeTopic, type TopicSpec} from '../client/admin.ts'
 import type {Failed} from '../client/batches.ts'
 import {KafkaCluster, type TopicSeen} from '../client/metadata.ts'
 import {nameOf} from '../client/producer.ts'
@@ -104,7 +104,7 @@ export abstract class KafkaCommand extends BaseCommand {
     for (;;) {
       const leftMs = Math.max(1, untilMs - performance.now())
       try {
-        return await cluster.consult(names, Math.min(RESPONSE_TIMEOUT_MS, leftMs))
+        return await cluster.refreshFromAll(names, Math.min(RESPONSE_TIMEOUT_MS, leftMs))
       } catch (error) {
         if (performance.now() + AGAIN_MS >= untilMs) throw unreachable(messageOf(error))
       }
@@ -114,7 +114,7 @@ export abstract class KafkaCommand extends BaseCommand {
 
   /** For kafkajs, which goes by what the node says that it asks first: none that is cut off from the others. */
   protected async inTouch(cluster: KafkaCluster): Promise<string[]> {
-    const addresses = await cluster.inTouch(Math.min(RESPONSE_TIMEOUT_MS, this.timeoutMs)).catch(error => {
+    const addresses = await cluster.connectedBrokers(Math.min(RESPONSE_TIMEOUT_MS, this.timeoutMs)).catch(error => {
       throw unreachable(messageOf(error))
     })
     return addresses.map(({host, port}) => `${host}:${port}`)
@@ -136,7 +136,7 @@ export abstract class KafkaCommand extends BaseCommand {
   }
 
   /** Creates a topic, and waits until each of its partitions has a leader. Undefined: it was there before. */
-  protected async create(cluster: KafkaCluster, topic: TopicToMake): Promise<TopicSeen | undefined> {
+  protected async create(cluster: KafkaCluster, topic: TopicSpec): Promise<TopicSeen | undefined> {
     if (!(await this.supports(cluster, CREATE_TOPICS))) throw unsupportedApi('CreateTopics')
     const {errorCode, errorMessage, repeated} = await makeTopic(cluster, topic, this.timeoutMs).catch(error => {
       throw unreachable(messageOf(error))

@@ -1,13 +1,13 @@
 import {formatCount, formatDuration} from '../base/units.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
-import type {CountedLoad, Moment} from '../workload/continuous/counted-load.ts'
+import type {Checkpoint, CountedLoad} from '../workload/continuous/counted-load.ts'
 
 const NAMED_MAX = 3
 const SILENT_MS = 5_000
 
 interface Watched {
-  moment: Moment
+  moment: Checkpoint
   /** Nodes that were harmed: faults that come before writes go on again count as one. */
   nodes: Set<number | undefined>
   /** Monotonic ms since which nothing was looked for. */

@@ -3,19 +3,19 @@ import {readBatchHeader} from '../formats/record-batch.ts'
 import {readMarker} from '../formats/transaction-marker.ts'
 
 /**
- * Leaves out the records of aborted transactions. A broker names the transactions by their first offsets; each goes on
- * to the marker that ends it.
+ * Filters out the records of aborted transactions. A broker lists them by first offset; each extends to its abort
+ * marker.
  */
 export class Aborted {
-  /** The first one is the next to begin. */
-  readonly #named: Array<{producerId: number; firstOffset: Offset}>
+  /** Sorted by first offset. */
+  readonly #pending: Array<{producerId: number; firstOffset: Offset}>
   readonly #open = new Set<number>()
 
-  constructor(named: ReadonlyArray<{producerId: number; firstOffset: Offset}> | null) {
-    this.#named = [...(named ?? [])].sort((a, b) => a.firstOffset - b.firstOffset)
+  constructor(transactions: ReadonlyArray<{producerId: number; firstOffset: Offset}> | null) {
+    this.#pending = [...(transactions ?? [])].sort((a, b) => a.firstOffset - b.firstOffset)
   }
 
-  /** To be asked for every batch of an answer, in their order. */
+  /** Must be called for every batch of a response, in order. */
   has(batch: Uint8Array): boolean {
     const {baseOffset, lastOffsetDelta, producerId, transactional} = readBatchHeader(batch)
     const marker = readMarker(batch)
@@ -23,10 +23,10 @@ export class Aborted {
     return this.hides({lastOffset: baseOffset + lastOffsetDelta, producerId, transactional, aborts})
   }
 
-  /** The same for what somebody else has decoded. `aborts`: it is the marker that ends an aborted transaction. */
+  /** The same for a batch that is already decoded. `aborts`: it is an abort marker. */
   hides(batch: {lastOffset: Offset; producerId: number; transactional: boolean; aborts: boolean}): boolean {
-    while (this.#named.length > 0 && this.#named[0].firstOffset <= batch.lastOffset)
-      this.#open.add((this.#named.shift() as {producerId: number}).producerId)
+    while (this.#pending.length > 0 && this.#pending[0].firstOffset <= batch.lastOffset)
+      this.#open.add((this.#pending.shift() as {producerId: number}).producerId)
     if (batch.aborts) this.#open.delete(batch.producerId)
     return batch.transactional && this.#open.has(batch.producerId)
   }

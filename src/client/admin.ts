@@ -80,14 +80,11 @@ export interface NewTopic {
   replicationFactor: number
   /** The nodes of every partition; absent: the brokers choose. */
   replicas?: NodeId[]
-  /** Configurations of Kafka, by name. */
+  /** Kafka topic configs, by name. */
   configs?: Readonly<Record<string, string>>
 }
 
-/**
- * Returns the error code of the broker that was asked, 0 when the topic was created. Rejects with `Unanswered` when no
- * answer came.
- */
+/** Returns the broker's error code, 0 on success. Rejects with `NoResponse`. */
 export async function createTopic(cluster: KafkaCluster, wanted: NewTopic, withinMs: number): Promise<number> {
   const {topic: name, partitions: numPartitions, replicationFactor, replicas: brokerIds} = wanted
   const assignments =
@@ -107,7 +104,7 @@ export async function deleteTopic(cluster: KafkaCluster, topic: string, withinMs
   return response.responses[0]?.errorCode ?? -1
 }
 
-/** The topic has `count` partitions afterwards. Returns the error code of the broker that was asked. */
+/** Grows the topic to `count` partitions. Returns the broker's error code. */
 export async function addPartitions(
   cluster: KafkaCluster,
   {count, topic: name}: {topic: string; count: number},
@@ -117,7 +114,7 @@ export async function addPartitions(
   return (await cluster.any().ask(CREATE_PARTITIONS, wanted, withinMs)).results[0]?.errorCode ?? -1
 }
 
-/** Orders that a partition gets these replicas; null cancels such an order. Returns the broker's error code. */
+/** Reassigns a partition to these replicas; null cancels a reassignment. Returns the broker's error code. */
 export async function reassign(
   cluster: KafkaCluster,
   {partition, replicas, topic}: {topic: string; partition: number; replicas: NodeId[] | null},
@@ -130,8 +127,8 @@ export async function reassign(
 }
 
 /**
- * Deletes the records below `offset` (-1: all that are committed; KIP-107). Returns the new beginning of the log. After
- * an error they may still be deleted.
+ * Deletes the records below `offset` (-1: the high watermark; KIP-107). Returns the new log start offset. After an
+ * error they may still be deleted.
  */
 export async function deleteRecords(
   cluster: KafkaCluster,
@@ -146,44 +143,44 @@ export async function deleteRecords(
   return 'error' in one ? one : {logStart: one.lowWatermark}
 }
 
-/** The result of an order about a topic that several nodes were asked to carry out, one after the other. */
-export interface Ordered {
+/** The result of a topic request that was tried on one node after another. */
+export interface TopicResult {
   errorCode: number
   errorMessage: string | null
-  /** An earlier node did not answer, and may have carried out the order. */
+  /** An earlier node did not respond, and may have executed the request. */
   repeated: boolean
 }
 
-/** How long a node has to carry out an order: one that is cut off from the others accepts it and does nothing. */
-const ORDER_MS = 3_000
+/** The time limit per node. A partitioned node accepts the request but cannot execute it. */
+const REQUEST_MS = 3_000
 /**
- * Errors that pass by themselves, or on another node: LEADER_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT,
+ * Errors that are transient or specific to one node: LEADER_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT,
  * NOT_CONTROLLER.
  */
-const ASK_ANOTHER: ReadonlySet<number> = new Set([5, 6, 7, 41])
+const TRY_NEXT_NODE: ReadonlySet<number> = new Set([5, 6, 7, 41])
 
 async function order(
   cluster: KafkaCluster,
   withinMs: number,
-  give: (node: KafkaConnection, ms: number) => Promise<{errorCode: number; errorMessage: string | null} | undefined>,
-): Promise<Ordered> {
+  send: (node: KafkaConnection, ms: number) => Promise<{errorCode: number; errorMessage: string | null} | undefined>,
+): Promise<TopicResult> {
   const untilMs = cluster.clock.monotonicMs() + withinMs
-  const nodes = await cluster.inTouch(Math.min(ORDER_MS, withinMs))
+  const nodes = await cluster.connectedBrokers(Math.min(REQUEST_MS, withinMs))
   for (let tries = 0; ; tries++) {
     const leftMs = untilMs - cluster.clock.monotonicMs()
     const repeated = tries > 0
     const node = nodes.length > 0 ? cluster.to(nodes[tries % nodes.length]) : cluster.any()
     try {
-      const done = await give(node, Math.max(1, Math.min(ORDER_MS, leftMs)))
-      if (done && (!ASK_ANOTHER.has(done.errorCode) || leftMs < ORDER_MS)) return {...done, repeated}
+      const done = await send(node, Math.max(1, Math.min(REQUEST_MS, leftMs)))
+      if (done && (!TRY_NEXT_NODE.has(done.errorCode) || leftMs < REQUEST_MS)) return {...done, repeated}
     } catch (error) {
-      if (!(error instanceof NoResponse) || leftMs < ORDER_MS) throw error
+      if (!(error instanceof NoResponse) || leftMs < REQUEST_MS) throw error
     }
     await cluster.pause(50)
   }
 }
 
-export interface TopicToMake {
+export interface TopicSpec {
   name: string
   /** -1: the broker's default. */
   numPartitions: number
@@ -191,42 +188,39 @@ export interface TopicToMake {
   configs: ReadonlyArray<{name: string; value: string}>
 }
 
-/** Brokers that know no default (Kafka before 2.4, chronik-server) refuse -1 with these. */
+/** Brokers without defaults (Kafka before 2.4, chronik-server) reject -1 with these errors. */
 const NO_DEFAULT: ReadonlySet<number> = new Set([KafkaError.INVALID_PARTITIONS, KafkaError.INVALID_REPLICATION_FACTOR])
-/** How many replicas such a broker is asked for: the second where it has fewer than three brokers. */
+/** The replication factors to try on such a broker. The second is for clusters of fewer than three brokers. */
 const REPLICAS = [3, 1]
 
-/** Creates a topic; asks another node when one does not answer. Rejects with `Unanswered` when none does. */
-export async function makeTopic(cluster: KafkaCluster, topic: TopicToMake, withinMs: number): Promise<Ordered> {
-  let made = await orderTopic(cluster, topic, withinMs)
+/** Creates a topic, trying another node if one does not respond. Rejects with `NoResponse` if none does. */
+export async function makeTopic(cluster: KafkaCluster, topic: TopicSpec, withinMs: number): Promise<TopicResult> {
+  let created = await requestTopic(cluster, topic, withinMs)
   const {numPartitions, replicationFactor} = topic
-  if (numPartitions > 0 && replicationFactor > 0) return made
+  if (numPartitions > 0 && replicationFactor > 0) return created
   for (const replicas of replicationFactor > 0 ? [replicationFactor] : REPLICAS) {
-    if (!NO_DEFAULT.has(made.errorCode)) break
+    if (!NO_DEFAULT.has(created.errorCode)) break
     const explicit = {...topic, numPartitions: numPartitions > 0 ? numPartitions : 1, replicationFactor: replicas}
-    made = await orderTopic(cluster, explicit, withinMs)
+    created = await requestTopic(cluster, explicit, withinMs)
   }
-  return made
+  return created
 }
 
-function orderTopic(cluster: KafkaCluster, topic: TopicToMake, withinMs: number): Promise<Ordered> {
+function requestTopic(cluster: KafkaCluster, topic: TopicSpec, withinMs: number): Promise<TopicResult> {
   return order(cluster, withinMs, async (node, ms) => {
     const response = await node.ask(CREATE_TOPICS, {topics: [topic], timeoutMs: ms}, ms)
     return response.topics[0]
   })
 }
 
-export function removeTopic(cluster: KafkaCluster, topic: string, withinMs: number): Promise<Ordered> {
+export function removeTopic(cluster: KafkaCluster, topic: string, withinMs: number): Promise<TopicResult> {
   return order(cluster, withinMs, async (node, ms) => {
     const response = await node.ask(DELETE_TOPICS, {topicNames: [topic], timeoutMs: ms}, ms)
     return response.responses[0]
   })
 }
 
-/**
- * The value of a topic's configuration; undefined when the broker does not say it. Rejects with `Unanswered` when no
- * answer came.
- */
+/** The value of a topic config; undefined if the broker does not report it. Rejects with `NoResponse`. */
 export async function topicConfig(
   cluster: KafkaCluster,
   topic: string,
@@ -239,18 +233,18 @@ export async function topicConfig(
 }
 
 /**
- * Not that a topic is there already, or unknown: a broker repeats an order that is not answered in its cluster, and may
- * find it carried out by itself.
+ * Excludes "already exists" and "unknown topic": a broker retries a forwarded request that got no response, and may
+ * then see the effect of its own first attempt.
  */
-const SURELY_NOT: ReadonlySet<number> = new Set([
+const DEFINITE_FAILURES: ReadonlySet<number> = new Set([
   KafkaError.INVALID_TOPIC,
   KafkaError.INVALID_PARTITIONS,
   KafkaError.INVALID_REPLICATION_FACTOR,
 ])
 
-/** Does this error guarantee that an order about a topic was not carried out? Others leave it open. */
-export function surelyNotDone(order: 'create' | 'enlarge' | 'delete', code: number): boolean {
-  // Partitions that a repeated order finds there already are INVALID_PARTITIONS.
+/** Does this error guarantee that a topic request had no effect? */
+export function isDefiniteFailure(order: 'create' | 'enlarge' | 'delete', code: number): boolean {
+  // A retry that finds its partitions already added gets INVALID_PARTITIONS.
   if (order === 'enlarge') return code === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
-  return SURELY_NOT.has(code)
+  return DEFINITE_FAILURES.has(code)
 }

@@ -15,19 +15,20 @@ export interface TopicSeen {
 }
 
 /**
- * Combines the answers of several brokers. One that is cut off from the others still reports what it knew. So a topic
- * exists when at least half of the brokers that answered have it, and for each partition the newest leader counts.
+ * Merges the metadata of several brokers, since a partitioned broker reports stale data. A topic exists if at least
+ * half of the responding brokers have it, and for each partition the newest leader wins.
  */
 export function agreedTopics(responses: ReadonlyArray<readonly TopicSeen[]>): TopicSeen[] {
-  const told = new Map<string, TopicSeen[]>()
-  for (const topic of responses.flat()) told.set(topic.name, [...(told.get(topic.name) ?? []), topic])
+  const reported = new Map<string, TopicSeen[]>()
+  for (const topic of responses.flat()) reported.set(topic.name, [...(reported.get(topic.name) ?? []), topic])
   const agreed: TopicSeen[] = []
-  for (const same of told.values()) if (same.length * 2 >= responses.length) agreed.push(newest(ofOneId(same)))
+  for (const same of reported.values())
+    if (same.length * 2 >= responses.length) agreed.push(newest(withMajorityId(same)))
   return agreed
 }
 
-/** A name may have been used for several topics: the one that most brokers mean. */
-function ofOneId(topics: readonly TopicSeen[]): TopicSeen[] {
+/** A name may have been reused. Keeps the topic id that most brokers report. */
+function withMajorityId(topics: readonly TopicSeen[]): TopicSeen[] {
   const ids = new Map<string, TopicSeen[]>()
   for (const topic of topics) ids.set(topic.id, [...(ids.get(topic.id) ?? []), topic])
   return [...ids.values()].reduce((most, these) => (these.length > most.length ? these : most))

@@ -10,7 +10,7 @@ export interface BatchWriterOptions {
   partitionOf(n: number): number
   /** The topic refuses larger batches. */
   batchBytesMax: number
-  /** For acks=0, where no answer comes: sends, and settles to false when the broker may not have read it. */
+  /** For acks=0, which has no response. Resolves to false if the broker may not have read the request. */
   sendWithoutAcks?(partition: number, send: () => Promise<Sent>): Promise<boolean>
 }
 
@@ -21,8 +21,8 @@ export interface Failed {
 }
 
 /**
- * Writes values in their order. The first batch leaves at once, and while one is on its way, the next one fills with
- * the values that arrive. After a failure nothing more is sent.
+ * Writes values in order. The first batch is sent at once, and the next one accumulates while it is in flight. Nothing
+ * is sent after a failure.
  */
 export class BatchWriter {
   readonly #producer: Pick<Producer, 'sendAll'>
@@ -43,7 +43,7 @@ export class BatchWriter {
     this.#o = options
   }
 
-  /** Values that were sent and not answered, and may have been written or not. */
+  /** Values that were sent without a response, so their outcome is unknown. */
   get unanswered(): number {
     return this.#taken - this.written - this.#refused
   }
@@ -61,7 +61,7 @@ export class BatchWriter {
     if (this.#next < this.#waiting.length) this.#writing ??= this.#write()
   }
 
-  /** Settles when everything added so far is written, or something failed. */
+  /** Resolves when everything added so far is written, or after a failure. */
   async settled(): Promise<void> {
     await this.#writing
   }

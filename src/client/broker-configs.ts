@@ -24,14 +24,14 @@ export async function brokerConfigs(
   bootstrap: readonly Address[],
 ): Promise<BrokerConfig[] | undefined> {
   const cluster = new KafkaCluster(ports, bootstrap, 'chronik')
-  const unanswered = (error: unknown): undefined => {
+  const noResponse = (error: unknown): undefined => {
     if (!(error instanceof NoResponse)) throw error
   }
   try {
-    await cluster.consult([], REQUEST_MS).catch(unanswered)
+    await cluster.refreshFromAll([], REQUEST_MS).catch(noResponse)
     for (const [id, address] of cluster.brokers) {
       const resources = [{resourceType: BROKER, resourceName: String(id), configurationKeys: null}]
-      const response = await cluster.to(address).ask(DESCRIBE_CONFIGS, {resources}, REQUEST_MS).catch(unanswered)
+      const response = await cluster.to(address).ask(DESCRIBE_CONFIGS, {resources}, REQUEST_MS).catch(noResponse)
       const configs = response?.results[0]?.configs ?? []
       if (configs.length === 0) continue
       // Responses before version 3 have no types.

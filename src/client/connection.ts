@@ -6,20 +6,20 @@ import type {Address, Cancellable, Clock, Connection, Network} from '../io/ports
 import {type ClientLogin, type LoginSteps, loginSteps} from './login.ts'
 import {API_VERSIONS, CLIENT_SOFTWARE, type Versions, versionsIn} from './versions.ts'
 
-/** What a client needs of its surroundings. */
+/** The I/O that a client depends on. */
 export interface ClientPorts {
   clock: Clock
   network: Network
-  /** How it logs in. Absent: it does not. */
+  /** Absent: no SASL authentication. */
   login?: ClientLogin
   /**
-   * Present for brokers that somebody else wrote. They are asked first which versions they speak, and an answer that
-   * cannot be read counts as none: `malformed` is told of it.
+   * Set for third-party brokers. API versions are negotiated first, and a response that cannot be decoded counts as no
+   * response and is reported to `malformed`.
    */
   foreign?: {malformed?(what: string): void}
 }
 
-/** An API in the version that the client uses; with an older broker, in the newest one that it has. */
+/** An API and the client's preferred version. With an older broker, the newest supported version is used. */
 export interface Call<Q, P> {
   key: number
   version: number
@@ -32,7 +32,7 @@ export interface Call<Q, P> {
 /** Sends one request to the broker that is responsible for it. */
 export type Send = <Q, P>(call: Call<Q, P>, request: Q) => Promise<P>
 
-/** The connection was lost, or no answer came in time: the request may have been carried out or not. */
+/** The connection was lost or the request timed out, so its outcome is unknown. */
 export class NoResponse extends Error {
   constructor(why: string) {
     super(why)
@@ -43,28 +43,25 @@ export class NoResponse extends Error {
 /** The response cannot be decoded, so the outcome of the request is unknown. */
 class Malformed extends NoResponse {}
 
-/**
- * A system asks for a connection less and less often, the longer nobody answers: after this long (ms) it is better
- * asked anew.
- */
+/** The OS retransmits SYNs with exponential backoff, so after this long it is faster to connect again. */
 const CONNECT_MS = 5_000
 /** A SASL session is renewed after this share of its lifetime (KIP-368). */
 const RENEW_AFTER = 0.75
-/** How `lost` begins when the broker rejected the login. */
+/** The prefix of `lost` when the broker rejected the login. */
 export const LOGIN_FAILED = 'SASL login failed'
 const RESPONSE_BYTES_MAX = 128 * 1024 * 1024
 
-function spoken<Q, P>(call: Call<Q, P>, known: Versions): Call<Q, P> {
+function negotiatedVersion<Q, P>(call: Call<Q, P>, known: Versions): Call<Q, P> {
   return {...call, version: Math.min(call.version, known.get(call.key)?.[1] ?? call.version)}
 }
 
 interface Waiting {
-  settle(response: WireReader): void
-  refuse(why: Error): void
+  resolve(response: WireReader): void
+  reject(why: Error): void
   timer: Cancellable
 }
 
-/** One connection to a broker. Requests leave at once; their answers are recognized by the correlation id. */
+/** One connection to a broker. Requests are pipelined, and responses are matched by correlation id. */
 export class KafkaConnection {
   readonly #ports: ClientPorts
   readonly #clientId: string
@@ -76,11 +73,11 @@ export class KafkaConnection {
   /** The authentication in progress. Requests wait for it. */
   #login: LoginSteps | undefined
   #renewAtMs: number | undefined
-  readonly #begunMs: number
-  #early: Uint8Array[] = []
+  readonly #startedMs: number
+  #queued: Uint8Array[] = []
   #pieces: Uint8Array[] = []
   #bytes = 0
-  /** Fewer bytes than these are not looked at: the length of an answer, then all of it. */
+  /** The bytes needed before parsing continues: first the length prefix, then the whole response. */
   #wanted = 4
   /** Why the connection is closed; undefined while it is open. */
   lost: string | undefined
@@ -90,16 +87,16 @@ export class KafkaConnection {
   constructor(ports: ClientPorts, to: Address, clientId: string) {
     this.#ports = ports
     this.#clientId = clientId
-    this.#begunMs = ports.clock.monotonicMs()
+    this.#startedMs = ports.clock.monotonicMs()
     this.#connection = ports.network.connect(to)
     this.#connection.on({
       open: () => this.#begin(),
-      data: bytes => this.#data(bytes),
-      closed: why => this.#over(why?.message ?? 'the connection was closed'),
+      data: bytes => this.#onData(bytes),
+      closed: why => this.#onClosed(why?.message ?? 'the connection was closed'),
     })
   }
 
-  /** Logs in, step by step, then sends what has waited for that. */
+  /** Authenticates, then sends the queued requests. */
   #begin(): void {
     const {login} = this.#ports
     if (!login) {
@@ -126,11 +123,11 @@ export class KafkaConnection {
   #opened(): void {
     this.#login = undefined
     this.#open = true
-    if (this.#early.length > 0) this.#connection.write(this.#early)
-    this.#early = []
+    if (this.#queued.length > 0) this.#connection.write(this.#queued)
+    this.#queued = []
   }
 
-  /** What the broker supports; it is asked once. Rejects with `Unanswered`. */
+  /** The broker's API versions, cached. Rejects with `NoResponse`. */
   versions(withinMs: number): Promise<Versions> {
     this.#versions ??= this.#negotiate(withinMs).catch((error: unknown) => {
       this.#versions = undefined
@@ -151,49 +148,49 @@ export class KafkaConnection {
     return versionsIn(await this.#ask({...API_VERSIONS, version: 3}, CLIENT_SOFTWARE, withinMs))
   }
 
-  /** Settles with the answer; rejects with `Unanswered` when none came. */
+  /** Resolves to the response, or rejects with `NoResponse`. */
   ask<Q, P>(call: Call<Q, P>, request: Q, withinMs: number): Promise<P> {
     if (!this.#ports.foreign) return this.#ask(call, request, withinMs)
-    return this.versions(withinMs).then(known => this.#ask(spoken(call, known), request, withinMs))
+    return this.versions(withinMs).then(known => this.#ask(negotiatedVersion(call, known), request, withinMs))
   }
 
   #ask<Q, P>(call: Call<Q, P>, request: Q, withinMs: number): Promise<P> {
     const {key, version, flexible} = call
     const frame = this.#frame(call, request)
     const correlation = this.#correlation
-    return new Promise<P>((settle, refuse) => {
+    return new Promise<P>((resolve, reject) => {
       if (this.lost !== undefined) {
-        refuse(new NoResponse(this.lost))
+        reject(new NoResponse(this.lost))
         return
       }
       const timer = this.#ports.clock.after(withinMs, () => {
         this.#waiting.delete(correlation)
-        refuse(new NoResponse(`no answer within ${withinMs} ms`))
-        const dialledMs = this.#ports.clock.monotonicMs() - this.#begunMs
+        reject(new NoResponse(`no answer within ${withinMs} ms`))
+        const dialledMs = this.#ports.clock.monotonicMs() - this.#startedMs
         if (!this.#open && dialledMs >= CONNECT_MS) this.close(`not connected after ${Math.round(dialledMs)} ms`)
       })
       this.#waiting.set(correlation, {
-        settle: response => {
+        resolve: response => {
           try {
-            // The header of ApiVersions' answer never changes: it is read before any version is known.
+            // The response header of ApiVersions is never flexible, because it is read before any version is known.
             if (version >= flexible && key !== API_VERSIONS.key) response.tagged()
-            settle(call.read(response, version))
+            resolve(call.read(response, version))
           } catch (error) {
             const {foreign} = this.#ports
             const name = key === API_VERSIONS.key ? 'ApiVersions' : `API ${key}`
             const what = `${name} v${version} cannot be read (${messageOf(error)})`
             foreign?.malformed?.(what)
-            refuse(foreign ? new Malformed(`the response to ${what}`) : (error as Error))
+            reject(foreign ? new Malformed(`the response to ${what}`) : (error as Error))
           }
         },
-        refuse,
+        reject,
         timer,
       })
       this.#send(frame)
     })
   }
 
-  /** Sends a request that is never answered (acks=0). */
+  /** Sends a request that has no response (acks=0). */
   send<Q, P>(call: Call<Q, P>, request: Q): void {
     const send = (as: Call<Q, P>): void => {
       if (this.lost === undefined) this.#send(this.#frame(as, request))
@@ -201,7 +198,7 @@ export class KafkaConnection {
     if (!this.#ports.foreign) send(call)
     else
       this.versions(CONNECT_MS).then(
-        known => send(spoken(call, known)),
+        known => send(negotiatedVersion(call, known)),
         (error: Error) => this.close(error.message),
       )
   }
@@ -223,10 +220,10 @@ export class KafkaConnection {
   #send(frame: Uint8Array): void {
     if (this.#open && this.#renewAtMs !== undefined && this.#ports.clock.monotonicMs() >= this.#renewAtMs) this.#begin()
     if (this.#open) this.#connection.write([frame])
-    else this.#early.push(frame)
+    else this.#queued.push(frame)
   }
 
-  #data(bytes: Uint8Array): void {
+  #onData(bytes: Uint8Array): void {
     this.#pieces.push(bytes)
     this.#bytes += bytes.length
     while (this.#bytes >= this.#wanted) {
@@ -243,11 +240,11 @@ export class KafkaConnection {
       this.#wanted = 4
       this.#pieces = all.length > 4 + size ? [all.subarray(4 + size)] : []
       this.#bytes -= 4 + size
-      this.#answered(all.subarray(4, 4 + size))
+      this.#onResponse(all.subarray(4, 4 + size))
     }
   }
 
-  #answered(frame: Uint8Array): void {
+  #onResponse(frame: Uint8Array): void {
     if (this.lost !== undefined) return
     if (this.#login && viewOf(frame).getInt32(0) === LOGIN_CORRELATION) {
       this.#continueLogin(this.#login, frame)
@@ -255,25 +252,25 @@ export class KafkaConnection {
     }
     const r = new WireReader(frame)
     const waiting = this.#waiting.get(r.int32())
-    // The answer came too late: nobody waits for it any more.
+    // The request has already timed out.
     if (!waiting) return
     this.#waiting.delete(viewOf(frame).getInt32(0))
     waiting.timer.cancel()
-    waiting.settle(r)
+    waiting.resolve(r)
   }
 
   close(why = 'closed by this client'): void {
     if (this.lost !== undefined) return
-    this.#over(why)
+    this.#onClosed(why)
     this.#connection.reset()
   }
 
-  #over(why: string): void {
+  #onClosed(why: string): void {
     if (this.lost !== undefined) return
     this.lost = why
     const waiting = [...this.#waiting.values()]
     this.#waiting.clear()
-    for (const {refuse, timer} of waiting) {
+    for (const {reject: refuse, timer} of waiting) {
       timer.cancel()
       refuse(new NoResponse(why))
     }

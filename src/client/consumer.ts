@@ -9,9 +9,9 @@ import {READ_COMMITTED} from '../formats/kafka/isolation.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader, recordsIn} from '../formats/record-batch.ts'
 import type {TopicSeen} from './agreed-topics.ts'
 import {type Call, type KafkaConnection, NoResponse} from './connection.ts'
-import {answered, askLeader} from './leader.ts'
+import {decompressRecords} from './decompress.ts'
+import {askLeader, responseOrError} from './leader.ts'
 import type {KafkaCluster} from './metadata.ts'
-import {decompressRecords} from './unpack.ts'
 
 export const FETCH: Call<requests.FetchRequestInit, responses.FetchResponse> = {
   key: 1,
@@ -44,7 +44,7 @@ export interface FetchOptions {
   waitMs: number
 }
 
-/** Reads a partition from an offset on. When that fails, the result says why. */
+/** Reads a partition from an offset. A failure is returned, not thrown. */
 export async function fetchFrom(
   cluster: KafkaCluster,
   topic: string,
@@ -53,7 +53,7 @@ export async function fetchFrom(
   {withinMs, waitMs}: FetchOptions,
 ): Promise<Fetched | {error: string}> {
   const at = {topic, partition, withinMs}
-  return shown(await askLeader(cluster, at, leader => fetch(leader, at, offset, waitMs)), offset)
+  return decodeRecords(await askLeader(cluster, at, leader => fetch(leader, at, offset, waitMs)), offset)
 }
 
 /** Asks the broker of this connection, even if it does not lead the partition. */
@@ -65,7 +65,7 @@ export async function fetchOver(
   {withinMs, waitMs}: FetchOptions,
 ): Promise<Fetched | {error: string}> {
   const at = {topic, partition, withinMs}
-  return shown(await answered(() => fetch(connection, at, offset, waitMs)), offset)
+  return decodeRecords(await responseOrError(() => fetch(connection, at, offset, waitMs)), offset)
 }
 
 async function fetch(
@@ -80,7 +80,7 @@ async function fetch(
 }
 
 /** The records from `offset` on; the first batch may begin before it. A batch that cannot be decoded is an error. */
-async function shown(
+async function decodeRecords(
   one: responses.PartitionData | {error: string},
   offset: number,
 ): Promise<Fetched | {error: string}> {
@@ -88,13 +88,13 @@ async function shown(
   const {highWatermark, records: bytes} = one
   const records: Fetched['records'] = []
   let next = offset
-  for (const stretch of bytes === null ? [] : bytes instanceof Uint8Array ? [bytes] : bytes)
-    for (let at = 0; at + BATCH_HEADER_BYTES <= stretch.length; ) {
-      const batch = readBatchHeader(stretch, at)
+  for (const data of bytes === null ? [] : bytes instanceof Uint8Array ? [bytes] : bytes)
+    for (let at = 0; at + BATCH_HEADER_BYTES <= data.length; ) {
+      const batch = readBatchHeader(data, at)
       if (batch.bytes < BATCH_HEADER_BYTES || batch.magic !== 2) return {error: `no record batch at offset ${next}`}
       // The last batch of a response may be incomplete.
-      if (at + batch.bytes > stretch.length) break
-      let body = stretch.subarray(at + BATCH_HEADER_BYTES, at + batch.bytes)
+      if (at + batch.bytes > data.length) break
+      let body = data.subarray(at + BATCH_HEADER_BYTES, at + batch.bytes)
       try {
         if (batch.compression !== 'none') body = await decompressRecords(batch.compression, body)
       } catch (error) {
@@ -111,10 +111,7 @@ async function shown(
 /** Kafka's values for both ends of a log (ListOffsets). */
 const TIMESTAMPS = {latest: -1, earliest: -2}
 
-/**
- * `latest`: the offset after the last record that consumers may read; `committed`: those that leave out what is not
- * committed. `earliest`: the first one that exists.
- */
+/** `latest`: the high watermark. `committed`: the last stable offset. `earliest`: the log start offset. */
 export async function endOf(
   cluster: KafkaCluster,
   end: keyof typeof TIMESTAMPS,
@@ -131,7 +128,7 @@ export async function endOf(
   return 'error' in one ? one : {offset: one.offset}
 }
 
-/** The high watermarks of a topic's partitions, as far as their leaders answer. Each leader is asked once. */
+/** The high watermarks of those partitions whose leaders respond. Each leader gets one request. */
 export async function highWatermarks(
   cluster: KafkaCluster,
   {name, partitions}: TopicSeen,

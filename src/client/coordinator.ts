@@ -19,7 +19,7 @@ export interface Coordinator {
   connection: KafkaConnection
 }
 
-/** The broker that coordinates a consumer group, or the transactions of a transactional id; undefined: none now. */
+/** The coordinator of a consumer group or transactional id; undefined if none is available. */
 export async function findCoordinator(
   cluster: KafkaCluster,
   of: keyof typeof KEY_TYPES,

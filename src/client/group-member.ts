@@ -5,11 +5,11 @@ import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
 
 export interface MemberTimes {
-  /** A member that is silent for so long is removed. */
+  /** The session timeout. */
   sessionMs: number
-  /** How long the group waits for its members to join again. */
+  /** The rebalance timeout. */
   rebalanceMs: number
-  /** How long an answer may take that does not depend on other members. */
+  /** The timeout for responses that do not depend on other members. */
   responseTimeoutMs: number
 }
 
@@ -27,12 +27,12 @@ export class GroupMember {
     this.#offsets = new GroupOffsets(cluster, group, times.responseTimeoutMs)
   }
 
-  /** The node that gave the last answer; undefined after an error. */
+  /** The node that sent the last response; undefined after an error. */
   get coordinator(): NodeId | undefined {
     return this.#offsets.coordinator
   }
 
-  /** Joins, or joins again. Settles when the member belongs to a generation. */
+  /** Joins or rejoins. Resolves when the member belongs to a generation. */
   async join(): Promise<{joined: true} | {error: string}> {
     const {sessionMs, rebalanceMs, responseTimeoutMs} = this.#times
     return this.#offsets.ask(async coordinator => {
@@ -47,7 +47,7 @@ export class GroupMember {
     })
   }
 
-  /** Sends a heartbeat. An error means that it has to join again. */
+  /** After an error, the member has to rejoin. */
   async beat(): Promise<{member: true} | {error: string}> {
     return this.#offsets.ask(async coordinator => {
       const errorCode = await this.#offsets.requests(coordinator).beat(this.#member)

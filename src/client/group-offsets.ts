@@ -6,8 +6,8 @@ import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
 
 /**
- * Access to a consumer group for somebody who is not a member: reads its offsets, commits them while the group has no
- * members, and removes members.
+ * Accesses a consumer group as a non-member: reads its offsets, commits them while the group is empty, and removes
+ * members.
  */
 export class GroupOffsets {
   readonly #cluster: KafkaCluster
@@ -21,7 +21,7 @@ export class GroupOffsets {
     this.#withinMs = withinMs
   }
 
-  /** The node that gave the last answer; undefined after an error. */
+  /** The node that sent the last response; undefined after an error. */
   get coordinator(): NodeId | undefined {
     return this.#coordinator?.node
   }
@@ -73,7 +73,7 @@ export class GroupOffsets {
     return new GroupRequests(this.#group, (call, request) => coordinator.ask(call, request, withinMs))
   }
 
-  /** Asks the group's coordinator. After an error the next call looks for the coordinator again. */
+  /** Sends a request to the group's coordinator. After an error, the next call looks it up again. */
   async ask<T extends object>(
     run: (coordinator: KafkaConnection) => Promise<T | {error: string}>,
   ): Promise<T | {error: string}> {

@@ -12,7 +12,7 @@ import * as syncRequests from '../formats/kafka/generated/sync-group-request.ts'
 import * as syncResponses from '../formats/kafka/generated/sync-group-response.ts'
 import type {Call, Send} from './connection.ts'
 
-/** Version 3 makes a client a member at once; later ones first send it away with an id, to come back with it. */
+/** Version 3 admits a member at once; later versions first return MEMBER_ID_REQUIRED. */
 const JOIN_GROUP: Call<joinRequests.JoinGroupRequestInit, joinResponses.JoinGroupResponse> = {
   key: 11,
   version: 3,
@@ -89,11 +89,11 @@ export class GroupRequests {
     member: Membership,
     assignments: syncRequests.SyncGroupRequestInit['assignments'],
   ): Promise<syncResponses.SyncGroupResponse> {
-    return this.#send(SYNC_GROUP, {...this.#who(member), assignments})
+    return this.#send(SYNC_GROUP, {...this.#identityFields(member), assignments})
   }
 
   async beat(member: Membership): Promise<number> {
-    return (await this.#send(HEARTBEAT, this.#who(member))).errorCode
+    return (await this.#send(HEARTBEAT, this.#identityFields(member))).errorCode
   }
 
   async commit(
@@ -103,7 +103,7 @@ export class GroupRequests {
     {partition = 0, metadata = ''}: {partition?: number; metadata?: string} = {},
   ): Promise<number> {
     const partitions = [{partitionIndex: partition, committedOffset, committedMetadata: metadata}]
-    const request = {...this.#who(member), generationIdOrMemberEpoch: member.generationId}
+    const request = {...this.#identityFields(member), generationIdOrMemberEpoch: member.generationId}
     const response = await this.#send(OFFSET_COMMIT, {...request, topics: [{name: topic, partitions}]})
     return response.topics[0]?.partitions[0]?.errorCode ?? -1
   }
@@ -113,7 +113,7 @@ export class GroupRequests {
     return this.#send(LEAVE_GROUP, {groupId: this.groupId, memberId: members[0].memberId, members})
   }
 
-  #who({generationId, groupInstanceId = null, memberId}: Membership): Membership & {groupId: string} {
+  #identityFields({generationId, groupInstanceId = null, memberId}: Membership): Membership & {groupId: string} {
     return {groupId: this.groupId, memberId, generationId, groupInstanceId}
   }
 }

@@ -2,26 +2,28 @@ import {type KafkaConnection, NoResponse} from './connection.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
 
-/** A broker's answer about one partition. */
-interface OfPartition {
+/** The part of a response for one partition. */
+interface PartitionResponse {
   errorCode: number
 }
 
-/** Asks the leader of a partition. After an error, or without an answer, the next call looks for the leader again. */
-export async function askLeader<P extends OfPartition>(
+/** Sends a request to a partition's leader. After any failure, the next call looks the leader up again. */
+export async function askLeader<P extends PartitionResponse>(
   cluster: KafkaCluster,
   {topic, partition, withinMs}: {topic: string; partition: number; withinMs: number},
   ask: (leader: KafkaConnection) => Promise<P | undefined>,
 ): Promise<P | {error: string}> {
   const leader = await cluster.leader(topic, partition, withinMs)
   if (!leader) return {error: 'no leader known'}
-  const one = await answered(() => ask(leader))
+  const one = await responseOrError(() => ask(leader))
   if ('error' in one) cluster.forget(topic, partition)
   return one
 }
 
-/** The answer if it has no error, otherwise what is wrong. */
-export async function answered<P extends OfPartition>(ask: () => Promise<P | undefined>): Promise<P | {error: string}> {
+/** The response, or a description of its error. */
+export async function responseOrError<P extends PartitionResponse>(
+  ask: () => Promise<P | undefined>,
+): Promise<P | {error: string}> {
   try {
     const one = await ask()
     if (!one) return {error: 'an answer without the partition'}

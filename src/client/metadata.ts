@@ -18,19 +18,16 @@ export const METADATA: Call<requests.MetadataRequestInit, responses.MetadataResp
 export type {TopicSeen}
 
 export interface ClusterOptions {
-  /**
-   * Asks all brokers for the leaders instead of one after the other: a broker that is cut off from the others only
-   * knows old ones.
-   */
+  /** Queries all brokers for leaders instead of one at a time, because a partitioned broker has stale metadata. */
   asksAll?: boolean
 }
 
-/** How many brokers are asked at once. All have the same metadata, except those that are cut off. */
-const ASKED_MAX = 9
-/** How long the last answers are waited for when most brokers have answered. */
-const LAST_ANSWERS_MS = 200
+/** How many brokers are queried at once. Only partitioned brokers differ in their metadata. */
+const QUERIED_MAX = 9
+/** How long to wait for the remaining responses once a majority has responded. */
+const STRAGGLERS_MS = 200
 
-/** What a client knows of a cluster: its brokers and leaders, with a connection to each broker that it talks to. */
+/** A client's view of a cluster: brokers, leaders, and a connection to each broker in use. */
 export class KafkaCluster {
   readonly #ports: ClientPorts
   readonly #bootstrap: () => readonly Address[]
@@ -41,10 +38,10 @@ export class KafkaCluster {
   readonly #leaders = new Map<string, NodeId>()
   #turn = 0
   #closed = false
-  /** From the last answer. */
+  /** From the last response. */
   clusterId: string | undefined
 
-  /** `bootstrap` is a function where brokers come and go. */
+  /** `bootstrap` is a function if the set of brokers can change. */
   constructor(
     ports: ClientPorts,
     bootstrap: readonly Address[] | (() => readonly Address[]),
@@ -57,7 +54,7 @@ export class KafkaCluster {
     this.clientId = clientId
   }
 
-  /** The address that each broker gives to clients. */
+  /** The advertised address of each broker. */
   get brokers(): ReadonlyMap<NodeId, Address> {
     return this.#brokers
   }
@@ -72,7 +69,7 @@ export class KafkaCluster {
     if (known && known.lost === undefined) return known
     const fresh = new KafkaConnection(this.#ports, address, this.clientId)
     this.#connections.set(key, fresh)
-    // Whoever still asks is told so; nobody would close it any more.
+    // After `close`, requests fail instead of leaking a connection.
     if (this.#closed) fresh.close()
     return fresh
   }
@@ -82,30 +79,25 @@ export class KafkaCluster {
     return address && this.to(address)
   }
 
-  /**
-   * A connection to the next bootstrap address, in turn, so that one that does not answer is not asked again at once.
-   */
+  /** A connection to the next bootstrap address, round-robin, so that an unresponsive one is not retried at once. */
   any(): KafkaConnection {
     const addresses = this.#bootstrap()
     return this.to(addresses[this.#turn++ % addresses.length])
   }
 
-  /** The API versions of the first bootstrap broker that responds. Rejects with `Unanswered` if none does. */
+  /** The API versions of the first bootstrap broker that responds. Rejects with `NoResponse` if none does. */
   versions(withinMs: number): Promise<Versions> {
     const requests = this.#bootstrap()
-      .slice(0, ASKED_MAX)
+      .slice(0, QUERIED_MAX)
       .map(address => this.to(address).versions(withinMs))
-    return new Promise((settle, refuse) => {
+    return new Promise((resolve, reject) => {
       let open = requests.length
-      if (open === 0) refuse(new NoResponse('there is no broker to ask'))
-      for (const request of requests) request.then(settle, (error: unknown) => --open === 0 && refuse(error))
+      if (open === 0) reject(new NoResponse('there is no broker to ask'))
+      for (const request of requests) request.then(resolve, (error: unknown) => --open === 0 && reject(error))
     })
   }
 
-  /**
-   * Asks one broker for its metadata: the given one, or the next in turn. `create`: it may create missing topics, if it
-   * is configured to.
-   */
+  /** Fetches metadata from the given broker, or the next in turn. `create` allows automatic topic creation. */
   async refresh(
     topics: readonly string[] | undefined,
     withinMs: number,
@@ -113,30 +105,30 @@ export class KafkaCluster {
     create = false,
   ): Promise<TopicSeen[]> {
     const response = await this.#ask(from, topics, withinMs, create)
-    return this.#learn([response], topicsOf(response))
+    return this.#update([response], topicsOf(response))
   }
 
-  /** Asks all brokers at once, and returns what most of them say. Rejects with `Unanswered` when none answers. */
-  async consult(topics: readonly string[] | undefined, withinMs: number): Promise<TopicSeen[]> {
-    const answers = await this.#askAll(topics, withinMs)
-    return this.#learn(answers, agreedTopics(answers.map(topicsOf)))
+  /** Queries all brokers at once, and returns the majority view. Rejects with `NoResponse` if none responds. */
+  async refreshFromAll(topics: readonly string[] | undefined, withinMs: number): Promise<TopicSeen[]> {
+    const replies = await this.#queryAll(topics, withinMs)
+    return this.#update(replies, agreedTopics(replies.map(topicsOf)))
   }
 
-  /** The addresses of the brokers that most of them see. One that is cut off from the others is not among them. */
-  async inTouch(withinMs: number): Promise<Address[]> {
-    const answers = await this.#askAll([], withinMs)
+  /** The addresses of the brokers that most brokers list, which excludes a partitioned one. */
+  async connectedBrokers(withinMs: number): Promise<Address[]> {
+    const replies = await this.#queryAll([], withinMs)
     const seen = new Map<string, {address: Address; by: number}>()
-    for (const {host, port} of answers.flatMap(response => response.brokers)) {
+    for (const {host, port} of replies.flatMap(response => response.brokers)) {
       const key = `${host}:${port}`
       seen.set(key, {address: {host, port}, by: (seen.get(key)?.by ?? 0) + 1})
     }
-    return [...seen.values()].filter(({by}) => by * 2 > answers.length).map(({address}) => address)
+    return [...seen.values()].filter(({by}) => by * 2 > replies.length).map(({address}) => address)
   }
 
-  #askAll(topics: readonly string[] | undefined, withinMs: number): Promise<responses.MetadataResponse[]> {
-    const asked = this.#bootstrap().slice(0, ASKED_MAX)
-    return new Promise((settle, refuse) => {
-      const answers: responses.MetadataResponse[] = []
+  #queryAll(topics: readonly string[] | undefined, withinMs: number): Promise<responses.MetadataResponse[]> {
+    const asked = this.#bootstrap().slice(0, QUERIED_MAX)
+    return new Promise((resolve, reject) => {
+      const replies: responses.MetadataResponse[] = []
       let silent = 0
       let why = 'there is no broker to ask'
       let over = false
@@ -144,27 +136,27 @@ export class KafkaCluster {
       const end = (): void => {
         over = true
         last?.cancel()
-        if (answers.length === 0) refuse(new NoResponse(why))
-        else settle(answers)
+        if (replies.length === 0) reject(new NoResponse(why))
+        else resolve(replies)
       }
-      const look = (): void => {
+      const checkDone = (): void => {
         if (over) return
-        if (answers.length + silent === asked.length) end()
-        else if (answers.length > asked.length / 2) last ??= this.#ports.clock.after(LAST_ANSWERS_MS, end)
+        if (replies.length + silent === asked.length) end()
+        else if (replies.length > asked.length / 2) last ??= this.#ports.clock.after(STRAGGLERS_MS, end)
       }
       for (const address of asked)
         this.#ask(this.to(address), topics, withinMs, false).then(
           response => {
-            answers.push(response)
-            look()
+            replies.push(response)
+            checkDone()
           },
           (error: Error) => {
             silent++
             why = `${address.host}:${address.port}: ${error.message}`
-            look()
+            checkDone()
           },
         )
-      look()
+      checkDone()
     })
   }
 
@@ -178,8 +170,8 @@ export class KafkaCluster {
     return from.ask(METADATA, {topics: wanted, allowAutoTopicCreation}, withinMs)
   }
 
-  #learn(answers: readonly responses.MetadataResponse[], topics: TopicSeen[]): TopicSeen[] {
-    for (const response of answers) {
+  #update(replies: readonly responses.MetadataResponse[], topics: TopicSeen[]): TopicSeen[] {
+    for (const response of replies) {
       this.clusterId = response.clusterId ?? undefined
       for (const {nodeId, host, port} of response.brokers) this.#brokers.set(nodeId, {host, port})
     }
@@ -190,7 +182,7 @@ export class KafkaCluster {
     return topics
   }
 
-  /** A connection to the leader of a partition; asks for the leader when it is not known. Undefined: there is none. */
+  /** A connection to a partition's leader, which is looked up if unknown. Undefined if there is none. */
   async leader(topic: string, partition: number, withinMs: number): Promise<KafkaConnection | undefined> {
     const node = await this.leaderNode(topic, partition, withinMs)
     return node === undefined ? undefined : this.broker(node)
@@ -200,7 +192,7 @@ export class KafkaCluster {
     const known = this.knownLeader(topic, partition)
     if (known !== undefined) return known
     try {
-      await (this.#asksAll ? this.consult([topic], withinMs) : this.refresh([topic], withinMs))
+      await (this.#asksAll ? this.refreshFromAll([topic], withinMs) : this.refresh([topic], withinMs))
     } catch (error) {
       if (!(error instanceof NoResponse)) throw error
     }
@@ -211,7 +203,7 @@ export class KafkaCluster {
     return this.#leaders.get(`${topic}/${partition}`)
   }
 
-  /** The known leader of a partition turned out to be wrong. */
+  /** Invalidates the cached leader of a partition. */
   forget(topic: string, partition: number): void {
     this.#leaders.delete(`${topic}/${partition}`)
   }
@@ -220,14 +212,14 @@ export class KafkaCluster {
     return pause(this.#ports.clock, ms)
   }
 
-  /** For good. */
+  /** The client cannot be used afterwards. */
   close(): void {
     this.#closed = true
     for (const connection of this.#connections.values()) connection.close()
   }
 }
 
-/** The topics in an answer, without those that have an error. */
+/** The topics of a response, except those with an error. */
 function topicsOf(response: responses.MetadataResponse): TopicSeen[] {
   const seen: TopicSeen[] = []
   for (const {errorCode, name, topicId: id, partitions} of response.topics)

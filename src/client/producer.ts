@@ -25,14 +25,14 @@ export const INIT_PRODUCER_ID: Call<idRequests.InitProducerIdRequestInit, idResp
 }
 
 /** Error codes that guarantee that nothing was appended. */
-const SURELY_NOT: ReadonlySet<number> = new Set([2, 3, 10, 17, 19, 29, 45, 47, 87])
+const DEFINITE_FAILURES: ReadonlySet<number> = new Set([2, 3, 10, 17, 19, 29, 45, 47, 87])
 
-/** The result of a send. `info`: it may have been written or not, and that will never be known. */
+/** The result of a send. `info`: the outcome is unknown. */
 export type Sent = {result: 'ok'; offset: number} | {result: 'fail' | 'info'; error: string; message?: string}
 
 export interface ProducerOptions {
   acks: -1 | 0 | 1
-  /** With a producer id and sequence numbers, an unanswered send can be repeated until its time is over. */
+  /** With a producer id and sequence numbers, a send without a response is retried until its deadline. */
   idempotent: boolean
   requestMs: number
   deliveryMs: number
@@ -48,7 +48,7 @@ export class Producer {
   #identity: {id: number; epoch: number} | undefined
   #identifying: Promise<Sent | undefined> | undefined
   readonly #sequences = new Map<string, number>()
-  /** An idempotent send ended as `info`: its sequence number may be used or not, so no other can follow. */
+  /** An idempotent send ended as `info`, so the next sequence number is unknown and no further send is possible. */
   spent = false
   #sending = 0
 
@@ -112,14 +112,14 @@ export class Producer {
         leader.send(PRODUCE, request)
         return {result: 'info', error: 'acks=0 is never answered'}
       }
-      const once = await this.#once(leader.ask(PRODUCE, request, requestMs), ended)
+      const once = await this.#attempt(leader.ask(PRODUCE, request, requestMs), ended)
       ended = once.ended
       if (ended.result === 'ok') {
         if (idempotent) this.#sequences.set(key, sequence + values.length)
         return ended
       }
       this.#cluster.forget(topic, partition)
-      // Without sequence numbers, a second try could write the record twice.
+      // Without sequence numbers, a retry could write the record twice.
       if (!once.again || (!idempotent && ended.result === 'info')) break
       await this.#cluster.pause(20)
     }
@@ -127,17 +127,17 @@ export class Producer {
     return ended
   }
 
-  async #once(response: Promise<responses.ProduceResponse>, before: Sent): Promise<{ended: Sent; again: boolean}> {
-    // An earlier try may have written it, whatever a later one answers.
+  async #attempt(response: Promise<responses.ProduceResponse>, before: Sent): Promise<{ended: Sent; again: boolean}> {
+    // An earlier attempt may have written it, whatever a later one returns.
     const open = (error: string): Sent => ({result: 'info', error})
     try {
       const one = (await response).responses[0]?.partitionResponses[0]
       if (!one) return {ended: open('an answer without the partition'), again: false}
       if (one.errorCode === 0) return {ended: {result: 'ok', offset: one.baseOffset}, again: false}
       const name = nameOf(one.errorCode)
-      const surely = SURELY_NOT.has(one.errorCode) && before.result !== 'info'
+      const isDefinite = DEFINITE_FAILURES.has(one.errorCode) && before.result !== 'info'
       const message = one.errorMessage ?? undefined
-      return {ended: {result: surely ? 'fail' : 'info', error: name, message}, again: isRetriable(one.errorCode)}
+      return {ended: {result: isDefinite ? 'fail' : 'info', error: name, message}, again: isRetriable(one.errorCode)}
     } catch (error) {
       if (!(error instanceof NoResponse)) throw error
       return {ended: open(error.message), again: true}

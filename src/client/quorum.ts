@@ -37,8 +37,8 @@ export interface Quorum {
 }
 
 /**
- * What a node says of the metadata quorum (KIP-595), or a Kafka error code: only the leader can answer. Rejects with
- * `Unanswered`. Kafka has version 2 since 3.9; 0 and 1 have no directories and listeners.
+ * Describes the metadata quorum (KIP-595), or returns a Kafka error code: only the leader can respond. Rejects with
+ * `NoResponse`. Kafka has version 2 since 3.9; 0 and 1 lack directory ids and listeners.
  */
 export async function describeQuorum(from: KafkaConnection, withinMs: number): Promise<Quorum | number> {
   const asked = [{topicName: METADATA_LOG, partitions: [{partitionIndex: 0}]}]

@@ -11,7 +11,7 @@ const CALL: Call<requests.DescribeClusterRequestInit, responses.DescribeClusterR
   read: responses.readDescribeClusterResponse,
 }
 
-/** All brokers, including those that are down (KIP-1073). Undefined before Kafka 4.0. Rejects with `Unanswered`. */
+/** All brokers, including those that are down (KIP-1073). Undefined before Kafka 4.0. Rejects with `NoResponse`. */
 export async function registeredBrokers(
   from: KafkaConnection,
   withinMs: number,

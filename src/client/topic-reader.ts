@@ -13,28 +13,25 @@ import {
 import {Aborted} from './aborted.ts'
 import {NoResponse} from './connection.ts'
 import {endOf, FETCH} from './consumer.ts'
+import {decompressRecords} from './decompress.ts'
 import type {KafkaCluster} from './metadata.ts'
 import {nameOf} from './producer.ts'
-import {decompressRecords} from './unpack.ts'
 
 /** How long a broker may wait for new records. */
 const WAIT_MS = 500
-/** Limits for one partition, and for one answer. */
+/** Limits per partition and per response. */
 const PARTITION_BYTES_MAX = 1 << 20
 const RESPONSE_BYTES_MAX = 8 << 20
-const AGAIN_MS = 50
+const RETRY_MS = 50
 /**
- * Here all message formats have the same fields: a length, which counts the bytes after this offset, and the magic,
- * which says which format it is.
+ * All message formats have the length and the magic byte at the same position. The length counts the bytes after
+ * `LENGTH_END`.
  */
 const LENGTH_END = 12
 const MAGIC_AT = 16
 
-/**
- * Errors that do not pass by themselves: the reader lacks a permission, or asks for something that the broker does not
- * support.
- */
-const FINAL: ReadonlySet<number> = new Set([29, 30, 31, 35, 58])
+/** Non-retriable errors: a missing permission, or an unsupported request. */
+const FATAL_ERRORS: ReadonlySet<number> = new Set([29, 30, 31, 35, 58])
 
 /** A batch whose records cannot be read. */
 export interface Unreadable {
@@ -48,20 +45,17 @@ export interface TopicReaderOptions {
   topic: string
   partitions: readonly number[]
   fromBeginning: boolean
-  /** How long a broker may take for each answer. */
+  /** The timeout for each response. */
   withinMs: number
   record(partition: number, record: KafkaRecord): void
-  /**
-   * The records of a message from before Kafka 0.11, which old topics still have; a text says why they cannot be read.
-   */
+  /** Decodes a message in the format before Kafka 0.11, which old topics still have. A string is an error. */
   oldMessage(message: Uint8Array): Promise<KafkaRecord[] | string>
   unreadable(batch: Unreadable): void
 }
 
 /**
- * Reads all partitions of a topic from their leaders until it is stopped, without a consumer group. It gives no records
- * of open and aborted transactions. It waits for everything that passes by itself, such as an election, or a node that
- * is started again.
+ * Reads all partitions of a topic from their leaders until it is stopped, without a consumer group, at read_committed.
+ * It retries transient errors, such as those of an election or a restart.
  */
 export class TopicReader {
   readonly #cluster: KafkaCluster
@@ -71,8 +65,8 @@ export class TopicReader {
   readonly #reading = new Set<NodeId>()
   #stopped = false
   #refused: string | undefined
-  /** The last problem. */
-  trouble: string | undefined
+  /** The most recent error. */
+  lastError: string | undefined
 
   constructor(cluster: KafkaCluster, options: TopicReaderOptions) {
     this.#cluster = cluster
@@ -83,28 +77,28 @@ export class TopicReader {
     this.#stopped = true
   }
 
-  /** The offset after the last record that it has given of a partition; undefined before it knows where to begin. */
+  /** The offset after the last delivered record of a partition; undefined until the start position is known. */
   reached(partition: number): Offset | undefined {
     return this.#next.get(partition)
   }
 
-  /** Settles when it was stopped; to the broker's error when that will not pass. */
+  /** Resolves when stopped, or to the broker's error if that is not retriable. */
   async run(): Promise<string | undefined> {
     const {topic, partitions, withinMs} = this.#o
     while (!this.#stopped && this.#refused === undefined) {
       const leaders = new Set<NodeId>()
       for (const partition of partitions) {
         const leader = await this.#cluster.leaderNode(topic, partition, withinMs)
-        if (leader === undefined) this.trouble = `${topic}/${partition} has no leader`
+        if (leader === undefined) this.lastError = `${topic}/${partition} has no leader`
         else leaders.add(leader)
       }
       for (const leader of leaders) if (!this.#reading.has(leader)) void this.#follow(leader)
-      await this.#cluster.pause(AGAIN_MS)
+      await this.#cluster.pause(RETRY_MS)
     }
     return this.#refused
   }
 
-  /** Sends one request after the other to one broker, for all partitions that it leads. */
+  /** Fetches in a loop from one broker, for all partitions that it leads. */
   async #follow(leader: NodeId): Promise<void> {
     this.#reading.add(leader)
     try {
@@ -124,7 +118,7 @@ export class TopicReader {
     const {topic, fromBeginning, withinMs} = this.#o
     const at = {topic, partition, withinMs}
     const end = await endOf(this.#cluster, fromBeginning ? 'earliest' : 'latest', at, true)
-    if ('error' in end) this.trouble = end.error
+    if ('error' in end) this.lastError = end.error
     else this.#next.set(partition, end.offset)
   }
 
@@ -137,31 +131,31 @@ export class TopicReader {
     }))
     const sizes = {maxWaitMs: WAIT_MS, minBytes: 1, maxBytes: RESPONSE_BYTES_MAX, sessionEpoch: -1}
     const isolationLevel = READ_COMMITTED
-    let answered: readonly PartitionData[] = []
+    let results: readonly PartitionData[] = []
     try {
       const response = await this.#cluster
         .broker(leader)
         ?.ask(FETCH, {...sizes, isolationLevel, topics: [{topic, partitions: wanted}]}, WAIT_MS + withinMs)
-      answered = response?.responses[0]?.partitions ?? []
+      results = response?.responses[0]?.partitions ?? []
     } catch (error) {
       if (!(error instanceof NoResponse)) throw error
-      this.trouble = error.message
+      this.lastError = error.message
     }
     for (const partition of partitions) {
-      const one = answered.find(p => p.partitionIndex === partition)
+      const one = results.find(p => p.partitionIndex === partition)
       if (this.#stopped) return
       if (one?.errorCode === 0) await this.#take(partition, one)
-      else if (one?.errorCode === KafkaError.OFFSET_OUT_OF_RANGE) await this.#moved(partition)
+      else if (one?.errorCode === KafkaError.OFFSET_OUT_OF_RANGE) await this.#resetOffset(partition)
       else {
-        if (one) this.trouble = nameOf(one.errorCode)
-        if (one && FINAL.has(one.errorCode)) this.#refused = this.trouble
+        if (one) this.lastError = nameOf(one.errorCode)
+        if (one && FATAL_ERRORS.has(one.errorCode)) this.#refused = this.lastError
         this.#cluster.forget(topic, partition)
       }
     }
   }
 
-  /** The next records were deleted meanwhile, or the log is shorter than it was. */
-  async #moved(partition: number): Promise<void> {
+  /** The offset is out of range: the next records were deleted, or the log was truncated. */
+  async #resetOffset(partition: number): Promise<void> {
     const at = {topic: this.#o.topic, partition, withinMs: this.#o.withinMs}
     const [first, end] = [await endOf(this.#cluster, 'earliest', at), await endOf(this.#cluster, 'latest', at)]
     if ('error' in first || 'error' in end) return
@@ -173,26 +167,27 @@ export class TopicReader {
     for (const bytes of records === null ? [] : records instanceof Uint8Array ? [records] : records)
       for (let at = 0; at + MAGIC_AT < bytes.length && !this.#stopped; ) {
         const end = at + LENGTH_END + viewOf(bytes).getInt32(at + LENGTH_END - 4)
-        // The last batch of an answer may be incomplete.
+        // The last batch of a response may be incomplete.
         if (end <= at + MAGIC_AT || end > bytes.length) break
         const batch = bytes.subarray(at, end)
-        if (batch[MAGIC_AT] < 2) await this.#openOld(partition, batch)
+        if (batch[MAGIC_AT] < 2) await this.#decodeLegacy(partition, batch)
         else if (batch.length < BATCH_HEADER_BYTES) break
-        else await this.#open(partition, batch.subarray(BATCH_HEADER_BYTES), readBatchHeader(batch), aborted.has(batch))
+        else
+          await this.#decode(partition, batch.subarray(BATCH_HEADER_BYTES), readBatchHeader(batch), aborted.has(batch))
         at = end
       }
   }
 
   /** Its offset is that of its last record. */
-  async #openOld(partition: number, message: Uint8Array): Promise<void> {
+  async #decodeLegacy(partition: number, message: Uint8Array): Promise<void> {
     const last = readInt64(viewOf(message), 0, false) ?? 0
     const from = this.#next.get(partition) ?? 0
     if (last < from) return
-    this.#give(partition, await this.#o.oldMessage(message), {firstOffset: from, lastOffset: last})
+    this.#deliver(partition, await this.#o.oldMessage(message), {firstOffset: from, lastOffset: last})
   }
 
   /** `skipped`: its transaction was aborted. */
-  async #open(partition: number, compressed: Uint8Array, header: BatchHeader, skipped: boolean): Promise<void> {
+  async #decode(partition: number, compressed: Uint8Array, header: BatchHeader, skipped: boolean): Promise<void> {
     const next = header.baseOffset + header.lastOffsetDelta + 1
     const from = this.#next.get(partition) ?? 0
     if (next <= from) return
@@ -203,10 +198,10 @@ export class TopicReader {
             plain => recordsIn(plain, header),
             (error: Error) => error.message,
           )
-    this.#give(partition, records, {firstOffset: header.baseOffset, lastOffset: next - 1})
+    this.#deliver(partition, records, {firstOffset: header.baseOffset, lastOffset: next - 1})
   }
 
-  #give(
+  #deliver(
     partition: number,
     records: Iterable<KafkaRecord> | string,
     offsets: {firstOffset: Offset; lastOffset: Offset},

@@ -95,21 +95,21 @@ export class TransactionSession implements ProducerIdentity {
   }
 
   async addGroup(groupId: string): Promise<number> {
-    return (await this.#send(ADD_OFFSETS, {...this.#who, groupId})).errorCode
+    return (await this.#send(ADD_OFFSETS, {...this.#identityFields, groupId})).errorCode
   }
 
   /** Commits without being a member of the group. */
   async sendOffset(groupId: string, at: {topic: string; partition: number; offset: number}): Promise<number> {
     const topics = [{name: at.topic, partitions: [{partitionIndex: at.partition, committedOffset: at.offset}]}]
-    const response = await this.#to('group', groupId)(COMMIT_OFFSETS, {...this.#who, groupId, topics})
+    const response = await this.#to('group', groupId)(COMMIT_OFFSETS, {...this.#identityFields, groupId, topics})
     return response.topics[0]?.partitions[0]?.errorCode ?? -1
   }
 
   async end(committed: boolean): Promise<number> {
-    return (await this.#send(END_TRANSACTION, {...this.#who, committed})).errorCode
+    return (await this.#send(END_TRANSACTION, {...this.#identityFields, committed})).errorCode
   }
 
-  get #who(): ProducerIdentity & {transactionalId: string} {
+  get #identityFields(): ProducerIdentity & {transactionalId: string} {
     return {transactionalId: this.id, producerId: this.producerId, producerEpoch: this.producerEpoch}
   }
 }

@@ -8,16 +8,16 @@ import {PRODUCE} from './producer.ts'
 import {type ProducerIdentity, TransactionSession} from './transaction-session.ts'
 
 /** Errors after which the same request cannot succeed any more. */
-const FINAL: ReadonlySet<number> = new Set([
+const FATAL_ERRORS: ReadonlySet<number> = new Set([
   KafkaError.INVALID_PRODUCER_EPOCH,
   KafkaError.INVALID_TXN_STATE,
   KafkaError.INVALID_PRODUCER_ID_MAPPING,
   KafkaError.PRODUCER_FENCED,
   KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER,
 ])
-const AGAIN_MS = 20
+const RETRY_MS = 20
 
-/** `unknown`: it may be committed or not, and as a whole. */
+/** `unknown`: it was either committed or aborted, atomically. */
 export type Outcome = 'committed' | 'aborted' | 'unknown'
 
 interface Written {
@@ -27,7 +27,7 @@ interface Written {
 }
 
 /** An offset that a consumer group without members commits in a transaction. */
-export interface MovedOffset {
+export interface TransactionalOffset {
   group: string
   topic: string
   partition: number
@@ -35,8 +35,8 @@ export interface MovedOffset {
 }
 
 /**
- * Writes a value to each of several partitions in one transaction. Every transaction begins as a new producer, which
- * ends the one before.
+ * Writes a value to each of several partitions in one transaction. Each transaction uses a new producer epoch, which
+ * ends the previous transaction.
  */
 export class TransactionalProducer {
   readonly #cluster: KafkaCluster
@@ -49,7 +49,7 @@ export class TransactionalProducer {
     this.#times = times
   }
 
-  /** Begins as a new producer: by then its earlier transactions are over everywhere. Undefined: it cannot. */
+  /** Starts a new epoch, which completes all earlier transactions. Undefined on failure. */
   async begin(): Promise<TransactionSession | undefined> {
     const {requestMs, timeoutMs} = this.#times
     const session = new TransactionSession(this.#id, timeoutMs, (kind, id) => async (call, request) => {
@@ -58,32 +58,36 @@ export class TransactionalProducer {
       return coordinator.connection.ask(call, request, requestMs)
     })
     const until = this.#cluster.clock.monotonicMs() + timeoutMs
-    return (await this.#repeat(until, () => session.open())) ? session : undefined
+    return (await this.#retry(until, () => session.open())) ? session : undefined
   }
 
-  /** `commit`: undefined leaves the transaction open, as a client does that is gone. */
+  /** `commit`: undefined leaves the transaction open, as a crashed client would. */
   async write(
     topic: string,
     records: readonly Written[],
     commit: boolean | undefined,
-    moved?: MovedOffset,
+    moved?: TransactionalOffset,
   ): Promise<Outcome> {
     const until = this.#cluster.clock.monotonicMs() + this.#times.timeoutMs
     const producer = await this.begin()
     if (!producer) return 'aborted'
     const partitions = records.map(r => r.partition)
-    const added = await this.#repeat(until, () => producer.addPartitions(topic, partitions))
+    const added = await this.#retry(until, () => producer.addPartitions(topic, partitions))
     const sent = added ? await Promise.all(records.map(r => this.#send(topic, r, producer, until))) : [false]
-    const movedToo = !moved || (sent.every(Boolean) && (await this.#move(moved, producer, until)))
+    const movedToo = !moved || (sent.every(Boolean) && (await this.#commitOffset(moved, producer, until)))
     if (commit === undefined) return 'aborted'
     const committed = commit && movedToo && sent.every(Boolean)
-    const ended = await this.#repeat(until, () => producer.end(committed))
+    const ended = await this.#retry(until, () => producer.end(committed))
     return committed ? (ended ? 'committed' : 'unknown') : 'aborted'
   }
 
-  async #move({group, ...at}: MovedOffset, producer: TransactionSession, until: number): Promise<boolean> {
-    const added = await this.#repeat(until, () => producer.addGroup(group))
-    return added && this.#repeat(until, () => producer.sendOffset(group, at))
+  async #commitOffset(
+    {group, ...at}: TransactionalOffset,
+    producer: TransactionSession,
+    until: number,
+  ): Promise<boolean> {
+    const added = await this.#retry(until, () => producer.addGroup(group))
+    return added && this.#retry(until, () => producer.sendOffset(group, at))
   }
 
   async #send(
@@ -99,7 +103,7 @@ export class TransactionalProducer {
     const {requestMs} = this.#times
     const topicData = [{name: topic, partitionData: [{index: partition, records: batch}]}]
     const request = {transactionalId: this.#id, acks: -1, timeoutMs: requestMs, topicData}
-    return this.#repeat(until, async () => {
+    return this.#retry(until, async () => {
       const leader = await this.#cluster.leader(topic, partition, requestMs)
       if (!leader) return KafkaError.LEADER_NOT_AVAILABLE
       const code = (await leader.ask(PRODUCE, request, requestMs)).responses[0]?.partitionResponses[0]?.errorCode ?? -1
@@ -108,17 +112,17 @@ export class TransactionalProducer {
     })
   }
 
-  /** Asks until it succeeds. False: it cannot any more, or the time is over. */
-  async #repeat(until: number, ask: () => Promise<number>): Promise<boolean> {
+  /** Retries until success. Returns false after a fatal error or the deadline. */
+  async #retry(until: number, ask: () => Promise<number>): Promise<boolean> {
     while (this.#cluster.clock.monotonicMs() < until) {
       try {
         const code = await ask()
         if (code === 0) return true
-        if (FINAL.has(code)) return false
+        if (FATAL_ERRORS.has(code)) return false
       } catch (error) {
         if (!(error instanceof NoResponse)) throw error
       }
-      await this.#cluster.pause(AGAIN_MS)
+      await this.#cluster.pause(RETRY_MS)
     }
     return false
   }

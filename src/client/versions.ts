@@ -1,7 +1,7 @@
 import * as requests from '../formats/kafka/generated/api-versions-request.ts'
 import * as responses from '../formats/kafka/generated/api-versions-response.ts'
 
-/** Version 0, because every client understands the beginning of its answer, whatever the broker. */
+/** Version 0, because the start of its response has the same layout on every broker. */
 export const API_VERSIONS = {
   key: 18,
   version: 0,

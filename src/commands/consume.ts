@@ -126,7 +126,7 @@ export default class Consume extends KafkaCommand {
       },
       stop: () => reader.stop(),
       get trouble() {
-        return reader.trouble
+        return reader.lastError
       },
     }
   }
@@ -141,7 +141,7 @@ export default class Consume extends KafkaCommand {
     if (!(await this.supports(cluster, SYNC_GROUP))) throw unsupportedApi('consumer groups')
     // kafkajs comes with it: loaded only here.
     const {GroupMember} = await import('../workload/clients/group-member.ts')
-    const {asOurs, kafkaClient} = await import('../workload/clients/kafka-tools.ts')
+    const {toChronikError, kafkaClient} = await import('../workload/clients/kafka-tools.ts')
     const bootstrap = await this.inTouch(cluster)
     const member = new GroupMember(() => kafkaClient(bootstrap, access), cluster, {
       topic,
@@ -152,11 +152,11 @@ export default class Consume extends KafkaCommand {
     return {
       run: () =>
         member.run().catch(error => {
-          throw asOurs(error)
+          throw toChronikError(error)
         }),
       stop: () => member.stop(),
       get trouble() {
-        return member.trouble
+        return member.lastError
       },
     }
   }

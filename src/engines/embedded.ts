@@ -17,7 +17,7 @@ import type {Engine, IncarnationMonitor, ProcessIncarnation} from './engine.ts'
 /** The first line of a node is short. */
 const FIRST_LINE_BYTES_MAX = 65_536
 const WATCH_AGAIN_MS = 100
-/** A node calls `vm.measureMemory` (heap-of-node.ts); that Node.js calls it experimental is no news for its log. */
+/** A node calls `vm.measureMemory` (node-heap.ts); that Node.js calls it experimental is no news for its log. */
 const NO_WARNING = '--disable-warning=ExperimentalWarning'
 
 /** chronik's own broker: one process per node, with its configuration in a file and a control socket for its state. */
@@ -80,7 +80,9 @@ class ControlSocket implements IncarnationMonitor {
     const told = ({change}: {change?: GroupChange}): void => {
       if (change) this.#incarnation.changed(change)
     }
-    const socket = await SocketClient.open(this.#path, {bytesMax: RESPONSE_BYTES_MAX, told}).catch(() => undefined)
+    const socket = await SocketClient.open(this.#path, {bytesMax: RESPONSE_BYTES_MAX, onNotification: told}).catch(
+      () => undefined,
+    )
     if (this.#isOver) {
       socket?.close()
       return

@@ -1,4 +1,4 @@
-import {busyWords} from '../base/units.ts'
+import {describeCpuShare} from '../base/units.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {failuresIn} from '../report/findings.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
@@ -26,7 +26,7 @@ const CONVERGENCE: ReadonlySet<string> = new Set(['L9', 'L9a', 'H14'])
 /** Data loss first, timeouts last. */
 export function symptomsOf(report: Report): Symptom[] {
   // The recovery check measures for itself how busy the machine was during its wait.
-  const wasBusy = busyWords(report.tookMs, report.machine.withheldMs ?? 0) !== undefined
+  const wasBusy = describeCpuShare(report.tookMs, report.machine.withheldMs ?? 0) !== undefined
   const failures = failuresIn(verdictsOf(report))
     .flat()
     .filter(v => !(wasBusy && CONVERGENCE.has(v.check)))

@@ -1,5 +1,5 @@
 import {fromUtf8, utf8} from '../base/bytes.ts'
-import {digestOf, type HashName, hmacOf, sameDigest, stretched} from '../base/hash.ts'
+import {digestOf, type HashName, hmacOf, pbkdf2Of, sameDigest} from '../base/hash.ts'
 
 /** SCRAM (RFC 5802, RFC 7677) as Kafka speaks it: without channel binding. */
 export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
@@ -42,7 +42,7 @@ export function credentialOf(
   salt: Uint8Array,
   iterations = ITERATIONS_MIN,
 ): ScramCredential {
-  const salted = stretched(HASHES[mechanism], utf8(password.normalize('NFKC')), salt, iterations)
+  const salted = pbkdf2Of(HASHES[mechanism], utf8(password.normalize('NFKC')), salt, iterations)
   return credentialOfSalted(mechanism, salted, salt, iterations)
 }
 
@@ -128,7 +128,7 @@ export function clientFinal(
   if (!nonce?.startsWith(first.nonce) || iterations < ITERATIONS_MIN || iterations > CLIENT_ITERATIONS_MAX)
     return undefined
   const hash = HASHES[mechanism]
-  const salted = stretched(hash, utf8(password), fromBase64(encodedSalt), iterations)
+  const salted = pbkdf2Of(hash, utf8(password), fromBase64(encodedSalt), iterations)
   const unproven = `c=${toBase64(utf8('n,,'))},r=${nonce}`
   const transcript = utf8(`${first.bare},${challenge},${unproven}`)
   const clientKey = hmacOf(hash, salted, utf8('Client Key'))

@@ -32,7 +32,7 @@ const CALLS: Record<Call, string> = {
 }
 
 /** The calls that a broker makes on each kind of file. */
-const MADE: Record<string, readonly Call[]> = {
+const CALLS_BY_FILE: Record<string, readonly Call[]> = {
   'metadata-wal': ['create', 'append', 'sync', 'truncate', 'remove'],
   'partition-wal': ['create', 'append', 'sync', 'truncate', 'remove'],
   sidecar: ['create', 'append', 'sync', 'remove'],
@@ -57,9 +57,9 @@ const NETWORK: readonly CrashPoint[] = [
 
 /** All crash points, in the order in which `fault points` lists them. */
 export const CRASH_POINTS: readonly CrashPoint[] = [
-  ...FILES.flatMap(([file, words]) =>
-    (MADE[file] ?? []).flatMap(call =>
-      whensOf(call).map(when => ({name: `${file}.${call}.${when}`, means: meaning(words, call, when)})),
+  ...FILES.flatMap(([file, description]) =>
+    (CALLS_BY_FILE[file] ?? []).flatMap(call =>
+      whensOf(call).map(when => ({name: `${file}.${call}.${when}`, means: meaning(description, call, when)})),
     ),
   ),
   ...NETWORK,
@@ -69,9 +69,11 @@ function whensOf(call: Call): readonly When[] {
   return call === 'append' ? ['before', 'inside', 'after'] : ['before', 'after']
 }
 
-function meaning(words: string, call: Call, when: When): string {
-  if (when === 'inside') return `halfway through a write to ${words}`
-  return when === 'before' ? `before ${words} ${CALLS[call]}` : `after ${words} ${past(call)}, before the call returns`
+function meaning(description: string, call: Call, when: When): string {
+  if (when === 'inside') return `halfway through a write to ${description}`
+  return when === 'before'
+    ? `before ${description} ${CALLS[call]}`
+    : `after ${description} ${past(call)}, before the call returns`
 }
 
 function past(call: Call): string {
@@ -79,8 +81,8 @@ function past(call: Call): string {
 }
 
 /**
- * Makes a node crash at a named point. It sits between the broker and the io ports, so the broker does not know of it.
- * Nothing happens until a point is armed.
+ * Crashes a node at a named point. It wraps the I/O ports, so the broker is unaware of it. Nothing happens until a
+ * point is armed.
  */
 export class CrashPoints {
   readonly #die: (point: string) => never
@@ -91,7 +93,7 @@ export class CrashPoints {
     this.#die = die
   }
 
-  /** The node dies when it reaches this point for the `times`-th time from now on. Undefined: disarm. */
+  /** The node crashes the `times`-th time that it reaches this point from now on. Undefined disarms it. */
   arm(name: string | undefined, times = 1): void {
     this.#armed = name === undefined ? undefined : {name, left: times}
   }
@@ -100,7 +102,7 @@ export class CrashPoints {
     if (this.#armed?.name === name && --this.#armed.left <= 0) this.#die(name)
   }
 
-  /** Will the node die at the next visit of this point? A crash in the middle of a call has to be prepared. */
+  /** Will the node crash the next time it reaches this point? A crash in the middle of a call has to be prepared. */
   #next(name: string): boolean {
     return this.#armed?.name === name && this.#armed.left <= 1
   }
@@ -151,20 +153,17 @@ export class CrashPoints {
     }
   }
 
-  /**
-   * Connections to `peers` are those between nodes, connections to `clients` those of Kafka clients. Everything else
-   * (the control socket) is left alone.
-   */
+  /** Wraps connections between nodes (`peers`) and of Kafka clients (`clients`), but not the control socket. */
   network(below: Network, {peers, clients}: {peers: unknown; clients: unknown}): Network {
     return {
-      listen: (at, onConnection, trouble) => {
+      listen: (at, onConnection, onError) => {
         const side = at === peers ? 'peer' : at === clients ? 'client' : undefined
-        if (!side) return below.listen(at, onConnection, trouble)
+        if (!side) return below.listen(at, onConnection, onError)
         const take = (c: Connection): void => {
           this.reached(`${side}.accept`)
           onConnection(this.#connection(c, side))
         }
-        return below.listen(at, take, trouble)
+        return below.listen(at, take, onError)
       },
       connect: to => {
         this.reached('peer.dial')

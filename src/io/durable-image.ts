@@ -2,10 +2,7 @@ import {oneOf, type Random} from '../base/random.ts'
 
 export const SECTOR = 512
 const ZERO = new Uint8Array(SECTOR)
-/**
- * Stands for the current content. It is copied only when it is about to change, since most writes are synced before
- * that.
- */
+/** A placeholder for the current content, which is copied on write: most writes are synced before it changes. */
 const NOW = new Uint8Array(0)
 
 interface Version<T> {
@@ -17,21 +14,21 @@ interface Version<T> {
 /** How much of what was not synced survives a power loss: everything, nothing, or a random part. */
 export type Kept = 'all' | 'none' | 'some'
 
-/** Draws how much one file or directory keeps: half of them lose a part. */
+/** Randomly chooses how much of a file or directory survives: half of them lose a part. */
 export function drawKept(random: Random): Kept {
   return oneOf(random, ['none', 'some', 'some', 'all'])
 }
 
 /**
- * The content of one file. For each 512-byte sector and for the length it also keeps every version since the last sync,
- * because a power loss may leave any of them, for each sector on its own. Truncations are undone in the same way.
+ * The content of one file. For each 512-byte sector and for the length, it keeps every version since the last sync,
+ * because a power loss may leave any of them, independently per sector. Truncations are undone in the same way.
  */
 export class DurableImage {
   bytes = new Uint8Array(1024)
   length = 0
   #writes = 0
   /** A sync of these writes failed, so no later sync makes them durable. */
-  #givenUp = 0
+  #failedWrites = 0
   readonly #sectors = new Map<number, Array<Version<Uint8Array>>>()
   #lengths: Array<Version<number>> = []
   /** Sectors that cannot be read any more. */
@@ -87,10 +84,7 @@ export class DurableImage {
     for (const {is} of versions ?? []) if (is !== ZERO && is !== NOW) is[at % SECTOR] ^= 1 << bit
   }
 
-  /**
-   * Writes bytes that belong to another place over what is here, as a misdirected write does. They are as durable as
-   * what they replace.
-   */
+  /** Overwrites bytes as a misdirected write does. The new bytes are as durable as those that they replace. */
   overwrite(at: number, data: Uint8Array): void {
     this.bytes.set(data, at)
     for (const [i, byte] of data.entries())
@@ -99,11 +93,11 @@ export class DurableImage {
   }
 
   /** Makes the sector with this byte unreadable. */
-  spoil(at: number): void {
+  makeUnreadable(at: number): void {
     this.#unreadable.add(Math.floor(at / SECTOR))
   }
 
-  get spoilt(): boolean {
+  get hasUnreadable(): boolean {
     return this.#unreadable.size > 0
   }
 
@@ -115,19 +109,19 @@ export class DurableImage {
     return bytes
   }
 
-  /** To be called when a sync begins; says what it will have made durable when it ends. */
+  /** Call when a sync starts. The result identifies the writes that the sync covers. */
   mark(): number {
     return this.#writes
   }
 
   /** A sync failed: its writes may be on the disk or not, and later syncs do not change that. */
   syncFailed(mark: number): void {
-    this.#givenUp = Math.max(this.#givenUp, mark)
+    this.#failedWrites = Math.max(this.#failedWrites, mark)
   }
 
   synced(mark: number): void {
-    if (this.#givenUp > 0) {
-      this.#syncedButGivenUp(mark)
+    if (this.#failedWrites > 0) {
+      this.#syncedAfterFailure(mark)
       return
     }
     for (const [sector, versions] of this.#sectors) {
@@ -139,16 +133,16 @@ export class DurableImage {
     this.#lengths = left.length < 2 ? [] : left
   }
 
-  #syncedButGivenUp(mark: number): void {
+  #syncedAfterFailure(mark: number): void {
     for (const [sector, versions] of this.#sectors) {
-      if (versions.some(v => v.write > 0 && v.write <= this.#givenUp)) continue
+      if (versions.some(v => v.write > 0 && v.write <= this.#failedWrites)) continue
       const left = since(versions, mark)
       if (left.length < 2) this.#sectors.delete(sector)
       else this.#sectors.set(sector, left)
     }
   }
 
-  /** `tears`: a sector that was being written again may lose even its synced bytes. */
+  /** `tears`: a sector that was being rewritten may lose even its synced bytes. */
   powerLoss(random: Random, kept: Kept, tears = false): void {
     if (kept !== 'all') {
       const pick = <T>(versions: ReadonlyArray<Version<T>>): T =>
@@ -165,7 +159,7 @@ export class DurableImage {
     }
     this.#sectors.clear()
     this.#lengths = []
-    this.#givenUp = 0
+    this.#failedWrites = 0
   }
 
   #before(from: number, to: number): void {

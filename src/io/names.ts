@@ -7,8 +7,8 @@ interface NameChange<T> {
 }
 
 /**
- * The names in one directory: the current ones, those of its last sync, and the changes between. A power loss keeps or
- * loses each change on its own.
+ * The entries of one directory: the current ones, those at its last sync, and the changes since. A power loss keeps or
+ * loses each change independently.
  */
 export class Names<T> {
   readonly names = new Map<string, T>()
@@ -22,7 +22,7 @@ export class Names<T> {
     this.since.push({number: ++this.#number, changes})
   }
 
-  /** To be called when a sync begins; says what it will have made durable when it ends. */
+  /** Call when a sync starts. The result identifies the changes that the sync covers. */
   mark(): number {
     return this.#number
   }

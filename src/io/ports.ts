@@ -4,19 +4,19 @@ import type {Random} from '../base/random.ts'
 export type {Random}
 
 /**
- * The world as the broker sees it. `wal`, `client` and `broker` use files, sockets, clocks, random numbers and the
- * process only through these ports. `io/node` implements them for real, `sim` simulates them.
+ * The broker's interface to its environment. `wal`, `client` and `broker` use files, sockets, clocks, random numbers
+ * and the process only through these ports. `io/node` implements them, and `sim` simulates them.
  */
 export interface Io {
   clock: Clock
   random: Random
   disk: Disk
   network: Network
-  /** The network of Kafka clients, when it is another one: with TLS. */
+  /** The network for Kafka clients, if it differs because of TLS. */
   clients?: Network
   decompress: Decompress
   compress: Compress
-  /** Without it, RE2 is loaded when it is first needed. That takes real time, for which virtual time does not wait. */
+  /** If absent, RE2 is loaded on first use. That takes real time, which virtual time does not wait for. */
   re2?: {RE2JS: {compile(expression: string): {matches(text: string): boolean}}}
   /** Writes a line to the node's log. The implementation adds the time and the line end. */
   log(level: LogLevel, line: string): void
@@ -30,14 +30,14 @@ export interface Io {
 }
 
 /**
- * Unpacks what a Kafka client compressed with gzip, snappy, lz4 or zstd. Rejects when the bytes are broken, or would
- * exceed `bytesMax`; undefined when this machine lacks the codec.
+ * Decompresses gzip, snappy, lz4 or zstd. Rejects if the input is corrupt or the output would exceed `bytesMax`.
+ * Undefined if this machine lacks the codec.
  */
 export type Decompress = (codec: string, compressed: Uint8Array, bytesMax: number) => Promise<Uint8Array | undefined>
 
 /**
- * Packs the records of a batch with gzip, snappy, lz4 or zstd, as Kafka's clients read them; undefined when this
- * machine lacks the codec. `level`: for gzip and zstd.
+ * Compresses records with gzip, snappy, lz4 or zstd in Kafka's framing; undefined if this machine lacks the codec.
+ * `level` applies to gzip and zstd.
  */
 export type Compress = (codec: string, plain: Uint8Array, level?: number) => Promise<Uint8Array | undefined>
 
@@ -46,10 +46,10 @@ export type LogLevel = 'DEBUG' | 'INFO' | 'WARN' | 'ERROR'
 export interface Clock {
   /** Milliseconds that never go back; fractions allowed. */
   monotonicMs(): number
-  /** Milliseconds since 1970, as a person or another machine would read it. May jump. */
+  /** Milliseconds since 1970. May jump. */
   wallMs(): number
   after(ms: number, run: () => void): Cancellable
-  /** Runs when the current events (bytes, finished disk calls) were handled, before anything waits for new ones. */
+  /** Runs after the current I/O events, before the event loop waits for new ones. */
   soon(run: () => void): void
 }
 
@@ -75,13 +75,12 @@ export interface Disk {
 }
 
 export interface DiskFile {
-  /** Appends all chunks as one write; not durable until `sync`. When it has settled, the chunks may be changed. */
+  /** Appends all chunks as one write; not durable until `sync`. The chunks may be reused once it has settled. */
   append(chunks: readonly Uint8Array[]): Promise<void>
   /** fdatasync. After it has rejected, nothing about the file can be relied on. */
   sync(): Promise<void>
   /**
-   * Reads into `into` from byte `at`; settles to the number of bytes read, which is smaller only at the end of the
-   * file.
+   * Reads into `into` from byte `at`. Resolves to the number of bytes read, which is short only at the end of the file.
    */
   read(at: number, into: Uint8Array): Promise<number>
   truncate(size: number): Promise<void>
@@ -102,9 +101,9 @@ export interface Network {
   listen(
     at: Address | {path: string},
     onConnection: (c: Connection) => void,
-    trouble?: (why: Error) => void,
+    onError?: (why: Error) => void,
   ): Promise<Listener>
-  /** Begins to connect; the handlers given to `on` are told whether it succeeds. */
+  /** Starts to connect. The handlers passed to `on` receive the outcome. */
   connect(to: Address | {path: string}): Connection
 }
 

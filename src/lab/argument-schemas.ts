@@ -4,7 +4,7 @@ import {NEED_NAMES} from '../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
-import {SCENES} from '../workload/conformance/scenarios.ts'
+import {TEST_CASES} from '../workload/conformance/test-cases.ts'
 import type {
   About,
   App,
@@ -290,7 +290,7 @@ const context: Omit<Rules<Trial>, 'check'> = {
 }
 
 const testCase = z.enum(
-  SCENES.map(({name}) => name),
+  TEST_CASES.map(({name}) => name),
   'must be one of conformance.testCases',
 )
 

@@ -12,9 +12,9 @@ import type {Evidence} from '../judge/evidence.ts'
 import {type Judgement, notApplicable} from '../judge/verdict.ts'
 import {readSpec} from '../supervisor/files/spec.ts'
 import {CheckingClient} from '../workload/conformance/client.ts'
-import {runTestCase, SCENES, sceneNamed, type TestCase} from '../workload/conformance/scenarios.ts'
 import {Sessions} from '../workload/conformance/sessions.ts'
 import type {Nodes} from '../workload/conformance/target.ts'
+import {runTestCase, TEST_CASES, type TestCase, testCaseNamed} from '../workload/conformance/test-cases.ts'
 import type {Cluster, ConformanceClient} from './api.ts'
 import {tidyUp} from './continue-on-failure.ts'
 
@@ -46,7 +46,7 @@ export interface ConformanceContext {
 
 /** Runs the conformance test cases, which the simulator runs too, on a cluster of real processes. */
 export class LabConformanceClient implements ConformanceClient {
-  readonly testCases = SCENES.map(({name}) => name)
+  readonly testCases = TEST_CASES.map(({name}) => name)
   // Deprecated names in `chronik/lab`.
   readonly scenes = this.testCases
   readonly visit = this.run
@@ -81,7 +81,7 @@ export class LabConformanceClient implements ConformanceClient {
     const visits: ConformanceRun[] = []
     do {
       await this.#comeToRest()
-      visits.push(await this.#runOnce(sceneNamed(name), 2 ** visits.length))
+      visits.push(await this.#runOnce(testCaseNamed(name), 2 ** visits.length))
     } while (visits.length < RUNS_MAX && visits.at(-1)?.explained !== undefined)
     const judgement = judgeConformanceRuns(visits)
     judged(title, judgement)

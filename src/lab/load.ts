@@ -6,7 +6,7 @@ import type {Operation, WindowRecord} from '../judge/evidence.ts'
 import {readHistory} from '../judge/history.ts'
 import type {LoadReport} from '../report/results.ts'
 import {after} from '../workload/after.ts'
-import {BackgroundWorkload, type BackgroundWorld, operationTypesOf} from '../workload/background/background.ts'
+import {type BackgroundContext, BackgroundWorkload, operationTypesOf} from '../workload/background/background.ts'
 import {type BasicSpec, BasicWorkload} from '../workload/basic.ts'
 import type {LogDriver} from '../workload/clients/driver.ts'
 import {KafkaDriver} from '../workload/clients/kafka-driver.ts'
@@ -56,7 +56,7 @@ export interface LoadWorld {
   /** Told before a topic is created. */
   creates(topic: string): void
   signal: AbortSignal
-  background: Pick<BackgroundWorld, 'topics' | 'addresses' | 'askTopics'>
+  background: Pick<BackgroundContext, 'topics' | 'addresses' | 'askTopics'>
   window(w: WindowRecord, use: CountUse): void
   waits: WaitLimits
   /** Has the lab injected a fault yet? */

@@ -1,6 +1,6 @@
 import {utf8} from '../base/bytes.ts'
 import type {NodeId} from '../base/ids.ts'
-import {addPartitions, createTopic, deleteRecords, deleteTopic, surelyNotDone} from '../client/admin.ts'
+import {addPartitions, createTopic, deleteRecords, deleteTopic, isDefiniteFailure} from '../client/admin.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import {Producer} from '../client/producer.ts'
 import {lacks} from '../evidence/lacking.ts'
@@ -10,7 +10,7 @@ import type {Address, Clock} from '../io/ports.ts'
 import type {TopicOrder} from '../judge/evidence.ts'
 import {after} from '../workload/after.ts'
 import {Appender} from '../workload/appender.ts'
-import {type DrainWorld, drain} from '../workload/drain.ts'
+import {type DrainContext, drain} from '../workload/drain.ts'
 import {Recorder} from '../workload/recorder.ts'
 import {RecordingClient} from '../workload/recording-client.ts'
 import {SteadyWriter} from '../workload/steady-writer.ts'
@@ -42,7 +42,7 @@ export class LabTopics implements Topics {
   readonly #now: () => number
   readonly #creates: (topic: string) => void
   readonly #keep: (order: TopicOrder) => void
-  readonly #reading: DrainWorld
+  readonly #reading: DrainContext
   /** By topic: the offset of the first tracked record. */
   readonly #trackedFrom = new Map<string, number>()
   readonly #askedToRemove = new Set<string>()
@@ -292,7 +292,7 @@ export class LabTopics implements Topics {
     this.#keep({...kept, endedAtMs: atMs, result: 'open'})
     try {
       const code = await ask(cluster)
-      const result = code === 0 ? 'ok' : surelyNotDone(what, code) ? 'fail' : 'info'
+      const result = code === 0 ? 'ok' : isDefiniteFailure(what, code) ? 'fail' : 'info'
       this.#keep({...kept, endedAtMs: this.#now(), result, ...(code === 0 ? {} : {error: `error ${code}`})})
       return result === 'ok'
     } catch (error) {

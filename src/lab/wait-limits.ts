@@ -1,4 +1,4 @@
-import {busyWords} from '../base/units.ts'
+import {describeCpuShare} from '../base/units.ts'
 import {given} from '../io/node/given-time.ts'
 
 /** A condition has to stay impossible for this long before its wait ends: the lab may be about to start a node. */
@@ -82,7 +82,7 @@ export class WaitLimits {
     const result = await run({ms: limitMs, whyImpossible: lasting(() => whyImpossible?.() ?? this.#whyClusterIsDown())})
     const [givenMs, tookMs] = [given.now() - began.ms, performance.now() - began.wallMs]
     const wasStarved = givenMs >= limitMs && givenMs < STARVED_BELOW * tookMs
-    if (!isMet(result) && limitMs > 0) this.#busy = wasStarved ? busyWords(tookMs, tookMs - givenMs) : undefined
+    if (!isMet(result) && limitMs > 0) this.#busy = wasStarved ? describeCpuShare(tookMs, tookMs - givenMs) : undefined
     if (!this.#hasFailed || isMet(result)) return result
     this.ranOut[limitMs < wantedMs ? 'shortened' : 'full']++
     if (limitMs >= this.#electionMs) this.#isStalled = true

@@ -187,7 +187,7 @@ export class Cluster implements AsyncDisposable {
   /** Removes all faults, starts all nodes, deletes all topics and creates the initial topics again. */
   async reset(): Promise<void> {
     await this.act({do: 'heal', start: true})
-    const topics = await this.#kafka.consult(undefined, RESPONSE_TIMEOUT_MS)
+    const topics = await this.#kafka.refreshFromAll(undefined, RESPONSE_TIMEOUT_MS)
     for (const {name} of topics) if (!isInternalTopic(name)) await this.deleteTopic(name)
     for (const [name, options] of Object.entries(this.#topics)) await this.createTopic(name, options)
   }

@@ -1,8 +1,8 @@
-// `chronik`: finds the command that is meant, and runs it. Only one command's module is ever loaded.
+// The `chronik` command line. Only the module of the requested command is loaded.
 import {runCommandLine} from './shared/command-line.ts'
 
-// `verify` waits for its suite host, and then reads the evidence once to make the report: optimising that code takes
-// longer than running it. A changed flag of V8 makes modules load slowly, so this waits until they are loaded.
+// `verify` waits for its suite host, then reads the evidence once for the report, so optimising that code costs more
+// than it saves. Changing a V8 flag slows down module loading, so this waits until modules are loaded.
 if (process.argv[2] === 'verify')
   setTimeout(
     async () => (await import('../base/tuning/optimise-later.ts')).optimiseLater({forMs: 60_000}),

@@ -1,17 +1,17 @@
-// A broker with a known bug, or with a harmless change: `node dist/node-planted.cjs CONFIG_FILE NAME`. `--list` says
-// which bugs there are, `--list-all` the harmless changes besides, an object a line.
+// A broker with a planted bug or a harmless change: `node dist/node-planted.cjs CONFIG_FILE NAME`. `--list` prints the
+// bugs, and `--list-all` also the harmless changes, one JSON object per line.
 import '../base/tuning/young-generation.ts'
 import {CONTROLS} from '../embedded/plants/controls.ts'
 import {PLANTS, planted, plantOf} from '../embedded/plants/index.ts'
 import {startNodeProgram} from './shared/node-process.ts'
 
 const [, , first, name = ''] = process.argv
-const say = (line: object): boolean => process.stdout.write(`${JSON.stringify(line)}\n`)
+const print = (line: object): boolean => process.stdout.write(`${JSON.stringify(line)}\n`)
 
 if (first === '--list' || first === '--list-all') {
-  for (const {id, name, change, caughtBy} of PLANTS) say({id, name, change, caughtBy})
+  for (const {id, name, change, caughtBy} of PLANTS) print({id, name, change, caughtBy})
   if (first === '--list-all')
-    for (const {name, change, settings} of CONTROLS) say({name, change, settings, harmless: true})
+    for (const {name, change, settings} of CONTROLS) print({name, change, settings, harmless: true})
 } else {
   const parts = (plantOf(name) ?? CONTROLS.find(c => c.name === name))?.parts
   if (!parts) {

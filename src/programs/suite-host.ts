@@ -1,4 +1,4 @@
-// Runs one lab in a process of its own: the request is the first line of standard input, everything is said on fd 3.
+// Runs one lab in its own process. The request is the first line of standard input, and messages go to fd 3.
 import {createInterface} from 'node:readline'
 import {printError, printUncaughtErrors} from '../base/source-lines.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
@@ -12,7 +12,7 @@ const stop = new AbortController()
 let running = false
 const lines = createInterface({input: process.stdin})
 
-// Ctrl-C reaches the whole foreground group: the parent decides, and tells this process over its standard input.
+// Ctrl-C reaches the whole foreground group. The parent handles it, and notifies this process on standard input.
 for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => undefined)
 process.on('SIGTERM', () => stop.abort())
 
@@ -29,12 +29,12 @@ lines.on('line', line => {
     )
   }
 })
-// The parent is gone: nobody waits for a verdict any more.
+// The parent has exited, so no verdict is needed.
 lines.on('close', () => {
   stop.abort()
   if (!running) process.exit(0)
 })
 process.on('unhandledRejection', error => {
-  // A lab that forgot to wait for something: it goes on, and the log says so.
+  // The lab did not await a promise. Log the error and continue.
   printError(error)
 })

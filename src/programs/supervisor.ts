@@ -1,5 +1,5 @@
-// The supervisor of one cluster: `node dist/supervisor.cjs ORDER` (JSON, see supervisor/main.ts). Started by commands,
-// detached. The engine options of the order come on standard input.
+// The supervisor of one cluster: `node dist/supervisor.cjs REQUEST` (JSON, see supervisor/main.ts). Commands start it
+// detached. The request's engine options arrive on standard input.
 
 import '../base/tuning/young-generation.ts'
 import {text} from 'node:stream/consumers'
@@ -9,6 +9,8 @@ import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
 
 optimiseLater({forMs: 10_000})
 printUncaughtErrors()
-const order = JSON.parse(process.argv[2] ?? '') as SupervisorOrder
+const request = JSON.parse(process.argv[2] ?? '') as SupervisorOrder
 // The pipe is non-blocking, so a synchronous read fails if the command has not written yet.
-void text(process.stdin).then(options => runSupervisor({...order, request: {...order.request, ...JSON.parse(options)}}))
+void text(process.stdin).then(options =>
+  runSupervisor({...request, request: {...request.request, ...JSON.parse(options)}}),
+)

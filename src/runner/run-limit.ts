@@ -1,5 +1,5 @@
 import {performance} from 'node:perf_hooks'
-import {busyWords} from '../base/units.ts'
+import {describeCpuShare} from '../base/units.ts'
 import {WITHHELD_TIMES_MAX} from '../io/node/given-time.ts'
 
 /** A lab that hangs is ended after this long, unless it says itself that it takes longer. */
@@ -46,7 +46,7 @@ export class RunLimit {
   get why(): string | undefined {
     if (!this.#isOver) return undefined
     const tookMs = performance.now() - this.#begunMs
-    const busy = busyWords(tookMs, this.#withheldMs)
+    const busy = describeCpuShare(tookMs, this.#withheldMs)
     return `The lab timed out after ${Math.round(tookMs / 1_000)} s${busy ? `; ${busy}` : ''}. Raise the limit with --timeout, such as --timeout 10m`
   }
 

@@ -56,11 +56,13 @@ export class SupervisorClient {
         else if (line.changed) on.changed?.(line.changed)
         else if (line.group) on.group?.(line.group)
     }
-    const socket = await SocketClient.open(socketPath, {withinMs, bytesMax: RESPONSE_BYTES_MAX, told}).catch(
-      (error: unknown) => {
-        throw silent(socketPath, messageOf(error))
-      },
-    )
+    const socket = await SocketClient.open(socketPath, {
+      withinMs,
+      bytesMax: RESPONSE_BYTES_MAX,
+      onNotification: told,
+    }).catch((error: unknown) => {
+      throw silent(socketPath, messageOf(error))
+    })
     try {
       const greeting: Request = {call: 'hello', protocol: SUPERVISOR_PROTOCOL, version: packageVersion(), who}
       const hello = (await call(socketPath, socket, greeting, {withinMs})) as SupervisorResponses['hello']

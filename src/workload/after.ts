@@ -1,10 +1,10 @@
-/** Settles after that many milliseconds, or as soon as `signal` is aborted. */
+/** Resolves after `ms`, or as soon as `signal` is aborted. */
 export function after(ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise<void>(settle => {
+  return new Promise<void>(resolve => {
     const end = (): void => {
       clearTimeout(timer)
       signal?.removeEventListener('abort', end)
-      void settle()
+      void resolve()
     }
     const timer = setTimeout(end, Math.max(0, ms))
     signal?.addEventListener('abort', end, {once: true})

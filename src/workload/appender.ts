@@ -32,7 +32,7 @@ export class Appender {
   /** Returns undefined if the send did not succeed. `invoked` is called once the operation is in the history. */
   async append(value: string, invoked?: () => void): Promise<{offset: Offset | undefined} | undefined> {
     const producer = this.#producer
-    // Connecting takes a turn of its own, because the workload may be stopped meanwhile.
+    // Connecting uses up this call, because the workload may be stopped meanwhile.
     if (!producer) return void (await this.connect().catch(() => undefined))
     const {acks, kind, name, partition, topic} = this.spec
     const record = {topic, partition, value, acks}
@@ -44,11 +44,11 @@ export class Appender {
       this.#history.acknowledged(send, offset)
       return {offset}
     } catch (thrown) {
-      const {result, error} = classifyFailure(thrown, producer.triesAgain)
+      const {result, error} = classifyFailure(thrown, producer.retries)
       this.#history.ended(send, result, error)
       // As in Jepsen, a process issues nothing after an operation with an unknown outcome.
       if (result === 'info') this.#incarnation++
-      if (result === 'info' && !producer.asksAgain(error)) await this.close()
+      if (result === 'info' && !producer.findsLeaderAfter(error)) await this.close()
       return undefined
     }
   }

@@ -1,10 +1,10 @@
 import type {Offset} from '../base/ids.ts'
 import {after} from './after.ts'
 import {Appender} from './appender.ts'
-import {begun} from './begun.ts'
 import {classifyFailure} from './clients/classify.ts'
 import type {LogReader} from './clients/driver.ts'
-import {type DrainWorld, drain} from './drain.ts'
+import {connectWithRetry} from './connect-with-retry.ts'
+import {type DrainContext, drain} from './drain.ts'
 import {rest} from './rest.ts'
 import type {Workload} from './workload.ts'
 
@@ -41,35 +41,35 @@ export class BasicWorkload implements Workload {
   /** Writes sent with acks=all. */
   tried = 0
   isNewTopic = true
-  readonly #world: DrainWorld
+  readonly #context: DrainContext
   readonly #appenders: Appender[] = []
   readonly #readers: LogReader[] = []
   /** By producer: how many more writes ignore the rate. */
   #unpaced: number[] = []
   #sequence = 0
 
-  constructor(world: DrainWorld, spec: BasicSpec) {
-    this.#world = world
+  constructor(context: DrainContext, spec: BasicSpec) {
+    this.#context = context
     this.spec = spec
     this.acknowledged = Array(spec.partitions).fill(0)
     for (let partition = 0; partition < spec.partitions; partition++)
       for (const [n, {acks, idempotent}] of spec.producers.entries()) {
         const kind = idempotent ? 'idempotent' : spec.secondClient && (partition + n) % 2 === 1 ? 'other' : 'plain'
         const appender = {name: `${kind}-${partition}-${n}`, kind, topic: spec.topic, partition, acks} as const
-        this.#appenders.push(new Appender(world.clients, world.history, appender))
+        this.#appenders.push(new Appender(context.clients, context.history, appender))
       }
   }
 
   async setup(): Promise<void> {
-    const {clients} = this.#world
+    const {clients} = this.#context
     const {partitions, replicas, topic} = this.spec
     this.isNewTopic = await clients.createTopic(topic, partitions, replicas)
     await Promise.all([
-      ...this.#appenders.map(appender => begun(() => appender.connect())),
+      ...this.#appenders.map(appender => connectWithRetry(() => appender.connect())),
       ...this.acknowledged.map(async (_, partition) => {
-        const reader = await begun(() => clients.reader(`reader-${partition}`))
+        const reader = await connectWithRetry(() => clients.reader(`reader-${partition}`))
         this.#readers[partition] = reader
-        this.begins[partition] = this.isNewTopic ? 0 : await begun(() => reader.logEnd(topic, partition))
+        this.begins[partition] = this.isNewTopic ? 0 : await connectWithRetry(() => reader.logEnd(topic, partition))
       }),
     ])
   }
@@ -87,11 +87,11 @@ export class BasicWorkload implements Workload {
 
   async finalRead(withinMs: number): Promise<void> {
     const {topic} = this.spec
-    await Promise.all(this.begins.map((from, partition) => drain(this.#world, {topic, partition, from}, {withinMs})))
+    await Promise.all(this.begins.map((from, partition) => drain(this.#context, {topic, partition, from}, {withinMs})))
   }
 
   async #produce(appender: Appender, place: number, stop: AbortSignal): Promise<void> {
-    const {now} = this.#world
+    const {now} = this.#context
     const {producers, progressed, rate, tag} = this.spec
     const {acks, kind, partition} = appender.spec
     const everyMs = (1_000 * this.#appenders.length) / rate
@@ -117,7 +117,7 @@ export class BasicWorkload implements Workload {
 
   /** What a reader has seen before a crash must still be there afterwards. */
   async #follow(reader: LogReader, partition: number, stop: AbortSignal): Promise<void> {
-    const {history} = this.#world
+    const {history} = this.#context
     const {topic} = this.spec
     for (let from = this.begins[partition]; !stop.aborted; ) {
       const read = history.invoke({process: `reader-${partition}`, do: 'read', topic, partition, from})

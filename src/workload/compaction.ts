@@ -2,22 +2,22 @@ import type {Producer} from 'kafkajs'
 import type {GroupName} from '../base/ids.ts'
 import type {Random} from '../base/random.ts'
 import type {Access} from '../io/node/client-ports.ts'
-import {begun} from './begun.ts'
 import {classifyFailure} from './clients/classify.ts'
 import type {KafkaDriver} from './clients/kafka-driver.ts'
-import {type DrainWorld, drain} from './drain.ts'
+import {connectWithRetry} from './connect-with-retry.ts'
+import {type DrainContext, drain} from './drain.ts'
 import {rest} from './rest.ts'
 import type {Workload} from './workload.ts'
 
 const EVERY_MS = 8
-/** One of so many writes removes its key. */
+/** One in this many writes is a tombstone. */
 const REMOVES_EVERY = 10
-/** Whatever can be cleaned is cleaned at once. */
+/** Makes the log cleaner run as early as possible. */
 const CONFIGS = {'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'}
 /** Only closed segments are cleaned. Apache Kafka rejects a segment size below 1 MiB. */
 const SEGMENTS = {embedded: {'segment.bytes': '4096'}, foreign: {'segment.ms': '500'}}
 
-interface TableWorld extends DrainWorld<KafkaDriver> {
+interface CompactionContext extends DrainContext<KafkaDriver> {
   access: Access
   keys: number
   random: Random
@@ -26,33 +26,33 @@ interface TableWorld extends DrainWorld<KafkaDriver> {
   replicas: number
 }
 
-/** Gives a few keys of a compacted topic new values, one after the other, and removes some. */
+/** Repeatedly updates a few keys of a compacted topic, and deletes some. */
 export class CompactionWorkload implements Workload {
-  readonly #world: TableWorld
+  readonly #context: CompactionContext
   #producer: Producer | undefined
 
-  constructor(world: TableWorld) {
-    this.#world = world
+  constructor(context: CompactionContext) {
+    this.#context = context
   }
 
   get group(): GroupName {
-    return `${this.#world.topic}/0`
+    return `${this.#context.topic}/0`
   }
 
   async setup(): Promise<void> {
-    const {access, clients, replicas, topic} = this.#world
+    const {access, clients, replicas, topic} = this.#context
     const configs = {...CONFIGS, ...SEGMENTS[access.foreign ? 'foreign' : 'embedded']}
-    await begun(() => clients.createTopic(topic, 1, replicas, configs))
-    this.#producer = await begun(() => clients.producer('table', true))
+    await connectWithRetry(() => clients.createTopic(topic, 1, replicas, configs))
+    this.#producer = await connectWithRetry(() => clients.producer('table', true))
   }
 
   finalRead(withinMs: number): Promise<void> {
-    return drain(this.#world, {topic: this.#world.topic, partition: 0, from: 0}, {withinMs, table: true})
+    return drain(this.#context, {topic: this.#context.topic, partition: 0, from: 0}, {withinMs, table: true})
   }
 
   async run(stop: AbortSignal): Promise<void> {
     const producer = this.#producer as Producer
-    const {history, keys, random, tag, topic} = this.#world
+    const {history, keys, random, tag, topic} = this.#context
     for (let n = 1; !stop.aborted; n++) {
       const key = `key${random.below(keys)}`
       const value = random.below(REMOVES_EVERY) === 0 ? undefined : `${tag}.k.${n}`

@@ -6,14 +6,14 @@ import {classifyFailure} from './clients/classify.ts'
 import type {LogDriver, LogReader} from './clients/driver.ts'
 import type {Recorder} from './recorder.ts'
 
-const AGAIN_MS = 30
-const MISSING_AGAIN_MS = 250
+const RETRY_MS = 30
+const MISSING_RETRY_MS = 250
 const WAIT_MS = 50
 const PROBES_MAX = 6
 /** A log that ends too early is given this long to catch up, if its reader cannot confirm the end. */
 const LAG_MS = 10_000
 
-export interface DrainWorld<Driver extends LogDriver = LogDriver> {
+export interface DrainContext<Driver extends LogDriver = LogDriver> {
   history: Recorder
   clients: Driver
   now(): number
@@ -35,19 +35,19 @@ export interface Availability {
 }
 
 /**
- * The final read of a partition: from `from`, or from where its log begins, to its high watermark. `committed`: as a
- * reader of committed records, which gets there when every transaction has ended. `table`: not every offset has a
- * record there, and keys are kept. `withinMs` counts from the last progress towards the expected end.
+ * The final read of a partition, from `from` or the log start to the high watermark. `committed`: at read_committed,
+ * which reaches the end once every transaction has ended. `table`: the topic is compacted, so offsets have gaps and
+ * keys are recorded. `withinMs` counts from the last progress towards the expected end.
  *
  * A partition whose topic is gone, or that a healed cluster does not serve although it serves others, is recorded as
  * empty.
  */
 export async function drain(
-  world: DrainWorld,
+  context: DrainContext,
   {topic, partition, from: first}: {topic: string; partition: number; from: Offset},
   {withinMs, committed, table}: {withinMs: number; committed?: true; table?: true},
 ): Promise<void> {
-  const {availability, history, clients, now, signal} = world
+  const {availability, history, clients, now, signal} = context
   let untilMs = now() + withinMs
   const own = history.operations.filter(o => o.topic === topic && o.partition === partition)
   const expectedEnd = own.reduce((end, o) => Math.max(end, endShownBy(o)), 0)
@@ -58,12 +58,13 @@ export async function drain(
   let lagsUntilMs: number | undefined
   let error: string | undefined
   let missingSinceMs: number | undefined
-  const isMissing = async (): Promise<boolean> => error === 'UNKNOWN_TOPIC_OR_PARTITION' && world.isTopicMissing(topic)
+  const isMissing = async (): Promise<boolean> =>
+    error === 'UNKNOWN_TOPIC_OR_PARTITION' && context.isTopicMissing(topic)
   let failingSinceMs: number | undefined
   /** The reads fail on a healed cluster, which has not yet had its full time. */
   const mayRecover = async (): Promise<boolean> => {
     const dueMs = (failingSinceMs ?? -Infinity) + (availability?.withinMs ?? 0)
-    if (now() >= dueMs || (await servedPartition(world, topic, partition)) === undefined) return false
+    if (now() >= dueMs || (await servedPartition(context, topic, partition)) === undefined) return false
     untilMs = dueMs
     return true
   }
@@ -98,19 +99,19 @@ export async function drain(
       missingSinceMs = undefined
       failingSinceMs = undefined
       if (next >= Math.max(end, highWatermark)) return
-      if (records.length === 0) await after(AGAIN_MS)
+      if (records.length === 0) await after(RETRY_MS)
     } catch (thrown) {
       error = classifyFailure(thrown).error
       if (operation) history.ended(operation, 'info', error)
-      // The node that it asked first may be cut off and know nothing, so a new reader picks another at random.
+      // Its first node may be partitioned and have no metadata, so a new reader picks another at random.
       if (reader) await clients.drop(reader)
       reader = undefined
       failingSinceMs = availability?.isHealed() ? (failingSinceMs ?? now()) : undefined
-      if (world.missingForMs !== undefined) {
+      if (context.missingForMs !== undefined) {
         missingSinceMs = (await isMissing()) ? (missingSinceMs ?? now()) : undefined
-        if (now() - (missingSinceMs ?? Infinity) >= world.missingForMs) break
+        if (now() - (missingSinceMs ?? Infinity) >= context.missingForMs) break
       }
-      await after(missingSinceMs === undefined ? AGAIN_MS : MISSING_AGAIN_MS)
+      await after(missingSinceMs === undefined ? RETRY_MS : MISSING_RETRY_MS)
     }
   }
   if (signal.aborted) return
@@ -121,14 +122,18 @@ export async function drain(
   if (await isMissing()) return recordAsEmpty({topicMissing: true})
   const failedMs = now() - (failingSinceMs ?? now())
   if (!availability || failedMs < availability.withinMs) return
-  const served = await servedPartition(world, topic, partition)
+  const served = await servedPartition(context, topic, partition)
   if (served !== undefined && availability.isHealed())
     recordAsEmpty({unreadable: `for ${formatDuration(failedMs)} (${error}) on a healed cluster that serves ${served}`})
 }
 
 /** Another partition of the history that can be read now. The most recently used ones are tried. */
-async function servedPartition(world: DrainWorld, topic: string, partition: number): Promise<GroupName | undefined> {
-  const {clients, history} = world
+async function servedPartition(
+  context: DrainContext,
+  topic: string,
+  partition: number,
+): Promise<GroupName | undefined> {
+  const {clients, history} = context
   const others = new Map<GroupName, Operation>()
   for (let at = history.operations.length - 1; at >= 0 && others.size < PROBES_MAX; at--) {
     const o = history.operations[at]

@@ -53,18 +53,18 @@ export class Recorder {
     if (this.#end(o, 'ok', {ok})) Object.assign(o, ok)
   }
 
-  /** `stands`: where a reader stands afterwards, where not every offset has a record. */
+  /** `stands`: the reader's next position, if offsets have gaps. */
   read(
     o: Operation,
     records: NonNullable<Operation['records']>,
     highWatermark: Offset | undefined,
-    stands: Pick<Operation, 'next' | 'lastStable'> = {},
+    position: Pick<Operation, 'next' | 'lastStable'> = {},
   ): void {
     if (
       !this.#end(o, 'ok', {
         ok: {
           highWatermark,
-          ...stands,
+          ...position,
           records: records.map(r => (r.key === undefined ? [r.offset, r.value] : [r.offset, r.value, r.key])),
         },
       })
@@ -72,10 +72,10 @@ export class Recorder {
       return
     o.records = records
     o.highWatermark = highWatermark
-    Object.assign(o, stands)
+    Object.assign(o, position)
   }
 
-  /** Of what is a part of a transaction: it is written down with its end. */
+  /** For an operation within a transaction. The flag is stored with its completion. */
   commitAsked(o: Operation): void {
     o.commitAskedAtMs = this.#now()
   }
@@ -85,15 +85,15 @@ export class Recorder {
   }
 
   /**
-   * Nobody waits any longer for the clients that read and write: what has no answer yet may have happened, and what is
-   * answered later is too late for those who read everything back.
+   * Stops waiting for reads and writes. Those in flight get an unknown outcome, because a later response would come too
+   * late for the final read.
    */
   giveUp(): void {
     for (const o of this.operations)
       if (o.result === 'open' && (o.do === 'send' || o.do === 'read')) this.ended(o, 'info', 'not answered in time')
   }
 
-  /** False: it had ended before. */
+  /** Returns false if it was already complete. */
   #end(o: Operation, result: Operation['result'], line: Record<string, unknown>): boolean {
     if (o.result !== 'open') return false
     o.endedAtMs = this.#now()

@@ -2,11 +2,11 @@ import {given, WITHHELD_TIMES_MAX} from '../io/node/given-time.ts'
 import {after} from './after.ts'
 
 /**
- * The pause of a client between two requests. Like the rate of the producers, it counts only the time in which the run
- * did not wait for a CPU. Otherwise clients would do more in each step the slower the machine is, and slow it down
- * further. Settles at once when `signal` is aborted.
+ * A client's pause between two requests. Like the producers' rate, it excludes time spent waiting for a CPU. Otherwise
+ * clients would do more per step on a slower machine, and slow it down further. Resolves at once when `signal` is
+ * aborted.
  *
- * `given.after` is for limits: it would count a prolonged pause as a wait that ran out on a busy machine.
+ * `given.after` is for timeouts: it would report an extended pause as a wait affected by CPU starvation.
  */
 export async function rest(ms: number, signal?: AbortSignal): Promise<void> {
   const untilMs = given.now() + ms

@@ -6,7 +6,7 @@ import {after} from './after.ts'
 import {Appender} from './appender.ts'
 import {OperationFailed} from './clients/classify.ts'
 import type {LoadProducer} from './clients/driver.ts'
-import type {DrainWorld} from './drain.ts'
+import type {DrainContext} from './drain.ts'
 
 const REQUEST_MS = 1_000
 const POLL_MS = 20
@@ -29,7 +29,7 @@ interface WriterSpec {
 export class SteadyWriter {
   /** Lets a lab's calls to it be validated. */
   readonly isWriter = true
-  readonly #world: DrainWorld
+  readonly #context: DrainContext
   readonly #spec: WriterSpec
   readonly #running: Promise<void>
   readonly #group: GroupOffsets | undefined
@@ -39,8 +39,8 @@ export class SteadyWriter {
   #committed: Offset | undefined
   #longestGapMs = 0
 
-  constructor(world: DrainWorld, spec: WriterSpec) {
-    this.#world = world
+  constructor(context: DrainContext, spec: WriterSpec) {
+    this.#context = context
     this.#spec = spec
     this.#group = spec.kafka && new GroupOffsets(spec.kafka, spec.topic, 5 * REQUEST_MS)
     this.#running = this.#run()
@@ -78,7 +78,7 @@ export class SteadyWriter {
   }
 
   async #run(): Promise<void> {
-    const {clients, history, signal} = this.#world
+    const {clients, history, signal} = this.#context
     const {acks, kafka, nextValue, onAcknowledged, rate, topic} = this.#spec
     const driver = kafka ? {appender: async () => kafkaProducer(kafka, acks)} : clients
     const appender = new Appender(driver, history, {name: `steady-${topic}`, kind: 'plain', topic, partition: 0, acks})
@@ -99,7 +99,7 @@ export class SteadyWriter {
   }
 
   async #poll<T>(withinMs: number, attempt: () => Promise<T | undefined>): Promise<T | undefined> {
-    const {now, signal} = this.#world
+    const {now, signal} = this.#context
     for (const untilMs = now() + withinMs; ; await after(POLL_MS, signal)) {
       const found = await attempt()
       if (found !== undefined || now() >= untilMs || signal.aborted) return found
@@ -110,13 +110,13 @@ export class SteadyWriter {
 function kafkaProducer(cluster: KafkaCluster, acks: -1 | 1): LoadProducer {
   const producer = new Producer(cluster, {acks, idempotent: false, requestMs: REQUEST_MS, deliveryMs: REQUEST_MS})
   return {
-    triesAgain: false,
+    retries: false,
     async send({topic, partition, value}) {
       const sent = await producer.send(topic, partition, value)
       if (sent.result === 'ok') return sent.offset
       throw new OperationFailed(sent.result, sent.error)
     },
-    asksAgain: () => true,
+    findsLeaderAfter: () => true,
     close: async () => undefined,
   }
 }

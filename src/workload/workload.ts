@@ -59,5 +59,5 @@ export class Workloads {
 }
 
 export async function untilAborted(signal: AbortSignal): Promise<void> {
-  if (!signal.aborted) await new Promise(settle => signal.addEventListener('abort', settle, {once: true}))
+  if (!signal.aborted) await new Promise(resolve => signal.addEventListener('abort', resolve, {once: true}))
 }

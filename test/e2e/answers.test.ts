@@ -1,6 +1,6 @@
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import answers from '../../labs/answers.ts'
-import {SCENES} from '../../src/workload/conformance/scenarios.ts'
+import {TEST_CASES} from '../../src/workload/conformance/test-cases.ts'
 import {Home} from '../helpers/chronik.ts'
 
 describe('verify answers', {timeout: 600_000}, () => {
@@ -12,7 +12,7 @@ describe('verify answers', {timeout: 600_000}, () => {
 
   it('passes a sound broker in every scene', async () => {
     const {stdout} = await home.ok('verify', 'answers')
-    for (const {name} of SCENES) expect(stdout).toMatch(new RegExp(`^PASS +\\d+ +${name} .* \\d+ responses`, 'm'))
+    for (const {name} of TEST_CASES) expect(stdout).toMatch(new RegExp(`^PASS +\\d+ +${name} .* \\d+ responses`, 'm'))
     expect(stdout.match(/^PASS /gm)).toHaveLength(answers.about.steps ?? 0)
   })
 

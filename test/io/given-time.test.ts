@@ -20,7 +20,7 @@ function scripted(times: Map<number, CpuTime>, pids: readonly number[] = [7]) {
   const passes = (ms: number): void => {
     for (let left = ms; left > 0; left -= 100) {
       at.wallMs += Math.min(100, left)
-      clock.look()
+      clock.sample()
     }
   }
   return {at, clock, passes}
@@ -41,7 +41,7 @@ describe('given time', () => {
     const {at, clock} = scripted(times)
     at.wallMs += 100
     times.set(7, cpu(60, 575))
-    clock.look()
+    clock.sample()
     expect(clock.now()).toBeCloseTo(1_025)
     expect(clock.withheldMs).toBeCloseTo(75)
   })
@@ -54,7 +54,7 @@ describe('given time', () => {
     const {at, clock} = scripted(times, [7, 8])
     at.wallMs += 100
     times.set(7, cpu(10, 90)).set(8, cpu(10, 90))
-    clock.look()
+    clock.sample()
     expect(clock.now()).toBeCloseTo(1_010)
   })
 
@@ -74,7 +74,7 @@ describe('given time', () => {
   it('takes a timer that comes late for time that was not given, also where the system tells nothing', () => {
     const {at, clock} = scripted(new Map())
     at.wallMs += 1_100
-    clock.look()
+    clock.sample()
     expect(clock.now()).toBeCloseTo(1_100)
   })
 
@@ -86,7 +86,7 @@ describe('given time', () => {
     expect(first).toBe(1_090)
     at.wallMs += 10
     times.set(7, cpu(0, 100))
-    clock.look()
+    clock.sample()
     // Evidence is put in order by these times.
     const second = clock.now()
     expect(second).toBeGreaterThan(first)
@@ -120,7 +120,7 @@ describe('given time', () => {
     for (let n = 1; n <= 4; n++) {
       at.wallMs += 100
       times.set(7, cpu(n, n * 96))
-      clock.look()
+      clock.sample()
     }
     await new Promise(resolve => setTimeout(resolve, 60))
     expect(isLate).toBe(false)
@@ -146,7 +146,7 @@ describe('given time', () => {
     for (let n = 1; n <= 3; n++) {
       at.wallMs += 100
       times.set(7, cpu(0, n * 100))
-      clock.look()
+      clock.sample()
     }
     await late
     expect(clock.now()).toBeLessThan(1_020)

@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {setFlagsFromString} from 'node:v8'
 import {expect, it, onTestFinished, vi} from 'vitest'
 import {compileCached} from '../../src/base/tuning/code-cache.ts'
-import {sizeHeapOfNode} from '../../src/base/tuning/heap-of-node.ts'
+import {tuneNodeHeap} from '../../src/base/tuning/node-heap.ts'
 import {optimiseLater} from '../../src/base/tuning/optimise-later.ts'
 import {keepHeapSmall} from '../../src/base/tuning/small-heap.ts'
 
@@ -20,7 +20,7 @@ it('with CHRONIK_NO_TUNING, no V8 flag is changed and no bytecode is cached', as
   writeFileSync(join(dir, 'program.js'), '1 + 1')
   expect(compileCached(join(dir, 'program.js')).runInThisContext()).toBe(2)
   await import('../../src/base/tuning/young-generation.ts')
-  sizeHeapOfNode()
+  tuneNodeHeap()
   keepHeapSmall()
   optimiseLater({forMs: 1})
   expect(setFlagsFromString).not.toHaveBeenCalled()

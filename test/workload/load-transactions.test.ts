@@ -2,7 +2,7 @@ import {performance} from 'node:perf_hooks'
 import {afterEach, expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/judge/transactions.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
-import {type TransactionsWorld, TransactionWorkload} from '../../src/workload/transactions/transactions.ts'
+import {type TransactionsContext, TransactionWorkload} from '../../src/workload/transactions/transactions.ts'
 
 afterEach(() => {
   vi.useRealTimers()
@@ -37,7 +37,7 @@ it('the final reads wait for the timeout of a transaction that was left open whi
     signal: new AbortController().signal,
     patienceMs: 1_000,
     output: {topic: 'moved', partitions: 1},
-  } as unknown as TransactionsWorld)
+  } as unknown as TransactionsContext)
   expect(await load.leaveOpen()).toBe(true)
   expect(abortedAtMs).toBe(40_000 + 4 * LEFT_OPEN_MS)
   await Promise.all([load.finalRead(1_000), vi.runAllTimersAsync()])

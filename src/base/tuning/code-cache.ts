@@ -1,4 +1,4 @@
-// A lab starts the same program again and again, and V8 would parse it every time. So the first start keeps V8's
+// A lab starts the same program many times, and V8 would parse it each time. The first start therefore caches V8's
 // bytecode in a file, as Python does in __pycache__. Without that file a program only starts more slowly.
 import {accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
@@ -13,7 +13,7 @@ import {isTuned} from './switch.ts'
  */
 const HEADER_BYTES = 8
 
-/** Compiles a script. Its cache lies in `cache/` beside it: whoever can change the one can change the other. */
+/** Compiles a script. Its cache is in `cache/` next to it, so writing either needs the same permissions. */
 export function compileCached(filename: string): Script {
   const bytes = readFileSync(filename)
   const source = bytes.toString()
@@ -52,7 +52,7 @@ function canWriteTo(folder: string): boolean {
   }
 }
 
-/** Nodes start side by side, so each writes a file of its own and renames it. */
+/** Nodes start concurrently, so each writes its own temporary file and renames it. */
 function writeCache(file: string, sourceCrc: number, bytecode: Buffer): void {
   const header = Buffer.alloc(HEADER_BYTES)
   header.writeUInt32LE(crc32(bytecode, sourceCrc))

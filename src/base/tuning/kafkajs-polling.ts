@@ -3,7 +3,7 @@ import {isTuned} from './switch.ts'
 
 const {scheduleCheckPendingRequests} = RequestQueue.prototype
 
-/** With no request pending, each connection of kafkajs 2.2.4 would look for one a thousand times a second. */
+/** Each idle connection of kafkajs 2.2.4 would otherwise poll its request queue a thousand times a second. */
 export function stopIdlePolling(): void {
   if (!isTuned()) return
   RequestQueue.prototype.scheduleCheckPendingRequests = function (this: RequestQueue): void {

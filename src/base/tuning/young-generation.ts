@@ -1,8 +1,7 @@
-// A broker's objects are small and die young, but the buffers that they hold are large. A young generation that stays
-// small frees those buffers soon. It would grow while the program is loaded, so this is imported before all else.
-// The proxies of the supervisor allocate in the same way.
-// Once a flag has changed, V8 refuses the cached bytecode of Node.js itself: what a start uses is loaded first.
-// Not by `import`, because the bundler drops an import that binds no name.
+// A broker's objects are small and short-lived, but hold large buffers, as do those of the supervisor's proxies. A
+// small young generation frees those buffers early. It would grow while the program loads, so import this file first.
+// After a flag changes, V8 rejects the cached bytecode of Node.js itself, so the built-in modules needed at startup are
+// loaded first. They are not imported, because the bundler drops an import that binds no name.
 import {setFlagsFromString} from 'node:v8'
 import {isTuned} from './switch.ts'
 

@@ -2,8 +2,8 @@ import type {NodeId} from '../../base/ids.ts'
 import {METADATA_GROUP, TRANSACTIONS_TOPIC} from '../../base/ids.ts'
 import {oneOf, type Random} from '../../base/random.ts'
 import type {CheckingClient} from '../../workload/conformance/client.ts'
-import {runTestCase, SCENES, sceneNamed, type TestCase} from '../../workload/conformance/scenarios.ts'
 import type {Nodes} from '../../workload/conformance/target.ts'
+import {runTestCase, TEST_CASES, type TestCase, testCaseNamed} from '../../workload/conformance/test-cases.ts'
 import {readTransactionRecord} from '../broker/kafka/transactions/records.ts'
 import {isEnding} from '../broker/kafka/transactions/transaction.ts'
 import {Progress} from '../raft/progress.ts'
@@ -36,10 +36,10 @@ const DRILL_PERMILLE = 400
 
 /** What the visitor may play in a simulated cluster. */
 export type Play = TestCase | Drill
-export const PLAYS: readonly Play[] = [...SCENES, ...DRILLS]
+export const PLAYS: readonly Play[] = [...TEST_CASES, ...DRILLS]
 
 export function playNamed(name: string): Play {
-  return DRILLS.find(drill => drill.name === name) ?? sceneNamed(name)
+  return DRILLS.find(drill => drill.name === name) ?? testCaseNamed(name)
 }
 
 export interface AtRestHost {
@@ -145,7 +145,7 @@ function drawPlay({cluster: {machines, streams}, isAsShipped}: AtRestHost, rando
   const drills = streams.of('drills')
   return isAsShipped && machines.length >= 3 && chance(drills, DRILL_PERMILLE)
     ? oneOf(drills, DRILLS)
-    : oneOf(random, SCENES)
+    : oneOf(random, TEST_CASES)
 }
 
 function nodesOf(cluster: SimCluster, {kafka}: CheckingClient): Nodes {

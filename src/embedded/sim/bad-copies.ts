@@ -88,7 +88,7 @@ export class BadCopies {
     const random = this.#streams.of('spoil', bad.machine.id)
     const place = this.#draw(random, bad)
     if (!place) return undefined
-    place.file.spoil(between(random, place.from, place.to - 1))
+    place.file.makeUnreadable(between(random, place.from, place.to - 1))
     bad.groups.add(place.group)
     return inWords(place.group)
   }
@@ -231,7 +231,7 @@ export class BadCopies {
   /** The groups with unreadable sectors, which a reading does not show. */
   unreadable(machine: Machine): GroupName[] {
     if (this.#bad?.machine !== machine) return []
-    return [...logFiles(machine)].filter(({file}) => file.spoilt).map(({group}) => group)
+    return [...logFiles(machine)].filter(({file}) => file.hasUnreadable).map(({group}) => group)
   }
 }
 

@@ -5,9 +5,9 @@ import {nodeClock} from './clock.ts'
 import {nodeNetwork} from './network.ts'
 import {clientTlsOptions, tlsNetworkWith} from './tls.ts'
 
-/** What a Kafka client needs beside the addresses of a cluster. Nothing, when its ports are open to anybody. */
+/** What a Kafka client needs besides the addresses of a cluster. Empty for an unsecured embedded cluster. */
 export interface Access extends Credentials {
-  /** Present when somebody else wrote the brokers; `malformed` is told of answers that cannot be read. */
+  /** Set for third-party brokers. `malformed` receives responses that cannot be decoded. */
   foreign?: {malformed?(what: string): void}
 }
 

@@ -1,6 +1,6 @@
 import type {Cancellable, Clock} from '../ports.ts'
 
-/** The longest wait that `setTimeout` knows: it takes a longer one for 1 ms. */
+/** The longest delay that `setTimeout` supports. It treats a longer one as 1 ms. */
 export const TIMER_MS_MAX = 2_147_483_647
 
 export const nodeClock: Clock = {

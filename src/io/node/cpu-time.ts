@@ -5,15 +5,17 @@ import {openFilesMax} from './open-files.ts'
 /** The CPU time of a process since it began, summed over its threads. */
 export interface CpuTime {
   ranMs: number
-  /** How long it could have run, but no CPU was free. */
+  /** Time spent runnable but waiting for a CPU. */
   waitedMs: number
   /** The processes that it has started. */
   children: readonly number[]
 }
 
-/** How long (ms) the threads of a process count as known. Listing them costs more than reading their times. */
-const THREADS_KNOWN_MS = 1_000
-/** So does opening their files, which therefore stay open that long: at most this part of what a process may open. */
+/** How long a process's thread list is cached. Listing threads costs more than reading their times. */
+const THREADS_CACHED_MS = 1_000
+/**
+ * Their files stay open for as long, because opening is also expensive. They may use this share of the open-file limit.
+ */
 const OPEN_SHARE = 1 / 16
 const CONTENT = Buffer.alloc(16 * 1024)
 
@@ -26,7 +28,7 @@ interface Thread {
 const threads = new Map<number, {all: readonly Thread[]; atMs: number}>()
 let mayStayOpen: number | undefined
 
-/** Undefined for a process that has ended, and where the system does not tell. */
+/** Undefined if the process has ended, or the system does not report CPU times. */
 export function cpuTimeOf(pid: number): CpuTime | undefined {
   try {
     const time = {ranMs: 0, waitedMs: 0}
@@ -43,7 +45,7 @@ export function cpuTimeOf(pid: number): CpuTime | undefined {
   }
 }
 
-/** Node.js and shells start processes from their first thread. Some kernels do not tell. */
+/** Node.js and shells spawn processes from their main thread. Some kernels do not list children. */
 export function childrenOf(pid: number): number[] {
   try {
     return textOf(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean).map(Number)
@@ -57,7 +59,7 @@ export function forgetThreads(): void {
   for (const pid of threads.keys()) forget(pid)
 }
 
-/** Undefined for a thread that has ended since they were listed. The first one lives as long as its process. */
+/** Undefined if the thread has ended since it was listed. The main thread lasts as long as its process. */
 function timesOf(pid: number, thread: Thread): number[] | undefined {
   const path = `/proc/${pid}/task/${thread.id}/schedstat`
   mayStayOpen ??= Math.floor((openFilesMax() ?? 0) * OPEN_SHARE)
@@ -76,9 +78,9 @@ function timesOf(pid: number, thread: Thread): number[] | undefined {
 function threadsOf(pid: number): readonly Thread[] {
   const known = threads.get(pid)
   const atMs = performance.now()
-  if (known && atMs - known.atMs < THREADS_KNOWN_MS) return known.all
-  // Those that nobody looks at any more may have ended.
-  for (const [other, {atMs: listedMs}] of threads) if (atMs - listedMs >= THREADS_KNOWN_MS) forget(other)
+  if (known && atMs - known.atMs < THREADS_CACHED_MS) return known.all
+  // Evicts processes that are no longer sampled, since they may have ended.
+  for (const [other, {atMs: listedMs}] of threads) if (atMs - listedMs >= THREADS_CACHED_MS) forget(other)
   const all = readdirSync(`/proc/${pid}/task`).map(id => ({id}))
   threads.set(pid, {all, atMs})
   return all
@@ -93,7 +95,7 @@ function forget(pid: number): void {
   threads.delete(pid)
 }
 
-/** For short files of the system, whose size is not known before: three calls to it instead of five. */
+/** Reads a short /proc file of unknown size with three system calls instead of five. */
 function textOf(path: string): string {
   const fd = openSync(path, 'r')
   try {

@@ -1,6 +1,6 @@
 import {readdirSync, readlinkSync} from 'node:fs'
 
-/** What a process of this machine has open, by the names that Linux gives (`socket:[4711]`); empty when it is gone. */
+/** The open files of a local process, as Linux names them (`socket:[4711]`); empty if it has ended. */
 export function filesOfProcess(pid: number): string[] {
   const dir = `/proc/${pid}/fd`
   try {

@@ -1,25 +1,25 @@
 import {performance} from 'node:perf_hooks'
 import {setTimeout as pause} from 'node:timers/promises'
-import {busyWords} from '../../base/units.ts'
+import {describeCpuShare} from '../../base/units.ts'
 import {TIMER_MS_MAX} from './clock.ts'
 import {type CpuTime, cpuTimeOf, forgetThreads} from './cpu-time.ts'
 
-/** How often (ms) the processes are checked. */
-const LOOK_EVERY_MS = 100
-/** Each call returns a later time than the one before, even while the clock waits to be caught up with. */
+/** How often the processes are sampled. */
+const SAMPLE_EVERY_MS = 100
+/** Keeps `now` strictly increasing, even after the clock was corrected backwards. */
 const STEP_MS = 0.0001
-/** So many looks go on when nobody waits any more: the next wait often begins soon. */
-const LINGERS = 10
-/** A machine may withhold so many times a limit, and no more. */
+/** Sampling continues for this many intervals after the last wait, because the next one often starts soon. */
+const IDLE_SAMPLES_MAX = 10
+/** CPU starvation extends a timeout by at most this multiple of its length. */
 export const WITHHELD_TIMES_MAX = 9
 
 /**
- * A clock for limits. On a quiet machine it goes as every other clock. While the watched processes (this one, and all
- * that it has started) wait for a CPU it goes slower, at the speed at which they get on, so that a limit means the same
+ * A clock for timeouts that excludes CPU starvation. On an idle machine it runs at normal speed. While the watched
+ * processes (this one and its descendants) wait for a CPU, it slows down with them, so that a timeout allows the same
  * amount of work on every machine.
  *
- * Linux says for each thread how long it ran and how long it waited (`/proc/PID/task/TID/schedstat`); waiting for a
- * container's quota counts, too. On other systems only this process counts, by how late its own timer fires.
+ * Linux reports each thread's run time and wait time (`/proc/PID/task/TID/schedstat`), which includes throttling by a
+ * container's quota. On other systems only this process counts, measured by how late its timer fires.
  */
 export class GivenTime {
   readonly #wallMs: () => number
@@ -28,15 +28,15 @@ export class GivenTime {
   readonly #seen = new Map<number, CpuTime>()
   #timer: NodeJS.Timeout | undefined
   #waits = 0
-  #idleLooks = 0
-  /** The last look: wall time, and what the clock showed. */
+  #idleSamples = 0
+  /** The wall time and this clock's time at the last sample. */
   #at: {wallMs: number; ms: number}
-  /** How fast the clock goes until the next check: as fast as before the last one. */
+  /** The clock's speed until the next sample, taken from the previous interval. */
   #pace = 1
   #shown: number
   #withheldMs = 0
-  /** Waits whose limit was over on the wall while the machine had withheld a part of it. */
-  #cutShort = 0
+  /** The number of waits that reached their limit in wall time after significant CPU starvation. */
+  #starvedWaits = 0
 
   constructor(o: {wallMs?: () => number; cpuTime?: (pid: number) => CpuTime | undefined} = {}) {
     this.#wallMs = o.wallMs ?? (() => performance.now())
@@ -46,26 +46,24 @@ export class GivenTime {
     this.#shown = wallMs
   }
 
-  /** Milliseconds. They begin at those of `performance.now()`, and each call returns more than the one before. */
+  /** Strictly increasing milliseconds, starting from `performance.now()`. */
   now(): number {
     const ms = this.#at.ms + (this.#wallMs() - this.#at.wallMs) * this.#pace
     this.#shown = Math.max(ms, this.#shown + STEP_MS)
     return this.#shown
   }
 
-  /** For how long (ms) the watched processes have waited for a CPU so far. */
+  /** How long the watched processes have waited for a CPU so far. */
   get withheldMs(): number {
     return this.#withheldMs
   }
 
-  /** A process that was not started from here and is waited for all the same, with all that it has started. */
+  /** Also watches this process and its descendants, although it is not a child of ours. */
   waitsFor(pid: number): void {
     this.#roots.add(pid)
   }
 
-  /**
-   * Watches the processes until what it returns is called. While nobody does, this clock goes as the one on the wall.
-   */
+  /** Samples the processes until the returned function is called. Without watchers, the clock runs at wall speed. */
   watch(): () => void {
     this.#waits++
     if (!this.#timer) {
@@ -73,8 +71,8 @@ export class GivenTime {
       this.#at = {wallMs, ms: this.#at.ms + wallMs - this.#at.wallMs}
       this.#pace = 1
       this.#seen.clear()
-      this.#sinceLook()
-      this.#timer = setInterval(() => this.look(), LOOK_EVERY_MS)
+      this.#sinceSample()
+      this.#timer = setInterval(() => this.sample(), SAMPLE_EVERY_MS)
       this.#timer.unref()
     }
     let isOver = false
@@ -84,7 +82,7 @@ export class GivenTime {
     }
   }
 
-  /** Calls `late` when so much time was given, unless what it returns is called before. */
+  /** Calls `late` after `ms` on this clock. Returns a function that cancels the timer. */
   after(ms: number, late: () => void): () => void {
     const unwatch = this.watch()
     const dueMs = this.now() + ms
@@ -96,8 +94,8 @@ export class GivenTime {
       unwatch()
     }
     const due = (): void => {
-      if (this.#wallMs() - this.#at.wallMs > LOOK_EVERY_MS) this.look()
-      if (!isCounted && this.#withheldMs - withheldMs > ms / 5) this.#cutShort++
+      if (this.#wallMs() - this.#at.wallMs > SAMPLE_EVERY_MS) this.sample()
+      if (!isCounted && this.#withheldMs - withheldMs > ms / 5) this.#starvedWaits++
       isCounted = true
       const leftMs = Math.min(dueMs - this.now(), lastMs - this.#wallMs())
       if (leftMs > 0) timer = setTimeout(due, Math.min(leftMs, TIMER_MS_MAX))
@@ -110,7 +108,7 @@ export class GivenTime {
     return end
   }
 
-  /** Looks for a fact again and again; undefined when so much time was given and there is none. */
+  /** Polls until `fact` returns a value; undefined on timeout. */
   async until<T>(
     fact: () => T | false | undefined | Promise<T | false | undefined>,
     o: {withinMs: number; everyMs: number},
@@ -121,7 +119,7 @@ export class GivenTime {
     })
     try {
       for (;;) {
-        // Whoever had no time to look does so once more when the time is over.
+        // Polls once more after the timeout, in case this process was starved.
         const isLast = isOver
         const found = await fact()
         if (found !== undefined && found !== false) return found
@@ -133,53 +131,52 @@ export class GivenTime {
     }
   }
 
-  /** Begins an account: what it returns says how busy the machine was, if a wait ran out since because of that. */
+  /** Starts a measurement. The returned function describes the CPU starvation since then, if it affected a wait. */
   account(): () => string | undefined {
-    if (this.#timer) this.look()
-    const begun = {wallMs: this.#wallMs(), withheldMs: this.#withheldMs, cutShort: this.#cutShort}
+    if (this.#timer) this.sample()
+    const begun = {wallMs: this.#wallMs(), withheldMs: this.#withheldMs, cutShort: this.#starvedWaits}
     return () => {
-      if (this.#cutShort === begun.cutShort) return undefined
-      if (this.#timer) this.look()
-      return busyWords(this.#wallMs() - begun.wallMs, this.#withheldMs - begun.withheldMs)
+      if (this.#starvedWaits === begun.cutShort) return undefined
+      if (this.#timer) this.sample()
+      return describeCpuShare(this.#wallMs() - begun.wallMs, this.#withheldMs - begun.withheldMs)
     }
   }
 
-  /** Asks the system what happened since the last look. */
-  look(): void {
+  /** Samples the CPU times and adjusts the clock. */
+  sample(): void {
     const wallMs = this.#wallMs()
     const passedMs = wallMs - this.#at.wallMs
     if (passedMs <= 0) return
-    const lateMs = Math.max(0, passedMs - LOOK_EVERY_MS)
-    const {ranMs, waitedMs} = this.#sinceLook()
-    // The processes mostly wait for each other's answers, so their times are added up, as far as they fit into the time
-    // that passed.
+    const lateMs = Math.max(0, passedMs - SAMPLE_EVERY_MS)
+    const {ranMs, waitedMs} = this.#sinceSample()
+    // The processes mostly wait for each other's responses, so their times are summed, capped at the elapsed time.
     const fits = Math.min(1, passedMs / (ranMs + waitedMs || 1))
     const withheldMs = Math.max(lateMs, waitedMs * fits)
     this.#withheldMs += withheldMs
     this.#pace = 1 - withheldMs / passedMs
     this.#at = {wallMs, ms: this.#at.ms + passedMs - withheldMs}
-    this.#idleLooks = this.#waits > 0 ? 0 : this.#idleLooks + 1
-    if (this.#idleLooks > LINGERS) this.stop()
+    this.#idleSamples = this.#waits > 0 ? 0 : this.#idleSamples + 1
+    if (this.#idleSamples > IDLE_SAMPLES_MAX) this.stop()
   }
 
-  /** Looks at nobody any more. */
+  /** Stops sampling. */
   stop(): void {
     clearInterval(this.#timer)
     forgetThreads()
     this.#timer = undefined
-    this.#idleLooks = 0
+    this.#idleSamples = 0
     this.#pace = 1
   }
 
-  #sinceLook(): CpuTime {
+  #sinceSample(): CpuTime {
     const sum = {ranMs: 0, waitedMs: 0, children: []}
     const watched = new Set(this.#roots)
-    // What is added on the way is visited too.
+    // The loop also visits the children that it adds.
     for (const pid of watched) {
       const time = this.#cpuTime(pid)
       if (!time) continue
       for (const child of time.children) watched.add(child)
-      // What it did before it was watched is not of this time.
+      // CPU time from before the first sample does not count.
       const before = this.#seen.get(pid) ?? time
       sum.ranMs += Math.max(0, time.ranMs - before.ranMs)
       sum.waitedMs += Math.max(0, time.waitedMs - before.waitedMs)

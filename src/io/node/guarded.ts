@@ -1,21 +1,18 @@
 /**
- * Reads descriptor 3, which is ours alone. A line dismisses it; the end of it without one, which the death of this
- * process brings, makes it end `whom`. The program itself takes the shell's place: its process id is the one that was
- * spawned, and signals reach it directly. No `--` stands before `whom`: dash refuses that. The guard is not a
- * child of the program, so a signal to the program's process tree does not stop it.
+ * The guard reads descriptor 3, a pipe that only this process writes. A line dismisses it. EOF without a line means
+ * that this process has died, so the guard kills `target`. The program replaces the shell, so it keeps the spawned pid
+ * and receives signals directly. There is no `--` before `target`, because dash rejects it. The guard is not a child of
+ * the program, so a signal to the program's process tree does not stop it.
  */
-const script = (whom: string): string =>
-  `( (exec >/dev/null 2>&1; read -r _ <&3 || kill -KILL ${whom}) & ); exec 3<&-; exec "$@"`
+const script = (target: string): string =>
+  `( (exec >/dev/null 2>&1; read -r _ <&3 || kill -KILL ${target}) & ); exec 3<&-; exec "$@"`
 
-/**
- * Written to the guard when the process has ended by itself: there is nothing to end any more, and its number may be
- * somebody else's soon.
- */
+/** Written to the guard when the program has exited, because its pid may soon be reused. */
 export const GUARD_DISMISSED = '\n'
 
 /**
- * The command of a program that does not notice when who started it is gone, with a guard beside it that does, however
- * that one ended. `withGroup`: ends all that the program has started, too; it has to lead a process group.
+ * Wraps a command with a guard process that kills it when its parent dies for any reason. `withGroup` kills its whole
+ * process group, which the program must lead.
  */
 export function guarded(
   {command, args}: {command: string; args: readonly string[]},

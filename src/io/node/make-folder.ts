@@ -4,8 +4,8 @@ import {dirname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, environmentError, systemCode} from '../../base/errors.ts'
 
 /**
- * Makes a folder that only this user can read, and missing folders above it. When something is in the way, the error
- * names it. Node's own `recursive` never returns for a folder in which nothing can be created (/proc).
+ * Creates a directory that only this user can read, and its missing parents. The error names any file that blocks the
+ * path. Node's `recursive` option hangs in a directory where nothing can be created (/proc).
  */
 export function makeFolder(dir: string): void {
   const missing: string[] = []
@@ -14,15 +14,15 @@ export function makeFolder(dir: string): void {
     try {
       mkdirSync(path, {mode: 0o700})
     } catch (error) {
-      // Somebody else is creating the same one.
+      // Another process created it concurrently.
       if (systemCode(error) === 'EEXIST' && isFolder(path)) continue
-      throw environmentError(error, path) ?? inTheWay(path, `cannot be made in ${dirname(path)}`, error)
+      throw environmentError(error, path) ?? blockedPathError(path, `cannot be made in ${dirname(path)}`, error)
     }
 }
 
-/** Makes a new folder among the temporary ones, which only this user can read. */
+/** Creates a temporary directory that only this user can read. */
 export function makeTemporaryFolder(prefix: string, root: string = tmpdir()): string {
-  if (!isFolder(root)) throw inTheWay(root, 'is not there; temporary folders are made in it')
+  if (!isFolder(root)) throw blockedPathError(root, 'is not there; temporary folders are made in it')
   try {
     return mkdtempSync(join(root, prefix))
   } catch (error) {
@@ -30,22 +30,22 @@ export function makeTemporaryFolder(prefix: string, root: string = tmpdir()): st
   }
 }
 
-/** False when nothing is there yet. */
+/** False if the path does not exist. */
 function isFolder(path: string): boolean {
   try {
     const there = statSync(path, {throwIfNoEntry: false})
     if (there?.isDirectory()) return true
-    if (there) throw inTheWay(path, 'is a file; a folder has to be there')
+    if (there) throw blockedPathError(path, 'is a file; a folder has to be there')
     const link = lstatSync(path, {throwIfNoEntry: false})?.isSymbolicLink()
-    if (link) throw inTheWay(path, `is a link to ${readlinkSync(path)}, which is not there`)
+    if (link) throw blockedPathError(path, `is a link to ${readlinkSync(path)}, which is not there`)
     return false
   } catch (error) {
-    // A file further up is in the way.
+    // An ancestor is a file.
     if (systemCode(error) === 'ENOTDIR') return false
     throw environmentError(error, path) ?? error
   }
 }
 
-function inTheWay(path: string, what: string, cause?: unknown): ChronikError {
+function blockedPathError(path: string, what: string, cause?: unknown): ChronikError {
   return new ChronikError('CHRONIK_ENVIRONMENT', EXIT.environment, `${path} ${what}.`, {cause})
 }

@@ -3,22 +3,22 @@ import net from 'node:net'
 import {systemCode} from '../../base/errors.ts'
 import type {Address, Connection, ConnectionHandlers, Listener, Network} from '../ports.ts'
 
-const ACCEPT_AGAIN_MS_FIRST = 50
-const ACCEPT_AGAIN_MS_MAX = 1_000
+const ACCEPT_RETRY_MS_FIRST = 50
+const ACCEPT_RETRY_MS_MAX = 1_000
 /**
- * How long a port that is taken is tried again: whoever looks for free ports holds each of them for a moment, also the
- * port of a node that is down.
+ * How long to retry a port that is in use. A search for free ports binds each one briefly, including that of a stopped
+ * node.
  */
-export const TAKEN_MS_MAX = 1_000
-export const TAKEN_AGAIN_MS = 20
+export const PORT_IN_USE_MS_MAX = 1_000
+export const PORT_IN_USE_RETRY_MS = 20
 
-/** Gets the bytes that a socket has read, and may keep them. */
-type Take = (bytes: Uint8Array) => void
+/** Receives the bytes read from a socket, and may keep them. */
+type OnData = (bytes: Uint8Array) => void
 
-/** What becomes of a socket before it is a connection. */
+/** The transport under a connection: plain or TLS. */
 export interface Layer {
-  accept(socket: net.Socket, take: Take): net.Socket
-  dial(to: Address | {path: string}, take: Take): net.Socket
+  accept(socket: net.Socket, onData: OnData): net.Socket
+  dial(to: Address | {path: string}, onData: OnData): net.Socket
   /** The event after which bytes can be sent. */
   opened: 'connect' | 'secureConnect'
 }
@@ -26,39 +26,39 @@ export interface Layer {
 /** TCP and unix sockets. Only the owner can connect to a unix socket. */
 export function networkOf(layer: Layer): Network {
   return {
-    listen: (at, onConnection, trouble) =>
-      listening(at, socket => onConnection(new NodeConnection(layer, take => layer.accept(socket, take))), trouble),
-    connect: to => new NodeConnection(layer, take => layer.dial(to, take)),
+    listen: (at, onConnection, onError) =>
+      listening(at, socket => onConnection(new NodeConnection(layer, onData => layer.accept(socket, onData))), onError),
+    connect: to => new NodeConnection(layer, onData => layer.dial(to, onData)),
   }
 }
 
-/** Without anything between the socket and its user. */
+/** Without TLS. */
 export const nodeNetwork: Network = networkOf({
-  accept: (socket, take) => reading(socket, take),
-  dial: (to, take) => reading(net.connect(to), take),
+  accept: (socket, onData) => reading(socket, onData),
+  dial: (to, onData) => reading(net.connect(to), onData),
   opened: 'connect',
 })
 
 /** Delivers plain Uint8Arrays, as the simulator does: `slice` of a Buffer would not copy. */
-function reading(socket: net.Socket, take: Take): net.Socket {
+function reading(socket: net.Socket, onData: OnData): net.Socket {
   return socket
-    .on('data', (bytes: Buffer) => take(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)))
+    .on('data', (bytes: Buffer) => onData(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)))
     .resume()
 }
 
 function listening(
   at: Address | {path: string},
-  take: (socket: net.Socket) => void,
-  trouble: ((why: Error) => void) | undefined,
+  onData: (socket: net.Socket) => void,
+  onError: ((why: Error) => void) | undefined,
 ): Promise<Listener> {
-  return new Promise((done, refuse) => {
+  return new Promise((done, reject) => {
     let bound: Address | {path: string} | undefined
     let again: NodeJS.Timeout | undefined
-    let againMs = ACCEPT_AGAIN_MS_FIRST
+    let retryMs = ACCEPT_RETRY_MS_FIRST
     const begunMs = performance.now()
     const server = net.createServer({allowHalfOpen: true, pauseOnConnect: true}, socket => {
-      againMs = ACCEPT_AGAIN_MS_FIRST
-      take(socket)
+      retryMs = ACCEPT_RETRY_MS_FIRST
+      onData(socket)
     })
     const close = (): void => {
       if (again) clearTimeout(again)
@@ -67,18 +67,18 @@ function listening(
     }
     server.on('error', error => {
       if (!bound) {
-        if (systemCode(error) === 'EADDRINUSE' && performance.now() - begunMs < TAKEN_MS_MAX)
-          setTimeout(() => listen(server, at), TAKEN_AGAIN_MS)
-        else refuse(error)
+        if (systemCode(error) === 'EADDRINUSE' && performance.now() - begunMs < PORT_IN_USE_MS_MAX)
+          setTimeout(() => listen(server, at), PORT_IN_USE_RETRY_MS)
+        else reject(error)
         return
       }
-      // File descriptors ran out: the waiting connection would be reported again at once, for ever. So nothing is
-      // accepted for a while, while open connections and files go on.
-      trouble?.(error)
+      // Out of file descriptors: the pending connection would be reported again in a busy loop. Accepting pauses for a
+      // while; open connections and files keep working.
+      onError?.(error)
       server.close()
       if (again) clearTimeout(again)
-      again = setTimeout(() => listen(server, bound ?? at), againMs)
-      againMs = Math.min(againMs * 2, ACCEPT_AGAIN_MS_MAX)
+      again = setTimeout(() => listen(server, bound ?? at), retryMs)
+      retryMs = Math.min(retryMs * 2, ACCEPT_RETRY_MS_MAX)
     })
     server.on('listening', () => {
       if (bound) return
@@ -97,7 +97,7 @@ function listen(server: net.Server, at: Address | {path: string}): void {
     return
   }
   removeStale(at.path)
-  // With a chmod after bind, anybody could connect in between.
+  // A chmod after bind would leave a window in which any user could connect.
   const mask = process.umask(0o177)
   try {
     server.listen(at.path)
@@ -106,12 +106,12 @@ function listen(server: net.Server, at: Address | {path: string}): void {
   }
 }
 
-/** Removes the socket file of an earlier process. The caller made sure that it is not alive. */
+/** Removes the socket file of an earlier process. The caller has checked that it is dead. */
 function removeStale(path: string): void {
   try {
     if (lstatSync(path).isSocket()) unlinkSync(path)
   } catch {
-    // Nothing there.
+    // It does not exist.
   }
 }
 
@@ -122,7 +122,7 @@ class NodeConnection implements Connection {
   #error: Error | undefined
   #early: Uint8Array[] = []
 
-  constructor(layer: Layer, open: (take: Take) => net.Socket) {
+  constructor(layer: Layer, open: (onData: OnData) => net.Socket) {
     const socket = open(bytes => {
       if (this.#handlers) this.#handlers.data(bytes)
       else this.#early.push(bytes)

@@ -8,7 +8,7 @@ export function readLines(socket: net.Socket, line: (line: string) => void, max:
     try {
       if (reader.push(chunk)) return
     } catch {
-      // Not a line of this protocol.
+      // The line is invalid in this protocol.
     }
     socket.destroy()
   })

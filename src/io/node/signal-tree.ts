@@ -3,8 +3,8 @@ import {onPath} from './on-path.ts'
 import {childrenByProc, processTree} from './process-tree.ts'
 
 /**
- * Signals a child of this process and everything that it has started, such as a launcher script and its program.
- * Settles when all were signalled. The caller makes sure that `pid` is still the process that is meant.
+ * Signals a child process and its descendants, such as a launcher script and its program. Resolves when all were
+ * signalled. The caller must ensure that `pid` has not been reused.
  */
 export async function signalTree(pid: number, signal: NodeJS.Signals): Promise<void> {
   // On Linux tree-kill needs the `ps` of procps. Small images have BusyBox's, or none.
@@ -17,6 +17,6 @@ function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal)
   } catch {
-    // It has ended meanwhile.
+    // It has already exited.
   }
 }

@@ -3,7 +3,7 @@ import {ChronikError, type ErrorShape} from '../../base/errors.ts'
 import {given} from './given-time.ts'
 import {readLines} from './read-lines.ts'
 
-/** A request without an answer: the connection was closed, or the time was over. */
+/** A request got no response: the connection was closed, or it timed out. */
 export class NoResponse extends Error {
   readonly reason: 'closed' | 'late'
 
@@ -15,7 +15,7 @@ export class NoResponse extends Error {
 }
 
 interface Waiting {
-  answered(reply: Reply): void
+  onResponse(reply: Reply): void
   refused(why: NoResponse): void
   progress?(seen: unknown): void
 }
@@ -25,36 +25,36 @@ type Reply = {id: number} & ({ok: unknown} | {error: ErrorShape} | {progress: un
 export interface CallOptions {
   /** Absent: wait as long as the connection lasts. */
   withinMs?: number
-  /** Called with the answer at once, before any later line is handled. */
+  /** Called synchronously with the response, before any later line is handled. */
   first?(ok: unknown): void
   /** Called with each progress line of the request. */
   progress?(seen: unknown): void
 }
 
-/** Talks to a unix socket in JSON lines: numbered requests, answers in any order, and lines that nobody asked for. */
+/** A JSON-lines client for a unix socket: numbered requests, responses in any order, and unsolicited notifications. */
 export class SocketClient {
-  /** Settles when the connection ends, for whatever reason. */
+  /** Resolves when the connection ends, for any reason. */
   readonly closed: Promise<void>
   readonly #socket: net.Socket
   readonly #waiting = new Map<number, Waiting>()
   #next = 1
 
   /**
-   * `told` is called with every line that does not answer a request. The connection is closed when a line is longer
-   * than `bytesMax` or not of this protocol.
+   * `onNotification` receives every line that is not a response. A line that is invalid or longer than `bytesMax`
+   * closes the connection.
    */
   static open(
     path: string,
-    o: {withinMs?: number; bytesMax: number; told(line: Record<string, unknown>): void},
+    o: {withinMs?: number; bytesMax: number; onNotification(line: Record<string, unknown>): void},
   ): Promise<SocketClient> {
-    return new Promise((settle, refuse) => {
+    return new Promise((resolve, reject) => {
       const client = new SocketClient(o)
       const socket = client.#socket.connect(path)
       let forget = (): void => undefined
       const failed = (error: Error): void => {
         forget()
         socket.destroy()
-        refuse(error)
+        reject(error)
       }
       if (o.withinMs !== undefined)
         forget = given.after(o.withinMs, () => failed(new NoResponse('late', `nothing for ${o.withinMs} ms`)))
@@ -62,18 +62,18 @@ export class SocketClient {
       socket.once('connect', () => {
         forget()
         socket.removeListener('error', failed)
-        settle(client)
+        resolve(client)
       })
     })
   }
 
-  private constructor(o: {bytesMax: number; told(line: Record<string, unknown>): void}) {
+  private constructor(o: {bytesMax: number; onNotification(line: Record<string, unknown>): void}) {
     const socket = new net.Socket()
     this.#socket = socket
     const take = (text: string): void => {
       const line = JSON.parse(text) as Record<string, unknown>
       if (typeof line.id === 'number') this.#reply(line as Reply)
-      else o.told(line)
+      else o.onNotification(line)
     }
     readLines(socket, take, o.bytesMax)
     socket.on('error', () => undefined)
@@ -87,22 +87,22 @@ export class SocketClient {
     })
   }
 
-  /** Settles with the answer; rejects with the other side's error, or with `Unanswered`. */
+  /** Resolves to the response; rejects with the server's error, or with `NoResponse`. */
   async call(request: {call: string}, o: CallOptions = {}): Promise<unknown> {
     if (this.#socket.destroyed) throw new NoResponse('closed', 'the connection is closed')
     const id = this.#next++
     let forget = (): void => undefined
     try {
-      return await new Promise<unknown>((settle, refuse) => {
-        const answered = (reply: Reply): void => {
-          if ('error' in reply) refuse(ChronikError.fromShape(reply.error))
+      return await new Promise<unknown>((resolve, reject) => {
+        const onResponse = (reply: Reply): void => {
+          if ('error' in reply) reject(ChronikError.fromShape(reply.error))
           else if ('ok' in reply) {
             o.first?.(reply.ok)
-            settle(reply.ok)
+            resolve(reply.ok)
           }
         }
-        this.#waiting.set(id, {answered, refused: refuse, progress: o.progress})
-        const late = (): void => refuse(new NoResponse('late', `no answer to ${request.call} for ${o.withinMs} ms`))
+        this.#waiting.set(id, {onResponse, refused: reject, progress: o.progress})
+        const late = (): void => reject(new NoResponse('late', `no answer to ${request.call} for ${o.withinMs} ms`))
         if (o.withinMs !== undefined) forget = given.after(o.withinMs, late)
         this.#socket.write(`${JSON.stringify({id, ...request})}\n`)
       })
@@ -117,7 +117,7 @@ export class SocketClient {
     if ('progress' in reply) waiting?.progress?.(reply.progress)
     else {
       this.#waiting.delete(reply.id)
-      waiting?.answered(reply)
+      waiting?.onResponse(reply)
     }
   }
 

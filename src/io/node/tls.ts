@@ -4,7 +4,7 @@ import type {ClientTls} from '../../base/credentials.ts'
 import type {Network} from '../ports.ts'
 import {networkOf} from './network.ts'
 
-/** A self-signed certificate that is trusted, and for who listens what it shows; all PEM. */
+/** The trusted self-signed certificate, and a listener's own certificate and key; all PEM. */
 export interface TlsKeys {
   ca: string
   certificate?: string
@@ -14,8 +14,8 @@ export interface TlsKeys {
 const VERSION_MIN = 'TLSv1.2'
 
 /**
- * TCP and unix sockets with TLS on all of them. A connection is handed over before its handshake, so that whoever
- * limits connections counts those that never finish it; one that fails is closed with the reason.
+ * TCP and unix sockets with TLS. A connection is handed over before its handshake, so that connection limits include
+ * those that never finish it. A failed handshake closes it with the reason.
  */
 export function tlsNetwork({ca, certificate, key}: TlsKeys): Network {
   // Loaded only here, because most nodes start without TLS.
@@ -43,13 +43,13 @@ export function clientTlsOptions(client: ClientTls): TlsOptions {
 export function tlsNetworkWith(options: TlsOptions): Network {
   const tls = process.getBuiltinModule('node:tls')
   return networkOf({
-    accept: (socket, take) => new tls.TLSSocket(socket, {isServer: true, ...options}).on('data', take),
-    dial: (to, take) => tls.connect({...to, ...options, servername: nameOf(to)}).on('data', take),
+    accept: (socket, onData) => new tls.TLSSocket(socket, {isServer: true, ...options}).on('data', onData),
+    dial: (to, onData) => tls.connect({...to, ...options, servername: nameOf(to)}).on('data', onData),
     opened: 'secureConnect',
   })
 }
 
-/** The name to look for in the certificate. Addresses are no server names; a unix socket is of this machine. */
+/** The name to verify in the certificate. An IP address is not a server name; a unix socket counts as localhost. */
 function nameOf(to: {host: string} | {path: string}): string {
   if ('path' in to) return 'localhost'
   return net.isIP(to.host) ? '' : to.host

@@ -8,7 +8,7 @@ import {packageRoot} from '../../base/package-root.ts'
  * even where chronik is not installed.
  */
 export async function importUserModule(path: string): Promise<unknown> {
-  // Imported by a variable, so that the bundler leaves it where it is installed.
+  // The name is a variable so that the bundler keeps this import external.
   const name = 'jiti'
   const {createJiti} = (await import(name)) as typeof import('jiti')
   const entries = ['lab', 'engine'].map(entry => [`chronik/${entry}`, join(packageRoot(), 'dist', `${entry}.mjs`)])

@@ -1,6 +1,6 @@
+import {formatMembers} from '../../base/format-members.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
-import {membersInWords} from '../../base/members-in-words.ts'
 import {formatCount} from '../../base/units.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import type {MembersInForce} from '../../contracts/node-state.ts'
@@ -99,7 +99,7 @@ function membersSeen(readings: EvidenceSet['readings']): Map<GroupName, Map<stri
   for (const {live} of readings)
     for (const g of live?.groups ?? []) {
       const all = seen.get(g.group) ?? new Map<string, MembersInForce>()
-      seen.set(g.group, all.set(membersInWords(g), g))
+      seen.set(g.group, all.set(formatMembers(g), g))
     }
   return seen
 }

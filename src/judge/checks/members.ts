@@ -1,5 +1,5 @@
+import {formatMembers} from '../../base/format-members.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
-import {membersInWords} from '../../base/members-in-words.ts'
 import type {GroupChange, GroupState, MembersInForce} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {defineCheck} from '../check.ts'
@@ -31,14 +31,14 @@ export const membersEqual = defineCheck({
       members: MembersInForce,
     ): void => {
       if (role !== 'leader' || [...members.voters, ...(members.votersOutgoing ?? [])].includes(node)) return
-      const words = `n${node} leads ${group} at term ${term}; its voters are ${membersInWords(members)}`
+      const words = `n${node} leads ${group} at term ${term}; its voters are ${formatMembers(members)}`
       wrong.push({words, nodes: [node]})
     }
     // Such a leader is often gone before anybody asks it.
     for (const change of changes) if (change.members) judgeLeader(change.node, change, change.members)
     for (const reading of readings)
       for (const g of reading.live?.groups ?? []) {
-        const members = membersInWords(g)
+        const members = formatMembers(g)
         const all = seen.get(g.group) ?? new Set()
         seen.set(g.group, all.add(members))
         judgeLeader(reading.node, g, g)

@@ -1,6 +1,6 @@
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
-import {busyWords} from '../../base/units.ts'
+import {describeCpuShare} from '../../base/units.ts'
 import {isDown} from '../../faults/roles.ts'
 import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check-groups.ts'
 import type {CheckName} from '../../judge/checks/index.ts'
@@ -122,7 +122,7 @@ class ScheduleRun {
     // An exit and a lost partition are reported by their own checks.
     if (outcome) return check.that(RECOVERS, outcome === 'recovered' || undefined, {expected, seen: outcome})
     const tookMs = performance.now() - began.wallMs
-    const excuse = this.damaged.size > 0 ? 'files were damaged' : busyWords(tookMs, tookMs - (now() - began.ms))
+    const excuse = this.damaged.size > 0 ? 'files were damaged' : describeCpuShare(tookMs, tookMs - (now() - began.ms))
     const seen = [
       behind.length > 0 && `${nodeNames(behind.map(n => n.id))} did not catch up`,
       idle().length > 0 && `no writes to partition ${idle().join(', ')}`,

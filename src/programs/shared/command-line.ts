@@ -18,7 +18,7 @@ export async function runCommandLine(): Promise<void> {
     const code = error instanceof ExitError ? error.oclif.exit : undefined
     process.exitCode = code ?? reported(error, process.argv.slice(2))
   }
-  // All that was said must reach the reader; whatever else is still open does not keep this process.
+  // Flushes all output, then exits even if handles are still open.
   process.stdout.write('', () => process.stderr.write('', () => process.exit()))
 }
 
@@ -27,12 +27,12 @@ function handleStrayErrors(): void {
   process.on('warning', () => undefined)
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', error => {
-      // The reader has left (`| head`): that is no failure of ours.
+      // The reader closed the pipe (`| head`), which is not a failure.
       if ((error as NodeJS.ErrnoException).code === 'EPIPE') process.exit(0)
       throw error
     })
   process.on('uncaughtException', error => process.exit(reported(error, process.argv)))
-  // Otherwise a command that waits for a promise which nothing can settle would end with 0, as if all was well.
+  // Otherwise a command that awaits a promise that can never settle would exit with 0.
   process.on('beforeExit', () =>
     process.exit(reported(new Error('the command exited before completing'), process.argv)),
   )
@@ -44,7 +44,7 @@ async function main(argv: string[]): Promise<void> {
   const first = argv[0]
   if (first === undefined || (argv.length === 1 && (first === 'help' || HELP_FLAGS.has(first)))) return rootHelp()
   if (first === 'help' && HELP_PAGES[argv[1]] && argv.length === 2) return print(HELP_PAGES[argv[1]]())
-  // Only now: the first page of help needs nothing of oclif.
+  // Imported late, because the root help does not need oclif.
   const {configFor} = await import('../../cli/config.ts')
   const config = await configFor(first)
   const wantsHelp = first === 'help' || words.some(word => HELP_FLAGS.has(word))
@@ -75,7 +75,7 @@ function rootHelp(): void {
   try {
     clusters = listClusters()
   } catch {
-    // Help is there when the state folder cannot be read, too.
+    // Help must work even if the state directory is unreadable.
   }
   const shown = clusters.map(({name, state, spec}) => ({name, state, engine: spec?.engine ?? '-'}))
   print(ROOT_HELP + rootFooter(shown))

@@ -4,12 +4,12 @@ import {loadCodec} from '../../formats/kafka/codecs.ts'
 import type {Compress} from '../../io/ports.ts'
 
 const gzip = promisify(zlib.gzip) as (plain: Uint8Array, options: {level?: number}) => Promise<Uint8Array>
-/** The blocks that Kafka's clients make of a snappy stream. */
+/** The block size of snappy streams in Kafka's clients. */
 const SNAPPY_BLOCK_BYTES = 32 * 1024
 /** Xerial's magic, then its version and the oldest one that can read it. */
 const SNAPPY_HEAD = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1)
 
-const PACKERS: Partial<Record<string, (plain: Uint8Array, level?: number) => Promise<Uint8Array>>> = {
+const COMPRESSORS: Partial<Record<string, (plain: Uint8Array, level?: number) => Promise<Uint8Array>>> = {
   gzip: (plain, level) => gzip(plain, {level}),
   async snappy(plain) {
     const {compress} = await import('snappy')
@@ -27,7 +27,7 @@ const PACKERS: Partial<Record<string, (plain: Uint8Array, level?: number) => Pro
     return compressFrame(Buffer.from(plain))
   },
   async zstd(plain, level) {
-    // The package packs only after it was loaded as one that unpacks.
+    // The package must be initialised, which loading its decompressor does.
     await loadCodec({}, 'zstd')
     const {compress} = await import('@bokuweb/zstd-wasm')
     return compress(plain, level)
@@ -36,7 +36,7 @@ const PACKERS: Partial<Record<string, (plain: Uint8Array, level?: number) => Pro
 
 export const compress: Compress = async (codec, plain, level) => {
   try {
-    return await PACKERS[codec]?.(plain, level)
+    return await COMPRESSORS[codec]?.(plain, level)
   } catch {
     return undefined
   }

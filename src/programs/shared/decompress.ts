@@ -4,15 +4,15 @@ import {type Codecs, isOversized, loadCodec, Oversized, plainCodecs} from '../..
 import type {Compression} from '../../formats/record-batch.ts'
 import type {Decompress} from '../../io/ports.ts'
 
-type Aside = (compressed: Uint8Array, options: {maxOutputLength: number}) => Promise<Uint8Array>
+type AsyncCodec = (compressed: Uint8Array, options: {maxOutputLength: number}) => Promise<Uint8Array>
 
-/** The slowest ones run on another thread; zstd only in a Node.js that has it. */
-const ASIDE: Partial<Record<Compression, Aside>> = {
-  gzip: promisify(zlib.gunzip) as Aside,
-  ...('zstdDecompress' in zlib ? {zstd: promisify(zlib.zstdDecompress as typeof zlib.gunzip) as Aside} : {}),
+/** The slowest codecs run on the thread pool; zstd only if Node.js has it built in. */
+const ASYNC_CODECS: Partial<Record<Compression, AsyncCodec>> = {
+  gzip: promisify(zlib.gunzip) as AsyncCodec,
+  ...('zstdDecompress' in zlib ? {zstd: promisify(zlib.zstdDecompress as typeof zlib.gunzip) as AsyncCodec} : {}),
 }
 
-/** One batch at a time, so that clients together cost no more memory than one of them. */
+/** Decompresses one batch at a time, so that memory use does not grow with the number of clients. */
 export function decompressor(): Decompress {
   const codecs: Codecs = plainCodecs()
   let before: Promise<unknown> = Promise.resolve()
@@ -29,10 +29,10 @@ async function decompressed(
   compressed: Uint8Array,
   bytesMax: number,
 ): Promise<Uint8Array | undefined> {
-  const aside = ASIDE[codec]
-  if (!aside) return (await loadCodec(codecs, codec))?.(compressed, bytesMax)
+  const asyncCodec = ASYNC_CODECS[codec]
+  if (!asyncCodec) return (await loadCodec(codecs, codec))?.(compressed, bytesMax)
   try {
-    return await aside(compressed, {maxOutputLength: bytesMax})
+    return await asyncCodec(compressed, {maxOutputLength: bytesMax})
   } catch (error) {
     throw isOversized(error) ? new Oversized(bytesMax) : error
   }

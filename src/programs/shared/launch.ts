@@ -1,6 +1,6 @@
-// What `node dist/NAME.cjs` runs for a program that is started often; as CommonJS it spares the loader of ES modules.
-// The program itself is dist/NAME.js: a script whose value is one function, because Node.js 20 caches no bytecode of
-// modules. scripts/build.mjs makes both.
+// The launcher `dist/NAME.cjs` of a frequently started program. It is CommonJS to avoid the ES module loader. The
+// program itself is dist/NAME.js, a script that evaluates to one function, because Node.js 20 caches no bytecode for
+// modules. scripts/build.mjs generates both.
 import {pathToFileURL} from 'node:url'
 import {compileCached} from '../../base/tuning/code-cache.ts'
 

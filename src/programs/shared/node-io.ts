@@ -12,11 +12,11 @@ import {tlsNetwork} from '../../io/node/tls.ts'
 import type {Io} from '../../io/ports.ts'
 import {compress} from './compress.ts'
 import {decompressor} from './decompress.ts'
-import {armAt, crashPoints, injectFault} from './inside.ts'
+import {armAt, crashPoints, injectFault} from './node-faults.ts'
 
 interface NodeIo {
   io: Io
-  injectFault(order: InsideOrder): ReturnType<typeof injectFault>
+  injectFault(request: InsideOrder): ReturnType<typeof injectFault>
 }
 
 /** The real disk, clock and network of a node, each wrapped so that the lab can put a fault into it. */
@@ -40,5 +40,5 @@ export function ioOfNode(config: NodeConfig, log: Io['log'], exit: Io['exit']): 
     exit,
     point: () => undefined,
   }
-  return {io, injectFault: order => injectFault(order, {disk, clock, points})}
+  return {io, injectFault: request => injectFault(request, {disk, clock, points})}
 }

@@ -1,7 +1,7 @@
 import {readFileSync, writeSync} from 'node:fs'
 import {ChronikError, type ErrorShape, EXIT, type ExitCode, messageOf, systemCode} from '../../base/errors.ts'
 import {withSourceLines} from '../../base/source-lines.ts'
-import {sizeHeapOfNode} from '../../base/tuning/heap-of-node.ts'
+import {tuneNodeHeap} from '../../base/tuning/node-heap.ts'
 import {optimiseLater} from '../../base/tuning/optimise-later.ts'
 import {type NodeConfig, type ReadyLine, SUPERVISOR_GONE} from '../../contracts/node-config.ts'
 import {type RunningNode, runNode} from '../../embedded/broker/node.ts'
@@ -9,7 +9,7 @@ import type {BrokerParts} from '../../embedded/broker/parts.ts'
 import {openFilesMax} from '../../io/node/open-files.ts'
 import {ioOfNode} from './node-io.ts'
 
-/** Wires a broker to this process: real ports, signals, standard input, the line that says ready. */
+/** Connects a broker to this process: real I/O, signals, standard input and the readiness line. */
 export async function startNodeProgram(parts: BrokerParts): Promise<void> {
   const log = (level: string, line: string): void => {
     try {
@@ -41,13 +41,13 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
   process.on('SIGINT', stop)
   process.on('SIGHUP', () => undefined)
   if (config.exitOnStdinEnd) {
-    // Its supervisor holds the other end: when that is gone nobody is responsible for this node, ready or not.
-    const alone = (): void => {
+    // The supervisor holds the other end of standard input. When that closes, this node is orphaned, ready or not.
+    const onOrphaned = (): void => {
       log('WARN', SUPERVISOR_GONE)
       end(EXIT.ok)
     }
-    process.stdin.on('end', alone)
-    process.stdin.on('error', alone)
+    process.stdin.on('end', onOrphaned)
+    process.stdin.on('error', onOrphaned)
     process.stdin.resume()
   }
   try {
@@ -59,7 +59,7 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
       stopAsked: stop,
       injectFault,
     }
-    sizeHeapOfNode()
+    tuneNodeHeap()
     optimiseLater({forMs: 5_000})
     node = await runNode(io, config, parts, facts)
     report({ready: {pid: process.pid, controlPath: config.controlPath, ...node.ready}})
@@ -73,7 +73,7 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
 
 function whyNotStarted(thrown: unknown): ErrorShape {
   if (thrown instanceof ChronikError) return thrown.toShape()
-  // For a unix socket that is in the way, Node.js names the port -1.
+  // For a unix socket that is in use, Node.js reports port -1.
   const isPortTaken = systemCode(thrown) === 'EADDRINUSE' && (thrown as {port: number}).port > 0
   const code = isPortTaken ? 'CHRONIK_PORT_IN_USE' : 'CHRONIK_NODE_FAILED'
   return {code, message: messageOf(thrown), exitCode: EXIT.environment}

@@ -1,7 +1,7 @@
 import {rmSync} from 'node:fs'
 import net from 'node:net'
 import {ChronikError, EXIT, systemCode} from '../../base/errors.ts'
-import {TAKEN_AGAIN_MS, TAKEN_MS_MAX} from '../../io/node/network.ts'
+import {PORT_IN_USE_MS_MAX, PORT_IN_USE_RETRY_MS} from '../../io/node/network.ts'
 
 export type Place = {host: string; port: number} | {path: string}
 
@@ -57,8 +57,8 @@ export class OwnAddress implements Entrance {
         done()
       })
       const failed = (error: Error): void => {
-        if (systemCode(error) === 'EADDRINUSE' && performance.now() - begunMs < TAKEN_MS_MAX) {
-          setTimeout(listen, TAKEN_AGAIN_MS)
+        if (systemCode(error) === 'EADDRINUSE' && performance.now() - begunMs < PORT_IN_USE_MS_MAX) {
+          setTimeout(listen, PORT_IN_USE_RETRY_MS)
           return
         }
         if (this.#server === server) this.#server = undefined

@@ -5,9 +5,9 @@ import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {Address} from '../../io/ports.ts'
 import type {CheckName} from '../../judge/checks/index.ts'
-import {begun} from '../begun.ts'
 import type {KafkaDriver} from '../clients/kafka-driver.ts'
-import {type DrainWorld, drain} from '../drain.ts'
+import {connectWithRetry} from '../connect-with-retry.ts'
+import {type DrainContext, drain} from '../drain.ts'
 import {RecordingClient} from '../recording-client.ts'
 import {rest} from '../rest.ts'
 import type {Unsupported, WorkloadFeature} from '../support.ts'
@@ -16,22 +16,22 @@ import {Member} from './member.ts'
 import {OPERATION_TYPES, type OperationType} from './operation-types.ts'
 import {TopicOwner} from './topic-owner.ts'
 import {Trimmer} from './trimmer.ts'
-import {REQUEST_MS, type TopicAdmin, type Worker, type WorkerWorld} from './world.ts'
+import {REQUEST_MS, type TopicAdmin, type Worker, type WorkerContext} from './worker.ts'
 import {Writer} from './writer.ts'
 
 /** Ticks per failover timeout: a tick is 200 ms with the embedded broker. */
 const TICKS = 25
-const AGAIN_MS = 20
+const RETRY_MS = 20
 /** Small, so that deletions remove files. Apache Kafka takes no less than 1 MiB. */
 const SEGMENT_BYTES = {embedded: 64 * 1_024, foreign: 1_024 * 1_024}
 
-export interface BackgroundWorld extends DrainWorld<KafkaDriver> {
+export interface BackgroundContext extends DrainContext<KafkaDriver> {
   unsupported: Unsupported
   topics: TopicAdmin
-  /** Asks every node for its topics; kept as evidence. */
+  /** Queries every node for its topics, and stores the responses as evidence. */
   askTopics(): Promise<void>
   access: Access
-  /** Where the nodes that there are now take clients. */
+  /** The client addresses of the current nodes. */
   addresses(): readonly Address[]
   tag: string
   seed: number
@@ -54,7 +54,7 @@ export function operationTypesOf(unsupported: Unsupported): OperationType[] {
 /** Concurrent workers that issue the group and admin operations and large batches that the basic workload lacks. */
 export class BackgroundWorkload implements Workload {
   readonly checks: CheckName[] = []
-  readonly #world: BackgroundWorld
+  readonly #context: BackgroundContext
   readonly #topic: string
   readonly #over = new AbortController()
   readonly #clients: KafkaCluster[] = []
@@ -62,30 +62,31 @@ export class BackgroundWorkload implements Workload {
   readonly #workers: Worker[]
   #awaited: {type: OperationType; reached(by: NodeId): Promise<unknown>} | undefined
 
-  constructor(world: BackgroundWorld) {
-    this.#world = world
-    this.#topic = `crowd-${world.tag}`
-    this.#trimmer = new Trimmer(this.#worldOf('trimmer'))
+  constructor(context: BackgroundContext) {
+    this.#context = context
+    this.#topic = `crowd-${context.tag}`
+    this.#trimmer = new Trimmer(this.#contextOf('trimmer'))
     const position = (): Offset => this.#trimmer.position
-    this.#workers = [new Writer(this.#worldOf('writer'), world.failoverTimeoutMs), this.#trimmer]
-    const types = operationTypesOf(world.unsupported)
+    this.#workers = [new Writer(this.#contextOf('writer'), context.failoverTimeoutMs), this.#trimmer]
+    const types = operationTypesOf(context.unsupported)
     if (types.includes('offset')) {
       this.checks.push('group-offsets-kept')
-      for (const n of 'ab') this.#workers.push(new Member(this.#worldOf(`member-${n}`), `crowd-member-${n}`, position))
+      for (const n of 'ab')
+        this.#workers.push(new Member(this.#contextOf(`member-${n}`), `crowd-member-${n}`, position))
     }
     if (types.includes('topic')) {
       this.checks.push('topics-as-ordered')
       for (const n of 'ab')
-        this.#workers.push(new TopicOwner(this.#worldOf(`owner-${n}`), `${this.#topic}-${n}`, world.topics))
+        this.#workers.push(new TopicOwner(this.#contextOf(`owner-${n}`), `${this.#topic}-${n}`, context.topics))
     }
   }
 
   async setup(): Promise<void> {
-    const {access, clients, replicas} = this.#world
+    const {access, clients, replicas} = this.#context
     const configs = {'segment.bytes': String(SEGMENT_BYTES[access.foreign ? 'foreign' : 'embedded'])}
-    await begun(() =>
+    await connectWithRetry(() =>
       clients.createTopic(this.#topic, 1, replicas, configs).catch((error: {errors?: Array<{type?: string}>}) => {
-        // Another broker need not have segments.
+        // Other brokers may not support the segment size config.
         if (!access.foreign || error.errors?.[0]?.type !== 'INVALID_CONFIG') throw error
         return clients.createTopic(this.#topic, 1, replicas)
       }),
@@ -97,7 +98,7 @@ export class BackgroundWorkload implements Workload {
     await Promise.all(this.#workers.map(worker => worker.run()))
   }
 
-  /** As `load.after`. */
+  /** Implements `load.after`. */
   async after(type: OperationType, run: (by: NodeId) => Promise<unknown>, withinMs: number): Promise<boolean> {
     let running: Promise<unknown> | undefined
     this.#awaited = {
@@ -108,9 +109,9 @@ export class BackgroundWorkload implements Workload {
         return running.catch(() => undefined)
       },
     }
-    await given.until(async () => (running || this.#world.signal.aborted ? true : undefined), {
+    await given.until(async () => (running || this.#context.signal.aborted ? true : undefined), {
       withinMs,
-      everyMs: AGAIN_MS,
+      everyMs: RETRY_MS,
     })
     this.#awaited = undefined
     await running
@@ -119,13 +120,13 @@ export class BackgroundWorkload implements Workload {
 
   async finalRead(withinMs: number): Promise<void> {
     const read = (worker: Worker): Promise<unknown> =>
-      given.until(() => worker.read?.() ?? true, {withinMs, everyMs: AGAIN_MS})
-    // A deletion without an answer may still be carried out: the reader begins behind it.
+      given.until(() => worker.read?.() ?? true, {withinMs, everyMs: RETRY_MS})
+    // A deletion without a response may still take effect, so the read starts after it.
     const place = {topic: this.#topic, partition: 0, from: this.#trimmer.deletedTo}
     await Promise.all([
       ...this.#workers.map(read),
-      drain(this.#world, place, {withinMs}),
-      this.checks.includes('topics-as-ordered') && this.#world.askTopics(),
+      drain(this.#context, place, {withinMs}),
+      this.checks.includes('topics-as-ordered') && this.#context.askTopics(),
     ])
   }
 
@@ -134,8 +135,8 @@ export class BackgroundWorkload implements Workload {
     for (const client of this.#clients) client.close()
   }
 
-  #worldOf(name: string): WorkerWorld {
-    const {access, addresses, history, failoverTimeoutMs, seed, unsupported} = this.#world
+  #contextOf(name: string): WorkerContext {
+    const {access, addresses, history, failoverTimeoutMs, seed, unsupported} = this.#context
     const {signal} = this.#over
     const random = new SeededRandom(`${seed} crowd ${name}`)
     const client = new KafkaCluster(clientPorts(access), addresses, `chronik-verify-crowd-${name}`)

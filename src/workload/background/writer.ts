@@ -1,35 +1,35 @@
 import {utf8} from '../../base/bytes.ts'
 import {Producer} from '../../client/producer.ts'
-import {REQUEST_MS, type Worker, type WorkerWorld} from './world.ts'
+import {REQUEST_MS, type Worker, type WorkerContext} from './worker.ts'
 
 const BATCH_RECORDS = 16
-/** The key of a record makes its batch large: a history keeps every value that is sent, and no key. */
-const BALLAST = utf8('.'.repeat(2_048))
+/** The key pads the batch, because a history stores values but not keys. */
+const PADDING = utf8('.'.repeat(2_048))
 
 /** A producer, idempotent if possible, that writes a single small record and a batch of 32 KiB in turns. */
 export class Writer implements Worker {
-  readonly #world: WorkerWorld
+  readonly #context: WorkerContext
   readonly #deliveryMs: number
   #producer: Producer | undefined
   #incarnation = 0
   #values = 0
 
-  /** A batch is sent again and again for `deliveryMs`. */
-  constructor(world: WorkerWorld, deliveryMs: number) {
-    this.#world = world
+  /** A batch is retried for `deliveryMs`. */
+  constructor(context: WorkerContext, deliveryMs: number) {
+    this.#context = context
     this.#deliveryMs = deliveryMs
   }
 
   async run(): Promise<void> {
-    const {client, log} = this.#world
-    for (let isLarge = true; await this.#world.rest(1); isLarge = !isLarge)
+    const {client, log} = this.#context
+    for (let isLarge = true; await this.#context.rest(1); isLarge = !isLarge)
       if (await this.#write(isLarge))
-        await this.#world.acknowledged(isLarge ? 'batch' : 'record', client.kafka.knownLeader(log.topic, 0))
+        await this.#context.acknowledged(isLarge ? 'batch' : 'record', client.kafka.knownLeader(log.topic, 0))
   }
 
   /** True when it was acknowledged. */
   async #write(isLarge: boolean): Promise<boolean> {
-    const {client, log, unsupported} = this.#world
+    const {client, log, unsupported} = this.#context
     if (!this.#producer) {
       const times = {requestMs: REQUEST_MS, deliveryMs: this.#deliveryMs}
       this.#producer = new Producer(client.kafka, {acks: -1, idempotent: !unsupported.idempotence, ...times})
@@ -37,7 +37,7 @@ export class Writer implements Worker {
     }
     const values = Array.from({length: isLarge ? BATCH_RECORDS : 1}, () => `${log.topic}.${++this.#values}`)
     const at = {process: `crowd-writer.${this.#incarnation}`, ...log}
-    const sent = await client.send(at, this.#producer, values, isLarge ? BALLAST : undefined)
+    const sent = await client.send(at, this.#producer, values, isLarge ? PADDING : undefined)
     // After an unknown outcome, the next sequence number is unknown too.
     if (sent.result === 'info') this.#producer = undefined
     return sent.result === 'ok'

@@ -1,11 +1,11 @@
 import type {OperationResult} from '../../judge/evidence.ts'
 
 /**
- * Kafka's error codes that promise that nothing was appended: a send that ends with one of them surely did not happen.
- * None that Metadata gives too (3, 17, 29): a client whose connection was lost in the middle of a send asks for
- * metadata, and that answer says nothing of the send.
+ * Kafka error codes that guarantee that nothing was appended. Those that Metadata also returns (3, 17, 29) are
+ * excluded: a client that loses its connection during a send refreshes its metadata, and that error says nothing about
+ * the send.
  */
-const SURELY_NOT: ReadonlySet<number> = new Set([2, 10, 19, 45, 47, 87])
+const DEFINITE_FAILURES: ReadonlySet<number> = new Set([2, 10, 19, 45, 47, 87])
 
 /** A failure that the client has classified itself. */
 export class OperationFailed extends Error {
@@ -18,10 +18,10 @@ export class OperationFailed extends Error {
 }
 
 /**
- * How a send that failed counts. Only an answer of the broker can promise that nothing was appended; a timeout, a lost
- * connection, and every other error leave it open for ever. So does the last answer of a send that may have been tried
- * before (`triedBefore`): a write that waits for its replicas times out, and is refused for want of replicas when it is
- * sent again, but it stands in the log.
+ * Classifies a failed send. Only a broker's response can guarantee that nothing was appended; after a timeout, a lost
+ * connection or any other error, the outcome is unknown. The same holds if the send may have been retried
+ * (`triedBefore`): a write can time out waiting for its replicas and stay in the log, while its retry is rejected with
+ * NOT_ENOUGH_REPLICAS.
  */
 export function classifyFailure(
   thrown: unknown,
@@ -31,11 +31,14 @@ export function classifyFailure(
   const root = rootOf(thrown)
   const code = numberOf(root, 'code')
   const name = textOf(root, 'type') ?? textOf(root, 'code') ?? textOf(root, 'name') ?? 'error'
-  const answered = textOf(root, 'name') === 'KafkaJSProtocolError' || textOf(root, 'type') !== undefined
-  return {result: !triedBefore && answered && code !== undefined && SURELY_NOT.has(code) ? 'fail' : 'info', error: name}
+  const isBrokerError = textOf(root, 'name') === 'KafkaJSProtocolError' || textOf(root, 'type') !== undefined
+  return {
+    result: !triedBefore && isBrokerError && code !== undefined && DEFINITE_FAILURES.has(code) ? 'fail' : 'info',
+    error: name,
+  }
 }
 
-/** kafkajs wraps the broker's answer: the innermost cause says what it was. */
+/** kafkajs wraps the broker's error, which is the innermost cause. */
 function rootOf(thrown: unknown): unknown {
   let at = thrown
   for (let depth = 0; depth < 8; depth++) {

@@ -1,7 +1,7 @@
 import {CompressionCodecs, CompressionTypes} from 'kafkajs'
-import {decompressRecords} from '../../client/unpack.ts'
+import {decompressRecords} from '../../client/decompress.ts'
 
-/** A batch came that kafkajs could not open. */
+/** kafkajs could not decompress a batch. */
 export class UnreadableBatch extends Error {
   constructor(why: string) {
     super(`A record batch cannot be read: ${why}`)
@@ -16,14 +16,14 @@ const TYPES = {
   zstd: CompressionTypes.ZSTD,
 }
 
-/** kafkajs reads gzip alone by itself, without a bound on what it grows to: all codecs of Kafka, with one. */
-export function teachCodecs(): void {
+/** Registers all of Kafka's codecs, with a size limit. kafkajs has only gzip built in, and no limit. */
+export function registerCodecs(): void {
   const table = CompressionCodecs as Record<number, () => Codec>
   for (const name of Object.keys(TYPES) as Array<keyof typeof TYPES>) {
     const type = TYPES[name]
     const known = table[type]
     table[type] = () => ({
-      // What it could write before it still can.
+      // Compression still uses the original codec.
       compress: encoder => known().compress(encoder),
       decompress: compressed => decompressed(name, compressed),
     })

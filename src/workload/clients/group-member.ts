@@ -5,7 +5,7 @@ import {within} from '../../engines/within.ts'
 import {after} from '../after.ts'
 
 const LEAVE_WITHIN_MS = 2_000
-const AGAIN_MS = 200
+const RETRY_MS = 200
 
 export interface MemberRecord {
   offset: string
@@ -17,35 +17,35 @@ export interface GroupMemberOptions {
   topic: string
   groupId: string
   fromBeginning: boolean
-  /** False: it was not taken, and whoever reads next in the group begins with it. */
+  /** False: the record was not processed, so the group's next consumer starts with it. */
   record(partition: number, record: MemberRecord): boolean
 }
 
-/** Reads a topic as one member of a group, which goes on behind the last record that was taken. */
+/** Reads a topic as a member of a group, which resumes after the last processed record. */
 export class GroupMember {
   readonly #kafka: () => Kafka
   readonly #cluster: KafkaCluster
   readonly #o: GroupMemberOptions
-  /** By partition, what comes behind the last record that was taken. */
+  /** By partition, the offset after the last processed record. */
   readonly #next = new Map<number, string>()
   #consumer: Consumer | undefined
   #member: string | undefined
   #over = false
   #end: (error?: Error) => void = () => undefined
-  /** What was in the way last. */
-  trouble: string | undefined
+  /** The most recent error. */
+  lastError: string | undefined
 
-  /** `kafka` is asked anew for each try to join. */
+  /** `kafka` is called for each attempt to join. */
   constructor(kafka: () => Kafka, cluster: KafkaCluster, options: GroupMemberOptions) {
     this.#kafka = kafka
     this.#cluster = cluster
     this.#o = options
   }
 
-  /** Settles when it is stopped; refused with what does not pass by itself. */
+  /** Resolves when stopped; rejects with a non-retriable error. */
   async run(): Promise<void> {
-    const over = new Promise<void>((settle, refuse) => {
-      this.#end = error => (error ? refuse(error) : settle())
+    const over = new Promise<void>((resolve, reject) => {
+      this.#end = error => (error ? reject(error) : resolve())
     })
     try {
       await Promise.race([this.#join(), over])
@@ -76,16 +76,16 @@ export class GroupMember {
         await this.#read(consumer)
         return
       } catch (error) {
-        this.trouble = (error as Error).message
+        this.lastError = (error as Error).message
       }
-      await after(AGAIN_MS)
+      await after(RETRY_MS)
     }
   }
 
   async #read(consumer: Consumer): Promise<void> {
     const {topic, fromBeginning} = this.#o
     consumer.on('consumer.crash', ({payload: {error, restart}}) => {
-      this.trouble = error.message
+      this.lastError = error.message
       if (!restart) this.#end(error)
     })
     consumer.on('consumer.group_join', event => {
@@ -102,8 +102,8 @@ export class GroupMember {
   }
 
   /**
-   * Never by stopping: kafkajs that stops a member while its fetchers are made anew spins for ever. Paused it only
-   * waits, and ends with this process.
+   * Pauses the consumer instead of stopping it: kafkajs spins forever if it is stopped while re-creating its fetchers.
+   * The paused consumer ends with this process.
    */
   async #leave(): Promise<void> {
     const {topic, groupId} = this.#o
@@ -114,9 +114,9 @@ export class GroupMember {
       if (this.#next.size > 0)
         await consumer.commitOffsets([...this.#next].map(([partition, offset]) => ({topic, partition, offset})))
     } catch {
-      // Its coordinator is gone just now: what it committed before stands.
+      // The coordinator is unavailable. Earlier commits remain valid.
     }
-    // When this fails, its group waits until its session is over; what was read was read.
+    // If this fails, the group merely waits for the session to expire.
     await new GroupOffsets(this.#cluster, groupId, LEAVE_WITHIN_MS).leave(this.#member).catch(() => undefined)
   }
 }

@@ -2,12 +2,12 @@ import {Kafka, logLevel, Partitioners} from 'kafkajs'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import type {Access} from '../../io/node/client-ports.ts'
 import {UnreadableBatch} from './codecs.ts'
-import {mendKafkajs} from './kafkajs-patches.ts'
+import {patchKafkajs} from './kafkajs-patches.ts'
 import {securedKafkajs} from './secured.ts'
 
-mendKafkajs()
+patchKafkajs()
 
-/** The client of kafkajs that reads as a member of a group. It logs nothing. */
+/** A kafkajs client for group consumers, with logging off. */
 export function kafkaClient(bootstrap: readonly string[], access: Access): Kafka {
   return new Kafka({
     clientId: 'chronik',
@@ -16,13 +16,13 @@ export function kafkaClient(bootstrap: readonly string[], access: Access): Kafka
     logLevel: logLevel.NOTHING,
     connectionTimeout: 2_000,
     requestTimeout: 2_000,
-    // Whoever is asked for a coordinator is asked this often before another node is: one that is cut off knows none.
+    // Few retries before trying another node, because a partitioned node knows no coordinator.
     retry: {initialRetryTime: 50, maxRetryTime: 200, retries: 3},
   })
 }
 
-/** What the broker answered, in its own words, as an error for people. */
-export function asOurs(error: unknown): ChronikError {
+/** Converts the broker's error to a user-facing one. */
+export function toChronikError(error: unknown): ChronikError {
   if (error instanceof ChronikError) return error
   const aggregate = (error as {errors?: unknown[]} | undefined)?.errors
   const first = aggregate?.[0] ?? error
@@ -36,7 +36,7 @@ export function asOurs(error: unknown): ChronikError {
   })
 }
 
-/** Where every client puts the records of this key. */
+/** The partition that Kafka's default partitioner chooses for this key. */
 export function partitionOfKey(key: string | Buffer, partitions: readonly number[]): number {
   const partitionMetadata = partitions.map(partitionId => ({
     partitionId,

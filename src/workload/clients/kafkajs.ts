@@ -7,37 +7,37 @@ import {type Access, clientPorts} from '../../io/node/client-ports.ts'
 import type {Address} from '../../io/ports.ts'
 import {createTopic} from './create-topic.ts'
 import type {Fetched, LogReader} from './driver.ts'
-import {mendKafkajs} from './kafkajs-patches.ts'
+import {patchKafkajs} from './kafkajs-patches.ts'
 import {securedKafkajs} from './secured.ts'
 
-mendKafkajs()
+patchKafkajs()
 
-/** A topic is created, and known with its leaders, within this time. */
+/** The time limit for creating a topic and electing its leaders. */
 const CREATED_MS = 10_000
 
 /**
- * What the load says over Kafka goes through kafkajs, because its codec is not ours; the second client's producers and
- * the readers of one node aside. It is silenced: what it logs is no result.
+ * The workloads' kafkajs clients, whose codec is independent of chronik's. Only the second library's producers and the
+ * single-node readers bypass them. Logging is off.
  */
 export class KafkaClients {
   readonly #bootstrap: () => readonly string[]
   protected readonly access: Access
-  readonly #made: Array<{disconnect(): Promise<void>}> = []
+  readonly #clients: Array<{disconnect(): Promise<void>}> = []
 
-  /** `bootstrap` is asked anew for each client. */
+  /** `bootstrap` is called for each new client. */
   constructor(bootstrap: () => readonly string[], access: Access = {}) {
     this.#bootstrap = bootstrap
     this.access = access
   }
 
-  /** Creates the topic and waits until each of its partitions has a leader. False: it was there before. */
+  /** Creates the topic and waits until each partition has a leader. Returns false if it already existed. */
   async createTopic(
     topic: string,
     partitions: number,
     replicationFactor: number,
     configs: Readonly<Record<string, string>> = {},
   ): Promise<boolean> {
-    const admin = await this.admin('admin', PATIENT)
+    const admin = await this.admin('admin', LONG_RETRY)
     const configEntries = Object.entries(configs).map(([name, value]) => ({name, value}))
     const wanted = {topic, numPartitions: partitions, replicationFactor, configEntries}
     const created = await createTopic(admin, wanted, CREATED_MS)
@@ -45,42 +45,39 @@ export class KafkaClients {
     return created !== undefined
   }
 
-  /** Idempotent: retries until it is answered. Plain: one try, so that it never appends twice. */
+  /** An idempotent producer retries until it gets a response. A plain one never retries, so it never appends twice. */
   async producer(name: string, idempotent: boolean): Promise<Producer> {
-    const kafka = this.#kafka(name, idempotent ? PATIENT : QUICK)
+    const kafka = this.#kafka(name, idempotent ? LONG_RETRY : SHORT_RETRY)
     const producer = kafka.producer({
       idempotent,
       allowAutoTopicCreation: false,
       maxInFlightRequests: 1,
       metadataMaxAge: 60_000,
-      retry: idempotent ? PATIENT : {...QUICK, retries: 0},
+      retry: idempotent ? LONG_RETRY : {...SHORT_RETRY, retries: 0},
     })
-    this.#made.push(producer)
+    this.#clients.push(producer)
     await producer.connect()
     return producer
   }
 
-  /**
-   * Its transactions are aborted by their coordinator when they take longer than that. It goes on asking whoever leads,
-   * and gives up a transaction that a broker refuses.
-   */
+  /** A transactional producer. It retries across leader changes, and gives up a transaction that a broker rejects. */
   async transactional(transactionalId: string, transactionTimeout: number): Promise<Producer> {
-    const producer = this.#kafka(transactionalId, PATIENT).producer({
+    const producer = this.#kafka(transactionalId, LONG_RETRY).producer({
       transactionalId,
       transactionTimeout,
       allowAutoTopicCreation: false,
       maxInFlightRequests: 1,
       metadataMaxAge: 60_000,
-      retry: PATIENT,
+      retry: LONG_RETRY,
     })
-    this.#made.push(producer)
+    this.#clients.push(producer)
     await producer.connect()
     return producer
   }
 
   /** The node that coordinates this consumer group, or the transactions of this transactional id. */
   async coordinatorOf(what: 'group' | 'transactions', id: string): Promise<NodeId> {
-    const cluster = rawCluster(this.#kafka(`coordinator-of-${id}`, PATIENT))
+    const cluster = rawCluster(this.#kafka(`coordinator-of-${id}`, LONG_RETRY))
     try {
       await cluster.connect()
       await cluster.refreshMetadata()
@@ -92,12 +89,12 @@ export class KafkaClients {
   }
 
   /**
-   * The member of a group. It goes on by itself after whatever happens to its coordinator, and is never stopped:
-   * kafkajs that stops a member while its fetchers are made anew (a node was added to the metadata) asks for nothing in
-   * a loop without a pause, and no timer of this process runs any more.
+   * A group member. It recovers from coordinator failures by itself, and must never be stopped: if kafkajs is stopped
+   * while re-creating its fetchers (after a node is added to the metadata), it enters a busy loop that starves all
+   * timers of this process.
    */
   async consumer(groupId: string): Promise<Consumer> {
-    const consumer = this.#kafka(groupId, PATIENT).consumer({
+    const consumer = this.#kafka(groupId, LONG_RETRY).consumer({
       groupId,
       allowAutoTopicCreation: false,
       maxWaitTimeInMs: 50,
@@ -105,15 +102,15 @@ export class KafkaClients {
       sessionTimeout: 6_000,
       rebalanceTimeout: 2_000,
       metadataMaxAge: 1_000,
-      retry: {...PATIENT, restartOnFailure: async () => true},
+      retry: {...LONG_RETRY, restartOnFailure: async () => true},
     })
     await consumer.connect()
     return consumer
   }
 
-  async admin(name: string, retry: Retry = QUICK): Promise<Admin> {
+  async admin(name: string, retry: Retry = SHORT_RETRY): Promise<Admin> {
     const admin = this.#kafka(name, retry).admin()
-    this.#made.push(admin)
+    this.#clients.push(admin)
     await admin.connect()
     return admin
   }
@@ -126,13 +123,13 @@ export class KafkaClients {
         return {host: address.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(address.slice(colon + 1))}
       })
     const cluster = new KafkaCluster(clientPorts(this.access), addresses, `chronik-verify-offsets-of-${group}`)
-    this.#made.push({disconnect: async () => cluster.close()})
+    this.#clients.push({disconnect: async () => cluster.close()})
     return new GroupOffsets(cluster, group, withinMs)
   }
 
   async reader(name: string): Promise<PartitionReader> {
-    const reader = new PartitionReader(this.#kafka(name, QUICK))
-    this.#made.push(reader)
+    const reader = new PartitionReader(this.#kafka(name, SHORT_RETRY))
+    this.#clients.push(reader)
     try {
       await reader.connect()
     } catch (error) {
@@ -144,18 +141,18 @@ export class KafkaClients {
 
   /** Closes a client that is not needed any more; never throws. */
   async drop(client: {disconnect(): Promise<void>}): Promise<void> {
-    const at = this.#made.indexOf(client)
-    if (at >= 0) this.#made.splice(at, 1)
+    const at = this.#clients.indexOf(client)
+    if (at >= 0) this.#clients.splice(at, 1)
     await client.disconnect().catch(() => undefined)
   }
 
   async closeAll(): Promise<void> {
-    await Promise.all([...this.#made].map(client => this.drop(client)))
+    await Promise.all([...this.#clients].map(client => this.drop(client)))
   }
 
   /**
-   * Each client asks a drawn node first: one that is cut off from its quorum knows no leader, and a client that asks
-   * only it would never learn one.
+   * Each client starts with a random node. A node without a quorum knows no leader, so a client that only used that one
+   * would never find any.
    */
   bootstrap(): string[] {
     const nodes = this.#bootstrap()
@@ -186,13 +183,12 @@ interface Retry {
 }
 
 /**
- * A leader is away for some hundred milliseconds: ask again soon, and for as long as a whole cluster may need to come
- * back.
+ * A failover takes a few hundred milliseconds, so retry quickly, and for as long as a full cluster restart may take.
  */
-const PATIENT: Retry = {initialRetryTime: 15, maxRetryTime: 40, factor: 0.2, multiplier: 1.5, retries: 500}
-const QUICK: Retry = {initialRetryTime: 15, maxRetryTime: 40, factor: 0.2, multiplier: 1.5, retries: 4}
+const LONG_RETRY: Retry = {initialRetryTime: 15, maxRetryTime: 40, factor: 0.2, multiplier: 1.5, retries: 500}
+const SHORT_RETRY: Retry = {initialRetryTime: 15, maxRetryTime: 40, factor: 0.2, multiplier: 1.5, retries: 4}
 
-/** What is used of kafkajs below its public API: fetching without a group. */
+/** The kafkajs internals needed to fetch without a group. */
 interface RawCluster {
   connect(): Promise<void>
   disconnect(): Promise<void>
@@ -239,8 +235,8 @@ interface RawMessage {
 /** Isolation levels of the protocol. */
 const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
-/** The key of a marker: its version, and 0 for the end of an aborted transaction. */
-const ABORTS = Buffer.from([0, 0, 0, 0])
+/** The key of an abort marker: the version, then type 0. */
+const ABORT_MARKER_KEY = Buffer.from([0, 0, 0, 0])
 
 type CreateCluster = (o: {
   allowAutoTopicCreation: boolean
@@ -262,7 +258,7 @@ function rawCluster(kafka: Kafka): RawCluster {
   })
 }
 
-/** Reads one partition after another by fetch requests to its leader: no group, no rebalance. */
+/** Fetches partitions directly from their leaders, without a consumer group. */
 export class PartitionReader implements LogReader {
   readonly #cluster: RawCluster
 
@@ -274,7 +270,7 @@ export class PartitionReader implements LogReader {
     await this.#cluster.connect()
   }
 
-  /** Returns at once. kafkajs closes the connection when a fetch that is under way has its answer. */
+  /** Returns at once. kafkajs closes the connection when the fetch in flight completes. */
   async disconnect(): Promise<void> {
     this.#cluster.disconnect().catch(() => undefined)
   }
@@ -288,7 +284,7 @@ export class PartitionReader implements LogReader {
   }
 
   #offset(topic: string, partition: number, fromBeginning: boolean): Promise<Offset> {
-    return this.#again(topic, async () => {
+    return this.#attempt(topic, async () => {
       const [found] = await this.#cluster.fetchTopicsOffset([{topic, partitions: [{partition}], fromBeginning}])
       return Number(found.partitions[0].offset)
     })
@@ -299,7 +295,7 @@ export class PartitionReader implements LogReader {
    * of open and aborted transactions.
    */
   async fetch(topic: string, partition: number, from: Offset, waitMs: number, committed = false): Promise<Fetched> {
-    return this.#again(topic, async () => {
+    return this.#attempt(topic, async () => {
       const leader = this.#cluster.findTopicPartitionMetadata(topic).find(p => p.partitionId === partition)?.leader
       if (leader === undefined || leader < 0) throw new Error(`no leader of ${topic}/${partition}`)
       const broker = await this.#cluster.findBroker({nodeId: leader})
@@ -316,7 +312,7 @@ export class PartitionReader implements LogReader {
         highWatermark: Number(highWatermark),
         lastStable: Number(lastStableOffset),
         next: Math.max(from, Number(messages.at(-1)?.offset ?? -1) + 1),
-        records: shownOf(messages, abortedTransactions)
+        records: visibleRecords(messages, abortedTransactions)
           .map(m => ({
             offset: Number(m.offset),
             value: m.value ? m.value.toString('utf8') : '',
@@ -327,8 +323,8 @@ export class PartitionReader implements LogReader {
     })
   }
 
-  /** One try; when it fails the metadata is read anew, so that the next one asks the right node. */
-  async #again<T>(topic: string, run: () => Promise<T>): Promise<T> {
+  /** Makes one attempt. On failure it refreshes the metadata, so that the next one reaches the right node. */
+  async #attempt<T>(topic: string, run: () => Promise<T>): Promise<T> {
     await this.#cluster.addTargetTopic(topic)
     try {
       return await run()
@@ -342,10 +338,10 @@ export class PartitionReader implements LogReader {
 }
 
 /**
- * Without markers, and without what was aborted. kafkajs leaves that out itself only for members of groups, and shows a
- * record of it where two aborted transactions begin before an answer.
+ * Filters out markers and aborted records. kafkajs does that only for group members, and leaks a record when two
+ * aborted transactions start before the fetched range.
  */
-function shownOf(
+function visibleRecords(
   messages: readonly RawMessage[],
   named: ReadonlyArray<{producerId: string; firstOffset: string}>,
 ): RawMessage[] {
@@ -356,7 +352,7 @@ function shownOf(
       lastOffset: Number(batch.firstOffset) + batch.lastOffsetDelta,
       producerId: Number(batch.producerId),
       transactional: batch.inTransaction,
-      aborts: isControlRecord && key !== null && ABORTS.equals(key),
+      aborts: isControlRecord && key !== null && ABORT_MARKER_KEY.equals(key),
     })
     return !hidden && !isControlRecord
   })

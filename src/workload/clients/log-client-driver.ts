@@ -27,13 +27,13 @@ export class LogClientDriver implements LogDriver {
   async appender(): Promise<LoadProducer> {
     const client = this.#client()
     return {
-      triesAgain: false,
+      retries: false,
       async send(record) {
         const sent = await client.append(record, record.value)
         if (sent.result === 'ok') return sent.offset
         throw new OperationFailed(sent.result, sent.error)
       },
-      asksAgain: () => true,
+      findsLeaderAfter: () => true,
       close: () => this.#close(client),
     }
   }

@@ -1,4 +1,4 @@
-// A program of its own for the bundler: loaded only when a load begins.
+// A separate bundle entry point, loaded only when a workload starts.
 import {type Broker, GenericError, kGetConnection, Producer} from '@platformatic/kafka'
 import type {Access} from '../../io/node/client-ports.ts'
 import type {LoadProducer} from './driver.ts'
@@ -7,59 +7,54 @@ import {securedPlatformatic} from './secured.ts'
 type Bytes = Producer<Buffer, Buffer, Buffer, Buffer>
 
 /**
- * Metadata may name a leader that is not among the brokers of the same answer: Kafka reads the two one after the other,
- * and fences brokers meanwhile. The library throws then where nobody can catch it.
+ * Metadata may name a leader that is missing from the brokers of the same response, because Kafka can fence a broker
+ * between reading the two. The library would then throw an uncatchable error.
  */
-class SurvivingProducer extends Producer<Buffer, Buffer, Buffer, Buffer> {
+class PatchedProducer extends Producer<Buffer, Buffer, Buffer, Buffer> {
   override [kGetConnection](broker: Broker | undefined, done: Parameters<Bytes[typeof kGetConnection]>[1]): void {
     if (broker) super[kGetConnection](broker, done)
     else done(new Error('the leader is none of the brokers'), undefined)
   }
 }
 
-/**
- * A producer of the second client library, @platformatic/kafka: its codec is its own. One try a send, so that it never
- * appends twice; it logs nothing.
- */
+/** A producer of @platformatic/kafka, which has its own codec. It never retries, so it never appends twice. */
 export function secondProducer(name: string, bootstrap: readonly string[], access: Access = {}): LoadProducer {
-  const producer = new SurvivingProducer({
+  const producer = new PatchedProducer({
     clientId: `chronik-verify-${name}`,
     bootstrapBrokers: [...bootstrap],
     ...securedPlatformatic(access, bootstrap),
     connectTimeout: 1_000,
     requestTimeout: 1_500,
-    // How long the broker may take.
+    // The broker-side timeout.
     timeout: 1_200,
     retries: 0,
     metadataMaxAge: 60_000,
     repeatOnStaleMetadata: false,
     autocreateTopics: false,
   })
-  // What happens to a connection is told by the send that it ends.
+  // Connection errors are reported by the send that they fail.
   producer.on('error', () => undefined)
   return {
-    triesAgain: false,
+    retries: false,
     async send({topic, partition, value, acks}) {
       try {
         const {offsets} = await producer.send({acks, messages: [{topic, partition, value: Buffer.from(value)}]})
         const offset = offsets?.[0]?.offset
         return offset === undefined ? undefined : Number(offset)
       } catch (error) {
-        throw answered(error)
+        throw asKafkajsError(error)
       }
     },
-    // It learns who leads only from the node that it asked first: another one may know better.
-    asksAgain: () => false,
+    // It fetches metadata only from its first node, which may be stale.
+    findsLeaderAfter: () => false,
     async close() {
       await new Promise<void>(closed => producer.close(true, () => closed()))
     },
   }
 }
 
-/**
- * What the broker answered, in the words that kafkajs uses, so that both are classified alike; anything else as it is.
- */
-function answered(error: unknown): unknown {
+/** Converts a broker error to the form of kafkajs, so that both are classified alike. Other errors pass through. */
+function asKafkajsError(error: unknown): unknown {
   const protocol = GenericError.isGenericError(error as Error)
     ? (error as GenericError).findBy('code', 'PLT_KFK_PROTOCOL')
     : null

@@ -65,7 +65,7 @@ import * as offsetDeleteResponse from '../../formats/kafka/generated/offset-dele
 import * as offsetForLeaderEpochRequest from '../../formats/kafka/generated/offset-for-leader-epoch-request.ts'
 import * as offsetForLeaderEpochResponse from '../../formats/kafka/generated/offset-for-leader-epoch-response.ts'
 
-/** A request that the visitor sends. */
+/** A request of the conformance client. */
 export interface Named<Q, P> extends Call<Q, P> {
   name: string
 }
@@ -74,7 +74,7 @@ function named<Q, P>(name: string, call: Call<Q, P>): Named<Q, P> {
   return {name, ...call}
 }
 
-/** Calls that chronik's own client makes, too, are taken from there: the visitor asks in the same version. */
+/** Calls that chronik's own client also makes are reused, in the same version. */
 export const CALLS = {
   CreateTopics: named('CreateTopics', CREATE_TOPICS),
   DeleteTopics: named('DeleteTopics', DELETE_TOPICS),

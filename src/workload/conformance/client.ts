@@ -9,76 +9,76 @@ import {changesMetadata, readBarrier, writeBarrier} from './metadata-barrier.ts'
 import type {Sessions} from './sessions.ts'
 
 /**
- * A cluster at rest answers within this time: a request that is written passes two links and two syncs, each of which
- * now and then takes 25 ms.
+ * An idle cluster responds within this time. A write crosses two links and two syncs, each of which occasionally takes
+ * 25 ms.
  */
 const PROMPT_MS = 250
 
-/** Brokers tell each other of what they lead, and what is committed, with their next heartbeats. */
+/** Leadership and commit indexes reach other brokers with the next heartbeat. */
 const SOON_MS = 300
 
-/** An answer that cannot be right, or that did not come in time. */
-export class Wrong extends Error {}
+/** A response that is incorrect or late. */
+export class ConformanceFailure extends Error {}
 
-/** The limits of the scenes fit the simulator, in which nothing waits for a CPU. A real machine needs more time. */
+/** The test cases' time limits fit the simulator, where nothing waits for a CPU. A real machine needs more time. */
 export interface Leeway {
-  /** An answer is late when it takes so much longer than its limit. */
+  /** Added to each response's time limit. */
   graceMs: number
-  /** Timeouts that a scene lets run out, such as a member's session, are so many times as long. */
+  /** Multiplies timeouts that a test case lets expire, such as a session timeout. */
   timeoutFactor: number
 }
 
-/** Whom the visitor asks. */
-export interface Asked {
+/** The cluster under test. */
+export interface ClusterUnderTest {
   nodes: readonly NodeId[]
-  /** How many of them hold a partition of the visitor's topics. */
+  /** The replication factor of the test topics. */
   replicas: number
   address(node: NodeId): Address
   /** The brokers behave like Apache Kafka where docs/kafka.md lists a difference from the embedded broker. */
   foreign?: boolean
   /** Absent: none. */
   leeway?: Leeway
-  /** Is shown every request and response. */
+  /** Observes every request and response. */
   sessions?: Sessions
 }
 
-/** Asks brokers, and compares what they answer with what is known to be right. */
+/** Sends requests, and compares the responses with the expected ones. */
 export class CheckingClient {
   readonly kafka: KafkaCluster
   readonly nodes: readonly NodeId[]
   readonly replicas: number
   readonly foreign: boolean
-  /** The same with connections of its own, for what waits there: a broker answers each connection in order. */
-  readonly beside: CheckingClient
+  /** A twin with its own connections, for blocking requests: a broker responds in order on each connection. */
+  readonly secondary: CheckingClient
   /** The coordinators that FindCoordinator has named so far. They do not change while no node dies. */
   readonly coordinators = new Map<string, Coordinator>()
-  readonly #asked: Asked
-  /** How many answers were right so far. */
+  readonly #cluster: ClusterUnderTest
+  /** The number of correct responses so far. */
   right = 0
   #turn = 0
-  /** What was right last. */
+  /** The last assertion that passed. */
   #last = 'the first question'
 
-  constructor([kafka, ...others]: readonly KafkaCluster[], asked: Asked) {
+  constructor([kafka, ...others]: readonly KafkaCluster[], cluster: ClusterUnderTest) {
     this.kafka = kafka
-    this.nodes = asked.nodes
-    this.replicas = asked.replicas
-    this.foreign = asked.foreign ?? false
-    this.#asked = asked
-    this.beside = others.length > 0 ? new CheckingClient(others, asked) : this
+    this.nodes = cluster.nodes
+    this.replicas = cluster.replicas
+    this.foreign = cluster.foreign ?? false
+    this.#cluster = cluster
+    this.secondary = others.length > 0 ? new CheckingClient(others, cluster) : this
   }
 
-  /** How long something may take here that takes so long at most in the simulator. */
+  /** Converts a time limit for the simulator to one for this cluster. */
   limit(ms: number): number {
-    return ms + (this.#asked.leeway?.graceMs ?? 0)
+    return ms + (this.#cluster.leeway?.graceMs ?? 0)
   }
 
-  /** A timeout that the brokers are given, and that a scene lets run out. */
+  /** Scales a timeout that is passed to the brokers and meant to expire. */
   timeout(ms: number): number {
-    return ms * (this.#asked.leeway?.timeoutFactor ?? 1)
+    return ms * (this.#cluster.leeway?.timeoutFactor ?? 1)
   }
 
-  /** Returns a function that says whether this limit, counted from now, is over. */
+  /** Returns a function that reports whether this limit, counted from now, has expired. */
   deadline(ms: number): () => boolean {
     const {clock} = this.kafka
     const untilMs = clock.monotonicMs() + this.limit(ms)
@@ -86,10 +86,10 @@ export class CheckingClient {
   }
 
   to(node: NodeId): KafkaConnection {
-    return this.kafka.to(this.#asked.address(node))
+    return this.kafka.to(this.#cluster.address(node))
   }
 
-  /** Each time another broker, for all know the same. */
+  /** Rotates through the brokers, since all must give the same response. */
   any(): KafkaConnection {
     return this.to(this.nodes[this.#turn++ % this.nodes.length])
   }
@@ -99,11 +99,12 @@ export class CheckingClient {
       const {clock} = this.kafka
       const sentMs = clock.wallMs()
       const response = await to.ask(call, request, this.limit(withinMs))
-      this.#asked.sessions?.responded(request, response, {sentMs, nowMs: clock.wallMs()})
+      this.#cluster.sessions?.responded(request, response, {sentMs, nowMs: clock.wallMs()})
       if (this.foreign && changesMetadata(call.name, request)) await this.#awaitMetadata(to)
       return response
     } catch (error) {
-      if (error instanceof NoResponse) throw new Wrong(`${call.name} after ${this.#last}: ${error.message}`)
+      if (error instanceof NoResponse)
+        throw new ConformanceFailure(`${call.name} after ${this.#last}: ${error.message}`)
       throw error
     }
   }
@@ -112,48 +113,53 @@ export class CheckingClient {
   async #awaitMetadata(to: KafkaConnection): Promise<void> {
     const withinMs = this.limit(PROMPT_MS)
     const last = await readBarrier(to, withinMs)
-    // Twice, because a broker shows a batch of changes before its replicas and coordinators have processed it.
+    // Twice, because a broker exposes a batch of changes before its replicas and coordinators have processed it.
     for (const value of [last + 1, last + 2]) {
       const error = await writeBarrier(to, value, withinMs)
-      if (error) throw new Wrong(`AlterClientQuotas: ${inWords(error)}`)
+      if (error) throw new ConformanceFailure(`AlterClientQuotas: ${format(error)}`)
       const isOver = this.deadline(SOON_MS)
       for (const node of this.nodes)
         while ((await readBarrier(this.to(node), withinMs)) < value) {
-          if (isOver()) throw new Wrong(`n${node} does not apply a metadata change`)
+          if (isOver()) throw new ConformanceFailure(`n${node} does not apply a metadata change`)
           await this.kafka.pause(10)
         }
     }
   }
 
-  /** A number by itself is an error code of Kafka. Other numbers are given as text, or in a list. */
-  same(what: string, seen: unknown, right: unknown): void {
-    if (JSON.stringify(seen) !== JSON.stringify(right))
-      throw new Wrong(`${what}: ${inWords(seen)} instead of ${inWords(right)}`)
+  /** Asserts equality. A bare number is shown as a Kafka error code, so pass other numbers as text or in a list. */
+  expectEqual(what: string, actual: unknown, expected: unknown): void {
+    if (JSON.stringify(actual) !== JSON.stringify(expected))
+      throw new ConformanceFailure(`${what}: ${format(actual)} instead of ${format(expected)}`)
     this.#last = what
     this.right++
   }
 
-  /** What every broker learns soon after one of them has answered. */
-  async soon(what: string, see: () => Promise<unknown>, right: unknown, withinMs = SOON_MS): Promise<void> {
+  /** Asserts a value that may take a moment to propagate to every broker. */
+  async expectEventually(
+    what: string,
+    read: () => Promise<unknown>,
+    expected: unknown,
+    withinMs = SOON_MS,
+  ): Promise<void> {
     const isOver = this.deadline(withinMs)
-    let seen = await see()
-    while (JSON.stringify(seen) !== JSON.stringify(right) && !isOver()) {
+    let actual = await read()
+    while (JSON.stringify(actual) !== JSON.stringify(expected) && !isOver()) {
       await this.kafka.pause(10)
-      seen = await see()
+      actual = await read()
     }
-    this.same(what, seen, right)
+    this.expectEqual(what, actual, expected)
   }
 
-  /** What one broker says of a partition. */
+  /** One broker's metadata for a partition. */
   async partition(topic: string, partition: number): Promise<{leader: NodeId; epoch: number; replicas: NodeId[]}> {
     const {topics} = await this.ask(CALLS.Metadata, {topics: [{name: topic}], allowAutoTopicCreation: false})
     const found = topics[0]?.partitions.find(p => p.partitionIndex === partition)
-    if (!found || found.leaderId < 0) throw new Wrong(`${topic}/${partition} has no leader`)
+    if (!found || found.leaderId < 0) throw new ConformanceFailure(`${topic}/${partition} has no leader`)
     return {leader: found.leaderId, epoch: found.leaderEpoch, replicas: found.replicaNodes}
   }
 }
 
-function inWords(response: unknown): string {
+function format(response: unknown): string {
   if (typeof response !== 'number') return JSON.stringify(response)
   if (response === KafkaError.NONE) return 'no error'
   return Object.entries(KafkaError).find(([, code]) => code === response)?.[0] ?? `error ${response}`

@@ -3,7 +3,7 @@ import type {KafkaConnection} from '../../client/connection.ts'
 import type {Coordinator} from '../../client/coordinator.ts'
 import {GROUP} from '../../formats/kafka/config-resources.ts'
 import {CALLS} from './calls.ts'
-import {type CheckingClient, Wrong} from './client.ts'
+import {type CheckingClient, ConformanceFailure} from './client.ts'
 import {
   askCoordinator,
   type Consumer,
@@ -23,14 +23,14 @@ const BALANCED_MS = 2_000
 const REGEX_REFRESH_MS = 10_000
 
 /**
- * A consumer group of the visitor's own, of whose members it knows what each one reads. Two things have to hold
- * whatever they do: no partition is ever read by two of them, and soon each has its fair share.
+ * A consumer group whose assignments the client tracks. Two properties must always hold: no partition is ever owned by
+ * two members, and each member soon has its fair share.
  */
 export class ConformanceGroup implements KnownGroup {
   readonly client: CheckingClient
   readonly groupId: string
   readonly topics = new Map<string, {id: string; partitions: number}>()
-  /** Null: Kafka's first one, which is `uniform`. */
+  /** Null: Kafka's default, `uniform`. */
   readonly assignor: string | null
   members: Consumer[] = []
   #coordinator: Coordinator
@@ -51,7 +51,7 @@ export class ConformanceGroup implements KnownGroup {
     const configs = [{name: 'consumer.session.timeout.ms', configOperation: 0, value: `${client.timeout(SESSION_MS)}`}]
     const resources = [{resourceType: GROUP, resourceName: groupId, configs}]
     const {responses} = await client.ask(CALLS.IncrementalAlterConfigs, {resources})
-    client.same('the session timeout of a group is set', responses[0]?.errorCode, 0)
+    client.expectEqual('the session timeout of a group is set', responses[0]?.errorCode, 0)
     const group = new ConformanceGroup(client, groupId, assignor, await coordinatorOf(client, 'group', groupId))
     const found = await client.ask(CALLS.Metadata, {topics: topics.map(name => ({name}))})
     for (const name of topics)
@@ -64,19 +64,19 @@ export class ConformanceGroup implements KnownGroup {
     return this.#coordinator.connection
   }
 
-  /** Its first call follows at once. */
+  /** The member polls at once. */
   async join<C extends Consumer>(member: C): Promise<C> {
     this.members.push(member)
     await this.#poll(member)
     return member
   }
 
-  /** It reads no more, whether the coordinator knows that or not. */
+  /** Stops tracking a member, whether or not the coordinator knows that it is gone. */
   forget(member: Consumer): void {
     this.members = this.members.filter(other => other !== member)
   }
 
-  /** Each member takes its next step. False: nothing has changed for any. */
+  /** Polls each member once. Returns false if nothing changed. */
   async round(): Promise<boolean> {
     let hasChanged = false
     for (const member of this.members) hasChanged = (await this.#poll(member)) || hasChanged
@@ -89,21 +89,21 @@ export class ConformanceGroup implements KnownGroup {
     return hasChanged
   }
 
-  /** Wrong if another member reads one of its partitions. */
+  /** Fails if another member owns one of its partitions. */
   readsAlone(member: Consumer): void {
     for (const other of this.members) {
       const shared = other === member ? undefined : [...member.reads].find(partition => other.reads.has(partition))
-      if (shared) throw new Wrong(`${shared} is read by both ${member.id} and ${other.id}`)
+      if (shared) throw new ConformanceFailure(`${shared} is read by both ${member.id} and ${other.id}`)
     }
   }
 
-  /** Members go on until each has its share, and the coordinator says the same. `moreMs`: a timeout has to pass. */
+  /** Polls until each member has its share and the coordinator agrees. `moreMs`: extra time for a timeout to expire. */
   async balance(after: string, moreMs = 0): Promise<void> {
     const isOver = this.client.deadline(BALANCED_MS + moreMs + (this.client.foreign ? REGEX_REFRESH_MS : 0))
     for (;;) {
       const wrong = (await this.round()) ? 'the members do not come to rest' : await this.#whyUnbalanced()
       if (wrong === undefined) return
-      if (isOver()) throw new Wrong(`after ${after}: ${wrong}`)
+      if (isOver()) throw new ConformanceFailure(`after ${after}: ${wrong}`)
       await this.client.kafka.pause(moreMs > 0 ? 5 * POLL_EVERY_MS : POLL_EVERY_MS)
     }
   }
@@ -112,12 +112,12 @@ export class ConformanceGroup implements KnownGroup {
     const read = this.members.flatMap(member => [...member.reads]).sort()
     const wanted = partitionsOf(this, [...new Set(this.members.flatMap(member => member.topics))]).sort()
     if (read.join() !== wanted.join()) return `the members read ${read.join(' ')}, and want ${wanted.join(' ')}`
-    const [said, right] = [await this.#described(), ['Stable', ...this.#known()]].map(all => all.join('; '))
-    if (said !== right) return `the coordinator knows ${said} instead of ${right}`
+    const [said, expected] = [await this.#described(), ['Stable', ...this.#known()]].map(all => all.join('; '))
+    if (said !== expected) return `the coordinator knows ${said} instead of ${expected}`
     return this.members.flatMap(one => this.members.flatMap(other => this.#unfair(one, other) ?? []))[0]
   }
 
-  /** `range` shares out each topic by itself, `uniform` all that two members both want. */
+  /** `range` balances each topic separately; `uniform` balances all topics that both members subscribe to. */
   #unfair(one: Consumer, other: Consumer): string | undefined {
     const unwanted = [...one.reads].find(partition => !partitionsOf(this, one.topics).includes(partition))
     if (unwanted) return `${one.id} reads ${unwanted}, which it does not want`
@@ -136,7 +136,7 @@ export class ConformanceGroup implements KnownGroup {
 
   #known(): string[] {
     const epochOf = (member: Consumer): number | undefined => (this.#isClassic ? undefined : member.epoch)
-    return this.members.map(m => memberInWords(m.id, m.instanceId, epochOf(m), m.reads)).sort()
+    return this.members.map(m => formatMember(m.id, m.instanceId, epochOf(m), m.reads)).sort()
   }
 
   /** The state of the group, then its members. */
@@ -145,26 +145,26 @@ export class ConformanceGroup implements KnownGroup {
       const [{groupState, members}] = (await askCoordinator(this, CALLS.DescribeGroups, {groups: [this.groupId]}))
         .groups
       const each = members.map(m =>
-        memberInWords(m.memberId, m.groupInstanceId, undefined, partitionsIn(m.memberAssignment)),
+        formatMember(m.memberId, m.groupInstanceId, undefined, partitionsIn(m.memberAssignment)),
       )
       return [groupState, ...each.sort()]
     }
     const {groupState, members} = await this.describe()
     const each = members.map(({assignment, instanceId, memberEpoch, memberId}) => {
       const reads = assignment.topicPartitions.flatMap(t => t.partitions.map(p => `${t.topicName}/${p}`))
-      return memberInWords(memberId, instanceId, memberEpoch, reads)
+      return formatMember(memberId, instanceId, memberEpoch, reads)
     })
     return [groupState, ...each.sort()]
   }
 
-  /** What the coordinator says of a group with the new protocol. */
+  /** Sends ConsumerGroupDescribe. */
   async describe() {
     return (await askCoordinator(this, CALLS.ConsumerGroupDescribe, {groupIds: [this.groupId]})).groups[0]
   }
 
   /**
-   * Kills the coordinator's node, and finds the next one. Returns who was killed; nobody where the group would then
-   * have no coordinator.
+   * Kills the coordinator's node and finds the next one. Returns the killed node; kills none if that would leave the
+   * group without a coordinator.
    */
   async killCoordinator(nodes: Nodes): Promise<NodeId | undefined> {
     const {replicas} = await this.client.partition('__consumer_offsets', 0)
@@ -176,7 +176,7 @@ export class ConformanceGroup implements KnownGroup {
   }
 }
 
-function memberInWords(id: string, instanceId: string | null, epoch: number | undefined, reads: Iterable<string>) {
+function formatMember(id: string, instanceId: string | null, epoch: number | undefined, reads: Iterable<string>) {
   const of = [instanceId === null ? [] : `instance ${instanceId}`, epoch === undefined ? [] : `epoch ${epoch}`].flat()
   return `${[id, ...of].join(', ')}: ${[...reads].sort().join(' ')}`
 }

@@ -3,13 +3,13 @@ import {GroupRequests, type Membership} from '../../client/group-requests.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {WireReader, WireWriter} from '../../formats/kafka/wire.ts'
 import {CALLS, listed, type Named} from './calls.ts'
-import {type CheckingClient, Wrong} from './client.ts'
+import {type CheckingClient, ConformanceFailure} from './client.ts'
 
-/** Long enough for a metadata leader to be elected while members wait for their answers. */
+/** Long enough for a metadata leader election while members wait for responses. */
 export const SESSION_MS = 2_000
-/** How long a member may take to give up partitions, or to join again. */
+/** How long a member may take to revoke partitions or to rejoin. */
 export const REBALANCE_MS = 1_000
-/** A change of a group is committed, and a coordinator may have to wait for a metadata leader first. */
+/** A group change must be committed, and the coordinator may first have to wait for a metadata leader. */
 const RESPONDED_MS = 1_000
 
 /** What a member knows of its group. */
@@ -17,14 +17,14 @@ export interface KnownGroup {
   readonly client: CheckingClient
   readonly groupId: string
   readonly coordinator: KafkaConnection
-  /** The topics that members may read: the id and the number of partitions of each, by its name. */
+  /** The id and partition count of each topic that members may subscribe to, by name. */
   readonly topics: ReadonlyMap<string, {id: string; partitions: number}>
 }
 
-/** A member of a consumer group, as its client library keeps it. Partitions are named `topic/0`. */
+/** The client-side state of a group member. Partitions are named `topic/0`. */
 export type Consumer = NewConsumer | ClassicConsumer
 
-/** What the members of both protocols have. */
+/** Common to both group protocols. */
 interface Member {
   readonly id: string
   readonly instanceId: string | null
@@ -32,7 +32,7 @@ interface Member {
   readonly epoch: number
   readonly topics: readonly string[]
   readonly reads: ReadonlySet<string>
-  /** Does what its protocol asks for next. False: nothing has changed for it. */
+  /** Takes the next step of its protocol. Returns false if nothing changed. */
   poll(): Promise<boolean>
   subscribe(topics: readonly string[]): void
   leave(): Promise<void>
@@ -54,18 +54,18 @@ function byTopic(reads: Iterable<string>): Array<{topic: string; partitions: num
   }))
 }
 
-const inWords = (reads: Iterable<string>): string => [...reads].sort().join()
+const format = (reads: Iterable<string>): string => [...reads].sort().join()
 
 export interface NewConsumerOptions {
   id: string
   instanceId: string | null
   topics: readonly string[]
   assignor: string | null
-  /** It names its topics by a regular expression. */
+  /** It subscribes by regular expression. */
   byPattern: boolean
 }
 
-/** A member with the protocol of KIP-848: it says only what has changed, unless it has missed an answer. */
+/** A KIP-848 member. Its heartbeats carry only changed fields, unless it has missed a response. */
 export class NewConsumer implements Member {
   readonly #at: KnownGroup
   readonly options: NewConsumerOptions
@@ -74,9 +74,9 @@ export class NewConsumer implements Member {
   topics: readonly string[]
   epoch = 0
   reads: ReadonlySet<string> = new Set()
-  #says: 'all' | 'what it reads' | 'nothing' = 'all'
-  #losesAnswer = false
-  /** An answer that it missed had a later epoch, and took partitions from it. */
+  #changedFields: 'all' | 'what it reads' | 'nothing' = 'all'
+  #losesResponse = false
+  /** A missed response had a later epoch and revoked partitions. */
   #isOutdated = false
 
   constructor(at: KnownGroup, options: NewConsumerOptions) {
@@ -89,64 +89,70 @@ export class NewConsumer implements Member {
 
   subscribe(topics: readonly string[]): void {
     this.topics = topics
-    this.#says = 'all'
+    this.#changedFields = 'all'
   }
 
-  loseNextAnswer(): void {
-    this.#losesAnswer = true
+  loseNextResponse(): void {
+    this.#losesResponse = true
   }
 
   async poll(): Promise<boolean> {
-    const said = this.#says
+    const response = this.#changedFields
     const {assignment, errorCode, memberEpoch} = await this.beat()
     const reads = assignment ? this.#named(assignment.topicPartitions) : this.reads
-    this.#says = 'all'
+    this.#changedFields = 'all'
     if (this.#isOutdated) {
-      this.#at.client.same(`a heartbeat of the outdated ${this.id}`, errorCode, KafkaError.FENCED_MEMBER_EPOCH)
+      this.#at.client.expectEqual(`a heartbeat of the outdated ${this.id}`, errorCode, KafkaError.FENCED_MEMBER_EPOCH)
       this.#isOutdated = false
       this.epoch = 0
       this.reads = new Set()
       return true
     }
-    this.#at.client.same(`a heartbeat of ${this.id} with epoch ${this.epoch}`, errorCode, 0)
+    this.#at.client.expectEqual(`a heartbeat of ${this.id} with epoch ${this.epoch}`, errorCode, 0)
     if (memberEpoch < Math.max(1, this.epoch))
-      throw new Wrong(`${this.id} had epoch ${this.epoch}, then ${memberEpoch}`)
-    if (said === 'all' && !assignment) throw new Wrong(`${this.id} says all, and is not told its partitions`)
-    if (this.#losesAnswer) {
-      this.#losesAnswer = false
+      throw new ConformanceFailure(`${this.id} had epoch ${this.epoch}, then ${memberEpoch}`)
+    if (response === 'all' && !assignment)
+      throw new ConformanceFailure(`${this.id} says all, and is not told its partitions`)
+    if (this.#losesResponse) {
+      this.#losesResponse = false
       this.#isOutdated = memberEpoch > this.epoch && [...this.reads].some(partition => !reads.has(partition))
       return true
     }
-    const isOther = inWords(reads) !== inWords(this.reads)
-    if (assignment && !isOther && said === 'nothing') throw new Wrong(`${this.id} is told the partitions that it has`)
-    const hasChanged = isOther || said !== 'nothing' || memberEpoch !== this.epoch
-    this.#says = isOther ? 'what it reads' : 'nothing'
+    const isOther = format(reads) !== format(this.reads)
+    if (assignment && !isOther && response === 'nothing')
+      throw new ConformanceFailure(`${this.id} is told the partitions that it has`)
+    const hasChanged = isOther || response !== 'nothing' || memberEpoch !== this.epoch
+    this.#changedFields = isOther ? 'what it reads' : 'nothing'
     this.epoch = memberEpoch
     this.reads = reads
     return hasChanged
   }
 
-  /** Sends its next heartbeat, or one that differs from it, and does not act on the answer. */
-  beat(differs: object = {}) {
+  /** Sends its next heartbeat, with optional overrides, and does not apply the response. */
+  beat(overrides: object = {}) {
     const {client: asker, groupId, topics} = this.#at
     const {assignor, byPattern} = this.options
-    const who = {groupId, memberId: this.id, memberEpoch: this.epoch, instanceId: this.instanceId}
+    const identity = {groupId, memberId: this.id, memberEpoch: this.epoch, instanceId: this.instanceId}
     const topicPartitions = byTopic(this.reads).map(t => ({topicId: topics.get(t.topic)?.id, partitions: t.partitions}))
     const wants = byPattern ? {subscribedTopicRegex: this.topics.join('|')} : {subscribedTopicNames: [...this.topics]}
-    const says = {
+    const fields = {
       all: {...wants, topicPartitions, rebalanceTimeoutMs: asker.timeout(REBALANCE_MS), serverAssignor: assignor},
       'what it reads': {topicPartitions},
       nothing: {},
     }
-    return askCoordinator(this.#at, CALLS.ConsumerGroupHeartbeat, {...who, ...says[this.#says], ...differs})
+    return askCoordinator(this.#at, CALLS.ConsumerGroupHeartbeat, {
+      ...identity,
+      ...fields[this.#changedFields],
+      ...overrides,
+    })
   }
 
   /** `forAWhile`: its partitions are kept for the next process with its instance id. */
-  async leave(forAWhile = false): Promise<void> {
-    const memberEpoch = forAWhile ? -2 : -1
+  async leave(temporarily = false): Promise<void> {
+    const memberEpoch = temporarily ? -2 : -1
     this.reads = new Set()
     const response = await this.beat({memberEpoch})
-    this.#at.client.same(`${this.id} leaves`, [response.errorCode, response.memberEpoch], [0, memberEpoch])
+    this.#at.client.expectEqual(`${this.id} leaves`, [response.errorCode, response.memberEpoch], [0, memberEpoch])
   }
 
   #named(assigned: ReadonlyArray<{topicId: string; partitions: number[]}>): Set<string> {
@@ -158,11 +164,11 @@ export class NewConsumer implements Member {
 export interface ClassicConsumerOptions {
   instanceId: string | null
   topics: readonly string[]
-  /** It gives up all its partitions before it joins again. */
+  /** It revokes all its partitions before it rejoins. */
   isEager: boolean
 }
 
-/** A member with the classic protocol. Where it is made the leader it is alone, and assigns everything to itself. */
+/** A classic-protocol member. It becomes the leader only when it is alone, and then assigns everything to itself. */
 export class ClassicConsumer implements Member {
   readonly #at: KnownGroup
   readonly #group: GroupRequests
@@ -191,51 +197,52 @@ export class ClassicConsumer implements Member {
     if (!this.#mustJoin) {
       const errorCode = await this.beat()
       if (errorCode === 0) return false
-      this.#at.client.same(`a heartbeat of ${this.id}`, errorCode, KafkaError.REBALANCE_IN_PROGRESS)
+      this.#at.client.expectEqual(`a heartbeat of ${this.id}`, errorCode, KafkaError.REBALANCE_IN_PROGRESS)
     }
     if (this.options.isEager) this.reads = new Set()
     const assigned = await this.#sync(await this.#join())
-    // Others get what it has given up when it has said so.
+    // Revoked partitions are reassigned only after it rejoins without them.
     this.#mustJoin = [...this.reads].some(partition => !assigned.has(partition))
     this.reads = assigned
     return true
   }
 
   /** Returns the error. */
-  beat(differs: Partial<Membership> = {}): Promise<number> {
-    return this.#group.beat({...this.#who, ...differs})
+  beat(overrides: Partial<Membership> = {}): Promise<number> {
+    return this.#group.beat({...this.#identity, ...overrides})
   }
 
   async leave(): Promise<void> {
     this.reads = new Set()
-    const {members} = await this.#group.leave(this.#who)
-    this.#at.client.same(`${this.id} leaves`, members[0]?.errorCode, 0)
+    const {members} = await this.#group.leave(this.#identity)
+    this.#at.client.expectEqual(`${this.id} leaves`, members[0]?.errorCode, 0)
   }
 
-  get #who(): Membership {
+  get #identity(): Membership {
     return {memberId: this.id, groupInstanceId: this.instanceId, generationId: this.epoch}
   }
 
-  /** True: it is the leader. */
+  /** Returns true if it is the leader. */
   async #join(): Promise<boolean> {
     const {client: asker} = this.#at
     const times = {sessionTimeoutMs: asker.timeout(SESSION_MS), rebalanceTimeoutMs: asker.timeout(REBALANCE_MS)}
     const protocols = [{name: 'range', metadata: subscriptionOf(this.topics, this.reads)}]
     const fields = {...times, groupInstanceId: this.instanceId, protocols}
     const {errorCode, generationId, leader, memberId} = await this.#group.join(this.id, fields)
-    const right = this.id === '' && this.instanceId === null ? KafkaError.MEMBER_ID_REQUIRED : 0
-    asker.same(`a classic member joins as "${this.id}"`, errorCode, right)
+    const expected = this.id === '' && this.instanceId === null ? KafkaError.MEMBER_ID_REQUIRED : 0
+    asker.expectEqual(`a classic member joins as "${this.id}"`, errorCode, expected)
     this.id = memberId
     if (errorCode) return this.#join()
-    if (generationId < this.epoch) throw new Wrong(`${this.id} had generation ${this.epoch}, then ${generationId}`)
+    if (generationId < this.epoch)
+      throw new ConformanceFailure(`${this.id} had generation ${this.epoch}, then ${generationId}`)
     this.epoch = generationId
     return leader === memberId
   }
 
   async #sync(isLeader: boolean): Promise<Set<string>> {
     const all = {memberId: this.id, assignment: assignmentOf(partitionsOf(this.#at, this.topics))}
-    const {assignment, errorCode} = await this.#group.assign(this.#who, isLeader ? [all] : [])
-    this.#at.client.same(`${this.id} asks for its partitions`, errorCode, 0)
+    const {assignment, errorCode} = await this.#group.assign(this.#identity, isLeader ? [all] : [])
+    this.#at.client.expectEqual(`${this.id} asks for its partitions`, errorCode, 0)
     return partitionsIn(assignment)
   }
 }

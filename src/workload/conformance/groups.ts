@@ -2,112 +2,129 @@ import type {KafkaConnection} from '../../client/connection.ts'
 import {GroupRequests, type Membership} from '../../client/group-requests.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {CALLS, listed} from './calls.ts'
-import {type CheckingClient, Wrong} from './client.ts'
+import {type CheckingClient, ConformanceFailure} from './client.ts'
 import {coordinatorOf} from './coordinator.ts'
 
 const SESSION_MS = 1_000
 /** A first member waits for others, and each generation is committed. */
 const JOINED_MS = 500
-/** A rebalance timeout that is over within that time. */
+/** A rebalance timeout that expires within `JOINED_MS`. */
 const BRIEF_MS = 200
-/** A request over another connection has arrived by then. */
+/** Long enough for a request on another connection to arrive. */
 const SENT_MS = 50
 const ASSIGNMENT = new Uint8Array([7])
 
-/** Two members of a new consumer group, who commit offsets and leave; then the group is deleted. */
-export async function belong(client: CheckingClient, topic: string): Promise<void> {
+/** Two members join a new consumer group, commit offsets and leave; then the group is deleted. */
+export async function classicGroupLifecycle(client: CheckingClient, topic: string): Promise<void> {
   const groupId = `members-of-${topic}`
   const coordinator = (await coordinatorOf(client, 'group', groupId)).connection
   const calls = new GroupCalls(client, groupId, coordinator)
-  for (const [sessionTimeoutMs, right] of [
+  for (const [sessionTimeoutMs, expected] of [
     [99, KafkaError.INVALID_SESSION_TIMEOUT],
     [1_800_001, KafkaError.INVALID_SESSION_TIMEOUT],
-    // These are right, and the next thing is wrong.
+    // These values are valid, so the request fails at the next check.
     [100, KafkaError.INCONSISTENT_GROUP_PROTOCOL],
     [1_800_000, KafkaError.INCONSISTENT_GROUP_PROTOCOL],
   ]) {
     const {errorCode} = await calls.join('', {sessionTimeoutMs, protocols: []})
-    client.same(`a session of ${sessionTimeoutMs} ms`, errorCode, right)
+    client.expectEqual(`a session of ${sessionTimeoutMs} ms`, errorCode, expected)
   }
-  const nobody = await calls.join('')
-  client.same('a member without an id', nobody.errorCode, KafkaError.MEMBER_ID_REQUIRED)
-  const alone = await calls.join(nobody.memberId)
-  client.same('the first generation', [alone.errorCode, alone.generationId, alone.leader], [0, 1, alone.memberId])
+  const unknownMember = await calls.join('')
+  client.expectEqual('a member without an id', unknownMember.errorCode, KafkaError.MEMBER_ID_REQUIRED)
+  const alone = await calls.join(unknownMember.memberId)
+  client.expectEqual(
+    'the first generation',
+    [alone.errorCode, alone.generationId, alone.leader],
+    [0, 1, alone.memberId],
+  )
   const one = {memberId: alone.memberId, generationId: 1}
-  client.same('the first assignment', await calls.sync(one, [alone.memberId]), [0, [...ASSIGNMENT]])
-  client.same('the group', await calls.described(), ['Stable', [alone.memberId]])
-  client.same('its members want to stay', await calls.delete(), KafkaError.NON_EMPTY_GROUP)
-  client.same('a heartbeat', await calls.beat(one), 0)
+  client.expectEqual('the first assignment', await calls.sync(one, [alone.memberId]), [0, [...ASSIGNMENT]])
+  client.expectEqual('the group', await calls.described(), ['Stable', [alone.memberId]])
+  client.expectEqual('its members want to stay', await calls.delete(), KafkaError.NON_EMPTY_GROUP)
+  client.expectEqual('a heartbeat', await calls.beat(one), 0)
   const wrong = {...one, generationId: 2}
-  client.same('a heartbeat of no generation', await calls.beat(wrong), KafkaError.ILLEGAL_GENERATION)
-  client.same('a commit of no generation', await calls.commit(wrong, topic, 9), KafkaError.ILLEGAL_GENERATION)
-  client.same('a commit', await calls.commit(one, topic, 5, {metadata: 'm'.repeat(4_096)}), 0)
+  client.expectEqual('a heartbeat of no generation', await calls.beat(wrong), KafkaError.ILLEGAL_GENERATION)
+  client.expectEqual('a commit of no generation', await calls.commit(wrong, topic, 9), KafkaError.ILLEGAL_GENERATION)
+  client.expectEqual('a commit', await calls.commit(one, topic, 5, {metadata: 'm'.repeat(4_096)}), 0)
   const tooLong = await calls.commit(one, topic, 9, {metadata: 'm'.repeat(4_097)})
-  client.same('a commit with too much beside it', tooLong, KafkaError.OFFSET_METADATA_TOO_LARGE)
+  client.expectEqual('a commit with too much beside it', tooLong, KafkaError.OFFSET_METADATA_TOO_LARGE)
   const outsider = {memberId: '', generationId: -1}
-  client.same('a commit of an outsider', await calls.commit(outsider, topic, 9), KafkaError.UNKNOWN_MEMBER_ID)
-  client.same('what is committed', await committedOffset(client, groupId, topic), 'at 5')
+  client.expectEqual('a commit of an outsider', await calls.commit(outsider, topic, 9), KafkaError.UNKNOWN_MEMBER_ID)
+  client.expectEqual('what is committed', await committedOffset(client, groupId, topic), 'at 5')
 
   const {memberId} = await calls.join('')
   const other = new GroupCalls(
-    client.beside,
+    client.secondary,
     groupId,
-    (await coordinatorOf(client.beside, 'group', groupId)).connection,
+    (await coordinatorOf(client.secondary, 'group', groupId)).connection,
   )
   const second = other.join(memberId)
   second.catch(() => undefined)
-  await client.soon('a heartbeat while another joins', () => calls.beat(one), KafkaError.REBALANCE_IN_PROGRESS, SENT_MS)
+  await client.expectEventually(
+    'a heartbeat while another joins',
+    () => calls.beat(one),
+    KafkaError.REBALANCE_IN_PROGRESS,
+    SENT_MS,
+  )
   const [both, joined] = [await calls.join(alone.memberId), await second]
-  client.same('the second generation', [both.generationId, joined.generationId, both.members.length], [2, 2, 2])
+  client.expectEqual('the second generation', [both.generationId, joined.generationId, both.members.length], [2, 2, 2])
   const [leads, follows] = [
     {memberId: alone.memberId, generationId: 2},
     {memberId, generationId: 2},
   ]
   const follower = other.sync(follows, [])
   follower.catch(() => undefined)
-  client.same('the leader assigns', await calls.sync(leads, [alone.memberId, memberId]), [0, [...ASSIGNMENT]])
-  client.same('the other is assigned', await follower, [0, [...ASSIGNMENT]])
-  client.same('a commit of the former generation', await calls.commit(one, topic, 9), KafkaError.ILLEGAL_GENERATION)
-  client.same('both leave', await calls.remove(leads, follows), [0, 0])
-  client.same('who left is no member', await calls.beat(leads), KafkaError.UNKNOWN_MEMBER_ID)
-  client.same('the group without members', await calls.described(), ['Empty', []])
+  client.expectEqual('the leader assigns', await calls.sync(leads, [alone.memberId, memberId]), [0, [...ASSIGNMENT]])
+  client.expectEqual('the other is assigned', await follower, [0, [...ASSIGNMENT]])
+  client.expectEqual(
+    'a commit of the former generation',
+    await calls.commit(one, topic, 9),
+    KafkaError.ILLEGAL_GENERATION,
+  )
+  client.expectEqual('both leave', await calls.remove(leads, follows), [0, 0])
+  client.expectEqual('who left is no member', await calls.beat(leads), KafkaError.UNKNOWN_MEMBER_ID)
+  client.expectEqual('the group without members', await calls.described(), ['Empty', []])
   const empty = await client.ask(CALLS.ListGroups, {statesFilter: ['Empty']}, coordinator)
-  if (!empty.groups.some(g => g.groupId === groupId)) throw new Wrong('an empty group is not listed')
+  if (!empty.groups.some(g => g.groupId === groupId)) throw new ConformanceFailure('an empty group is not listed')
 
-  client.same('what is committed still', await committedOffset(client, groupId, topic), 'at 5')
-  client.same('a commit of an outsider to an empty group', await calls.commit(outsider, topic, 6), 0)
+  client.expectEqual('what is committed still', await committedOffset(client, groupId, topic), 'at 5')
+  client.expectEqual('a commit of an outsider to an empty group', await calls.commit(outsider, topic, 6), 0)
   const places = [{name: topic, partitions: [{partitionIndex: 0}]}]
   const forgotten = await client.ask(CALLS.OffsetDelete, {groupId, topics: places}, coordinator)
-  client.same('a deleted offset', forgotten.topics[0]?.partitions[0]?.errorCode, 0)
-  client.same('what is committed then', await committedOffset(client, groupId, topic), 'at -1')
-  client.same('the deletion of a group', await calls.delete(), 0)
-  client.same('the deletion of no group', await calls.delete(), KafkaError.GROUP_ID_NOT_FOUND)
-  await restartAndMiss(client, calls, other)
+  client.expectEqual('a deleted offset', forgotten.topics[0]?.partitions[0]?.errorCode, 0)
+  client.expectEqual('what is committed then', await committedOffset(client, groupId, topic), 'at -1')
+  client.expectEqual('the deletion of a group', await calls.delete(), 0)
+  client.expectEqual('the deletion of no group', await calls.delete(), KafkaError.GROUP_ID_NOT_FOUND)
+  await restartAndMissRebalance(client, calls, other)
 }
 
 /** Two members start together. One of them, which is static, is restarted; the other misses a rebalance. */
-async function restartAndMiss(client: CheckingClient, first: GroupCalls, second: GroupCalls): Promise<void> {
+async function restartAndMissRebalance(client: CheckingClient, first: GroupCalls, second: GroupCalls): Promise<void> {
   const brief = {rebalanceTimeoutMs: client.timeout(BRIEF_MS)}
   const fixed = {...brief, groupInstanceId: 'fixed'}
   const {memberId} = await first.join('')
   const [dynamic, before] = await Promise.all([first.join(memberId, brief), second.join('', fixed)])
-  client.same('members that start together', [dynamic.errorCode, before.generationId], [0, dynamic.generationId])
+  client.expectEqual('members that start together', [dynamic.errorCode, before.generationId], [0, dynamic.generationId])
   const ids = [memberId, before.memberId]
   const synced = await Promise.all([first.sync(dynamic, ids), second.sync(before, ids)])
-  client.same('their assignments', synced, [
+  client.expectEqual('their assignments', synced, [
     [0, [...ASSIGNMENT]],
     [0, [...ASSIGNMENT]],
   ])
   const after = await second.join('', fixed)
-  client.same('a static member that comes back', [after.errorCode, after.generationId], [0, before.generationId])
-  client.same('what it has then', await second.sync(after, []), [0, [...ASSIGNMENT]])
-  client.same('its former process', await second.beat({...before, ...fixed}), KafkaError.FENCED_INSTANCE_ID)
-  client.same('the other member meanwhile', await first.beat(dynamic), 0)
+  client.expectEqual('a static member that comes back', [after.errorCode, after.generationId], [0, before.generationId])
+  client.expectEqual('what it has then', await second.sync(after, []), [0, [...ASSIGNMENT]])
+  client.expectEqual('its former process', await second.beat({...before, ...fixed}), KafkaError.FENCED_INSTANCE_ID)
+  client.expectEqual('the other member meanwhile', await first.beat(dynamic), 0)
   const alone = await second.join(after.memberId, {...fixed, protocols: [{name: 'range', metadata: ASSIGNMENT}]})
   const members = alone.members.map(m => m.memberId)
-  client.same('a rebalance that one misses', [alone.generationId, members], [after.generationId + 1, [after.memberId]])
-  client.same('who has missed it', await first.beat(dynamic), KafkaError.UNKNOWN_MEMBER_ID)
-  client.same('the static member leaves', await second.remove(after), [0])
+  client.expectEqual(
+    'a rebalance that one misses',
+    [alone.generationId, members],
+    [after.generationId + 1, [after.memberId]],
+  )
+  client.expectEqual('who has missed it', await first.beat(dynamic), KafkaError.UNKNOWN_MEMBER_ID)
+  client.expectEqual('the static member leaves', await second.remove(after), [0])
 }
 
 /** What a group has committed for partition 0: the error, or the offset as text. */

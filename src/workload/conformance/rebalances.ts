@@ -2,7 +2,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {oneOf} from '../../base/random.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {CALLS} from './calls.ts'
-import {type CheckingClient, Wrong} from './client.ts'
+import {type CheckingClient, ConformanceFailure} from './client.ts'
 import {askCoordinator, ClassicConsumer, type Consumer, NewConsumer, REBALANCE_MS, SESSION_MS} from './consumer.ts'
 import {ConformanceGroup} from './consumer-group.ts'
 import type {ConformanceTarget} from './target.ts'
@@ -10,14 +10,14 @@ import {addPartitions, createTopic} from './topics.ts'
 
 /** Kafka requires this version of KIP-848 members. */
 const OFFSET_COMMIT = {...CALLS.OffsetCommit, version: 9}
-const MOVES = 14
+const ACTIONS = 14
 const MEMBERS_MAX = 5
 
 /**
- * Members of both protocols come to one group and go, in an order that the seed draws, and its coordinator dies once.
- * One member with the new protocol stays all the time, so the coordinator assigns.
+ * Members of both protocols join and leave one group in a seeded random order, and its coordinator is killed once. One
+ * KIP-848 member stays throughout, so the coordinator computes the assignments.
  */
-export async function comeAndGo(
+export async function joinAndLeave(
   client: CheckingClient,
   target: ConformanceTarget,
   assignor: 'uniform' | 'range',
@@ -31,32 +31,32 @@ export async function comeAndGo(
     topics,
     assignor === 'range' ? assignor : oneOf(random, [null, assignor]),
   )
-  const moves = new Moves(group, target)
-  const first = await group.join(moves.newConsumer())
-  const killedAt = MOVES / 2 + random.below(MOVES / 2)
+  const actions = new GroupActions(group, target)
+  const first = await group.join(actions.newConsumer())
+  const killedAt = ACTIONS / 2 + random.below(ACTIONS / 2)
   let killed: NodeId | undefined
-  for (let n = 0; n < MOVES; n++) {
+  for (let n = 0; n < ACTIONS; n++) {
     const others = group.members.filter(member => member !== first)
     const isJoin = others.length === 0 || (group.members.length < MEMBERS_MAX && random.below(3) === 0)
-    const did = await (isJoin ? moves.join() : moves.happenTo(oneOf(random, others), killed === undefined))
-    // The next thing may happen in the middle of a rebalance.
+    const did = await (isJoin ? actions.join() : actions.applyRandom(oneOf(random, others), killed === undefined))
+    // The next action may happen in the middle of a rebalance.
     if (random.below(2) === 0) await group.round()
     if (n === killedAt) killed = await group.killCoordinator(nodes)
     if (random.below(3) > 0) await group.balance(did)
   }
-  await moves.restartStatic()
+  await actions.restartStatic()
   await group.balance('all that has happened')
   await commit(group, first)
   // `first` leaves last, or Kafka would downgrade the group.
   for (const member of group.members.toReversed()) await member.leave()
   const {groupState, members} = await group.describe()
-  client.same('the group that all have left', [groupState, members], ['Empty', []])
+  client.expectEqual('the group that all have left', [groupState, members], ['Empty', []])
   await remove(group)
   if (killed !== undefined) await nodes.start(killed)
 }
 
-/** What may happen to a group. Each settles to what it was, in words. */
-class Moves {
+/** The actions on a group. Each resolves to its description. */
+class GroupActions {
   readonly #group: ConformanceGroup
   readonly #random: ConformanceTarget['random']
   #made = 0
@@ -90,7 +90,7 @@ class Moves {
     return `${member.id} joined`
   }
 
-  /** Whatever was drawn: a static member of each protocol joins, and is restarted. */
+  /** Runs with every seed: a static member of each protocol joins and is restarted. */
   async restartStatic(): Promise<void> {
     const group = this.#group
     const topics = [...group.topics.keys()]
@@ -101,13 +101,13 @@ class Moves {
     )
   }
 
-  /** One of the things that may happen to a member. `allRun`: no node is down. */
-  happenTo(member: Consumer, allRun: boolean): Promise<string> {
-    const moves = [() => this.#leave(member), () => this.#subscribe(member), () => this.#vanish(member)]
-    if (member instanceof NewConsumer) moves.push(() => this.#loseAnswer(member))
-    if (member.instanceId !== null) moves.push(() => this.#restart(member))
-    if (allRun) moves.push(() => this.#addPartition())
-    return oneOf(this.#random, moves)()
+  /** Applies a random action to a member. `allRun`: no node is down. */
+  applyRandom(member: Consumer, allRun: boolean): Promise<string> {
+    const actions = [() => this.#leave(member), () => this.#subscribe(member), () => this.#crash(member)]
+    if (member instanceof NewConsumer) actions.push(() => this.#loseResponse(member))
+    if (member.instanceId !== null) actions.push(() => this.#restart(member))
+    if (allRun) actions.push(() => this.#addPartition())
+    return oneOf(this.#random, actions)()
   }
 
   async #leave(member: Consumer): Promise<string> {
@@ -121,27 +121,28 @@ class Moves {
     return `${member.id} subscribed to ${member.topics.join(' ')}`
   }
 
-  async #loseAnswer(member: NewConsumer): Promise<string> {
-    member.loseNextAnswer()
+  async #loseResponse(member: NewConsumer): Promise<string> {
+    member.loseNextResponse()
     return `${member.id} lost an answer`
   }
 
-  /** It stays a member for its session, and no longer. */
-  async #vanish(member: Consumer): Promise<string> {
+  /** A crashed member is removed when its session expires, and no earlier. */
+  async #crash(member: Consumer): Promise<string> {
     const group = this.#group
     const {clock} = group.client.kafka
     await group.balance(`all before ${member.id} vanishes`)
     const sessionMs = group.client.timeout(SESSION_MS)
-    // Sessions run by the clock on the wall, also where the limits of the visitor go slower.
+    // Sessions expire in wall time, even when the client's own limits are stretched.
     const goneMs = clock.wallMs()
     group.forget(member)
     await group.balance(`${member.id} vanished`, sessionMs)
     const tookMs = Math.round(clock.wallMs() - goneMs)
-    if (tookMs < sessionMs / 2) throw new Wrong(`${member.id} is removed after ${tookMs} ms of its session`)
+    if (tookMs < sessionMs / 2)
+      throw new ConformanceFailure(`${member.id} is removed after ${tookMs} ms of its session`)
     return `${member.id} vanished`
   }
 
-  /** The next process of a static member gets its partitions, and the one before is fenced. */
+  /** The restarted static member gets its partitions back, and its predecessor is fenced. */
   async #restart(member: Consumer): Promise<string> {
     const group = this.#group
     const {client: asker} = group
@@ -149,8 +150,8 @@ class Moves {
     const {epoch, instanceId, reads} = member
     group.forget(member)
     const next = member instanceof NewConsumer ? await this.#succeed(member) : await this.#succeedClassic(member)
-    asker.same(`the partitions of ${instanceId} after its restart`, [...next.reads].sort(), [...reads].sort())
-    asker.same(`the epoch of ${instanceId} after its restart`, `${next.epoch}`, `${epoch}`)
+    asker.expectEqual(`the partitions of ${instanceId} after its restart`, [...next.reads].sort(), [...reads].sort())
+    asker.expectEqual(`the epoch of ${instanceId} after its restart`, `${next.epoch}`, `${epoch}`)
     return `${instanceId} was restarted`
   }
 
@@ -158,31 +159,31 @@ class Moves {
     const group = this.#group
     const {instanceId, options, topics} = former
     const next = new NewConsumer(group, {...options, topics, id: `consumer-${++this.#made}`})
-    group.client.same(`a second ${instanceId}`, (await next.beat()).errorCode, KafkaError.UNRELEASED_INSTANCE_ID)
+    group.client.expectEqual(`a second ${instanceId}`, (await next.beat()).errorCode, KafkaError.UNRELEASED_INSTANCE_ID)
     await former.leave(true)
     await group.join(next)
-    group.client.same(`the former ${instanceId}`, (await former.beat()).errorCode, KafkaError.FENCED_INSTANCE_ID)
+    group.client.expectEqual(`the former ${instanceId}`, (await former.beat()).errorCode, KafkaError.FENCED_INSTANCE_ID)
     return next
   }
 
   async #succeedClassic(former: ClassicConsumer): Promise<Consumer> {
     const group = this.#group
     const next = await group.join(new ClassicConsumer(group, {...former.options, topics: former.topics}))
-    group.client.same(`the former ${former.instanceId}`, await former.beat(), KafkaError.FENCED_INSTANCE_ID)
+    group.client.expectEqual(`the former ${former.instanceId}`, await former.beat(), KafkaError.FENCED_INSTANCE_ID)
     return next
   }
 
   async #addPartition(): Promise<string> {
     const {client: asker, topics} = this.#group
     const [name, topic] = oneOf(this.#random, [...topics])
-    asker.same(`one more partition of ${name}`, await addPartitions(asker, {name, count: ++topic.partitions}), 0)
+    asker.expectEqual(`one more partition of ${name}`, await addPartitions(asker, {name, count: ++topic.partitions}), 0)
     return `${name} got another partition`
   }
 }
 
 /**
- * A classic group is upgraded by a member with the new protocol, which then does all that it must not; when that one is
- * removed, the group is a classic one again. The coordinator dies in one of the two protocols.
+ * A KIP-848 member upgrades a classic group, then sends invalid requests. Its removal downgrades the group again. The
+ * coordinator is killed under one of the two protocols.
  */
 export async function changeProtocol(client: CheckingClient, {nodes, random, topic}: ConformanceTarget): Promise<void> {
   const group = await ConformanceGroup.of(client, [topic], null)
@@ -190,35 +191,39 @@ export async function changeProtocol(client: CheckingClient, {nodes, random, top
   const classic = await group.join(new ClassicConsumer(group, {...wants, isEager: random.below(2) === 0}))
   await group.balance('a classic member joined')
   const options = {id: 'newcomer', instanceId: null, topics: [topic], assignor: null, byPattern: false}
-  await joinWrongly(new NewConsumer(group, options), client)
+  await sendInvalidJoins(new NewConsumer(group, options), client)
   const newcomer = await group.join(new NewConsumer(group, options))
   await group.balance('a member with the new protocol joined')
   await commit(group, newcomer)
   await commit(group, classic)
-  await beatWrongly(client, newcomer, classic)
-  let killed = random.below(2) === 0 ? await outliveCoordinator(group, nodes) : undefined
+  await sendInvalidHeartbeats(client, newcomer, classic)
+  let killed = random.below(2) === 0 ? await failOverCoordinator(group, nodes) : undefined
   await hang(group, await group.join(new ClassicConsumer(group, {...wants, instanceId: null, isEager: false})), classic)
   await hang(group, newcomer, classic)
-  client.same('the group is a classic one again', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)
-  killed ??= await outliveCoordinator(group, nodes)
+  client.expectEqual(
+    'the group is a classic one again',
+    (await group.describe()).errorCode,
+    KafkaError.GROUP_ID_NOT_FOUND,
+  )
+  killed ??= await failOverCoordinator(group, nodes)
   await commit(group, classic)
   await classic.leave()
   await remove(group)
   if (killed !== undefined) await nodes.start(killed)
 }
 
-/** The next coordinator goes on with the same members, epochs and partitions. */
-async function outliveCoordinator(
+/** The next coordinator keeps the same members, epochs and assignments. */
+async function failOverCoordinator(
   group: ConformanceGroup,
   nodes: ConformanceTarget['nodes'],
 ): Promise<NodeId | undefined> {
   const killed = await group.killCoordinator(nodes)
-  group.client.same('a rebalance under the next coordinator', await group.round(), false)
+  group.client.expectEqual('a rebalance under the next coordinator', await group.round(), false)
   await group.balance('the coordinator died')
   return killed
 }
 
-async function joinWrongly(stranger: NewConsumer, client: CheckingClient): Promise<void> {
+async function sendInvalidJoins(nonMember: NewConsumer, client: CheckingClient): Promise<void> {
   const {INVALID_REQUEST} = KafkaError
   const wrong: Array<[differs: object, right: number]> = [
     [{groupId: ''}, INVALID_REQUEST],
@@ -235,24 +240,37 @@ async function joinWrongly(stranger: NewConsumer, client: CheckingClient): Promi
     [{memberEpoch: 1}, KafkaError.GROUP_ID_NOT_FOUND],
     [{memberEpoch: -1}, KafkaError.GROUP_ID_NOT_FOUND],
   ]
-  for (const [differs, right] of wrong)
-    client.same(`a first heartbeat with ${JSON.stringify(differs)}`, (await stranger.beat(differs)).errorCode, right)
+  for (const [overrides, expected] of wrong)
+    client.expectEqual(
+      `a first heartbeat with ${JSON.stringify(overrides)}`,
+      (await nonMember.beat(overrides)).errorCode,
+      expected,
+    )
 }
 
-async function beatWrongly(client: CheckingClient, newcomer: NewConsumer, classic: ClassicConsumer): Promise<void> {
+async function sendInvalidHeartbeats(
+  client: CheckingClient,
+  newcomer: NewConsumer,
+  classic: ClassicConsumer,
+): Promise<void> {
   const {FENCED_MEMBER_EPOCH, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID} = KafkaError
-  const ofNew = async (differs: object): Promise<number> => (await newcomer.beat(differs)).errorCode
-  client.same('an epoch that is yet to come', await ofNew({memberEpoch: newcomer.epoch + 1}), FENCED_MEMBER_EPOCH)
+  const ofNew = async (overrides: object): Promise<number> => (await newcomer.beat(overrides)).errorCode
+  client.expectEqual(
+    'an epoch that is yet to come',
+    await ofNew({memberEpoch: newcomer.epoch + 1}),
+    FENCED_MEMBER_EPOCH,
+  )
   // Kafka would convert that member to the new protocol.
-  if (!client.foreign) client.same('the id of a classic member', await ofNew({memberId: classic.id}), UNKNOWN_MEMBER_ID)
+  if (!client.foreign)
+    client.expectEqual('the id of a classic member', await ofNew({memberId: classic.id}), UNKNOWN_MEMBER_ID)
   const asNew = {memberId: newcomer.id, groupInstanceId: null}
-  client.same('a classic heartbeat of the other protocol', await classic.beat(asNew), UNKNOWN_MEMBER_ID)
-  client.same('a generation to come', await classic.beat({generationId: classic.epoch + 1}), ILLEGAL_GENERATION)
+  client.expectEqual('a classic heartbeat of the other protocol', await classic.beat(asNew), UNKNOWN_MEMBER_ID)
+  client.expectEqual('a generation to come', await classic.beat({generationId: classic.epoch + 1}), ILLEGAL_GENERATION)
 }
 
 /**
- * Its program hangs while `other` comes for its share, and only its heartbeats go on. It is removed after its rebalance
- * timeout, and keeps its partitions until then.
+ * The member hangs but keeps sending heartbeats while `other` joins. It keeps its partitions until it is removed after
+ * its rebalance timeout.
  */
 async function hang(group: ConformanceGroup, member: Consumer, other: Consumer): Promise<void> {
   const {client: asker} = group
@@ -263,7 +281,7 @@ async function hang(group: ConformanceGroup, member: Consumer, other: Consumer):
   const isOver = asker.deadline(2 * asker.timeout(REBALANCE_MS))
   for (let n = 0; !isOver(); n++) {
     await group.round()
-    if (n === 0) asker.same('a group in a rebalance', (await group.describe()).groupState, 'Reconciling')
+    if (n === 0) asker.expectEqual('a group in a rebalance', (await group.describe()).groupState, 'Reconciling')
     const errorCode = member instanceof NewConsumer ? (await member.beat()).errorCode : await member.beat()
     // Without its last KIP-848 member, the group may already be a classic one.
     const isDowngraded = member instanceof NewConsumer && errorCode === KafkaError.GROUP_ID_NOT_FOUND
@@ -271,7 +289,7 @@ async function hang(group: ConformanceGroup, member: Consumer, other: Consumer):
     group.readsAlone(member)
     await asker.kafka.pause(100)
   }
-  throw new Wrong(`${member.id} hangs for twice its rebalance timeout, and is still a member`)
+  throw new ConformanceFailure(`${member.id} hangs for twice its rebalance timeout, and is still a member`)
 }
 
 /** An older epoch is valid only for a partition that the member has owned since then (KIP-1251). */
@@ -279,22 +297,31 @@ async function commit(group: ConformanceGroup, member: Consumer): Promise<void> 
   const {client: asker, groupId} = group
   const [name] = member.topics
   const committed = async (epoch: number, committedOffset: number): Promise<number> => {
-    const who = {groupId, memberId: member.id, groupInstanceId: member.instanceId, generationIdOrMemberEpoch: epoch}
+    const identity = {
+      groupId,
+      memberId: member.id,
+      groupInstanceId: member.instanceId,
+      generationIdOrMemberEpoch: epoch,
+    }
     const topics = [{name, partitions: [{partitionIndex: 0, committedOffset}]}]
-    return (await askCoordinator(group, OFFSET_COMMIT, {...who, topics})).topics[0].partitions[0].errorCode
+    return (await askCoordinator(group, OFFSET_COMMIT, {...identity, topics})).topics[0].partitions[0].errorCode
   }
   const stale = member instanceof NewConsumer ? KafkaError.STALE_MEMBER_EPOCH : KafkaError.ILLEGAL_GENERATION
-  asker.same(`a commit of ${member.id}`, await committed(member.epoch, member.epoch), 0)
-  asker.same(`a commit of ${member.id} with a future epoch`, await committed(member.epoch + 1, 99), stale)
+  asker.expectEqual(`a commit of ${member.id}`, await committed(member.epoch, member.epoch), 0)
+  asker.expectEqual(`a commit of ${member.id} with a future epoch`, await committed(member.epoch + 1, 99), stale)
   if (!member.reads.has(`${name}/0`))
-    asker.same(`a commit of ${member.id} with the epoch before`, await committed(member.epoch - 1, 99), stale)
+    asker.expectEqual(`a commit of ${member.id} with the epoch before`, await committed(member.epoch - 1, 99), stale)
   const {topics} = await askCoordinator(group, CALLS.OffsetFetch, {groupId, topics: [{name, partitionIndexes: [0]}]})
-  asker.same(`what ${member.id} has committed`, `at ${topics[0].partitions[0].committedOffset}`, `at ${member.epoch}`)
+  asker.expectEqual(
+    `what ${member.id} has committed`,
+    `at ${topics[0].partitions[0].committedOffset}`,
+    `at ${member.epoch}`,
+  )
 }
 
 async function remove(group: ConformanceGroup): Promise<void> {
   const {client: asker, groupId} = group
   const {results} = await askCoordinator(group, CALLS.DeleteGroups, {groupsNames: [groupId]})
-  asker.same('the deletion of the group', results[0]?.errorCode, 0)
-  asker.same('the deleted group', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)
+  asker.expectEqual('the deletion of the group', results[0]?.errorCode, 0)
+  asker.expectEqual('the deleted group', (await group.describe()).errorCode, KafkaError.GROUP_ID_NOT_FOUND)
 }

@@ -5,9 +5,9 @@ import {KafkaError} from '../../formats/kafka/errors.ts'
 import {READ_COMMITTED} from '../../formats/kafka/isolation.ts'
 import {BATCH_HEADER_BYTES, encodeBatch, readBatchHeader, repackBatch} from '../../formats/record-batch.ts'
 import {CALLS} from './calls.ts'
-import {type CheckingClient, Wrong} from './client.ts'
+import {type CheckingClient, ConformanceFailure} from './client.ts'
 
-/** How long a reader waits for what is written meanwhile. */
+/** How long a fetch waits for a concurrent write. */
 const WAIT_MS = 2_000
 
 /** Writes to one partition and reads it, as its only client. */
@@ -70,7 +70,7 @@ export class Log {
     return errorCode || `at ${lowWatermark}`
   }
 
-  /** What it takes on the leader's disk. */
+  /** Its size on the leader's disk. */
   async bytes(): Promise<number> {
     const request = {topics: [{topic: this.#topic, partitions: [this.#partition]}]}
     const {results} = await this.#client.ask(CALLS.DescribeLogDirs, request, await this.leader())
@@ -96,7 +96,7 @@ function firstOffsets(records: Uint8Array): number[] {
   return found
 }
 
-/** A batch with records of these times, each of which has so many bytes. */
+/** A batch with one record per timestamp, each of the given size. */
 export function batchOf(timestamps: readonly number[], more: {bytes?: number} & Partial<Producer> = {}): Uint8Array {
   const {bytes = 3, ...producer} = more
   const value = utf8('v'.repeat(bytes))
@@ -116,27 +116,35 @@ export async function writeAndRead(client: CheckingClient, topic: string): Promi
   const {epoch, leader} = await client.partition(topic, 0)
   const others = client.nodes.filter(n => n !== leader)
   const now = client.kafka.clock.wallMs()
-  const waits = new Log(client.beside, topic, 0).read(0, {waitMs: WAIT_MS})
-  // What is wrong before may end the visit.
+  const waits = new Log(client.secondary, topic, 0).read(0, {waitMs: WAIT_MS})
+  // An earlier failure may end the test case before this is awaited.
   waits.catch(() => undefined)
-  // The reader has to be there first. An answer that comes without a record would be wrong.
+  // The fetch has to arrive first. An empty response would be wrong.
   await client.kafka.pause(30)
-  client.same('the first batch', await log.write(batchOf([now, now + 10, now + 20])), 'at 0')
+  client.expectEqual('the first batch', await log.write(batchOf([now, now + 10, now + 20])), 'at 0')
   const isLate = client.deadline(50)
-  client.same('what a reader gets that waited for it', await waits, '0')
-  if (isLate()) throw new Wrong('a reader that waits is told late')
-  client.same('the second batch', await log.write(batchOf([now + 30, now + 40]), {acks: 1}), 'at 3')
-  client.same('the third batch', await log.write(batchOf([now + 5])), 'at 5')
-  client.same('a batch with acks=2', await log.write(batchOf([now]), {acks: 2}), KafkaError.INVALID_REQUIRED_ACKS)
+  client.expectEqual('what a reader gets that waited for it', await waits, '0')
+  if (isLate()) throw new ConformanceFailure('a reader that waits is told late')
+  client.expectEqual('the second batch', await log.write(batchOf([now + 30, now + 40]), {acks: 1}), 'at 3')
+  client.expectEqual('the third batch', await log.write(batchOf([now + 5])), 'at 5')
+  client.expectEqual(
+    'a batch with acks=2',
+    await log.write(batchOf([now]), {acks: 2}),
+    KafkaError.INVALID_REQUIRED_ACKS,
+  )
   const damaged = batchOf([now])
   damaged[damaged.length - 1] ^= 1
-  client.same('a damaged batch', await log.write(damaged), KafkaError.CORRUPT_MESSAGE)
+  client.expectEqual('a damaged batch', await log.write(damaged), KafkaError.CORRUPT_MESSAGE)
   for (const other of others.slice(0, 1)) {
     const to = client.to(other)
-    client.same('a batch for a follower', await log.write(batchOf([now]), {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
+    client.expectEqual(
+      'a batch for a follower',
+      await log.write(batchOf([now]), {to}),
+      KafkaError.NOT_LEADER_OR_FOLLOWER,
+    )
     // Kafka serves consumers from followers too (KIP-392).
     if (!client.foreign)
-      client.same('records of a follower', await log.read(0, {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
+      client.expectEqual('records of a follower', await log.read(0, {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
   }
   const reads: Array<[what: string, seen: Promise<number | string>, right: number | string]> = [
     ['all batches', log.read(0), '0,3,5'],
@@ -161,35 +169,35 @@ export async function writeAndRead(client: CheckingClient, topic: string): Promi
     ['the end of this epoch', log.endOfEpoch(epoch), `0: ${epoch} ends at 6`],
     ['the end of a later epoch', log.endOfEpoch(epoch + 1), '0: -1 ends at -1'],
   ]
-  // The first wrong one ends the visit, and nobody waits for the others then.
+  // The first failure ends the test case before the others are awaited.
   for (const [, seen] of reads) seen.catch(() => undefined)
-  for (const [what, seen, right] of reads) client.same(what, await seen, right)
+  for (const [what, seen, expected] of reads) client.expectEqual(what, await seen, expected)
   const bytesBefore = await log.bytes()
-  client.same('deletion behind the end', await log.deleteBefore(7), KafkaError.OFFSET_OUT_OF_RANGE)
-  client.same('deletion before the beginning', await log.deleteBefore(-2), KafkaError.OFFSET_OUT_OF_RANGE)
-  client.same('deletion of three records', await log.deleteBefore(3), 'at 3')
-  client.same('deletion of what is deleted', await log.deleteBefore(2), 'at 3')
-  client.same('the beginning after a deletion', await log.offsetOf(-2), 'at 3')
-  client.same('deleted records', await log.read(2), KafkaError.OFFSET_OUT_OF_RANGE)
-  client.same('what is left', await log.read(3), '3,5')
-  client.same('a batch after a deletion', await log.write(batchOf([now])), 'at 6')
-  client.same('batches from before and after a deletion', await log.read(5), '5,6')
-  client.same('deletion of all records', await log.deleteBefore(7), 'at 7')
-  client.same('what is left then', await log.read(7), '')
+  client.expectEqual('deletion behind the end', await log.deleteBefore(7), KafkaError.OFFSET_OUT_OF_RANGE)
+  client.expectEqual('deletion before the beginning', await log.deleteBefore(-2), KafkaError.OFFSET_OUT_OF_RANGE)
+  client.expectEqual('deletion of three records', await log.deleteBefore(3), 'at 3')
+  client.expectEqual('deletion of what is deleted', await log.deleteBefore(2), 'at 3')
+  client.expectEqual('the beginning after a deletion', await log.offsetOf(-2), 'at 3')
+  client.expectEqual('deleted records', await log.read(2), KafkaError.OFFSET_OUT_OF_RANGE)
+  client.expectEqual('what is left', await log.read(3), '3,5')
+  client.expectEqual('a batch after a deletion', await log.write(batchOf([now])), 'at 6')
+  client.expectEqual('batches from before and after a deletion', await log.read(5), '5,6')
+  client.expectEqual('deletion of all records', await log.deleteBefore(7), 'at 7')
+  client.expectEqual('what is left then', await log.read(7), '')
   // Kafka deletes segments at its next retention check.
   if (!client.foreign)
-    await client.soon('the log takes less room then', async () => (await log.bytes()) < bytesBefore, true)
+    await client.expectEventually('the log takes less room then', async () => (await log.bytes()) < bytesBefore, true)
 }
 
 /** How many writes are timed. */
 const TIMED = 7
-/** A write passes two links and two syncs, and a reader that waits is told over one: each takes about a millisecond. */
+/** A write crosses two links and two syncs, and a waiting fetch one link. Each takes about a millisecond. */
 const MEDIAN_MS_MAX = 6
 
-/** Each write is answered at once, and so is each reader that waits for it. Now and then a disk or a link is slow. */
+/** Writes and waiting fetches complete promptly. An occasional slow disk or link is tolerated. */
 export async function writePromptly(client: CheckingClient, topic: string): Promise<void> {
   const log = new Log(client, topic, 0)
-  const reader = new Log(client.beside, topic, 0)
+  const reader = new Log(client.secondary, topic, 0)
   const to = await log.leader()
   const readsFrom = await reader.leader()
   const {clock} = client.kafka
@@ -202,31 +210,31 @@ export async function writePromptly(client: CheckingClient, topic: string): Prom
       return seen
     })
     waits.catch(() => undefined)
-    client.same('one of several writes', await log.write(batchOf([clock.wallMs()]), {to}), `at ${offset}`)
+    client.expectEqual('one of several writes', await log.write(batchOf([clock.wallMs()]), {to}), `at ${offset}`)
     written.push(clock.monotonicMs() - begunMs)
-    client.same('what its reader gets', await waits, `${offset}`)
+    client.expectEqual('what its reader gets', await waits, `${offset}`)
   }
   for (const [what, took] of Object.entries({written, read})) {
     const median = took.sort((a, b) => a - b)[TIMED >> 1]
     if (median > client.limit(MEDIAN_MS_MAX))
-      throw new Wrong(`records are ${what} after ${median.toFixed(1)} ms, mostly`)
+      throw new ConformanceFailure(`records are ${what} after ${median.toFixed(1)} ms, mostly`)
   }
 }
 
-/** A write with acks=0 gets no answer. A broker that cannot take it says so by closing the connection. */
-export async function writeUnanswered(client: CheckingClient, topic: string): Promise<void> {
+/** A write with acks=0 has no response. A broker signals an error by closing the connection. */
+export async function writeWithoutAcks(client: CheckingClient, topic: string): Promise<void> {
   const log = new Log(client, topic, 1)
   const records = batchOf([client.kafka.clock.wallMs()])
   const request = {acks: 0, timeoutMs: 0, topicData: [{name: topic, partitionData: [{index: 1, records}]}]}
   const {leader} = await client.partition(topic, 1)
-  const toLeader = client.beside.to(leader)
+  const toLeader = client.secondary.to(leader)
   toLeader.send(CALLS.Produce, request)
-  await client.soon('the end after a write with acks=0', () => log.offsetOf(-1), 'at 1')
-  client.same('a write behind it', await log.write(records, {to: toLeader}), 'at 1')
+  await client.expectEventually('the end after a write with acks=0', () => log.offsetOf(-1), 'at 1')
+  client.expectEqual('a write behind it', await log.write(records, {to: toLeader}), 'at 1')
   for (const other of client.nodes.filter(node => node !== leader).slice(0, 1)) {
-    const toOther = client.beside.to(other)
+    const toOther = client.secondary.to(other)
     toOther.send(CALLS.Produce, request)
-    await client.soon(
+    await client.expectEventually(
       'the connection is closed after acks=0 to a follower',
       async () => toOther.lost !== undefined,
       true,
@@ -234,28 +242,36 @@ export async function writeUnanswered(client: CheckingClient, topic: string): Pr
   }
 }
 
-/** To a topic whose batches may have 300 bytes. */
-export async function writeTooMuch(client: CheckingClient, topic: string): Promise<void> {
+/** The topic limits batches to 300 bytes. */
+export async function writeOversized(client: CheckingClient, topic: string): Promise<void> {
   const log = new Log(client, topic, 1)
   const now = client.kafka.clock.wallMs()
   const more = 300 - batchOf([now], {bytes: 150}).length
-  client.same('a batch of the size that is allowed', await log.write(batchOf([now], {bytes: 150 + more})), 'at 0')
+  client.expectEqual(
+    'a batch of the size that is allowed',
+    await log.write(batchOf([now], {bytes: 150 + more})),
+    'at 0',
+  )
   const tooLarge = await log.write(batchOf([now], {bytes: 151 + more}))
-  client.same('a batch of one byte more', tooLarge, KafkaError.MESSAGE_TOO_LARGE)
+  client.expectEqual('a batch of one byte more', tooLarge, KafkaError.MESSAGE_TOO_LARGE)
 }
 
 const YEAR_MS = 365 * 24 * 3_600_000
 
-/** Batches that are refused for what is inside them. */
-export async function writeUnfit(client: CheckingClient, topic: string): Promise<void> {
+/** Batches that are rejected for their content. */
+export async function writeInvalid(client: CheckingClient, topic: string): Promise<void> {
   const log = new Log(client, topic, 2)
   const now = client.kafka.clock.wallMs()
   const junk = await log.write(repackBatch(batchOf([now]), 'gzip', utf8('not packed')))
-  client.same('a batch that cannot be unpacked is refused', typeof junk, 'number')
-  const refuses = async (name: string, value: string, batch: Uint8Array, right: number): Promise<void> => {
+  client.expectEqual('a batch that cannot be unpacked is refused', typeof junk, 'number')
+  const refuses = async (name: string, value: string, batch: Uint8Array, expected: number): Promise<void> => {
     const resources = [{resourceType: TOPIC, resourceName: topic, configs: [{name, value}]}]
-    client.same(`${name}=${value}`, (await client.ask(CALLS.AlterConfigs, {resources})).responses[0]?.errorCode, 0)
-    await client.soon(`a batch that does not fit ${name}=${value}`, () => log.write(batch), right)
+    client.expectEqual(
+      `${name}=${value}`,
+      (await client.ask(CALLS.AlterConfigs, {resources})).responses[0]?.errorCode,
+      0,
+    )
+    await client.expectEventually(`a batch that does not fit ${name}=${value}`, () => log.write(batch), expected)
   }
   const late = batchOf([now + 2 * YEAR_MS])
   await refuses('message.timestamp.after.max.ms', `${YEAR_MS}`, late, KafkaError.INVALID_TIMESTAMP)
@@ -268,30 +284,30 @@ export async function newProducer(client: CheckingClient): Promise<{producerId: 
   for (; ; await client.kafka.pause(10)) {
     const response = await client.ask(CALLS.InitProducerId, {transactionalId: null, transactionTimeoutMs: 1_000})
     if (response.errorCode === KafkaError.COORDINATOR_LOAD_IN_PROGRESS && !isOver()) continue
-    client.same('a producer id', response.errorCode, 0)
+    client.expectEqual('a producer id', response.errorCode, 0)
     return response
   }
 }
 
-/** A producer with sequence numbers: what it repeats is there once. */
-export async function repeat(client: CheckingClient, topic: string): Promise<void> {
+/** An idempotent producer's retries are deduplicated. */
+export async function retryIdempotently(client: CheckingClient, topic: string): Promise<void> {
   const log = new Log(client, topic, 2)
   const now = client.kafka.clock.wallMs()
   const {producerEpoch, producerId} = await newProducer(client)
   const batch = (baseSequence: number, times = [now, now]): Uint8Array =>
     batchOf(times, {producerId, producerEpoch, baseSequence})
-  client.same('the first batch of a producer', await log.write(batch(0)), 'at 0')
-  client.same('the second one', await log.write(batch(2)), 'at 2')
-  client.same('the first one again', await log.write(batch(0)), 'at 0')
-  client.same('the second one again', await log.write(batch(2)), 'at 2')
-  client.same('one after a gap', await log.write(batch(5)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
-  client.same('the end', await log.offsetOf(-1), 'at 4')
+  client.expectEqual('the first batch of a producer', await log.write(batch(0)), 'at 0')
+  client.expectEqual('the second one', await log.write(batch(2)), 'at 2')
+  client.expectEqual('the first one again', await log.write(batch(0)), 'at 0')
+  client.expectEqual('the second one again', await log.write(batch(2)), 'at 2')
+  client.expectEqual('one after a gap', await log.write(batch(5)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  client.expectEqual('the end', await log.offsetOf(-1), 'at 4')
   const asked = {topics: [{name: topic, partitionIndexes: [2]}]}
   const {topics} = await client.ask(CALLS.DescribeProducers, asked, await log.leader())
   const seen = topics[0].partitions[0].activeProducers.map(p => [p.producerId, p.producerEpoch, p.lastSequence])
-  client.same('the producers of a partition', seen, [[producerId, producerEpoch, 3]])
+  client.expectEqual('the producers of a partition', seen, [[producerId, producerEpoch, 3]])
   const anew = (baseSequence: number) =>
     log.write(batchOf([now], {producerId, producerEpoch: producerEpoch + 1, baseSequence}))
-  client.same('a new epoch that goes on counting', await anew(4), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
-  client.same('a new epoch that begins with 0', await anew(0), 'at 4')
+  client.expectEqual('a new epoch that goes on counting', await anew(4), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  client.expectEqual('a new epoch that begins with 0', await anew(0), 'at 4')
 }

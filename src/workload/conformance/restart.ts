@@ -2,7 +2,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {NoResponse} from '../../client/connection.ts'
 import {GROUP, TOPIC} from '../../formats/kafka/config-resources.ts'
 import {CALLS} from './calls.ts'
-import {type CheckingClient, Wrong} from './client.ts'
+import {type CheckingClient, ConformanceFailure} from './client.ts'
 import {coordinatorOf} from './coordinator.ts'
 import {committedOffset, GroupCalls} from './groups.ts'
 import {batchOf, Log, newProducer} from './records.ts'
@@ -12,50 +12,51 @@ import {PARTITION, TransactionFixture} from './transaction-fixture.ts'
 import {User} from './users.ts'
 
 /** Every log of the cluster is opened, and gets a leader. */
-const BACK_MS = 10_000
-const AGAIN_MS = 50
+const RESTART_MS = 10_000
+const RETRY_MS = 50
 /** It outlasts the restart. */
 const SESSION_MS = 600_000
 
-/** Something that the brokers have acknowledged. */
+/** State that the brokers have acknowledged. */
 interface Stored {
-  /** What they say of it. */
+  /** Queries whose results must survive the restart. */
   ask: Record<string, () => Promise<unknown>>
-  /** Work that was begun before the restart goes on after it. */
-  goOn?(): Promise<void>
+  /** Continues work that was started before the restart. */
+  resume?(): Promise<void>
 }
 
-/** One of each thing that brokers store is acknowledged. Then all of them die, and have to say the same as before. */
-export async function outliveAll(client: CheckingClient, target: ConformanceTarget): Promise<void> {
+/** Stores every kind of broker state, kills all brokers, and expects the same responses after the restart. */
+export async function restartCluster(client: CheckingClient, target: ConformanceTarget): Promise<void> {
   const stored: Stored[] = []
   for (const store of [storeTopic, storeRecords, storeGroup, storeTransaction, storeUser])
     stored.push(await store(client, target))
-  const said: Array<[what: string, ask: () => Promise<unknown>, before: unknown]> = []
-  for (const [what, ask] of stored.flatMap(one => Object.entries(one.ask))) said.push([what, ask, await ask()])
+  const expected: Array<[what: string, ask: () => Promise<unknown>, before: unknown]> = []
+  for (const [what, ask] of stored.flatMap(one => Object.entries(one.ask))) expected.push([what, ask, await ask()])
   await target.nodes.restartAll()
   client.coordinators.clear()
-  await untilAllLead(client)
-  for (const [what, ask, before] of said) {
+  await untilRecovered(client)
+  for (const [what, ask, before] of expected) {
     // Kafka's high watermark is behind until the followers have fetched.
-    if (client.foreign) await client.soon(`${what} after the restart`, ask, before)
-    else client.same(`${what} after the restart`, await ask(), before)
+    if (client.foreign) await client.expectEventually(`${what} after the restart`, ask, before)
+    else client.expectEqual(`${what} after the restart`, await ask(), before)
   }
-  for (const {goOn} of stored) await goOn?.()
+  for (const {resume} of stored) await resume?.()
 }
 
-/** Until every broker answers, and says that each partition has a leader and all its replicas are in sync. */
-export async function untilAllLead(client: CheckingClient): Promise<void> {
-  const isOver = client.deadline(BACK_MS)
+/** Waits until every broker reports a leader and a full ISR for each partition. */
+export async function untilRecovered(client: CheckingClient): Promise<void> {
+  const isOver = client.deadline(RESTART_MS)
   for (const node of client.nodes)
     for (let lacks = await whatLacks(client, node); lacks !== undefined; lacks = await whatLacks(client, node)) {
-      if (isOver()) throw new Wrong(`${client.limit(BACK_MS)} ms after the restart of all, n${node} ${lacks}`)
-      await client.kafka.pause(AGAIN_MS)
+      if (isOver())
+        throw new ConformanceFailure(`${client.limit(RESTART_MS)} ms after the restart of all, n${node} ${lacks}`)
+      await client.kafka.pause(RETRY_MS)
     }
 }
 
 async function whatLacks(client: CheckingClient, node: NodeId): Promise<string | undefined> {
   try {
-    const topics = await client.kafka.refresh(undefined, client.limit(BACK_MS), client.to(node))
+    const topics = await client.kafka.refresh(undefined, client.limit(RESTART_MS), client.to(node))
     if (topics.length === 0) return 'knows no topic'
     const unserved = topics.find(t => t.partitions.some(p => p.leader < 0 || p.isr.length < p.replicas.length))
     return unserved && `says that ${unserved.name} lacks a leader or a replica`
@@ -66,13 +67,17 @@ async function whatLacks(client: CheckingClient, node: NodeId): Promise<string |
 }
 
 async function storeTopic(client: CheckingClient, {topic}: ConformanceTarget): Promise<Stored> {
-  client.same('a fourth partition', await addPartitions(client, {name: topic, count: 4}), 0)
+  client.expectEqual('a fourth partition', await addPartitions(client, {name: topic, count: 4}), 0)
   const resources = [
     {resourceType: TOPIC, resourceName: topic, configs: [{name: 'max.message.bytes', value: '5000'}]},
     {resourceType: GROUP, resourceName: topic, configs: [{name: 'consumer.session.timeout.ms', value: '50000'}]},
   ]
   const {responses} = await client.ask(CALLS.IncrementalAlterConfigs, {resources})
-  client.same('configurations of a topic and of a group', [responses[0]?.errorCode, responses[1]?.errorCode], [0, 0])
+  client.expectEqual(
+    'configurations of a topic and of a group',
+    [responses[0]?.errorCode, responses[1]?.errorCode],
+    [0, 0],
+  )
   const partitions = async (): Promise<unknown> => {
     const [{partitions, topicId}] = (await client.ask(CALLS.Metadata, {topics: [{name: topic}]})).topics
     return [topicId, ...partitions.sort((a, b) => a.partitionIndex - b.partitionIndex).map(p => p.replicaNodes)]
@@ -82,7 +87,7 @@ async function storeTopic(client: CheckingClient, {topic}: ConformanceTarget): P
     const {results} = await client.ask(CALLS.DescribeConfigs, {resources: asked})
     return results.map(({configs}) => configs[0]?.value)
   }
-  await client.soon('these configurations', configurations, ['5000', '50000'])
+  await client.expectEventually('these configurations', configurations, ['5000', '50000'])
   return {ask: {'the topic': partitions, configurations}}
 }
 
@@ -91,8 +96,8 @@ async function storeRecords(client: CheckingClient, {topic}: ConformanceTarget):
   const now = client.kafka.clock.wallMs()
   const {producerEpoch, producerId} = await newProducer(client)
   const write = (n: number) => log.write(batchOf([now + n], {producerId, producerEpoch, baseSequence: n}))
-  for (const n of [0, 1, 2]) client.same('a record', await write(n), `at ${n}`)
-  client.same('the deletion of a record', await log.deleteBefore(1), 'at 1')
+  for (const n of [0, 1, 2]) client.expectEqual('a record', await write(n), `at ${n}`)
+  client.expectEqual('the deletion of a record', await log.deleteBefore(1), 'at 1')
   return {
     ask: {
       // Kafka checkpoints the log start offset only once a minute.
@@ -100,10 +105,14 @@ async function storeRecords(client: CheckingClient, {topic}: ConformanceTarget):
       'its records': () => log.read(1),
       'a record by its time': () => log.offsetOf(now + 2),
     },
-    goOn: async () => {
-      client.same('a batch from before the restart, once more', await write(2), 'at 2')
-      client.same('the next batch of its producer', await write(3), 'at 3')
-      client.same('a new producer has an id of its own', (await newProducer(client)).producerId !== producerId, true)
+    resume: async () => {
+      client.expectEqual('a batch from before the restart, once more', await write(2), 'at 2')
+      client.expectEqual('the next batch of its producer', await write(3), 'at 3')
+      client.expectEqual(
+        'a new producer has an id of its own',
+        (await newProducer(client)).producerId !== producerId,
+        true,
+      )
     },
   }
 }
@@ -114,45 +123,53 @@ async function storeGroup(client: CheckingClient, {topic}: ConformanceTarget): P
   const before = await calls()
   const member = await before.join('', {sessionTimeoutMs: SESSION_MS, groupInstanceId: 'fixed'})
   const [synced] = await before.sync(member, [member.memberId])
-  client.same('a member with an offset', [member.errorCode, synced, await before.commit(member, topic, 2)], [0, 0, 0])
+  client.expectEqual(
+    'a member with an offset',
+    [member.errorCode, synced, await before.commit(member, topic, 2)],
+    [0, 0, 0],
+  )
   return {
     ask: {
       'the group': async () => (await calls()).described(),
       'the assignment of its member': async () => (await calls()).sync(member, []),
       'its offset': () => committedOffset(client, groupId, topic),
     },
-    goOn: async () => client.same('the member leaves', await (await calls()).remove(member), [0]),
+    resume: async () => client.expectEqual('the member leaves', await (await calls()).remove(member), [0]),
   }
 }
 
 async function storeTransaction(client: CheckingClient, {clocksAgree, topic}: ConformanceTarget): Promise<Stored> {
-  // A coordinator whose clock is ahead rightly takes the transaction for one whose time is over.
+  // A coordinator whose clock is ahead would rightly expire the transaction.
   if (!clocksAgree) return {ask: {}}
   const groupId = `movers-of-${topic}`
   const log = new Log(client, topic, PARTITION)
   const producer = await new TransactionFixture(client, topic).begin()
   const aborted = [await producer.addPartition(), await producer.write(0), await producer.end(false)]
-  client.same('a transaction that is aborted', aborted, [0, 'at 0', 0])
-  client.same('one that stays open', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])
-  client.same('its offset', [await producer.addGroup(groupId), await producer.commitOffset(groupId, 9)], [0, 0])
+  client.expectEqual('a transaction that is aborted', aborted, [0, 'at 0', 0])
+  client.expectEqual('one that stays open', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])
+  client.expectEqual('its offset', [await producer.addGroup(groupId), await producer.commitOffset(groupId, 9)], [0, 0])
   const committed = () => log.read(0, {committed: true})
   const offset = () => committedOffset(client, groupId, topic, true)
   return {
     ask: {'the open transaction': () => producer.state(), 'committed records': committed, 'its offset': offset},
-    goOn: async () => {
-      client.same('the commit of a transaction from before the restart', await producer.end(true), 0)
-      client.same('what it has committed', [await committed(), await offset()], ['aborted from 0,0,1,2,3', 'at 9'])
+    resume: async () => {
+      client.expectEqual('the commit of a transaction from before the restart', await producer.end(true), 0)
+      client.expectEqual(
+        'what it has committed',
+        [await committed(), await offset()],
+        ['aborted from 0,0,1,2,3', 'at 9'],
+      )
     },
   }
 }
 
 async function storeUser(client: CheckingClient, {keepsAcls, topic}: ConformanceTarget): Promise<Stored> {
   const user = new User(client, topic)
-  client.same(
+  client.expectEqual(
     'a quota and a password',
     [await user.setQuota('producer_byte_rate', 9), await user.setPassword({})],
     [0, 0],
   )
-  if (keepsAcls) client.same('an ACL', await user.allow(), 0)
+  if (keepsAcls) client.expectEqual('an ACL', await user.allow(), 0)
   return {ask: {quotas: () => user.quotas(), passwords: () => user.passwords(), ACLs: () => user.acls()}}
 }

@@ -1,6 +1,6 @@
 import {KafkaError} from '../../formats/kafka/errors.ts'
 
-/** How a broker responds to a member or a producer whose time has run out. */
+/** The errors for an expired member or producer. */
 const EXPIRED: ReadonlySet<unknown> = new Set([
   KafkaError.UNKNOWN_MEMBER_ID,
   KafkaError.FENCED_MEMBER_EPOCH,
@@ -22,8 +22,8 @@ interface Fields {
 }
 
 /**
- * Observes sessions that expire because the client was too slow. The broker's word is not enough: the client must also
- * have been silent, by the wall clock, for as long as the timeout that it had asked for.
+ * Detects sessions that expire because the client was too slow. The broker's error alone is not enough: the client must
+ * also have been silent, in wall time, for the timeout that it requested.
  */
 export class Sessions {
   readonly #clients = new Map<string, {timeoutMs: number; sentMs: number}>()

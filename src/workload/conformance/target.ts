@@ -3,23 +3,23 @@ import type {Random} from '../../base/random.ts'
 
 export interface Nodes {
   kill(node: NodeId): Promise<unknown>
-  /** Asks it to end, and settles when it has. */
+  /** Shuts the node down gracefully, and resolves when it has exited. */
   stop(node: NodeId): Promise<unknown>
-  /** Settles when its process runs; it may not answer yet. */
+  /** Resolves when its process is running; it may not respond yet. */
   start(node: NodeId): Promise<unknown>
-  /** All die at once, and their power with them where that can be cut. Then all are started. */
+  /** Kills all nodes at once, with a power loss where supported, then starts them. */
   restartAll(): Promise<unknown>
 }
 
-/** What a visitor finds. */
+/** The inputs of a test case. */
 export interface ConformanceTarget {
-  /** The visitor's own topic, which is new. Its groups and transactions are named after it. */
+  /** The test case's own new topic. Its groups and transactions are named after it. */
   topic: string
   nodes: Nodes
   /** The brokers store access control lists. */
   keepsAcls: boolean
   /** The clocks of all nodes show the same time. */
   clocksAgree: boolean
-  /** Decides what the visitor does, where it has a choice. */
+  /** Makes the test case's random choices. */
   random: Random
 }

@@ -8,10 +8,10 @@ import {batchOf, Log} from './records.ts'
 
 /** Several commits, one after the other. */
 const ENDED_MS = 1_000
-const AGAIN_MS = 20
+const RETRY_MS = 20
 const RETRIED: readonly unknown[] = [KafkaError.CONCURRENT_TRANSACTIONS, KafkaError.COORDINATOR_LOAD_IN_PROGRESS]
 const SLOW_APIS: readonly number[] = [CALLS.InitProducerId.key, CALLS.TxnOffsetCommit.key, CALLS.EndTxn.key]
-/** No test case lets it run out. */
+/** Long enough never to expire in a test case. */
 const TIMEOUT_MS = 600_000
 /** Of the test case's topic. */
 export const PARTITION = 1
@@ -25,7 +25,7 @@ export class TransactionFixture extends TransactionSession {
     super(id, TIMEOUT_MS, (kind, key) => async (call, request) => {
       const {connection} = await coordinatorOf(client, kind, key)
       const isOver = client.deadline(ENDED_MS)
-      for (; ; await client.kafka.pause(AGAIN_MS)) {
+      for (; ; await client.kafka.pause(RETRY_MS)) {
         const response = await client.ask(
           listed(call),
           request,
@@ -45,7 +45,7 @@ export class TransactionFixture extends TransactionSession {
 
   /** Its transactional id is new. */
   async begin(): Promise<this> {
-    this.#client.same('a transactional producer', [await this.open(), this.producerEpoch], [0, 0])
+    this.#client.expectEqual('a transactional producer', [await this.open(), this.producerEpoch], [0, 0])
     return this
   }
 
@@ -61,7 +61,7 @@ export class TransactionFixture extends TransactionSession {
   override async end(committed: boolean): Promise<number> {
     const error = await super.end(committed)
     const complete = [committed ? 'CompleteCommit' : 'CompleteAbort']
-    if (!error) await this.#client.soon('the state after EndTxn', () => this.state(), complete, ENDED_MS)
+    if (!error) await this.#client.expectEventually('the state after EndTxn', () => this.state(), complete, ENDED_MS)
     return error
   }
 

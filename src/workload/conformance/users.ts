@@ -8,7 +8,7 @@ import type {ConformanceTarget} from './target.ts'
 const [SHA_256, SHA_512] = [1, 2]
 const [EXACT, DEFAULT, ANY] = [0, 1, 2]
 
-/** A user of the visitor's own, and what brokers say of it. Each order returns its error. */
+/** A test user and the requests about it. Each change returns its error code. */
 export class User {
   readonly name: string
   readonly #client: CheckingClient
@@ -20,7 +20,7 @@ export class User {
     this.#topic = topic
   }
 
-  /** Null takes the quota away. `of`: the parts of the entity, where it is not this user. */
+  /** Null removes the quota. `of`: the entity, if it is not this user. */
   async setQuota(key: string, value: number | null, {of = [['user', this.name]], validateOnly = false} = {}) {
     const entity = of.map(([entityType, entityName]) => ({entityType, entityName}))
     const ops = [{key, value: value ?? 0, remove: value === null}]
@@ -28,7 +28,7 @@ export class User {
       .errorCode
   }
 
-  /** `strict`: without those of the user together with a client id. `more`: what else the entity has to have. */
+  /** `strict` excludes quotas for the user combined with a client id. `more`: additional filter components. */
   async quotas(strict = true, ...more: Array<[entityType: string, matchType: number]>): Promise<number | string[]> {
     const others = more.map(([entityType, matchType]) => ({entityType, matchType, match: null}))
     const components = [{entityType: 'user', matchType: EXACT, match: this.name}, ...others]
@@ -36,9 +36,9 @@ export class User {
     return errorCode || (entries ?? []).flatMap(({values}) => values.map(v => `${v.key}=${v.value}`)).sort()
   }
 
-  async setPassword(...differ: object[]): Promise<number> {
+  async setPassword(...overrides: object[]): Promise<number> {
     const usual = {name: this.name, mechanism: SHA_256, iterations: 4_096}
-    const upsertions = differ.map(d => ({...usual, salt: Uint8Array.of(1), saltedPassword: Uint8Array.of(2), ...d}))
+    const upsertions = overrides.map(d => ({...usual, salt: Uint8Array.of(1), saltedPassword: Uint8Array.of(2), ...d}))
     return (await this.#client.ask(CALLS.AlterUserScramCredentials, {upsertions})).results[0].errorCode
   }
 
@@ -54,44 +54,50 @@ export class User {
     return errorCode || credentialInfos.map(({iterations, mechanism}) => [mechanism, iterations]).sort()
   }
 
-  /** It may read the visitor's topic, or what differs from that. */
-  async allow(differs: object = {}): Promise<number> {
+  /** Allows the user to read the test topic, with optional overrides. */
+  async allow(overrides: object = {}): Promise<number> {
     const what = {
       resourceType: RESOURCE_TYPE.TOPIC,
       resourceName: this.#topic,
       resourcePatternType: PATTERN_TYPE.LITERAL,
     }
-    const who = {principal: `User:${this.name}`, host: '*', operation: OPERATION.READ, permissionType: PERMISSION.ALLOW}
-    return (await this.#client.ask(CALLS.CreateAcls, {creations: [{...what, ...who, ...differs}]})).results[0].errorCode
+    const identity = {
+      principal: `User:${this.name}`,
+      host: '*',
+      operation: OPERATION.READ,
+      permissionType: PERMISSION.ALLOW,
+    }
+    return (await this.#client.ask(CALLS.CreateAcls, {creations: [{...what, ...identity, ...overrides}]})).results[0]
+      .errorCode
   }
 
-  /** The operations in its lists. */
-  async acls(differs: object = {}): Promise<number | number[]> {
-    const {errorCode, resources} = await this.#client.ask(CALLS.DescribeAcls, this.#filter(differs))
+  /** The operations of its ACLs. */
+  async acls(overrides: object = {}): Promise<number | number[]> {
+    const {errorCode, resources} = await this.#client.ask(CALLS.DescribeAcls, this.#filter(overrides))
     return errorCode || resources.flatMap(({acls}) => acls.map(acl => acl.operation)).sort()
   }
 
-  /** Returns the operations in the lists that it deleted. */
-  async deleteAcls(differs: object = {}): Promise<number | number[]> {
-    const {filterResults} = await this.#client.ask(CALLS.DeleteAcls, {filters: [this.#filter(differs)]})
+  /** Returns the operations of the deleted ACLs. */
+  async deleteAcls(overrides: object = {}): Promise<number | number[]> {
+    const {filterResults} = await this.#client.ask(CALLS.DeleteAcls, {filters: [this.#filter(overrides)]})
     return filterResults[0].errorCode || filterResults[0].matchingAcls.map(acl => acl.operation).sort()
   }
 
-  #filter(differs: object) {
+  #filter(overrides: object) {
     const what = {resourceTypeFilter: RESOURCE_TYPE.ANY, resourceNameFilter: null, patternTypeFilter: PATTERN_TYPE.ANY}
-    const who = {principalFilter: `User:${this.name}`, hostFilter: null}
-    return {...what, ...who, operation: OPERATION.ANY, permissionType: PERMISSION.ANY, ...differs}
+    const identity = {principalFilter: `User:${this.name}`, hostFilter: null}
+    return {...what, ...identity, operation: OPERATION.ANY, permissionType: PERMISSION.ANY, ...overrides}
   }
 }
 
-/** Each answer comes from another broker than the order before it went to. */
+/** Each change is read back from another broker than the one that received it. */
 export async function changeUsers(client: CheckingClient, {keepsAcls, topic}: ConformanceTarget): Promise<void> {
   const user = new User(client, topic)
   await changeQuotas(client, user)
   await changePasswords(client, user)
   if (keepsAcls) return changeAcls(client, user, topic)
   const responses = [await user.allow(), await user.acls(), await user.deleteAcls()]
-  client.same('ACLs where none are kept', responses, Array(3).fill(KafkaError.SECURITY_DISABLED))
+  client.expectEqual('ACLs where none are kept', responses, Array(3).fill(KafkaError.SECURITY_DISABLED))
 }
 
 async function changeQuotas(client: CheckingClient, user: User): Promise<void> {
@@ -110,32 +116,36 @@ async function changeQuotas(client: CheckingClient, user: User): Promise<void> {
   // Kafka accepts a repeated entity type, an empty salt and an empty ACL host.
   if (!client.foreign) wrong.push([rate, 1, [own, own]])
   for (const [key, value, of] of wrong)
-    client.same(
+    client.expectEqual(
       `the quota ${key}=${value} of ${JSON.stringify(of)}`,
       await user.setQuota(key, value, {of}),
       INVALID_REQUEST,
     )
-  client.same('a quota that is only validated', await user.setQuota(rate, 1, {validateOnly: true}), 0)
-  client.same('the quotas of a new user', await user.quotas(false), [])
+  client.expectEqual('a quota that is only validated', await user.setQuota(rate, 1, {validateOnly: true}), 0)
+  client.expectEqual('the quotas of a new user', await user.quotas(false), [])
   const withClient = {of: [own, ['client-id', 'visitor']]}
   const set = [
     await user.setQuota(rate, 1_000),
     await user.setQuota(share, 1.5),
     await user.setQuota(rate, 7, withClient),
   ]
-  client.same('three quotas', set, [0, 0, 0])
-  client.same('those of the user alone', await user.quotas(), [`${rate}=1000`, `${share}=1.5`])
-  client.same('those with the user in them', await user.quotas(false), [`${rate}=1000`, `${rate}=7`, `${share}=1.5`])
-  client.same('those with any client', await user.quotas(true, ['client-id', ANY]), [`${rate}=7`])
-  client.same('those with the default client', await user.quotas(true, ['client-id', DEFAULT]), [])
-  client.same('quotas of a type that is named twice', await user.quotas(true, ['user', ANY]), INVALID_REQUEST)
-  client.same('quotas of no type', await user.quotas(true, ['planet', ANY]), KafkaError.UNSUPPORTED_VERSION)
-  client.same(
+  client.expectEqual('three quotas', set, [0, 0, 0])
+  client.expectEqual('those of the user alone', await user.quotas(), [`${rate}=1000`, `${share}=1.5`])
+  client.expectEqual('those with the user in them', await user.quotas(false), [
+    `${rate}=1000`,
+    `${rate}=7`,
+    `${share}=1.5`,
+  ])
+  client.expectEqual('those with any client', await user.quotas(true, ['client-id', ANY]), [`${rate}=7`])
+  client.expectEqual('those with the default client', await user.quotas(true, ['client-id', DEFAULT]), [])
+  client.expectEqual('quotas of a type that is named twice', await user.quotas(true, ['user', ANY]), INVALID_REQUEST)
+  client.expectEqual('quotas of no type', await user.quotas(true, ['planet', ANY]), KafkaError.UNSUPPORTED_VERSION)
+  client.expectEqual(
     'quotas are taken away',
     [await user.setQuota(rate, null), await user.setQuota(rate, null, withClient)],
     [0, 0],
   )
-  client.same('the quota that is left', await user.quotas(false), [`${share}=1.5`])
+  client.expectEqual('the quota that is left', await user.quotas(false), [`${share}=1.5`])
 }
 
 async function changePasswords(client: CheckingClient, user: User): Promise<void> {
@@ -147,22 +157,22 @@ async function changePasswords(client: CheckingClient, user: User): Promise<void
     [{mechanism: 3}, UNSUPPORTED_SASL_MECHANISM],
   ]
   if (!client.foreign) wrong.push([{salt: new Uint8Array(0)}, UNACCEPTABLE_CREDENTIAL])
-  for (const [differs, right] of wrong)
-    client.same(`a password with ${JSON.stringify(differs)}`, await user.setPassword(differs), right)
-  client.same('two passwords for one mechanism', await user.setPassword({}, {}), DUPLICATE_RESOURCE)
-  client.same('the passwords of a new user', await user.passwords(), RESOURCE_NOT_FOUND)
-  client.same('the deletion of no password', await user.deletePassword(SHA_256), RESOURCE_NOT_FOUND)
-  client.same('a password', await user.setPassword({}), 0)
-  client.same('one for another mechanism', await user.setPassword({mechanism: SHA_512, iterations: 16_384}), 0)
-  client.same('both passwords', await user.passwords(), [
+  for (const [overrides, expected] of wrong)
+    client.expectEqual(`a password with ${JSON.stringify(overrides)}`, await user.setPassword(overrides), expected)
+  client.expectEqual('two passwords for one mechanism', await user.setPassword({}, {}), DUPLICATE_RESOURCE)
+  client.expectEqual('the passwords of a new user', await user.passwords(), RESOURCE_NOT_FOUND)
+  client.expectEqual('the deletion of no password', await user.deletePassword(SHA_256), RESOURCE_NOT_FOUND)
+  client.expectEqual('a password', await user.setPassword({}), 0)
+  client.expectEqual('one for another mechanism', await user.setPassword({mechanism: SHA_512, iterations: 16_384}), 0)
+  client.expectEqual('both passwords', await user.passwords(), [
     [SHA_256, 4_096],
     [SHA_512, 16_384],
   ])
-  client.same('passwords of a user who is named twice', await user.passwords(2), DUPLICATE_RESOURCE)
-  client.same('the deletion of a password', await user.deletePassword(SHA_256), 0)
-  client.same('the password that is left', await user.passwords(), [[SHA_512, 16_384]])
-  client.same('the deletion of the last one', await user.deletePassword(SHA_512), 0)
-  client.same('a user without passwords', await user.passwords(), RESOURCE_NOT_FOUND)
+  client.expectEqual('passwords of a user who is named twice', await user.passwords(2), DUPLICATE_RESOURCE)
+  client.expectEqual('the deletion of a password', await user.deletePassword(SHA_256), 0)
+  client.expectEqual('the password that is left', await user.passwords(), [[SHA_512, 16_384]])
+  client.expectEqual('the deletion of the last one', await user.deletePassword(SHA_512), 0)
+  client.expectEqual('a user without passwords', await user.passwords(), RESOURCE_NOT_FOUND)
 }
 
 async function changeAcls(client: CheckingClient, user: User, topic: string): Promise<void> {
@@ -177,21 +187,25 @@ async function changeAcls(client: CheckingClient, user: User, topic: string): Pr
       {operation: OPERATION.ANY},
       {host: ''},
     )
-  for (const differs of wrong)
-    client.same(`an ACL with ${JSON.stringify(differs)}`, await user.allow(differs), KafkaError.INVALID_REQUEST)
+  for (const overrides of wrong)
+    client.expectEqual(
+      `an ACL with ${JSON.stringify(overrides)}`,
+      await user.allow(overrides),
+      KafkaError.INVALID_REQUEST,
+    )
   const byPrefix = {operation: WRITE, resourcePatternType: PATTERN_TYPE.PREFIXED, resourceName: topic.slice(0, 3)}
-  client.same(
+  client.expectEqual(
     'two ACLs, one of them twice',
     [await user.allow(), await user.allow(), await user.allow(byPrefix)],
     [0, 0, 0],
   )
-  client.same('the ACLs of the user', await user.acls(), [READ, WRITE])
+  client.expectEqual('the ACLs of the user', await user.acls(), [READ, WRITE])
   const ofTopic = {resourceNameFilter: topic}
-  client.same('those that name the topic', await user.acls(ofTopic), [READ])
-  client.same('those that apply to it', await user.acls({...ofTopic, patternTypeFilter: PATTERN_TYPE.MATCH}), [
+  client.expectEqual('those that name the topic', await user.acls(ofTopic), [READ])
+  client.expectEqual('those that apply to it', await user.acls({...ofTopic, patternTypeFilter: PATTERN_TYPE.MATCH}), [
     READ,
     WRITE,
   ])
-  client.same('the deletion of an ACL', await user.deleteAcls({operation: READ}), [READ])
-  client.same('the ACL that is left', await user.acls(), [WRITE])
+  client.expectEqual('the deletion of an ACL', await user.deleteAcls({operation: READ}), [READ])
+  client.expectEqual('the ACL that is left', await user.acls(), [WRITE])
 }

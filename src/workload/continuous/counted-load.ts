@@ -10,36 +10,38 @@ const LATENCIES_KEPT = 512
 /** At most this many overdue records are written after writes were blocked. */
 const BACKLOG_MAX = 500
 const STALLED_MS = 5_000
-const AGAIN_MS = 50
+const RETRY_MS = 50
 
 export interface CountedLoadSpec {
   /** Creates the topics unless they exist, and returns their partitions. */
   partitions(): Promise<readonly LogAddress[]>
-  /** Records a second, over all topics. */
+  /** Records per second, over all topics. */
   rate: number
   acks: -1 | 0 | 1
-  /** Appears in every value, so that values of two loads never meet. */
+  /** Part of every value, so that two workloads never write the same value. */
   tag: string
   /** Monotonic milliseconds. */
   now(): number
-  /** A client of its own: a broker answers one connection in order, and a fetch that waits would hold up writes. */
+  /**
+   * Creates a separate client: a broker responds in order on each connection, so a waiting fetch would delay writes.
+   */
   client(log: LogAddress): PartitionClient
 }
 
-/** What became of the writes so far. */
+/** Running totals of the writes. */
 export interface LoadFigures {
   acked: number
   readBack: number
-  /** Acknowledged, and not at the place where it was acknowledged. */
+  /** Acknowledged, but not found at the acknowledged offset. */
   missing: number
-  /** Sent and not yet answered. */
+  /** In flight. */
   open: number
   perSecond: number
   p50Ms: number
 }
 
-/** One partition: a writer that waits for each answer before it sends on, and a reader behind it. */
-interface Lane {
+/** One partition, with a writer that has one request in flight and a reader that follows it. */
+interface PartitionState {
   topic: string
   partition: number
   writer: PartitionClient
@@ -52,36 +54,36 @@ interface Lane {
   readonly unread: Set<number>
   readonly early: Set<number>
   from: Offset
-  /** The first offset that is still there, as far as that is known. */
+  /** The log start offset, as far as it is known. */
   begins: Offset
   /** Highest offset that was acknowledged. */
   last: Offset
 }
 
-/** How far one partition had been acknowledged at a moment. */
+/** A partition's acknowledged position at a checkpoint. */
 interface Reached {
-  lane: Lane
+  lane: PartitionState
   first: Offset
   last: Offset
   /** How many records had been sent and had an outcome. */
   records: number
 }
 
-/** A moment of a load, such as a fault. */
-export class Moment {
-  readonly #lanes: readonly Lane[]
-  readonly #silent = new Set<Lane>()
+/** A point in time of a workload, such as the injection of a fault. */
+export class Checkpoint {
+  readonly #lanes: readonly PartitionState[]
+  readonly #silent = new Set<PartitionState>()
   #reached: Reached[] = []
   #acked = 0
   #atMs = 0
   #stoodMs = 0
 
-  constructor(lanes: readonly Lane[], atMs: number) {
+  constructor(lanes: readonly PartitionState[], atMs: number) {
     this.#lanes = lanes
     this.inForce(atMs)
   }
 
-  /** The fault is in force only now: what was acknowledged until here was acknowledged before it. */
+  /** Moves the checkpoint to now, when the fault has taken effect. */
   inForce(nowMs: number): void {
     this.#atMs = nowMs
     this.#stoodMs = 0
@@ -90,7 +92,7 @@ export class Moment {
     for (const lane of this.#lanes) this.#silent.add(lane)
   }
 
-  acknowledged(lane: Lane, begunMs: number, nowMs: number): void {
+  acknowledged(lane: PartitionState, begunMs: number, nowMs: number): void {
     if (begunMs >= this.#atMs && this.#silent.delete(lane)) this.#stoodMs = Math.max(this.#stoodMs, nowMs - this.#atMs)
   }
 
@@ -103,16 +105,13 @@ export class Moment {
     return this.#reached
   }
 
-  /**
-   * How long no write was acknowledged on the partition that was served again last; undefined while one is still
-   * silent.
-   */
+  /** The write outage of the partition that recovered last; undefined until all have recovered. */
   get stoodMs(): number | undefined {
     return this.#silent.size > 0 ? undefined : this.#stoodMs
   }
 }
 
-/** Steady writes, read back while they go on, and every one accounted for. */
+/** Writes at a steady rate, reads back concurrently, and accounts for every write. */
 export class CountedLoad implements Workload {
   /** The result of the final read. */
   totals: LoadTotals | undefined
@@ -120,11 +119,11 @@ export class CountedLoad implements Workload {
   lastError: string | undefined
   readonly #spec: CountedLoadSpec
   readonly #clients = new Set<PartitionClient>()
-  readonly #lanes: Lane[] = []
+  readonly #lanes: PartitionState[] = []
   readonly #latencies: number[] = []
   readonly #recent: number[] = []
-  readonly #moments = new Set<Moment>()
-  /** What was acknowledged and is not there: `TOPIC/PARTITION@OFFSET VALUE`. */
+  readonly #moments = new Set<Checkpoint>()
+  /** Lost acknowledged writes, as `TOPIC/PARTITION@OFFSET VALUE`. */
   readonly #missing = new Set<string>()
   /** Acknowledged, and deleted before it was read. */
   #deleted = 0
@@ -177,23 +176,22 @@ export class CountedLoad implements Workload {
     }
   }
 
-  /** Remembers now: when is each partition written again, and is all there that was acknowledged before? */
-  moment(): Moment {
-    const moment = new Moment(this.#lanes, this.#spec.now())
+  /** Takes a checkpoint, for measuring the outage that follows and verifying the writes before it. */
+  moment(): Checkpoint {
+    const moment = new Checkpoint(this.#lanes, this.#spec.now())
     this.#moments.add(moment)
     return moment
   }
 
-  forget(moment: Moment): void {
+  forget(moment: Checkpoint): void {
     this.#moments.delete(moment)
   }
 
   /**
-   * Reads again, from the first record on, all that had been acknowledged by a moment; settles with what is not there.
-   * Fetches that fail are tried again: it settles when everything was seen, or when a leader that answers has not shown
-   * more for 5 s.
+   * Rereads everything that was acknowledged before a checkpoint, and resolves to the missing records. Failed fetches
+   * are retried until everything was seen, or a responsive leader has returned nothing new for 5 s.
    */
-  async readBack(moment: Moment): Promise<string[]> {
+  async readBack(moment: Checkpoint): Promise<string[]> {
     const found = await Promise.all(moment.reached.map(reached => this.#count(reached)))
     const lost = found.flatMap(counts => {
       if (!counts) throw new Error('the load ended before all was read again')
@@ -203,8 +201,8 @@ export class CountedLoad implements Workload {
     return lost
   }
 
-  /** How many of the writes that had been acknowledged by a moment were deleted since. */
-  deletedSince({reached}: Moment): number {
+  /** How many of the writes acknowledged before a checkpoint have been deleted since. */
+  deletedSince({reached}: Checkpoint): number {
     return reached.reduce((sum, {lane, last}) => sum + deletedIn(lane, last), 0)
   }
 
@@ -233,7 +231,7 @@ export class CountedLoad implements Workload {
     for (const client of this.#clients) client.close()
   }
 
-  async #write(lane: Lane, place: number, stop: AbortSignal): Promise<void> {
+  async #write(lane: PartitionState, place: number, stop: AbortSignal): Promise<void> {
     const {now, rate, acks, tag} = this.#spec
     const everyMs = (1_000 * this.#lanes.length) / rate
     let next = now() + (everyMs * place) / this.#lanes.length
@@ -249,14 +247,14 @@ export class CountedLoad implements Workload {
       const begun = now()
       const sent = await lane.writer.append(values)
       for (let i = 0; i < due; i++) lane.offsets.push(sent.result === 'ok' ? sent.offset + i : undefined)
-      // What was not answered stays open, which claims nothing.
+      // A write without a response keeps an unknown outcome.
       if (sent.result !== 'info' || acks === 0) lane.open -= due
       if (sent.result === 'ok') this.#acknowledged(lane, base, due, sent.offset, begun)
       else if (acks !== 0) await this.#failed(sent.error)
     }
   }
 
-  #acknowledged(lane: Lane, base: number, count: number, offset: Offset, begunMs: number): void {
+  #acknowledged(lane: PartitionState, base: number, count: number, offset: Offset, begunMs: number): void {
     const now = this.#spec.now()
     if (this.#latencies.push(now - begunMs) > LATENCIES_KEPT) this.#latencies.shift()
     for (const moment of this.#moments) moment.acknowledged(lane, begunMs, now)
@@ -269,19 +267,19 @@ export class CountedLoad implements Workload {
       this.#recent.push(now)
       lane.acked++
       if (lane.early.delete(base + i)) continue
-      // The reader has been past this place and did not find it there.
+      // The reader has already passed this offset without finding the record.
       if (offset + i < lane.from) this.#notFound(lane, base + i)
       else lane.unread.add(base + i)
     }
   }
 
-  #notFound(lane: Lane, number: number): void {
+  #notFound(lane: PartitionState, number: number): void {
     if ((lane.offsets[number] ?? 0) < lane.begins) this.#deleted++
     else this.#missing.add(this.#named(lane, number))
   }
 
-  /** Follows one partition for the running figures. They are no verdict. */
-  async #read(lane: Lane, stop: AbortSignal): Promise<void> {
+  /** Follows one partition for the running totals, which are not a verdict. */
+  async #read(lane: PartitionState, stop: AbortSignal): Promise<void> {
     while (!stop.aborted) {
       if (lane.first === undefined) {
         await after(20)
@@ -332,7 +330,7 @@ export class CountedLoad implements Workload {
           read.offsets.push(offset)
         }
         if (fetched.next > from) movedMs = now()
-        else await after(AGAIN_MS)
+        else await after(RETRY_MS)
         from = fetched.next
       }
     } finally {
@@ -346,7 +344,7 @@ export class CountedLoad implements Workload {
   /** Skips deleted records. An error is returned after a pause, so that the caller can retry at once. */
   async #fetch(
     client: PartitionClient,
-    lane: Lane,
+    lane: PartitionState,
     from: Offset,
     waitMs: number,
   ): Promise<(Omit<Fetched, 'highWatermark'> & Partial<Fetched>) | {error: string; isAbsent: boolean}> {
@@ -359,10 +357,10 @@ export class CountedLoad implements Workload {
 
   #failed(error: string): Promise<void> {
     this.lastError = error
-    return after(AGAIN_MS)
+    return after(RETRY_MS)
   }
 
-  #named(lane: Lane, number: number): string {
+  #named(lane: PartitionState, number: number): string {
     return `${lane.topic}/${lane.partition}@${lane.offsets[number]} ${this.#spec.tag}.${lane.partition}.${number}`
   }
 
@@ -376,15 +374,15 @@ export class CountedLoad implements Workload {
     return Math.round((sorted[sorted.length >> 1] ?? 0) * 10) / 10
   }
 
-  #sum(of: (lane: Lane) => number): number {
+  #sum(of: (lane: PartitionState) => number): number {
     return this.#lanes.reduce((sum, lane) => sum + of(lane), 0)
   }
 }
 
-function reachedBy(lane: Lane): Reached[] {
+function reachedBy(lane: PartitionState): Reached[] {
   return lane.first === undefined ? [] : [{lane, first: lane.first, last: lane.last, records: lane.offsets.length}]
 }
 
-function deletedIn({begins, offsets}: Lane, last: Offset): number {
+function deletedIn({begins, offsets}: PartitionState, last: Offset): number {
   return offsets.filter(offset => offset !== undefined && offset <= last && offset < begins).length
 }

@@ -1,48 +1,48 @@
 import type {Consumer} from 'kafkajs'
 import type {NodeId} from '../../base/ids.ts'
-import {begun} from '../begun.ts'
 import {classifyFailure} from '../clients/classify.ts'
 import type {KafkaClients} from '../clients/kafkajs.ts'
+import {connectWithRetry} from '../connect-with-retry.ts'
 import type {Recorder} from '../recorder.ts'
 import {rest} from '../rest.ts'
 import {untilAborted, type Workload} from '../workload.ts'
 import {GroupOffsetReader} from './offset-reader.ts'
 
-/** The member rests after each commit. Without that, a commit for every second record would be most of the load. */
+/** The pause after each commit. Without it, a commit for every second record would be most of the load. */
 const REST_MS = 100
 
-export interface GroupWorld {
+export interface GroupContext {
   history: Recorder
   clients: KafkaClients
   now(): number
   topic: string
   partitions: number
-  /** It reads what was there before it, too. */
+  /** It also reads the records that existed before it joined. */
   fromBeginning: boolean
 }
 
 /**
- * One consumer group with one member: it reads the whole topic, commits what it has read, and somebody else asks all
- * the time what it has committed.
+ * A consumer group with one member that reads the whole topic and commits its position, while another client polls the
+ * committed offsets.
  */
 export class GroupWorkload implements Workload {
   readonly name: string
-  readonly #world: GroupWorld
+  readonly #context: GroupContext
   #consumer: Consumer | undefined
   readonly #reader: GroupOffsetReader
-  /** Partition and offset of each commit that a coordinator has confirmed, until it is written down. */
+  /** The partition and offset of each acknowledged commit, until it is recorded. */
   readonly #committed = new Set<string>()
   #stopping = false
 
-  constructor(name: string, world: GroupWorld) {
+  constructor(name: string, context: GroupContext) {
     this.name = name
-    this.#world = world
-    const partitions = Array.from({length: world.partitions}, (_, partition) => partition)
-    this.#reader = new GroupOffsetReader(name, {...world, partitions, stable: true})
+    this.#context = context
+    const partitions = Array.from({length: context.partitions}, (_, partition) => partition)
+    this.#reader = new GroupOffsetReader(name, {...context, partitions, stable: true})
   }
 
   async setup(): Promise<void> {
-    const consumer = await begun(() => this.#subscribed())
+    const consumer = await connectWithRetry(() => this.#subscribed())
     this.#consumer = consumer
     consumer.on('consumer.commit_offsets', ({payload}) => {
       for (const {partitions} of payload.topics)
@@ -53,7 +53,7 @@ export class GroupWorkload implements Workload {
       eachBatchAutoResolve: false,
       eachBatch: async ({batch, resolveOffset, heartbeat}) => {
         if (this.#stopping) return
-        await this.#took(consumer, batch.partition, batch.messages)
+        await this.#onRecords(consumer, batch.partition, batch.messages)
         resolveOffset(batch.lastOffset())
         await heartbeat()
         await rest(REST_MS)
@@ -62,12 +62,12 @@ export class GroupWorkload implements Workload {
   }
 
   coordinator(): Promise<NodeId> {
-    return begun(() => this.#world.clients.coordinatorOf('group', this.name))
+    return connectWithRetry(() => this.#context.clients.coordinatorOf('group', this.name))
   }
 
-  /** kafkajs asks for the topic once, and gives up when the connection is gone by then. */
+  /** kafkajs requests the topic's metadata once, and fails if the connection is lost. */
   async #subscribed(): Promise<Consumer> {
-    const {clients, fromBeginning, topic} = this.#world
+    const {clients, fromBeginning, topic} = this.#context
     const consumer = await clients.consumer(this.name)
     try {
       await consumer.subscribe({topic, fromBeginning})
@@ -78,13 +78,13 @@ export class GroupWorkload implements Workload {
     }
   }
 
-  /** A member does not know when its fetch was sent: what it was told of the end of the log is not kept. */
-  async #took(
+  /** A member does not know when its fetch was sent, so the high watermark is not recorded. */
+  async #onRecords(
     consumer: Consumer,
     partition: number,
     messages: ReadonlyArray<{offset: string; value: Buffer | null}>,
   ): Promise<void> {
-    const {history, topic} = this.#world
+    const {history, topic} = this.#context
     const records = messages.map(m => ({offset: Number(m.offset), value: m.value?.toString('utf8') ?? ''}))
     if (records.length === 0) return
     const {name: group} = this
@@ -100,7 +100,7 @@ export class GroupWorkload implements Workload {
       error = classifyFailure(thrown).error
       throw thrown
     } finally {
-      // A member that is ended meanwhile settles as if all were well.
+      // If the member is stopped meanwhile, kafkajs resolves without having committed.
       if (this.#committed.delete(`${partition} ${next}`)) history.done(commit)
       else history.ended(commit, 'info', error)
     }
@@ -108,19 +108,19 @@ export class GroupWorkload implements Workload {
 
   /** The member has been reading since it joined, in `setup`. */
   async run(stop: AbortSignal): Promise<void> {
-    const {topic} = this.#world
+    const {topic} = this.#context
     this.#reader.start()
     await untilAborted(stop)
     this.#stopping = true
     try {
-      // Paused, it only waits; it ends with its process.
+      // The paused consumer ends with its process.
       this.#consumer?.pause([{topic}])
     } catch {
-      // It is just being started again.
+      // The consumer is restarting.
     }
   }
 
   finalRead(withinMs: number): Promise<void> {
-    return this.#reader.stop(this.#world.now() + withinMs)
+    return this.#reader.stop(this.#context.now() + withinMs)
   }
 }

@@ -6,9 +6,9 @@ import type {KafkaClients} from '../clients/kafkajs.ts'
 import type {Recorder} from '../recorder.ts'
 import {rest} from '../rest.ts'
 
-const ASK_EVERY_MS = 200
-/** After a question that was not answered: the first answer of a new coordinator tells the most. */
-const AGAIN_MS = 60
+const POLL_EVERY_MS = 200
+/** The retry delay. It is short, because a new coordinator's first response is the most revealing. */
+const RETRY_MS = 60
 const RESPONSE_WITHIN_MS = 2_000
 
 /** -1: no offset is committed. */
@@ -24,37 +24,37 @@ interface OffsetReaderContext {
   stable?: true
 }
 
-/** Asks all the time which offsets a consumer group has committed. */
+/** Polls the committed offsets of a consumer group. */
 export class GroupOffsetReader {
   readonly #group: string
-  readonly #world: OffsetReaderContext
+  readonly #context: OffsetReaderContext
   #admin: Admin | undefined
   #offsets: GroupOffsets | undefined
   readonly #stop = new AbortController()
-  #asking: Promise<void> | undefined
+  #polling: Promise<void> | undefined
 
-  constructor(group: string, world: OffsetReaderContext) {
+  constructor(group: string, context: OffsetReaderContext) {
     this.#group = group
-    this.#world = world
+    this.#context = context
   }
 
   start(): void {
-    this.#asking = this.#ask()
+    this.#polling = this.#poll()
   }
 
-  async #ask(): Promise<void> {
+  async #poll(): Promise<void> {
     const {signal} = this.#stop
-    while (!signal.aborted) await rest((await this.#question()) ? ASK_EVERY_MS : AGAIN_MS, signal)
+    while (!signal.aborted) await rest((await this.#fetchAndRecord()) ? POLL_EVERY_MS : RETRY_MS, signal)
   }
 
-  /** Asks now, for the outcome of this transaction. The first request may go to a coordinator that is gone. */
+  /** Fetches the offsets now, for the outcome of this transaction. The first request may go to a dead coordinator. */
   async askAfter(transaction: string): Promise<void> {
-    if (!(await this.#question(transaction))) await this.#question(transaction)
+    if (!(await this.#fetchAndRecord(transaction))) await this.#fetchAndRecord(transaction)
   }
 
-  /** Asks for the offset of each partition. False: there was no answer. */
-  async #question(transaction?: string): Promise<boolean> {
-    const {history, topic, partitions, stable} = this.#world
+  /** Fetches the offset of each partition. Returns false if there was no response. */
+  async #fetchAndRecord(transaction?: string): Promise<boolean> {
+    const {history, topic, partitions, stable} = this.#context
     const group = this.#group
     const what = {process: `asker-of-${group}`, do: 'committed', topic, group, transaction, stable} as const
     const asked = partitions.map(partition => history.invoke({...what, partition}))
@@ -66,13 +66,13 @@ export class GroupOffsetReader {
   }
 
   #fetchStable(): Promise<Fetched> {
-    const {clients, topic, partitions} = this.#world
+    const {clients, topic, partitions} = this.#context
     this.#offsets ??= clients.groupOffsets(this.#group, RESPONSE_WITHIN_MS)
     return this.#offsets.readAll(topic, partitions)
   }
 
   async #fetch(): Promise<Fetched> {
-    const {clients, topic, partitions} = this.#world
+    const {clients, topic, partitions} = this.#context
     try {
       this.#admin ??= await inTime(clients.admin(`asker-of-${this.#group}`))
       const [response] = await inTime(this.#admin.fetchOffsets({groupId: this.#group, topics: [topic]}))
@@ -90,16 +90,16 @@ export class GroupOffsetReader {
     }
   }
 
-  /** Asks once more, until it is answered. */
+  /** Makes a final fetch, retrying until it gets a response. */
   async stop(untilMs: number): Promise<void> {
-    const {now} = this.#world
+    const {now} = this.#context
     this.#stop.abort()
-    await Promise.race([this.#asking, after(untilMs - now())])
-    while (now() < untilMs && !(await this.#question())) await after(AGAIN_MS)
+    await Promise.race([this.#polling, after(untilMs - now())])
+    while (now() < untilMs && !(await this.#fetchAndRecord())) await after(RETRY_MS)
   }
 }
 
-/** kafkajs may ask on and on for a coordinator that is not there. */
+/** kafkajs may retry indefinitely while there is no coordinator. */
 function inTime<T>(response: Promise<T>): Promise<T> {
   return Promise.race([
     response,

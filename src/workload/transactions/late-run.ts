@@ -38,7 +38,7 @@ export class LateRun implements Script {
     this.#producer = new ScriptedProducer(options)
   }
 
-  /** Rejects with `Inconclusive` or `Unanswered`. */
+  /** Rejects with `Inconclusive` or `NoResponse`. */
   async run(testCase: LateCase): Promise<LateRequestHistory> {
     await this.#init()
     await testCase.run(this)
@@ -185,6 +185,6 @@ export class LateRun implements Script {
     const reached = given.until(isAtEnd, {withinMs, everyMs: POLL_MS}).finally(() => reader.stop())
     const [isRead] = await Promise.all([reached, reader.run()])
     if (isRead && problem === undefined) return values.sort()
-    throw new Inconclusive(`${topic} cannot be read: ${problem ?? reader.trouble ?? 'no progress'}`)
+    throw new Inconclusive(`${topic} cannot be read: ${problem ?? reader.lastError ?? 'no progress'}`)
   }
 }

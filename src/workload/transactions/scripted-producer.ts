@@ -65,7 +65,7 @@ export class ScriptedProducer {
     this.#o = options
   }
 
-  /** Retries until the result is definite, and adopts the epoch of the response. Rejects with `Unanswered`. */
+  /** Retries until the result is definite, and adopts the epoch of the response. Rejects with `NoResponse`. */
   async send(request: Request): Promise<number> {
     const {client, withinMs} = this.#o
     const untilMs = client.clock.monotonicMs() + withinMs

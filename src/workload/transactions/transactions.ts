@@ -3,36 +3,36 @@ import type {GroupName, Offset} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {LEFT_OPEN_MS, valueIn} from '../../judge/transactions.ts'
 import {after} from '../after.ts'
-import {begun} from '../begun.ts'
 import {classifyFailure} from '../clients/classify.ts'
 import type {KafkaDriver} from '../clients/kafka-driver.ts'
 import type {PartitionReader} from '../clients/kafkajs.ts'
-import {type DrainWorld, drain} from '../drain.ts'
+import {connectWithRetry} from '../connect-with-retry.ts'
+import {type DrainContext, drain} from '../drain.ts'
 import {GroupOffsetReader} from '../groups/offset-reader.ts'
 import {rest} from '../rest.ts'
 import {untilAborted, type Workload} from '../workload.ts'
 import type {TransactionCall, TransactionHeld} from './calls.ts'
-import {Mover, TRANSACTION_TIMEOUT_MS} from './mover.ts'
+import {Processor, TRANSACTION_TIMEOUT_MS} from './processor.ts'
 
 const READ_EVERY_MS = 40
-/** A broker answers as soon as it has a record to show, so a long wait hides nothing. */
+/** A broker responds as soon as a record is visible, so a long wait hides nothing. */
 const READ_WAIT_MS = 500
-const AGAIN_MS = 30
+const RETRY_MS = 30
 
-export interface TransactionsWorld extends DrainWorld<KafkaDriver> {
+export interface TransactionsContext extends DrainContext<KafkaDriver> {
   /** Shortens time limits in a run that has already failed. */
   waits: {readonly hasFailed: boolean; forCleanup(ms: number): number; forFinalRead(ms: number): number}
   /** The number of transactional producers. */
   movers: number
   tag: string
   seed: number
-  /** A new leader may take so long. */
+  /** The time limit for a failover. */
   failoverTimeoutMs: number
-  /** Each transaction stays open so long before it ends, unless the lab waits for its end. */
+  /** How long each transaction stays open, unless the lab is waiting for it to end. */
   openMs: number
-  /** What the movers read, and where each partition of it begins. */
+  /** The input topic, and the start offset of each partition. */
   input: {topic: string; begins: readonly Offset[]}
-  /** What they write. */
+  /** The output topic. */
   output: {topic: string; partitions: number; replicas: number}
 }
 
@@ -45,39 +45,39 @@ interface Follower {
 
 interface Hold {
   call: TransactionCall
-  run(mover: Mover, partitions: readonly number[]): Promise<void>
+  run(processor: Processor, partitions: readonly number[]): Promise<void>
 }
 
-/** Movers, each with its own part of the input, and two readers a partition of what they write. */
+/** Transactional processors, each with its own part of the input, and two readers per output partition. */
 export class TransactionWorkload implements Workload {
-  readonly #world: TransactionsWorld
-  readonly #movers: Mover[] = []
+  readonly #context: TransactionsContext
+  readonly #processors: Processor[] = []
   readonly #offsetReaders: GroupOffsetReader[] = []
   readonly #holds: Hold[] = []
-  readonly #watching = new Set<(mover: Mover, committed: boolean, error?: string) => void>()
-  #moving: Array<Promise<void>> = []
+  readonly #watching = new Set<(processor: Processor, committed: boolean, error?: string) => void>()
+  #processing: Array<Promise<void>> = []
   #followers: Follower[] = []
   #stopping = false
   /** Aborted while the lab waits for the end of a transaction. */
   #hurry = new AbortController()
   #left = 0
-  /** So long a transaction may stay open after the end, until its coordinator aborts it. */
+  /** How long a transaction may stay open after the workload ends, until its coordinator aborts it. */
   #openAfterEndMs = LEFT_OPEN_MS
-  /** When the timeouts of all transactions that were left open are over. */
+  /** When all abandoned transactions will have timed out. */
   #leftOpenUntilWallMs = 0
   #began = {wallMs: 0, ms: 0}
 
-  constructor(world: TransactionsWorld) {
-    this.#world = world
+  constructor(context: TransactionsContext) {
+    this.#context = context
   }
 
   async setup(): Promise<void> {
-    const {clients, history, input, movers, now, output, seed, tag} = this.#world
-    await begun(() => clients.createTopic(output.topic, output.partitions, output.replicas))
+    const {clients, history, input, movers, now, output, seed, tag} = this.#context
+    await connectWithRetry(() => clients.createTopic(output.topic, output.partitions, output.replicas))
     this.#began = {wallMs: performance.now(), ms: now()}
     for (let n = 0; n < movers; n++) {
       const partition = n % input.begins.length
-      const mover = new Mover(`${output.topic}-${n}`, {
+      const processor = new Processor(`${output.topic}-${n}`, {
         history,
         clients,
         now,
@@ -86,22 +86,22 @@ export class TransactionWorkload implements Workload {
         random: new SeededRandom(`${seed} ${n}`),
         input: {topic: input.topic, partition, from: input.begins[partition]},
         output,
-        comesTo: (call, mover, partitions) => this.#comesTo(call, mover, partitions),
+        beforeCall: (call, processor, partitions) => this.#beforeCall(call, processor, partitions),
         fetchOffset: transaction => this.#offsetReaders[n].askAfter(transaction),
         over: (...what) => {
           for (const watch of [...this.#watching]) watch(...what)
         },
       })
-      this.#movers.push(mover)
-      const world = {history, clients, now, topic: input.topic, partitions: [partition]}
-      this.#offsetReaders.push(new GroupOffsetReader(mover.group, world))
+      this.#processors.push(processor)
+      const context = {history, clients, now, topic: input.topic, partitions: [partition]}
+      this.#offsetReaders.push(new GroupOffsetReader(processor.group, context))
     }
     const partitions = Array.from({length: output.partitions}, (_, partition) => partition)
     this.#followers = await Promise.all(
       partitions.flatMap(partition =>
         [true, false].map(async committed => {
           const name = `${committed ? 'committed' : 'uncommitted'}-${partition}`
-          return {name, partition, committed, reader: await begun(() => clients.reader(name))}
+          return {name, partition, committed, reader: await connectWithRetry(() => clients.reader(name))}
         }),
       ),
     )
@@ -109,61 +109,61 @@ export class TransactionWorkload implements Workload {
 
   async run(stop: AbortSignal): Promise<void> {
     for (const follower of this.#followers) void this.#read(follower)
-    this.#moving = this.#movers.map(mover => mover.run())
-    for (const asker of this.#offsetReaders) asker.start()
+    this.#processing = this.#processors.map(processor => processor.run())
+    for (const offsetReader of this.#offsetReaders) offsetReader.start()
     await untilAborted(stop)
     if (!this.#stopping) await this.#end()
   }
 
   close(): void {
     this.#stopping = true
-    for (const mover of this.#movers) mover.stop()
+    for (const processor of this.#processors) processor.stop()
   }
 
-  /** Holds the next transaction that comes to this call until `run` is over. */
+  /** Suspends the next transaction at this call until `run` has finished. */
   before(
     call: TransactionCall,
     run: (at: TransactionHeld) => Promise<unknown>,
     o: {withinMs: number},
   ): Promise<boolean> {
-    return this.#hold(call, o, async (mover, partitions) => {
+    return this.#hold(call, o, async (processor, partitions) => {
       const [coordinator, groupCoordinator] = await Promise.all([
-        this.#world.clients.coordinatorOf('transactions', mover.id),
-        this.#world.clients.coordinatorOf('group', mover.group),
+        this.#context.clients.coordinatorOf('transactions', processor.id),
+        this.#context.clients.coordinatorOf('group', processor.group),
       ])
       await run({coordinator, groupCoordinator, writesTo: partitions.map(p => this.group(p))})
     })
   }
 
   /**
-   * Another producer begins with the transactional id of one that is about to commit. Gives what the older one is told
-   * then: `committed`, or an error; undefined: it did not come to that in time.
+   * Starts a new producer with the transactional id of one that is about to commit. Returns the old producer's result:
+   * `committed` or an error. Undefined if no transaction reached its commit in time.
    */
   async fence(o: {withinMs: number}): Promise<string | undefined> {
-    let told: Promise<string> | undefined
-    const done = await this.#hold('commit', o, async mover => {
-      const newer = await mover.successor()
-      told = new Promise(settle => {
-        const watch = (of: Mover, committed: boolean, error = 'aborted'): void => {
-          if (of !== mover) return
+    let outcome: Promise<string> | undefined
+    const done = await this.#hold('commit', o, async processor => {
+      const newer = await processor.successor()
+      outcome = new Promise(resolve => {
+        const watch = (of: Processor, committed: boolean, error = 'aborted'): void => {
+          if (of !== processor) return
           this.#watching.delete(watch)
-          void this.#world.clients.drop(newer)
-          settle(committed ? 'committed' : error)
+          void this.#context.clients.drop(newer)
+          resolve(committed ? 'committed' : error)
         }
         this.#watching.add(watch)
       })
     })
-    return done ? told : undefined
+    return done ? outcome : undefined
   }
 
-  /** A producer writes to every partition in a transaction, and is heard of no more. False: it could not. */
+  /** Writes to every partition in a transaction, then abandons it. Returns false on failure. */
   async leaveOpen(): Promise<boolean> {
-    const {clients, history, output} = this.#world
+    const {clients, history, output} = this.#context
     const n = ++this.#left
-    const name = `${this.#world.tag}.left.${n}`
+    const name = `${this.#context.tag}.left.${n}`
     const id = `${output.topic}-left-${n}`
-    // Its coordinator counts by the clock on the wall, the run by the time that the machine gives.
-    const slower = (performance.now() - this.#began.wallMs) / (this.#world.now() - this.#began.ms)
+    // The coordinator uses wall time, whereas the run's clock excludes CPU starvation.
+    const slower = (performance.now() - this.#began.wallMs) / (this.#context.now() - this.#began.ms)
     const timeoutMs = Math.round(LEFT_OPEN_MS * Math.max(1, slower))
     const producer = await clients.transactional(id, timeoutMs)
     let written = 0
@@ -181,7 +181,7 @@ export class TransactionWorkload implements Workload {
         }
       }
     } catch {
-      // Said by what it gives.
+      // The return value reports the failure.
     } finally {
       this.#leftOpenUntilWallMs = Math.max(this.#leftOpenUntilWallMs, performance.now() + timeoutMs)
       await clients.drop(producer)
@@ -189,99 +189,99 @@ export class TransactionWorkload implements Workload {
     return written === output.partitions
   }
 
-  /** Waits until so many more transactions are committed. Gives the number seen in time. */
+  /** Waits until `n` more transactions are committed. Returns the number seen in time. */
   async committed(n: number, {withinMs}: {withinMs: number}): Promise<number> {
     let seen = 0
-    const {now, signal} = this.#world
+    const {now, signal} = this.#context
     const untilMs = now() + withinMs
     const enough = new AbortController()
-    const watch = (_: Mover, committed: boolean): void => {
+    const watch = (_: Processor, committed: boolean): void => {
       if (committed && ++seen >= n) enough.abort()
     }
     this.#watching.add(watch)
     this.#hurry.abort()
-    while (seen < n && now() < untilMs && !signal.aborted) await after(AGAIN_MS, enough.signal)
+    while (seen < n && now() < untilMs && !signal.aborted) await after(RETRY_MS, enough.signal)
     this.#hurry = new AbortController()
     this.#watching.delete(watch)
     return seen
   }
 
   group(partition: number): GroupName {
-    return `${this.#world.output.topic}/${partition}`
+    return `${this.#context.output.topic}/${partition}`
   }
 
-  /** Ends what is under way. */
+  /** Ends the transactions in progress. */
   async #end(): Promise<void> {
-    const {now, waits} = this.#world
-    const failoverTimeoutMs = waits.forCleanup(this.#world.failoverTimeoutMs)
-    for (const mover of this.#movers) mover.stop()
+    const {now, waits} = this.#context
+    const failoverTimeoutMs = waits.forCleanup(this.#context.failoverTimeoutMs)
+    for (const processor of this.#processors) processor.stop()
     this.#hurry.abort()
     this.#holds.length = 0
-    await Promise.race([Promise.all(this.#moving), after(failoverTimeoutMs)])
+    await Promise.race([Promise.all(this.#processing), after(failoverTimeoutMs)])
     const untilMs = now() + failoverTimeoutMs
-    const ending = Promise.all(this.#movers.map(mover => mover.end(untilMs)))
-    // One attempt of kafkajs may go on for minutes.
+    const ending = Promise.all(this.#processors.map(processor => processor.end(untilMs)))
+    // One kafkajs attempt can take minutes.
     const ended = await (waits.hasFailed ? Promise.race([ending, after(failoverTimeoutMs)]) : ending)
     if (!ended || ended.includes(false)) this.#openAfterEndMs = TRANSACTION_TIMEOUT_MS
     this.#stopping = true
   }
 
-  /** Reads everything that is committed, and asks for the offsets of the groups. */
+  /** Reads all committed records, and fetches the groups' offsets. */
   async finalRead(failoverTimeoutMs: number): Promise<void> {
-    const world = this.#world
-    const {now, output, signal, waits} = world
-    // A machine that was busier then than now has made such a timeout longer than the final reads wait.
+    const context = this.#context
+    const {now, output, signal, waits} = context
+    // If the machine was busier then than now, such a timeout is longer than the final reads would wait.
     await after(this.#leftOpenUntilWallMs - performance.now(), signal)
     const limits = {withinMs: waits.forFinalRead(this.#openAfterEndMs + failoverTimeoutMs), committed: true} as const
     const untilMs = now() + waits.forFinalRead(failoverTimeoutMs)
     await Promise.all([
       ...Array.from({length: output.partitions}, (_, partition) =>
-        drain(world, {topic: output.topic, partition, from: 0}, limits),
+        drain(context, {topic: output.topic, partition, from: 0}, limits),
       ),
-      ...this.#offsetReaders.map(asker => asker.stop(untilMs)),
+      ...this.#offsetReaders.map(offsetReader => offsetReader.stop(untilMs)),
     ])
   }
 
   async #keepOpen(): Promise<{mustCommit: boolean}> {
-    if (this.#world.openMs === 0) return {mustCommit: false}
+    if (this.#context.openMs === 0) return {mustCommit: false}
     const {signal} = this.#hurry
-    await after(this.#world.openMs, signal)
+    await after(this.#context.openMs, signal)
     return {mustCommit: signal.aborted}
   }
 
-  async #comesTo(call: TransactionCall, mover: Mover, partitions: readonly number[]): Promise<void> {
+  async #beforeCall(call: TransactionCall, processor: Processor, partitions: readonly number[]): Promise<void> {
     const at = this.#holds.findIndex(hold => hold.call === call)
-    if (at >= 0) await this.#holds.splice(at, 1)[0].run(mover, partitions)
+    if (at >= 0) await this.#holds.splice(at, 1)[0].run(processor, partitions)
   }
 
-  /** False: no transaction came to this call in time. Rejects with what `run` throws. */
+  /** Returns false if no transaction reached this call in time. Rejects if `run` throws. */
   #hold(call: TransactionCall, {withinMs}: {withinMs: number}, run: Hold['run']): Promise<boolean> {
-    return new Promise((settle, refuse) => {
+    return new Promise((resolve, reject) => {
       let began = false
       const hold: Hold = {
         call,
-        run: (mover, partitions) => {
+        run: (processor, partitions) => {
           began = true
-          return run(mover, partitions).then(() => settle(true), refuse)
+          return run(processor, partitions).then(() => resolve(true), reject)
         },
       }
       this.#holds.push(hold)
       void this.#late(withinMs, () => began).then(() => {
         const at = this.#holds.indexOf(hold)
         if (at >= 0) this.#holds.splice(at, 1)
-        if (!began) settle(false)
+        if (!began) resolve(false)
       })
     })
   }
 
   async #late(withinMs: number, over: () => boolean): Promise<void> {
-    const {now, signal} = this.#world
+    const {now, signal} = this.#context
     const untilMs = now() + withinMs
-    while (!over() && now() < untilMs && !signal.aborted) await after(AGAIN_MS)
+    while (!over() && now() < untilMs && !signal.aborted) await after(RETRY_MS)
   }
 
   async #read(r: Follower): Promise<void> {
-    const {history, output} = this.#world
+    const {history, output} = this.#context
     const {committed, name, partition, reader} = r
     const {topic} = output
     let from = 0
@@ -296,7 +296,7 @@ export class TransactionWorkload implements Workload {
         await rest(READ_EVERY_MS)
       } catch (thrown) {
         history.ended(operation, 'info', classifyFailure(thrown).error)
-        await rest(AGAIN_MS)
+        await rest(RETRY_MS)
       }
     }
   }

@@ -10,15 +10,15 @@ import {runSchedule} from '../../../src/embedded/sim/run.ts'
 import type {Fault, Schedule} from '../../../src/embedded/sim/schedule.ts'
 import {Watcher} from '../../../src/embedded/sim/watcher.ts'
 import type {Connection, ConnectionHandlers} from '../../../src/io/ports.ts'
-import {SCENES, sceneNamed} from '../../../src/workload/conformance/scenarios.ts'
+import {TEST_CASES, testCaseNamed} from '../../../src/workload/conformance/test-cases.ts'
 
 const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_500})
 
 describe('a cluster at rest', () => {
   it('sim: a new user gets the right answers at once, and when it is gone every group falls asleep', async () => {
-    const {reached, violations} = await runSchedule({schedule, scenes: SCENES})
+    const {reached, violations} = await runSchedule({schedule, scenes: TEST_CASES})
     expect(violations).toEqual([])
-    for (const {name} of SCENES) expect(reached.get(`at rest: ${name}`), name).toBe(1)
+    for (const {name} of TEST_CASES) expect(reached.get(`at rest: ${name}`), name).toBe(1)
   }, 120_000)
 
   const withFaults = (atMs: number, faultOf: (node: number) => Fault): Schedule => {
@@ -29,13 +29,13 @@ describe('a cluster at rest', () => {
   it('sim: its records do not expire on nodes whose clocks are a day ahead', async () => {
     const ahead = withFaults(1_000, who => ({do: 'clock-jump', who, byMs: 86_400_000}))
     const settings = {...ahead.settings, 'log.retention.check.interval.ms': 10}
-    expect((await runSchedule({schedule: {...ahead, settings}, scenes: SCENES})).violations).toEqual([])
+    expect((await runSchedule({schedule: {...ahead, settings}, scenes: TEST_CASES})).violations).toEqual([])
   }, 120_000)
 
   it('sim: a broker that appends a repeated batch again is seen (L8)', async () => {
     const plant = plantOf('K12')
     if (!plant) throw new Error('no K12')
-    const scenes = [sceneNamed('batches are repeated')]
+    const scenes = [testCaseNamed('batches are repeated')]
     const {violations} = await runSchedule({schedule, scenes, parts: planted(plant)})
     expect(violations.map(v => `${v.check} ${v.text}`)).toEqual([
       'L8 at rest: batches are repeated: the first one again: "at 4" instead of "at 0"',
@@ -43,7 +43,7 @@ describe('a cluster at rest', () => {
   }, 120_000)
 
   it('sim: a scene that does not exist is refused', () => {
-    expect(() => sceneNamed('batches are repeatd')).toThrow('Unknown conformance test case "batches are repeatd".')
+    expect(() => testCaseNamed('batches are repeatd')).toThrow('Unknown conformance test case "batches are repeatd".')
   })
 
   it('sim: a leader that waits for an answer, or has something left to send, is told from one at rest', () => {

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {membersInWords} from '../../../src/base/members-in-words.ts'
+import {formatMembers} from '../../../src/base/format-members.ts'
 import {Configurations, decides, sameMembers} from '../../../src/embedded/sim/invariants/configurations.ts'
 import {ConfChangeTransition, ConfChangeType, type ConfChangeV2, NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
 
@@ -32,7 +32,7 @@ describe('the members of a group, by its log', () => {
       change(JointImplicit, [AddNode, 4], [RemoveNode, 1]),
       change(Auto),
     )
-    expect([0, 1, 2, 3].map(at => membersInWords(all.at(at) ?? NO_CONF_STATE))).toEqual([
+    expect([0, 1, 2, 3].map(at => formatMembers(all.at(at) ?? NO_CONF_STATE))).toEqual([
       '1 2 3',
       '1 2 3, learners 4',
       '2 3 4 and 1 2 3',

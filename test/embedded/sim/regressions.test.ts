@@ -12,7 +12,7 @@ import {GROUP_COMMIT} from '../../../src/embedded/sim/drills/writes.ts'
 import {Pool} from '../../../src/embedded/sim/pool.ts'
 import {runSchedule} from '../../../src/embedded/sim/run.ts'
 import type {Schedule} from '../../../src/embedded/sim/schedule.ts'
-import {sceneNamed} from '../../../src/workload/conformance/scenarios.ts'
+import {testCaseNamed} from '../../../src/workload/conformance/test-cases.ts'
 import {savedSchedule} from '../../helpers/saved-schedule.ts'
 
 const folder = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'regressions')
@@ -35,7 +35,7 @@ const FULL_LENGTH: ReadonlyArray<{title: string; schedule: string; scene?: Play;
   {
     title: 'writes at rest are not called late where each of them would begin a new segment (L8)',
     schedule: 'segment-per-write',
-    scene: sceneNamed('a leader is killed'),
+    scene: testCaseNamed('a leader is killed'),
   },
   {
     title: 'the first leader of a topic that changed while a stalled disk made its log is not accused (L7q)',
@@ -86,22 +86,22 @@ const FULL_LENGTH: ReadonlyArray<{title: string; schedule: string; scene?: Play;
   {
     title: 'the visitor does not come while a disk still stalls',
     schedule: 'disk-still-stalled',
-    scene: sceneNamed('configurations are changed'),
+    scene: testCaseNamed('configurations are changed'),
   },
   {
     title: 'the visitor does not come before a node that was cut off has heard its leader again',
     schedule: 'leader-not-heard-yet',
-    scene: sceneNamed('topics come and go'),
+    scene: testCaseNamed('topics come and go'),
   },
   {
     title: 'the visitor does not come while a node counts its disk as full, and gives away what it leads',
     schedule: 'disk-still-full',
-    scene: sceneNamed('a group changes its protocol'),
+    scene: testCaseNamed('a group changes its protocol'),
   },
   {
     title: 'the visitor leaves no transaction open for a coordinator whose clock is ahead',
     schedule: 'coordinator-clock-ahead',
-    scene: sceneNamed('all nodes die, and remember'),
+    scene: testCaseNamed('all nodes die, and remember'),
   },
 ]
 

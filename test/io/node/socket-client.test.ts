@@ -19,7 +19,7 @@ beforeEach(async () => {
     server = net.createServer(done)
   })
   await new Promise<void>(done => server.listen(path, done))
-  client = await SocketClient.open(path, {bytesMax: 1_000, told: line => told.push(line)})
+  client = await SocketClient.open(path, {bytesMax: 1_000, onNotification: line => told.push(line)})
   far = await dialled
 })
 afterEach(() => {
@@ -56,6 +56,8 @@ describe('a conversation over a socket', () => {
   it('hardening 13: who sends a line without an end, or none of this protocol, is let go', async () => {
     far.write('no JSON\n')
     await client.closed
-    await expect(SocketClient.open(join(dir, 'nobody'), {bytesMax: 1, told: () => undefined})).rejects.toThrow('ENOENT')
+    await expect(
+      SocketClient.open(join(dir, 'nobody'), {bytesMax: 1, onNotification: () => undefined}),
+    ).rejects.toThrow('ENOENT')
   })
 })

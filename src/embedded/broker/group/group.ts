@@ -1,5 +1,5 @@
+import {formatMembers} from '../../../base/format-members.ts'
 import {type GroupAddress, type GroupName, groupAddress, type Index, type NodeId, type Term} from '../../../base/ids.ts'
-import {membersInWords} from '../../../base/members-in-words.ts'
 import {merged} from '../../../base/merged.ts'
 import type {GroupState} from '../../../contracts/node-state.ts'
 import {
@@ -537,7 +537,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
       from = at + 1
       this.raft.applyConfChange(decodeChange(entries[at]))
       this.#configured()
-      this.#host.log(`${this.name} members: ${membersInWords(this.#configuration)}`)
+      this.#host.log(`${this.name} members: ${formatMembers(this.#configuration)}`)
     }
     if (from < entries.length) this.#applied(from === 0 ? entries : entries.slice(from))
   }

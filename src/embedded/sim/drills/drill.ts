@@ -1,9 +1,9 @@
 import {type GroupName, groupName, type Index, type NodeId, splitGroupName} from '../../../base/ids.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
-import {type CheckingClient, Wrong} from '../../../workload/conformance/client.ts'
+import {type CheckingClient, ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {batchOf, Log} from '../../../workload/conformance/records.ts'
-import type {TestCase} from '../../../workload/conformance/scenarios.ts'
 import type {ConformanceTarget, Nodes} from '../../../workload/conformance/target.ts'
+import type {TestCase} from '../../../workload/conformance/test-cases.ts'
 import type {Group} from '../../broker/group/group.ts'
 import {MessageType} from '../../raft/types.ts'
 import type {SimCluster} from '../cluster.ts'
@@ -97,7 +97,7 @@ export class Ground {
 
   replica(node: NodeId, group = this.group): Group {
     const found = this.find(node, group)
-    if (!found) throw new Wrong(`n${node} has not opened ${group}`)
+    if (!found) throw new ConformanceFailure(`n${node} has not opened ${group}`)
     return found
   }
 
@@ -115,7 +115,7 @@ export class Ground {
     let waitedMs = 0
     while (!fact()) {
       waitedMs = Math.ceil(this.nowMs - begunMs)
-      if (waitedMs > budgetMs + STUCK_MS) throw new Wrong(`not within ${budgetMs + STUCK_MS} ms: ${what}`)
+      if (waitedMs > budgetMs + STUCK_MS) throw new ConformanceFailure(`not within ${budgetMs + STUCK_MS} ms: ${what}`)
       await this.pause(budgetMs > ASLEEP_MS ? 10 : 2)
     }
     this.atMost(`ms until ${what}`, waitedMs, budgetMs)
@@ -184,7 +184,7 @@ export class Ground {
     const assignments = range(0, partitions).map(partitionIndex => ({partitionIndex, brokerIds: [...brokerIds]}))
     const topics = [{name, numPartitions: -1, replicationFactor: -1, assignments}]
     const response = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs}, asker.to(at), TIMED_OUT_MS)
-    asker.same(`creation of ${name}`, response.topics[0].errorCode, 0)
+    asker.expectEqual(`creation of ${name}`, response.topics[0].errorCode, 0)
     return name
   }
 
@@ -196,7 +196,7 @@ export class Ground {
       timeoutMs: TIMED_OUT_MS,
     }
     const {responses} = await asker.ask(CALLS.AlterPartitionReassignments, request, asker.to(at), TIMED_OUT_MS)
-    asker.same(`a reassignment of ${name} by n${at}`, responses[0].partitions[0].errorCode, 0)
+    asker.expectEqual(`a reassignment of ${name} by n${at}`, responses[0].partitions[0].errorCode, 0)
   }
 
   /** The leader transfers its leadership. */
@@ -215,7 +215,7 @@ export class Ground {
     for (let n = 0; n < count; n++) {
       const batch = batchOf([this.client.kafka.clock.wallMs()], {bytes})
       const response = await this.log.write(batch, {acks, to: this.client.to(leader)})
-      this.client.same(`a write to n${leader}`, typeof response === 'string' ? 0 : response, 0)
+      this.client.expectEqual(`a write to n${leader}`, typeof response === 'string' ? 0 : response, 0)
     }
   }
 

@@ -1,5 +1,5 @@
 import {groupName, type NodeId} from '../../../base/ids.ts'
-import {untilAllLead} from '../../../workload/conformance/restart.ts'
+import {untilRecovered} from '../../../workload/conformance/restart.ts'
 import {type Drill, range, TIMED_OUT_MS} from './drill.ts'
 
 const PARTITIONS = 128
@@ -21,6 +21,6 @@ export const MANY_ELECTIONS: Drill = {
     on.setLinksBetween(nodes)
     // The groups that have the first turns wait for their timeouts on all nodes alike.
     on.atMost('partitions that their first replica does not lead', followers.flatMap(ledBy).length, PARTITIONS / 2)
-    await untilAllLead(on.client)
+    await untilRecovered(on.client)
   },
 }

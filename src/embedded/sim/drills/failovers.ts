@@ -2,7 +2,7 @@
 import {groupName, type NodeId} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
-import {Wrong} from '../../../workload/conformance/client.ts'
+import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {MessageType} from '../../raft/types.ts'
 import {type Drill, ELECTION_MS, type Ground, produce, TIMED_OUT_MS} from './drill.ts'
 
@@ -27,7 +27,7 @@ export const DEAD_LEADER: Drill = {
       await on.pause(2)
       const asked = {topics: [{name: alone}]}
       const [{partitions}] = (await on.client.ask(CALLS.Metadata, asked, on.client.to(followers[1]))).topics
-      on.client.same(`the leader of ${alone}, which lives`, `n${partitions[0].leaderId}`, `n${followers[0]}`)
+      on.client.expectEqual(`the leader of ${alone}, which lives`, `n${partitions[0].leaderId}`, `n${followers[0]}`)
       await on.asleep(followers)
       await on.start(leader)
     })
@@ -51,7 +51,7 @@ export const SILENT_LEADER: Drill = {
     const cutMs = on.nowMs
     setCut(on, leader, true)
     await on.write(leader, 3, {acks: 1})
-    const refusal = produce(on.client.beside, on.topic, leader, 2 * TIMED_OUT_MS)
+    const refusal = produce(on.client.secondary, on.topic, leader, 2 * TIMED_OUT_MS)
     // What is wrong before may end the drill.
     refusal.catch(() => undefined)
     const isConfirmed = on.replica(leader).readable()
@@ -61,10 +61,12 @@ export const SILENT_LEADER: Drill = {
       TIMED_OUT_MS,
     )
     // The last heartbeat may have left 40 ms before the cut.
-    if (on.nowMs - cutMs < ELECTION_MS - 50) throw new Wrong(`a new leader after ${on.nowMs - cutMs} ms of silence`)
+    if (on.nowMs - cutMs < ELECTION_MS - 50)
+      throw new ConformanceFailure(`a new leader after ${on.nowMs - cutMs} ms of silence`)
     await on.until(`n${leader} steps down`, () => on.replica(leader).role !== 'leader', 3 * ELECTION_MS)
-    on.client.same('a write that waited for its commit', await refusal, KafkaError.NOT_LEADER_OR_FOLLOWER)
-    if (await isConfirmed) throw new Wrong(`n${leader} is sure that it leads, without an answer of anybody`)
+    on.client.expectEqual('a write that waited for its commit', await refusal, KafkaError.NOT_LEADER_OR_FOLLOWER)
+    if (await isConfirmed)
+      throw new ConformanceFailure(`n${leader} is sure that it leads, without an answer of anybody`)
     // The leader after the next one has to find out where the logs agree.
     const {leader: second} = await on.roles()
     await on.write(second, 4)
@@ -120,11 +122,11 @@ async function stopLeader(on: Ground, {behind}: {behind: boolean}): Promise<void
   const askedMs = on.nowMs
   await on.nodes.stop(leader)
   if (!followers.some(node => on.replica(node).role === 'leader'))
-    throw new Wrong(`n${leader} has ended without a successor`)
+    throw new ConformanceFailure(`n${leader} has ended without a successor`)
   on.atMost(`ms until n${leader} has ended`, Math.round(on.nowMs - askedMs), ELECTION_MS)
   const unsynced = [...disk.files()].flatMap(([path, file]) =>
     path.startsWith(on.folder) && file.unsynced ? path : [],
   )
-  on.client.same(`files that n${leader} has not synced`, unsynced, [])
+  on.client.expectEqual(`files that n${leader} has not synced`, unsynced, [])
   await on.start(leader)
 }

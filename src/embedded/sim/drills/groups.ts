@@ -3,7 +3,7 @@ import {groupName, type NodeId, OFFSETS_TOPIC} from '../../../base/ids.ts'
 import {findCoordinator} from '../../../client/coordinator.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
-import {Wrong} from '../../../workload/conformance/client.ts'
+import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {type KnownGroup, NewConsumer} from '../../../workload/conformance/consumer.ts'
 import {coordinatorOf} from '../../../workload/conformance/coordinator.ts'
 import {Log} from '../../../workload/conformance/records.ts'
@@ -35,9 +35,9 @@ interface DrillGroup extends KnownGroup {
 async function knownGroup(on: Ground): Promise<DrillGroup> {
   const {client: asker, topic} = on
   if (!(await findCoordinator(asker.kafka, 'group', GROUP.id, 2_000)))
-    throw new Wrong('no coordinator at the first try')
+    throw new ConformanceFailure('no coordinator at the first try')
   const {connection, node} = await coordinatorOf(asker, 'group', GROUP.id)
-  asker.same(`the coordinator of ${GROUP.id}`, `n${node}`, `n${(await on.roles(OFFSETS)).leader}`)
+  asker.expectEqual(`the coordinator of ${GROUP.id}`, `n${node}`, `n${(await on.roles(OFFSETS)).leader}`)
   const [{topicId}] = (await asker.ask(CALLS.Metadata, {topics: [{name: topic}]})).topics
   const topics = new Map([[topic, {id: topicId, partitions: 3}]])
   return {client: asker, groupId: GROUP.id, coordinator: connection, topics, node}
@@ -71,10 +71,10 @@ async function commitInVain(on: Ground, {client: asker, coordinator, groupId, no
     const request = {groupId, memberId: '', generationIdOrMemberEpoch: -1, topics}
     return (await asker.ask(CALLS.OffsetCommit, request, coordinator)).topics[0].partitions[0].errorCode
   }
-  asker.same('a commit', await commit(0), 0)
+  asker.expectEqual('a commit', await commit(0), 0)
   const {raft} = on.replica(node, OFFSETS)
   const {lastIndex} = raft
-  asker.same('a commit for no partition', await commit(3), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
+  asker.expectEqual('a commit for no partition', await commit(3), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   on.atMost('entries for a commit that is refused', raft.lastIndex - lastIndex, 0)
 }
 
@@ -90,7 +90,7 @@ export const FEW_MOVES: Drill = {
     const {id: topicId} = group.topics.get(on.topic) ?? {}
     await first.beat({topicPartitions: [{topicId, partitions: [0, 1, 2]}]})
     await second.poll()
-    on.client.same(`what ${second.id} gets while ${first.id} reads all`, [...second.reads], [])
+    on.client.expectEqual(`what ${second.id} gets while ${first.id} reads all`, [...second.reads], [])
     await agree(on, [first, second])
     on.atMost('partitions that move for a third member', await agree(on, [first, second, third]), 1)
     await second.leave()
@@ -106,25 +106,25 @@ async function agree(on: Ground, members: readonly NewConsumer[]): Promise<numbe
     isChanging = false
     for (const member of members) if (await member.poll()) isChanging = true
   }
-  on.client.same('partitions that are read', [members.flatMap(({reads}) => [...reads]).length], [3])
+  on.client.expectEqual('partitions that are read', [members.flatMap(({reads}) => [...reads]).length], [3])
   return members.flatMap(({reads}, n) => [...reads].filter(partition => !before[n].has(partition))).length
 }
 
 async function endAtOnce(on: Ground): Promise<void> {
   const {client: asker} = on
   const producer = await new TransactionFixture(asker, on.topic).begin()
-  asker.same('a transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 0'])
-  asker.same('its partition once more', await producer.addPartition(), 0)
+  asker.expectEqual('a transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 0'])
+  asker.expectEqual('its partition once more', await producer.addPartition(), 0)
   const askedMs = on.nowMs
-  asker.same('its commit', await producer.end(true), 0)
+  asker.expectEqual('its commit', await producer.end(true), 0)
   on.atMost('ms until a transaction has ended', Math.round(on.nowMs - askedMs), ENDED_MS)
 
-  asker.same('a second transaction', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])
+  asker.expectEqual('a second transaction', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])
   const stall = {call: 'sync', path: `wal/${on.topic}/${PARTITION}/`, skip: 0, what: {stallMs: 60}} as const
   const {leader, followers} = await on.roles(groupName(on.topic, PARTITION))
   for (const node of [leader, ...followers]) on.cluster.machine(node).incarnation?.diskFaults.push({...stall})
-  asker.same('its commit, whose marker waits for the disks', await producer.end(true), 0)
-  asker.same(
+  asker.expectEqual('its commit, whose marker waits for the disks', await producer.end(true), 0)
+  asker.expectEqual(
     'what is committed then',
     await new Log(asker, on.topic, PARTITION).offsetOf(-1, {committed: true}),
     'at 4',
@@ -137,10 +137,10 @@ async function writeWithoutCoordinator(on: Ground): Promise<void> {
   const producer = await new TransactionFixture(asker, on.topic, `second-writer-of-${on.topic}`).begin()
   const {node} = await coordinatorOf(asker, 'transactions', producer.id)
   const {leader} = await on.roles(groupName(on.topic, PARTITION))
-  asker.same('a third transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 4'])
+  asker.expectEqual('a third transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 4'])
   const coordinator = on.cluster.machine(node)
   if (node !== leader) coordinator.pause()
   const written = await producer.write(1, asker.to(leader)).finally(() => coordinator.resume())
-  asker.same('its second write, while its coordinator stands still', written, 'at 5')
-  asker.same('its commit', await producer.end(true), 0)
+  asker.expectEqual('its second write, while its coordinator stands still', written, 'at 5')
+  asker.expectEqual('its commit', await producer.end(true), 0)
 }

@@ -1,6 +1,6 @@
 // What a node does when messages are lost, and when nothing comes for a long time.
 import {groupName, type NodeId} from '../../../base/ids.ts'
-import {Wrong} from '../../../workload/conformance/client.ts'
+import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {SERVER_LIMITS} from '../../broker/kafka/limits.ts'
 import {MessageType} from '../../raft/types.ts'
 import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
@@ -29,7 +29,7 @@ async function loseAQuestion(on: Ground, leader: NodeId, follower: NodeId): Prom
   await on.pause(1)
   on.setLink(follower, leader)
   await on.until(`n${follower} gives up a question that was lost`, () => mayRead !== undefined, 3 * ELECTION_MS)
-  if (mayRead) throw new Wrong(`n${follower} reads without an answer of its leader`)
+  if (mayRead) throw new ConformanceFailure(`n${follower} reads without an answer of its leader`)
 }
 
 /** One of two replicas is no majority. */

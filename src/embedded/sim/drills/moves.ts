@@ -1,7 +1,7 @@
 // Partitions that are moved to other nodes.
 import {groupName, type NodeId} from '../../../base/ids.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
-import {Wrong} from '../../../workload/conformance/client.ts'
+import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {MessageType} from '../../raft/types.ts'
 import {type Drill, type Ground, range, TIMED_OUT_MS} from './drill.ts'
 
@@ -15,13 +15,13 @@ export const MOVES: Drill = {
       await untilMoved(on, leader)
     })
     if (meter.sent(on.group, MessageType.MsgTimeoutNow).length === 0)
-      throw new Wrong(`n${leader} has left ${on.group} without a successor`)
+      throw new ConformanceFailure(`n${leader} has left ${on.group} without a successor`)
     const former = (): NodeId[] => [leader, ...followers].filter(node => on.replica(node).isFormer)
     await on.asleep(followers)
-    on.client.same('replicas that count as removed', former(), [leader])
+    on.client.expectEqual('replicas that count as removed', former(), [leader])
     await on.reassign(leader, on.topic, [...followers, leader])
     await untilMoved(on, leader)
-    on.client.same('replicas that count as removed after the move back', former(), [])
+    on.client.expectEqual('replicas that count as removed after the move back', former(), [])
     await cancelMoves(on, leader, followers)
   },
 }
@@ -33,13 +33,13 @@ async function cancelMoves(on: Ground, first: NodeId, [second, dead]: readonly N
   await on.pause(TIMED_OUT_MS / 2)
   for (const partition of [0, 1]) await on.reassign(first, topic, [dead], partition)
   await on.reassign(first, topic, [dead, second])
-  on.client.same('partitions that are being moved', await moving(on, first), [0, 1])
+  on.client.expectEqual('partitions that are being moved', await moving(on, first), [0, 1])
   for (const partition of [0, 1]) await on.reassign(first, topic, null, partition)
   await on.nodes.start(dead)
   await untilMoved(on, first)
   const {topics} = await on.client.ask(CALLS.Metadata, {topics: [{name: topic}]}, on.client.to(first), TIMED_OUT_MS)
   const replicas = topics[0].partitions.map(partition => partition.replicaNodes)
-  on.client.same('replicas after the moves are cancelled', replicas, [[first], [first]])
+  on.client.expectEqual('replicas after the moves are cancelled', replicas, [[first], [first]])
 }
 
 const PARTITIONS = 8
@@ -69,7 +69,7 @@ export const MISSED_MOVES: Drill = {
     const {topics} = await on.client.ask(CALLS.Metadata, {topics: [{name: topic}]}, on.client.to(away))
     const named = topics[0].partitions.map(partition => partition.leaderId)
     const leaders = groups.map(group => on.replica(leader, group).leader)
-    on.client.same(`the leaders that n${away} names`, named, leaders)
+    on.client.expectEqual(`the leaders that n${away} names`, named, leaders)
   },
 }
 
@@ -79,5 +79,10 @@ async function moving({client: asker}: Ground, node: NodeId): Promise<number[]> 
 }
 
 function untilMoved(on: Ground, node: NodeId): Promise<void> {
-  return on.client.soon('partitions that are still being moved', () => moving(on, node), [], 2 * TIMED_OUT_MS)
+  return on.client.expectEventually(
+    'partitions that are still being moved',
+    () => moving(on, node),
+    [],
+    2 * TIMED_OUT_MS,
+  )
 }

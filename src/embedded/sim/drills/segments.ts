@@ -8,7 +8,7 @@ import {CONTEXT_COMPACTION} from '../../../formats/metadata-command.ts'
 import {encodeBatch} from '../../../formats/record-batch.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
 import {Log} from '../../../workload/conformance/records.ts'
-import {untilAllLead} from '../../../workload/conformance/restart.ts'
+import {untilRecovered} from '../../../workload/conformance/restart.ts'
 import {createTopic} from '../../../workload/conformance/topics.ts'
 import {PARTITION, TransactionFixture} from '../../../workload/conformance/transaction-fixture.ts'
 import {MessageType} from '../../raft/types.ts'
@@ -41,14 +41,18 @@ export const SIDECARS: Drill = {
     const sidecars = range(0, segments.length - 1).map(number => `${on.folder}/wal_0_${number}.idx`)
     const {disk} = on.cluster.machine(node)
     const lacking = (): string[] => sidecars.filter(path => disk.file(path)?.unsynced !== false)
-    on.client.same(`sidecars that n${node} has not synced`, lacking(), [])
+    on.client.expectEqual(`sidecars that n${node} has not synced`, lacking(), [])
     // From a segment without a sidecar on, the entries are applied again.
     for (const lost of [undefined, 2]) {
       await on.nodes.kill(node)
       if (lost !== undefined) disk.drop(sidecars[lost])
       await on.start(node)
       const {first} = segments[lost ?? segments.length - 1]
-      on.client.same(`the entry after which n${node} goes on`, [on.replica(node).log.resumed?.index], [first - 1])
+      on.client.expectEqual(
+        `the entry after which n${node} goes on`,
+        [on.replica(node).log.resumed?.index],
+        [first - 1],
+      )
       await on.until(`n${node} has all sidecars`, () => lacking().length === 0, TIDY_MS)
     }
     await readFromDisk(on, [leader, ...followers])
@@ -64,11 +68,11 @@ async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
   const to = on.client.to(leader)
   await on.pause(CHECKED_MS)
   const meter = await on.measure(async () => {
-    on.client.same('all records, from the disk', await on.log.read(0, {to}), range(0, RECORDS).join())
+    on.client.expectEqual('all records, from the disk', await on.log.read(0, {to}), range(0, RECORDS).join())
   })
   const segments = on.replica(leader).log.segments().length
   on.atMost(`reads for ${segments} segments`, meter.events(leader, 'read', on.folder), segments)
-  on.client.same('one record, from the disk', await on.log.read(1, {to, bytes: 1}), '1')
+  on.client.expectEqual('one record, from the disk', await on.log.read(1, {to, bytes: 1}), '1')
 }
 
 /** A segment goes with its last record. */
@@ -76,7 +80,11 @@ async function deleteSegments(on: Ground, replicas: NodeId[]): Promise<void> {
   const {leader} = await on.roles()
   const {first} = on.replica(leader).log.segments()[3]
   // The first entry has offset 0.
-  on.client.same('a deletion up to the end of a segment', await on.log.deleteBefore(first - 1), `at ${first - 1}`)
+  on.client.expectEqual(
+    'a deletion up to the end of a segment',
+    await on.log.deleteBefore(first - 1),
+    `at ${first - 1}`,
+  )
   const {disk} = on.cluster.machine(leader)
   const isGone = (): boolean => !disk.file(`${on.folder}/wal_0_2.log`)
   await on.until(`n${leader} has removed three segments`, isGone, TIDY_MS)
@@ -93,21 +101,25 @@ export const COMPACTION: Drill = {
     const {client: asker, cluster, topic} = on
     for (const {config} of cluster.machines) config.settings['log.retention.check.interval.ms'] = LOOK_MS
     await on.nodes.restartAll()
-    await untilAllLead(asker)
+    await untilRecovered(asker)
     const group = groupName(topic, PARTITION)
     const table = new Table(on)
     for (const key of 'abcabcabc') await table.put(key)
     const producer = await new TransactionFixture(asker, topic).begin()
     for (const [sequence, isCommitted] of [false, true].entries()) {
-      asker.same('a partition of a transaction', await producer.addPartition(), 0)
+      asker.expectEqual('a partition of a transaction', await producer.addPartition(), 0)
       const offset = await table.put(isCommitted ? 'a' : 'b', {producer, sequence, counts: isCommitted})
       const meter = await on.measure(() => table.fillSegments().then(() => on.pause(3 * LOOK_MS)))
       // What an open transaction has written may yet be aborted.
       const orders = meter.sent(group, MessageType.MsgApp).flatMap(({entries}) => entries.filter(isOrder))
       const beyond = orders.map(({data}) => decodeCompactionOrder(data).offset).filter(end => end > offset)
-      asker.same(`ends of compactions beyond the open transaction at ${offset}`, beyond, [])
-      asker.same('the first record of an open transaction', await table.log.read(offset, {bytes: 1}), `${offset}`)
-      asker.same('the end of a transaction', await producer.end(isCommitted), 0)
+      asker.expectEqual(`ends of compactions beyond the open transaction at ${offset}`, beyond, [])
+      asker.expectEqual(
+        'the first record of an open transaction',
+        await table.log.read(offset, {bytes: 1}),
+        `${offset}`,
+      )
+      asker.expectEqual('the end of a transaction', await producer.end(isCommitted), 0)
     }
     const {leader, followers} = await on.roles(group)
     const {lastIndex} = on.replica(leader, group).raft
@@ -118,9 +130,9 @@ export const COMPACTION: Drill = {
         () => on.replica(node, group).log.firstIndex() > lastIndex,
         5 * LOOK_MS,
       )
-    asker.same('what is left', await table.records(), table.newest())
+    asker.expectEqual('what is left', await table.records(), table.newest())
     const {leader: unused} = await on.roles()
-    asker.same(`the first entry of ${on.group}, which has no record`, [on.replica(unused).log.firstIndex()], [1])
+    asker.expectEqual(`the first entry of ${on.group}, which has no record`, [on.replica(unused).log.firstIndex()], [1])
   },
 }
 
@@ -147,7 +159,7 @@ class Table {
     const {id, producerEpoch, producerId} = within?.producer ?? {}
     const about = within && {producerId, producerEpoch, baseSequence: within.sequence, transactional: true}
     const response = await this.log.write(encodeBatch({records, ...about}), {id})
-    asker.same(`a write of key ${key}`, typeof response === 'string' ? 0 : response, 0)
+    asker.expectEqual(`a write of key ${key}`, typeof response === 'string' ? 0 : response, 0)
     const offset = Number(String(response).slice('at '.length))
     this.#written.add(offset)
     if (within?.counts ?? true) this.#offsets.set(key, offset)
@@ -180,26 +192,26 @@ export const METADATA_SNAPSHOTS: Drill = {
     await createTopic(on.client, gone)
     if (away) await on.nodes.kill(away)
     const deletion = await on.client.ask(CALLS.DeleteTopics, {topicNames: [gone], timeoutMs: 200}, on.client.to(leader))
-    on.client.same(`deletion of ${gone}`, deletion.responses[0].errorCode, 0)
+    on.client.expectEqual(`deletion of ${gone}`, deletion.responses[0].errorCode, 0)
     const interval = on.cluster.machine(leader).config.settings['snapshot.interval.entries']
     const starts = new Set<number>()
     for (const value of range(1, 4 * Math.min(interval, 10))) {
       const configs = [{name: 'max.message.bytes', value: `${1_000 + value}`}]
       const resources = [{resourceType: TOPIC, resourceName: on.topic, configs}]
       const {responses} = await on.client.ask(CALLS.IncrementalAlterConfigs, {resources}, on.client.to(leader))
-      on.client.same('a change of the metadata', responses[0].errorCode, 0)
+      on.client.expectEqual('a change of the metadata', responses[0].errorCode, 0)
       await on.pause(10)
       starts.add(on.replica(leader, METADATA_GROUP).log.firstIndex())
     }
     // The first snapshot may have been taken when many entries were applied at once.
     const [, ...own] = starts
     const steps = own.slice(1).map((start, n) => start - own[n])
-    on.client.same(
+    on.client.expectEqual(
       'entries between two snapshots',
       steps,
       steps.map(() => interval),
     )
-    if (interval <= 10) on.client.same('the log was shortened twice', own.length >= 2, true)
+    if (interval <= 10) on.client.expectEqual('the log was shortened twice', own.length >= 2, true)
     if (away) await on.start(away)
     const isAside = (): boolean => on.cluster.machines.every(({disk}) => !disk.folder(`wal/${gone}`))
     await on.until(`all have put ${gone} aside`, isAside, 500)

@@ -2,7 +2,7 @@
 import type {NodeId} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
-import {Wrong} from '../../../workload/conformance/client.ts'
+import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {RESERVE_BYTES, RESERVE_FILE} from '../../wal/reserve.ts'
 import {type Drill, ELECTION_MS, produce, TIMED_OUT_MS} from './drill.ts'
 
@@ -52,23 +52,23 @@ export const MISSING_REPLICA: Drill = {
     const caughtUpMs = on.replica(leader).caughtUpMs(dead)
     await on.nodes.kill(dead)
     const askedMs = on.nowMs
-    asker.same(
+    asker.expectEqual(
       'a write that one replica lacks',
       await produce(asker, topic, leader, TIMEOUT_MS),
       KafkaError.REQUEST_TIMED_OUT,
     )
     on.atMost('ms until it is refused', Math.round(on.nowMs - askedMs), TIMEOUT_MS + 5)
     if (on.replica(leader).caughtUpMs(dead) < caughtUpMs)
-      throw new Wrong(`n${leader} forgets when n${dead} was in sync`)
+      throw new ConformanceFailure(`n${leader} forgets when n${dead} was in sync`)
     await on.pause(cluster.machine(leader).config.settings['replica.lag.time.max.ms'])
-    asker.same('the replicas in sync', await inSync(), [leader, other].sort())
-    asker.same(
+    asker.expectEqual('the replicas in sync', await inSync(), [leader, other].sort())
+    asker.expectEqual(
       'a write with two in sync',
       await produce(asker, topic, leader, TIMEOUT_MS),
       KafkaError.NOT_ENOUGH_REPLICAS,
     )
     await on.start(dead)
-    await asker.soon('the replicas in sync again', inSync, [leader, ...followers].sort())
+    await asker.expectEventually('the replicas in sync again', inSync, [leader, ...followers].sort())
     await on.write(leader)
   },
 }

@@ -2,7 +2,7 @@
 import {groupName, METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
 import {TOPIC} from '../../../formats/kafka/config-resources.ts'
 import {CALLS, type Named} from '../../../workload/conformance/calls.ts'
-import {Wrong} from '../../../workload/conformance/client.ts'
+import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import type {Drill, Ground} from './drill.ts'
 
 const SLOW_SYNC_MS = 25
@@ -59,7 +59,7 @@ class Brokers {
       this.#ask(slow, CALLS.CreatePartitions, more).then(a => a.results[0]),
     ])
     const codes = errors.map(({errorCode}) => errorCode)
-    this.#on.client.same(`errors of n${slow} about the new ${name}`, codes, [0, 0, 0, 0, 0])
+    this.#on.client.expectEqual(`errors of n${slow} about the new ${name}`, codes, [0, 0, 0, 0, 0])
   }
 
   /** A move to the slow node cannot have ended when that has just learned of it. */
@@ -68,8 +68,8 @@ class Brokers {
     await this.#on.reassign(this.#quick, name, [this.#slow])
     const list = async (): Promise<string[]> =>
       (await this.#ask(this.#slow, CALLS.ListPartitionReassignments, {topics: null})).topics.map(topic => topic.name)
-    this.#on.client.same(`reassignments by n${this.#slow}`, await list(), [name])
-    await this.#on.client.soon('reassignments in the end', list, [], 2 * RESPONDED_MS)
+    this.#on.client.expectEqual(`reassignments by n${this.#slow}`, await list(), [name])
+    await this.#on.client.expectEventually('reassignments in the end', list, [], 2 * RESPONDED_MS)
   }
 
   /** The slow node is the first leader of new partitions, and the quick one is asked for them. */
@@ -77,12 +77,12 @@ class Brokers {
     const quick = this.#quick
     const isLed = (what: string, name: string, partition = 0): void => {
       if (!this.#on.find(this.#slow, groupName(name, partition))?.leading)
-        throw new Wrong(`n${quick} answers ${what} before ${name}/${partition} has its first leader`)
+        throw new ConformanceFailure(`n${quick} answers ${what} before ${name}/${partition} has its first leader`)
     }
     const name = await this.#create('asked', replicas)
     const {client: asker} = this.#on
     // Each over a connection of its own, so that no answer waits for another.
-    const beside = asker.beside.ask(CALLS.Metadata, {topics: null}, asker.beside.to(quick), RESPONDED_MS)
+    const beside = asker.secondary.ask(CALLS.Metadata, {topics: null}, asker.secondary.to(quick), RESPONDED_MS)
     await Promise.all([
       beside.then(() => isLed('Metadata for all topics', name)),
       this.#ask(quick, CALLS.Metadata, {topics: [{name}]}).then(() => isLed('Metadata', name)),

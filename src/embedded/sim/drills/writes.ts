@@ -83,7 +83,7 @@ async function readWithoutLease(on: Ground, leader: NodeId, followers: readonly 
   await on.until(`the lease of n${leader} runs out`, () => !on.replica(leader).serving, 2 * ELECTION_MS)
   const response = await on.log.read(0, {to: on.client.to(leader), bytes: 1})
   for (const node of followers) on.setLink(node, leader)
-  on.client.same('a read without a lease', response, '0')
+  on.client.expectEqual('a read without a lease', response, '0')
 }
 
 export const CATCH_UP: Drill = {

@@ -1,5 +1,5 @@
+import {formatMembers} from '../../../base/format-members.ts'
 import type {Index, NodeId, Term} from '../../../base/ids.ts'
-import {membersInWords} from '../../../base/members-in-words.ts'
 import {ConfChangeTransition, ConfChangeType, type ConfChangeV2, type ConfState} from '../../../formats/eraftpb.ts'
 
 /** The members of one group, computed from the committed changes in its log, without asking the broker. */
@@ -63,7 +63,7 @@ export function sameMembers(a: ConfState, b: ConfState): boolean {
   const same = (x: readonly NodeId[], y: readonly NodeId[]): boolean =>
     x.length === y.length && x.every((n, i) => n === y[i])
   if (same(a.voters, b.voters) && same(a.votersOutgoing, b.votersOutgoing) && same(a.learners, b.learners)) return true
-  return membersInWords(a) === membersInWords(b)
+  return formatMembers(a) === formatMembers(b)
 }
 
 function changed(from: ConfState, {transition, changes}: ConfChangeV2): ConfState {

@@ -1,5 +1,5 @@
+import {formatMembers} from '../../../base/format-members.ts'
 import {type GroupName, type Index, METADATA_GROUP, type NodeId, splitGroupName, type Term} from '../../../base/ids.ts'
-import {membersInWords} from '../../../base/members-in-words.ts'
 import type {ConfState} from '../../../formats/eraftpb.ts'
 import type {Group} from '../../broker/group/group.ts'
 import type {NodeLook} from '../../broker/node.ts'
@@ -236,7 +236,7 @@ export class Running {
     if (!decides(group.configuration, has))
       this.#known.fail(
         'L7q',
-        `${name} leads ${group.name} in term ${term} by the votes of ${group.voters.filter(has).join(' ')} of ${membersInWords(group.configuration)}`,
+        `${name} leads ${group.name} in term ${term} by the votes of ${group.voters.filter(has).join(' ')} of ${formatMembers(group.configuration)}`,
       )
   }
 
@@ -360,7 +360,7 @@ export class Running {
     if (is && !sameMembers(is, configuration))
       this.#known.fail(
         'L7',
-        `${incarnation.name} ${name}: the members at applied index ${applied} are ${membersInWords(configuration)}; the log specifies ${membersInWords(is)}`,
+        `${incarnation.name} ${name}: the members at applied index ${applied} are ${formatMembers(configuration)}; the log specifies ${formatMembers(is)}`,
       )
     if (seen.configuration !== configuration) {
       seen.configuration = configuration
@@ -369,13 +369,13 @@ export class Running {
       if (is && !configurations.isFrom(applied, confState))
         this.#known.fail(
           'L7',
-          `${incarnation.name} ${name}: the Raft core uses ${membersInWords(confState)} at applied index ${applied}; the log specifies ${membersInWords(is)}`,
+          `${incarnation.name} ${name}: the Raft core uses ${formatMembers(confState)} at applied index ${applied}; the log specifies ${formatMembers(is)}`,
         )
     }
     if (raft.role === 'leader' && !voters.includes(incarnation.machine.id))
       this.#known.fail(
         'L7',
-        `${incarnation.name} leads ${name} in term ${raft.term}; its voters are ${membersInWords(configuration)}`,
+        `${incarnation.name} leads ${name} in term ${raft.term}; its voters are ${formatMembers(configuration)}`,
       )
   }
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {membersInWords} from '../../../../src/base/members-in-words.ts'
+import {formatMembers} from '../../../../src/base/format-members.ts'
 import {SeededRandom} from '../../../../src/base/random.ts'
 import {nextChange} from '../../../../src/embedded/broker/members/next-change.ts'
 import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
@@ -29,7 +29,7 @@ describe('members', () => {
         {type: ConfChangeType.RemoveNode, nodeId: 3},
       ],
     })
-    expect(membersInWords(learning)).toBe('1 2 3, learners 4')
+    expect(formatMembers(learning)).toBe('1 2 3, learners 4')
   })
 
   it('members: a joint configuration is left before anything follows; nothing is done when all is as wanted', () => {

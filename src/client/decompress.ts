@@ -3,7 +3,7 @@ import type {Compression} from '../formats/record-batch.ts'
 
 const codecs: Codecs = plainCodecs()
 
-/** The unpacked records of a batch. Rejects with a text for people when they cannot be unpacked. */
+/** Decompresses the records of a batch. Rejects with a user-facing message. */
 export async function decompressRecords(codec: Compression | undefined, compressed: Uint8Array): Promise<Uint8Array> {
   const decompress = codec && (await loadCodec(codecs, codec))
   if (!decompress) throw new Error(`its codec (${codec ?? 'a new one'}) is not known here`)

@@ -1,10 +1,10 @@
 import {given} from '../io/node/given-time.ts'
 
-const BEGIN_WITHIN_MS = 10_000
-const AGAIN_MS = 50
+const CONNECT_WITHIN_MS = 10_000
+const RETRY_MS = 50
 
-/** On a busy machine a broker may answer a new client too late: nothing has been written yet, so another one begins. */
-export async function begun<T>(make: () => Promise<T>): Promise<T> {
+/** Retries the creation of a client, which can time out on a busy machine. This is safe: nothing is written yet. */
+export async function connectWithRetry<T>(make: () => Promise<T>): Promise<T> {
   let why: unknown
   const made = await given.until(
     async () => {
@@ -15,7 +15,7 @@ export async function begun<T>(make: () => Promise<T>): Promise<T> {
         return undefined
       }
     },
-    {withinMs: BEGIN_WITHIN_MS, everyMs: AGAIN_MS},
+    {withinMs: CONNECT_WITHIN_MS, everyMs: RETRY_MS},
   )
   if (!made) throw why
   return made.client

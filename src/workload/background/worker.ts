@@ -7,8 +7,8 @@ import type {OperationType} from './operation-types.ts'
 /** The time limit for one request. */
 export const REQUEST_MS = 1_500
 
-/** The environment of one worker. Its client and its random numbers are its own. */
-export interface WorkerWorld {
+/** The context of one worker, with its own client and random numbers. */
+export interface WorkerContext {
   client: RecordingClient
   random: Random
   unsupported: Unsupported

@@ -2,32 +2,32 @@ import {getHeapStatistics, type HeapInfo, setFlagsFromString} from 'node:v8'
 import {measureMemory} from 'node:vm'
 import {isTuned} from './switch.ts'
 
-/** A node is busy when its buffers have grown or shrunk by `BUSY_BYTES` since the last look. */
-const LOOK_MS = {busy: 50, quiet: 250}
+/** A node is busy when its buffers have grown or shrunk by `BUSY_BYTES` since the last sample. */
+const SAMPLE_MS = {busy: 50, quiet: 250}
 const BUSY_BYTES = 32 * 1024
 const DEAD_BYTES_MIN = 4 * 1024 * 1024
-/** A node with some hundred replicas has such a heap. */
+/** The heap of a node with a few hundred replicas. */
 const LARGE_HEAP_BYTES = 16 * 1024 * 1024
 
-/** An old generation with room to grow is seldom collected for the sake of its objects. */
-export function sizeHeapOfNode(): void {
+/** Tunes garbage collection to the load. V8 rarely collects an old generation that still has space to grow. */
+export function tuneNodeHeap(): void {
   if (!isTuned()) return
   setFlagsFromString('--heap-growing-percent=300')
   const watchers = [youngGenerationGrower(), oldBuffersCollector()]
   let lastBytes = 0
-  const look = (): void => {
+  const sample = (): void => {
     const heap = getHeapStatistics()
     const isBusy = Math.abs(heap.external_memory - lastBytes) > BUSY_BYTES
-    setTimeout(look, isBusy ? LOOK_MS.busy : LOOK_MS.quiet).unref()
+    setTimeout(sample, isBusy ? SAMPLE_MS.busy : SAMPLE_MS.quiet).unref()
     lastBytes = heap.external_memory
     for (const watcher of watchers) watcher(heap)
   }
-  look()
+  sample()
 }
 
 /**
- * The young generation begins small, and stays so (young-generation.ts). With many replicas, what is under way for all
- * of them does not fit into it: it would be copied again and again, for a tenth of the CPU time of a start.
+ * The young generation stays small by default (young-generation.ts). With many replicas, their in-flight objects do not
+ * fit and would be copied repeatedly, costing a tenth of the CPU time of a start.
  */
 function youngGenerationGrower(): (heap: HeapInfo) => void {
   let mayGrow = false
@@ -40,8 +40,8 @@ function youngGenerationGrower(): (heap: HeapInfo) => void {
 }
 
 /**
- * Records that waited for a disk or a follower have reached the old generation, where V8 lets 64 MB of dead buffers
- * gather before it looks. Here it is made to look after 4 MB, or later when a large heap makes looking dear.
+ * Records that wait for a disk or a follower reach the old generation, where V8 lets 64 MB of dead buffers accumulate.
+ * This triggers a collection after 4 MB, or later when a large heap makes it expensive.
  */
 function oldBuffersCollector(): (heap: HeapInfo) => void {
   let leastBytes = Number.POSITIVE_INFINITY
@@ -59,8 +59,8 @@ function oldBuffersCollector(): (heap: HeapInfo) => void {
 }
 
 /**
- * Has V8 collect the old generation in the way that it does by itself. `gc()` would also free the shapes of classes
- * that have no instance at that moment, and with them all optimised code that reads a message or checks a record.
+ * Triggers a regular old-generation collection. `gc()` would also free the hidden classes that have no instance at that
+ * moment, and with them all optimised code that reads a message or checks a record.
  */
 async function collect(): Promise<void> {
   await measureMemory({execution: 'eager'})
