@@ -130,6 +130,8 @@ interface DiskItem extends FilePosition {
 export interface DiskEntry extends DiskItem {
   index: number
   term: number
+  /** An index up to which the log is known to be committed, if `hardState` does not have it. */
+  commit?: number
 }
 
 /** A client's record, where the broker stores records apart from its Raft log. */
@@ -139,6 +141,13 @@ export interface DiskRecord extends DiskItem {
   value?: string
   /** This item marks the record at `offset` as deleted. */
   deleted?: boolean
+  /** With `deleted`: all records from this offset to `offset` are deleted. */
+  deletedFrom?: number
+  /**
+   * How replicas remove records without a marker, for `wal diff`. After this record, only the newest `perKey` records
+   * of its `key` are kept. A record that `expires` may be removed at any time.
+   */
+  retention?: {key?: string; perKey?: number; expires?: boolean}
 }
 
 /** Bytes that are no valid item. `torn`: an incomplete last write. `undecoded`: the reader cannot tell. */

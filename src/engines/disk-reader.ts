@@ -85,8 +85,10 @@ function* itemsOf(log: DiskLog, place: (position: FilePosition) => Position): Ge
         yield {kind: 'Problem', problem: item.problem, why: item.why, ...place(item)}
         continue
       }
-      const {index, term, offset, value, deleted, summary, content} = item as DiskEntry & DiskRecord
-      if (kind === 'Record') yield {kind, offset, value, deleted, summary, content, ...place(item)}
-      else yield {kind, index, term, summary, content, ...place(item)}
+      const {index, term, commit, offset, value, deleted, deletedFrom, retention, summary, content} =
+        item as DiskEntry & DiskRecord
+      if (kind === 'Record')
+        yield {kind, offset, value, deleted, deletedFrom, retention, summary, content, ...place(item)}
+      else yield {kind, index, term, commit, summary, content, ...place(item)}
     }
 }

@@ -133,8 +133,19 @@ const DEFINITION = object({command: func}, {
 const POSITION = {file: text, at: z.optional(count), bytes: z.optional(count)}
 const content = z.union([text, z.instanceof(Uint8Array)], 'a string or bytes')
 const ITEM = {...POSITION, summary: z.optional(text), content: z.optional(content)}
-const ENTRY = z.object({...ITEM, index: count, term: count}, 'an object')
-const RECORD = z.object({...ITEM, offset: count, value: z.optional(text), deleted: z.optional(flag)}, 'an object')
+const ENTRY = z.object({...ITEM, index: count, term: count, commit: z.optional(count)}, 'an object')
+const RETENTION = z.object({key: z.optional(text), perKey: z.optional(count), expires: z.optional(flag)}, 'an object')
+const RECORD = z.object(
+  {
+    ...ITEM,
+    offset: count,
+    value: z.optional(text),
+    deleted: z.optional(flag),
+    deletedFrom: z.optional(count),
+    retention: z.optional(RETENTION),
+  },
+  'an object',
+)
 const PROBLEM = z.object({...POSITION, problem: oneOf('corrupt', 'torn', 'undecoded'), why: text})
 const ADDRESS = {topic: text, partition: count}
 const MAY_BE_ASYNC: ReadonlySet<string> = new Set([

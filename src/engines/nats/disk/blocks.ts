@@ -9,7 +9,7 @@ const HEADER_BYTES = 22
 const RECORD_BYTES_MIN = HEADER_BYTES + CHECKSUM_BYTES
 const RECORD_BYTES_MAX = 32 * 1024 * 1024
 const HAS_HEADERS = 0x8000_0000
-/** The two bits above mark an erased message and a tombstone. */
+/** Bit 63 of the sequence marks an erased or skipped message, and bit 62 a tombstone. */
 const SEQUENCE_BITS = 62
 const COMPRESSED = Buffer.from('cmp\x01', 'latin1')
 /** Limits the bytes that are hashed in search of valid records after damage, per block. */
@@ -20,6 +20,8 @@ export interface Message {
   sequence: number
   /** The record only states that the message with this sequence is deleted. */
   deleted: boolean
+  /** The record is the placeholder for messages that this store never received. */
+  skipped: boolean
   subject: string
   headers: Buffer
   payload: Buffer
@@ -93,6 +95,7 @@ class Block {
       position: {file: this.#file, at, bytes: length},
       sequence: Number(sequence),
       deleted: sequence !== flagged || sequence === 0n,
+      skipped: flagged >> 63n === 1n && length === RECORD_BYTES_MIN,
       subject: subject.toString(),
       headers: body.subarray(0, headerBytes),
       payload: body.subarray(headerBytes),

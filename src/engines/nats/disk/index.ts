@@ -1,11 +1,12 @@
 // A JetStream store: `jetstream/ACCOUNT/streams/NAME` holds a stream, and `jetstream/$SYS/_js_/NAME` a Raft group.
 import {join, resolve} from 'node:path'
-import type {DiskLog, DiskProblem, DiskRecord, DiskState, LogAddress} from '../../api.ts'
+import type {DiskLog, DiskState, LogAddress} from '../../api.ts'
 import {META_GROUP, partitionOf} from '../names.ts'
-import {type FileFilter, messagesOf} from './blocks.ts'
-import {type Assignment, assignmentsInCommand, assignmentsInSnapshot, describeMessage} from './commands.ts'
+import type {FileFilter} from './blocks.ts'
+import {type Assignment, assignmentsInCommand, assignmentsInSnapshot} from './commands.ts'
 import {directoriesIn} from './files.ts'
 import {entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
+import {recordsOf} from './stream.ts'
 
 const INSIDE_STORE = /^(.*)\/[^/]+\/(?:streams|_js_)(?:\/[^/]+(?:\/tav\.idx|\/(?:msgs|snapshots)(?:\/[^/]+)?)?)?$/
 
@@ -56,18 +57,4 @@ function streamsByGroup(meta: string): Map<string, LogAddress> {
   for (const entry of entriesOf(meta, () => true))
     if ('commands' in entry) take(entry.commands.flatMap(assignmentsInCommand))
   return new Map([...newest.values()].map(({account, stream, group}) => [group, partitionOf(stream, account)]))
-}
-
-function* recordsOf(stream: string, isWanted: FileFilter): Generator<DiskRecord | DiskProblem> {
-  for (const message of messagesOf(stream, isWanted)) {
-    if ('problem' in message) {
-      yield message
-      continue
-    }
-    const {position, sequence, deleted, subject, headers, payload} = message
-    if (sequence === 0) continue
-    const summary = `seq ${sequence} ${deleted ? 'deleted' : describeMessage(subject, payload)}`
-    const content = Buffer.concat([Buffer.from(`${subject} ${headers.length} `), headers, payload])
-    yield {...position, offset: sequence - 1, value: Buffer.from(payload).toString(), deleted, summary, content}
-  }
 }

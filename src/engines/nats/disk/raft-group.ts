@@ -1,4 +1,4 @@
-// The directory of a Raft group: `tav.idx`, the log in `msgs`, and `snapshots`.
+// The directory of a Raft group: `tav.idx`, `commit.idx`, the log in `msgs`, and `snapshots`.
 import {basename, join} from 'node:path'
 import type {DiskEntry, DiskLog, DiskProblem} from '../../api.ts'
 import {PEER_ID_BYTES} from '../names.ts'
@@ -8,12 +8,13 @@ import {CHECKSUM_BYTES, checksumKey, contentOf, filesIn} from './files.ts'
 import {highwayHash} from './highway-hash.ts'
 
 const TERM_BYTES = 8
+const INDEX_BYTES = 8
 /** Leader id, term, commit, previous term and previous index of 8 bytes each, then the number of commands. */
-const APPEND = {term: 8, previousIndex: 32, count: 40, commands: 42}
+const APPEND = {term: 8, commit: 16, previousIndex: 32, count: 40, commands: 42}
 /** Term u64, index u64, length of the peer state u32. */
 const SNAPSHOT_HEADER_BYTES = 20
 
-/** As in NATS, a file that is too short holds no term or no vote. It has no checksum and no commit index. */
+/** As in NATS, a file that is too short holds no term or no vote. It has no checksum. */
 export function termAndVote(group: string, isWanted: FileFilter): DiskLog['hardState'] {
   const file = join(group, 'tav.idx')
   const bytes = isWanted(file) && filesIn(group).includes('tav.idx') ? contentOf(file) : undefined
@@ -23,16 +24,28 @@ export function termAndVote(group: string, isWanted: FileFilter): DiskLog['hardS
   return {file, at: 0, bytes: bytes.length, term, vote}
 }
 
+/**
+ * The index in `commit.idx`, which only the metadata group has. NATS writes it only when it exceeds the commit index in
+ * the stored entries, and ignores a file that is invalid.
+ */
+function storedCommit(group: string): number {
+  const bytes = filesIn(group).includes('commit.idx') ? contentOf(join(group, 'commit.idx')) : undefined
+  if (!bytes || bytes.length < INDEX_BYTES + CHECKSUM_BYTES) return 0
+  const checksum = highwayHash(checksumKey(basename(group)), bytes.subarray(0, INDEX_BYTES))
+  return checksum === bytes.readBigUInt64LE(INDEX_BYTES) ? u64(bytes, 0) : 0
+}
+
 type Entry = DiskEntry & {commands: Command[]}
 
 /** Each entry is a whole AppendEntries request, which may hold several commands. */
 export function* entriesOf(group: string, isWanted: FileFilter): Generator<Entry | DiskProblem> {
+  const commit = storedCommit(group)
   for (const message of messagesOf(group, isWanted))
     if ('problem' in message) yield message
-    else if (!message.deleted) yield entryOf(message)
+    else if (!message.deleted) yield entryOf(message, commit)
 }
 
-function entryOf({position, sequence: index, payload}: Message): Entry | DiskProblem {
+function entryOf({position, sequence: index, payload}: Message, groupCommit: number): Entry | DiskProblem {
   const corrupt = (why: string): DiskProblem => ({...position, problem: 'corrupt', why: `entry ${index} ${why}`})
   if (payload.length < APPEND.commands) return corrupt('is too short')
   const previous = u64(payload, APPEND.previousIndex)
@@ -47,7 +60,8 @@ function entryOf({position, sequence: index, payload}: Message): Entry | DiskPro
   }
   const summary = commands.map(describeCommand).join('; ')
   const content = payload.subarray(APPEND.commands, at)
-  return {...position, index, term: u64(payload, APPEND.term), summary, content, commands}
+  const commit = Math.min(index, Math.max(groupCommit, u64(payload, APPEND.commit)))
+  return {...position, index, term: u64(payload, APPEND.term), commit, summary, content, commands}
 }
 
 export function* snapshotsOf(
