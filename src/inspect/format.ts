@@ -1,23 +1,28 @@
 import {basename} from 'node:path'
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import {isKafkaNode} from './kafka/node.ts'
+import {startsLikeSegment} from './kafka/segment.ts'
 import {findFolders, namedFile} from './kafka/volume.ts'
 import {groupPlaces} from './node.ts'
-import {firstRecord} from './scan.ts'
+import {otherFormatOf} from './other-formats.ts'
+import {firstRecord, startsLikeWal} from './scan.ts'
 import {segmentNumbers} from './segments.ts'
 import {isSnapshotName} from './snapshot.ts'
 
 /** `raft-wal`: the segments (`wal_0_0.log`) and snapshots of docs/formats.md. `kafka`: Apache Kafka's log files. */
 export type DiskFormat = 'raft-wal' | 'kafka'
 
-/** The format of a file, or of the files below a directory, by their names and then by their content. */
+/** The format of a file, or of the files below a directory, by names and content. Undefined: unsupported. */
 export function formatOf(files: ReadOnlyFiles, path: string): DiskFormat | undefined {
   const stat = files.stat(path)
   if (stat?.kind === 'file') return formatOfFile(files, path, stat.size)
+  // Other systems use some of the same names: a RabbitMQ stream has `00000000000000000000.index`.
+  const isOwn = (file: {path: string}): boolean => !isOtherFormat(files, file.path)
   const entries = findFolders(files, path).flatMap(folder => folder.entries)
-  if (entries.some(entry => entry.role === 'current')) return 'kafka'
-  if (groupPlaces(files, path).length > 0) return 'raft-wal'
-  return entries.some(entry => entry.role !== 'foreign') ? 'kafka' : undefined
+  if (entries.some(entry => entry.role === 'current' && isOwn(entry))) return 'kafka'
+  if (groupPlaces(files, path).some(place => place.listing !== 'unknown' || place.segments.some(isOwn)))
+    return 'raft-wal'
+  return entries.some(entry => entry.role !== 'foreign' && isOwn(entry)) ? 'kafka' : undefined
 }
 
 /** The format of a node's data directory, as `readNode` chooses it. Undefined if the node has no log yet. */
@@ -27,7 +32,14 @@ export function formatOfNode(files: ReadOnlyFiles, dataDir: string): DiskFormat 
 }
 
 function formatOfFile(files: ReadOnlyFiles, path: string, bytes: number): DiskFormat | undefined {
+  if (isOtherFormat(files, path)) return undefined
   if (segmentNumbers(basename(path)) || isSnapshotName(basename(path))) return 'raft-wal'
   if (namedFile(files, path).kind !== 'other') return 'kafka'
-  return firstRecord(files, path, bytes) ? 'raft-wal' : undefined
+  return startsLikeWal(files, path) || firstRecord(files, path, bytes) ? 'raft-wal' : undefined
+}
+
+/** Magic bytes override the name, and also valid records further on, which an archive of logs contains. */
+function isOtherFormat(files: ReadOnlyFiles, path: string): boolean {
+  // The payload of a log's first record may contain magic bytes.
+  return otherFormatOf(files, path) !== undefined && !startsLikeWal(files, path) && !startsLikeSegment(files, path)
 }

@@ -184,6 +184,13 @@ export function resync(window: FileWindow, after: number): number {
 /** A file without a valid record in this many bytes at its start is not taken for a WAL. */
 export const PROBE_BYTES = 16 << 20
 
+/** Does the file start with the magic number and a known version, even if its first record is damaged? */
+export function startsLikeWal(files: ReadOnlyFiles, path: string): boolean {
+  const head = new Uint8Array(3)
+  files.readAt(path, 0, head)
+  return viewOf(head).getUint16(0, true) === WAL_MAGIC && (head[2] === 1 || head[2] === 2)
+}
+
 export function firstRecord(files: ReadOnlyFiles, path: string, bytes: number): SeenRecord | undefined {
   const window = new FileWindow(files, path, bytes)
   let scanned = scanAt(window, 0)

@@ -1,11 +1,11 @@
+import {basename} from 'node:path'
 import type {Index, NodeId, Term} from '../base/ids.ts'
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import {FileWindow} from './file-window.ts'
 import {type GroupPlace, logIdOf, readGroup} from './group.ts'
 import {firstRecord, PROBE_BYTES, scanAt} from './scan.ts'
-import {segmentNumbers} from './segments.ts'
 import {checkSidecars, type SidecarCheck} from './sidecar.ts'
-import {readSnapshot, type SnapshotSeen, snapshotPaths} from './snapshot.ts'
+import {isSnapshotName, readSnapshot, type SnapshotSeen, snapshotPaths} from './snapshot.ts'
 import {walk} from './walk.ts'
 
 /**
@@ -14,7 +14,7 @@ import {walk} from './walk.ts'
  * record; only with the folder around it can one say whether a crash left it so · `NOT A LOG`: a file with another name
  * and without a sound record.
  */
-export type SegmentWord = 'OK' | 'TORN' | 'CORRUPT' | 'AMBIGUOUS' | 'UNKNOWN' | 'NOT A LOG'
+export type SegmentWord = 'OK' | 'TORN' | 'CORRUPT' | 'AMBIGUOUS' | 'UNKNOWN'
 
 export interface FaultyBytes {
   at: number
@@ -78,6 +78,8 @@ const FAULTY_MAX = 1_000
  */
 export function verifyGroup(files: ReadOnlyFiles, place: GroupPlace, alone = false): GroupCheck {
   const [first] = place.segments
+  if (alone && isSnapshotName(basename(first.path)))
+    return {segments: [], snapshots: [checkSnapshot(files, first.path, true)], sidecars: []}
   if (alone && first.bytes > PROBE_BYTES && !firstRecord(files, first.path, first.bytes)) {
     const why = `no valid record in the first ${PROBE_BYTES >> 20} MiB; the rest of the file was not searched`
     const faulty = [{at: 0, bytes: first.bytes, why, torn: false}]
@@ -95,7 +97,7 @@ export function verifyGroup(files: ReadOnlyFiles, place: GroupPlace, alone = fal
   return {segments: checks, snapshots, sidecars: alone ? [] : sidecarsOf(files, place)}
 }
 
-function emptyCheck(path: string, bytes: number): SegmentCheck {
+export function emptyCheck(path: string, bytes: number): SegmentCheck {
   return {path, bytes, word: 'OK', records: 0, batches: 0, entries: 0, sealed: false, faulty: []}
 }
 
@@ -104,8 +106,7 @@ const BEGUN_BYTES_MAX = 4096
 
 /** A single file without a sound record: its end is also its beginning, so nothing shows that it is a torn end. */
 function judgeWithoutRecords(files: ReadOnlyFiles, check: SegmentCheck): void {
-  if (segmentNumbers(check.path.slice(check.path.lastIndexOf('/') + 1)) === undefined) check.word = 'NOT A LOG'
-  else if (isOnlyBegun(new FileWindow(files, check.path, check.bytes))) check.word = 'UNKNOWN'
+  if (isOnlyBegun(new FileWindow(files, check.path, check.bytes))) check.word = 'UNKNOWN'
   else {
     check.word = 'CORRUPT'
     for (const fault of check.faulty) fault.torn = false

@@ -74,6 +74,15 @@ export function startsWithBatch(files: ReadOnlyFiles, path: string, size: number
   return head[0] === 0 && head[OLD_CRC_FROM] <= 2 && batchAt(new FileWindow(files, path, size), 0).sound
 }
 
+/** Does the file start with a consistent batch header, even if that batch is incomplete or damaged? */
+export function startsLikeSegment(files: ReadOnlyFiles, path: string): boolean {
+  const head = new Uint8Array(BATCH_HEADER_BYTES)
+  if (files.readAt(path, 0, head) < head.length || head[0] !== 0) return false
+  const {magic, bytes, recordCount, lastOffsetDelta} = readBatchHeader(head)
+  const isSized = bytes >= BATCH_HEADER_BYTES && bytes <= BATCH_BYTES_MAX
+  return magic === 2 && isSized && recordCount > 0 && recordCount === lastOffsetDelta + 1
+}
+
 type At = {sound: true; header: BatchHeader} | {sound: false; why: string; header?: BatchHeader; begun?: true}
 
 function batchAt(window: FileWindow, at: number): At {

@@ -3,7 +3,7 @@ import {messageOf} from '../../base/errors.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
 import {FileWindow} from '../file-window.ts'
 import {type FileRole, type KafkaFileKind, offsetInName, parseFileName, parsePartitionName} from './names.ts'
-import {startsWithBatch, walkKafka} from './segment.ts'
+import {startsLikeSegment, startsWithBatch, walkKafka} from './segment.ts'
 
 /** One directory entry on a Kafka volume. */
 export interface Entry {
@@ -110,9 +110,17 @@ export function namedFile(files: ReadOnlyFiles, path: string): Entry {
   const entry: Entry = {path, name, ...parseFileName(name), bytes: files.stat(path)?.size ?? 0}
   if (entry.kind !== 'other') return entry
   const kind = parseFileName(name.replace(/^.*(?=\.(index|timeindex|txnindex|snapshot)$)/, '0'.repeat(20))).kind
-  if (kind !== 'other') return {...entry, kind, role: 'copy'}
-  if (!startsWithBatch(files, path, entry.bytes) && !hasAdjacentBatches(files, entry)) return entry
+  if (kind !== 'other' && startsLikeSideFile(files, path, kind)) return {...entry, kind, role: 'copy'}
+  const isLog = startsLikeSegment(files, path) || startsWithBatch(files, path, entry.bytes)
+  if (!isLog && !hasAdjacentBatches(files, entry)) return entry
   return {...entry, kind: name.endsWith('.checkpoint') ? 'snapshot' : 'segment', role: 'copy'}
+}
+
+/** Many programs use these extensions. Kafka's files start with the high bytes of an offset, a time or a version. */
+function startsLikeSideFile(files: ReadOnlyFiles, path: string, kind: KafkaFileKind): boolean {
+  const head = new Uint8Array(2)
+  files.readAt(path, 0, head)
+  return head[0] === 0 && (kind === 'offset index' || head[1] <= 1)
 }
 
 /** Other formats embed record batches too, but with their own framing between them. */

@@ -1,11 +1,13 @@
+import {dirname} from 'node:path'
 import type {ReadOnlyFiles} from '../../../io/ports.ts'
 import {readSettled, sizesOf} from '../../reread.ts'
 import {type LogDir, logDirPath, readLogDir, readLogDirs} from '../log-dir.ts'
-import {type Folder, relist} from '../volume.ts'
+import {type Folder, listFolder, relist, segmentsOf} from '../volume.ts'
 import {checkAlone} from './batches.ts'
-import {FolderCheck} from './findings.ts'
+import {type FileCheck, FolderCheck} from './findings.ts'
 import {checkLogDirectory} from './log-directory.ts'
 import {checkPartition} from './partition.ts'
+import {SegmentScan} from './segments.ts'
 
 /** Verifies Kafka's files, each by itself and against the others. Returns one result per folder. */
 export async function verifyKafka(files: ReadOnlyFiles, folders: readonly Folder[]): Promise<FolderCheck[]> {
@@ -44,7 +46,7 @@ async function checkFolder(
   if (folder.error || (folder.entries.length === 0 && !files.stat(folder.path))) return result
   const logDir = logDirs.get(logDirPath(folder))
   if (!logDir || folder.kind === 'files')
-    for (const {name} of folder.entries) await checkAlone(files, result.file(name))
+    for (const {name} of folder.entries) await checkNamedFile(files, result.file(name))
   else if (folder.kind === 'partition') await checkPartition(files, result, logDir)
   else
     await checkLogDirectory(
@@ -54,4 +56,17 @@ async function checkFolder(
       [...logDirs.values()].filter(other => other !== logDir),
     )
   return result
+}
+
+/** An index is compared with the segment beside it, as when its partition is verified. Other files stand alone. */
+async function checkNamedFile(files: ReadOnlyFiles, check: FileCheck): Promise<void> {
+  const {path, name, role} = check.entry
+  if (role !== 'current' || !name.endsWith('index')) return checkAlone(files, check)
+  const folder = listFolder(files, dirname(path))
+  const segment = segmentsOf(files, folder).find(entry => entry.name === name.replace(/\w+$/, 'log'))
+  if (!segment) return checkAlone(files, check)
+  const partition = new FolderCheck(folder)
+  const scan = new SegmentScan(files, partition, await readLogDir(files, logDirPath(folder)))
+  await scan.run([segment])
+  check.findings.push(...partition.file(name).findings)
 }

@@ -61,8 +61,8 @@ export class SegmentScan {
     else this.recoveredFrom = bases.findLast(base => base <= this.recoveryPoint) ?? 0
   }
 
-  async run(): Promise<void> {
-    for (const segment of this.segments) await this.#scan(segment, segment === this.segments.at(-1))
+  async run(segments = this.segments): Promise<void> {
+    for (const segment of segments) await this.#scan(segment, segment === this.segments.at(-1))
   }
 
   async #scan(segment: Entry, isActive: boolean): Promise<void> {
