@@ -23,9 +23,9 @@ import {walLine} from './render/wal-row.ts'
 import {withInvocation} from './spelling.ts'
 import {tildePath} from './status-table.ts'
 import {Tail} from './tail.ts'
+import {type WalSource, walSources} from './wal/raft/sources.ts'
+import {WalTail} from './wal/raft/wal-tail.ts'
 import {kindsOf} from './wal/selection.ts'
-import {type WalSource, walSources} from './wal/sources.ts'
-import {WalTail} from './wal/wal-tail.ts'
 
 const TAIL_BYTES = 65_536
 const FIRST_ROWS = 200

@@ -1,5 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
+import {hardState} from '../cli/wal/hardstate.ts'
 import {InspectCommand, logFlags, readerFlag} from '../cli/wal/inspect-command.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {readCluster} from '../supervisor/registry.ts'
@@ -17,16 +18,14 @@ export default class HardState extends InspectCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof HardState.flags>): Promise<ExitCode> {
     const [inspector, inspection] = await this.inspect(flags)
+    if (flags.history && inspector.printHistory) return inspector.printHistory(inspection)
     let connection: Promise<SupervisorClient | undefined> | undefined
     try {
-      return await inspector.hardState(inspection, {
-        history: flags.history,
-        liveState: async (node, group) => {
-          connection ??= this.reached()
-          const readings = await (await connection)?.ask([node])
-          const found = readings?.[0]?.live?.groups.find(g => g.group === group)
-          return found && {term: found.term, vote: found.vote, commit: found.commit}
-        },
+      return await hardState(inspector, inspection, async (node, group) => {
+        connection ??= this.connect()
+        const readings = await (await connection)?.ask([node])
+        const found = readings?.[0]?.live?.groups.find(g => g.group === group)
+        return found && {term: found.term, vote: found.vote, commit: found.commit}
       })
     } finally {
       const client = await connection
@@ -35,7 +34,7 @@ export default class HardState extends InspectCommand {
   }
 
   /** The supervisor, if one is running. Reading the disk does not need it. */
-  private async reached(): Promise<SupervisorClient | undefined> {
+  private async connect(): Promise<SupervisorClient | undefined> {
     const place = this.place()
     if (readCluster(place).state !== 'up') return undefined
     try {

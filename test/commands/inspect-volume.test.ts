@@ -30,6 +30,13 @@ describe('the volumes of several brokers', () => {
     expect(stdout).toMatch(/from 0 to 19; DIVERGED at offset 20\n +a\/data.* epoch \d .*\n +b\/data.* epoch 6\d /)
   })
 
+  it('wal verify compares a single index with its segment', async () => {
+    const copy = new Volume(join(projectRoot, 'test/fixtures/kafka-volume'), join(home.dir, 'index'))
+    const index = copy.path(copy.write(orders(0).replace('.log', '.index'), Buffer.of(0, 0, 0, 1, 0, 0, 0, 7)))
+    const {code, stdout} = await home.run(['wal', 'verify', index, '--json'])
+    expect([code, JSON.parse(stdout)]).toMatchObject([1, {verdict: 'CORRUPT', faulty: [{kafka: {action: 'none'}}]}])
+  })
+
   it('hardstate distinguishes node 0 from none', async () => {
     expect((await home.ok('hardstate', 'brokers')).stdout).toMatch(/^a\/data.* leader 0\nb\/data.* leader none$/m)
   })

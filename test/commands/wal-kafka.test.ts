@@ -56,7 +56,7 @@ describe("Kafka's files on the command line", () => {
     return path
   }
 
-  it('a segment without one sound batch is CORRUPT, unless it was only just begun', async () => {
+  it('a segment without one valid batch is CORRUPT, unless it was just created', async () => {
     const log = '00000000000000000000.log'
     const garbage = file(
       `garbage-0/${log}`,
@@ -68,7 +68,7 @@ describe("Kafka's files on the command line", () => {
     expect((await home.ok('wal', 'verify', begun)).stdout).toMatch(/^TORN /)
   })
 
-  it('an empty leader-epoch-checkpoint is sound: Kafka leaves it so until the first record comes', async () => {
+  it('an empty leader-epoch-checkpoint is valid: Kafka leaves it so until the first record comes', async () => {
     const path = file('orders-1/leader-epoch-checkpoint', '')
     expect((await home.ok('wal', 'verify', path)).stdout).toMatch(/^OK /)
   })
@@ -110,7 +110,7 @@ describe("Kafka's files on the command line", () => {
     }
     expect((await home.ok('wal', 'dump', '1', '--tail', '1')).stdout).toMatch(/^__cluster_metadata-0 {2}/)
     const listed = (await home.ok('wal', 'ls')).stdout
-    expect(listed).toMatch(/^n1 +orders-0 +0+\.log +1,177 +6 +19 +0-18 +OK$/m)
+    expect(listed).toMatch(/^n1 +orders-0 +0+\.log +1,177 +6 batches, 19 records +0-18 +OK$/m)
     expect(listed).toContain('__cluster_metadata-0')
     expect((await home.ok('wal', 'verify')).stdout).toMatch(/^OK +n1 {2}orders-0 {2}/m)
   })

@@ -29,9 +29,9 @@ describe('wal verify', () => {
     [1, 40, 17, 'term 1 vote 1 commit 22'],
     [2, 43, 20, 'term 4 vote 2 commit 23'],
     [3, 43, 20, 'term 4 vote 3 commit 22'],
-  ])('names the phantoms of node %i of another writer: what a guess gives, and what is there', async (node, entries, records, really) => {
+  ])('shows both readings of the ambiguous records of chronik-server node %i', async (node, entries, records, really) => {
     const {stdout} = await home.ok('wal', 'verify', join(fixture, `node${node}`), '-t', '__raft_metadata')
-    expect(stdout).toMatch(/^AMBIGUOUS {2}\S+ {2}__raft_metadata\/0 {2}wal_0_0\.log {2}3,\d+ bytes, \d\d records\n/)
+    expect(stdout).toMatch(/^AMBIGUOUS {2}\S+ {2}__raft_metadata\/0 {2}wal_0_0\.log {2}3,\d+ bytes, .*\d\d records, /)
     expect(stdout).toContain(`${records} HardStates also read as entries: wal_0_0.log@449 `)
     expect(stdout).toContain(`a reader that tries Entry first recovers ${entries} "entries", term 1 vote 1 commit 0`)
     expect(stdout).toContain(`actual content: 23 entries, ${really}`)
@@ -43,7 +43,7 @@ describe('wal verify', () => {
     expect(stdout).toMatch(/^OK .*alpha\/0/)
   })
 
-  it('a torn tail is no failure but with --strict; damage is one, and the walk goes on behind it', async () => {
+  it('a torn tail fails only with --strict; damage always fails, and the scan continues after it', async () => {
     const bytes = sound().bytes()
     const torn = file('torn', bytes.subarray(0, bytes.length - 100))
     const {stdout} = await home.ok('wal', 'verify', torn)
@@ -90,32 +90,32 @@ describe('wal verify', () => {
     expect([code, stdout.slice(0, 7)]).toEqual([1, 'CORRUPT'])
   })
 
-  describe('a file that was named by itself and holds no sound record', () => {
+  describe('a file that was named by itself and has no valid record', () => {
     const overwritten = Uint8Array.from({length: 6_000}, (_, i) => (i * 7919) >> 3)
     const verdicts = async (path: string): Promise<Array<number | null>> => [
       (await home.run(['wal', 'verify', path])).code,
       (await home.run(['hardstate', path])).code,
     ]
 
-    it('is CORRUPT when it is called as a segment is', async () => {
+    it('is CORRUPT under the name of a segment', async () => {
       const path = join(file('overwritten', overwritten), 'wal_0_0.log')
       expect(await verdicts(path)).toEqual([1, 1])
       const {stdout} = await home.run(['wal', 'verify', path])
       expect(stdout).toMatch(/^CORRUPT .*\n.*wal_0_0\.log@0 {2}6,000 bytes: .*the file has no valid record/)
     })
 
-    it('is no log at all under another name', async () => {
+    it('is unsupported under another name', async () => {
       const path = join(projectRoot, 'README.md')
       expect(await verdicts(path)).toEqual([2, 2])
       const {stderr} = await home.run(['hardstate', path])
-      expect(stderr).toMatch(/README\.md is not a WAL or Kafka log file: no valid record found/)
+      expect(stderr).toMatch(/README\.md has an unsupported format/)
     })
 
     it.each([
       ['empty', new Uint8Array(0)],
       ['the first part of its first record', sound().bytes().subarray(0, 40)],
       ['zeros', new Uint8Array(512)],
-    ])('is UNKNOWN when it was only just begun: %s', async (name, bytes) => {
+    ])('is UNKNOWN when it was just created: %s', async (name, bytes) => {
       expect(await verdicts(join(file(`begun-${name.length}`, bytes), 'wal_0_0.log'))).toEqual([3, 3])
     })
   })
@@ -139,7 +139,7 @@ describe('wal verify', () => {
     }
   })
 
-  it('a file that grows between two looks is open, not torn', async () => {
+  it('a file that grows between two reads is open, not torn', async () => {
     const bytes = sound().bytes()
     const dir = file('growing', bytes.subarray(0, 2600))
     const path = join(dir, 'wal_0_0.log')
@@ -157,8 +157,10 @@ describe('wal ls', () => {
   it('lists segments with what is in them', async () => {
     const {stdout} = await home.ok('wal', 'ls', join(images, '091-batch-order-free/image'))
     const rows = stdout.trimEnd().split('\n')
-    expect(rows[0]).toMatch(/^NODE +GROUP +SEGMENT +BYTES +BATCHES +RECORDS +ENTRIES +INDEX +TERM {2}VERDICT$/)
-    expect(rows[1]).toMatch(/__raft_metadata\/0 {2}wal_0_1\.log +2,048 +3 +8 +4 {2}5-8 +2 +OK, sealed$/)
+    expect(rows[0]).toMatch(/^NODE +LOG +FILE +BYTES +CONTENT +RANGE +VERDICT$/)
+    expect(rows[1]).toMatch(
+      /__raft_metadata\/0 {2}wal_0_1\.log +2,048 +3 batches, 8 records, 4 entries, term 2, sealed +5-8 +OK$/,
+    )
     expect(rows[4]).toMatch(/ wal_0_4\.log .* TORN$/)
   })
 })
@@ -166,20 +168,20 @@ describe('wal ls', () => {
 describe('wal diff', () => {
   it('the same logs are the same, whatever else differs', async () => {
     const {stdout} = await home.ok('wal', 'diff', join(fixture, 'node1'), join(fixture, 'node2'))
-    expect(stdout).toMatch(/: identical from 1 to 23$/m)
+    expect(stdout).toMatch(/: entries identical from 1 to 23$/m)
   })
 
-  it('an uncommitted tail is none of a divergence; committed entries that part are one, to the byte', async () => {
+  it('an uncommitted tail is not a divergence; different committed entries are, with the first differing byte', async () => {
     const common = (): SegmentBuilder => new SegmentBuilder().head().entry(1).entry(1)
     const a = file('a', common().entry(1).bytes())
     const b = file('b', common().entry(2).bytes())
     const tail = await home.ok('wal', 'diff', a, b)
-    expect(tail.stdout).toMatch(/identical from 1 to 2; an uncommitted tail from 3 \(commit 2 and 2\)/)
+    expect(tail.stdout).toMatch(/identical from 1 to 2; different from index 3, which is not known to be committed/)
     const committed = (term: number, data: Uint8Array): SegmentBuilder => common().entry(term, {data}).entry(3).entry(3)
     const c = file('c', committed(2, new Uint8Array(40)).bytes())
     const d = file('d', committed(3, new Uint8Array(40)).bytes())
     const real = await home.run(['wal', 'diff', c, d])
-    expect([real.code, real.stdout]).toEqual([1, expect.stringMatching(/; DIVERGED at 3 \(commit 4 and 4\)/)])
+    expect([real.code, real.stdout]).toEqual([1, expect.stringMatching(/; DIVERGED at index 3/)])
     const other = new Uint8Array(40)
     other[7] = 1
     const e = file('e', committed(2, other).bytes())
@@ -191,10 +193,10 @@ describe('wal diff', () => {
     expect([differing(c, line.leftByte), differing(e, line.rightByte)]).toEqual([0, 1])
   })
 
-  it('one that ends earlier is behind; a damaged one is no proof', async () => {
+  it('one that ends earlier is behind; a damaged one gives exit 3', async () => {
     const a = file('long', sound().entry(2).entry(2).bytes())
     const b = file('short', sound().bytes())
-    expect((await home.ok('wal', 'diff', a, b)).stdout).toMatch(/ends 2 earlier, 1 of them committed: it is behind/)
+    expect((await home.ok('wal', 'diff', a, b)).stdout).toMatch(/short is 2 behind \(1 committed\)/)
     const bytes = sound().bytes()
     bytes[700] ^= 1
     const {code, stdout} = await home.run(['wal', 'diff', a, file('bad', bytes)])
@@ -202,13 +204,18 @@ describe('wal diff', () => {
     expect(stdout).toMatch(/DAMAGED wal_0_0\.log@512/)
   })
 
-  it('without words compares all nodes of the cluster', async () => {
+  it('finds a difference beyond the end of the first replica', async () => {
+    const logs = [sound(), sound().entry(2), sound().entry(2, {data: new Uint8Array(1)})]
+    expect((await home.run(['wal', 'diff', ...logs.map((log, i) => file(`three-${i}`, log.bytes()))])).code).toBe(1)
+  })
+
+  it('without arguments compares all nodes of the cluster', async () => {
     for (const node of [1, 2, 3])
       cpSync(file('same', sound().bytes()), join(home.clusters, `default/node${node}/wal/__meta/__raft_metadata/0`), {
         recursive: true,
       })
     const {stdout} = await home.ok('wal', 'diff')
-    expect(stdout.match(/^ {2}n1 and n[23]: identical from 1 to 3$/gm)).toHaveLength(2)
+    expect(stdout.match(/^ {2}n[12] and n[23]: entries identical from 1 to 3$/gm)).toHaveLength(3)
   })
 })
 
@@ -235,7 +242,7 @@ describe('wal dump --decoder', () => {
     ).toEqual([undefined, 'index 2 holds 700\u001b[2J', undefined])
   })
 
-  it('a program that ends, or is not there, is said', async () => {
+  it('reports a program that exits or does not exist', async () => {
     const dir = file('undecoded', sound().bytes())
     for (const command of [`"${process.execPath}" -e 0`, './no-such-program']) {
       const {code, stderr} = await home.run(['wal', 'dump', dir, '--decoder', command])
@@ -258,7 +265,8 @@ describe('wal dump of a snapshot', () => {
     )
     const [json] = (await home.ok('wal', 'dump', path, '--json')).stdout.trim().split('\n')
     expect(JSON.parse(json)).toMatchObject({kind: 'snapshot', verdict: 'OK', index: 7, crcOk: true, stateHashOk: true})
-    expect((await home.ok('wal', 'ls', dir)).stdout).toMatch(/snapshot_7_2\.snap .* 7 +2 +LEFT OVER, snapshot/)
-    expect((await home.ok('wal', 'verify', dir)).stdout).toMatch(/1 segment: 1 OK; 1 snapshot: 1 LEFT OVER/)
+    expect((await home.ok('wal', 'ls', dir)).stdout).toMatch(/snapshot_7_2\.snap .* index 7 term 2 +7 +LEFT OVER/)
+    expect((await home.ok('wal', 'verify', dir)).stdout).toMatch(/2 files: 1 OK, 1 LEFT OVER/)
+    expect(JSON.parse((await home.ok('wal', 'verify', path, '--json')).stdout)).toMatchObject({verdict: 'OK', index: 7})
   })
 })

@@ -2,14 +2,15 @@ import {Flags} from '@oclif/core'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {type EngineRef, engineOfFiles, ownDiskReader, resolveEngine} from '../../engines/index.ts'
 import {type DiskFormat, formatOf, formatOfNode} from '../../inspect/format.ts'
-import {PROBE_BYTES} from '../../inspect/scan.ts'
+import {findOtherFormat} from '../../inspect/other-formats.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
 import {BaseCommand} from '../base.ts'
 import {groupFlags, groupOf} from '../nodes.ts'
 import {sanitise} from '../render/sanitise.ts'
 import type {Inspection, Inspector} from './inspector.ts'
-import {notALog, type Target, targetsOf} from './targets.ts'
+import {type Target, targetsOf} from './targets.ts'
+import {unsupported} from './unsupported.ts'
 
 const INSPECTORS: Record<DiskFormat, () => Promise<Inspector>> = {
   'raft-wal': async () => (await import('./raft/index.ts')).raftInspector,
@@ -40,24 +41,36 @@ export abstract class InspectCommand extends BaseCommand {
     const targets = targetsOf(this.words, {cluster, dir})
     const inspection = {...this.screen, targets: this.words, cluster, dir, group}
     const stored = targets.every(({node}) => node !== undefined) ? readSpecFile(specPath(dir)) : undefined
-    const engine = flags.engine === undefined ? (stored ?? engineOfFiles(targets[0].path)) : await named(flags.engine)
-    const read = engine && (await ownDiskReader(engine))
-    if (read) return [(await import('./engine/index.ts')).engineInspector(read, targets), inspection]
-    const formats = targets.map(formatOfTarget)
-    // An engine file without a reader may still run a broker whose format is known.
-    if (engine?.engineOptions?.file && !formats.some(Boolean)) {
-      const message = `chronik cannot decode these files: ${engine.engine} has no \`disk\` function.`
-      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
-    }
-    // Where no format is recognised, the WAL reader explains what is missing.
-    const format = formats.find(Boolean) ?? 'raft-wal'
-    const other = formats.findIndex(f => f && f !== format)
-    if (other >= 0) {
-      const [a, b] = [targets[formats.indexOf(format)], targets[other]].map(({name}) => sanitise(name))
-      throw new UsageError(`${a} and ${b} have different file formats. Inspect them separately.`)
-    }
-    return [await INSPECTORS[format](), inspection]
+    const engine = flags.engine === undefined ? stored : await named(flags.engine)
+    return [(engine && (await inspectorOfEngine(engine, targets))) ?? (await detect(targets, engine)), inspection]
   }
+}
+
+async function inspectorOfEngine(engine: EngineRef, targets: readonly Target[]): Promise<Inspector | undefined> {
+  const read = await ownDiskReader(engine)
+  return read && (await import('./engine/index.ts')).engineInspector(read, targets)
+}
+
+/** An engine without a reader may still run a broker whose format is known. */
+async function detect(targets: readonly Target[], engine: EngineRef | undefined): Promise<Inspector> {
+  const formats = targets.map(formatOfTarget)
+  if (engine?.engineOptions?.file && !formats.some(Boolean)) {
+    const message = `These files have an unsupported format: ${engine.engine} has no \`disk\` function.`
+    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {reason: 'unsupported-format'})
+  }
+  // A node may have no log yet, which the inspector reports.
+  const unknown = targets.find(
+    ({node, path}, i) => !formats[i] && (node === undefined || findOtherFormat(nodeFiles, path)),
+  )
+  if (unknown) throw unsupported(unknown)
+  const format = formats.find(Boolean) ?? 'raft-wal'
+  const other = formats.findIndex(f => f && f !== format)
+  if (other >= 0) {
+    const [a, b] = [targets[formats.indexOf(format)], targets[other]].map(({name}) => sanitise(name))
+    throw new UsageError(`${a} and ${b} have different file formats. Inspect them separately.`)
+  }
+  if (format in INSPECTORS) return INSPECTORS[format as DiskFormat]()
+  return (await inspectorOfEngine({engine: format}, targets)) as Inspector
 }
 
 async function named(word: string): Promise<EngineRef> {
@@ -67,11 +80,8 @@ async function named(word: string): Promise<EngineRef> {
   return {engine: engine.name, engineOptions: options}
 }
 
-function formatOfTarget({node, path}: Target): DiskFormat | undefined {
+/** A `DiskFormat`, or the name of the built-in engine whose `disk` function reads the target. */
+function formatOfTarget({node, path}: Target): string | undefined {
   if (node !== undefined) return formatOfNode(nodeFiles, path)
-  const format = formatOf(nodeFiles, path)
-  const stat = nodeFiles.stat(path)
-  // A small file of unknown format can still be dumped as bytes.
-  if (!format && stat?.kind === 'file' && stat.size > PROBE_BYTES) throw notALog(path)
-  return format
+  return engineOfFiles(path)?.engine ?? formatOf(nodeFiles, path)
 }

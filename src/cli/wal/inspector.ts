@@ -1,6 +1,23 @@
 import type {ExitCode} from '../../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import type {DiffWord} from '../../inspect/diff.ts'
 import type {Selection} from './selection.ts'
+import type {Verdict} from './verdicts.ts'
+
+/**
+ * The reader of one file format. It returns data; verify.ts, diff.ts and hardstate.ts print that data and choose the
+ * exit code. Text may come from the disk, and is sanitised when it is printed. A new format needs no inspector of its
+ * own: engine/ adapts any `disk` function.
+ */
+export interface Inspector {
+  checkFiles(inspection: Inspection): Promise<CheckedFile[]>
+  /** One source per log that has at least two replicas. */
+  replicaSets(inspection: Inspection): Promise<Array<Source<Comparison[]>>>
+  storedStates(inspection: Inspection): Array<Source<StoredState>>
+  /** `hardstate --history`. Without it, the current state is shown. */
+  printHistory?(inspection: Inspection): Promise<ExitCode>
+  dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode>
+}
 
 /** What the user asked to inspect, and where the output goes. */
 export interface Inspection {
@@ -33,17 +50,86 @@ export interface LiveState {
   commit: Index
 }
 
-export interface HardStateOptions {
-  history: boolean
-  /** The state in a node's memory; undefined if the node is not running. */
-  liveState(node: NodeId, group: GroupName): Promise<LiveState | undefined>
+/** A result that is read again if a concurrent write may explain it (`readSettled`). */
+export interface Source<Result> {
+  read(): Result | Promise<Result>
+  /** Changes when the files do. Undefined if changes cannot be observed. */
+  version(): string | undefined
 }
 
-/** The commands `wal *` and `hardstate` for one file format. */
-export interface Inspector {
-  ls(inspection: Inspection): Promise<ExitCode>
-  verify(inspection: Inspection, strict: boolean): Promise<ExitCode>
-  dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode>
-  diff(inspection: Inspection): Promise<ExitCode>
-  hardState(inspection: Inspection, options: HardStateOptions): Promise<ExitCode>
+export interface CheckedFile {
+  /** The node or path that holds the file. */
+  label: string
+  log?: string
+  name: string
+  /** Absent for a directory. */
+  bytes?: number
+  /** For example `['3 batches', '8 records']`. */
+  content: string[]
+  /** Indexes or offsets. */
+  range?: {first?: number; last?: number}
+  verdict: Verdict
+  findings: Finding[]
+  /** `wal verify` only counts the file if it is OK. */
+  isAuxiliary?: boolean
+  /** A sentence for the summary of its node, if the file stops that node. The lowest rank is shown. */
+  fatal?: {rank: number; text: string}
+  json: object
+}
+
+export interface Finding {
+  why: string
+  /** Absent if the finding is about the whole file. */
+  at?: number
+  bytes?: number
+  torn?: boolean
+  /** Further lines, such as what the broker will do about it. */
+  notes?: string[]
+}
+
+/** Two replicas of one log. */
+export interface Comparison {
+  log: string
+  unit: 'entries' | 'records'
+  sides: Side[]
+  verdict: DiffWord
+  same?: {from: number; to: number}
+  /** The first index or offset that differs. */
+  at?: number
+  /** Why the comparison is incomplete, apart from damage. */
+  caveat?: string
+  /** False if another comparison covers these replicas when this one has no common range. */
+  needsOverlap?: boolean
+  /** The fields of `--json` that only this format has. */
+  json: object
+}
+
+export interface Side {
+  label: string
+  /** Both ends included. An empty log has `last` below `first`. */
+  first: number
+  last: number
+  /** The last index or offset that is known to be committed. */
+  commit?: number
+  /** The first place that could not be read. */
+  damage?: string
+  /** What this replica has at the first difference, and where. */
+  differing?: string
+  json: object
+}
+
+/** The term, vote and commit index on one disk. */
+export interface StoredState {
+  label: string
+  node?: NodeId
+  group?: GroupName
+  /** `vote` is 0 for none. */
+  state?: {term: Term; vote: NodeId; commit?: Index; file: string; at: number}
+  problem?: {verdict: 'CORRUPT' | 'UNREADABLE' | 'UNKNOWN'; why: string}
+  /** A live commit index above the stored one is `ahead`, not `same`. */
+  reportsAhead?: boolean
+  /** Replaces the default text of the state and of the live state, and adds a note. */
+  text?: {state: string; live?(live: LiveState): string; note?: string}
+  /** `disk`, and the fields of `--json` that only this format has. */
+  json: object
 }

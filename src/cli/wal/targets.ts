@@ -57,10 +57,6 @@ export function noLog(owner: string, log: string | undefined): ChronikError {
   return new ChronikError('CHRONIK_NO_WAL', EXIT.labState, message, {next: 'chronik topic ls'})
 }
 
-export function notALog(path: string): UsageError {
-  return new UsageError(`${sanitise(path)} is not a WAL or Kafka log file: no valid record found.`)
-}
-
 function noNode(cluster: string, node: NodeId, nodes: readonly NodeId[]): ChronikError {
   if (nodes.length > 0) return new UsageError(`No node n${node}: ${cluster} has ${nodeNames(nodes)}.`)
   return new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `No cluster ${cluster}, so no n${node}.`, {

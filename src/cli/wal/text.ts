@@ -1,3 +1,4 @@
+import {basename} from 'node:path'
 import {formatBytes, formatCount} from '../../base/units.ts'
 import type {Tail} from '../../inspect/tail.ts'
 
@@ -10,10 +11,9 @@ export function span(from: number | undefined, to: number | undefined): string {
   return from === to ? String(from) : `${from}-${to}`
 }
 
-/** `3 segments: 2 OK, 1 TORN` */
-export function tally(what: string, verdicts: readonly string[], order: readonly string[]): string {
-  const counts = order.map(verdict => ({verdict, n: verdicts.filter(v => v === verdict).length})).filter(c => c.n > 0)
-  return `${count(verdicts.length, what)}: ${counts.map(c => `${formatCount(c.n)} ${c.verdict}`).join(', ')}`
+/** `FILE@BYTE`, without the file's directory. */
+export function position({file, at}: {file: string; at: number}): string {
+  return `${basename(file)}@${at}`
 }
 
 /** The last line of a dump that read only the end of a log. */

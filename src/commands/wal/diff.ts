@@ -1,5 +1,6 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
+import {diff} from '../../cli/wal/diff.ts'
 import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-command.ts'
 
 export default class WalDiff extends InspectCommand {
@@ -16,6 +17,6 @@ export default class WalDiff extends InspectCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof WalDiff.flags>): Promise<ExitCode> {
     const [inspector, inspection] = await this.inspect(flags)
-    return inspector.diff(inspection)
+    return diff(inspector, inspection)
   }
 }

@@ -2,6 +2,7 @@ import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
 import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
 import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-command.ts'
+import {ls} from '../../cli/wal/verify.ts'
 
 export default class WalLs extends InspectCommand {
   static override summary = 'List log files with their size, content and state. Read-only.'
@@ -13,6 +14,6 @@ export default class WalLs extends InspectCommand {
   protected async execute(flags: Interfaces.InferredFlags<typeof WalLs.flags>): Promise<ExitCode> {
     keepHeapSmall()
     const [inspector, inspection] = await this.inspect(flags)
-    return inspector.ls(inspection)
+    return ls(inspector, inspection)
   }
 }

@@ -2,6 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
 import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
 import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-command.ts'
+import {verify} from '../../cli/wal/verify.ts'
 
 export default class WalVerify extends InspectCommand {
   static override summary = 'Check a WAL or a Kafka data directory for damage. Read-only.'
@@ -17,6 +18,6 @@ export default class WalVerify extends InspectCommand {
   protected async execute(flags: Interfaces.InferredFlags<typeof WalVerify.flags>): Promise<ExitCode> {
     keepHeapSmall()
     const [inspector, inspection] = await this.inspect(flags)
-    return inspector.verify(inspection, flags.strict)
+    return verify(inspector, inspection, flags.strict)
   }
 }

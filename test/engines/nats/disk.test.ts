@@ -1,9 +1,12 @@
 // test/fixtures/nats/README.md says what the store holds.
+
 import {appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {diff} from '../../../src/cli/wal/diff.ts'
 import {engineInspector} from '../../../src/cli/wal/engine/index.ts'
+import {verify} from '../../../src/cli/wal/verify.ts'
 import {nats} from '../../../src/engines/built-in.ts'
 import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
 import {engineOfFiles} from '../../../src/engines/index.ts'
@@ -50,7 +53,7 @@ async function wal(command: 'verify' | 'diff', paths = [copy], group?: string) {
     reader,
     paths.map((path, n) => ({name: 'AB'[n], path})),
   )
-  return {code: await inspector[command](inspection, false), text: lines.join('\n')}
+  return {code: await {verify, diff}[command](inspector, inspection, false), text: lines.join('\n')}
 }
 
 describe('the reader', () => {
@@ -115,12 +118,15 @@ describe('the reader', () => {
 
 describe('wal verify', () => {
   it('passes an intact store, with its deleted and erased messages', async () => {
-    expect(await wal('verify')).toEqual({code: 0, text: expect.stringMatching(/^(\d+) files: \1 OK$/m)})
+    expect(await wal('verify')).toEqual({code: 0, text: expect.stringMatching(/ (\d+) files: \1 OK$/m)})
   })
 
   it('fails for a corrupt snapshot', async () => {
     flip(`${META}/snapshots/${readdirSync(join(copy, META, 'snapshots'))[0]}`, 90)
-    expect(await wal('verify')).toEqual({code: 1, text: expect.stringMatching(/CORRUPT.*snap\..*\n +@0 {2}checksum/)})
+    expect(await wal('verify')).toEqual({
+      code: 1,
+      text: expect.stringMatching(/CORRUPT.*snap\..*\n +snap\S+@0 .*checksum/),
+    })
   })
 
   it('fails for a missing entry', async () => {
@@ -143,10 +149,10 @@ describe('wal verify', () => {
 
 it.each<[string, () => void, number, string]>([
   ['an equal replica', () => {}, 0, 'records identical from 0 to 37'],
-  ['a replica that lags', () => remove(items('Record')[37]), 0, 'B ends earlier'],
-  ['a missing record', () => remove(items('Record')[9]), 1, 'records identical from 0 to 8; DIVERGED at 9'],
-  ['a wrong subject length', () => flip(BLOCK, SUBJECT_LENGTH_AT), 1, 'DIVERGED at 0'],
-  ['a corrupt record', () => flip(BLOCK, 100), 3, 'B  not read in full'],
+  ['a replica that lags', () => remove(items('Record')[37]), 0, 'B is 1 behind'],
+  ['a missing record', () => remove(items('Record')[9]), 1, 'records identical from 0 to 8; DIVERGED at offset 9'],
+  ['a wrong subject length', () => flip(BLOCK, SUBJECT_LENGTH_AT), 1, 'DIVERGED at offset 0'],
+  ['a corrupt record', () => flip(BLOCK, 100), 3, 'DAMAGED 1.blk@79'],
   ['a missing block', () => rmSync(join(copy, BLOCK)), 3, 'no records in common'],
 ])('wal diff with %s', async (_, damage, code, text) => {
   damage()

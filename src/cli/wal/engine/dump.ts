@@ -3,8 +3,9 @@ import type {DecodedItem, DecodedLog} from '../../../engines/disk-reader.ts'
 import {Printer} from '../../render/printer.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
+import {LastItems} from '../last-items.ts'
 import type {Selection} from '../selection.ts'
-import {type Disk, holding, refuseFlags, storedWords} from './sources.ts'
+import {type Disk, holding, notAvailable, storedWords} from './sources.ts'
 
 type Row = DecodedItem | ({kind: 'HardState'} & NonNullable<DecodedLog['hardState']>)
 
@@ -17,7 +18,8 @@ export async function dump(
   options: DumpOptions,
 ): Promise<ExitCode> {
   const {hex, raw, follow, decoder, openTransactions, tail} = options
-  refuseFlags({hex, raw, follow, decoder, 'open-transactions': openTransactions})
+  const flags = {hex, raw, follow, decoder: decoder !== undefined, 'open-transactions': openTransactions}
+  for (const [flag, isSet] of Object.entries(flags)) if (isSet) throw notAvailable(flag)
   const printer = new Printer()
   for (const disk of holding(disks, group))
     for (const log of disk.selected(group)) {
@@ -26,7 +28,8 @@ export async function dump(
       for (const row of tail === undefined ? rows : last(rows, tail)) {
         if (asJson) {
           const file = disk.pathOf(row.file)
-          await printer.line(JSON.stringify({node: disk.node, group: log.group, ...row, content: undefined, file}))
+          const json = {node: disk.node, group: log.group, ...row, file, content: undefined, retention: undefined}
+          await printer.line(JSON.stringify(json))
           continue
         }
         if (heading !== row.file) await printer.line(sanitise(`${disk.name}  ${log.group}  ${disk.nameOf(row.file)}`))
@@ -59,7 +62,7 @@ function textOf(row: Row): string {
 }
 
 function last<T>(all: Iterable<T>, count: number): T[] {
-  let kept: T[] = []
-  for (const item of all) if (kept.push(item) > 2 * count) kept = kept.slice(kept.length - count)
-  return kept.slice(Math.max(0, kept.length - count))
+  const kept = new LastItems<T>(count)
+  for (const item of all) kept.add(item)
+  return kept.items
 }

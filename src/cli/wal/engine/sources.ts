@@ -51,8 +51,6 @@ export function storedWords(state: NonNullable<DecodedLog['hardState']>): string
   return state.voteId === undefined ? hardStateWords(state) : `term ${state.term} vote ${state.voteId}`
 }
 
-export function refuseFlags(flags: Record<string, unknown>): void {
-  for (const [name, value] of Object.entries(flags))
-    if (value !== undefined && value !== false)
-      throw new UsageError(`--${name} is not available for files that an engine's own reader decodes.`)
+export function notAvailable(flag: string): UsageError {
+  return new UsageError(`--${flag} is not available for files that an engine's own reader decodes.`)
 }

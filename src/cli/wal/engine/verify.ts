@@ -1,24 +1,17 @@
-import {EXIT, type ExitCode} from '../../../base/errors.ts'
 import type {GroupName} from '../../../base/ids.ts'
-import {formatCount} from '../../../base/units.ts'
 import type {DiskProblem} from '../../../engines/api.ts'
 import type {DecodedLog} from '../../../engines/disk-reader.ts'
 import {readSettled} from '../../../inspect/reread.ts'
-import {sanitise} from '../../render/sanitise.ts'
-import {columns} from '../../terminal.ts'
-import {exitOfVerdicts} from '../exit-codes.ts'
-import type {Inspection} from '../inspector.ts'
+import type {CheckedFile} from '../inspector.ts'
 import {noLog} from '../targets.ts'
-import {count, span, tally} from '../text.ts'
+import {count, span} from '../text.ts'
+import {bySeverity, type Verdict} from '../verdicts.ts'
 import {type Disk, holding} from './sources.ts'
 
-/** From best to worst. */
-const VERDICTS = ['OK', 'TORN', 'UNKNOWN', 'CORRUPT'] as const
 const VERDICT_OF = {torn: 'TORN', undecoded: 'UNKNOWN', corrupt: 'CORRUPT'} as const
 const NOUNS = {Entry: ['entry', 'entries'], Record: ['record', 'records'], Snapshot: ['snapshot', 'snapshots']} as const
-const PROBLEMS_SHOWN = 10
 
-interface CheckedFile {
+interface FileTotals {
   disk: Disk
   group: GroupName
   file: string
@@ -28,44 +21,15 @@ interface CheckedFile {
   /** Indexes or offsets. */
   first?: number
   last?: number
-  verdict: (typeof VERDICTS)[number]
+  verdict: Verdict
   problems: Array<Omit<DiskProblem, 'file'>>
 }
 
-export async function verify(disks: readonly Disk[], inspection: Inspection, strict: boolean): Promise<ExitCode> {
-  const files = await checkAll(disks, inspection.group)
-  const verdicts = files.map(file => file.verdict)
-  for (const checked of files)
-    if (inspection.asJson) inspection.json(jsonOf(checked))
-    else {
-      const {disk, group, problems, verdict} = checked
-      inspection.out(
-        sanitise(`${verdict.padEnd(7)}  ${disk.name}  ${group}  ${nameOf(checked)}  ${contentOf(checked)}`),
-      )
-      for (const {at, why} of problems.slice(0, PROBLEMS_SHOWN)) inspection.out(sanitise(`         @${at}  ${why}`))
-      if (problems.length > PROBLEMS_SHOWN) inspection.out(`         and ${problems.length - PROBLEMS_SHOWN} more`)
-    }
-  if (!inspection.asJson) inspection.out(tally('file', verdicts, VERDICTS))
-  return exitOfVerdicts(verdicts, strict)
-}
-
-export async function ls(disks: readonly Disk[], inspection: Inspection): Promise<ExitCode> {
-  const files = await checkAll(disks, inspection.group)
-  const cells = (f: CheckedFile): string[] =>
-    [f.disk.name, f.group, nameOf(f), formatCount(f.bytes), contentOf(f), span(f.first, f.last), f.verdict].map(cell =>
-      sanitise(cell),
-    )
-  const heading = ['NODE', 'GROUP', 'FILE', 'BYTES', 'CONTENT', 'RANGE', 'VERDICT']
-  if (inspection.asJson) for (const file of files) inspection.json(jsonOf(file))
-  else inspection.out(columns([heading, ...files.map(cells)], new Set([3])))
-  return EXIT.ok
-}
-
 /** A running node may be in the middle of a write, so a log with a problem is read again. */
-async function checkAll(all: readonly Disk[], only: GroupName | undefined): Promise<CheckedFile[]> {
+export async function checkFiles(all: readonly Disk[], only: GroupName | undefined): Promise<CheckedFile[]> {
   const disks = holding(all, only)
   const logs = disks.flatMap(disk => disk.logs(only).map(log => ({disk, log})))
-  const checked = await readSettled<(typeof logs)[number], CheckedFile[]>(logs, {
+  const checked = await readSettled<(typeof logs)[number], FileTotals[]>(logs, {
     read: ({disk, log}, previous) => (previous ? disk.logs(log.group) : [log]).flatMap(one => checkLog(disk, one)),
     isSuspect: files => files.some(f => f.verdict === 'TORN' || (f.verdict === 'CORRUPT' && f.disk.node !== undefined)),
     version: () => undefined,
@@ -73,12 +37,12 @@ async function checkAll(all: readonly Disk[], only: GroupName | undefined): Prom
   const files = checked.flat()
   const empty = disks.find(disk => !files.some(file => file.disk === disk))
   if (empty) throw noLog(empty.name, only)
-  return files
+  return files.map(fileOf)
 }
 
 /** Adds one check to those of the reader: after the newest snapshot, no entry is missing. */
-function checkLog(disk: Disk, {group, items}: DecodedLog): CheckedFile[] {
-  const files = new Map<string, CheckedFile>()
+function checkLog(disk: Disk, {group, items}: DecodedLog): FileTotals[] {
+  const files = new Map<string, FileTotals>()
   let snapshot: number | undefined
   /** Undefined at the start of a log without a snapshot, and after bytes that were not decoded. */
   let previous: number | undefined
@@ -111,20 +75,23 @@ function checkLog(disk: Disk, {group, items}: DecodedLog): CheckedFile[] {
   return [...files.values()]
 }
 
-function addProblem(checked: CheckedFile, problem: CheckedFile['problems'][number]): void {
+function addProblem(checked: FileTotals, problem: FileTotals['problems'][number]): void {
   const verdict = VERDICT_OF[problem.problem]
-  if (VERDICTS.indexOf(verdict) > VERDICTS.indexOf(checked.verdict)) checked.verdict = verdict
+  if (bySeverity(verdict, checked.verdict) > 0) checked.verdict = verdict
   checked.problems.push(problem)
 }
 
-function nameOf({disk, file}: CheckedFile): string {
-  return disk.nameOf(file).split('/').slice(-3).join('/')
-}
-
-function contentOf({kind = 'Record', records}: CheckedFile): string {
-  return count(records, NOUNS[kind][0], NOUNS[kind][1])
-}
-
-function jsonOf({disk, ...checked}: CheckedFile): object {
-  return {node: disk.node, ...checked, file: disk.pathOf(checked.file)}
+function fileOf({disk, ...totals}: FileTotals): CheckedFile {
+  const {group, file, kind = 'Record', bytes, records, verdict, problems} = totals
+  return {
+    label: disk.name,
+    log: group,
+    name: disk.nameOf(file).split('/').slice(-3).join('/'),
+    bytes,
+    content: [count(records, NOUNS[kind][0], NOUNS[kind][1])],
+    range: totals,
+    verdict,
+    findings: problems.map(problem => ({...problem, torn: problem.problem === 'torn'})),
+    json: {node: disk.node, ...totals, file: disk.pathOf(file)},
+  }
 }

@@ -14,6 +14,7 @@ import {Printer} from '../../render/printer.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
+import {LastItems} from '../last-items.ts'
 import {count, tailLine} from '../text.ts'
 import {batchJson, batchRow, recordJson, recordRow} from './rows.ts'
 import {kafkaSources} from './sources.ts'
@@ -80,7 +81,7 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   const log = new LogFile(nodeFiles, entry)
   const schema = await log.schema(folder)
   const totals = {batches: 0, records: 0, corrupt: 0, endsInvalid: false}
-  const held: KafkaSeen[] = []
+  const held = new LastItems<KafkaSeen>(o.tail ?? 0)
   const file = {path: entry.path, bytes: log.window.size}
   // A file that is invalid from start to end has no tail to search for.
   const [first] = o.tail ? log.batches() : []
@@ -99,9 +100,9 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
     else totals.corrupt++
     if (!isWanted(shown, o)) continue
     if (o.tail === undefined) await printBatch(log, seen, schema, o)
-    else if (held.push(seen) > 2 * o.tail) held.splice(0, held.length - o.tail)
+    else held.add(seen)
   }
-  for (const seen of held.slice(-(o.tail ?? 0))) await printBatch(log, seen, schema, o)
+  for (const seen of held.items) await printBatch(log, seen, schema, o)
   if (o.asJson || o.at !== undefined) return
   if (end) return o.printer.line(tailLine(end))
   const parts = [

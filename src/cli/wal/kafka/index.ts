@@ -1,7 +1,8 @@
+// The log directories of Apache Kafka.
 import type {Inspector} from '../inspector.ts'
-import {diff} from './diff.ts'
+import {replicaSets} from './diff.ts'
 import {dump} from './dump.ts'
-import {hardState} from './hardstate.ts'
-import {ls, verify} from './verify.ts'
+import {storedStates} from './hardstate.ts'
+import {checkFiles} from './verify.ts'
 
-export const kafkaInspector: Inspector = {ls, verify, dump, diff, hardState}
+export const kafkaInspector: Inspector = {checkFiles, replicaSets, storedStates, dump}

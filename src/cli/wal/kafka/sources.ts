@@ -1,13 +1,11 @@
-import {UsageError} from '../../../base/errors.ts'
 import type {NodeId} from '../../../base/ids.ts'
 import {logDirPath, readIdentity} from '../../../inspect/kafka/log-dir.ts'
 import {METADATA_LOG} from '../../../inspect/kafka/names.ts'
 import {logDirOf} from '../../../inspect/kafka/node.ts'
 import {type Folder, findFolders} from '../../../inspect/kafka/volume.ts'
 import {nodeFiles} from '../../../io/node/read-only-files.ts'
-import {sanitise} from '../../render/sanitise.ts'
 import type {Inspection} from '../inspector.ts'
-import {noLog, notALog, targetsOf} from '../targets.ts'
+import {noLog, targetsOf} from '../targets.ts'
 import {distinctNames} from '../text.ts'
 
 /** A directory with Kafka files, and the broker that it belongs to. */
@@ -17,7 +15,7 @@ export interface KafkaSource {
   node?: NodeId
   /** The ID in `meta.properties`. */
   broker?: number
-  /** `n2`, or the log directory and its broker ID. Safe to print. */
+  /** `n2`, or the log directory and its broker ID. */
   label: string
 }
 
@@ -28,8 +26,6 @@ export function kafkaSources(inspection: Inspection, ofNode: 'all' | 'metadata')
   const found = targetsOf(inspection.targets, inspection).flatMap(({name, node, path}) => {
     const wanted = asked ?? (node === undefined ? undefined : defaultLog)
     const all = findFolders(nodeFiles, node === undefined ? path : (logDirOf(nodeFiles, path) ?? path))
-    if (all.length === 0 && node === undefined) throw new UsageError(`No Kafka files in ${sanitise(name)}.`)
-    if (all[0]?.entries[0]?.path === path && all[0].entries[0].kind === 'other') throw notALog(name)
     const folders = all.filter(folder => wanted === undefined || folder.name === wanted)
     if (folders.length === 0 && inspection.targets.length > 0) throw noLog(name, wanted)
     return folders.map(folder => ({folder, node}))
@@ -39,7 +35,7 @@ export function kafkaSources(inspection: Inspection, ofNode: 'all' | 'metadata')
   return found.map(({folder, node}) => {
     const logDir = logDirPath(folder)
     const broker = readIdentity(nodeFiles, logDir).brokerId
-    const name = node === undefined ? sanitise(nameOf(logDir)) : `n${node}`
+    const name = node === undefined ? nameOf(logDir) : `n${node}`
     return {folder, node, broker, label: broker === undefined || broker === node ? name : `${name} (broker ${broker})`}
   })
 }

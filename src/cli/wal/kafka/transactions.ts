@@ -17,7 +17,7 @@ export async function listOpenTransactions(inspection: Inspection): Promise<Exit
     const {open, incomplete} = await openTransactions(nodeFiles, relist(nodeFiles, folder))
     const where = {node, broker, dir: folder.path}
     if (incomplete) {
-      problems.push(`${label}  ${sanitise(folder.name)}: the list may be wrong: ${sanitise(incomplete)}`)
+      problems.push(sanitise(`${label}  ${folder.name}: the list may be wrong: ${incomplete}`))
       if (inspection.asJson) inspection.json({...where, kind: 'Damage', why: incomplete})
     }
     for (const t of open) {
@@ -26,14 +26,8 @@ export async function listOpenTransactions(inspection: Inspection): Promise<Exit
         ? `${t.transactionalId}: ${t.state} in ${t.partitions?.join(', ')}`
         : `offsets ${span(t.firstOffset, t.lastOffset)}`
       const started = new Date(t.startTimestamp ?? Number.NaN).toJSON() ?? '-'
-      rows.push([
-        label,
-        sanitise(folder.name),
-        String(t.producerId),
-        String(t.producerEpoch),
-        started,
-        sanitise(detail),
-      ])
+      const cells = [label, folder.name, String(t.producerId), String(t.producerEpoch), started, detail]
+      rows.push(cells.map(cell => sanitise(cell)))
     }
   }
   if (!inspection.asJson) {

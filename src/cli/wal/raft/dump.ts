@@ -1,7 +1,7 @@
 import {basename} from 'node:path'
+import {setTimeout as delay} from 'node:timers/promises'
 import {toHex} from '../../../base/bytes.ts'
 import {EXIT, type ExitCode, UsageError} from '../../../base/errors.ts'
-import type {NodeId} from '../../../base/ids.ts'
 import {FileWindow} from '../../../inspect/file-window.ts'
 import {readGroup} from '../../../inspect/group.ts'
 import {HEX_BYTES_MAX, hexLines} from '../../../inspect/hex.ts'
@@ -17,14 +17,15 @@ import {atWidth, rowHead, walJson, walLine, walRow} from '../../render/wal-row.t
 import {tildePath} from '../../status-table.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {recordRow} from '../kafka/rows.ts'
+import {LastItems} from '../last-items.ts'
 import {isWanted, type Selection} from '../selection.ts'
-import {reloadGroup, versionOf, type WalSource, walSources} from '../sources.ts'
 import {tailLine} from '../text.ts'
-import {type TailSeen, WalTail} from '../wal-tail.ts'
 import {Decoder} from './decoder.ts'
 import {internalRecords} from './internal-topics.ts'
 import {dumpSnapshots, snapshotWords} from './snapshots.ts'
+import {reloadGroup, versionOf, type WalSource, walSources} from './sources.ts'
 import {Totals} from './totals.ts'
+import {type TailSeen, WalTail} from './wal-tail.ts'
 
 const RAW_BYTES_MAX = 256
 const DECODED_SHOWN_MAX = 400
@@ -85,12 +86,12 @@ class Dump {
 
   private async dump(source: WalSource, selection: Selection): Promise<void> {
     const {place} = source
+    const {at, tail} = this.#options
     const totals = new Totals()
-    const tail: Shown[] = []
-    const files =
-      this.#options.at === undefined ? place.segments : place.segments.filter(s => s.bytes > (this.#options.at ?? 0))
-    if (this.#options.at !== undefined && files.length === 0)
-      throw new UsageError(`No segment of ${sanitise(place.group)} contains byte ${this.#options.at}.`)
+    const held = new LastItems<Shown>(tail ?? 0)
+    const files = at === undefined ? place.segments : place.segments.filter(segment => segment.bytes > at)
+    if (at !== undefined && files.length === 0)
+      throw new UsageError(`No segment of ${sanitise(place.group)} contains byte ${at}.`)
     let headed = ''
     const show = async (shown: Shown): Promise<void> => {
       if (headed !== shown.file && !this.#asJson) {
@@ -101,11 +102,7 @@ class Dump {
       await this.print(shown, source, width)
     }
     const width = atWidth(Math.max(0, ...files.map(f => f.bytes)))
-    const end = readTail(nodeFiles, files, {
-      count: this.#options.tail ?? 0,
-      walk,
-      isWanted: s => isWanted(s, selection),
-    })
+    const end = readTail(nodeFiles, files, {count: tail ?? 0, walk, isWanted: seen => isWanted(seen, selection)})
     if (end) {
       for (const shown of end.pieces) await show(shown)
       if (!this.#asJson) await this.#printer.line(tailLine(end))
@@ -118,26 +115,21 @@ class Dump {
         totals.take(path, seen)
         if (!isWanted(seen, selection)) continue
         const shown = {seen, file: path}
-        if (this.#options.tail !== undefined) {
-          tail.push(shown)
-          if (tail.length > 2 * this.#options.tail + 100) tail.splice(0, tail.length - this.#options.tail)
-          continue
+        if (tail !== undefined) held.add(shown)
+        else if (at === undefined) await show(shown)
+        else {
+          // The record that holds the byte is shown with its two neighbours.
+          const holds = seen.at <= at && at < seen.at + seen.bytes
+          if (holds && before) await show({seen: before, file: path})
+          if (holds || found) await show(shown)
+          if (found) break
+          found = holds
+          before = seen
         }
-        if (this.#options.at === undefined) {
-          await show(shown)
-          continue
-        }
-        const holds = seen.at <= this.#options.at && this.#options.at < seen.at + seen.bytes
-        if (holds && before) await show({seen: before, file: path})
-        if (holds || found) await show(shown)
-        if (found) break
-        found = holds
-        before = seen
       }
     }
-    if (this.#options.tail !== undefined)
-      for (const shown of this.#options.tail === 0 ? [] : tail.slice(-this.#options.tail)) await show(shown)
-    if (this.#asJson || this.#options.at !== undefined) return
+    for (const shown of held.items) await show(shown)
+    if (this.#asJson || at !== undefined) return
     if (headed === '') await this.heading(source, place.segments[0]?.path ?? place.dir, width)
     const reading = source.single ? undefined : await settled(source)
     await this.#printer.line(totals.line({marksShown: selection.kinds.has('BatchMark'), reading}))
@@ -174,40 +166,32 @@ class Dump {
   /** Prints the existing records, then polls the files for new ones. */
   private async follow(sources: WalSource[], selection: Selection): Promise<ExitCode> {
     const tail = new WalTail(sources, selection)
-    const pass = async (first: boolean): Promise<void> => {
-      const held: TailSeen[] = []
-      const show = async ({seen, file, source}: TailSeen): Promise<void> => {
-        if (this.#asJson) return this.print({seen, file}, source, 6)
-        const label = source.node === undefined ? sanitise(source.place.group) : `n${source.node}`
-        await this.#printer.line(
-          walLine(seen, label, basename(file), shownLine(await this.decoded({seen, file}, source))),
-        )
-        if (this.#options.hex) await this.hex(seen, file)
-      }
-      for (const shown of tail.pass())
-        if (first && this.#options.tail !== undefined) held.push(shown)
-        else await show(shown)
-      for (const shown of lastOf(held, this.#options.tail ?? 0)) await show(shown)
-      await this.#printer.flush()
+    const show = async ({seen, file, source}: TailSeen): Promise<void> => {
+      if (this.#asJson) return this.print({seen, file}, source, 6)
+      const label = source.node === undefined ? sanitise(source.place.group) : `n${source.node}`
+      await this.#printer.line(
+        walLine(seen, label, basename(file), shownLine(await this.decoded({seen, file}, source))),
+      )
+      if (this.#options.hex) await this.hex(seen, file)
     }
-    await pass(true)
+    if (this.#options.tail !== undefined) for (const shown of lastOf(tail.pass(), this.#options.tail)) await show(shown)
     for (;;) {
-      await new Promise(done => setTimeout(done, POLL_MS))
-      await pass(false)
+      for (const shown of tail.pass()) await show(shown)
+      await this.#printer.flush()
+      await delay(POLL_MS)
     }
   }
 }
 
-function lastOf<T extends {source: WalSource}>(shown: T[], n: number): T[] {
-  const left = new Map<NodeId | string, number>()
-  return shown
-    .reverse()
-    .filter(({source}) => {
-      const key = source.node ?? source.place.dir
-      left.set(key, (left.get(key) ?? 0) + 1)
-      return (left.get(key) ?? 0) <= n
-    })
-    .reverse()
+/** The last `count` records of each log. */
+function lastOf(all: Iterable<TailSeen>, count: number): TailSeen[] {
+  const bySource = new Map<WalSource, LastItems<TailSeen>>()
+  for (const shown of all) {
+    const last = bySource.get(shown.source) ?? new LastItems(count)
+    bySource.set(shown.source, last)
+    last.add(shown)
+  }
+  return [...bySource.values()].flatMap(last => last.items)
 }
 
 async function settled(source: WalSource): Promise<GroupReading> {

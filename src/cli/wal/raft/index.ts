@@ -1,7 +1,8 @@
+// The WAL of the embedded broker and of chronik-server.
 import type {Inspector} from '../inspector.ts'
-import {diff} from './diff.ts'
+import {replicaSets} from './diff.ts'
 import {dump} from './dump.ts'
-import {hardState} from './hardstate.ts'
-import {ls, verify} from './verify.ts'
+import {printHistory, storedStates} from './hardstate.ts'
+import {checkFiles} from './verify.ts'
 
-export const raftInspector: Inspector = {ls, verify, dump, diff, hardState}
+export const raftInspector: Inspector = {checkFiles, replicaSets, storedStates, printHistory, dump}

@@ -1,9 +1,8 @@
-import {basename} from 'node:path'
 import {formatCount} from '../../../base/units.ts'
 import type {GroupReading} from '../../../inspect/reading.ts'
 import type {Seen} from '../../../inspect/walk.ts'
 import {sanitise} from '../../render/sanitise.ts'
-import {count} from '../text.ts'
+import {count, position} from '../text.ts'
 
 /** Counts what was walked, for the last line. */
 export class Totals {
@@ -40,27 +39,23 @@ export class Totals {
     if (this.#ambiguous > 0)
       parts.push(`${formatCount(this.#ambiguous)} AMBIGUOUS (untyped records, identified by their base offset)`)
     parts.push(...this.#verdict(o.reading))
-    return parts.join(', ')
+    return sanitise(parts.join(', '))
   }
 
   #verdict(reading: GroupReading | undefined): string[] {
-    const said: string[] = []
-    if (this.#unsound === 0) said.push('all CRCs ok')
+    const parts: string[] = []
+    if (this.#unsound === 0) parts.push('all CRCs ok')
     const damage = reading?.damage ?? []
     const torn = reading?.torn ?? []
-    for (const {file, at, why} of damage.slice(0, 3)) said.push(`DAMAGED ${place(file, at)}: ${sanitise(why)}`)
+    for (const {file, at, why} of damage.slice(0, 3)) parts.push(`DAMAGED ${position({file, at})}: ${why}`)
     for (const {file, at, bytes} of torn)
-      said.push(`torn tail: ${formatCount(bytes)} bytes from ${place(file, at)} (truncated at the next start)`)
+      parts.push(`torn tail: ${formatCount(bytes)} bytes from ${position({file, at})} (truncated at the next start)`)
     if (!reading && this.#first) {
       const {file, seen} = this.#first
       const word = this.#unsound === 1 && this.#cut === 1 ? 'TORN' : 'CORRUPT'
       const more = this.#unsound > 1 ? ` and ${this.#unsound - 1} more` : ''
-      said.push(`${word} ${place(file, seen.at)}: ${formatCount(seen.bytes)} bytes${more}`)
-    } else if (damage.length === 0 && torn.length === 0) said.push('no torn tail')
-    return said
+      parts.push(`${word} ${position({file, at: seen.at})}: ${formatCount(seen.bytes)} bytes${more}`)
+    } else if (damage.length === 0 && torn.length === 0) parts.push('no torn tail')
+    return parts
   }
-}
-
-function place(file: string, at: number): string {
-  return `${sanitise(basename(file))}@${at}`
 }

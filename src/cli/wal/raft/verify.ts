@@ -1,118 +1,109 @@
 import {basename} from 'node:path'
-import {EXIT, type ExitCode} from '../../../base/errors.ts'
+import {messageOf} from '../../../base/errors.ts'
 import {formatCount} from '../../../base/units.ts'
-import {sanitise} from '../../render/sanitise.ts'
-import {columns} from '../../terminal.ts'
-import {exitOfVerdicts} from '../exit-codes.ts'
-import type {Inspection} from '../inspector.ts'
-import {walSources} from '../sources.ts'
-import {span, tally} from '../text.ts'
-import {
-  type Checked,
-  type CheckedSidecar,
-  type CheckedSnapshot,
-  type CheckWord,
-  checkJson,
-  checkSources,
-  faultLines,
-  sidecarCheckJson,
-  snapshotCheckJson,
-} from './checks.ts'
-import {labelOf} from './label.ts'
+import {readSettled} from '../../../inspect/reread.ts'
+import type {SidecarCheck} from '../../../inspect/sidecar.ts'
+import {emptyCheck, type Phantoms, type SegmentCheck, type SnapshotCheck, verifyGroup} from '../../../inspect/verify.ts'
+import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {hardStateWords} from '../../../judge/words.ts'
+import type {CheckedFile, Finding, Inspection} from '../inspector.ts'
+import {count, span} from '../text.ts'
+import type {Verdict} from '../verdicts.ts'
+import {snapshotJson} from './snapshots.ts'
+import {labelOf, reloadGroup, versionOf, type WalSource, walSources} from './sources.ts'
 
-type Word = CheckWord | CheckedSnapshot['word'] | CheckedSidecar['word']
+type CheckedSegment = Omit<SegmentCheck, 'word'> & {word: Verdict}
 
-const WORDS: readonly Word[] = ['OK', 'open', 'TORN', 'AMBIGUOUS', 'LEFT OVER', 'CORRUPT', 'UNREADABLE', 'UNKNOWN']
-
-const NO_COUNTS = ['-', '-', '-']
-
-export async function verify(inspection: Inspection, strict: boolean): Promise<ExitCode> {
-  const {
-    segments: checked,
-    sidecars,
-    snapshots,
-  } = await checkSources(walSources(inspection.targets, {...inspection, allGroups: true}))
-  const print = (c: Pick<Checked, 'source' | 'path' | 'bytes'> & {word: Word; why?: string}, what: string): void => {
-    const file = sanitise(basename(c.path))
-    inspection.out(
-      `${c.word.padEnd(9)}  ${labelOf(c.source)}  ${sanitise(c.source.place.group)}  ${file}  ${formatCount(c.bytes)} bytes${what}`,
-    )
-    if (c.why !== undefined) inspection.out(`           ${file}@0  ${sanitise(c.why)}`)
-  }
-  for (const c of checked)
-    if (inspection.asJson) inspection.json(checkJson(c))
-    else {
-      print(c, `, ${formatCount(c.records)} record${c.records === 1 ? '' : 's'}`)
-      for (const line of faultLines(c)) inspection.out(`           ${line}`)
-    }
-  for (const c of sidecars)
-    if (inspection.asJson) inspection.json(sidecarCheckJson(c))
-    else print(c, c.firstIndex === undefined ? '' : `, the sidecar of entries ${c.firstIndex} to ${c.lastIndex}`)
-  for (const c of snapshots)
-    if (inspection.asJson) inspection.json(snapshotCheckJson(c))
-    else print(c, c.index === undefined ? '' : `, a snapshot of index ${c.index} term ${c.term}`)
-  if (!inspection.asJson) {
-    const more = [
-      ...(sidecars.length === 0 ? [] : [`; ${counted('sidecar', sidecars)}`]),
-      ...(snapshots.length === 0 ? [] : [`; ${counted('snapshot', snapshots)}`]),
-    ].join('')
-    inspection.out(counted('segment', checked) + more)
-  }
-  return exitOfVerdicts(
-    [...checked, ...sidecars, ...snapshots].map(c => c.word),
-    strict,
-  )
+interface CheckedGroup {
+  source: WalSource
+  segments: CheckedSegment[]
+  sidecars: SidecarCheck[]
+  snapshots: SnapshotCheck[]
 }
 
-function counted(what: string, all: ReadonlyArray<{word: Word}>): string {
-  return tally(
-    what,
-    all.map(c => c.word),
-    WORDS,
-  )
-}
+const PHANTOMS_SHOWN = 40
 
-export async function ls(inspection: Inspection): Promise<ExitCode> {
-  const {segments, sidecars, snapshots} = await checkSources(
-    walSources(inspection.targets, {...inspection, allGroups: true}),
-  )
-  if (inspection.asJson) {
-    for (const c of segments) inspection.json(checkJson(c))
-    for (const c of sidecars) inspection.json(sidecarCheckJson(c))
-    for (const c of snapshots) inspection.json(snapshotCheckJson(c))
-    return EXIT.ok
-  }
-  const rows = [
-    ['NODE', 'GROUP', 'SEGMENT', 'BYTES', 'BATCHES', 'RECORDS', 'ENTRIES', 'INDEX', 'TERM', 'VERDICT'],
-    ...segments.map(c => row(c, [c.batches, c.records, c.entries].map(formatCount), c.sealed ? ', sealed' : '')),
-    ...sidecars.map(c => row(c, NO_COUNTS, ', sidecar')),
-    ...snapshots.map(c =>
-      row(
-        {...c, firstIndex: c.index, lastIndex: c.index, firstTerm: c.term, lastTerm: c.term},
-        NO_COUNTS,
-        ', snapshot',
-      ),
-    ),
-  ]
-  inspection.out(columns(rows, new Set([3, 4, 5, 6])))
-  return EXIT.ok
-}
-
-function row(
-  c: Pick<CheckedSidecar, 'source' | 'path' | 'bytes' | 'firstIndex' | 'lastIndex' | 'firstTerm' | 'lastTerm'> & {
-    word: string
-  },
-  counts: readonly string[],
-  kind: string,
-): string[] {
+export async function checkFiles(inspection: Inspection): Promise<CheckedFile[]> {
+  const groups = await checkGroups(walSources(inspection.targets, {...inspection, allGroups: true}))
   return [
-    labelOf(c.source),
-    sanitise(c.source.place.group),
-    sanitise(basename(c.path)),
-    formatCount(c.bytes),
-    ...counts,
-    span(c.firstIndex, c.lastIndex),
-    span(c.firstTerm, c.lastTerm),
-    c.word + kind,
+    ...groups.flatMap(({source, segments}) => segments.map(check => fileOf(source, check, segmentFields(check)))),
+    ...groups.flatMap(({source, sidecars}) => sidecars.map(check => fileOf(source, check, sidecarFields(check)))),
+    ...groups.flatMap(({source, snapshots}) => snapshots.map(check => fileOf(source, check, snapshotFields(check)))),
   ]
+}
+
+export function checkGroups(sources: readonly WalSource[]): Promise<CheckedGroup[]> {
+  return readSettled<WalSource, CheckedGroup>(sources, {
+    read(source, previous) {
+      const checked = checkGroup(reloadGroup(source))
+      for (const segment of checked.segments) {
+        const before = previous?.segments.find(({path}) => path === segment.path)
+        if (segment.word === 'TORN' && before && before.bytes !== segment.bytes) segment.word = 'open'
+      }
+      return checked
+    },
+    isSuspect: ({segments, snapshots, sidecars}) =>
+      [...segments, ...snapshots, ...sidecars].some(check => ['TORN', 'CORRUPT', 'UNREADABLE'].includes(check.word)),
+    version: versionOf,
+  })
+}
+
+function checkGroup(source: WalSource): CheckedGroup {
+  try {
+    return {source, ...verifyGroup(nodeFiles, source.place, source.single)}
+  } catch (error) {
+    const empty = emptyCheck(source.place.segments[0]?.path ?? source.place.dir, 0)
+    const faulty = [{at: 0, bytes: 0, why: messageOf(error), torn: false}]
+    return {source, segments: [{...empty, word: 'UNREADABLE', faulty}], snapshots: [], sidecars: []}
+  }
+}
+
+type Fields = Pick<CheckedFile, 'content' | 'range' | 'findings' | 'json'>
+
+function fileOf(source: WalSource, check: CheckedSegment | SidecarCheck | SnapshotCheck, fields: Fields): CheckedFile {
+  const {path, bytes, word: verdict} = check
+  const log = source.place.group
+  const json = {node: source.node, group: log, file: path, bytes, ...fields.json, verdict}
+  return {label: labelOf(source), log, name: basename(path), bytes, verdict, ...fields, json}
+}
+
+function segmentFields(check: CheckedSegment): Fields {
+  const {path, records, batches, entries, sealed, faulty, phantoms} = check
+  const {firstIndex = null, lastIndex = null, firstTerm = null, lastTerm = null} = check
+  const content = [count(batches, 'batch', 'batches'), count(records, 'record'), count(entries, 'entry', 'entries')]
+  if (entries > 0) content.push(`term ${span(check.firstTerm, check.lastTerm)}`)
+  if (sealed) content.push('sealed')
+  return {
+    content,
+    range: {first: check.firstIndex, last: check.lastIndex},
+    findings: phantoms ? [phantomFinding(basename(path), phantoms), ...faulty] : faulty,
+    json: {records, batches, entries, firstIndex, lastIndex, firstTerm, lastTerm, sealed, faulty, ambiguous: phantoms},
+  }
+}
+
+function phantomFinding(file: string, {at, guessed, really, records}: Phantoms): Finding {
+  const shown = `${at.slice(0, PHANTOMS_SHOWN).join(' ')}${records > PHANTOMS_SHOWN ? ' …' : ''}`
+  const state = ({hardState}: Phantoms['really']): string => (hardState ? hardStateWords(hardState) : 'no HardState')
+  return {
+    why: `${count(records, 'HardState also reads', 'HardStates also read')} as entries: ${file}@${shown}`,
+    notes: [
+      `  a reader that tries Entry first recovers ${formatCount(guessed.entries)} "entries", ${state(guessed)}`,
+      `  actual content: ${formatCount(really.entries)} entries, ${state(really)} (identified by base offset)`,
+    ],
+  }
+}
+
+function sidecarFields({path, word, ...sidecar}: SidecarCheck): Fields {
+  const {firstIndex: first, lastIndex: last, why} = sidecar
+  return {content: ['sidecar'], range: {first, last}, findings: why ? [{why}] : [], json: {kind: 'sidecar', ...sidecar}}
+}
+
+function snapshotFields({word, ...snapshot}: SnapshotCheck): Fields {
+  const {index, term, why} = snapshot
+  return {
+    content: [index === undefined ? 'snapshot' : `snapshot of index ${index} term ${term}`],
+    range: {first: index, last: index},
+    findings: why ? [{why}] : [],
+    json: snapshotJson(snapshot),
+  }
 }

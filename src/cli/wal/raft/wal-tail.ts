@@ -1,7 +1,7 @@
-import {FileWindow} from '../../inspect/file-window.ts'
-import {type Seen, walk} from '../../inspect/walk.ts'
-import {nodeFiles} from '../../io/node/read-only-files.ts'
-import {isWanted, type Selection} from './selection.ts'
+import {FileWindow} from '../../../inspect/file-window.ts'
+import {type Seen, walk} from '../../../inspect/walk.ts'
+import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {isWanted, type Selection} from '../selection.ts'
 import {reloadGroup, type WalSource} from './sources.ts'
 
 export interface TailSeen {

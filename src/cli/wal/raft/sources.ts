@@ -1,12 +1,16 @@
-import {UsageError} from '../../base/errors.ts'
-import {type GroupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
-import type {GroupPlace} from '../../inspect/group.ts'
-import {groupPlaces} from '../../inspect/node.ts'
-import {sizesOf} from '../../inspect/reread.ts'
-import {segmentFiles} from '../../inspect/segments.ts'
-import {nodeFiles} from '../../io/node/read-only-files.ts'
-import {sanitise} from '../render/sanitise.ts'
-import {noLog, type Target, targetsOf} from './targets.ts'
+import {basename} from 'node:path'
+import {UsageError} from '../../../base/errors.ts'
+import {type GroupName, METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
+import type {GroupPlace} from '../../../inspect/group.ts'
+import {groupPlaces} from '../../../inspect/node.ts'
+import {sizesOf} from '../../../inspect/reread.ts'
+import {segmentFiles} from '../../../inspect/segments.ts'
+import {isSnapshotName} from '../../../inspect/snapshot.ts'
+import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {sanitise} from '../../render/sanitise.ts'
+import {tildePath} from '../../status-table.ts'
+import type {Inspection} from '../inspector.ts'
+import {noLog, type Target, targetsOf} from '../targets.ts'
 
 /** One group's log, and where it was looked for. */
 export interface WalSource {
@@ -34,6 +38,19 @@ export function walSources(
   })
   if (found.length === 0) throw noLog(`Cluster ${o.cluster}`, group)
   return found
+}
+
+/** For the commands that have no use for a snapshot file. */
+export function segmentSources(inspection: Inspection, allGroups: boolean): WalSource[] {
+  const sources = walSources(inspection.targets, {...inspection, allGroups})
+  const snapshot = sources.find(({single, root}) => single && isSnapshotName(basename(root)))
+  if (snapshot) throw new UsageError(`${sanitise(snapshot.root)} is a snapshot. Name a segment or a directory.`)
+  return sources
+}
+
+/** `n2`, or the whole path: any part of it may be what identifies the node. */
+export function labelOf({node, root}: WalSource): string {
+  return node === undefined ? tildePath(root) : `n${node}`
 }
 
 /** A version for `readSettled`. */

@@ -1,0 +1,112 @@
+// Compares two replicas of a log that an engine's `disk` function has decoded.
+import {createHash} from 'node:crypto'
+import type {DecodedItem, DecodedLog} from '../../../engines/disk-reader.ts'
+import type {Comparison} from '../inspector.ts'
+
+export const LISTS = ['entries', 'records'] as const
+export type List = (typeof LISTS)[number]
+
+interface Item {
+  term?: number
+  digest: string
+  file: string
+  at: number
+  key?: string
+  expires?: boolean
+}
+
+/** The items of one replica, by index and by offset. */
+export class DecodedReplica {
+  readonly entries = new Map<number, Item | null>()
+  /** A deleted record is null. */
+  readonly records = new Map<number, Item | null>()
+  /** The last offset of each range of deleted records, by its first offset. */
+  readonly deletedRanges = new Map<number, number>()
+  /** For each key, the offset below which later records of that key have replaced its records. */
+  readonly replacedBelow = new Map<string, number>()
+  /** The first bytes that were not decoded, apart from a torn tail. */
+  problem: (DecodedItem & {kind: 'Problem'}) | undefined
+  /** The last index that is known to be committed. */
+  commit: number
+  /** Entries up to this index may have been removed from the log. */
+  compactable: number
+  /** The offsets of the newest records of each key, up to its limit. */
+  readonly #retained = new Map<string, number[]>()
+
+  constructor({hardState, items}: DecodedLog) {
+    this.compactable = hardState?.commit ?? 0
+    this.commit = this.compactable
+    for (const item of items)
+      if (item.kind === 'Problem') this.problem ??= item.problem === 'torn' ? undefined : item
+      else if (item.kind === 'Record') this.#addRecord(item)
+      else if (item.kind === 'Entry') {
+        this.entries.set(item.index, {term: item.term, ...itemOf(item)})
+        this.commit = Math.max(this.commit, item.commit ?? 0)
+      } else this.compactable = Math.max(this.compactable, item.index)
+    this.commit = Math.max(this.commit, this.compactable)
+  }
+
+  #addRecord(record: DecodedItem & {kind: 'Record'}): void {
+    const {offset, deleted, deletedFrom, retention: {key, perKey = Infinity, expires} = {}} = record
+    this.records.set(offset, deleted ? null : {...itemOf(record), key, expires})
+    if (deletedFrom !== undefined) this.deletedRanges.set(deletedFrom, offset)
+    if (key === undefined || perKey === Infinity) return
+    const retained = this.#retained.get(key) ?? []
+    this.#retained.set(key, retained)
+    retained.push(offset)
+    retained.splice(0, retained.length - perKey)
+    if (retained.length === perKey) this.replacedBelow.set(key, retained[0])
+  }
+
+  range(list: List): {first: number; last: number} {
+    let [first, last] = [Infinity, -1]
+    for (const [at, item] of this[list]) if (item) [first, last] = [Math.min(first, at), Math.max(last, at)]
+    return {first, last}
+  }
+}
+
+function itemOf({file, at, content, summary}: DecodedItem & {kind: 'Entry' | 'Snapshot' | 'Record'}): Item {
+  const hash = createHash('sha1').update(content ?? summary ?? '')
+  return {file, at, digest: hash.digest('base64')}
+}
+
+/** `unmatched`: the first record that only one replica has, and that may have expired on the other. */
+type Result = Pick<Comparison, 'verdict' | 'same' | 'at'> & {unmatched?: number}
+
+export function compareDecoded(list: List, a: DecodedReplica, b: DecodedReplica): Result {
+  const [left, right] = [a.range(list), b.range(list)]
+  const shared = [...new Set([...a[list].keys(), ...b[list].keys()])]
+    .filter(at => at >= Math.max(left.first, right.first) && at <= Math.min(left.last, right.last))
+    .sort((x, y) => x - y)
+  const result: Result = {verdict: left.last === right.last ? 'same' : 'behind'}
+  const isDeletedOn = new Map([a, b].map(replica => [replica, deletionCursor(replica)]))
+  for (const at of shared) {
+    const [x, y] = [a[list].get(at), b[list].get(at)]
+    if (x === null || y === null) continue
+    if (x && y) {
+      if (x.term === y.term && x.digest === y.digest) result.same = {from: result.same?.from ?? at, to: at}
+      // Records are committed. Entries of different terms may not be, but one term has only one entry at an index.
+      else return {...result, at, verdict: x.term !== y.term && at > Math.min(a.commit, b.commit) ? 'tail' : 'DIVERGED'}
+      continue
+    }
+    const [{key, expires}, lacking] = [(x ?? y) as Item, x ? b : a]
+    // The item may be in bytes that were not decoded.
+    if (lacking.problem) continue
+    if (list === 'entries' ? at <= lacking.compactable : isDeletedOn.get(lacking)?.(at)) continue
+    // Each replica frees the space of replaced records at its own time. The one that still has the record may lag.
+    if (key !== undefined && [a, b].some(replica => at < (replica.replacedBelow.get(key) ?? 0))) continue
+    if (!expires) return {...result, at, verdict: 'DIVERGED'}
+    result.unmatched ??= at
+  }
+  return result.same ? result : {...result, verdict: 'apart'}
+}
+
+/** Returns whether an offset is in a deleted range. Offsets must be passed in ascending order. */
+function deletionCursor({deletedRanges}: DecodedReplica): (offset: number) => boolean {
+  const ranges = [...deletedRanges].sort(([a], [b]) => a - b)
+  let next = 0
+  return offset => {
+    while (next < ranges.length && ranges[next][1] < offset) next++
+    return next < ranges.length && ranges[next][0] <= offset
+  }
+}

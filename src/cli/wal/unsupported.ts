@@ -1,0 +1,20 @@
+import {relative} from 'node:path'
+import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import {findOtherFormat} from '../../inspect/other-formats.ts'
+import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {sanitise} from '../render/sanitise.ts'
+import type {Target} from './targets.ts'
+
+const SUPPORTED =
+  'chronik reads the logs of Apache Kafka, NATS JetStream, its embedded broker and chronik-server. ' +
+  'For other formats, pass an engine file with a `disk` function to --engine.'
+
+/** The error for a path that has no file in a supported format. It makes no statement about the health of the files. */
+export function unsupported({name, path}: Target): ChronikError {
+  const isDirectory = nodeFiles.stat(path)?.kind === 'directory'
+  if (isDirectory && nodeFiles.list(path).length === 0) return new UsageError(`${sanitise(name)} is empty.`)
+  const other = findOtherFormat(nodeFiles, path)
+  const found = other ? ` (${isDirectory ? `${relative(path, other.path)}: ` : ''}${other.format})` : ''
+  const message = sanitise(`${name} has an unsupported format${found}, and was not checked. ${SUPPORTED}`)
+  return new ChronikError('CHRONIK_USAGE', EXIT.usage, message, {reason: 'unsupported-format'})
+}

@@ -1,0 +1,49 @@
+// The verdicts of the `wal` commands and `hardstate`, and their exit codes. They are the same for every format.
+import {EXIT, type ExitCode} from '../../base/errors.ts'
+import type {Comparison, LiveState, StoredState} from './inspector.ts'
+
+/** From best to worst. docs/inspect.md defines them. */
+export const VERDICTS = [
+  'OK',
+  'IGNORED',
+  'LEFT OVER',
+  'open',
+  'AMBIGUOUS',
+  'WARNING',
+  'TORN',
+  'UNKNOWN',
+  'UNREADABLE',
+  'CORRUPT',
+] as const
+export type Verdict = (typeof VERDICTS)[number]
+
+export type StateVerdict = 'same' | 'ahead' | 'DIFFERS' | 'damaged' | 'unknown'
+
+export function bySeverity(a: Verdict, b: Verdict): number {
+  return VERDICTS.indexOf(a) - VERDICTS.indexOf(b)
+}
+
+/** A file that cannot be read or classified is neither a pass nor a failure. */
+export function exitOfVerdicts(verdicts: readonly Verdict[], strict: boolean): ExitCode {
+  const any = (...wanted: Verdict[]): boolean => verdicts.some(verdict => wanted.includes(verdict))
+  if (any('CORRUPT') || (strict && any('TORN', 'AMBIGUOUS', 'WARNING'))) return EXIT.failed
+  if (any('UNREADABLE')) return EXIT.environment
+  return any('UNKNOWN') ? EXIT.unknown : EXIT.ok
+}
+
+/** Replicas that could not be compared in full are not known to be equal. */
+export function exitOfComparisons(all: readonly Comparison[]): ExitCode {
+  if (all.some(({verdict}) => verdict === 'DIVERGED')) return EXIT.failed
+  const isIncomplete = ({verdict, needsOverlap = true, caveat, sides}: Comparison): boolean =>
+    (verdict === 'apart' && needsOverlap) || caveat !== undefined || sides.some(side => side.damage !== undefined)
+  return all.some(isIncomplete) ? EXIT.unknown : EXIT.ok
+}
+
+/** Undefined if there is no live state to compare with. */
+export function stateVerdict(stored: StoredState, live: LiveState | undefined): StateVerdict | undefined {
+  if (stored.problem) return stored.problem.verdict === 'CORRUPT' ? 'damaged' : 'unknown'
+  if (!live) return undefined
+  const {term, vote, commit = live.commit} = stored.state ?? {term: 0, vote: 0, commit: 0}
+  if (term !== live.term || vote !== (live.vote ?? vote) || live.commit < commit) return 'DIFFERS'
+  return stored.reportsAhead && live.commit > commit ? 'ahead' : 'same'
+}
