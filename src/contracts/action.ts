@@ -14,35 +14,35 @@ export const SELECTOR_ROLES = [
 ] as const
 export type SelectorRole = (typeof SELECTOR_ROLES)[number]
 
-/** The nodes that are meant. `group` (default `__raft_metadata/0`) says whose leader and followers. */
+/** Selects nodes. Roles refer to `group` (default `__raft_metadata/0`). */
 export type Selector = ({nodes: NodeId[]} | {role: SelectorRole}) & {group?: string}
 
-/** What a link does to the bytes on it; `{}`: nothing. */
+/** Traffic shaping for a link; `{}`: none. */
 export interface LinkShape {
-  /** How much later (ms) every byte arrives. */
+  /** Delay (ms) of every byte. */
   latencyMs?: number
-  /** Up to so much is added to that (ms), drawn anew for each piece; the order is kept. */
+  /** The most extra delay (ms), drawn at random for each chunk. Bytes are not reordered. */
   jitterMs?: number
   /**
-   * Of a hundred segments (1,460 bytes) so many are lost. As in TCP, each is sent again after 200 ms, 400 ms, …; six
+   * The share of segments (1,460 bytes) that are lost. As in TCP, each is retransmitted after 200 ms, 400 ms, …; six
    * losses in a row break the connection.
    */
   lossPercent?: number
   bytesPerSecond?: number
 }
 
-/** Who asked, as events show it: `by dashboard (pid 512)`. */
+/** The client that requested an action, as events show it: `by dashboard (pid 512)`. */
 export interface Requester {
   name: string
   pid: number
 }
 
-/** In the table of nodes there is room for one word: a run of `verify` is told from what was typed. */
+/** For the node table, which has space for one word. It distinguishes a `verify` run from a typed command. */
 export function inOneWord(by: Requester): string {
   return by.name === 'chronik verify' ? 'by verify' : 'by you'
 }
 
-/** What an action did to each node. `lines` is what a person is shown. */
+/** What an action did to each node. `lines` is the text for the terminal. */
 export interface ActionResult {
   did: Array<NodeEffect>
   lines: string[]
@@ -56,10 +56,10 @@ export type NodeOutcome = 'applied' | 'unchanged' | 'unconfirmed'
 export interface NodeEffect {
   node: NodeId
   outcome: NodeOutcome
-  /** For people, in the past tense: killed, stopped, paused, resumed, started, already up, … */
+  /** For display, in the past tense: killed, stopped, paused, resumed, started, already up, … */
   effect: string
   pid?: number
-  /** Milliseconds from the order until it was seen to be done. */
+  /** Milliseconds from the request until the effect was observed. */
   afterMs?: number
   /** Its role in the selected group before the action. */
   was?: string
@@ -69,12 +69,12 @@ export interface NodeEffect {
   event?: number
 }
 
-/** False when the node was already in the state that was ordered. */
+/** False if the node was already in the requested state. */
 export function hadEffect({outcome}: NodeEffect): boolean {
   return outcome !== 'unchanged'
 }
 
-/** The names of the faults that an order has begun, by which `heal` undoes them. */
+/** The names of the faults that an action started, as `heal` takes them. */
 export function faultNames({did}: Pick<ActionResult, 'did'>): string[] {
   return [...new Set(did.flatMap(d => (d.event === undefined ? [] : [`f${d.event}`])))]
 }

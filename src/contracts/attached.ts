@@ -6,7 +6,7 @@ export const EXEC_VERBS = ['kill', 'stop', 'start', 'pause', 'resume', 'fetch'] 
 
 export type ExecVerb = (typeof EXEC_VERBS)[number]
 
-/** The node for a broker's number. A negative number means "no broker", and becomes "no node". */
+/** The node id for a broker id. A negative one means "no broker", and becomes 0. */
 export function nodeOfBroker(broker: number, shift = 0): NodeId {
   return broker < 0 ? broker : broker + shift
 }
@@ -14,11 +14,11 @@ export function nodeOfBroker(broker: number, shift = 0): NodeId {
 /** What the nodes of an attached cluster may run. */
 export type Runs = 'embedded' | 'kafka' | 'chronik-server'
 
-/** A cluster that the lab did not start, as `cluster attach` was told; stored with the cluster. */
+/** The options of `cluster attach`, stored with the cluster. */
 export interface AttachedOptions {
-  /** What its nodes run, as their answers show. Absent: nothing that chronik knows the rules of. */
+  /** The broker, as identified from its responses. Absent: one whose rules chronik does not know. */
   runs?: Runs
-  /** Added to a broker's number to get its node's: there may be a broker 0, while node 0 means "none". */
+  /** Added to a broker id to get the node id: there may be a broker 0, while node 0 means "none". */
   shift?: 1
   /** The voters of the metadata quorum are not the same nodes as the brokers. */
   separateControllers?: true
@@ -31,13 +31,13 @@ export interface AttachedOptions {
   nodes: AttachedNode[]
   /** A shell command for each verb, with placeholders for the node. */
   exec: Partial<Record<ExecVerb, string>>
-  /** The folder in which those commands run. */
+  /** The working directory of those commands. */
   cwd: string
 }
 
 /**
- * Elections cannot be observed, and only partitions show how the brokers are: they answer no DescribeQuorum (Kafka with
- * ZooKeeper, Redpanda, a missing ACL), or the quorum runs on other nodes.
+ * Elections cannot be observed, and only partitions show the brokers' state: they do not serve DescribeQuorum (Kafka
+ * with ZooKeeper, Redpanda, a missing ACL), or the quorum runs on other nodes.
  */
 export function hidesQuorum(
   attached: Pick<AttachedOptions, 'runs' | 'separateControllers' | 'quorumDenied'> | undefined,
@@ -47,7 +47,7 @@ export function hidesQuorum(
 
 export interface AttachedNode {
   node: NodeId
-  /** The address that its broker gives to clients. Port 0: the broker was down, and no other one knew it. */
+  /** The advertised address. Port 0: the broker was down, and no other one knew its address. */
   host: string
   port: number
   /** Its data directory, if this machine can read it while the node is down. */

@@ -1,4 +1,4 @@
-/** Ways to damage a file of a node that does not run. */
+/** Ways to damage a file of a node that is down. */
 export const DAMAGES = ['tear', 'flip', 'zero', 'drop-file'] as const
 export type DamageWord = (typeof DAMAGES)[number]
 
@@ -22,8 +22,8 @@ export interface Damaged {
   /** The first byte that changed; 0 for a file that was removed. */
   at: number
   bytes: number
-  /** The record that holds the first byte; undefined when the file is not a log. */
+  /** The record that holds the first byte; undefined if the file is not a log. */
   hit?: {at: number; kind: string; words: string}
-  /** Absolute path of the copy. */
+  /** Absolute path of the backup copy. */
   kept: string
 }

@@ -225,13 +225,13 @@ export interface EngineFile {
 }
 
 export interface EnginePorts {
-  /** The first Kafka port to try; the Raft ports are `raftOffset` above. */
+  /** The first client port to try; the Raft ports are `raftOffset` above. */
   kafka: number
   raftOffset: number
   /** Distance between the ports of two nodes. */
   step: number
-  /** Further ports of a node, relative to its Kafka port. */
+  /** Further ports of a node, relative to its client port. */
   more: number[]
-  /** Absent: each node can be told an address of its own for each other one. */
+  /** Absent: each node can be configured with a separate proxy address for each peer. */
   doors?: SharedProxies
 }

@@ -3,13 +3,13 @@ import type {NodeEffect} from './action.ts'
 import type {Damaged} from './damage.ts'
 import type {FaultKind} from './faults.ts'
 
-/** How many nodes have to run so that a group can decide anything. */
+/** How many nodes a group needs to commit. */
 interface Quorum {
   quorum: number
   nodes: number
 }
 
-/** A HardState as far as it is known, and where it was read. */
+/** The known fields of a HardState, and where it was read. */
 export interface HardStateSeen {
   term?: Term
   vote?: NodeId
@@ -17,8 +17,8 @@ export interface HardStateSeen {
 }
 
 /**
- * Something that the supervisor saw while it carried out an order. `facts-in-words.ts` puts it into words for people.
- * Times are in ms since the order. `address` identifies a node whose process the lab does not know.
+ * An observation of the supervisor during an action. `facts-in-words.ts` formats it. Times are in ms since the request.
+ * `address` identifies a node whose pid is not known.
  */
 export type Fact =
   | {fact: 'marked'; text: string}
@@ -41,14 +41,14 @@ export type Fact =
   | {fact: 'not paused'; node: NodeId}
   /** A fault was started; `what` is its description in lists. */
   | {fact: 'fault'; name: string; kind: FaultKind; what: string; forMs?: number}
-  /** What shows that the fault before it works, or what was seen instead. */
+  /** The evidence that the preceding fault works, or what was observed instead. */
   | {fact: 'proof'; seen: string}
   | {fact: 'no proof'; seen: string}
   | {fact: 'healed'; name: string; how: string}
-  /** The fault was undone, but not everything can be reached again. */
+  /** The fault was removed, but some links are still unreachable. */
   | {fact: 'released'; name: string; how: string}
   | {fact: 'nothing to heal'}
-  /** A wait had run out for that, and went on. */
+  /** A timeout was extended because the machine was busy. */
   | {fact: 'busy'; words: string}
   /** Progress of an action that takes long. It is not part of the result. */
   | {fact: 'waiting'; for: string; afterMs: number}
@@ -96,10 +96,10 @@ export interface PowerLost {
   }>
 }
 
-/** How far a started node has come, and what it recovered compared with what was on its disk before. */
+/** The progress of a started node, and its recovered state next to the one on its disk before the start. */
 export interface Started {
   upMs: number
-  /** `follower at term 4`, or what keeps it from being one. */
+  /** `follower at term 4`, or the reason why it is not one. */
   is:
     | {now: 'up'; role?: string; term?: Term; caughtUp: boolean; afterMs: number; noQuorum: boolean}
     | {now: 'gone'; state: string; why?: string}
@@ -109,13 +109,13 @@ export interface Started {
   onDisk?: HardStateSeen & {file: string; at: number}
 }
 
-/** What a node had of the metadata group when it died, and has no more. */
+/** State of the metadata group that a node had when it died, and did not recover. */
 export type Loss =
   | {lost: 'term'; node: NodeId; term: Term; vote?: NodeId}
   /** Committed entries. `for good`: the node was elected before it had fetched them again. */
   | {lost: 'entries' | 'for good'; node: NodeId; from: number; to: number}
 
-/** The result of an order: what it did to each node, and what was seen meanwhile. */
+/** The result of an action: its effect on each node, and what was observed meanwhile. */
 export interface Outcome {
   did: NodeEffect[]
   facts: Fact[]

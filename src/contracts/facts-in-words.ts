@@ -172,7 +172,7 @@ const processOf = ({pid, address}: {pid?: number; address?: string}): string =>
 
 export const withoutLeader = (groups: readonly string[]): string => `No leader yet: ${someOf(groups)}`
 
-/** At most five names, and how many more there are. */
+/** At most five names, and the number of the others. */
 export function someOf(groups: readonly string[]): string {
   const shown = groups.slice(0, 5).map(oneLine).join(' ')
   return groups.length > 5 ? `${shown} and ${groups.length - 5} more` : shown
@@ -216,7 +216,7 @@ function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[]
   }
 }
 
-/** `term 3 vote 1 commit 31`, without what is not known. */
+/** `term 3 vote 1 commit 31`, without unknown fields. */
 function hardState(s: HardStateSeen): string {
   return (['term', 'vote', 'commit'] as const).flatMap(f => (s[f] === undefined ? [] : [`${f} ${s[f]}`])).join(' ')
 }

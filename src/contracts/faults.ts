@@ -7,33 +7,33 @@ export interface FaultView {
   /** `f` and the number of its event in the journal. */
   name: string
   kind: FaultKind
-  /** A description for people: `n1 | n2 n3, both ways`. */
+  /** For display: `n1 | n2 n3, both ways`. */
   what: string
   /** The nodes that it affects; `heal NODES` finds it by them. */
   nodes: NodeId[]
-  /** Who asked. */
+  /** The requester. */
   by: string
   sinceWallMs: number
-  /** When it ends by itself. */
+  /** When it expires. */
   endsWallMs?: number
-  /** `asked`: not seen to work yet, and whoever relies on it has to wait. */
+  /** `asked`: injected, but not confirmed yet. */
   state: 'asked' | 'in force' | 'not seen'
-  /** What showed that it works. */
+  /** The evidence that it works. */
   proof?: string
 }
 
-/** The current state of a link; `clients` stands for everybody who speaks Kafka to that node. */
+/** The current state of a link; `clients` stands for all clients of that node. */
 export interface LinkView {
   from: NodeId | 'clients'
   to: NodeId
   /**
-   * `passes`: a question was answered · `cut`: it was dropped on its way · `down`: nobody listens at the far end ·
-   * `silent`: there was no answer, and nobody knows why.
+   * `passes`: a probe got a response. `cut`: the proxy dropped it. `down`: the target does not listen. `silent`: no
+   * response, for an unknown reason.
    */
   seen: 'passes' | 'cut' | 'down' | 'silent'
   /** A connection does not go through the proxy, so no fault affects it. */
   bypassed?: true
-  /** Milliseconds from the question to its answer. */
+  /** The round-trip time of the probe (ms). */
   ms?: number
   /** The faults that affect this link. */
   faults: string[]

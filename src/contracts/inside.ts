@@ -1,8 +1,8 @@
-/** Faults inside a running node, ordered over its control socket. */
+/** Faults inside a running node, requested over its control socket. */
 export type InsideOrder =
-  /** Replaces what is wrong with its disk; `{}`: nothing. */
+  /** Replaces the faults of its disk; `{}`: none. */
   | {call: 'disk'; trouble: DiskOrder}
-  /** How far (ms) its wall clock is from the machine's; 0: not at all. */
+  /** The offset (ms) of its wall clock from the machine's. */
   | {call: 'clock'; byMs: number}
   /**
    * The node crashes, as by SIGKILL, when it reaches that point for the `times`-th time. Without a name the points are
@@ -11,15 +11,15 @@ export type InsideOrder =
   | {call: 'point'; name?: string; times?: number}
 
 export interface DiskOrder {
-  /** How many bytes still fit; 0: the disk is full. */
+  /** Free space in bytes; 0: the disk is full. */
   roomBytes?: number
-  /** Calls that fail with EIO; `times` absent: for good. */
+  /** Calls that fail with EIO; without `times`, all of them. */
   eio?: {on: 'read' | 'write' | 'sync'; times?: number}
-  /** How much longer (ms) every sync takes. */
+  /** Extra latency (ms) of every fsync. */
   syncDelayMs?: number
 }
 
-/** What the node answers at once, from the disk and the clock that it uses. */
+/** The node's immediate measurement of its disk or clock, which confirms the fault. */
 export interface InsideResponses {
   disk: {freeBytes: number; syncMs?: number; trouble: DiskOrder}
   clock: {wallMs: number; monotonicMs: number}

@@ -2,16 +2,16 @@ import type {NodeId} from '../base/ids.ts'
 import {oneLine} from '../base/one-line.ts'
 import {clockTime} from '../base/units.ts'
 
-/** A line of `events.jsonl`. It holds everything that was done and seen, numbered from 1 without a gap. */
+/** A line of `events.jsonl`, which holds all actions and observations, numbered from 1 without gaps. */
 export interface JournalEvent {
   number: number
   wallMs: number
   /** Monotonic clock of the supervisor in nanoseconds, as a decimal string. */
   monotonicNs: string
-  /** Short class for a column. */
+  /** A short category, shown as a column. */
   kind: JournalKind
   node?: NodeId
-  /** One line for people. */
+  /** One line for display. */
   text: string
   /** The facts that the text describes. */
   data?: Record<string, unknown>
@@ -29,7 +29,7 @@ export type JournalKind =
   | 'verify'
   | 'slept'
 
-/** Is it one of the figures that a load reports every second? They are for the dashboard, and too many for a list. */
+/** Is it the statistics that a workload reports every second? Only the dashboard shows them. */
 export function isFigure(event: JournalEvent): boolean {
   return event.kind === 'load' && event.data?.perSecond !== undefined
 }

@@ -26,7 +26,10 @@ export interface LogAddress {
   partition: number
 }
 
-/** `offset` counts from 0. `rejected`: the broker's reason for refusing a record that it has certainly not stored. */
+/**
+ * `offset` is at least 0 and grows within a partition; it may leave gaps. `rejected`: the broker's reason for refusing
+ * a record that it has certainly not stored.
+ */
 export type AppendResult = {offset: number} | {rejected: string}
 
 /**

@@ -7,8 +7,8 @@ import type {ClusterSecurity} from './security.ts'
 export const LOOPBACK = '127.0.0.1'
 
 /**
- * How a node is started: a JSON file (mode 0600) whose path is the program's only argument. The lab writes it before
- * each start; the node never does.
+ * The configuration of a node: a JSON file (mode 0600) whose path is the program's only argument. The supervisor writes
+ * it before each start.
  */
 export interface NodeConfig extends FirstMembers, Layout {
   formatVersion: 1
@@ -20,47 +20,43 @@ export interface NodeConfig extends FirstMembers, Layout {
   directoryId?: string
   /** Where the node records what it has not synced, outside of `dataDir` (`--disk lossy`). Absent: a plain disk. */
   unsyncedDir?: string
-  /** The address that Kafka clients are told. */
+  /** The address that is advertised to clients. */
   kafka: {host: string; port: number}
   /** The address on which the proxy of `kafka` listens. Absent: `kafka.host`. */
   listenHost?: string
   /** Where the node listens for Kafka clients when there is a relay at `kafka`. Absent: at `kafka` itself. */
   kafkaListen?: {path: string}
   raft: {host: string; port: number}
-  /** Absent: no doors stand at its addresses. */
+  /** Absent: the node has no shared proxies. */
   doors?: SharedProxies
-  /** Peers prove with it that they belong to this cluster; hex. */
+  /** The shared secret with which peers authenticate; hex. */
   secret: string
-  /** How the Kafka port is guarded. Absent: not at all. */
+  /** The security of the Kafka port. Absent: none. */
   security?: ClusterSecurity
   /** Unix socket of the control protocol. */
   controlPath: string
   /**
-   * All *other* members: where to reach the Raft port of each (a relay, or the node itself), and the address that its
-   * Kafka clients are told.
+   * All *other* members: the address of each one's Raft port (or of a relay to it), and its advertised client address.
    */
   peers: Array<{
     node: NodeId
     raft: {host: string; port: number} | {path: string}
     kafka: {host: string; port: number}
-    /** Its directory id, as far as the lab knows; the cluster's metadata knows better. */
+    /** The directory id that the supervisor knows; the cluster's metadata is authoritative. */
     directoryId?: string
   }>
-  /**
-   * The file descriptor for one JSON line that says whether the node is ready or refuses to start (`ReadyLine`).
-   * Absent: no such line.
-   */
+  /** The file descriptor to which the node writes its `ReadyLine`. Absent: it writes none. */
   readyFd?: number
-  /** The named point at which it crashes, which may be during recovery. Absent: none. */
+  /** The crash point at which it exits, which may be during recovery. */
   dieAt?: string
   /** Exit when standard input closes (the supervisor died). */
   exitOnStdinEnd: boolean
   settings: NodeSettings
 }
 
-/** Settings of engine and topics for `--set K=V`, under the names that users type. */
+/** chronik's settings, under the names that `--set K=V` takes. */
 export interface NodeSettings {
-  /** `normal`, or `calm`: 5 times as slow. */
+  /** `calm` makes all timeouts five times as long. */
   timing: 'normal' | 'calm'
   /**
    * `relay`: all connections go through the supervisor, which can cut and shape them. `direct`: they do not, for
@@ -68,21 +64,20 @@ export interface NodeSettings {
    */
   links: 'relay' | 'direct'
   /**
-   * Access control lists on a cluster without `--security acl`. `kept`: clients may create and read them, and they
-   * refuse nobody. `enforced`: they decide about the resources that they name, and all others are open. Absent in
-   * clusters of earlier versions.
+   * ACLs on a cluster without `--security acl`. `kept`: they are stored, but deny nothing. `enforced`: they apply to
+   * the resources that they name, and all others are open. Absent in clusters of earlier versions.
    */
   acls?: 'off' | 'kept' | 'enforced'
-  /** How much one write and sync may gather: entries, bytes and time (docs/formats.md). */
+  /** The limits of one group commit: entries, bytes and time (docs/formats.md). */
   'wal.profile': 'low' | 'medium' | 'high' | 'ultra'
   'segment.bytes': number
-  /** A segment that is older is closed, and a new one begins. */
+  /** A segment rolls at this age. */
   'segment.ms': number
   /** Defaults of topics; -1: no limit. */
   'retention.ms': number
   'retention.bytes': number
   'log.retention.check.interval.ms': number
-  /** After how many applied entries a snapshot shortens the logs of the metadata group and `__consumer_offsets`. */
+  /** The number of applied entries between snapshots of the metadata group and `__consumer_offsets`. */
   'snapshot.interval.entries': number
   'min.insync.replicas': number
   'default.replication.factor': number
@@ -90,7 +85,7 @@ export interface NodeSettings {
   'auto.create.topics.enable': boolean
   'replica.lag.time.max.ms': number
   'message.max.bytes': number
-  /** How long a login lasts; 0: as long as its connection. Absent in clusters of earlier versions. */
+  /** The lifetime of a SASL session; 0: that of its connection. Absent in clusters of earlier versions. */
   'connections.max.reauth.ms'?: number
 }
 
@@ -119,14 +114,11 @@ export type ReadyLine =
   | {ready: {pid: number; incarnation: string; kafkaPort: number; raftPort: number; controlPath: string}}
   | {failed: {code: string; message: string; exitCode: number}}
 
-/**
- * The last line that a node writes when its supervisor has died. The command line looks for it to say when that was.
- */
+/** The last line that a node logs when its supervisor has died. The CLI reads the time of death from it. */
 export const SUPERVISOR_GONE = 'The supervisor is gone: this node ends.'
 
 /**
- * `node.json` in a data directory says which node it belongs to. The lab makes it before the first start; a broker
- * never does.
+ * `node.json` identifies the node that a data directory belongs to. The supervisor writes it before the first start.
  */
 export interface NodeIdentity {
   formatVersion: 1
@@ -137,16 +129,16 @@ export interface NodeIdentity {
 }
 
 /**
- * Some brokers tell everybody the same addresses of theirs. A door of the lab stands at each, and looks who dials; the
- * node itself listens behind it.
+ * For brokers that advertise the same addresses to all peers and clients. A proxy listens at each, and identifies the
+ * connecting process; the node listens behind it.
  */
 export interface SharedProxies {
-  /** How far above each door the node listens. */
+  /** The node's listening port minus that of its proxy. */
   listensAbove: number
   /** Absent: unknown. */
   peerProtocol?: 'kafka' | 'http2'
   /** The client port does not speak Kafka's protocol. */
   opaqueClients?: boolean
-  /** Doors besides those of Kafka and Raft, relative to the Kafka port. */
+  /** Proxied ports other than the client and Raft ports, relative to the client port. */
   more: number[]
 }

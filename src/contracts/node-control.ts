@@ -6,7 +6,7 @@ import type {GroupChange} from './node-state.ts'
 
 /**
  * Requests to a node's control socket: JSON lines over a unix socket (0600), at most 1 MiB each. `state` has one
- * answer. The answer to `watch` is the state, followed by a `change` line for every change.
+ * response. The response to `watch` is the state, followed by a `change` line for every change.
  */
 export type NodeRequest = {id: number} & (
   | {call: 'state'}
@@ -17,12 +17,12 @@ export type NodeRequest = {id: number} & (
 )
 
 /**
- * Orders that change the members of a cluster.
- * - `hand-over`: this node transfers the groups that it leads to others. Answered when that is done, or after two
- *   election timeouts.
+ * Requests that change the membership of a cluster.
+ * - `hand-over`: the node transfers all its leaderships. It responds when that is done, or after two election
+ *   timeouts.
  * - `peers`: the new list of the other nodes.
- * - `admit`, `retire`: the leader writes them to the metadata (formats/metadata-command). Answered when this node has
- *   applied the command. The groups change their members afterwards, as their states show.
+ * - `admit`, `retire`: the leader writes them to the metadata (formats/metadata-command). The node responds when it
+ *   has applied the command. The groups change their configurations afterwards.
  */
 export type MembersOrder =
   | {call: 'hand-over'}

@@ -1,6 +1,6 @@
 import type {GroupName, Index, NodeId, Offset, Term} from '../base/ids.ts'
 
-/** What the recovery of a group found when this process of the node started. It never changes afterwards. */
+/** The result of a group's recovery in this incarnation of the node. It never changes afterwards. */
 export interface RecoveryReport {
   group: GroupName
   /** The HardState that was recovered; all 0 for a group that was created by this process. */
@@ -14,9 +14,9 @@ export interface RecoveryReport {
   lastIndex: Index
   /** Entries in the recovered log. */
   entries: number
-  /** Sound records in all segments. */
+  /** Valid records in all segments. */
   records: number
-  /** What was cut, and why; `kept` is a copy of it, absent when the disk had no room. */
+  /** What was truncated, and why; `kept` is a copy of it, absent if the disk was full. */
   cuts: Array<{file: string; at: number; bytes: number; why: string; kept?: string}>
   /** The segment files in order, with their size after recovery. */
   files: Array<{file: string; bytes: number}>
@@ -33,13 +33,14 @@ export interface LogLine {
 }
 
 /**
- * What a node's log says of its current process, for nodes that report it nowhere else. What no line says is absent.
+ * The state of the current incarnation according to its log, for nodes that report it nowhere else. Fields that were
+ * not logged are absent.
  */
 export interface LoggedState {
   file: string
   /** Length of the log when it was read. */
   bytes: number
-  /** The first line of this process's recovery, and how many recoveries the log holds. */
+  /** The first line of this incarnation's recovery, and the number of recoveries in the log. */
   began: LogLine
   recoveries: number
   /** The last line with a time. */
@@ -47,9 +48,9 @@ export interface LoggedState {
   group: GroupName
   hardState?: LogLine & {term: Term; vote?: NodeId; commit?: Index}
   entries?: LogLine & {entries?: number; firstIndex?: Index; lastIndex: Index}
-  /** Damage that the node found and cut: FILE@BYTE. */
+  /** Damage that the node found and truncated: FILE@BYTE. */
   cuts?: Array<LogLine & {place: string}>
-  /** Terms in which the node said, after its recovery, that it became leader. */
+  /** Terms in which the node logged, after its recovery, that it became leader. */
   leaderships: Array<LogLine & {term: Term}>
 }
 
@@ -63,10 +64,10 @@ export interface RefusedGroup {
 
 export type RoleWord = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
 
-/** The voters of the current configuration, and learners, who get the log but have no vote. */
+/** The voters and learners of the current configuration. */
 export interface MembersInForce {
   voters: NodeId[]
-  /** In a joint configuration: the old voters, of whom a majority is needed, too. */
+  /** In a joint configuration: the old voters, whose majority is needed too. */
   votersOutgoing?: NodeId[]
   learners?: NodeId[]
 }
@@ -88,32 +89,32 @@ export interface GroupState extends MembersInForce {
   lastIndex: Index
   /** The term of the last entry. Absent: not reported. */
   lastTerm?: Term
-  /** Last index whose bytes are synced here. */
+  /** The last index that this node has fsynced. */
   synced: Index
   /**
-   * The term of the synced HardState. `term` may be higher: when the node dies, that one is lost, and nobody was told
-   * of it yet. Absent: not reported.
+   * The term of the fsynced HardState. `term` may be higher, but has then not been sent to any peer, and a crash may
+   * lose it. Absent: not reported.
    */
   syncedTerm?: Term
   /** Leaders only: the last index that each follower acknowledged. */
   match?: Record<number, Index>
   /**
-   * The leader has applied an entry of its own term, and a quorum answered it so recently that no other node can lead;
-   * where nodes wait for a CPU: until a quorum does not answer it any more.
+   * The leader has applied an entry of its own term, and holds a lease: a quorum responded so recently that no other
+   * node can lead. While nodes are starved of CPU, it stays true until a quorum stops responding.
    */
   serving: boolean
   /**
-   * The log was lost and is being rebuilt from the others. Until it holds what they held when that began, this node
-   * neither votes nor campaigns.
+   * The log was lost and is being rebuilt from the other replicas. Until it has what they had at the start of the
+   * rebuild, this node neither votes nor campaigns.
    */
   rebuilding?: true
-  /** Nobody writes to the group, and its replicas have agreed to send no heartbeats for it. */
+  /** The group is idle, and its replicas have agreed to suspend heartbeats. */
   asleep?: true
-  /** A reassignment took this replica away. The node keeps its log, but gets no new entries. */
+  /** A reassignment removed this replica. The node keeps its log, but gets no new entries. */
   former?: true
   /** SHA-256 (hex) of the applied state, if the state machine has one. */
   stateHash?: string
-  /** Absent for engines that report it only in their log (`LogTold`). */
+  /** Absent for engines that report it only in their log (`LoggedState`). */
   recovery?: RecoveryReport
   /** For engines whose state is polled. */
   firstObserved?: FirstObserved
@@ -140,7 +141,7 @@ export interface PartitionState {
   logStartOffset?: Offset
 }
 
-/** Group commit of one node since its start, for the logs that it has now. */
+/** Group commit statistics of one node since its start, for the logs that it has now. */
 export interface WalFigures {
   profile: string
   /**
@@ -155,7 +156,7 @@ export interface WalFigures {
   running: number
 }
 
-/** The answer to `state` on a node's control socket. */
+/** The response to `state` on a node's control socket. */
 export interface NodeLive {
   node: NodeId
   clusterId: string
@@ -163,7 +164,7 @@ export interface NodeLive {
   /** A random id of this process of the node: 16 hex digits. */
   incarnation: string
   pid: number
-  /** Increases with every change that watchers are told. */
+  /** Increases with every change that is sent to watchers. */
   sequence: number
   uptimeMs: number
   /** The node's monotonic clock at this reading, ms. */
@@ -180,9 +181,9 @@ export interface NodeLive {
   connections: number
   /** Absent for engines that do not report it. */
   wal?: WalFigures
-  /** Milliseconds since each other node was last heard of; absent for those that never were. */
+  /** Milliseconds since the last message from each peer; absent for peers that have sent none. */
   heardMs?: Record<number, number>
-  /** How many brokers it names to clients; only of engines whose brokers may stand alone. */
+  /** The number of brokers in its Metadata response; see the rule `brokersStandAlone`. */
   brokersNamed?: number
   residentBytes: number
 }

@@ -9,9 +9,9 @@ export const PROBE_KIND = 4
 const HEADER = 8
 
 /**
- * A probe measures a link end to end, on the way that the messages of a peer take. It is the first frame on a
- * connection to a node's Raft port, and asker and node must share the cluster's secret. The answer is the nonce and the
- * node's number, then the connection is closed.
+ * A probe measures a link end to end, along the path of a peer's messages. It is the first frame on a connection to a
+ * node's Raft port, and the sender must know the cluster's secret. The node responds with the nonce and its id, then
+ * closes the connection.
  */
 export interface ProbeResponse {
   nonce: string
@@ -48,9 +48,7 @@ export function probeNonce(of: Known, self: NodeId, body: Uint8Array): string | 
   }
 }
 
-/**
- * The answer in the bytes received so far; undefined when it is not complete yet. Throws when they are something else.
- */
+/** The response in the bytes received so far; undefined if it is incomplete. Throws if they are not a response. */
 export function probeResponse(bytes: Uint8Array): ProbeResponse | undefined {
   if (bytes.length < HEADER) return undefined
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0)

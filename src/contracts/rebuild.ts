@@ -1,13 +1,13 @@
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
 
-/** This file in a group's folder orders its log to be rebuilt from the other replicas. */
+/** This file in a group's directory makes the node rebuild the log from the other replicas. */
 export const REBUILD_FILE = 'rebuild.json'
 
 /**
- * What the lab saw of all other voters while this replica was down. The lost log may have held votes and entries that
+ * The state of all other voters, read while this replica was down. The lost log may have held votes and entries that
  * others relied on. So the replica starts in `term`, the highest of the others, with a vote for the leader of that
  * term, and takes no part in elections until it has committed and synced `until`: that leader's last index, which
- * includes everything that was committed anywhere.
+ * covers every committed entry.
  */
 export interface Rebuild {
   formatVersion: 1

@@ -2,35 +2,35 @@ import {toHex, utf8} from '../base/bytes.ts'
 import {hmacSha256} from '../base/hash.ts'
 
 /**
- * How the Kafka ports of a cluster are guarded. `tls`: connections are encrypted, and anybody may come; `sasl`: clients
- * also prove who they are; `acl`: and may do what access control lists allow them.
+ * The security of a cluster's Kafka ports. `tls`: encryption only. `sasl`: clients also authenticate. `acl`: they are
+ * also authorised by ACLs.
  */
 export const SECURITY_LEVELS = ['tls', 'sasl', 'acl'] as const
 export type SecurityLevel = (typeof SECURITY_LEVELS)[number]
 
 /**
- * The keys of a cluster, the same on all nodes, those to come included. They lie in `cluster.json` and in the
- * configurations of nodes, which only their owner can read, and go nowhere else.
+ * The keys of a cluster, shared by all its nodes. They are stored only in `cluster.json` and in the nodes'
+ * configuration files, which only their owner can read.
  */
 export interface ClusterSecurity {
   level: SecurityLevel
-  /** False: connections are not encrypted, and nobody uses the certificates. */
+  /** False: connections are not encrypted, and the certificates are unused. */
   tls?: false
-  /** The certificate that clients trust; PEM. Its key was thrown away once it had signed the other one. */
+  /** The CA certificate that clients trust; PEM. Its key was discarded after signing the node certificate. */
   ca: string
-  /** What the nodes show, and its private key; PEM. */
+  /** The nodes' certificate and its private key; PEM. */
   certificate: string
   key: string
-  /** The first users, as they were created; whoever changes a password does that in the metadata. Absent with `tls`. */
+  /** The initial users. Later password changes are only in the metadata. Absent with `tls`. */
   users?: FirstUser[]
 }
 
-/** The keys that connections are encrypted with; undefined when they are not. */
+/** Undefined if connections are not encrypted. */
 export function tlsOf(security: ClusterSecurity | undefined): ClusterSecurity | undefined {
   return security?.tls === false ? undefined : security
 }
 
-/** What clients speak, in Kafka's words: `security.protocol`. */
+/** Kafka's `security.protocol`. */
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 
 export function protocolOf(security: ClusterSecurity | undefined): SecurityProtocol {
@@ -43,17 +43,17 @@ export interface FirstUser {
   password: string
 }
 
-/** The users that a new cluster has: one that may do everything, and one for an application. */
+/** The users of a new cluster: a super user, and one for an application. */
 export const SUPER_USER = 'admin'
 export const PLAIN_USER = 'client'
 
-/** The name under which nodes talk to each other's Kafka ports, and the lab to all. Nobody else can have it. */
+/** The reserved principal of the nodes and of chronik's own clients. */
 export const OWN_USER = '__chronik'
 
-/** They may do everything, whatever lists say. */
+/** ACLs do not apply to them. */
 export const SUPER_USERS: readonly string[] = [SUPER_USER, OWN_USER].map(name => `User:${name}`)
 
-/** How they log in. It follows from the cluster's secret, so that no change of users locks them out. */
+/** The credentials of `OWN_USER`. They derive from the cluster's secret, so no change of users can lock it out. */
 export function ownLogin(secret: string): FirstUser {
   return {username: OWN_USER, password: toHex(hmacSha256(utf8(secret), utf8('kafka')))}
 }

@@ -2,7 +2,7 @@ import {METADATA_GROUP} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
 import type {ClusterSnapshot, NodeReading} from './supervisor-protocol.ts'
 
-/** The same snapshot of the cluster for another group: its role, term, … come from the newest answers of the nodes. */
+/** The same snapshot for another group: role, term, … come from the nodes' latest responses. */
 export function snapshotForGroup(
   snapshot: ClusterSnapshot,
   readings: ReadonlyArray<Pick<NodeReading, 'node' | 'live'>>,
@@ -30,7 +30,8 @@ export function snapshotForGroup(
       serving: g?.serving,
     }
   })
-  // A partition may have fewer replicas than the cluster has nodes. Who has applied most knows the newest voters.
+  // A partition may have fewer replicas than the cluster has nodes. The replica that has applied most has the newest
+  // configuration.
   const [newest] = [...states.values()].flatMap(g => g ?? []).sort((a, b) => b.applied - a.applied)
   const voters = newest?.voters.length
   const majority = voters ? {voters, quorum: majorityOf(voters)} : {}

@@ -13,7 +13,7 @@ import type {SecurityLevel} from './security.ts'
 export type SupervisorReply =
   | {id: number; ok: unknown}
   | {id: number; error: ErrorShape}
-  /** Sent while an action runs: what has happened so far. */
+  /** Sent while an action runs. */
   | {id: number; progress: Fact}
   | {event: JournalEvent}
   | {changed: ClusterSnapshot}
@@ -36,18 +36,18 @@ export type NodeStateWord = 'starting' | 'up' | 'paused' | 'stopped' | 'killed' 
 
 export type ClusterHealth = 'HEALTHY' | 'DEGRADED' | 'NO LEADER' | 'NO QUORUM' | 'DOWN' | 'STARTING'
 
-/** An answer of one node, with its source and time. */
+/** One node's response to a state request, with its source and time. */
 export interface NodeReading {
   node: NodeId
   source: 'control' | 'kafka' | 'log' | 'disk'
   pushed: boolean
   incarnation: string
-  /** Monotonic clock of the supervisor when the answer arrived, ms. */
+  /** The supervisor's monotonic clock when the response arrived, ms. */
   monotonicMs: number
   wallMs: number
-  /** Undefined when the node did not answer; then `why` has the reason. */
+  /** Undefined if the node did not respond; then `why` has the reason. */
   live?: NodeLive
-  /** What the log of this process says, for nodes that report their recovery nowhere else (source `log`). */
+  /** The state according to the log, for nodes that report their recovery nowhere else (source `log`). */
   told?: LoggedState
   why?: string
 }
@@ -84,7 +84,7 @@ export interface NodeView {
   uptimeMs?: number
   restarts: number
   faults: string[]
-  /** The newest answer of the node. It is kept after the node died; `asOf` has its time. */
+  /** The node's latest response. It is kept after the node has died; `asOf` has its time. */
   live?: NodeLive
   asOfWallMs?: number
   /** Present if its last process crashed or did not start. */
@@ -123,8 +123,8 @@ export interface ClusterSnapshot extends Layout {
   /** Clients do not use Kafka's protocol, so displays do not use its terms. */
   hasOwnClient?: true
   /**
-   * For an attached cluster: what its nodes run, how much a node's number is above its broker's, the verbs that it has
-   * commands for, and the nodes whose files and logs can be read.
+   * For an attached cluster: its broker, the node id minus the broker id, the verbs that it has commands for, and the
+   * nodes whose files and logs can be read.
    */
   attached?: {
     runs?: Runs
@@ -141,7 +141,7 @@ export interface ClusterSnapshot extends Layout {
   plant?: string
   /** `lossy`: the disks can lose power. */
   disk?: 'lossy'
-  /** How the Kafka ports are guarded. Absent: they are open to anybody. */
+  /** The security of the Kafka ports. Absent: none. */
   security?: SecurityLevel
   /** How many nodes vote in `group`. Absent: all do. */
   voters?: number
@@ -150,7 +150,7 @@ export interface ClusterSnapshot extends Layout {
   supervisorPid: number
   startedWallMs: number
   health: ClusterHealth
-  /** Committed metadata that is gone from the cluster since it came up. */
+  /** Committed metadata that the cluster has lost since it started. */
   lost?: Loss[]
   /** Nodes that run and are not cut off from the quorum. */
   up: number
