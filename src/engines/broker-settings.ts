@@ -32,7 +32,7 @@ export function requireKnown(configs: readonly BrokerConfig[], options: EngineOp
   throw new UsageError(`This release of the broker has no setting ${name}.${like ? ` Did you mean ${like}?` : ''}`)
 }
 
-/** What became of the user's settings, a sentence each. */
+/** A message for each of the user's settings that needs one. */
 export function settingNotes(configs: readonly BrokerConfig[] | undefined, options: EngineOptions = {}): string[] {
   if (!options.origin) return []
   const unknown = unknownKeys(configs ?? [], options).sort()

@@ -14,7 +14,6 @@ import {RESPONSE_BYTES_MAX} from '../contracts/rpc.ts'
 import {NoResponse, SocketClient} from '../io/node/socket-client.ts'
 import type {Engine, IncarnationMonitor, ProcessIncarnation} from './engine.ts'
 
-/** The first line of a node is short. */
 const FIRST_LINE_BYTES_MAX = 65_536
 const WATCH_AGAIN_MS = 100
 /** A node calls `vm.measureMemory` (node-heap.ts); that Node.js calls it experimental is no news for its log. */
@@ -45,7 +44,7 @@ export const embedded: Engine = {
   async availability() {
     return {name: 'embedded', available: true, found: `chronik ${packageVersion()}, built in`, missing: ''}
   },
-  // The files that the lab itself writes are all that this broker needs.
+  // This broker needs no formatting.
   prepare: () => undefined,
   async launch(node, {dir, plant}) {
     const file = join(dir, `node${node.node}.conf`)
@@ -56,7 +55,7 @@ export const embedded: Engine = {
   attend: (node, incarnation) => new ControlSocket(node, incarnation),
 }
 
-/** The connection to the control socket of one process of a node. */
+/** The connection to the control socket of one incarnation. */
 class ControlSocket implements IncarnationMonitor {
   readonly source = 'control'
   readonly ready: Promise<ReadyLine | undefined>
@@ -73,8 +72,8 @@ class ControlSocket implements IncarnationMonitor {
   }
 
   /**
-   * From now on, every change of a group arrives by itself. A node closes the connection of a watcher that is too slow,
-   * and a busy one may refuse it. So it is opened again as long as the process lives, and begins with a complete state.
+   * Subscribes to the changes of all groups. A node disconnects a slow watcher, and a busy one may refuse the
+   * connection. It is therefore reopened while the process runs, and begins with a complete state each time.
    */
   async watch(): Promise<void> {
     const told = ({change}: {change?: GroupChange}): void => {

@@ -10,37 +10,34 @@ import type {Ended} from './attached/command.ts'
 import type {Definition} from './defined/definition.ts'
 
 /**
- * What a node runs. Supervisor, checks, dashboard and reports use engines only through this interface; a new one
- * is written against api.ts. An engine stores nothing about a cluster: what it needs is passed to it.
+ * The supervisor's interface to a broker; a new engine is written against api.ts instead. An engine keeps no state
+ * about a cluster.
  */
 export interface Engine {
   readonly name: EngineName
   readonly contract: EngineContract
   readonly ports: EnginePorts
-  /** Absent for the embedded broker, which is controlled from within. */
+  /** Absent for the embedded broker, which has a control socket. */
   readonly definition?: Definition
-  /** What is installed and what is missing. Uses no network, and starts nothing that lasts. */
+  /** Whether the broker is installed. Uses no network, and leaves no process running. */
   availability(options: EngineOptions): Promise<Availability>
   /**
-   * Called before each start of a node: puts into its data directory what the node needs, if there is nothing but
-   * `node.json`. Files that are lost later are not made again.
+   * Called before each start: formats a data directory that holds nothing but `node.json`. Files that are lost later
+   * are not recreated.
    */
   prepare(node: NodeConfig, cluster: EngineCluster): void | Promise<void>
-  /** Called before each start: writes the node's configuration next to its data, and says how to start the process. */
+  /** Called before each start: writes the node's configuration next to its data, and returns the command. */
   launch(node: NodeConfig, cluster: EngineCluster): Promise<NodeLaunch>
-  /** Watches one process of a node, from its start to its end. */
+  /** Monitors one incarnation of a node until it exits. */
   attend(node: NodeConfig, incarnation: ProcessIncarnation, cluster: EngineCluster): IncarnationMonitor
 }
 
-/**
- * For nodes that the lab did not start: they are not prepared or launched, and the user's own commands do everything
- * that is done to them.
- */
+/** For nodes that chronik did not start. All actions on them run the user's own commands. */
 export interface AttachedEngine {
   readonly name: 'attached'
-  /** Watches one process of a node, from the first answer of its broker to the last. */
+  /** Monitors one incarnation of a node, from its broker's first response to its last. */
   attend(node: NodeConfig, incarnation: Incarnation, cluster: EngineCluster): AttachedMonitor
-  /** Runs the command for a verb; rejects when there is none. The result says how it ended, even if it failed. */
+  /** Runs the command for a verb; rejects if there is none. A failed command still resolves. */
   order(
     verb: ExecVerb,
     node: NodeConfig,
@@ -64,7 +61,7 @@ export interface NodeLaunch {
   args: string[]
   /** Environment variables, in addition to those that every node gets. */
   env?: Record<string, string>
-  /** True for programs that do not end by themselves when their supervisor dies: a guard process ends them. */
+  /** True for programs that do not exit when their supervisor dies: a guard process kills them. */
   guarded: boolean
   /** True for a script that may start the program as its child: then both get every signal. */
   launcher?: boolean
@@ -72,14 +69,14 @@ export interface NodeLaunch {
   shown?: string
 }
 
-/** One process of a node, as its watcher sees it. */
+/** One process of a node, as its monitor sees it. */
 export interface Incarnation {
   /** 0: not known, or not on this machine. */
   pid: number
   logFile: string
   /** Where its lines begin in the log. */
   logFrom: number
-  /** Is it known to be paused? Then silence does not mean its end. */
+  /** A node that is known to be paused does not count as down when it stops responding. */
   held?(): boolean
   /** Reports the node's state. */
   took(live: NodeLive): void
@@ -95,47 +92,47 @@ export interface StateError {
   isMistake: boolean
 }
 
-/** A process that the lab has started. */
+/** A process that chronik has started. */
 export interface ProcessIncarnation extends Incarnation {
-  /** What it writes to descriptor 3. */
+  /** File descriptor 3, which carries its `ReadyLine`. */
   says: Readable
 }
 
 export interface IncarnationMonitor {
-  /** The id of this life, where the lab gives it: known before the first word, and of one that dies without any. */
+  /** Set where chronik assigns the incarnation id, so that it is known even if the process never responds. */
   readonly incarnation?: string
   /** Where the state comes from. */
   readonly source: NodeReading['source']
-  /** Its first line; undefined when the process ended, or the line cannot be understood. */
+  /** Undefined if the process exited first, or its line cannot be parsed. */
   readonly ready: Promise<ReadyLine | undefined>
-  /** Begins to watch. Settles with the first state, or when there will be none. Called once, after `ready`. */
+  /** Starts monitoring. Resolves with the first state, or when there will be none. Called once, after `ready`. */
   watch(): Promise<void>
-  /** The current state; undefined when it did not come in time. */
+  /** The current state; undefined on a timeout. */
   ask(withinMs: number): Promise<NodeLive | undefined>
-  /** What its log says, for nodes that report their recovery nowhere else. */
+  /** For nodes that report their recovery only in their log. */
   told?(): NodeReading['told']
   /**
-   * Injects a fault into the node; settles to what the node measured. Absent: this engine cannot do that. Rejects with
-   * the node's own error, or when it does not answer in time.
+   * Injects a fault into the node, and returns the node's measurement of it. Absent: not supported. Rejects with the
+   * node's error, or on a timeout.
    */
   inject?<O extends InsideOrder>(order: O, withinMs: number): Promise<InsideResponses[O['call']]>
-  /** Sends an order about the members. Absent: this engine cannot do that. Rejects like `inject`. */
+  /** Requests a membership change. Absent: not supported. Rejects like `inject`. */
   members?(order: MembersOrder, withinMs: number): Promise<void>
-  /** The process has ended. */
+  /** The process has exited. */
   close(): void
 }
 
 export interface AttachedMonitor extends IncarnationMonitor {
-  /** Settles when the process has ended, to how that was seen. */
+  /** Resolves when the process is down, with the evidence for that. */
   readonly gone: Promise<string>
 }
 
 export interface Availability {
   name: EngineName
   available: boolean
-  /** What was found: version and place. */
+  /** The version and location. */
   found: string
-  /** What is missing, and how to get it; empty when everything is there. */
+  /** What is missing, and how to get it; empty if nothing is. */
   missing: string
   next?: string
 }

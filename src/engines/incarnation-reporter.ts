@@ -6,8 +6,8 @@ import type {GroupChange, GroupState, NodeLive} from '../contracts/node-state.ts
 import type {Incarnation} from './engine.ts'
 
 /**
- * Reports one process of a node that does not speak the lab's protocol: whoever watches the node tells this object what
- * it sees, and the supervisor is told in the lab's terms.
+ * Translates a monitor's observations of one incarnation into the messages of the control protocol, for brokers that do
+ * not speak it.
  */
 export class IncarnationReporter {
   /** Random id for this process: 16 hex digits. */
@@ -24,7 +24,7 @@ export class IncarnationReporter {
     this.#incarnation = incarnation
   }
 
-  /** The node's first line, as a node of the lab writes it. */
+  /** The line that the embedded broker would write. */
   get readyLine(): ReadyLine {
     const {kafka, raft} = this.#node
     const {pid} = this.#incarnation
@@ -35,7 +35,7 @@ export class IncarnationReporter {
     return this.#watched
   }
 
-  /** The supervisor knows this process from now on, so it is told what was seen before. */
+  /** The supervisor now knows this incarnation, so the buffered changes are delivered. */
   watch(): void {
     this.#watched = true
     for (const change of this.#early.splice(0)) this.#incarnation.changed(change)
@@ -65,10 +65,7 @@ export class IncarnationReporter {
     else this.#early.push(change)
   }
 
-  /**
-   * The node's state: its group as its watcher knows it (undefined: not known), and the topics that its broker
-   * reported (undefined: it did not respond).
-   */
+  /** `group`: undefined if not known. `topics`: undefined if the broker did not respond. */
   live(group: GroupState | undefined, reported: readonly TopicSeen[] | undefined): NodeLive {
     const topics = reported ?? []
     const {node, clusterId, kafka, raft} = this.#node

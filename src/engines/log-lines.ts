@@ -2,16 +2,16 @@ import {type Encoding, encodingOf, savedText} from '../base/saved-text.ts'
 import type {LogLine} from '../contracts/node-state.ts'
 
 export interface Line extends LogLine {
-  /** The program's own text, without times and container names in front. */
+  /** The program's own text, without leading timestamps and container names. */
   text: string
 }
 
-/** How much of a line is read: what is searched for is near its beginning. */
+/** How much of a line is read: all patterns match near its beginning. */
 const LINE_BYTES = 4_096
-/** A line of JSON has to be read completely. Docker cuts output into pieces of 16 KiB. */
+/** A line of JSON has to be read completely. Docker splits output into chunks of 16 KiB. */
 const JSON_BYTES = 256 * 1_024
 
-/** Colours, cursor movements and titles for a terminal. */
+/** Terminal escape sequences: colours, cursor movements and titles. */
 const FOR_TERMINALS = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\)?|[@-Z\\-_])/g
 /** `node1-1  | `, when a time, a bracket or a line of JSON follows. */
 const CONTAINER = /^([\w.-]{1,100}) *\| (?=\s*(?:\d{4}-\d\d-\d\d|\[|\{))/
@@ -25,14 +25,14 @@ const TIME =
   /^\s*\[?(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d:?\d\d)?\]?(?=\s|$)(?: std(?:out|err) [FP](?= ))? ?/
 
 /**
- * The lines of a log with their places, however it was saved. Only this file knows what shells and container runtimes
- * do to a program's output: other encodings, CR LF, lines of JSON, colours, and names and times in front.
+ * The lines of a saved log, with their positions. Undoes what shells and container runtimes add to a program's output:
+ * other encodings, CR LF, JSON wrapping, colours, and leading names and timestamps.
  */
 export function* logLines(log: Uint8Array, encoding = encodingOf(log)): Generator<Line> {
   for (const {at, bytes, text} of savedLines(log, encoding)) yield {at, bytes, ...said(text)}
 }
 
-/** The lines as saved, without what was meant for a terminal. */
+/** The lines as saved, without terminal escape sequences. */
 function* savedLines(log: Uint8Array, encoding: Encoding): Generator<Line> {
   const bytes = Buffer.from(log.buffer, log.byteOffset, log.byteLength)
   for (let at = 0; at < bytes.length; ) {
@@ -59,7 +59,7 @@ export function containersIn(log: Uint8Array): string[] {
   return [...found]
 }
 
-/** How many of these bytes are complete lines. */
+/** The length of the prefix that consists of complete lines. */
 export function wholeLines(bytes: Buffer, encoding: Encoding): number {
   if (encoding === 'utf-8') return bytes.lastIndexOf(10) + 1
   for (let i = bytes.length - (bytes.length % 2) - 2; i >= 0; i -= 2) if (isNewline(bytes, i, encoding)) return i + 2
@@ -79,7 +79,7 @@ function isNewline(bytes: Buffer, at: number, encoding: Encoding): boolean {
   return encoding === 'utf-16le' ? bytes[at] === 10 && bytes[at + 1] === 0 : bytes[at] === 0 && bytes[at + 1] === 10
 }
 
-/** The text of a line, without what was put around it. */
+/** The text of a line, without prefixes or JSON wrapping. */
 function said(saved: string): Pick<Line, 'text' | 'wallMs'> {
   const outer = withoutTimes(saved.replace(CONTAINER, '').replace(PROGRAM, ''))
   const json = outer.text.startsWith('{') ? messageIn(outer.text) : undefined
@@ -89,7 +89,7 @@ function said(saved: string): Pick<Line, 'text' | 'wallMs'> {
 }
 
 /**
- * The first time with a time zone counts. A time without one is read as UTC, so only the spans between such lines are
+ * The first timestamp with a time zone counts. One without is read as UTC, so only the intervals between such lines are
  * right.
  */
 function withoutTimes(line: string): {text: string; wallMs?: number} {

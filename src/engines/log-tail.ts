@@ -5,7 +5,7 @@ import {type Line, logLines, wholeLines} from './log-lines.ts'
 const LOOK_EVERY_MS = 20
 const READ_BYTES = 1 << 20
 
-/** Calls back for each complete line that a program appends to its log, with the line's place. */
+/** Calls back for each complete line that a program appends to its log, with the line's position. */
 export class LogTail {
   readonly #path: string
   readonly #take: (line: Line) => void
@@ -20,7 +20,6 @@ export class LogTail {
     this.#timer = setInterval(() => this.readNew(), LOOK_EVERY_MS)
   }
 
-  /** Reads what is new. */
   readNew(): void {
     let fd: number
     try {

@@ -8,8 +8,8 @@ import {KafkaLogReader} from './kafka/log-reader.ts'
 import {logLines} from './log-lines.ts'
 
 /**
- * As in a run of the lab's own: logs that go on for so long after a restart have to show a leader. Kafka's own timing
- * is as slow as its rules say.
+ * As in a live run, logs that continue for this long after a restart must show a leader. Kafka uses the longer limit in
+ * its rules.
  */
 const LEADER_WITHIN_MS = 5_000
 

@@ -9,10 +9,10 @@ import {accepts, chooseEngine, resolveEngine, type UserOptions} from './index.ts
 
 const CONFIG_MEGABYTES_MAX = 1
 
-/** Where -1 is no bound. */
+/** For these, -1 means no limit. */
 const UNBOUNDED = new Set(['retention.ms', 'retention.bytes'])
 
-/** What is a word, and which. */
+/** The settings that take one of a list of values. */
 const WORDS: Readonly<Record<string, readonly string[]>> = {
   timing: ['normal', 'calm'],
   links: ['relay', 'direct'],

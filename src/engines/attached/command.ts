@@ -6,37 +6,36 @@ import {signalTree} from '../../io/node/signal-tree.ts'
 
 /** The values for the placeholders in a command. */
 export interface Target {
-  /** The broker's own number. */
+  /** The broker id. */
   node: number
   host: string
   port: number
   /** For `fetch`: the folder for the files. */
   dir?: string
-  /** For `start`: the words that start the program behind them with its writes tracked. */
+  /** For `start`: the command prefix that enables write tracking. */
   lossy?: readonly string[]
 }
 
 /** The result of a command. */
 export interface Ended {
-  /** Undefined when it did not end by itself. */
+  /** Undefined if it did not exit by itself. */
   code: number | undefined
   ms: number
   /** The end of its output, stdout and stderr together. */
   output: string
-  /** Why it did not end by itself. */
+  /** Why it did not exit by itself. */
   why?: string
 }
 
 const OUTPUT_BYTES_MAX = 8_192
-/** How long its output is read after it has ended: what it left running may keep the streams open. */
+/** How long output is read after the exit: background processes may keep the streams open. */
 const STREAMS_MS = 200
-/** With a `$` before it, it is a variable of the shell. */
+/** After a `$`, it is a shell variable. */
 const PLACE = /(?<!\$)\{(node|host|port|dir|lossy)\}/g
 
 /**
- * The brokers report these names, and whoever runs one can make it say anything. So everything that is neither a host
- * name nor an address is refused. What is accepted has no special meaning in a shell, and never begins with `-`, which
- * programs would read as an option.
+ * Host names come from the brokers and are untrusted, so only valid names and addresses are accepted. They have no
+ * special meaning in a shell, and never begin with `-`, which programs would read as an option.
  */
 export function isHost(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9._-]{0,252}$/.test(name) || /^[0-9A-Fa-f:]{2,39}$/.test(name)
@@ -74,13 +73,13 @@ export function commandFor(template: string, target: Target): string {
   })
 }
 
-/** The program that follows `{lossy}`, as far as that can be told without a shell. */
+/** The program that follows `{lossy}`, as far as that can be determined without a shell. */
 export function lossyProgram(template: string): string {
   const words = template.split('{lossy}')[1]?.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
   return words.find(word => !/^(\w+=|(env|nohup|setsid)$)/.test(word))?.replace(/["']/g, '') ?? ''
 }
 
-/** Runs a command with /bin/sh. After `withinMs` it is ended with everything that it has started. Never rejects. */
+/** Runs a command with /bin/sh. After `withinMs`, it is killed with its descendants. Never rejects. */
 export async function runCommand(
   command: string,
   o: {cwd: string; withinMs: number; signal?: AbortSignal; env?: NodeJS.ProcessEnv},

@@ -4,12 +4,12 @@ import {DEFAULT_RULES} from '../defined/contract.ts'
 
 export const NOT_OURS = 'chronik did not start these nodes, and can do this only to its own clusters'
 
-/** The lab does not know how its nodes start, and how long that takes. */
+/** Generous, because the timing of these nodes is not known. */
 const LEADER_WITHIN_MS = 30_000
 
 /**
- * The contract for nodes that the lab did not start: the rules of what they run, without the faults that need a process
- * or a link of the lab.
+ * The contract of an attached cluster: the rules of its broker, without the faults that need chronik's own processes or
+ * proxies.
  */
 export function attachedContract(runs: EngineName | undefined): EngineContract {
   const known = ENGINES.find(e => e.name === runs)?.contract

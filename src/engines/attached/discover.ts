@@ -31,7 +31,7 @@ export interface BootstrapAddress extends Address {
   broker?: number
 }
 
-/** Asks the brokers of a cluster who they are and what they support, one after the other until one answers. */
+/** Tries the bootstrap addresses in turn, and returns the cluster's brokers and supported APIs. */
 export async function discover(
   bootstrap: readonly BootstrapAddress[],
   withinMs: number,
@@ -118,7 +118,7 @@ function refuse(message: string): ChronikError {
 }
 
 /**
- * Clients go on to the addresses that brokers advertise. A sentence for each that this machine cannot resolve, as the
+ * Clients connect to the advertised addresses. Returns a message for each that this machine cannot resolve, such as the
  * name of a container.
  */
 export async function unresolvable(
@@ -132,7 +132,7 @@ export async function unresolvable(
     .map(who => `${who}, which this machine cannot resolve (advertised.listeners).`)
 }
 
-/** What the brokers run, by the APIs that they support and by the form of their cluster's id. */
+/** Identifies the broker by its supported APIs and the form of its cluster id. */
 function runsOf(apis: ReadonlyMap<number, unknown>, clusterId: string | undefined): Runs | undefined {
   if (!apis.has(DESCRIBE_QUORUM)) return undefined
   if (apis.has(UNREGISTER_BROKER)) return 'kafka'

@@ -13,7 +13,7 @@ const WITHIN_MS = 60_000
 const FETCH_MS = 90_000
 const SAID_MAX = 200
 
-/** Nodes that somebody else started, here or elsewhere. */
+/** Nodes that chronik did not start, on this machine or another. */
 export const attached: AttachedEngine = {
   name: 'attached',
   attend(node, incarnation, {options}) {
@@ -35,13 +35,13 @@ export const attached: AttachedEngine = {
   },
 }
 
-/** Why a verb is not possible, and what it would need; undefined when it is. */
+/** Why a verb is not available, and how to enable it; undefined if it is available. */
 export function whyNot(verb: ExecVerb, options: EngineOptions): string | undefined {
   if (optionsOf(options).exec[verb] !== undefined) return undefined
   return `chronik did not start these nodes, and was given no command for ${verb} (cluster attach --exec ${verb}='CMD')`
 }
 
-/** The end of a command, for people: `exit 255 after 12 ms: ssh: connect to host …` */
+/** For display: `exit 255 after 12 ms: ssh: connect to host …` */
 export function ranWords({code, why, ms, output}: {code?: number; why?: string; ms: number; output: string}): string {
   const said = oneLine(output.trim().split('\n').at(-1) ?? '').slice(0, SAID_MAX)
   return `${why ?? `exit ${code}`} after ${Math.round(ms)} ms${said ? `: ${said}` : ''}`

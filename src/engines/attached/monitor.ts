@@ -18,21 +18,20 @@ import {isHost} from './command.ts'
 import {attachedContract} from './contract.ts'
 
 const POLL_MS = 200
-/** A broker that does not answer for so long counts as gone. */
+/** A broker that does not respond for this long counts as down. */
 const SILENT_MS = 5_000
-/** How often all topics are asked for: a cluster may have thousands. */
+/** How often the metadata of all topics is requested: a cluster may have thousands. */
 const TOPICS_MS = 2_000
-/** The broker passes this question on to the leader. While either of them starts, that takes seconds. */
+/** The broker forwards DescribeQuorum to the leader. While either of them starts, that takes seconds. */
 const QUORUM_ANSWER_MS = 10_000
-/** How long the broker's state waits for that answer; a later answer is reported with the next state. */
+/** How long a poll waits for DescribeQuorum; a later response is reported with the next poll. */
 const QUORUM_WAIT_MS = 1_000
-/** For how long the last answer about the quorum is used. */
+/** How long a DescribeQuorum response stays valid. */
 const QUORUM_MS = 5_000
 
 /**
- * One process of a node that the lab did not start, as far as the Kafka protocol shows it. Its broker answers Metadata
- * requests, and the leader of the quorum says by DescribeQuorum how far each voter is. No broker reports its vote, or
- * what its recovery found, but the node's log may.
+ * Monitors one incarnation of an attached node over the Kafka protocol: Metadata from its own broker, and each voter's
+ * position from DescribeQuorum. Neither includes the vote or the result of recovery, but the node's log may.
  */
 export class ExternalMonitor implements AttachedMonitor {
   readonly source = 'kafka'
@@ -43,7 +42,7 @@ export class ExternalMonitor implements AttachedMonitor {
   readonly #group: string
   readonly #shift: number
   readonly #cluster: KafkaCluster
-  /** Separate connections: brokers answer requests in order, so Metadata would have to wait for DescribeQuorum. */
+  /** Separate connections: brokers respond in order, so Metadata would have to wait for DescribeQuorum. */
   readonly #quorums: KafkaCluster
   readonly #asking = new Map<string, Promise<boolean>>()
   readonly #reporter: IncarnationReporter
@@ -52,7 +51,7 @@ export class ExternalMonitor implements AttachedMonitor {
   #settleReady: (line: ReadyLine | undefined) => void = () => undefined
   #settleGone: (why: string) => void = () => undefined
   #answered = false
-  /** When the question was asked that it answered last. */
+  /** When the last request that got a response was sent. */
   #heardMs = Number.NEGATIVE_INFINITY
   #topics: TopicSeen[] = []
   #topicsMs = Number.NEGATIVE_INFINITY
@@ -106,11 +105,11 @@ export class ExternalMonitor implements AttachedMonitor {
     if (this.#closed || !this.#answered) return undefined
     const askedMs = performance.now()
     await within(this.#askedNow(), withinMs)
-    // An old answer is not its current state.
+    // A stale response does not count as the current state.
     return this.#closed || this.#heardMs < askedMs ? undefined : this.#live()
   }
 
-  /** The leader of the quorum may be silent for seconds, so this does not wait for it. */
+  /** The quorum leader may not respond for seconds, so this does not wait for it. */
   async #askedNow(): Promise<void> {
     await this.#hearing
     if (this.#closed) return
@@ -145,7 +144,7 @@ export class ExternalMonitor implements AttachedMonitor {
     this.#report()
   }
 
-  /** Does its own broker answer? Calls that come meanwhile share the answer. */
+  /** Does its own broker respond? Concurrent calls share one request. */
   #hear(): Promise<boolean> {
     this.#hearing ??= this.#hearNow().finally(() => {
       this.#hearing = undefined
@@ -169,7 +168,7 @@ export class ExternalMonitor implements AttachedMonitor {
       await this.#askBroker(own)
       return true
     } catch (error) {
-      // A connection may end for many reasons. But when the broker does not accept a new one either, it is gone.
+      // A connection may close for many reasons. The broker is down only if it refuses a new one too.
       if (own.lost !== undefined) await this.#askAgain(own.lost)
       else if (error instanceof NoResponse) this.#silent()
       else own.close()
@@ -231,7 +230,7 @@ export class ExternalMonitor implements AttachedMonitor {
     }
   }
 
-  /** Asks one broker about the quorum. True when it answered in time. There is one question at a time to each. */
+  /** Sends DescribeQuorum to one broker, one request at a time. True if it responded in time. */
   async #quorumOf(at: Address): Promise<boolean> {
     if (at.port === 0) return false
     const key = `${at.host}:${at.port}`
@@ -246,7 +245,7 @@ export class ExternalMonitor implements AttachedMonitor {
       const told = await describeQuorum(connection, QUORUM_ANSWER_MS)
       if (typeof told === 'number') return false
       const seen = this.#shiftedQuorum(told)
-      // Answers may arrive out of order; an older one is ignored.
+      // Responses may arrive out of order; an older one is ignored.
       if (this.#quorum && seen.epoch < this.#quorum.seen.epoch) return false
       this.#quorum = {seen, atMs: performance.now()}
       const own = replicaOf(seen, this.#node.node)
@@ -283,7 +282,7 @@ export class ExternalMonitor implements AttachedMonitor {
     this.#reporter.changed(state)
   }
 
-  /** The leader's view of this node; undefined while no leader answers. */
+  /** The leader's view of this node; undefined while no leader responds. */
   #state(): GroupState | undefined {
     if (!this.#quorum || performance.now() - this.#quorum.atMs > QUORUM_MS) return undefined
     const {seen} = this.#quorum

@@ -3,12 +3,12 @@ import type {EngineNode} from '../api.ts'
 
 type ServerNode = EngineNode<'admin' | 'metrics' | 'wal'>
 
-/** `raft-cluster`: everything is in flags (2.5.0) · `start`: there is a configuration file. */
+/** `raft-cluster`: configured by flags (2.5.0). `start`: configured by a file. */
 export type Generation = 'raft-cluster' | 'start'
 
 const HELP_MS = 10_000
 
-/** Which generation a program is, by the commands in its help; a text when it is neither. */
+/** Identifies the generation by the commands in the help text. Any other string says why it is neither. */
 export function generationIn(help: string): Generation | string {
   const commands = new Set([...help.matchAll(/^\s{2,}([a-z][a-z-]*)(?:\s{2,}|\s*$)/gm)].map(m => m[1]))
   if (commands.has('raft-cluster')) return 'raft-cluster'
@@ -25,10 +25,10 @@ export async function generationOf(binary: string): Promise<Generation | string>
   return generationIn(asked.all)
 }
 
-/** The ports of one node, relative to its Kafka port. The server itself computes the one for its WAL. */
+/** The ports of one node, relative to its Kafka port. The server computes the WAL port itself. */
 export const ABOVE = {peer: 100, admin: 2, metrics: 3, wal: 10} as const
 
-/** Further ports of the newer server, which cannot be changed: so only one such cluster can run on a machine. */
+/** Further ports of the newer server. They cannot be changed, so only one such cluster can run on a machine. */
 export function fixedPorts(node: number): number[] {
   return [10_000 + node, 13_000 + node, 6_091 + node]
 }

@@ -6,10 +6,10 @@ import {ABOVE, configFile, fileArgs, flagArgs, type Generation, generationOf} fr
 import {contract} from './contract.ts'
 import {ServerMonitor} from './monitor.ts'
 
-/** What its Raft does, and errors. The other modules would print kilobytes for every write. */
+/** Raft messages and errors only. The other modules would print kilobytes for every write. */
 const RUST_LOG = 'error,raft=info,chronik_raft=info,chronik_server::raft=info,chronik_wal::raft=info'
 
-/** The Rust server that chronik's framing and log phrases come from. The user provides the program. */
+/** The Rust server from which the embedded broker has its framing and log messages. The user provides the program. */
 export const chronikServerDefinition: Definition<'admin' | 'metrics' | 'wal'> = {
   ...contract,
   ports: ['admin', 'metrics', 'wal'],
@@ -44,7 +44,7 @@ async function findServer({binary}: EngineOptions): Promise<{binary: string; gen
   const stat = statSync(binary, {throwIfNoEntry: false})
   if (!stat?.isFile())
     throw missing(`${binary} is not a file: --binary PATH or CHRONIK_SERVER must name a chronik-server.`)
-  // Asked once for each file, because other nodes are being watched while one is started.
+  // Cached, so that running `--help` does not delay the monitoring of other nodes.
   const key = `${binary} ${stat.mtimeMs} ${stat.size}`
   const generation = GENERATIONS.get(key) ?? (await generationOf(binary))
   GENERATIONS.set(key, generation)

@@ -8,14 +8,14 @@ const ENTRIES = /Recovered (\d{1,15}) Raft entries \(index (\d{1,15})-(\d{1,15})
 const HARD_STATE = /Recovered HardState: term=(\d{1,15}), vote=(\d{1,15}), commit=(\d{1,15})/
 const LEADER = /became leader at term (\d{1,15})/
 
-/** Reads a log line by line: what the last recovery in it said, and which leaderships followed. */
+/** Extracts the last recovery, and the leaderships after it, from the lines of a log. */
 export class RecoveryReader {
   readonly #file: string
   #reported: LoggedRecovery | undefined
   #ended: LogLine | undefined
   #recoveries = 0
 
-  /** `file` is the name of the log when a place in it is shown. */
+  /** `file`: the log's name in reports. */
   constructor(file: string) {
     this.#file = file
   }

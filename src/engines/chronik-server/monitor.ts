@@ -21,9 +21,8 @@ const LEADERLESS_MS = 2_000
 const PORT_TAKEN = /Address already in use|AddrInUse/
 
 /**
- * One process of a chronik-server. It cannot be asked for term, vote and commit. They come from its log, as far as that
- * has them, and are marked with source `log`. It is ready when its Kafka port answers, or when it has been restarted
- * and waits for a leader.
+ * Monitors one incarnation of a chronik-server. It has no API for term, vote and commit, so they come from its log
+ * (source `log`). It is ready when its Kafka port responds, or when it has restarted and waits for a leader.
  */
 export class ServerMonitor implements NodeMonitor {
   readonly source = 'log'
@@ -66,7 +65,7 @@ export class ServerMonitor implements NodeMonitor {
     this.#report()
   }
 
-  /** Whether a restarted node finds a leader is for the checks to say, so its start does not wait for one. */
+  /** The checks decide whether a restarted node finds a leader, so its start does not wait for one. */
   #raftRuns(): void {
     const isRestart = (this.#reader.result()?.entries?.entries ?? 0) > 0
     if (isRestart) this.#leaderless ??= setTimeout(() => this.#process.ready(), LEADERLESS_MS)

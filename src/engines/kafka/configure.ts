@@ -26,7 +26,7 @@ const LOCAL = [
   /\.(class|class\.name|classes|reporters)$/,
 ]
 
-/** Where a file says nothing, its author runs Kafka's default rather than chronik's. */
+/** A key that the user's file omits gets Kafka's default rather than chronik's. */
 const KAFKA_DEFAULTS = {
   'min.insync.replicas': '1',
   'replica.lag.time.max.ms': '30000',

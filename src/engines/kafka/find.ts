@@ -50,7 +50,7 @@ export function findJava(): string | undefined {
   return own && isProgram(own) ? own : onPath('java')
 }
 
-/** The folder with the jars: `home` itself, or the one in a distribution; undefined when there is no broker in it. */
+/** The directory with the jars: `home` itself, or the one in a distribution; undefined if it has no broker. */
 export function jarsIn(home: string): string | undefined {
   for (const dir of [join(home, 'libs'), home]) {
     const names = existsSync(dir) && statSync(dir).isDirectory() ? readdirSync(dir) : []
@@ -64,21 +64,18 @@ function versionIn(jars: string): string {
   return /^kafka_2\.\d+-([\d.]+)/.exec(jar ?? '')?.[1].replace(/\.$/, '') ?? 'unknown'
 }
 
-/** What is needed to run a node: Java, the jars, and the archive of their classes if there is one. */
+/** Java, the jars, and their class data sharing archive if there is one. */
 export interface KafkaInstall {
   java: string
   jars: string
   version: string
   archive: string
   hasArchive: boolean
-  /** Where a log directory is kept as this release formats it. */
+  /** The cached result of `kafka-storage format` for this release. */
   formatted: string
 }
 
-/**
- * Finds Kafka by the command line, KAFKA_HOME, or as installed by chronik. Throws, with what to do, when something is
- * missing.
- */
+/** Finds Kafka by the command line, KAFKA_HOME, or chronik's cache. Throws, with advice, if something is missing. */
 export function findKafka(options: StoredOptions): KafkaInstall {
   const {release, defaultRelease = FORMER_DEFAULT} = options
   if (release) checkSupported(release)

@@ -8,7 +8,7 @@ import type {KafkaInstall} from './find.ts'
 import {kafkaUuid, metaProperties} from './properties.ts'
 
 const FORMAT_MS = 300_000
-/** The tool asks for the configuration of a node. It starts none, and nothing of this gets into what is kept. */
+/** The tool requires a node configuration. It starts no node, and none of these values reach the cached result. */
 const ANY_NODE = `process.roles=broker,controller
 node.id=1
 listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093
@@ -18,9 +18,8 @@ log.dirs=data
 `
 
 /**
- * Fills the log directory of a new node, as `kafka-storage format` does: with the features that this release
- * switches on in new clusters. The tool takes seconds, and what it writes differs from node to node in
- * `meta.properties` alone, so its work is kept in the cache.
+ * Formats the log directory of a new node with `kafka-storage format`, which enables the default features of this
+ * release. The tool takes seconds, and its output differs between nodes only in `meta.properties`, so it is cached.
  */
 export async function format(node: EngineNode, install: KafkaInstall): Promise<void> {
   const {dir} = node

@@ -14,7 +14,7 @@ import {serverProperties} from './properties.ts'
 
 const FETCH_MS = 300_000
 const ARCHIVE_MS = 60_000
-/** For programs that run to their end. Their output comes as lines, stdout and stderr together. */
+/** For short-lived tools: stdout and stderr are merged, and read as lines. */
 const TOOL = {stdin: 'ignore', all: true, lines: true, reject: false} as const
 const LOG4J_VERSION = '2.25.3'
 
@@ -89,8 +89,8 @@ export async function installKafka(say: (line: string) => void, release = KAFKA_
 }
 
 /**
- * The folder gets its name only when it is complete. What another installation has put there meanwhile stays: nodes may
- * run from it already.
+ * The directory is renamed only when it is complete. One that a concurrent installation has created stays, because
+ * nodes may already run from it.
  */
 function putInPlace(work: string, home: string): void {
   if (jarsIn(home)) return
@@ -103,8 +103,8 @@ function putInPlace(work: string, home: string): void {
 }
 
 /**
- * Makes an archive of classes, which halves the start of every later node: one node runs alone until it has started,
- * and writes the archive when it ends.
+ * Creates a class data sharing archive, which halves the start time of every node. A single node is started, and writes
+ * the archive when it exits.
  */
 async function makeArchive(install: KafkaInstall, node: EngineNode): Promise<void> {
   const dir = node.configDir

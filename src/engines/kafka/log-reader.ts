@@ -2,15 +2,15 @@ import type {LoggedRecovery, OutputLine} from '../api.ts'
 import {CLUSTER_METADATA} from './contract.ts'
 import {cutIn, loadedEnd, type Transition, transitionIn} from './log.ts'
 
-/** What a Kafka node's log says of its process; of the last one when the log has several. */
+/** Extracts the state of the last incarnation from a Kafka node's log. */
 export class KafkaLogReader {
   readonly #file: string
   #reported: LoggedRecovery
   #state: Transition | undefined
-  /** Where the last line with a change is. */
+  /** The position of the last line with a state change. */
   #changedAt = 0
 
-  /** `file`: the name of the log when a place in it is shown. `from`: where the lines of the process begin. */
+  /** `file`: the log's name in reports. `from`: the byte at which this incarnation begins. */
   constructor(file: string, from = 0) {
     this.#file = file
     this.#reported = this.#born({at: from, bytes: 0}, 1)
@@ -24,7 +24,7 @@ export class KafkaLogReader {
   take({text, ...line}: OutputLine): Transition | undefined {
     const end = loadedEnd(text)
     const to = transitionIn(text)
-    // A process begins with a log that is loaded, or with a first state.
+    // An incarnation begins with the loading of the metadata log, or with an initial state.
     if (this.#state && (end !== undefined || to?.first)) {
       const cuts = this.#reported.cuts?.filter(c => c.at > this.#changedAt)
       this.#reported = {...this.#born(line, this.#reported.recoveries + 1), cuts: cuts?.length ? cuts : undefined}

@@ -9,10 +9,10 @@ export interface Transition {
   epoch: Term
   /** 0: not known. */
   leader: NodeId
-  /** 0: none; undefined when the state does not say. */
+  /** 0: none; undefined if the state does not include it. */
   vote: NodeId | undefined
   highWatermark?: Offset
-  /** The first change of this process: what it recovered. */
+  /** The first transition of this incarnation, which shows its recovered state. */
   first: boolean
   /** For a new leader: the voters that elected it. */
   votes?: NodeId[]
@@ -28,7 +28,7 @@ const ROLES: Record<string, Role> = {
   LeaderState: 'leader',
 }
 
-/** Undefined when the line is not one. */
+/** Undefined if the line is not a transition. */
 export function transitionIn(text: string): Transition | undefined {
   const match = TRANSITION.exec(text)
   if (!match) return undefined
@@ -53,7 +53,7 @@ export function transitionIn(text: string): Transition | undefined {
   }
 }
 
-/** A winner has deleted its own vote. A node that resigned, or whose state does not say it, has an unknown one. */
+/** A leader has cleared its own vote. It is unknown for a node that resigned, or whose state omits it. */
 function voteIn(state: string, said: string, own: NodeId): NodeId | undefined {
   if (state === 'CandidateState') return own
   if (state.startsWith('Leader')) return 0
@@ -68,13 +68,13 @@ function granted(text: string): NodeId[] | undefined {
   return votes.length > 0 ? votes.map(match => Number(match[1])) : undefined
 }
 
-/** The end of the metadata log, from the line that says that it is loaded. */
+/** The end offset of the metadata log, from the line that reports its loading. */
 export function loadedEnd(text: string): Offset | undefined {
   const end = /\[LogLoader partition=__cluster_metadata-0[^\]]*\] Loading producer state till offset (\d+)/.exec(text)
   return end ? Number(end[1]) : undefined
 }
 
-/** Kafka found bytes in a log that are not batches, and continues without what follows. */
+/** Kafka found invalid bytes in a log, and truncated it there. */
 export function cutIn(text: string): string | undefined {
   const found = /Found invalid messages in log segment (\S+) at byte offset (\d+)/.exec(text)
   if (found) return `${found[1].slice(found[1].lastIndexOf('/') + 1)}@${found[2].replace(/\D/g, '')}`

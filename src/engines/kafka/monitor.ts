@@ -18,19 +18,16 @@ import {loadedEnd, PORT_TAKEN, STARTED, type Transition} from './log.ts'
 import {KafkaLogReader} from './log-reader.ts'
 
 const POLL_MS = 200
-/** On a busy machine an answer may take so long. If it is given up earlier, the node has to make it twice. */
+/** A response may take this long on a busy machine. A shorter timeout would only make the node compute it twice. */
 const RESPONSE_TIMEOUT_MS = 3_000
-/**
- * How long a node is waited for whose quorum has no leader that answers. Any other is waited for until its broker takes
- * part.
- */
+/** How long a start waits while no quorum leader responds. With a leader, it waits until the broker has joined. */
 const LEADERLESS_MS = 5_000
 const STARTED_MS = 20_000
 const PORTS = {clock: nodeClock, network: nodeNetwork, foreign: {}}
 
 /**
- * One process of a Kafka node. Its role in the quorum is in its log once a change is durable; its leader reports how
- * far the log is committed and held; topics and replicas come from its own broker.
+ * Monitors one incarnation of a Kafka node. Its quorum role comes from its log, once a change is durable; the commit
+ * and end offsets from the quorum leader; topics and replicas from its own broker.
  */
 export class KafkaMonitor implements NodeMonitor {
   readonly source = 'kafka'
@@ -40,7 +37,7 @@ export class KafkaMonitor implements NodeMonitor {
   readonly #reader: KafkaLogReader
   #state: Transition | undefined
   #started = false
-  /** By this process's own answers: the end of its metadata log, and up to where it is committed. */
+  /** From this incarnation's own responses: the end offset and high watermark of its metadata log. */
   #end = -1
   #commit = -1
   #quorum: Quorum | undefined
@@ -75,7 +72,7 @@ export class KafkaMonitor implements NodeMonitor {
     if (to.highWatermark !== undefined) this.#commit = Math.max(this.#commit, to.highWatermark - 1)
     if (to.epoch !== this.#state?.epoch || to.leader !== this.#state.leader) {
       this.#quorum = undefined
-      // The former leader is not waited for any more.
+      // Stop waiting for the former leader.
       for (const connection of this.#connections.values()) connection.close()
     }
     this.#state = to
@@ -124,13 +121,12 @@ export class KafkaMonitor implements NodeMonitor {
     const served = this.#group().serving
     const topics = this.#lookAtTopics()
     await this.#lookAtQuorum()
-    // The positions would be out of date after its broker was asked for topics.
+    // Published now, because the offsets would be stale after the Metadata request.
     this.#process.publish()
     await topics
     this.#process.publish()
     if (this.#closed || !this.#state || !this.#polling) return
-    // The commit position grows twice a second while nothing else happens, so only a change that others wait for is
-    // reported.
+    // The commit offset grows twice a second even when idle, so only a change that others wait for is reported.
     if (this.#group().serving !== served) this.#report()
   }
 
@@ -151,10 +147,10 @@ export class KafkaMonitor implements NodeMonitor {
       this.#quorum = seen
       const own = replicaOf(seen, this.#node.number)
       const leads = seen.leader === this.#node.number
-      // The leader may still have the position of the process before this one.
+      // The leader may still have the position of the previous incarnation.
       if (own && (leads || own.lastFetchMs >= this.#bornWallMs)) this.#end = own.logEndOffset - 1
-      // A new leader does not know it before a quorum has its first entries. A decrease within one epoch is reported as
-      // it is.
+      // A new leader does not know the high watermark until a quorum has its first entries. A decrease within one epoch
+      // is reported as it is.
       const known = seen.highWatermark - 1
       if (known >= 0 && (leads || known <= this.#end)) this.#commit = fell ? known : Math.max(this.#commit, known)
     } catch {

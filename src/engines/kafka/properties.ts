@@ -17,7 +17,7 @@ const QUICK: Record<string, string> = {
   'controller.quorum.fetch.timeout.ms': '1200',
   'controller.quorum.election.backoff.max.ms': '200',
   'controller.quorum.request.timeout.ms': '1000',
-  // A controller that is cut off ends no connection: so long is it waited for.
+  // An isolated controller closes no connection, so this timeout decides how long a broker waits for it.
   'controller.socket.timeout.ms': '1500',
   'broker.heartbeat.interval.ms': '300',
   'broker.session.timeout.ms': '2000',
@@ -34,7 +34,7 @@ const SMALL: Record<string, string> = {
   'transaction.state.log.num.partitions': '1',
 }
 
-/** What topics call by another name than the broker, whose default it is. */
+/** The broker's names for the defaults of topic settings. */
 const OF_BROKER: Readonly<Record<string, string>> = {
   'flush.messages': 'log.flush.interval.messages',
   'flush.ms': 'log.flush.interval.ms',
@@ -67,7 +67,7 @@ export function serverProperties(node: EngineNode, release: string): string {
   const replicas = String(settings['default.replication.factor'])
   const inSync = String(settings['min.insync.replicas'])
   const {properties = {}, origin} = node.options
-  // With the user's file, Kafka's own topics have its defaults, as far as there are brokers for them.
+  // With the user's file, internal topics have Kafka's default replication, limited by the number of brokers.
   const brokers = members.filter(m => m.roles.includes('broker')).length
   const internal = origin?.file
     ? {replicas: String(Math.min(3, brokers)), inSync: brokers < 3 ? '1' : '2'}
@@ -85,8 +85,8 @@ export function serverProperties(node: EngineNode, release: string): string {
       .map(m => `${m.id}@${m.advertise.peer}`)
       .join(','),
     'log.dirs': node.dir,
-    // By default a node ends itself that has found no quorum for a minute: while the others are down, or on a machine
-    // that gives them no time.
+    // By default, a node exits after a minute without a quorum. That can happen while the others are down, or on a busy
+    // machine.
     'initial.broker.registration.timeout.ms': '3600000',
     'default.replication.factor': replicas,
     'offsets.topic.replication.factor': internal.replicas,
@@ -147,7 +147,7 @@ function logProperties(settings: NodeSettings): Record<string, string> {
   return Object.fromEntries(Object.entries(properties).map(([name, value]) => [name, String(value)]))
 }
 
-/** As a Java properties file wants it, which is read as Latin-1. */
+/** Escapes a value for a Java properties file, which is read as Latin-1. */
 function escaped(value: string): string {
   return value
     .replaceAll('\\', '\\\\')
@@ -155,7 +155,7 @@ function escaped(value: string): string {
     .replace(/[^\u0020-\u007e]/g, c => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }
 
-/** `meta.properties` makes a folder a node's log directory; Kafka's `format` writes the same. */
+/** `meta.properties` identifies a node's log directory; `kafka-storage format` writes the same. */
 export function metaProperties(o: EngineNode): string {
   return `version=1\ncluster.id=${kafkaUuid(o.clusterId)}\nnode.id=${o.id}\ndirectory.id=${kafkaUuid(o.directoryId)}\n`
 }

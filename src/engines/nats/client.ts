@@ -53,7 +53,7 @@ class StreamClient implements LogClient {
     return eachStream(topic, partitions, JetStreamApiCodes.StreamNotFound, name => this.#streams.delete(name))
   }
 
-  /** "No responders" means that the server delivered the message to nobody, so it is safe to send it again. */
+  /** "No responders" means that the server did not deliver the message, so it is safe to send it again. */
   async append(log: LogAddress, value: string, {signal}: {signal: AbortSignal}): Promise<AppendResult> {
     for (let attempt = 0; attempt < NO_RESPONDERS.attempts; attempt++) {
       try {

@@ -58,7 +58,7 @@ export function serverConfig({
     'jetstream.store_dir': dir,
     'cluster.name': `chronik-${clusterId.slice(0, 8)}`,
     'cluster.listen': `${listen.peer}`,
-    // Servers tell each other this address, and open further routes to it.
+    // Servers gossip this address, and open further routes to it.
     'cluster.advertise': `${advertise.peer}`,
     // The first election takes the size of the cluster from this list, so it includes the node itself.
     'cluster.routes': members.map(member => `nats://${member.advertise.peer}`),

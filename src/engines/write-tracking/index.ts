@@ -16,7 +16,7 @@ export async function keepsUnsynced(node: NodeConfig, launch: NodeLaunch): Promi
   return {...launch, command, args}
 }
 
-/** Before each start: the words to put before the command. None on a plain disk. */
+/** The prefix of the command for the next start. Empty on a plain disk. */
 export async function trackingPrefix({unsyncedDir, dataDir}: NodeConfig, command: string): Promise<string[]> {
   if (unsyncedDir === undefined) return []
   const program = programAt(command)

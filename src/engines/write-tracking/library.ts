@@ -15,11 +15,11 @@ export async function libraryFor({arch}: Program, side: string): Promise<string>
   if (!existsSync(built)) await compileLibrary(own)
   else if (/[\s:]/.test(built)) copyFileSync(built, own)
   else return built
-  // LD_PRELOAD is a list that spaces and colons divide. Nodes are started in the folder in which `side` lies.
+  // Spaces and colons separate the entries of LD_PRELOAD. A node's working directory is the parent of `side`.
   return /[\s:]/.test(own) ? `./${basename(side)}/library.so` : own
 }
 
-/** For processors that the package has no library for: by the machine's own compiler. */
+/** For architectures without a prebuilt library; uses the machine's C compiler. */
 export async function compileLibrary(into: string): Promise<void> {
   const {execa} = await import('execa')
   const flags = ['-shared', '-fPIC', '-O2', '-nostdlib', '-fno-stack-protector', '-fvisibility=hidden']

@@ -7,7 +7,7 @@ export interface Program {
   path: string
   /** `other` includes scripts, and commands that cannot be found. */
   kind: 'Java' | 'Go' | 'static' | 'other'
-  /** In the words of `process.arch`. */
+  /** As in `process.arch`. */
   arch: string
 }
 
