@@ -8,8 +8,8 @@ import {readSpec} from './files/spec.ts'
 type Guarded = Pick<ClusterSnapshot, 'dir' | 'security'>
 
 /**
- * What the lab itself needs to speak with the brokers of a cluster. It is read where the cluster keeps it, and never
- * part of a snapshot, which goes into reports.
+ * The credentials of chronik's own clients. They are read from the cluster's directory and are never part of a
+ * snapshot, because snapshots go into reports.
  */
 export function accessTo(snapshot: Guarded & EngineRef, foreign: Access['foreign'] = {}): Access {
   if (snapshot.engine === ATTACHED) return {...readSpec(snapshot.dir)?.engineOptions?.attached?.credentials, foreign}
@@ -22,7 +22,7 @@ export function accessTo(snapshot: Guarded & EngineRef, foreign: Access['foreign
   }
 }
 
-/** The keys and first users of a cluster. Undefined: its ports are open to anybody. */
+/** The keys and initial users of a cluster. Undefined: it has no security. */
 export function keptSecurity({dir, security}: Guarded): (ClusterSecurity & {secret: string}) | undefined {
   if (security === undefined) return undefined
   const spec = readSpec(dir)

@@ -2,8 +2,8 @@ import {ChronikError} from '../base/errors.ts'
 import {given} from '../io/node/given-time.ts'
 
 /**
- * Runs what has waits in it. When one of them had run out because the machine gave no time, `busy` is told so with
- * figures; an error says it itself.
+ * Runs an operation that waits. If a wait expired because the machine was busy, `busy` gets the figures; an error
+ * includes them itself.
  */
 export async function accounted<T>(run: () => Promise<T>, busy: (words: string) => void): Promise<T> {
   const account = given.account()

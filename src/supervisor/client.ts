@@ -26,7 +26,7 @@ interface Listeners {
 const RESPONSE_TIMEOUT_MS = 5_000
 const LOOK_MS = 20_000
 
-/** A conversation with a cluster's supervisor: what command line, dashboard and labs all speak through. */
+/** A connection to a cluster's supervisor, used by the CLI, the dashboard and labs. */
 export class SupervisorClient {
   readonly hello: SupervisorResponses['hello']
   /** Settles when the connection ends, for whatever reason. */
@@ -92,7 +92,7 @@ export class SupervisorClient {
     return this.#call({call: 'ask', ...(nodes ? {nodes} : {})}) as Promise<NodeReading[]>
   }
 
-  /** `onProgress` hears what has happened so far, in words and as it was told. */
+  /** `onProgress` gets each observation, as text and as data. */
   async act(action: Action, onProgress?: (line: string, fact: Fact) => void): Promise<ActionResult & Outcome> {
     const progress = (fact: Fact): void => {
       for (const line of inWords(fact)) onProgress?.(line, fact)
@@ -140,7 +140,7 @@ function withOutcome(reported: NodeEffect): NodeEffect {
   return {...reported, outcome: reported.note === 'not confirmed' ? 'unconfirmed' : 'applied'}
 }
 
-/** `withinMs`: what is simply looked up is answered soon, or something is wrong with the supervisor. */
+/** `withinMs`: a mere lookup that takes longer means that the supervisor is stuck. */
 async function call(path: string, socket: SocketClient, request: Request, o?: CallOptions): Promise<unknown> {
   try {
     return await socket.call(request, o)

@@ -14,7 +14,7 @@ import type {Journal} from './journal.ts'
 import {showsLeader} from './leaders.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
 
-/** Behind the state of a node that runs, and reaches no quorum. */
+/** Appended to the state of a running node that reaches no quorum. */
 const CUT_OFF = 'cut off'
 
 const FAULT_WORDS: Record<FaultKind, string> = {
@@ -27,14 +27,14 @@ const FAULT_WORDS: Record<FaultKind, string> = {
   disk: 'disk',
 }
 
-/** One word for a cluster in which a broker runs. `up`: nodes that run and are not cut off. */
+/** The health of a cluster in which a broker runs. `up`: nodes that run and are not cut off. */
 function health(up: readonly NodeView[], quorum: number, nodes: readonly NodeView[], leader: boolean): ClusterHealth {
   if (up.filter(n => !n.observer).length < quorum) return 'NO QUORUM'
   if (!leader) return 'NO LEADER'
   return up.length < nodes.length ? 'DEGRADED' : 'HEALTHY'
 }
 
-/** Do partitions part this node from so many voters that no quorum is left to it? */
+/** Do network partitions keep this node from reaching a quorum? */
 export function isCutOff(node: NodeId, voters: readonly NodeId[], quorum: number, faults: readonly Fault[]): boolean {
   const cut = new Set<NodeId>()
   for (const {kind, undo} of faults)

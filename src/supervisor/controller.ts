@@ -42,17 +42,15 @@ import {verbOf} from './verbs/index.ts'
 import type {Cluster, Order} from './verbs/verb.ts'
 import {Waits} from './waits.ts'
 
-/** An election that is going on is waited for, when a verb names the leader. */
+/** How long an action that selects the leader waits for an election. */
 const ELECTION_MS = 5_000
 const HEAL_AGAIN_MS = 500
-/** Nodes tell each other that they live every 40 ms, calm ones every 200 ms. */
+/** Nodes send heartbeats every 40 ms, or every 200 ms with `timing=calm`. */
 const QUIET_MS = {normal: 120, calm: 600}
 
 type GroupEvent = GroupChange & {node: NodeId; incarnation: string}
 
-/**
- * Owner of every process of a cluster. Actions come one after the other; exits and what nodes tell reach it as events.
- */
+/** Owns every process of a cluster. Actions run one at a time; exits and state changes arrive as events. */
 export class Controller implements Cluster {
   readonly spec: ClusterSpec
   readonly dir: string
@@ -65,7 +63,7 @@ export class Controller implements Cluster {
   readonly #cannot: Lacks
   readonly #waits = new Waits()
   readonly metadataGroup: GroupName
-  /** Why it has no relays, when it has none. */
+  /** Why the cluster has no relays, if it has none. */
   readonly #noLinks: string
   readonly whyNoPoints: string | undefined
   readonly #changed = new Set<() => void>()
@@ -79,7 +77,7 @@ export class Controller implements Cluster {
   readonly faults: FaultList
   readonly network: NetworkFaults
   readonly inside: InsideFaults
-  /** When the metadata group had a leader the last time, ms of the monotonic clock. */
+  /** When the metadata group last had a leader (monotonic clock, ms). */
   #leaderSeenMs = performance.now()
   isOver = false
   heldBy: {why: string; owner: unknown} | undefined
@@ -196,7 +194,7 @@ export class Controller implements Cluster {
       })
   }
 
-  /** Waits for a fact about this cluster; undefined when it did not come in time. */
+  /** Waits for a condition on the cluster; undefined on a timeout. */
   until<T>(fact: () => T | undefined, withinMs: number): Promise<T | undefined> {
     return new Promise(resolve => {
       const look = (): void => {
@@ -205,7 +203,7 @@ export class Controller implements Cluster {
         end(found)
       }
       const forget = this.onChange(look)
-      // What is over before it begins is looked at once.
+      // The condition is evaluated once even with a timeout of 0.
       const forgetLimit = given.after(withinMs, () => end(undefined))
       const end = (found: T | undefined): void => {
         forgetLimit()
@@ -216,7 +214,7 @@ export class Controller implements Cluster {
     })
   }
 
-  /** Leader of a group as its nodes tell: the one of the highest term that runs. */
+  /** The running node that reports being leader in the highest term. */
   leader(group: string): {node: NodeHandle; term: number} | undefined {
     const id = findLeader(reportsOf(this.nodes), group, 'elected')
     const node = id === undefined ? undefined : this.node(id)
@@ -234,7 +232,7 @@ export class Controller implements Cluster {
     )
   }
 
-  /** Waits until every node that is up follows the leader that there is. */
+  /** Waits until every node that is up is in the leader's term. */
   async allFollow(withinMs: number): Promise<void> {
     await this.until(() => {
       const leader = this.leader(this.metadataGroup)
@@ -243,7 +241,7 @@ export class Controller implements Cluster {
     }, withinMs)
   }
 
-  /** Does what is asked, one order after the other. `signal`: whoever asked is gone; what repeats ends then. */
+  /** Queues an action. `signal`: the requester has disconnected, which ends a repeating action. */
   act(
     action: Action,
     by: Requester,
@@ -295,8 +293,8 @@ export class Controller implements Cluster {
   }
 
   /**
-   * Cuts and troubles end at once: the order that has its turn may wait for a leader that only their end brings. A node
-   * that cannot be told now (it is paused) is told as soon as it can.
+   * Network, disk and clock faults expire outside the queue: the running action may be waiting for a leader that they
+   * prevent. For a paused node, the heal is retried.
    */
   #expired(fault: Fault, wasTried = false): void {
     const heal: Action = {do: 'heal', faults: [fault.name]}
@@ -317,7 +315,7 @@ export class Controller implements Cluster {
     })
   }
 
-  /** Every link, measured now. */
+  /** Probes every link. */
   async links(): Promise<LinkView[]> {
     if (this.#links) return this.#links.probe()
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, this.#noLinks)
@@ -381,7 +379,7 @@ export class Controller implements Cluster {
     if (n.running) throw new ChronikError('CHRONIK_RUNNING', EXIT.labState, `n${node} is now ${n.state}.`)
     if (this.#cannot.members === undefined) nameEmptyDisk(this, n)
     const line = await n.start(how).catch((error: unknown) => {
-      // Nobody waits for one that has no process.
+      // Connections do not wait for a node that has no process.
       if (!n.running) this.#links?.down(node)
       throw error
     })
@@ -390,7 +388,7 @@ export class Controller implements Cluster {
     return line
   }
 
-  /** Everything down; `kill` leaves no grace. */
+  /** Stops all nodes; `kill` allows no grace period. */
   async end(mode: 'stop' | 'kill', by: string): Promise<{stopped: NodeId[]; notes: string[]}> {
     this.isOver = true
     const end = (nodes: NodeHandle[]) =>

@@ -2,8 +2,8 @@ import {type GroupName, METADATA_GROUP, splitGroupName} from '../base/ids.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
 
 /**
- * These groups, without those of topics that the leader of the metadata does not know any more. Clients may delete a
- * topic at any time, and whoever waits for one of its groups then would wait in vain.
+ * Omits the groups of topics that the metadata leader no longer lists. Clients may delete a topic at any time, and a
+ * wait for its groups would then never end.
  */
 export function withoutDeleted(groups: readonly GroupName[], readings: readonly NodeReading[]): GroupName[] {
   const leaders = readings.filter(({live}) => live?.groups.some(g => g.group === METADATA_GROUP && g.serving))

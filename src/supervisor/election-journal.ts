@@ -2,7 +2,7 @@ import type {NodeId} from '../base/ids.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
 import type {Journal} from './journal.ts'
 
-/** Who stands for election and who leads, in the journal: once each, however often a node tells what it is. */
+/** Journals each candidacy and leadership once, however often a node reports it. */
 export class ElectionJournal {
   readonly #journal: Journal
   readonly #said = new Map<NodeId, string>()

@@ -5,11 +5,11 @@ import type {NodeId} from '../base/ids.ts'
 import type {JournalEvent, JournalKind} from '../contracts/journal.ts'
 
 const KEPT = 2_000
-/** As much of the journal's end as a new supervisor reads: it holds so many events, and some more. */
+/** How much of the journal's end a new supervisor reads; enough for more than `KEPT` events. */
 const TAIL_BYTES = 4 << 20
 
 /**
- * `events.jsonl`: everything done and seen, numbered, appended at once. The newest events are kept in memory for
+ * `events.jsonl`: all actions and observations, numbered and appended immediately. The newest events stay in memory for
  * subscribers.
  */
 export class Journal {
@@ -17,7 +17,7 @@ export class Journal {
   readonly #listeners = new Set<(event: JournalEvent) => void>()
   readonly #recent: JournalEvent[] = []
   #number = 0
-  /** The last line may have been cut short: the next one begins on a line of its own. */
+  /** The last line is torn, so the next event must begin with a newline. */
   #torn = false
 
   constructor(dir: string) {
@@ -30,7 +30,7 @@ export class Journal {
         this.#number = Math.max(this.#number, event.number)
         this.#recent.push(event)
       } catch {
-        // The last line of a supervisor that died while writing it, or the first of what is read, which may be cut.
+        // A torn last line, or a first line that the read window has cut.
       }
     }
     this.#recent.splice(0, Math.max(0, this.#recent.length - KEPT))
@@ -56,7 +56,7 @@ export class Journal {
       this.#torn = false
     } catch {
       this.#torn = true
-      // A full disk must not stop the supervisor: it is there to heal such things.
+      // A full disk must not stop the supervisor, which may be needed to heal it.
     }
     this.#recent.push(event)
     if (this.#recent.length > KEPT) this.#recent.shift()

@@ -8,7 +8,7 @@ import {readSupervisor} from './registry.ts'
 const RESPONSE_TIMEOUT_MS = 1_000
 const LINE_MAX = 200
 
-/** The nodes of a cluster that is being started; none while its supervisor does not answer. */
+/** The nodes of a cluster that is starting; none while its supervisor does not respond. */
 export async function startingNodes(dir: string, who: Requester): Promise<NodeView[]> {
   try {
     const client = await SupervisorClient.connect(readSupervisor(dir)?.socket ?? '', who, {

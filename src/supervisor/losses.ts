@@ -10,8 +10,9 @@ type Watched = Pick<NodeHandle, 'config' | 'group' | 'told'>
 type Before = Pick<GroupState, 'term' | 'vote' | 'commit'>
 
 /**
- * What nodes lose of the metadata group while they are down. The embedded broker refuses a damaged log by itself. Other
- * brokers go on from whatever they find, so what they recover is compared with what they had told before they died.
+ * Detects state of the metadata group that nodes lose while they are down. The embedded broker refuses a damaged log by
+ * itself. Other brokers continue with whatever they find, so their recovered state is compared with their last report
+ * before the crash.
  */
 export class Losses {
   readonly #group: GroupName
@@ -19,7 +20,7 @@ export class Losses {
   readonly #before = new Map<NodeId, Before>()
   /** Committed entries that a node has lost, until it has fetched them again. */
   readonly #lacked = new Map<Watched, {from: Index; to: Index}>()
-  /** What no node will get back. */
+  /** Losses that no node can recover. */
   readonly forGood: Loss[] = []
 
   constructor(group: GroupName, journal: Pick<Journal, 'add'>) {
@@ -35,7 +36,7 @@ export class Losses {
     this.#before.set(n.config.node, {term: state.term, vote: state.vote, commit})
   }
 
-  /** A node is up again: what it has lost. `onDisk`: the group as it lay there before, where that can be read. */
+  /** What a restarted node has lost. `onDisk`: the group's state on disk before the start, if readable. */
   started(n: Watched, onDisk?: {hardState?: object}): Loss[] {
     const {node} = n.config
     const [before, told] = [this.#before.get(node), n.told()]
@@ -48,7 +49,7 @@ export class Losses {
     return losses
   }
 
-  /** Followers take their leader's log: what a node lacks when it is elected, all of them lose. */
+  /** Followers adopt their leader's log, so entries that a node lacks when it is elected are lost on all nodes. */
   look(): void {
     for (const [n, {from, to}] of this.#lacked) {
       const state = n.group(this.#group)

@@ -39,21 +39,21 @@ import {recordSupervisor} from './registry.ts'
 import {areAllDead, getsLeader, unserved} from './served.ts'
 import {Server} from './server.ts'
 
-/** What a supervisor is started with: its only argument, as JSON. */
+/** The supervisor program's only argument, as JSON. */
 export interface SupervisorOrder {
   dir: string
   request: SpecRequest
   wait: boolean
   /**
-   * Present: a scratch cluster, which ends and goes with this process: with its connection, and before there is one
-   * with the process itself.
+   * The owner of a temporary cluster. The cluster is removed when the owner disconnects, or exits before it has
+   * connected.
    */
   ownerPid?: number
   /** Where a scratch cluster leaves the nodes' logs if it does not start. Failures name the logs there. */
   logDir?: string
 }
 
-/** What a starting supervisor says on descriptor 3, a line each; the last is ready or failed. */
+/** The lines that a starting supervisor writes to descriptor 3. The last is `ready` or `failed`. */
 export type SupervisorSays =
   | {progress: string}
   | {note: string}
@@ -64,16 +64,16 @@ export type SupervisorSays =
 const LEADER_MS = 30_000
 const ALL_FOLLOW_MS = 2_000
 const OWNER_LOOK_MS = 250
-/** How long a port of a node may be in use by what is just ending. */
+/** How long an exiting process may keep a node's port. */
 const PORT_MS = 3_000
 
-/** Runs the supervisor of one cluster until it is told to end, or has lost the owner of a scratch cluster. */
+/** Runs the supervisor of one cluster until it is shut down, or a temporary cluster loses its owner. */
 export async function runSupervisor(order: SupervisorOrder): Promise<void> {
   const say = (line: SupervisorSays): void => {
     try {
       writeSync(3, `${JSON.stringify(line)}\n`)
     } catch {
-      // Who started us is gone; what it wanted goes on.
+      // The parent has exited; the start continues.
     }
   }
   let dir: string
@@ -93,7 +93,7 @@ export async function runSupervisor(order: SupervisorOrder): Promise<void> {
   await new Supervising(order, dir, say).run()
 }
 
-/** As the one that has the lock. */
+/** The supervisor once it holds the lock. */
 class Supervising {
   readonly #order: SupervisorOrder
   readonly #dir: string
@@ -180,7 +180,7 @@ class Supervising {
     await this.#listen(controller, this.#socket)
     this.#record({starting: true})
     await controller.startAll(progress => this.#say({progress}))
-    // What somebody else started may be in any state: it is shown as it is.
+    // An attached cluster may be in any state, so it is not waited for.
     if (wait && !foreign) {
       if (!(await getsLeader(controller, LEADER_MS))) throw noLeader(controller)
       if (showsLeader(spec)) this.#say({progress: 'leader elected'})
@@ -208,10 +208,7 @@ class Supervising {
     for (const note of settingNotes(configs, options)) this.#say({note})
   }
 
-  /**
-   * A node whose adding was cut off by the end of the last supervisor is started with the others, and becomes a voter
-   * now.
-   */
+  /** Completes a `cluster add` that the exit of the previous supervisor interrupted. */
   async #finishAdd(controller: Controller): Promise<void> {
     const half = controller.spec.nodes.find(n => n.joining)
     if (!half) return
@@ -228,7 +225,7 @@ class Supervising {
     }
   }
 
-  /** Until the owner's connection is there, its process is looked at: it may die before it connects. */
+  /** Polls the owner's process until it has connected, because it may die before that. */
   #watchOwner(): void {
     const pid = this.#order.ownerPid
     if (pid === undefined) return
@@ -271,7 +268,7 @@ class Supervising {
     this.#server = new Server(controller, {
       ended: who => {
         if (this.#ready) return this.#leave(0)
-        // Somebody took it down while it was being started.
+        // It was shut down during the start.
         this.#ending = true
         const message = `${controller.spec.name} was stopped by ${who.name} (pid ${who.pid}) during startup.`
         this.#leave(EXIT.labState, {failed: {code: 'CHRONIK_TAKEN_DOWN', message, exitCode: EXIT.labState}})
@@ -320,7 +317,7 @@ class Supervising {
     }
   }
 
-  /** `failed` is said last: whoever reads it finds everything done. */
+  /** `failed` is written last, so that its reader finds the cleanup complete. */
   #leave(code: ExitCode, o: {keepLogs?: boolean; failed?: ErrorShape} = {}): never {
     const dir = this.#dir
     this.#server?.close()
@@ -331,7 +328,7 @@ class Supervising {
       rmSync(join(dir, 'supervisor.json'), {force: true})
       freeLock(dir)
       if (this.#order.ownerPid !== undefined) rmSync(dir, {recursive: true, force: true})
-      // A first start that was not finished leaves no cluster behind; when it failed, its logs say why.
+      // An incomplete first start leaves no cluster behind. After a failure, its logs are kept.
       else if (this.#created && !this.#ready && this.#spec) removeCluster(dir, this.#spec.clusterId, o)
     } catch (error) {
       printError(error)
@@ -341,7 +338,7 @@ class Supervising {
   }
 }
 
-/** A socket file that nobody answers at. One that answers is somebody's, whatever the lock says. */
+/** Removes a socket file that no process listens on. One with a listener is in use, whatever the lock says. */
 async function removeStaleSocket(path: string): Promise<void> {
   const there = lstatSync(path, {throwIfNoEntry: false})
   if (!there) return
@@ -366,7 +363,7 @@ function responses(path: string): Promise<boolean> {
   })
 }
 
-/** What a full or read-only disk says is the environment's fault, everything unexplained is ours. */
+/** A full or read-only disk is an environment error; anything unexplained is an internal one. */
 function shapeOf(error: unknown, dir: string): ErrorShape {
   if (error instanceof ChronikError) return error.toShape()
   const environment = environmentError(error, dir)

@@ -1,16 +1,16 @@
 import type net from 'node:net'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 
-/** A client that has more than this to read is told nothing newer of the state until it has read it. */
+/** A client with more unread bytes than this gets no newer snapshot until it has read them. */
 const BYTES_WAITING_MAX = 1024 * 1024
-/** Under load nodes tell of changes hundreds of times a second, and a snapshot has all groups of all nodes. */
+/** Under load, nodes report changes hundreds of times a second, and a snapshot has all groups of all nodes. */
 const LOOK_EVERY_MS = 20
-/** While only logs grow, a snapshot follows after this long, and a millisecond more for each replica in it. */
+/** While only logs grow, the next snapshot follows after this long, plus a millisecond for each replica in it. */
 const PROGRESS_MS = {least: 100, most: 2_000}
 
 /**
- * Tells a client of changes as fast as it reads, and not more often than anybody can use it. A snapshot is the state,
- * not its history: the newest follows when its time has come, and those before it are not missed.
+ * Sends snapshots to a client, throttled and no faster than it reads. Each supersedes the previous one, so intermediate
+ * states are skipped.
  */
 export function newestState(
   socket: Pick<net.Socket, 'once' | 'writableLength'>,
@@ -43,7 +43,7 @@ export function newestState(
   return look
 }
 
-/** What must not wait: who runs, who leads, and what is in force. */
+/** The parts whose changes are sent without delay: running nodes, leaders and faults. */
 function outlineOf({nodes, faults, health, heldBy}: ClusterSnapshot): string {
   const each = nodes.map(n => [n.id, n.state, n.sinceWallMs, n.live?.incarnation, n.role, n.term, n.serving])
   return JSON.stringify([each, faults, health, heldBy])

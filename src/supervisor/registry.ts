@@ -47,7 +47,7 @@ export function runsRoot(env: Env = process.env): string {
 export interface ClusterPlace {
   name: string
   dir: string
-  /** The words that point a command at it: ` -c five`, ` --dir /srv/five`; nothing for the default. */
+  /** The flags that select it: ` -c five`, ` --dir /srv/five`; empty for the default. */
   here?: string
 }
 
@@ -67,7 +67,7 @@ export interface ClusterEntry extends ClusterPlace {
   state: 'up' | 'starting' | 'stopped' | 'LOST' | 'none'
 }
 
-/** The cluster that is meant: --dir, -c, CHRONIK_CLUSTER, default. */
+/** Selects a cluster by --dir, -c, CHRONIK_CLUSTER or the default, in that order. */
 export function locate(o: {cluster?: string; dir?: string}, env: Env = process.env): ClusterPlace {
   if (o.dir !== undefined) {
     const dir = resolve(o.dir)
@@ -90,7 +90,7 @@ export function readCluster(place: ClusterPlace): ClusterEntry {
   return {...place, spec, supervisor, state: !isAlive(supervisor) ? 'LOST' : supervisor.starting ? 'starting' : 'up'}
 }
 
-/** The supervisor that a cluster has or had. One of which a copied folder speaks is the original's. */
+/** The current or last supervisor of a cluster. A record in a copied directory belongs to the original. */
 export function readSupervisor(dir: string): SupervisorRecord | undefined {
   try {
     const record = JSON.parse(readFileSync(join(dir, 'supervisor.json'), 'utf8')) as SupervisorRecord
@@ -101,7 +101,7 @@ export function readSupervisor(dir: string): SupervisorRecord | undefined {
   }
 }
 
-/** Whole or not at all: who reads it at this moment would take a cluster that runs for one that is stopped. */
+/** Atomic, because a reader of a partial file would take a running cluster for a stopped one. */
 export function recordSupervisor(dir: string, record: SupervisorRecord): void {
   const path = join(dir, 'supervisor.json')
   writeFileSync(`${path}.new`, `${JSON.stringify(record)}\n`, {mode: 0o600})
@@ -117,13 +117,13 @@ export function listClusters(env: Env = process.env): ClusterEntry[] {
       const entry = readCluster({name: basename(name), dir: join(root, name)})
       if (entry.state !== 'none') found.push(entry)
     } catch {
-      // A folder that is not ours, or damaged: `doctor` speaks of it, a list goes on.
+      // Not a cluster, or damaged: `doctor` reports it, and a listing skips it.
     }
   }
   return found
 }
 
-/** A connection to the supervisor of a cluster that is up. `anyVersion`: for what never changes between versions. */
+/** Connects to the supervisor of a running cluster. `anyVersion`: for calls that are the same in all versions. */
 export async function connect(
   place: ClusterPlace,
   who: Requester,
@@ -135,7 +135,7 @@ export async function connect(
   return SupervisorClient.connect(entry.supervisor.socket, who, o)
 }
 
-/** Why there is nothing to talk to, since when, and what to type. */
+/** The error for a cluster that is not running: why, since when, and the command to run next. */
 export function notUp(entry: ClusterEntry): ChronikError {
   const {name, dir, here = name === 'default' ? '' : ` -c ${name}`} = entry
   const is = (message: string, next = `chronik cluster up${here}`): ChronikError =>
@@ -160,7 +160,7 @@ function clock(wallMs: number): string {
   return new Date(wallMs).toTimeString().slice(0, 8)
 }
 
-/** When a node noticed that its supervisor was gone, as the logs have it. */
+/** When a node logged that its supervisor was gone. */
 function lostSince(dir: string, spec: ClusterSpec | undefined): number | undefined {
   const times = (spec?.nodes ?? []).flatMap(({id}) => {
     const last = tail(join(dir, `node${id}.log`)).findLast(line => line.includes(SUPERVISOR_GONE))
@@ -170,19 +170,19 @@ function lostSince(dir: string, spec: ClusterSpec | undefined): number | undefin
   return times.length > 0 ? Math.max(...times) : undefined
 }
 
-/** When the journal ends. */
+/** The time of the journal's last event. */
 function stoppedSince(dir: string): number | undefined {
   for (const line of tail(join(dir, 'events.jsonl')).reverse())
     try {
       const {wallMs} = JSON.parse(line) as {wallMs?: unknown}
       if (typeof wallMs === 'number') return wallMs
     } catch {
-      // A line that was cut, by its writer's death or by our window.
+      // A torn line, or one that the read window has cut.
     }
   return undefined
 }
 
-/** The last lines of a file, as far as 16 KB go. */
+/** The lines in the last 16 KB of a file. */
 function tail(path: string): string[] {
   let fd: number | undefined
   try {

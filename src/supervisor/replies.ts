@@ -2,15 +2,15 @@ import type {GroupChange} from '../contracts/node-state.ts'
 import type {SupervisorReply} from '../contracts/supervisor-protocol.ts'
 import type {Cancellable, Clock} from '../io/ports.ts'
 
-/** How long the news that a log has grown may wait for more of its kind. */
+/** How long a change of only the log position may wait to be batched. */
 export const PROGRESS_WAITS_MS = 15
-/** Topics come and go. The next change of a replica that was forgotten does not wait. */
+/** Bounded, because topics are created and deleted. The next change of an evicted replica is not delayed. */
 const REPLICAS_KEPT = 4_096
 
 /**
- * The lines for one client of the supervisor, in their order. Under load every write changes the commit index on each
- * replica, and waking the client for each change costs more than the change itself. So such changes wait a moment, or
- * until any other line leaves. A new role, term or leader leaves with the others of the same event loop turn.
+ * Batches the lines for one client of the supervisor, in order. Under load, every write changes the commit index on
+ * each replica, and waking the client costs more than the change itself. Such changes therefore wait briefly, or until
+ * any other line is sent. A new role, term or leader is sent at the end of the event loop turn.
  */
 export class Replies {
   readonly #write: (text: string) => void

@@ -9,12 +9,12 @@ export type SupervisorRequest = {id: number} & (
   | {call: 'hello'; protocol: number; version: string; who?: Requester}
   | {call: 'shutdown'; mode: 'stop' | 'kill'}
   | {call: 'snapshot'}
-  /** Answered with a snapshot, then with `event` and `changed` lines. `from`: the first event that is wanted. */
+  /** The response is a snapshot, followed by `event` and `changed` lines. `from`: the first event to send. */
   | {call: 'subscribe'; from?: number}
   /** Asks the given nodes (default: all) for their state now. */
   | {call: 'ask'; nodes?: NodeId[]}
   | {call: 'act'; action: Action}
-  /** Measures every link now. */
+  /** Probes every link. */
   | {call: 'links'}
   /** A line for the journal, from a command that the user runs (load, verify). */
   | {call: 'report'; kind: 'load' | 'verify' | 'mark'; text: string; data?: Record<string, unknown>}
@@ -44,10 +44,7 @@ const CALLS: Record<SupervisorRequest['call'], z.ZodMiniType> = {
   release: z.strictObject(header),
 }
 
-/**
- * What a line asks for; or what is wrong with it, with the number under which that can be answered (undefined: not even
- * that).
- */
+/** Parses a request. For an invalid one, returns the problem and the request's id, if it has one. */
 export function requestOf(line: string): SupervisorRequest | {wrong: string; id?: number} {
   let value: unknown
   try {

@@ -6,21 +6,21 @@ import type {Selector} from '../contracts/action.ts'
 import {brokersOf, controllersOf, type Layout} from '../contracts/layout.ts'
 import {drawNodes, nodesWithRole, type Replica} from '../faults/roles.ts'
 
-/** What is known of the nodes when a selector is looked at. */
+/** The state of the nodes when a selector is resolved. */
 export interface SelectionView extends Layout {
   nodes: NodeId[]
-  /** Those from which followers, a majority or a minority are taken: observers are left out. */
+  /** The candidates for followers, a majority or a minority; excludes observers. */
   voters: NodeId[]
   /** Nodes whose process runs. */
   running: ReadonlySet<NodeId>
-  /** Leader of the group meant; 0 when none. */
+  /** The leader of the selected group; 0 if there is none. */
   leader: NodeId
   group: string
-  /** When there is no leader: that, and what each node is doing, in words. */
+  /** The message for a group without a leader, with each node's state. */
   leaderless: string
 }
 
-/** Which nodes are meant, and why them. Looked at by the supervisor, at the moment of the act. */
+/** The selected nodes, and the reason for the choice. The supervisor resolves a selector when the action runs. */
 export function select(who: Selector, picture: SelectionView, random: Random): NodeId[] {
   if ('nodes' in who) {
     const unknown = who.nodes.find(n => !picture.nodes.includes(n))

@@ -9,14 +9,14 @@ import type {NodeHandle} from './processes/node-handle.ts'
 import type {Cluster} from './verbs/verb.ts'
 
 const ASKED_EVERY_MS = 100
-/** A node's answer grows with its partitions, so it is asked that much less often for each one that is waited for. */
+/** A node's response grows with its partitions, so the poll interval grows with those that are awaited. */
 const LATER_PER_PARTITION_MS = 2
 
 type Waiting = Pick<Cluster, 'faults' | 'hasLostQuorum' | 'leader' | 'metadataGroup' | 'nodes' | 'spec' | 'until'>
 
 /**
- * Waits until the metadata group has a leader that serves or, where none is visible, until all nodes respond. False
- * when the time is over, or that has become impossible.
+ * Waits until the metadata group has a serving leader or, where none is visible, until all nodes respond. False on a
+ * timeout, or once that has become impossible.
  */
 export async function getsLeader(cluster: Waiting, withinMs: number): Promise<boolean> {
   const speaksKafka = !contractOf(cluster.spec).lacks?.['kafka-protocol']
@@ -36,8 +36,8 @@ export async function getsLeader(cluster: Waiting, withinMs: number): Promise<bo
 }
 
 /**
- * Waits until every partition has a leader that serves, so that clients can be started next. Gives those that have none
- * by then. While a node is down or a fault is in force, some may have none for good: nothing is waited for.
+ * Waits until every partition has a serving leader, so that clients can start. Returns those that still have none. Does
+ * not wait while a node is down or a fault is active, because some may then never get one.
  */
 export async function unserved(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   if (cluster.faults.all().length > 0 || cluster.nodes.some(n => n.state !== 'up')) return []
@@ -45,7 +45,7 @@ export async function unserved(cluster: Waiting, withinMs: number): Promise<Grou
   return rules.opaqueTopics ? unservedByAnswers(cluster, withinMs) : unservedByGroups(cluster, withinMs)
 }
 
-/** Each partition is a Raft group, of which nodes tell every change. */
+/** For engines whose partitions are Raft groups that report every change. */
 async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   const untilMs = given.now() + withinMs
   const leader = (): NodeHandle | undefined => cluster.leader(cluster.metadataGroup)?.node
@@ -58,7 +58,7 @@ async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<Gro
   }
   const isOver = (): true | undefined => {
     if (cluster.hasLostQuorum || areAllDead(cluster)) return true
-    // One after the other: who is served once is not looked at again, however many there are.
+    // A group that has been served once is not checked again, which keeps this linear.
     for (let last = left.at(-1); last !== undefined; last = left.at(-1)) {
       if (!isServed(cluster, last) && !isRefused(cluster.nodes, last)) return undefined
       left.pop()
@@ -82,7 +82,7 @@ export function areAllDead({nodes}: Waiting): boolean {
   return !nodes.some(n => n.running)
 }
 
-/** So many nodes refuse its log that it has no leader until that is repaired. */
+/** So many replicas refuse their logs that the group has no quorum until a repair. */
 function isRefused(nodes: readonly NodeHandle[], group: GroupName): boolean {
   const refusing = nodes.filter(n => n.live?.refused.some(r => r.group === group)).length
   const voters = nodes.map(n => n.group(group)?.voters.length ?? 0)

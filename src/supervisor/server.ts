@@ -21,21 +21,21 @@ import type {SupervisorRequest} from './request.ts'
 import {requestOf} from './request.ts'
 
 const CLIENTS_MAX = 64
-/** Requests of one client that are not answered yet. */
+/** The most pending requests of one client. */
 const OPEN_MAX = 1_000
-/** Longer than the longest wait inside of an action: a leader (30 s), then nodes that catch up (30 s), then a grace. */
+/** Longer than the waits of an action: for a leader (30 s), for nodes to catch up (30 s), and a grace period. */
 const REQUEST_MS = 120_000
 const UNREAD_BYTES_MAX = 64 * 1024 * 1024
 
 export interface ServerEvents {
-  /** All nodes are down, as this client wanted: the supervisor ends. */
+  /** This client has shut the cluster down, so the supervisor exits. */
   ended(who: Requester): void
-  /** A client said hello, or its connection ended. */
+  /** A client sent `hello`, or disconnected. */
   said(who: Requester): void
   left(who: Requester): void
 }
 
-/** The supervisor's socket: JSON lines. A bad client loses its connection and nothing else. */
+/** The supervisor's socket: JSON lines. A misbehaving client only loses its own connection. */
 export class Server {
   readonly #controller: Controller
   readonly #events: ServerEvents
@@ -53,7 +53,7 @@ export class Server {
   listen(path: string): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject)
-      // The mask, not a chmod alone: between bind and chmod anybody could connect.
+      // A umask, because any user could connect between a bind and a chmod.
       const mask = process.umask(0o177)
       this.#server.listen(path, () => {
         chmodSync(path, 0o600)
@@ -85,7 +85,7 @@ export class Server {
     const take = (line: string): void => {
       const request = requestOf(line)
       if ('wrong' in request) {
-        // Without a number there is nobody to answer: such a connection is of no use to either side.
+        // A request without an id cannot get a response, so the connection is closed.
         if (request.id === undefined) throw new Error(request.wrong)
         const error = {code: 'CHRONIK_PROTOCOL', message: request.wrong, exitCode: EXIT.labState}
         send({id: request.id, error})
@@ -124,8 +124,8 @@ export class Server {
   }
 
   /**
-   * Whoever held the cluster went without giving it back: a verification that was killed, or ran out of memory. Its
-   * faults end and the nodes that it left dead are started; until then nobody else does anything to them.
+   * The client that reserved the cluster disconnected without releasing it, such as a `verify` that was killed. Its
+   * faults are healed and its dead nodes are started, before any other action runs.
    */
   async #restore(why: string): Promise<void> {
     const c = this.#controller
@@ -145,7 +145,7 @@ export class Server {
     if (c.heldBy?.owner === owner) c.heldBy = undefined
   }
 
-  /** No request waits for ever: what an action does then goes on, and is in the journal. */
+  /** Every request has a deadline. After it, the action continues, and is journalled. */
   async #within(request: SupervisorRequest, work: Promise<unknown>): Promise<unknown> {
     let forget = (): void => undefined
     const withinMs =
@@ -234,7 +234,7 @@ export class Server {
 
 /** How long an action is meant to last. */
 function lastsMs(action: Action, nodes: number): number {
-  // One node after the other, each with a grace and until it has caught up.
+  // One node at a time, each with a grace period and a wait to catch up.
   if (action.do === 'restart' && action.rolling) return nodes * REQUEST_MS
   if (action.do !== 'kill') return 0
   return (action.repeat ?? 1) * ((action.forMs ?? 0) + (action.waitMs ?? 0) + (action.repeat ? REQUEST_MS : 0))

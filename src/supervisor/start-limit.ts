@@ -6,12 +6,12 @@ import {given} from '../io/node/given-time.ts'
 import {lastHeard, startingNodes} from './last-heard.ts'
 import type {ClusterPlace} from './registry.ts'
 
-/** Somebody else's broker whose new cluster of three nodes is not up by then is stuck. */
+/** An external broker whose new three-node cluster is not up by then is stuck. */
 export const FIRST_START_MS = 90_000
 
 /**
- * How long the scratch cluster of a suite may take to start. Undefined: as long as the whole run may take, which is
- * so for the embedded broker, and when the user has said how long that is.
+ * The time limit for the start of a suite's temporary cluster. Undefined: that of the whole run, as for the embedded
+ * broker, or when the user has set a timeout.
  */
 export function startLimitMs(o: EngineRef & {nodes: number; typedMs?: number}): number | undefined {
   if (contractOf(o).bundled || o.typedMs !== undefined) return undefined

@@ -3,7 +3,7 @@ import {formatDuration} from '../base/units.ts'
 import type {SupervisorResponses} from '../contracts/supervisor-protocol.ts'
 import type {SupervisorClient} from './client.ts'
 
-/** Asks the supervisor to end, and waits until it has: what comes next finds ports and files free. */
+/** Shuts the supervisor down, and waits for its exit, so that its ports and files are free. */
 export async function takeDown(
   client: SupervisorClient,
   mode: 'stop' | 'kill',

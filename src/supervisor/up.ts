@@ -25,15 +25,13 @@ import type {SupervisorOrder, SupervisorSays} from './main.ts'
 import {type ClusterEntry, type ClusterPlace, connect, readCluster} from './registry.ts'
 import {withStartLimit} from './start-limit.ts'
 
-/** How the folder of a scratch cluster is called, in the temporary directory. */
+/** The name prefix of a temporary cluster's directory. */
 export const SCRATCH_PREFIX = 'chronik-scratch-'
 
 const BUSY_MS = 60_000
 const NUMBERS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine']
 
-/**
- * What a supervisor is given of our environment, and nothing else: it outlives this terminal, and so would a secret.
- */
+/** The only environment variables that a supervisor inherits: it outlives this terminal, and so would a secret. */
 const ENVIRONMENT = [
   'PATH',
   'HOME',
@@ -57,10 +55,10 @@ function passedOn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 export interface UpRequest extends Omit<SpecRequest, 'name'> {
   place: ClusterPlace
   wait?: boolean
-  /** A start that takes longer is ended. Absent: no limit. */
+  /** A start that takes longer is aborted. Absent: no limit. */
   withinMs?: number
   onProgress?(line: string): void
-  /** What is worth a line of its own at once: somebody else is at it, and is waited for. */
+  /** Reports that another process is starting or stopping the cluster, and is being waited for. */
   onWait?(line: string): void
   signal?: AbortSignal
 }
@@ -94,7 +92,7 @@ export async function dryRun(r: UpRequest): Promise<string[]> {
   ]
 }
 
-/** Brings a cluster up: creates it, starts again what was stopped, or finds that it runs. */
+/** Creates a cluster, restarts a stopped one, or finds it running. */
 export function up(r: UpRequest, who: Requester): Promise<UpResult> {
   return withStartLimit(r, who, signal => bringUp({...r, signal}, who))
 }
@@ -137,7 +135,7 @@ async function bringUp(r: UpRequest, who: Requester): Promise<UpResult> {
   }
 }
 
-/** A cluster that is nobody's but this process's: it ends, and its folder goes, when the connection closes. */
+/** A temporary cluster of this process. It is stopped and deleted when the connection closes. */
 export async function scratch(
   r: Omit<UpRequest, 'place'> & {dir?: string; name?: string} & Pick<SupervisorOrder, 'logDir'>,
   who: Requester,
@@ -227,8 +225,8 @@ async function checkAsked(r: UpRequest, spec: ClusterSpec): Promise<void> {
 }
 
 /**
- * Another `up` is at work on the same cluster: its result is ours too; when it fails, or a `down` was ending just now,
- * it is our turn.
+ * Waits for a concurrent `up` of the same cluster, and shares its result. If it fails, or the lock was held by a
+ * `down`, this process starts the cluster.
  */
 async function waitForOther(r: UpRequest, who: Requester, pid: number, begun: number): Promise<UpResult> {
   let said = false
@@ -261,7 +259,7 @@ async function readyNodes(entry: ClusterEntry, who: Requester): Promise<string> 
   return nodes.length === 0 ? '' : ` (${nodes.filter(n => n.state === 'up').length} of ${nodes.length} nodes ready)`
 }
 
-/** Starts the supervisor, and waits for its word. It goes on when this process ends. */
+/** Starts the supervisor, and waits until it reports the result. It outlives this process. */
 async function startSupervisor(
   order: SupervisorOrder,
   r: UpRequest,
@@ -269,7 +267,7 @@ async function startSupervisor(
 ): Promise<{ready: {socket: string; created: boolean}} | {busy: {pid: number}}> {
   // Loaded by the few commands that start something.
   const {execa} = await import('execa')
-  // Nobody is told of a signal that came before.
+  // A signal that is already aborted emits no event.
   r.signal?.throwIfAborted()
   makeFolder(order.dir)
   const log = openChildLog(join(order.dir, 'supervisor.log'))
@@ -287,7 +285,7 @@ async function startSupervisor(
     extendEnv: false,
     buffer: false,
     reject: false,
-    // It has nodes to stop, each with a grace of its own.
+    // It must stop its nodes first, each with its own grace period.
     forceKillAfterDelay: false,
   })
   closeSync(log)
@@ -312,7 +310,7 @@ async function startSupervisor(
   }
 }
 
-/** A supervisor that said nothing at its end: somebody killed it, or it is broken. */
+/** The supervisor exited without a result: it was killed, or has crashed. */
 function ended(
   r: UpRequest,
   pid: number | undefined,

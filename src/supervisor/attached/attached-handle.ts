@@ -13,15 +13,15 @@ import {given} from '../../io/node/given-time.ts'
 import {type NodeEvents, NodeHandle} from '../processes/node-handle.ts'
 import {FETCHED, logFileOf} from './attached.ts'
 
-/** How long a node is looked for when its cluster comes up. */
+/** How long the supervisor looks for a node when it starts. */
 const BEGIN_MS = 3_000
-/** From the end of a command to what it was to bring about. */
+/** The time limit from the exit of a command to its effect. */
 const GONE_MS = 20_000
 const UP_MS = 45_000
 const HELD_ASK_MS = 800
 const LOOK_MS = 20
 
-/** Which commands an act needs; none for what is done without. */
+/** The commands that each action needs. */
 const NEEDS: Partial<Record<Action['do'], ExecVerb[]>> = {
   kill: ['kill'],
   stop: ['stop'],
@@ -38,7 +38,7 @@ interface Incarnation {
   end(): void
 }
 
-/** A node that somebody else started: watched over the Kafka protocol, and acted upon by commands of the user's own. */
+/** A node that chronik did not start: monitored over the Kafka protocol, and controlled by the user's commands. */
 export class AttachedHandle extends NodeHandle {
   readonly #self: AttachedNode
   readonly #engine: AttachedEngine
@@ -47,12 +47,12 @@ export class AttachedHandle extends NodeHandle {
   #incarnation: Incarnation | undefined
   #exited: Promise<void> = Promise.resolve()
   #filesFetched: Promise<void> = Promise.resolve()
-  /** Who asked for the end that is coming; undefined: nobody did. */
+  /** The requester of the pending exit; undefined if none is expected. */
   #expected: string | undefined
   #expectedState: NodeStateWord = 'killed'
-  /** A command of ours is bringing it up. */
+  /** The start command is running. */
   #starting = false
-  /** It was seen once, or given up as not there. */
+  /** It has been seen once, or the first search for it has timed out. */
   #known = false
 
   constructor(
@@ -105,7 +105,7 @@ export class AttachedHandle extends NodeHandle {
     return {said: `n${node} does not respond`}
   }
 
-  /** One life after the other, for as long as the cluster is watched. */
+  /** Monitors one incarnation after another. */
   async #follow(): Promise<void> {
     while (!this.#given.signal.aborted) {
       this.logFrom = bytesOf(this.logFile)
@@ -181,7 +181,7 @@ export class AttachedHandle extends NodeHandle {
     return true
   }
 
-  /** What ends it has a grace of its own. */
+  /** The user's command handles the grace period. */
   async stop(by: string): Promise<{forced: boolean}> {
     if (this.paused) await this.resume()
     this.signal('SIGTERM', 'stopped', by)
@@ -189,7 +189,7 @@ export class AttachedHandle extends NodeHandle {
     return {forced: false}
   }
 
-  /** There is no end of it without a command. */
+  /** An attached node has no crash points. */
   expectKilled(): void {}
 
   async start(): Promise<ReadyLine> {
@@ -197,7 +197,7 @@ export class AttachedHandle extends NodeHandle {
     this.#starting = true
     try {
       const ms = await this.#order('start')
-      // What was fetched is of the life before; without a start it is still all that is known.
+      // The fetched files belong to the previous incarnation. Until a start, they are all that is known.
       rmSync(this.#fetched, {recursive: true, force: true})
       await given.until(() => this.#incarnation, {withinMs: UP_MS, everyMs: LOOK_MS})
       if (!this.#incarnation)
@@ -235,7 +235,7 @@ export class AttachedHandle extends NodeHandle {
     return true
   }
 
-  /** It goes on: it is watched no more. */
+  /** Only stops monitoring; the node keeps running. */
   async end(): Promise<{stopped: boolean}> {
     this.#given.abort()
     this.monitor?.close()
@@ -246,17 +246,17 @@ export class AttachedHandle extends NodeHandle {
     return join(this.#cluster.dir, FETCHED, `n${this.config.node}`)
   }
 
-  /** Copies of the files of a node that is dead; they go when it is started, for then they are old. */
+  /** Copies the files of a node that is down. The copies are deleted at its next start. */
   async #fetch(): Promise<void> {
     if (this.#self.dataDir !== undefined || whyNot('fetch', this.#cluster.options) !== undefined) return
     const dir = this.#fetched
     rmSync(dir, {recursive: true, force: true})
     mkdirSync(dir, {recursive: true, mode: 0o700})
-    // Half of the files are worse than none: what is missing would look lost.
+    // An incomplete copy is worse than none: the missing files would look like data loss.
     await this.#order('fetch', dir).catch(() => rmSync(dir, {recursive: true, force: true}))
   }
 
-  /** Runs a command, and tells the journal what it printed. Gives its time, ms. */
+  /** Runs a command, and journals its output. Returns its duration (ms). */
   async #order(verb: ExecVerb, dir?: string): Promise<number> {
     const {node} = this.config
     const {signal} = this.#given

@@ -8,10 +8,10 @@ import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {ATTACHED} from '../../engines/index.ts'
 import type {ClusterSpec} from '../files/spec.ts'
 
-/** The folder of copies of files that a command fetched. */
+/** The directory for the files that the `fetch` command copies. */
 export const FETCHED = 'fetched'
 
-/** The specification of a cluster that the lab did not start; ids are drawn as for any other. */
+/** The specification of an attached cluster, with random ids like any other. */
 export function attachedSpec(name: string, attached: AttachedOptions, isLossy = false): ClusterSpec {
   const hex = (bytes: number): string => randomBytes(bytes).toString('hex')
   return {
@@ -29,7 +29,7 @@ export function attachedSpec(name: string, attached: AttachedOptions, isLossy = 
   }
 }
 
-/** Where its nodes are, in the words of every other cluster. Of a Raft port nothing is known: 0. */
+/** The node configurations of an attached cluster. Raft ports are unknown, and given as 0. */
 export function attachedConfigs(dir: string, spec: ClusterSpec, {nodes}: AttachedOptions): NodeConfig[] {
   // The configurations share each address, so that all see one that is learned later.
   const members = nodes.map(({node, host, port}) => ({node, raft: {host, port: 0}, kafka: {host, port}}))
@@ -51,25 +51,20 @@ export function attachedConfigs(dir: string, spec: ClusterSpec, {nodes}: Attache
   }))
 }
 
-/**
- * Where a node's files are, or would be: its own folder, the one that was named for it, or the copies that a command
- * fetches.
- */
+/** A node's data directory: chronik's own, the one that the user named, or the fetched copy. It may not exist. */
 export function dataDirOf(clusterDir: string, spec: ClusterSpec | undefined, node: NodeId): string {
   const attached = spec?.engineOptions?.attached
   if (!attached) return join(clusterDir, `node${node}`)
   return attached.nodes.find(n => n.node === node)?.dataDir ?? join(clusterDir, FETCHED, `n${node}`)
 }
 
-/** Where what a node prints is: with its cluster, or where it was said to be. */
+/** A node's log: in the cluster's directory, or the file that the user named. */
 export function logFileOf(clusterDir: string, options: EngineOptions | undefined, node: NodeId): string {
   const told = options?.attached?.nodes.find(n => n.node === node)?.logFile
   return told ?? join(clusterDir, `node${node}.log`)
 }
 
-/**
- * What whoever looks at such a cluster has to know: whose rules hold, what can be done, and whose files can be read.
- */
+/** For the snapshot: the broker, the available commands, and the nodes whose files can be read. */
 export function attachedView({
   exec,
   nodes,

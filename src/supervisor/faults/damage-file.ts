@@ -27,7 +27,7 @@ import {groupPlaces} from '../../inspect/node.ts'
 import {type Seen, walk} from '../../inspect/walk.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 
-/** In the cluster's folder: what lay where damage was done. */
+/** The subdirectory of a cluster that holds the backups of damaged data. */
 export const ASIDE = 'aside'
 const SECTOR_BYTES = 512
 const SEGMENT = /^wal_\d+_\d+\.log$/
@@ -40,8 +40,8 @@ interface Note extends Damaged {
 }
 
 /**
- * Damages one file of a node that does not run. What is changed is copied to the cluster's `aside` folder first, with a
- * note of what was done, so that `undoDamage` can put it back. `number` makes the names unique.
+ * Damages one file of a node that is down. The original bytes are first copied to the cluster's `aside` directory, with
+ * a note for `undoDamage`. `number` makes the names unique.
  */
 export function damageFile(
   clusterDir: string,
@@ -74,7 +74,7 @@ export function damageFile(
   return done
 }
 
-/** Puts back what was damaged on a node, newest first, where the file is as the damage left it. */
+/** Reverts the damage on a node, newest first, in files that have not changed since. */
 export function undoDamage(clusterDir: string, node: NodeId): Fact[] {
   const aside = join(clusterDir, ASIDE)
   if (!existsSync(aside)) return []
@@ -96,7 +96,7 @@ export function undoDamage(clusterDir: string, node: NodeId): Fact[] {
   })
 }
 
-/** Undefined for one that found no room on the disk: then no damage was done. */
+/** Undefined for a note that a full disk cut short: the damage was then not done. */
 function noteAt(path: string): Note | undefined {
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as Note
@@ -117,7 +117,7 @@ function fileOf(dataDir: string, target: DamageTarget): string {
   }
   const byName = segments.find(s => basename(s.path) === target.path)
   const file = byName?.path ?? resolve(dataDir, target.path)
-  // No path and no link leads out of the node's data.
+  // Neither a path nor a symbolic link may lead out of the data directory.
   const there = lstatSync(file, {throwIfNoEntry: false})
   if (!there?.isFile()) throw refuse(`${oneLine(target.path)} is ${there ? 'not a regular file' : 'missing'}.`)
   if (!`${realpathSync(dirname(file))}${sep}`.startsWith(`${realpathSync(dataDir)}${sep}`))
@@ -125,7 +125,7 @@ function fileOf(dataDir: string, target: DamageTarget): string {
   return file
 }
 
-/** Which bytes: those that were named, else those that the kind of damage is about. */
+/** The requested bytes, or the default for this kind of damage. */
 function range(how: DamageWord, file: string, size: number, byte: number | undefined): {at: number; bytes: number} {
   if (how === 'drop-file') return {at: 0, bytes: size}
   const log = SEGMENT.test(basename(file))
@@ -148,7 +148,7 @@ function middleOfLastBatch(file: string, size: number): number {
 }
 
 /**
- * Inside the payload of the first entry behind the middle of the file: synced long ago, with sound records behind it.
+ * Inside the payload of the first entry after the middle of the file: fsynced long ago, and followed by valid records.
  */
 function inMiddleEntry(file: string, size: number): number {
   let found = Math.floor(size / 2)
@@ -207,10 +207,10 @@ function change(file: string, how: DamageWord, at: number, bytes: number): void 
   }
 }
 
-/** The bit that `flip` turns. */
+/** The bit that `flip` inverts. */
 const FLIPPED = 0x08
 
-/** Why a file is not as the damage left it; undefined when it is. */
+/** How a file has changed since the damage; undefined if it has not. */
 function whyChanged(note: Note): string | undefined {
   const there = lstatSync(note.file, {throwIfNoEntry: false})
   if (note.how === 'drop-file') return there ? 'the file has been recreated' : undefined

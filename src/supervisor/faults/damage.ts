@@ -12,10 +12,7 @@ interface Where {
   journal: Journal
 }
 
-/**
- * Damages one file of each of these nodes. Nothing is done when one of them runs: it holds the file open, and may have
- * it in memory.
- */
+/** Damages one file on each node. Does nothing if any of them runs: it has the file open, and may have cached it. */
 export function damageNodes(
   who: readonly NodeHandle[],
   action: Extract<Action, {do: 'damage'}>,
@@ -49,7 +46,7 @@ export function damageNodes(
   return done
 }
 
-/** Undoes what was done to the files of those of these nodes that do not run. */
+/** Reverts the file damage on those of these nodes that are down. */
 export function undoDamages(who: readonly NodeHandle[], by: Requester, {dir, journal}: Where): Fact[] {
   return who
     .filter(n => !n.running)

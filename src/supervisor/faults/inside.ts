@@ -7,17 +7,17 @@ import type {Action} from '../../faults/catalogue.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import type {Fault, FaultList} from './list.ts'
 
-/** How far apart two readings of wall clocks on one machine may be. */
+/** The tolerance between two readings of the wall clock on one machine. */
 const CLOCK_MS = 1_000
 
 /**
- * Moved clocks and sick disks of nodes that run: told to the node, and measured there with what its broker uses. They
- * end with the node's process.
+ * Clock and disk faults of running nodes. The node applies them, and measures them through the interfaces that its
+ * broker uses. They end with the node's process.
  */
 export class InsideFaults {
   readonly #faults: FaultList
   readonly #node: (id: NodeId) => NodeHandle
-  /** Their nodes are being told that they are over. */
+  /** Faults whose heal request is in flight. */
   readonly #ending = new Set<Fault>()
 
   constructor(faults: FaultList, node: (id: NodeId) => NodeHandle) {
@@ -34,7 +34,7 @@ export class InsideFaults {
       action.do === 'clock' ? {call: 'clock', byMs: action.byMs} : {call: 'disk', trouble: action.trouble}
     const what = order.call === 'clock' ? `wall clock ${moved(order.byMs)}` : diskWords(order.trouble)
     const done: Outcome = {did: [], facts: []}
-    // All at once: what shows that a disk is slow takes as long as the disk is slow.
+    // In parallel, because confirming a slow disk takes as long as its delay.
     const begun = who.map(n => {
       const {node} = n.config
       const fault = this.#faults.begin(
@@ -42,7 +42,7 @@ export class InsideFaults {
         by,
         () => ({inside: order}),
       )
-      // Proven where the answer comes: a node that refuses keeps nobody else's fault unproven.
+      // Confirmed per node, so that one node's refusal leaves no other fault unconfirmed.
       const telling = this.#report(node, order.call).then(
         seen => {
           this.#faults.proven(fault, 'seen' in seen ? seen.seen : undefined, 'missing' in seen ? seen.missing : '')
@@ -92,7 +92,7 @@ export class InsideFaults {
     }
   }
 
-  /** Tells a node all that it has to suffer of this kind, and looks at what it measures. */
+  /** Sends a node all its faults of this kind, and checks its measurement. */
   async #report(node: NodeId, call: InsideOrder['call']): Promise<{seen: string} | {missing: string}> {
     const orders = this.#faults
       .all()

@@ -8,7 +8,7 @@ import type {Action} from '../../faults/catalogue.ts'
 import type {Journal} from '../journal.ts'
 import type {LinkHold} from '../links/links.ts'
 
-/** How a fault is undone: plain data, written down before the fault acts. */
+/** How to heal a fault: plain data, persisted before the fault is injected. */
 export type Undo = {release: LinkHold} | {act: Action} | {inside: InsideOrder} | {disarm: true}
 
 export interface Fault extends FaultView {
@@ -16,14 +16,13 @@ export interface Fault extends FaultView {
   undo: Undo
 }
 
-/** When wall and monotonic clock part by more than this, the machine slept. */
+/** If the wall and monotonic clocks drift apart by more than this, the machine was suspended. */
 const SLEPT_MS = 5_000
 const LOOK_MS = 1_000
 
 /**
- * Every fault of a cluster that is not healed yet: a lease, with whose it is, how it is undone and when it ends.
- * `faults.json` has them from before they act until they are proven healed: what a supervisor that died has left is
- * found there.
+ * The active faults of a cluster, each with its requester, its `Undo` and its expiry. `faults.json` holds them from
+ * before the injection until the heal is confirmed, so the faults of a supervisor that died can be found there.
  */
 export class FaultList {
   readonly #path: string
@@ -42,7 +41,7 @@ export class FaultList {
     this.#changed = on.changed
   }
 
-  /** Writes the fault and its undoing down; from here on it may act. `undo` is given its name. */
+  /** Persists a fault, which may then be injected. `undo` gets its name. */
   begin(
     o: {kind: FaultKind; what: string; nodes: NodeId[]; forMs?: number; data?: Record<string, unknown>},
     by: Requester,
@@ -50,7 +49,7 @@ export class FaultList {
   ): Fault {
     const name = `f${this.#journal.number + 1}`
     const way = undo(name)
-    // That it will end is all that is new of a kill or a stop: the act itself has an event of its own.
+    // A kill or stop has its own event, so only the expiry is journalled here.
     const [kind, said] =
       o.kind === 'kill' || o.kind === 'stop' ? (['node', ''] as const) : (['fault', `${o.kind} `] as const)
     const event = this.#journal.add(kind, `${said}${o.what} by ${by.name} (pid ${by.pid}) [${name}]`, {
@@ -87,7 +86,7 @@ export class FaultList {
     return fault
   }
 
-  /** What was seen of it: `undefined` when it could not be seen in force. */
+  /** Records the evidence that it works; `undefined` if there was none. */
   proven(fault: Fault, proof: string | undefined, whyNot = ''): void {
     fault.state = proof === undefined ? 'not seen' : 'in force'
     fault.proof = proof ?? whyNot
@@ -99,7 +98,7 @@ export class FaultList {
     this.#save()
   }
 
-  /** It is over, and what showed that. */
+  /** Removes a fault. `how`: the evidence that it has ended. */
   healed(fault: Fault, how: string): void {
     clearTimeout(this.#timers.get(fault.name))
     this.#timers.delete(fault.name)
@@ -111,7 +110,7 @@ export class FaultList {
     })
   }
 
-  /** What it did to this node has ended by itself or by another order; with its last node it is over. */
+  /** Removes a node from faults that no longer affect it. A fault ends with its last node. */
   over(kinds: readonly FaultKind[], node: NodeId, how: string): void {
     for (const fault of this.all()) {
       if (!kinds.includes(fault.kind) || !fault.nodes.includes(node)) continue
@@ -132,7 +131,7 @@ export class FaultList {
     return this.#faults.get(name)
   }
 
-  /** Everything is taken down: nothing of them is left. */
+  /** Removes all faults, at shutdown. */
   end(how: string): void {
     for (const fault of this.all()) this.healed(fault, how)
     clearInterval(this.#looking)
@@ -152,8 +151,8 @@ export class FaultList {
   }
 
   /**
-   * While a fault has an end, the clocks are compared: after a sleep of the machine what has expired on the wall is
-   * healed, though no timer ran.
+   * Timers do not run while the machine is suspended. So while a fault has an expiry, the clocks are compared, and
+   * faults that have expired by the wall clock are healed.
    */
   #watchClocks(): void {
     this.#clocks = {wallMs: Date.now(), monotonicMs: performance.now()}
@@ -181,7 +180,7 @@ const of = (nodes: readonly NodeId[]): {node?: NodeId} => (nodes.length === 1 ? 
 
 const listPath = (dir: string): string => join(dir, 'faults.json')
 
-/** Faults that a supervisor which is no more has left. */
+/** The faults that a dead supervisor has left. */
 export function leftFaults(dir: string): FaultView[] {
   try {
     const list = JSON.parse(readFileSync(listPath(dir), 'utf8')) as FaultView[]
@@ -191,7 +190,7 @@ export function leftFaults(dir: string): FaultView[] {
   }
 }
 
-/** As the one that has the lock: all that they did ended with the supervisor's relays and its nodes. */
+/** The caller holds the lock. These faults ended with the supervisor's relays and nodes. */
 export function forgetLeftFaults(dir: string): void {
   rmSync(listPath(dir), {force: true})
 }

@@ -21,22 +21,22 @@ type Link = Extract<Action, {do: 'link'}>
 
 export interface NetworkContext {
   links: Links | undefined
-  /** Said when there are no links that could be cut; undefined: they are direct because somebody wanted them so. */
+  /** Why there are no proxies; undefined: the user chose direct links. */
   noLinks?: string
   /** Why clients cannot be cut off; undefined: they can. */
   whyNotClients?: string
   faults: FaultList
   nodes(): NodeId[]
-  /** What is beaten regularly and has been silent for this long does not hear any more. */
+  /** A peer that has sent no heartbeat for this long counts as cut off. */
   quietMs: number
-  /** How long a fault is looked for before it is called not seen; 4 s. */
+  /** The time limit for confirming a fault. Default: 4 s. */
   proveMs?: number
   ask(): Promise<NodeReading[]>
-  /** Does this node run, and is it not paused: can it hear and answer? */
+  /** Is this node running and not paused? */
   answers(node: NodeId): boolean
 }
 
-/** Partitions and shaped links: put in force, seen in force, healed, seen healed. */
+/** Injects and heals network partitions and link shaping, and confirms both with probes. */
 export class NetworkFaults {
   readonly #c: NetworkContext
   readonly requests: RequestFaults
@@ -82,7 +82,7 @@ export class NetworkFaults {
     return this.#inForce(fault, forMs, () => this.#seenShaped(fault, shape))
   }
 
-  /** Takes it away; it is over when everything that can answer has been reached again. */
+  /** Removes a fault. It counts as healed when every running node is reachable again. */
   async heal(fault: Fault, hold: LinkHold): Promise<Fact> {
     const links = this.#links()
     await links.release(fault.name)
@@ -128,7 +128,7 @@ export class NetworkFaults {
     }
   }
 
-  /** Questions on every cut link are swallowed, and no node hears any more what it heard before. */
+  /** Confirms that probes on every cut link are dropped, and that no node still receives messages over one. */
   async #seenCut(fault: Fault, sinceMs: number): Promise<{seen: string} | {missing: string}> {
     const hold = holdOf(fault)
     let missing = ''
@@ -150,8 +150,8 @@ export class NetworkFaults {
   }
 
   /**
-   * Nodes that say they have heard a node after the link from it was cut. What was on its way then may still arrive: it
-   * is asked again.
+   * Nodes that report a message from a peer after that link was cut. It may have been in flight, so the caller checks
+   * again.
    */
   async #heardSince(hold: LinkHold, sinceMs: number): Promise<string[]> {
     const readings = await this.#c.ask()
@@ -211,7 +211,7 @@ function needNodes(named: readonly NodeId[], all: readonly NodeId[]): void {
   if (unknown !== undefined) throw new UsageError(`Unknown node n${unknown}: the cluster has ${nodeNames(all)}.`)
 }
 
-/** The links that are shaped, and what they are called: `n1:n2`, or `n2 <-> n1 n3`. */
+/** The links to shape, and their label: `n1:n2`, or `n2 <-> n1 n3`. */
 function linksOf({from, to, who}: Link, chosen: NodeId[], all: NodeId[]): {what: string; pairs: LinkHold['links']} {
   if (who) {
     const pairs = all.flatMap(a =>
@@ -228,7 +228,7 @@ function linksOf({from, to, who}: Link, chosen: NodeId[], all: NodeId[]): {what:
   return {what: `n${from}:n${to}`, pairs: [[from, to]]}
 }
 
-/** Who is apart from whom: what was named first. */
+/** The sides of a partition, beginning with the selected nodes. */
 function groupsOf(action: Partition, chosen: NodeId[], all: NodeId[]): NodeId[][] {
   const named = action.groups ?? [chosen]
   const flat = named.flat()
@@ -274,7 +274,7 @@ function shapeText({latencyMs, jitterMs, lossPercent, bytesPerSecond}: LinkShape
     .join(', ')
 }
 
-/** As many links as nine nodes and their clients have are named one by one. */
+/** The links of nine nodes and their clients are still listed one by one. */
 const NAMED_MAX = 81
 
 function list(views: readonly LinkView[]): string {

@@ -14,7 +14,7 @@ import type {NodeHandle} from '../processes/node-handle.ts'
 
 type PowerLostFact = Extract<Fact, {fact: 'power lost'}>
 
-/** Only of lossy disks it is known what was not synced. */
+/** Only lossy disks track unsynced writes. */
 export function mustBeLossy(spec: ClusterSpec): void {
   if (spec.disk === 'lossy') return
   throw new ChronikError(
@@ -25,7 +25,7 @@ export function mustBeLossy(spec: ClusterSpec): void {
   )
 }
 
-/** Of each node it has to be known what it has not synced; asked before anything is done. */
+/** Throws unless the unsynced writes of every node are known. Called before the kill. */
 export function requireWriteTracking(who: readonly NodeHandle[], spec: ClusterSpec): void {
   for (const {running, config} of who) {
     const {node, dataDir, unsyncedDir} = config
@@ -51,8 +51,8 @@ export async function writersMustEnd(who: readonly NodeHandle[]): Promise<void> 
 }
 
 /**
- * Cuts the power of nodes that are dead: a drawn part of what was not synced is undone, or `all` of it. Journalled, and
- * said, with the bytes of each file.
+ * Simulates a power loss on nodes that are down: reverts a random part of their unsynced changes, or `all`. The bytes
+ * of each file are journalled and reported.
  */
 export function losePower(
   who: readonly NodeHandle[],

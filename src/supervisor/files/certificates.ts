@@ -7,7 +7,7 @@ const ALGORITHM = {name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256'}
 const DAY_MS = 86_400_000
 /** A cluster may be kept for long, and nothing renews its certificates. */
 const VALID_MS = 20 * 365 * DAY_MS
-/** Where the nodes of a cluster can be dialled. */
+/** The names under which clients reach the nodes. */
 const NAMES = [
   {type: 'dns', value: 'localhost'},
   {type: 'ip', value: '127.0.0.1'},
@@ -15,14 +15,14 @@ const NAMES = [
 ] as const
 
 /**
- * A certificate for clients to trust, and one that it has signed, for all nodes of the cluster. They hold from the day
- * before, because clocks differ.
+ * A CA certificate, and one that it has signed for all nodes of the cluster. They are valid from the previous day, to
+ * allow for clock skew.
  */
 export async function makeCertificates(
   clusterId: string,
   advertisedHost?: string,
 ): Promise<Omit<ClusterSecurity, 'level'>> {
-  // Loaded by the few starts that need it. Its injector asks for the polyfill.
+  // Loaded lazily, as few starts need it. The library's dependency injection requires this polyfill.
   await import('reflect-metadata')
   const x509 = await import('@peculiar/x509')
   const pair = (): Promise<webcrypto.CryptoKeyPair> => subtle.generateKey(ALGORITHM, true, ['sign', 'verify'])

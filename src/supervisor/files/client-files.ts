@@ -2,10 +2,10 @@ import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {type ClusterSecurity, type FirstUser, protocolOf, tlsOf} from '../../contracts/security.ts'
 
-/** In the folder of a cluster whose ports are guarded: the certificate that its clients are told to trust. */
+/** The CA certificate for clients, in the directory of a cluster with TLS. */
 export const CA_FILE = 'ca.pem'
 
-/** The settings of Java's clients, in a file for each of the first users. */
+/** Java client properties, in one file for each initial user. */
 export interface ClientFile {
   path: string
   properties: Record<string, string>
@@ -28,7 +28,7 @@ export function clientFiles(dir: string, security: ClusterSecurity): ClientFile[
   }))
 }
 
-/** Made anew at each start, because the folder may have been moved. */
+/** Rewritten at each start, because the directory may have moved. */
 export function writeClientFiles(dir: string, security: ClusterSecurity | undefined): void {
   if (!security) return
   if (tlsOf(security)) writeFileSync(join(dir, CA_FILE), security.ca, {mode: 0o600})

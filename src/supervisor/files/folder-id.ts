@@ -2,28 +2,28 @@ import {readFileSync, statSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {isSocketFolder} from './folder.ts'
 
-/** What a state file says of the folder that it was written for. Files of earlier versions say nothing. */
+/** The directory for which a state file was written. Absent in files of earlier versions. */
 export interface OfFolder {
   folder?: string
 }
 
-/** Names a folder so that its copies are told apart from it. It keeps the name when it is moved. */
+/** An id that differs between a directory and its copies, and survives a move. */
 export function folderId(dir: string): string {
   const {dev, ino} = statSync(dir, {bigint: true})
   return `${dev}:${ino}`
 }
 
 /**
- * Was this state file written for the folder in which it lies? The processes that a copied folder names (`cp -r` of a
- * cluster that runs) are those of the original: for the copy they do not exist.
+ * Was this state file written for the directory that holds it? After `cp -r` of a running cluster, the processes that
+ * it lists belong to the original, and the copy must ignore them.
  */
 export function isOfFolder(dir: string, {folder}: OfFolder): boolean {
   return folder === undefined ? !hasSocketsElsewhere(dir) : folder === idOrNone(dir)
 }
 
 /**
- * For files that do not name their folder: the supervisor beside them has its sockets in its own one, or in one that
- * was made for them.
+ * For files without a directory id: a supervisor's sockets are in its own directory, or in a dedicated socket
+ * directory.
  */
 function hasSocketsElsewhere(dir: string): boolean {
   try {

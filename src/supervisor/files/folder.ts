@@ -19,8 +19,8 @@ const SOCKET_PATH_MAX = 100
 const SOCKET_FOLDER = 'chronik-'
 
 /**
- * Makes a cluster's folder, or takes the one that is there when it is this user's. Gives its real path: the folder may
- * be reached by a link, nothing in it is.
+ * Creates a cluster's directory, or accepts an existing one that this user owns. Returns its real path: the directory
+ * may be reached through a symbolic link, but nothing inside it may.
  */
 export function ownFolder(dir: string): string {
   makeFolder(dir)
@@ -32,10 +32,7 @@ export function ownFolder(dir: string): string {
   return real
 }
 
-/**
- * Where the sockets are: in the cluster's folder when nobody else can look into it and its path is short enough, else
- * in a folder of their own.
- */
+/** The cluster's directory if it is private and its path is short enough; otherwise a dedicated one. */
 export function socketFolder(dir: string): string {
   if (fitsSockets(dir) && isPrivate(dir)) return dir
   const root = [process.env.XDG_RUNTIME_DIR, tmpdir()].find(
@@ -58,7 +55,7 @@ function isWritable(dir: string): boolean {
   }
 }
 
-/** Was a folder of this name made for the sockets of one cluster alone? */
+/** Is this the name of a dedicated socket directory? */
 export function isSocketFolder(name: string): boolean {
   return name.startsWith(SOCKET_FOLDER) && name.length === SOCKET_FOLDER.length + 6
 }
@@ -68,7 +65,7 @@ function isPrivate(dir: string): boolean {
   return uid === (process.getuid?.() ?? uid) && (mode & 0o077) === 0
 }
 
-/** Removes the sockets of a supervisor that is no more, and their folder when it was made for them alone. */
+/** Removes the sockets of a dead supervisor, and their directory if it is a dedicated one. */
 export function removeSockets(socketPath: string, clusterDir: string): void {
   const folder = dirname(socketPath)
   try {
@@ -77,11 +74,11 @@ export function removeSockets(socketPath: string, clusterDir: string): void {
         rmSync(join(folder, name), {force: true})
     if (folder !== clusterDir && isSocketFolder(basename(folder))) rmdirSync(folder)
   } catch {
-    // Gone already, or somebody else's file is in it.
+    // Already removed, or it holds other files.
   }
 }
 
-/** Folders in which nobody wants a cluster deleted, whatever lies in them. Undefined: it may be. */
+/** Protects directories that must never be deleted, whatever they hold. Undefined: it may be deleted. */
 export function whyNotDeleted(dir: string): string | undefined {
   const real = realpathSync(dir)
   if (real === parse(real).root) return 'it is the root of the file system'
@@ -100,15 +97,15 @@ function safeReal(path: string): string | undefined {
   }
 }
 
-/** Bytes kept free for a start on a full disk: lock, configurations and the supervisor's own files are a few pages. */
+/** Bytes reserved for a start on a full disk: the lock, configurations and the supervisor's files take a few pages. */
 const RESERVE_BYTES = 256 * 1024
 
-/** Gives the reserve to whoever starts now. */
+/** Releases the reserved space for this start. */
 export function freeReserve(dir: string): void {
   rmSync(reservePath(dir), {force: true})
 }
 
-/** Keeps some room for the next start, when there is any. */
+/** Reserves space for the next start, if there is any. */
 export function keepReserve(dir: string): void {
   try {
     writeFileSync(reservePath(dir), Buffer.alloc(RESERVE_BYTES), {mode: 0o600})

@@ -10,12 +10,11 @@ const TAKEOVER_MS = 2_000
 type Owner = ProcessId & OfFolder
 
 /**
- * Takes the lock of a cluster's folder. Gives whose it is when somebody alive has it.
- *
- * The lock appears whole or not at all: it is written aside and linked to its name. One whose owner is dead is replaced
- * by whoever gets the turn after that owner, a file of the same kind. When that one is dead too, the turn after it
- * counts. No turn is taken away while the lock is the one that it follows, so that of several who find it dead one
- * alone follows, and at no moment is there none. A lock that was copied here with its folder is nobody's.
+ * Takes the lock of a cluster's directory. Returns the owner if a live process holds it.
+ * The lock is created atomically: it is written under another name, then hard-linked. To replace the lock of a dead
+ * owner, a process must first create that owner's turn file in the same way. If the owner of that turn is dead too, the
+ * next turn counts. No turn is removed while its lock exists, so exactly one contender wins, and the lock is never
+ * absent. A lock that was copied with its directory has no owner.
  */
 export function takeLock(dir: string): ProcessId | undefined {
   const path = join(dir, 'lock')
@@ -34,7 +33,7 @@ export function takeLock(dir: string): ProcessId | undefined {
       if (holds(owner)) return owner
       const {next, turn} = nextAfter(path, dead, mine, holds)
       if (turn !== undefined && replaced(path, dead, mine, turn)) return undefined
-      // Whoever is taking it over needs some microseconds.
+      // A takeover in progress needs only microseconds.
       if (performance.now() > deadline) return next ?? {pid: 0, startTime: ''}
     }
   } finally {
@@ -42,7 +41,7 @@ export function takeLock(dir: string): ProcessId | undefined {
   }
 }
 
-/** Who replaces this dead one's lock: the first in the row of turns who is alive; `turn`: it is us. */
+/** Who may replace a dead owner's lock: the first live process in the chain of turns. `turn`: this process. */
 function nextAfter(
   path: string,
   dead: string,
@@ -53,7 +52,7 @@ function nextAfter(
     const turn = turnAfter(path, before)
     if (linked(mine, turn)) return {turn}
     const text = textOf(turn)
-    // The row has changed meanwhile.
+    // The chain has changed meanwhile.
     if (text === undefined) return {}
     const next = ownerIn(text)
     if (holds(next)) return {next}
@@ -61,25 +60,25 @@ function nextAfter(
   }
 }
 
-/** The file that says who follows the owner of a lock, or of a turn, with this content. */
+/** The path of the turn file that follows a lock or turn with this content. */
 export function turnAfter(path: string, text: string): string {
   return `${path}.after-${createHash('sha256').update(text).digest('hex').slice(0, 16)}`
 }
 
-/** As the only one who may. False: somebody had replaced it before. */
+/** Called by the holder of the turn. False: the lock had already been replaced. */
 function replaced(path: string, dead: string, mine: string, turn: string): boolean {
   if (textOf(path) !== dead) {
     rmSync(turn, {force: true})
     return false
   }
   renameSync(mine, path)
-  // Those that are left follow earlier owners, whose lock will never be there again.
+  // The remaining turns follow earlier owners, whose locks cannot return.
   for (const name of readdirSync(dirname(path)))
     if (name.startsWith(`${basename(path)}.after-`)) rmSync(join(dirname(path), name), {force: true})
   return true
 }
 
-/** False: there is something of that name. */
+/** False: the name exists. */
 function linked(from: string, to: string): boolean {
   try {
     linkSync(from, to)
@@ -98,7 +97,7 @@ function textOf(path: string): string | undefined {
   }
 }
 
-/** Undefined: nobody wrote this as a whole. */
+/** Undefined: the content is incomplete or invalid. */
 function ownerIn(text: string): Owner | undefined {
   try {
     return JSON.parse(text) as Owner
@@ -107,7 +106,7 @@ function ownerIn(text: string): Owner | undefined {
   }
 }
 
-/** Whose the lock is, when that process is alive. */
+/** The owner of the lock, if that process is alive. */
 export function lockHolder(dir: string): ProcessId | undefined {
   const owner = ownerIn(textOf(join(dir, 'lock')) ?? '')
   return owner && isOfFolder(dir, owner) && isAlive(owner) ? owner : undefined

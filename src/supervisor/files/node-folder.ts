@@ -19,7 +19,7 @@ import {giveFolder} from './plan.ts'
 import {clusterOf} from './remove.ts'
 import type {ClusterSpec, SpecNode} from './spec.ts'
 
-/** Moves the data of a node that does not run out of the way. Gives where to; undefined when there are none. */
+/** Moves the data of a stopped node to `aside`. Returns the new path; undefined if there is no data. */
 export function putAside(dir: string, node: NodeId, number: number): string | undefined {
   const names = [`node${node}`, `node${node}.unsynced`].filter(name => existsSync(join(dir, name)))
   if (names.every(name => readdirSync(join(dir, name)).length === 0)) return undefined
@@ -29,7 +29,7 @@ export function putAside(dir: string, node: NodeId, number: number): string | un
   return aside
 }
 
-/** A disk with nothing on it says whose it is from now on: as another one, which the others refuse. */
+/** Gives an empty data directory a new directory id, so that the other nodes refuse it. */
 export function nameEmptyDisk(
   {dir, spec: {clusterId}, journal}: {dir: string; spec: ClusterSpec; journal: Journal},
   {config: {node}}: {config: {node: NodeId}},
@@ -43,15 +43,15 @@ export function nameEmptyDisk(
   journal.add('node', text, {node, data: {directoryId}})
 }
 
-/** Nothing is on it, or whose it is and no more, which found no room or was cut off. */
+/** It holds at most `node.json`, which a full disk or a crash may have left incomplete. */
 function isEmpty(dataDir: string): boolean {
   const names = readdirSync(dataDir)
   return names.length === 0 || (names.length === 1 && names[0] === 'node.json' && clusterOf(dataDir) === undefined)
 }
 
 /**
- * An empty disk for a node that was here before: nothing but whose it is, and an order for each log that it had.
- * Durable when this returns.
+ * A new data directory for an existing node: its identity, and a rebuild file for each log that it had. Durable on
+ * return.
  */
 export function newDisk(
   dir: string,
@@ -70,7 +70,7 @@ export function newDisk(
   sync(dir)
 }
 
-/** Orders the log in `folder`, below `dataDir`, to be rebuilt. Durable when this returns. */
+/** Writes the rebuild file of the log in `folder`, below `dataDir`. Durable on return. */
 export function writeOrder(dataDir: string, folder: string, order: Rebuild): void {
   mkdirSync(folder, {recursive: true, mode: 0o700})
   const file = join(folder, REBUILD_FILE)

@@ -21,7 +21,7 @@ import {newPorts} from './ports.ts'
 import {clusterOf} from './remove.ts'
 import {type ClusterSpec, readSpecFile, type SpecNode, specPath} from './spec.ts'
 
-/** What `cluster up` was asked for; plain data, handed to the supervisor program. */
+/** The options of `cluster up`: plain data, passed to the supervisor program. */
 export interface SpecRequest extends HostRequest, LayoutRequest {
   name: string
   plant?: string
@@ -34,7 +34,7 @@ export interface SpecRequest extends HostRequest, LayoutRequest {
   settings?: Partial<NodeSettings>
 }
 
-/** A new cluster's specification. Draws ids, finds ports; writes nothing. */
+/** A new cluster's specification. Generates ids and finds ports, but writes nothing. */
 export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec; notes: string[]}> {
   const foreign = request.engineOptions?.attached
   if (foreign) return {spec: attachedSpec(request.name, foreign, request.disk === 'lossy'), notes: []}
@@ -82,7 +82,7 @@ export async function newSpec(request: SpecRequest): Promise<{spec: ClusterSpec;
       ...(controllers > 0 && separate),
       settings: {
         ...DEFAULT_SETTINGS,
-        // The timers and heartbeats of so many processes would keep a laptop busy by themselves.
+        // The timers and heartbeats of so many processes would saturate a laptop.
         ...(first.observers && {timing: 'calm'}),
         'min.insync.replicas': brokers < 3 ? 1 : DEFAULT_SETTINGS['min.insync.replicas'],
         'default.replication.factor': Math.min(3, brokers),
@@ -103,9 +103,8 @@ async function newSecurity(level: SecurityLevel, clusterId: string, host?: strin
 }
 
 /**
- * Writes what a new cluster needs before its first start: folders, whose they are, and last the specification under its
- * own name. Until then it is a draft: whoever dies in the middle leaves one, and the next to come takes its beginnings
- * away.
+ * Creates a cluster's directories and node identities. The specification is a draft until the final rename, so after a
+ * crash the next start can remove the incomplete cluster.
  */
 export function create(dir: string, spec: ClusterSpec): void {
   const path = specPath(dir)
@@ -126,7 +125,7 @@ export function create(dir: string, spec: ClusterSpec): void {
   renameSync(`${path}.tmp`, path)
 }
 
-/** The folder of a node before its first start: it says whose it is. */
+/** Creates a node's data directory with its identity, before its first start. */
 export function giveFolder(dir: string, clusterId: string, node: Pick<SpecNode, 'id' | 'directoryId'>): void {
   const dataDir = join(dir, `node${node.id}`)
   mkdirSync(dataDir, {recursive: true, mode: 0o700})
@@ -134,7 +133,7 @@ export function giveFolder(dir: string, clusterId: string, node: Pick<SpecNode, 
   writeFileSync(join(dataDir, 'node.json'), `${JSON.stringify(identity)}\n`, {mode: 0o600, flush: true})
 }
 
-/** The nodes' folders are where they were made: a link in the place of one is not followed. */
+/** Refuses a data directory that has been replaced by a symbolic link. */
 export function checkFolders(dir: string, spec: ClusterSpec): void {
   for (const {id} of spec.nodes) {
     const dataDir = join(dir, `node${id}`)
@@ -153,7 +152,7 @@ function theirs(dataDir: string, spec: ClusterSpec): string {
   return owner === undefined ? '' : ` (its cluster id is ${owner}, expected ${spec.clusterId})`
 }
 
-/** What a creation that never ended has made: folders that hold nothing but the identity that its draft gave them. */
+/** Removes what an interrupted creation left: directories that hold only the identity from its draft. */
 function removeDraft(dir: string): void {
   const path = `${specPath(dir)}.tmp`
   if (!existsSync(path)) return
@@ -168,17 +167,17 @@ function removeDraft(dir: string): void {
   rmSync(path, {force: true})
 }
 
-/** Its identity is the draft's, or was being written when the writer died. */
+/** Its identity is the draft's, or was only partly written. */
 function isBegun(dataDir: string, clusterId: string | undefined): boolean {
   const size = lstatSync(join(dataDir, 'node.json')).size
   return size === 0 || clusterOf(dataDir) === clusterId
 }
 
-/** Where a node answers Kafka clients behind its relay, and where `from` dials `to`. */
+/** The socket on which a node serves Kafka clients behind its relay, and the one at which `from` connects to `to`. */
 const kafkaPath = (socketDir: string, node: NodeId): string => join(socketDir, `k${node}.sock`)
 const relayPath = (socketDir: string, from: NodeId, to: NodeId): string => join(socketDir, `r${from}-${to}.sock`)
 
-/** How each node is started: made anew from the specification at every start. */
+/** The node configurations, derived from the specification at every start. */
 export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): NodeConfig[] {
   const at = (port: number): {host: string; port: number} => ({host: LOOPBACK, port})
   const host = clientHostOf(spec).advertised

@@ -11,15 +11,15 @@ import {portOwner} from '../processes/port-owner.ts'
 import type {ClusterSpec} from './spec.ts'
 
 const KAFKA_PORT = 9_092
-/** So far above the first choice a free block of ports is looked for. */
+/** How far above the first choice the search for a free block of ports goes. */
 const BLOCKS_BELOW = 21_000
 const BLOCK_STEP = 1_000
 const FREE_FROM = 20_000
 const FREE_TO = 32_768
-/** So many are drawn at most; then whatever the system gives. */
+/** After this many random ports, the operating system chooses. */
 const FREE_TRIES = 1_000
 
-/** The ports of a new cluster, its Raft ports by node as its Kafka ports. */
+/** The Kafka and Raft ports of a new cluster, by node. */
 export async function newPorts(
   count: number,
   request: {basePort?: number; newPorts?: boolean},
@@ -31,7 +31,7 @@ export async function newPorts(
     return {kafka, raft: kafka.map(port => port + of.raftOffset)}
   }
   const all = ({kafka, raft}: ReturnType<typeof block>): number[] => [...kafka, ...raft, ...besides(kafka, of)]
-  // Ports that follow from others cannot be any free ones: a free block is looked for.
+  // Ports at fixed offsets from each other need a whole free block.
   if (request.newPorts && of.step === 1) {
     const free = await takeAny(count * 2)
     return {kafka: free.slice(0, count), raft: free.slice(count)}
@@ -77,15 +77,12 @@ export async function withNewPorts(spec: ClusterSpec): Promise<ClusterSpec> {
   return {...spec, nodes: spec.nodes.map((n, i) => ({...n, kafkaPort: kafka[i], raftPort: raft[i]}))}
 }
 
-/** What nodes listen on besides, by their Kafka ports. */
+/** The further ports of the nodes with these Kafka ports. */
 function besides(kafka: readonly number[], of: EnginePorts): number[] {
   return kafka.flatMap(port => of.more.map(above => port + above))
 }
 
-/**
- * Throws, with who has it as far as that can be seen, unless a port can be listened on. Asked for every port before
- * anything is started.
- */
+/** Throws if a port cannot be bound, naming its owner where that is visible. Called for every port before any start. */
 async function needPort(port: number, what: string, flag = '--base-port 19092'): Promise<void> {
   const why = await whyNotFree(port)
   if (why === undefined) return
@@ -102,16 +99,13 @@ async function needPort(port: number, what: string, flag = '--base-port 19092'):
   throw new ChronikError('CHRONIK_PORT_IN_USE', EXIT.environment, `Port ${port} (${what}) is in use${by}.`, next)
 }
 
-/**
- * Every port of a cluster, before any of its nodes is started. `patienceMs`: those of a process that is just ending may
- * take that long.
- */
+/** Checks every port of a cluster. A process that is exiting may take `timeoutMs` to release them. */
 export async function needPorts(spec: ClusterSpec, patienceMs: number): Promise<void> {
   if (await takePorts(spec, patienceMs)) return
   for (const {port, what} of portsOf(spec)) await needPort(port, what, '--new-ports')
 }
 
-/** Claims the ports of a stored cluster; false when somebody else has one of them. */
+/** Claims the ports of a stored cluster; false if one of them is taken. */
 export async function takePorts(spec: ClusterSpec, patienceMs: number): Promise<boolean> {
   const ports = portsOf(spec).map(({port}) => port)
   if (patienceMs === 0) return take(ports)
@@ -131,12 +125,12 @@ export async function isFree(port: number): Promise<boolean> {
   return (await whyNotFree(port)) === undefined
 }
 
-/** Nobody listens on it, and no other cluster keeps it. */
+/** No process listens on it, and no other cluster has claimed it. */
 async function isToHave(port: number): Promise<boolean> {
   return (await isFree(port)) && !(await isClaimed(port))
 }
 
-/** Undefined: this port of the loopback address is free. Else the system's word for what is wrong with it. */
+/** Undefined if this loopback port is free; otherwise the system's error code. */
 function whyNotFree(port: number): Promise<string | undefined> {
   return new Promise(resolve => {
     const server = refusing()
@@ -146,8 +140,8 @@ function whyNotFree(port: number): Promise<string | undefined> {
 }
 
 /**
- * Ports that nobody listens on, on the loopback address. They lie below those from which systems give connections their
- * own end (Linux from 32768, macOS from 49152): a node that is down for a while would find such a port taken.
+ * Free loopback ports below the ephemeral range (Linux from 32768, macOS from 49152). An outgoing connection could take
+ * an ephemeral port while its node is down.
  */
 export async function freePorts(count: number): Promise<number[]> {
   const held: net.Server[] = []
@@ -164,7 +158,7 @@ export async function freePorts(count: number): Promise<number[]> {
   }
 }
 
-/** A server that only holds a port. Whoever dials it is let go at once: a server with a connection never ends. */
+/** A server that only holds a port. It closes connections at once, because an open one would keep it from closing. */
 function refusing(): net.Server {
   return net.createServer(socket => socket.destroy())
 }
@@ -178,7 +172,7 @@ function listening(port: number): Promise<net.Server | undefined> {
   })
 }
 
-/** Ports for one node more: those behind the last one's, or any that are free. */
+/** Ports for an added node: those after the last node's, or any free ones. */
 export async function portsOfOneMore(spec: ClusterSpec): Promise<{kafkaPort: number; raftPort: number}> {
   const kafkaPort = Math.max(...spec.nodes.map(n => n.kafkaPort)) + 1
   const raftPort = Math.max(...spec.nodes.map(n => n.raftPort)) + 1
@@ -190,9 +184,8 @@ export async function portsOfOneMore(spec: ClusterSpec): Promise<{kafkaPort: num
 }
 
 /**
- * A node that is down leaves its ports free, and another cluster that is made meanwhile could draw them. So a
- * supervisor holds the UDP port of the same number beside each TCP port of its nodes, as long as it runs. Nothing is
- * ever sent there.
+ * The ports of a node that is down are free, and a new cluster could pick them. So a running supervisor binds the UDP
+ * port with the same number as each TCP port of its nodes. Nothing is ever sent there.
  */
 export function claimPorts(spec: ClusterSpec): void {
   const left = leftToBroker(spec)
@@ -218,8 +211,8 @@ function leftToBroker({engineOptions, nodes, settings}: ClusterSpec): number[] {
 const claims = new Map<number, Socket>()
 
 /**
- * Claims all of these ports, or none. The claim comes before the look at whether they are free: of two clusters that
- * start at the same moment, the system gives it to one.
+ * Claims all of these ports, or none. The claim precedes the check that they are free, so only one of two concurrent
+ * clusters gets them.
  */
 async function take(ports: readonly number[]): Promise<boolean> {
   const taken = new Map<number, Socket>()
@@ -243,20 +236,20 @@ async function takeAny(count: number): Promise<number[]> {
 
 function claim(port: number, failed: () => void): Socket {
   const socket = createSocket('udp4').unref()
-  // Another program's, or another cluster's that was given the same ports by hand: there is nothing to claim.
+  // It is bound by another program, or by a cluster that was given the same ports explicitly.
   socket.on('error', failed)
   socket.bind({port, address: LOOPBACK, exclusive: true})
   return socket
 }
 
-/** Does the supervisor of another cluster keep this port for a node that is down? */
+/** Has the supervisor of another cluster claimed this port? */
 async function isClaimed(port: number): Promise<boolean> {
   const socket = await tryClaim(port)
   if (socket) await release(socket)
   return !socket
 }
 
-/** Undefined: somebody else has claimed it. */
+/** Undefined: it is already claimed. */
 function tryClaim(port: number): Promise<Socket | undefined> {
   return new Promise(resolve => {
     const socket: Socket = claim(port, () => socket.close(() => resolve(undefined)))

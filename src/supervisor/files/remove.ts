@@ -5,7 +5,7 @@ import {FETCHED} from '../attached/attached.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import {takeLockOf, takeOver} from './take-over.ts'
 
-/** What a cluster's folder holds. Anything else in it is somebody else's and stays. */
+/** The files that chronik creates in a cluster's directory. All others are kept. */
 const FILES =
   /^((cluster|processes|faults)\.json|(events|actions)\.jsonl|supervisor\.(json|log|sock)|node[1-9]\d*\.(log|conf)|n[1-9]\d*\.sock|ca\.pem|(admin|client)\.properties|lock|reserve|(verify|client)-topics)([.-]\w+)*$/
 const LOGS = /\.(log|jsonl)(\.1)?$/
@@ -13,9 +13,8 @@ const NODE = /^node[1-9]\d*$/
 const BESIDE_NODE = /^node[1-9]\d*\.(unsynced|conf\.d)$/
 
 /**
- * Deletes what a cluster put into its folder, and the folder when nothing else is in it and it is no link to elsewhere.
- * Gives the names that were kept: a node's folder goes only when its `node.json` names this cluster, and no link is
- * followed.
+ * Deletes a cluster's files, and its directory if that is then empty and not a symbolic link. Returns the names that
+ * were kept. A data directory is deleted only if its `node.json` names this cluster, and no link is followed.
  */
 export function removeCluster(dir: string, clusterId: string, o: {keepLogs?: boolean} = {}): string[] {
   const kept: string[] = []
@@ -35,14 +34,14 @@ export function removeCluster(dir: string, clusterId: string, o: {keepLogs?: boo
   return kept
 }
 
-/** `removeCluster` under the lock: whoever starts the cluster at this moment is refused, or refuses us. */
+/** `removeCluster` under the lock, which excludes a concurrent start. */
 export async function removeAsOwner(dir: string, clusterId: string): Promise<string[]> {
   takeLockOf(dir)
   await takeOver(dir)
   return removeCluster(dir, clusterId)
 }
 
-/** Whose data lies in a node's folder. */
+/** The id of the cluster that a data directory belongs to. */
 export function clusterOf(dataDir: string): string | undefined {
   try {
     const file = join(dataDir, 'node.json')

@@ -4,10 +4,10 @@ import {join} from 'node:path'
 import {SCRATCH_PREFIX} from '../up.ts'
 import {lockHolder} from './lock.ts'
 
-/** A folder that young may be one whose supervisor has not begun yet. */
+/** The supervisor of a younger directory may not have started yet. */
 const YOUNG_MS = 60_000
 
-/** Folders of scratch clusters of this user whose supervisor was killed: nothing uses them any more. */
+/** The directories of this user's temporary clusters whose supervisor was killed. */
 export function scratchLeftOvers(now: number, root = tmpdir()): string[] {
   const me = process.getuid?.()
   return readdirSync(root)

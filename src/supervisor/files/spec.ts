@@ -15,7 +15,7 @@ export interface SpecNode {
   directoryId: string
   kafkaPort: number
   raftPort: number
-  /** It was made by `cluster add` and is no member yet. */
+  /** Created by `cluster add`, and not a member yet. */
   joining?: true
   /** `cluster replace` is under way: the groups that it had. */
   replacing?: GroupName[]
@@ -27,7 +27,7 @@ export interface ClientHost {
   advertised: string
 }
 
-/** `cluster.json`: what a cluster is, remembered from one start to the next. */
+/** `cluster.json`: the persistent description of a cluster. */
 export interface ClusterSpec extends Layout {
   formatVersion: 1
   name: string
@@ -35,22 +35,22 @@ export interface ClusterSpec extends Layout {
   engine: EngineName
   engineOptions?: EngineOptions
   plant?: string
-  /** Disks of which power can be cut. */
+  /** The disks support simulated power loss. */
   disk?: 'lossy'
   seed: string
-  /** Shared proof of the peers; hex. */
+  /** The shared secret with which peers authenticate; hex. */
   secret: string
-  /** How the Kafka ports are guarded, with the keys. Absent: they are open to anybody. */
+  /** The security of the Kafka ports, with the keys. Absent: none. */
   security?: ClusterSecurity
   /** Absent: 127.0.0.1. */
   clientHost?: ClientHost
   createdWallMs: number
   nodes: SpecNode[]
-  /** Voters of the metadata group at its birth, once they are not simply all nodes. */
+  /** The initial voters of the metadata group. Absent: all of `nodes`. */
   voters?: NodeId[]
-  /** Nodes that had no vote in it at its birth. Absent: every node votes, also one that is added. */
+  /** Its initial observers. Absent: every node votes, including added ones. */
   observers?: NodeId[]
-  /** The highest number that a node ever had, once it is not simply the last one's: none is given twice. */
+  /** The highest id ever used, so that none is reused. Absent: that of the last node. */
   lastNodeId?: NodeId
   settings: NodeSettings
 }
@@ -59,19 +59,19 @@ export function specPath(dir: string): string {
   return join(dir, 'cluster.json')
 }
 
-/** Whole or not at all: the old one stays until the new one is there. */
+/** Replaces the file atomically. */
 export function writeSpec(dir: string, spec: ClusterSpec): void {
   const path = specPath(dir)
   writeFileSync(`${path}.new`, `${JSON.stringify(spec, null, 2)}\n`, {mode: 0o600, flush: true})
   renameSync(`${path}.new`, path)
 }
 
-/** Undefined when there is none; an error when there is one that is not ours. */
+/** Undefined if there is none; throws if the file is not a valid specification. */
 export function readSpec(dir: string): ClusterSpec | undefined {
   return readAt(specPath(dir))
 }
 
-/** The draft of one, as far as it was written; undefined when it cannot be read. */
+/** Reads a draft; undefined if it cannot be read. */
 export function readSpecFile(path: string): ClusterSpec | undefined {
   try {
     return readAt(path)

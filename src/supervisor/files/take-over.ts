@@ -7,8 +7,8 @@ import {removeSockets} from './folder.ts'
 import {freeLock, takeLock} from './lock.ts'
 
 /**
- * The lock of a cluster whose supervisor is not there; exit 5 when somebody has it. Whoever gets it removes the folder
- * or frees the lock.
+ * Locks a cluster that has no supervisor; exit 5 if the lock is held. The caller must remove the directory or free the
+ * lock.
  */
 export function takeLockOf(dir: string): void {
   const owner = takeLock(dir)
@@ -19,22 +19,21 @@ export function takeLockOf(dir: string): void {
 }
 
 /**
- * As the one that has the lock: what a supervisor that was killed has left is ended and removed. Gives the processes
- * that had to be killed.
+ * Cleans up after a supervisor that was killed. The caller holds the lock. Returns the processes that had to be killed.
  */
 export async function takeOver(dir: string): Promise<ListedProcess[]> {
   const ended = await endLeftOvers(dir)
   const last = readSupervisor(dir)
   if (last) removeSockets(last.socket, dir)
-  // Those of a copied folder belong to nobody.
+  // Sockets in a copied directory have no owner.
   removeSockets(join(dir, 'supervisor.sock'), dir)
   rmSync(join(dir, 'supervisor.json'), {force: true})
   return ended
 }
 
 /**
- * A cluster whose supervisor died is left as one that is down: nothing of it runs, nobody has its lock. Gives the
- * processes that had to be killed.
+ * Brings a cluster whose supervisor died into the stopped state: no processes, and no lock. Returns the processes that
+ * had to be killed.
  */
 export async function settle(dir: string): Promise<ListedProcess[]> {
   takeLockOf(dir)

@@ -3,15 +3,15 @@ import {messageOf} from '../../base/errors.ts'
 import type {Connection} from '../processes/port-owner.ts'
 import type {Dialler} from './shared-proxy.ts'
 
-/** After a look, the relays get as much time as it took, up to this. */
+/** After a lookup, the relays run for as long as it took, up to this limit. */
 const REST_MS_MAX = 50
 
 type Look = (connections: readonly Connection[]) => Promise<Dialler[]>
 
 /**
- * Tells the doors of a cluster who has dialled. One look answers for all connections that wait, because a look at the
- * system's sockets stops every relay for some 25 ms. With a look for each, brokers that connect all at once would time
- * out, and connect again, without end.
+ * Identifies the connecting process for a cluster's shared proxies. One lookup serves all waiting connections, because
+ * reading the socket table blocks every relay for about 25 ms. With one lookup each, brokers that connect at the same
+ * time would time out and reconnect forever.
  */
 export class Diallers {
   readonly #look: Look

@@ -1,13 +1,13 @@
 import type {Random} from '../../base/random.ts'
 import type {LinkShape} from '../../contracts/action.ts'
 
-/** What TCP sends as one segment on most networks: loss is drawn for each. */
+/** The usual TCP segment size. Loss is drawn for each segment. */
 const SEGMENT_BYTES = 1_460
-/** A lost segment is sent again after this long, then after twice that, … */
+/** The first retransmission timeout; it doubles with each loss. */
 const RETRANSMIT_MS_FIRST = 200
-/** Lost so often in a row, and the connection is given up: after 12.6 s. */
+/** After this many losses in a row (12.6 s), the connection breaks. */
 const LOST_IN_A_ROW_MAX = 6
-/** With a rate, bytes leave in pieces of this share of a second. */
+/** With a rate limit, bytes are sent in this many chunks per second. */
 const PIECES_A_SECOND = 20
 const PIECE_BYTES_MIN = 512
 const QUEUE_BYTES_MIN = 64 * 1024
@@ -16,25 +16,25 @@ const QUEUE_BYTES_MAX = 16 * 1024 * 1024
 /** One direction of a relay, for all its connections: whether bytes pass, and how. */
 export class Lane {
   cut = false
-  /** Bytes pass, but nobody at the far end learns that the near one is gone. */
+  /** Bytes pass, but a close is not propagated. */
   mute = false
   shape: LinkShape | undefined
-  /** Bytes that came out at the far end, and bytes that were swallowed by a cut, since the relay began. */
+  /** Bytes delivered, and bytes dropped by a cut, since the relay started. */
   passedBytes = 0
   swallowedBytes = 0
 
-  /** The end of a connection is not told. */
+  /** A close is not propagated. */
   get hidesEnds(): boolean {
     return this.cut || this.mute
   }
 }
 
 export interface PipeEnds {
-  /** Hands bytes to the far end; false: it is full, and `resume` is called when it is not. */
+  /** Writes to the receiver. False: its buffer is full, and `resume` is called once it has drained. */
   write(bytes: Buffer): boolean
-  /** The near end has said all it wanted to say. */
+  /** The sender has closed its half. */
   end(): void
-  /** So much was lost in a row that the connection breaks. */
+  /** Too many losses in a row have broken the connection. */
   broken(): void
   pause(): void
   resume(): void
@@ -42,10 +42,7 @@ export interface PipeEnds {
 
 type Item = {dueMs: number; bytes?: Buffer}
 
-/**
- * One direction of one connection. Without a shape bytes are handed on as they came, in the same turn and in the same
- * memory.
- */
+/** One direction of one connection. Without a shape, bytes are forwarded synchronously and without copying. */
 export class Pipe {
   readonly #lane: Lane
   readonly #random: Random
@@ -54,15 +51,12 @@ export class Pipe {
   #queuedBytes = 0
   #lastDueMs = 0
   #timer: NodeJS.Timeout | undefined
-  /** The far end takes nothing: it is full, or not there yet. */
+  /** The receiver is full, or not connected yet. */
   #blocked: boolean
-  /** True when a cut has swallowed something of this connection: what follows would be a stream with a hole. */
+  /** A cut has dropped bytes of this connection, so the stream cannot continue. */
   lost = false
 
-  /**
-   * `farIsOpen`: false while the far end is still being dialled. Whatever comes before `drained` is called waits for
-   * it.
-   */
+  /** `farIsOpen`: false while the receiver is still connecting. Bytes are then queued until `drained` is called. */
   constructor(lane: Lane, random: Random, ends: PipeEnds, farIsOpen: boolean) {
     this.#lane = lane
     this.#random = random
@@ -82,7 +76,7 @@ export class Pipe {
     else this.#shaped(bytes, lane.shape ?? {})
   }
 
-  /** The near end closed its half. False: a cut keeps that from the far end. */
+  /** The sender closed its half. False: a cut hides that from the receiver. */
   end(): boolean {
     if (this.#lane.hidesEnds || this.lost) {
       this.lost = true
@@ -93,7 +87,7 @@ export class Pipe {
     return true
   }
 
-  /** The lane was changed: a cut takes what is under way, a healed shape lets it go at once. */
+  /** The lane has changed: a cut drops the queued bytes, and a healed shape flushes them. */
   changed(): void {
     const {cut, shape} = this.#lane
     if (cut && this.#queue.length > 0) {
@@ -107,7 +101,7 @@ export class Pipe {
     }
   }
 
-  /** The far end is open, or takes bytes again. */
+  /** The receiver has connected, or accepts bytes again. */
   drained(): void {
     this.#blocked = false
     this.#run()
@@ -152,7 +146,7 @@ export class Pipe {
     if (this.#queuedBytes > room) this.#ends.pause()
   }
 
-  /** How much later a segment comes because it was lost; undefined: so often that the connection breaks. */
+  /** The retransmission delay of a segment; undefined if the connection breaks. */
   #sentAgainMs(lossPercent: number): number | undefined {
     let late = 0
     for (let tries = 0, wait = RETRANSMIT_MS_FIRST; this.#random.below(1_000_000) < lossPercent * 10_000; tries++) {

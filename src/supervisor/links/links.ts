@@ -18,36 +18,36 @@ import {type Dialler, SharedProxy} from './shared-proxy.ts'
 
 const PEER_PROBES = {kafka: probeKafka, http2: probeHttp2}
 const PROBE_MS = 400
-/** How often a question inside of TLS goes there and back, with the handshake. */
+/** The round trips of a probe over TLS, including the handshake. */
 const TLS_TRIPS = 3
-/** A program that is not chronik's own may take its time for an answer. */
+/** Other brokers may respond more slowly than the embedded one. */
 const FOREIGN_PROBE_MS = 2_000
-/** What takes longer is not waited for: other orders wait, too, among them the one that heals it. */
+/** The longest wait for a probe. It blocks other actions, including the heal. */
 const DELAY_MS_MAX = 15_000
-/** A lost segment may have to be sent again a few times. */
+/** A lost segment may need several retransmissions. */
 const PROBE_LOSS_MS = 3_000
 const PROBE_BYTES = 256
-/** So many links are measured at once. Thousands would wait for each other, and seem silent. */
+/** The most concurrent probes. Thousands would delay each other, and time out. */
 const PROBES_MAX = 100
 
-/** What one fault does to links: plain data, so that it can be journalled before it acts. */
+/** What one fault does to links: plain data, so that it can be persisted before the injection. */
 export interface LinkHold {
   fault: string
   links: Array<[from: NodeId, to: NodeId]>
-  /** Nodes to which clients cannot speak, and nodes whose answers do not reach them. */
+  /** Nodes that client requests cannot reach, and nodes whose responses cannot reach clients. */
   clientsIn: NodeId[]
   clientsOut: NodeId[]
   /** Absent: the links are cut. */
   shape?: LinkShape
 }
 
-/** One direction between two nodes, or the way of clients to a node. */
+/** One direction between two nodes, or the path from clients to a node. */
 interface Link {
   from: NodeId | 'clients'
   to: NodeId
-  /** Through doors: to the Kafka port, to the Raft port, and to the further ones. */
+  /** With shared proxies: to the Kafka port, to the Raft port, and to the further ones. */
   relays: Relay[]
-  /** `to` answers on the connections that `from` has opened. Otherwise nothing goes back on them but their end. */
+  /** `to` responds on the connections that `from` has opened. Otherwise only a close travels back. */
   hasAnswers: boolean
 }
 
@@ -57,14 +57,14 @@ export interface KafkaLink extends Pick<Link, 'from' | 'to'> {
 }
 
 /**
- * Every link of a cluster: relays for each direction between two nodes, and before the ports that clients dial. Where a
- * node is told an address of its own for each other one, that leads to a relay; where all are told the same one, a door
- * stands there, and tells by its process who dials.
+ * Every link of a cluster: relays for each direction between two nodes, and in front of the client ports. If a node can
+ * be given a separate address for each peer, that address is a relay. Otherwise a shared proxy chooses the relay by the
+ * connecting process.
  */
 export class Links {
   readonly #configs = new Map<NodeId, NodeConfig>()
   readonly #links = new Map<string, Link>()
-  /** No fault concerns them: what a node says to itself, and what the lab asks it. */
+  /** Relays that no fault affects: a node's connections to itself, and the supervisor's to the node. */
   readonly #free = new Map<NodeId, Relay[]>()
   readonly #holds = new Map<string, LinkHold>()
   readonly #diallers = new Diallers(connections => this.#whoDialled(connections))
@@ -82,12 +82,12 @@ export class Links {
     this.nodes(configs)
   }
 
-  /** `pids` tells the process of each node that runs. */
+  /** `pids` returns the process of each running node. */
   knows(pids: () => ReadonlyMap<NodeId, number>): void {
     this.#processes = pids
   }
 
-  /** The nodes are these now: links of new ones are made, those of nodes that left are closed for good. */
+  /** Opens the links of new nodes, and closes those of removed ones. */
   nodes(configs: readonly NodeConfig[]): void {
     this.#configs.clear()
     for (const config of configs) this.#configs.set(config.node, config)
@@ -108,7 +108,7 @@ export class Links {
       }
   }
 
-  /** Those that are there already stay as they are. */
+  /** Existing links are kept. */
   #link(from: Link['from'], to: NodeId, relays: () => Relay[], hasAnswers = true): void {
     const name = `${from}:${to}`
     if (!this.#links.has(name)) this.#links.set(name, {from, to, relays: relays(), hasAnswers})
@@ -149,7 +149,7 @@ export class Links {
     return pids.map(pid => (pid === process.pid ? 'lab' : (nodes.find(([, of]) => of === pid)?.[0] ?? 'clients')))
   }
 
-  /** A node's process is about to be started: who dials it waits from here on, and is let through when it is `up`. */
+  /** A node is about to start: connections to it wait until it is `up`. */
   async starting(node: NodeId): Promise<void> {
     await Promise.all(this.#to(node).map(r => r.starting()))
   }
@@ -162,7 +162,7 @@ export class Links {
     for (const relay of this.#to(node)) relay.down()
   }
 
-  /** Puts a fault in force: for connections that are open, and from the first byte on for all to come. */
+  /** Applies a fault to open connections, and to new ones from their first byte. */
   async hold(hold: LinkHold): Promise<void> {
     this.#holds.set(hold.fault, hold)
     await this.#apply()
@@ -187,7 +187,7 @@ export class Links {
     for (const node of this.#configs.keys()) for (const relay of this.#to(node)) relay.close()
   }
 
-  /** Measures links: those of a fault, or every one. */
+  /** Probes the links of a fault, or all links. */
   async probe(of?: LinkHold): Promise<LinkView[]> {
     const links = [...this.#links.values()].filter(link => !of || concerns(of, link))
     const ordered = [...links.filter(({from}) => from !== 'clients'), ...links.filter(({from}) => from === 'clients')]
@@ -232,7 +232,7 @@ export class Links {
     return [...links.flatMap(l => l.relays), ...(this.#free.get(node) ?? [])]
   }
 
-  /** What each lane has to do, from all faults that are in force; of several shapes the newest. */
+  /** Configures each lane from all active faults. Of several shapes, the newest wins. */
   async #apply(): Promise<void> {
     const set = (lane: Lane, holds: readonly LinkHold[], mute = false): boolean => {
       const cut = holds.some(h => !h.shape)
@@ -246,7 +246,7 @@ export class Links {
     for (const {relays, from, to, hasAnswers} of this.#links.values()) {
       const forth = holds.filter(h => has(h, from, to))
       const back = holds.filter(h => has(h, to, from))
-      // Where only the end of a connection goes back, `to` learns of no death that a cut link could not tell.
+      // Where only a close travels back, it must not tell `to` of a crash that a cut link would hide.
       const [responses, mute] = hasAnswers ? [back, false] : [[], back.some(h => !h.shape)]
       for (const relay of relays)
         if ([set(relay.forth, forth), set(relay.back, responses, mute)].includes(true)) changed.push(relay)
@@ -255,7 +255,7 @@ export class Links {
   }
 }
 
-/** Further ports behind doors speak protocols of their own, and are not asked: their lanes are set with the others. */
+/** Further proxied ports have unknown protocols and are not probed; their lanes are configured with the others. */
 function probes({relays: [first, toRaft], to, hasAnswers}: Link, config: NodeConfig): Array<Promise<Probed>> {
   if (!hasAnswers) return [probePeer(first, config, to, timeoutMs(first))]
   const {doors} = config
@@ -275,19 +275,19 @@ function has(hold: LinkHold, from: Link['from'], to: Link['from']): boolean {
   return hold.links.some(([a, b]) => a === from && b === to)
 }
 
-/** What clients send and what they get is one link. */
+/** Both directions of client traffic count as one link. */
 function concerns(hold: LinkHold, {from, to}: Link): boolean {
   return has(hold, from, to) || (from === 'clients' && has(hold, to, from))
 }
 
-/** How long the answer to a probe may take. One that would come later shows a slow link by its absence. */
+/** The timeout of a probe. On a link that is slower than the maximum, the timeout itself confirms the fault. */
 function timeoutMs({forth, back, waitsForPeer}: Relay): number {
   const shapes = [forth, back].flatMap(({shape}) => shape ?? [])
   const delayMs = shapes.some(isTooSlow) ? 0 : shapes.reduce((sum, shape) => sum + delayOf(shape), 0)
   return (waitsForPeer ? FOREIGN_PROBE_MS : PROBE_MS) + delayMs
 }
 
-/** Is an answer on such a link not waited for? */
+/** Would a probe on such a link time out? */
 export function isTooSlow(shape: LinkShape): boolean {
   return delayOf(shape) > DELAY_MS_MAX
 }
@@ -300,7 +300,7 @@ function delayOf(shape: LinkShape): number {
 
 const SEEN = {answer: 'passes', swallowed: 'cut', refused: 'down', nothing: 'silent'} as const
 
-/** What was seen on each of its relays, as one: a link passes, or is cut, when all of them are. */
+/** Combines the probes of a link's relays: it passes, or is cut, only if all of them are. */
 function inWords(probed: readonly Probed[]): Pick<LinkView, 'seen' | 'ms'> {
   const [first] = probed
   if (probed.some(p => p.seen !== first.seen)) return {seen: 'silent'}

@@ -5,19 +5,19 @@ import {PORT_IN_USE_MS_MAX, PORT_IN_USE_RETRY_MS} from '../../io/node/network.ts
 
 export type Place = {host: string; port: number} | {path: string}
 
-/** Where those come in whom a relay takes to its target. */
+/** The source of a relay's incoming connections. */
 export interface Entrance {
-  /** Settles when it is open: whoever comes is handed to `take` before anything is read, until it is closed. */
+  /** Resolves once it is open. Until `close`, each connection is passed to `take` before anything is read. */
   open(take: (socket: net.Socket) => void): Promise<void>
-  /** Nobody is let in any more, as if nobody listened. Open connections stay. */
+  /** Refuses new connections. Open ones stay. */
   close(): void
-  /** Comes in, as one of those for whom it is. */
+  /** Connects as one of its regular clients would. */
   dial(): net.Socket
 }
 
 const BACKLOG = 512
 
-/** An address that leads to one relay alone. */
+/** An address that belongs to a single relay. */
 export class OwnAddress implements Entrance {
   readonly #at: Place
   #server: net.Server | undefined
@@ -47,11 +47,11 @@ export class OwnAddress implements Entrance {
       const server = net.createServer({allowHalfOpen: true, noDelay: true, pauseOnConnect: true}, take)
       this.#server = server
       const begunMs = performance.now()
-      // Closed before it listens: then neither of the others is told.
+      // If it is closed before it listens, neither of the other events is emitted.
       server.once('close', done)
       server.once('listening', () => {
         server.removeListener('error', failed)
-        // Later trouble (no descriptors) is one of single connections.
+        // Later errors, such as running out of descriptors, affect only single connections.
         server.on('error', () => undefined)
         if (this.#server !== server) server.close()
         done()

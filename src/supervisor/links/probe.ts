@@ -12,26 +12,26 @@ import type {Relay} from './relay.ts'
 
 const LOOK_MS = 5
 
-/** What was seen of one link, end to end. */
+/** The result of probing one link end to end. */
 export type Probed =
-  /** A question got its answer, after so long. */
+  /** A response arrived after `ms`. */
   | {seen: 'answer'; ms: number}
-  /** It went in and was swallowed on its way. */
+  /** The relay accepted the request and dropped it. */
   | {seen: 'swallowed'}
-  /** Nobody takes connections at the far end. */
+  /** The target refuses connections. */
   | {seen: 'refused'}
-  /** Nothing was seen in time, or the connection broke. */
+  /** A timeout, or the connection broke. */
   | {seen: 'nothing'}
 
 interface Question {
   bytes: Uint8Array
-  /** Is this the answer? Undefined: not whole yet. */
+  /** Is this the expected response? Undefined: it is incomplete. */
   answered(bytes: Uint8Array): boolean | undefined
-  /** Where the question is asked, when that is inside of TLS. */
+  /** Wraps the socket in TLS, if the port needs that. */
   within?(socket: net.Socket): tls.TLSSocket
 }
 
-/** Asks a node, on the way that another node's messages take. */
+/** Probes a node along the path of a peer's messages. */
 export function probePeer(relay: Relay, of: NodeConfig, to: NodeId, withinMs: number): Promise<Probed> {
   const nonce = randomBytes(8).toString('hex')
   return probe(relay, withinMs, {
@@ -43,7 +43,7 @@ export function probePeer(relay: Relay, of: NodeConfig, to: NodeId, withinMs: nu
   })
 }
 
-/** Asks a node as a Kafka client would: ApiVersions, version 0, without a client id. */
+/** Probes a node as a Kafka client: ApiVersions, version 0, without a client id. */
 export function probeKafka(relay: Relay, withinMs: number, ca?: string): Promise<Probed> {
   const correlation = randomBytes(4)
   const bytes = concat([Uint8Array.of(0, 0, 0, 10, 0, 18, 0, 0), correlation, Uint8Array.of(0xff, 0xff)])
@@ -59,7 +59,7 @@ export function isProbe({key, version, clientId}: RequestHeader): boolean {
   return key === 18 && version === 0 && clientId === null
 }
 
-/** Greets a server of HTTP/2 (RFC 9113, 3.4) with empty settings, which it has to acknowledge. */
+/** Sends the HTTP/2 preface (RFC 9113, 3.4) with empty settings, which a server must acknowledge. */
 export function probeHttp2(relay: Relay, withinMs: number): Promise<Probed> {
   const settings = (flags: number): Uint8Array => Uint8Array.of(0, 0, 0, 4, flags, 0, 0, 0, 0)
   return probe(relay, withinMs, {
@@ -100,7 +100,7 @@ function probe(relay: Relay, withinMs: number, question: Question): Promise<Prob
       if (swallowed() > before) end({seen: 'swallowed'})
     }, LOOK_MS)
     socket.once(question.within ? 'secureConnect' : 'connect', () => {
-      // A handshake takes the way several times; it is measured once.
+      // The handshake takes several round trips, so it is not part of the measured time.
       if (question.within) begun = performance.now()
       socket.write(question.bytes)
     })

@@ -5,25 +5,24 @@ import {type Flow, Interceptor, type Rule} from '../../faults/interceptor.ts'
 import {Lane, Pipe, type PipeEnds} from './lane.ts'
 import type {Entrance, Place} from './listener.ts'
 
-/** A target that refuses while its process lives is looked for again after this long, then twice that, … */
+/** The first retry delay for a running target that refuses connections; it doubles each time. */
 const AGAIN_MS_FIRST = 50
 const AGAIN_MS_MAX = 1_000
-/** One that is only not there yet is looked for more often. */
+/** The retry delay for a target that is still starting. */
 const PATIENT_MS = 50
-/** A unix socket whose queue of connections is full says so instead of letting one wait. */
+/** A unix socket with a full backlog fails the connect instead of blocking it. */
 const BUSY_MS = 20
 
 /**
- * Stands before one target: whoever comes in talks to `to`. Two lanes, one a direction, can be cut or shaped; that
- * holds from the first byte of a new connection on, and for all that are open. While the target is down nobody is let
- * in, as if it were dialled itself; while a lane is cut nobody learns whether it is down: connections are taken, and
- * nothing comes of them.
+ * A proxy in front of one target. Each direction is a lane that can be cut or shaped, for open and new connections
+ * alike. While the target is down, connections are refused, as the target would refuse them. While a lane is cut, they
+ * are accepted and get no data, so clients cannot tell whether the target is down.
  */
 export class Relay {
   readonly #entrance: Entrance
   readonly #to: Place
   readonly #random: Random
-  /** From who dials to the target, and back. */
+  /** From the client to the target, and back. */
   readonly forth = new Lane()
   readonly back = new Lane()
   /** The request faults that are armed. */
@@ -35,8 +34,8 @@ export class Relay {
   #closed = false
 
   /**
-   * A target that refuses is not there yet, and whoever dials waits for it: for programs that nobody hears saying that
-   * a port is open.
+   * A refusal means that the target is still starting, so connections wait. For brokers that do not report when a port
+   * is open.
    */
   readonly waitsForPeer: boolean
 
@@ -55,7 +54,7 @@ export class Relay {
     return this.forth.hidesEnds || this.back.hidesEnds
   }
 
-  /** Comes in as one of those whom it takes to its target. */
+  /** Connects as one of its regular clients would. */
   dial(): net.Socket {
     return this.#entrance.dial()
   }
@@ -83,14 +82,14 @@ export class Relay {
     }
   }
 
-  /** The target is being started: who dials is let in, and waits. */
+  /** The target is starting: connections are accepted, and wait. */
   starting(): Promise<void> {
     if (this.waitsForPeer) return this.up()
     this.#target = 'starting'
     return this.#open()
   }
 
-  /** The target takes connections: those that wait go on. */
+  /** The target accepts connections; the waiting ones proceed. */
   async up(): Promise<void> {
     this.#target = 'up'
     this.#againMs = AGAIN_MS_FIRST
@@ -98,7 +97,7 @@ export class Relay {
     for (const pair of [...this.#pairs]) pair.dial(this.#to)
   }
 
-  /** The target's process is gone. */
+  /** The target's process has exited. */
   down(): void {
     this.#target = 'down'
     clearTimeout(this.#again)
@@ -106,10 +105,7 @@ export class Relay {
     for (const pair of [...this.#pairs]) pair.targetGone()
   }
 
-  /**
-   * After `forth` or `back` was changed. What lived through a cut and lost something by it is broken off when nothing
-   * is cut any more.
-   */
+  /** Called after a change of `forth` or `back`. Once nothing is cut, connections that lost bytes are reset. */
   async changed(): Promise<void> {
     for (const pair of [...this.#pairs]) pair.changed()
     if (this.#cut) await this.#open()
@@ -117,7 +113,7 @@ export class Relay {
     else if (this.#target === 'up') for (const pair of [...this.#pairs]) pair.dial(this.#to)
   }
 
-  /** For good. */
+  /** Closes the relay permanently. */
   close(): void {
     this.#closed = true
     clearTimeout(this.#again)
@@ -138,14 +134,14 @@ export class Relay {
     if (this.#target === 'up') pair.dial(this.#to)
   }
 
-  /** Its process lives or dies at this moment; whoever dials next is refused too, and so learns it. */
+  /** The target may be exiting. Later connections are refused too, so that clients notice. */
   #refused(): void {
     if (this.#target !== 'up' || this.#cut) return
     this.#entrance.close()
     this.#openLater()
   }
 
-  /** Until it is open: what is in the way (somebody has its port, no descriptors) may pass. */
+  /** Retries until it is open: a taken port or a lack of descriptors may be temporary. */
   #openLater(): void {
     clearTimeout(this.#again)
     this.#again = setTimeout(() => {
@@ -155,7 +151,7 @@ export class Relay {
   }
 }
 
-/** One connection to the relay, and the one that it makes to the target for it. */
+/** An incoming connection, and the corresponding one to the target. */
 class Pair {
   readonly #near: net.Socket
   #far: net.Socket | undefined
@@ -167,7 +163,7 @@ class Pair {
   readonly #interceptor: Interceptor
   #over = false
   #dialling = false
-  /** An end that was closed while the other must not know. */
+  /** One side has closed, and a cut hides that from the other. */
   #hidden = false
 
   constructor(near: net.Socket, relay: Relay, random: Random, events: {closed(): void; refused(): void}) {
@@ -190,8 +186,8 @@ class Pair {
     near.on('close', broken => this.#interceptor.clientClosed(() => this.#nearClosed(broken)))
     near.on('end', () => this.#interceptor.clientClosed(() => this.#nearEnded()))
     near.on('drain', () => this.#back?.drained())
-    // Until the target is dialled nothing is read: it waits where it is. What a cut swallows is read at once, to see
-    // when who dials gives up; so is what a program will get that takes its time.
+    // Nothing is read until the target is connected, except during a cut or while a slow target starts: reading then
+    // shows when the client gives up.
     if (relay.forth.cut) this.#forth.lost = true
     if (relay.forth.cut || relay.waitsForPeer) near.resume()
   }
@@ -256,8 +252,7 @@ class Pair {
     far.on('data', (bytes: Buffer) => this.#interceptor.fromNode(bytes))
     far.on('end', () => this.#interceptor.nodeClosed(() => back.end()))
     far.on('drain', () => this.#forth.drained())
-    // Closed without being broken: both halves have ended in order, and what was handed on last may still be on its
-    // way.
+    // An orderly close of both halves: the last forwarded bytes may still be in flight.
     far.on('close', broken => {
       if (broken) this.targetGone()
     })
@@ -271,7 +266,7 @@ class Pair {
     this.#back?.changed()
     if (forth.cut) {
       if (!this.#far) {
-        // It was let in and waited for its target: from now on it talks to nobody.
+        // It was accepted while its target was starting; from now on, its bytes are dropped.
         this.#forth.lost = true
         this.#near.resume()
       }
@@ -279,12 +274,12 @@ class Pair {
   }
 
   #nearEnded(): void {
-    // Who waits for a program that may take minutes, or never come, and gives up.
+    // The client gave up waiting for a target that may take minutes, or never start.
     if (this.#relay.waitsForPeer && !this.#far) this.destroy()
     else if (!this.#forth.end() && !this.#far) this.destroy()
   }
 
-  /** Who dialled is gone; the target learns it unless the way there is cut. */
+  /** The client has closed; the target sees that unless this direction is cut. */
   #nearClosed(broken: boolean): void {
     const told = this.#far?.writableEnded && !broken
     if (this.#relay.forth.hidesEnds && this.#far && !this.#far.destroyed) this.#hidden = true
@@ -292,7 +287,7 @@ class Pair {
     else this.destroy()
   }
 
-  /** The target is gone; who dialled learns it unless the way back is cut. */
+  /** The target has closed; the client sees that unless the return direction is cut. */
   targetGone(): void {
     if (this.#relay.back.hidesEnds && !this.#near.destroyed) {
       this.#hidden = true

@@ -2,28 +2,28 @@ import type net from 'node:net'
 import type {NodeId} from '../../base/ids.ts'
 import {type Entrance, OwnAddress, type Place} from './listener.ts'
 
-/** Who dials: a node, the lab itself, or anybody else. */
+/** The origin of a connection: a node, the supervisor, or a client. */
 export type Dialler = NodeId | 'lab' | 'clients'
 
 /**
- * One address that everybody dials, with a relay behind it for each who does. For brokers that tell all others the same
- * address of theirs: by that alone nobody could say on which link a connection runs.
+ * One address with a separate relay behind it for each origin. For brokers that advertise the same address to all
+ * peers, so that the address alone does not identify the link.
  */
 export class SharedProxy {
   readonly #address: OwnAddress
   readonly #whoDials: (from: number) => Promise<Dialler | undefined>
   readonly #entrances = new Map<Dialler, (socket: net.Socket) => void>()
-  /** Connections of the lab that stand for those of somebody else, by their own port. */
+  /** The supervisor's probe connections, by local port, with the origin that each stands for. */
   readonly #onBehalfOf = new Map<number, Dialler>()
   readonly #dialling = new Set<Promise<void>>()
 
-  /** `whoDials` tells whose connection it is that comes from this port. */
+  /** `whoDials` identifies the origin of a connection by its source port. */
   constructor(at: Place, whoDials: (from: number) => Promise<Dialler | undefined>) {
     this.#address = new OwnAddress(at)
     this.#whoDials = whoDials
   }
 
-  /** The way in for one of them. */
+  /** The entrance for one origin. */
   for(who: Dialler): Entrance {
     return {
       open: take => {
@@ -39,7 +39,7 @@ export class SharedProxy {
   }
 
   async #accept(socket: net.Socket): Promise<void> {
-    // It may break off before anybody has it.
+    // The connection may break before a relay has taken it.
     socket.on('error', () => undefined)
     const from = socket.remotePort ?? 0
     await Promise.all(this.#dialling)

@@ -5,10 +5,7 @@ import type {ClusterSpec} from '../files/spec.ts'
 import type {Links} from '../links/links.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 
-/**
- * After the specification has other nodes, or says other things of them: what is kept for each of them is the same
- * again.
- */
+/** Updates the node handles and links after a change of the specification's nodes. */
 export async function followSpec(of: {
   spec: ClusterSpec
   dir: string
@@ -27,6 +24,6 @@ export async function followSpec(of: {
     else nodes.push(of.make(config))
   }
   links?.nodes(configs)
-  // Links of a new one to those that run are open at once.
+  // Opens the links from a new node to the running ones.
   await Promise.all(nodes.filter(n => n.running).map(n => links?.up(n.config.node)))
 }

@@ -27,23 +27,20 @@ export interface MembersWorld {
   dir: string
   journal: Journal
   nodes: readonly NodeHandle[]
-  /** How long the groups may take to have other members. */
+  /** The time limit for the groups to change their configurations. */
   withinMs: number
-  /** The nodes of the specification are others: makes and forgets what is kept for each. */
+  /** Creates and removes node handles after a change of the specification. */
   changed(): Promise<void>
-  /** Throws unless it came up. */
+  /** Throws if the node does not start. */
   start(n: NodeHandle): Promise<unknown>
   stop(n: NodeHandle): Promise<unknown>
-  /** `No leader of …`, when there is none. */
+  /** The message `No leader of …`. */
   leaderless(): string
   hasLostQuorum(): boolean
   report(fact: Fact): void
 }
 
-/**
- * Changes of the members of a running cluster, one at a time. Each can be asked for again after it was cut off, and
- * goes on.
- */
+/** Membership changes of a running cluster, one at a time. An interrupted change resumes when it is requested again. */
 export class Members {
   readonly #w: MembersWorld
   readonly #by: string
@@ -112,7 +109,7 @@ export class Members {
     const node = spec.nodes.find(n => n.id === id) as SpecNode
     await this.#leader(id)
     this.#othersAreIn(id)
-    // As long as it lives it helps: a group of two could not let it go otherwise.
+    // A running node takes part in its own removal; a group of two would have no quorum otherwise.
     const helps = handle.state === 'up'
     this.#quorumWithout(id, helps)
     const readings = await this.#readings()
@@ -149,7 +146,7 @@ export class Members {
     return this.#done(id, 'replaced')
   }
 
-  /** The nodes are these: once the disk has it, and not before. */
+  /** Changes the nodes of the specification on disk first, then in memory. */
   #specify(nodes: SpecNode[]): void {
     const {spec, dir} = this.#w
     const {voters = spec.nodes.map(n => n.id), lastNodeId = 0} = spec
@@ -213,7 +210,7 @@ export class Members {
     return Promise.all(this.#w.nodes.map(n => n.ask()))
   }
 
-  /** Someone leads the metadata group; that it is the node that is about to go is said. */
+  /** Waits for a leader of the metadata group, and reports if it is the node `than`, which is about to leave. */
   async #leader(than: NodeId = 0): Promise<void> {
     const led = await this.#until(async () =>
       this.#w.hasLostQuorum() ? 0 : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
@@ -223,7 +220,7 @@ export class Members {
     if (led === than) this.#say({fact: 'leader leaves', node: than, group: METADATA_GROUP})
   }
 
-  /** A node that is half added can take nobody's place. */
+  /** Throws while another node is still being added: it cannot take over replicas yet. */
   #othersAreIn(id: NodeId): void {
     const half = this.#w.spec.nodes.find(n => n.joining && n.id !== id)
     if (!half) return
@@ -231,7 +228,7 @@ export class Members {
     throw new ChronikError('CHRONIK_BUSY', EXIT.labState, message, {next: 'chronik cluster add'})
   }
 
-  /** Those that stay must be able to decide alone, and together with those that were there before. */
+  /** Throws unless both the new and the joint configuration have a quorum. */
   #quorumWithout(id: NodeId, itHelps: boolean): void {
     const stay = this.#voters.filter(n => n.config.node !== id)
     const able = stay.filter(n => n.state === 'up')
@@ -249,7 +246,7 @@ export class Members {
     )
   }
 
-  /** Each group must be able to decide without this node, which does not run, that it leaves. */
+  /** Throws unless every group can commit the removal without this node, which is down. */
   #groupsWithout(id: NodeId, readings: readonly NodeReading[]): void {
     const up = new Set(this.#w.nodes.filter(n => n.state === 'up' && n.config.node !== id).map(n => n.config.node))
     const stuck = new Set<GroupName>()
@@ -261,7 +258,7 @@ export class Members {
     throw new ChronikError('CHRONIK_NO_QUORUM', EXIT.labState, message, {next: 'chronik start'})
   }
 
-  /** Every replica needs a node that has none of its partition yet, and that is up. */
+  /** Every replica needs a running node that does not hold its partition yet. */
   #placesFor(id: NodeId, had: readonly GroupName[], readings: readonly NodeReading[]): void {
     const others = this.#w.nodes.filter(n => n.config.node !== id)
     const full = had.filter(group => {
@@ -286,8 +283,8 @@ export class Members {
   }
 
   /**
-   * Who leads steps down when it is out of its group, and then nobody leads for an election timeout: it gives that away
-   * before.
+   * A removed leader steps down, which leaves its group leaderless for an election timeout. So it transfers its
+   * leaderships first.
    */
   async #handOver(handle: NodeHandle): Promise<void> {
     if (handle.state !== 'up') return
@@ -295,18 +292,18 @@ export class Members {
     const led = (handle.live?.groups ?? []).filter(g => g.role === 'leader').map(g => g.group)
     if (led.length === 0) return
     this.#say({fact: 'hands over', node, groups: led})
-    // Its leaving does not depend on it.
+    // The removal works without the transfer.
     await handle
       .members({call: 'hand-over'})
       .catch(error => this.#say({fact: 'not handed over', node, why: messageOf(error)}))
   }
 
-  /** Every node that runs learns where the others are. */
+  /** Sends the peer addresses to every running node. */
   async #tellPeers(): Promise<void> {
     for (const n of this.#w.nodes) if (n.running && !n.paused) await n.members({call: 'peers', peers: n.config.peers})
   }
 
-  /** By way of any node: it hands the command to the leader. */
+  /** Any node will do: it forwards the command to the leader. */
   async #order(order: MembersOrder & {node: NodeId}): Promise<void> {
     const able = this.#w.nodes.filter(n => n.state === 'up' && n.config.node !== order.node)
     const leads = (n: NodeHandle): number => Number(n.group(METADATA_GROUP)?.role === 'leader')
@@ -315,7 +312,7 @@ export class Members {
     await first.members(order)
   }
 
-  /** No group has this node in its configuration any more; gives what the leaders say of each. */
+  /** Waits until no group has this node in its configuration. Returns each group's state on its leader. */
   async #without(id: NodeId): Promise<Map<GroupName, GroupState>> {
     let left: string[] = []
     const found = await this.#until(async () => {
@@ -359,8 +356,8 @@ export class Members {
 }
 
 /**
- * The groups of which it is not known that they go on without this node. A group may be open nowhere just now, because
- * the others that have it are starting: then only the metadata tells that it is there.
+ * The groups that are not known to have removed this node. A group may be open on no node, because its replicas are
+ * starting; only the metadata then shows that it exists.
  */
 export function stillIn(id: NodeId, readings: readonly NodeReading[], first: Partial<FirstMembers> = {}): GroupName[] {
   const leaders = leadersIn(readings)
@@ -399,7 +396,7 @@ function replicasIn({live}: NodeReading, group: GroupName): NodeId[] {
   return live?.partitions.find(p => `${p.topic}/${p.partition}` === group)?.replicas ?? []
 }
 
-/** Partitions of which this node holds a replica, by what the nodes tell. */
+/** The partitions of which this node holds a replica, by the nodes' reports. */
 function replicasOf(id: NodeId, readings: readonly NodeReading[]): GroupName[] {
   const found = new Set<GroupName>()
   for (const {live} of readings)
@@ -408,10 +405,7 @@ function replicasOf(id: NodeId, readings: readonly NodeReading[]): GroupName[] {
   return [...found].sort()
 }
 
-/**
- * What a replica that starts anew has to hold before it counts: all that was committed when nobody counted on it any
- * more.
- */
+/** What a rebuilt replica needs before it may vote: everything that was committed when its removal took effect. */
 function orderOf(group: GroupName, state: GroupState | undefined): Rebuild[] {
   return state ? [{formatVersion: 1, group, term: state.term, vote: state.leader, until: state.commit}] : []
 }

@@ -5,7 +5,7 @@ import type {NodeEvents, NodeHandle} from './node-handle.ts'
 import {ProcessHandle} from './process-handle.ts'
 import type {ProcessList} from './process-list.ts'
 
-/** Of one node, whoever started it. */
+/** The handle of a managed or attached node. */
 export function handleOf(
   dir: string,
   config: NodeConfig,
@@ -13,7 +13,7 @@ export function handleOf(
   processes: ProcessList,
   events: NodeEvents,
 ): NodeHandle {
-  // Only what the lab launches has anything to prepare.
+  // Only managed nodes have anything to prepare.
   if ('launch' in engine) return new ProcessHandle(dir, config, {engine, cluster}, processes, events)
   return new AttachedHandle(config, {engine, cluster}, events)
 }

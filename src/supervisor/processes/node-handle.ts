@@ -12,31 +12,31 @@ import type {ProcessId} from './process-id.ts'
 const ASK_MS = 2_000
 const MEMBERS_MS = 12_000
 /**
- * Groups are often made many at a time: one question for all of them. The answer is as long as there are groups, so it
- * is put off as long as `stillMany` more appear in every `waitMs`, and a millisecond more for each that has appeared.
+ * Groups are often created in bulk, and the size of a state response grows with their number. So the request is
+ * deferred while `stillMany` more appear in every `waitMs`, plus a millisecond for each new group.
  */
 const NEW_GROUPS = {waitMs: 100, longerMsMax: 200, stillMany: 8}
 
 export interface NodeEvents {
-  /** Something about the node is different: its state word, or what it told of itself. */
+  /** Its process state or its reported state has changed. */
   changed(): void
   group(change: GroupChange): void
-  /** Its process is about to be started; it waits for this. */
+  /** Its process is about to start; the start waits for the result. */
   starting(): Promise<void>
-  /** It has said that it is ready. */
+  /** It has reported that it is ready. */
   ready(): Promise<void>
-  /** A command of the user's own was run for it. */
+  /** One of the user's commands was run for it. */
   ran(verb: string, how: string, data: Record<string, unknown>): void
-  /** It was seen to serve, and nobody here had asked for that. */
+  /** An attached node responds again, although no action started it. */
   noticed(what: string): void
-  /** A node that the lab did not start answers no more, and nobody here had asked for that. */
+  /** An attached node stopped responding, although no action stopped it. */
   vanished(how: string): void
   exited(how: string, asked: string | undefined): void
-  /** Its log was too long and has been emptied: so many bytes are gone. */
+  /** Its log exceeded the limit, and was truncated by this many bytes. */
   flooded(bytes: number): void
 }
 
-/** One node: what it is known to do, and what can be done to it. All of it is measured. */
+/** The observed state of one node, and the operations on it. */
 export abstract class NodeHandle {
   readonly config: NodeConfig
   readonly logFile: string
@@ -54,7 +54,7 @@ export abstract class NodeHandle {
   asOfWallMs: number | undefined
   logFrom = 0
   startedMs = 0
-  /** How long the life before this one lasted. */
+  /** How long the previous incarnation ran. */
   endedAfterMs = 0
   paused = false
   /** The command of its last process, where that comes from an engine definition. */
@@ -63,7 +63,7 @@ export abstract class NodeHandle {
   failure: NodeFailure | undefined
   stateError: StateError | undefined
   protected monitor: IncarnationMonitor | undefined
-  /** Groups that have told a change, and are in no whole answer yet. */
+  /** Groups that have reported a change, but were in no complete state response yet. */
   readonly #newGroups = new Set<string>()
   /** The groups of `live` by name: a node may have thousands, and each of their changes looks one up. */
   #named: {of: GroupState[]; byName: Map<string, GroupState>} | undefined
@@ -75,44 +75,41 @@ export abstract class NodeHandle {
   }
 
   abstract get running(): boolean
-  /** Settles when the life that runs now is over; refused when an order to end it failed. */
+  /** Resolves when the current incarnation has ended; rejects if the command to end it failed. */
   abstract get exited(): Promise<void>
-  /** Settles when what its death makes necessary is done: its files fetched. */
+  /** Resolves when its files have been fetched after its exit. */
   get filesFetched(): Promise<void> {
     return Promise.resolve()
   }
 
-  /** How it is called in what people read: `pid 4711`. */
+  /** For display: `pid 4711`. */
   abstract get label(): string
-  /** Why this cannot be done to it, with what it would need. Asked before anything is done. */
+  /** Why the action is not possible on this node, and how to enable it. Checked before the action begins. */
   abstract refuses(action: Action): string | undefined
-  /** When its cluster comes up: started, or looked for. */
+  /** At the start of the cluster: starts a managed node, or looks for an attached one. */
   abstract begin(): Promise<{said: string} | Extract<ReadyLine, {failed: unknown}>>
-  /**
-   * Settles with its first word: ready, refused to start, or dead. `dieAt`: the point at which it dies, which `by`
-   * asked for.
-   */
+  /** Resolves when it is ready, has refused to start, or has exited. `dieAt`: a crash point, requested by `by`. */
   abstract start(o?: {dieAt: string; by: string}): Promise<ReadyLine>
-  /** The end that it brings is expected from now on. False: it was gone already. */
+  /** Sends a signal, and expects the resulting exit. False: it had already exited. */
   abstract signal(signal: NodeJS.Signals, becomes: NodeStateWord, by: string): boolean
-  /** Asks it to end, and ends it when it has not after its grace. Settles when it is gone. */
+  /** A graceful stop, then a kill after the grace period. Resolves when it has exited. */
   abstract stop(by: string): Promise<{forced: boolean}>
-  /** That it ends itself by SIGKILL is expected from now on, and no other end; undefined: not any more. */
+  /** From now on, expects an exit by SIGKILL at a crash point, and no other. Undefined cancels that. */
   abstract expectKilled(by: string | undefined): void
-  /** Makes the node suffer from within; gives what it measured. */
+  /** Injects a fault inside the node; returns the node's measurement of it. */
   abstract inject<O extends InsideOrder>(order: O): Promise<InsideResponses[O['call']]>
-  /** In force when `held` says so. False: it was gone already. */
+  /** `confirmPaused` shows whether it took effect. False: it had already exited. */
   abstract pause(): Promise<boolean>
-  /** What shows that nothing of it is carried out; undefined: nothing did in time. */
+  /** The evidence that it is paused; undefined if there was none in time. */
   abstract held(): Promise<string | undefined>
   abstract resume(): Promise<boolean>
   /**
-   * Its cluster goes down: by SIGTERM, then SIGKILL, or by SIGKILL; notes what was needed. A node that is not the lab's
-   * own goes on, and is watched no more.
+   * At the shutdown of the cluster: SIGTERM then SIGKILL, or SIGKILL alone; reports which was needed. An attached node
+   * keeps running, and is no longer monitored.
    */
   abstract end(mode: 'stop' | 'kill', by: string): Promise<{stopped: boolean; note?: string}>
 
-  /** What the log of the last life said, when that is over: one that crashes may have told of its recovery first. */
+  /** The logged state of the last incarnation after its exit: it may have logged its recovery before a crash. */
   protected lastTold: NodeReading['told']
 
   protected become(state: NodeStateWord, detail?: string): void {
@@ -122,19 +119,19 @@ export abstract class NodeHandle {
     this.events.changed()
   }
 
-  /** What the log of this life says, of engines that tell of their recovery nowhere else. */
+  /** For engines that report their recovery only in their log. */
   told(): NodeReading['told'] {
     return this.monitor ? this.monitor.told?.() : this.lastTold
   }
 
-  /** Its disk is not the one with which the others know it: they refuse it. */
+  /** Its directory id is not the one that the other nodes know, so they refuse it. */
   get otherDisk(): boolean {
     const {directoryId: told} = this.live ?? {}
     const {directoryId: known} = this.config
     return Boolean(told && known) && told !== known
   }
 
-  /** Tells the node of a change of the members. */
+  /** Sends a membership request to the node. */
   async members(order: MembersOrder): Promise<void> {
     const {monitor} = this
     if (!this.running || this.paused || !monitor?.members)
@@ -150,12 +147,12 @@ export abstract class NodeHandle {
   }
 
   protected took(live: NodeLive): void {
-    // A copy: what is kept goes on with every change that the node tells, and who asked gets the answer as it came.
+    // A copy, because later changes update the stored state in place, and the caller needs the original response.
     const before = this.live
     this.live = {...live, groups: live.groups.map(g => ({...g}))}
     this.asOfWallMs = Date.now()
-    // Some lives tell how far they are in nothing but such answers, and others wait for that. An answer without news
-    // wakes nobody: whoever asks when something changed would ask for ever.
+    // Some engines report their progress only in such responses, and waits depend on it. An unchanged response triggers
+    // no event: a listener that requests the state on each change would loop forever.
     const parts = [
       'refused',
       'groups',
@@ -170,10 +167,10 @@ export abstract class NodeHandle {
       const {role, leader, term, vote, commit, applied, lastIndex, lastTerm, synced, syncedTerm, serving} = change
       const told = {role, leader, term, vote, commit, applied, lastIndex, lastTerm, synced, syncedTerm, serving}
       Object.assign(group, told)
-      // Beside what it has applied by now, members of before would be a configuration that nobody has.
+      // Stale members next to the new applied index would be a configuration that no node has.
       const {voters = group.voters, votersOutgoing, learners} = change.members ?? group
       Object.assign(group, {voters, votersOutgoing, learners})
-      // It was the hash of what had been applied then.
+      // The hash belongs to the previous applied index.
       group.stateHash = undefined
     } else {
       if (this.#newGroups.size === 0) this.#askAgain()
@@ -184,19 +181,19 @@ export abstract class NodeHandle {
     this.events.changed()
   }
 
-  /** A group was made since the node last told all: who its members are stands in a whole answer only. */
+  /** A new group's members are only in a complete state response, so one is requested. */
   #askAgain(): void {
     const before = this.#newGroups.size
     setTimeout(() => {
       if (this.#newGroups.size - before >= NEW_GROUPS.stillMany) return this.#askAgain()
-      // An answer that was under way may have brought them.
+      // A response that was in flight may have included them.
       const isUnknown = [...this.#newGroups].some(group => !this.group(group))
       this.#newGroups.clear()
       if (isUnknown) void this.ask()
     }, NEW_GROUPS.waitMs + Math.min(before, NEW_GROUPS.longerMsMax)).unref()
   }
 
-  /** A fresh answer of the node, or why there is none. */
+  /** Requests the node's state. Without a response, the reading has the reason. */
   async ask(): Promise<NodeReading> {
     const {node} = this.config
     const {monitor} = this

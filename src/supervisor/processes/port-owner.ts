@@ -11,7 +11,7 @@ export interface PortOwner {
 const LSOF = {stdin: 'ignore', timeout: 3_000} as const
 const DIALLERS_MS = 30_000
 
-/** Who listens on a TCP port of this machine, as far as this user may see that. */
+/** The process that listens on a local TCP port, if this user may see it. */
 export function portOwner(port: number): PortOwner | undefined {
   try {
     if (process.platform !== 'linux') return listenerByLsof(port)
@@ -31,8 +31,8 @@ export interface Connection {
 }
 
 /**
- * For each connection, which of these processes has dialled; undefined: none of them, as far as this user may see.
- * Rejects if the system cannot be asked.
+ * For each connection, which of these processes opened it; undefined: none of them, as far as this user may see.
+ * Rejects if the lookup fails.
  */
 export async function whoDialled(
   connections: readonly Connection[],
@@ -60,7 +60,7 @@ const LISTEN = '0A'
 const TCP_ROW = /^ *\d+: \w+:(\w+) \w+:(\w+) (\w+)(?: +\S+){5} +([1-9]\d*)/gm
 
 interface TcpSocket {
-  /** As an open file is called. */
+  /** Its name among the open files of a process. */
   name: string
   local: number
   remote: number

@@ -19,30 +19,27 @@ import {errorExcerpt, keptLog} from './node-output.ts'
 import {isAlive, isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
 import type {ProcessList} from './process-list.ts'
 
-/**
- * A log that has grown beyond this is put aside at the next start of its node; while the node runs it is emptied, and
- * that is said.
- */
+/** A larger log is rotated at the next start of its node. While the node runs, it is truncated, with an event. */
 const LOG_BYTES_MAX = 256 * 1024 * 1024
 const LOG_LOOK_MS = 1_000
-/** How long the system may take to hold a process still. */
+/** The time limit for SIGSTOP to take effect. */
 const STOPPED_MS = 1_000
 const DYING_MS = 1_000
 const INJECT_MS = 2_000
-/** The recovery of large logs may take minutes. Who is not ready then never will be, and other orders wait for it. */
+/** The recovery of large logs may take minutes. There is still a limit, because other actions wait for a start. */
 const READY_MS = 600_000
 /** Between SIGTERM and SIGKILL. */
 const GRACE_MS = 10_000
 
-/** What a node's process is given of our environment, and nothing else. */
+/** The only environment variables that a node inherits. */
 const ENVIRONMENT = ['PATH', 'HOME', 'TMPDIR', 'TZ', 'LANG', 'LC_ALL', 'CHRONIK_TEST_RUN', NO_TUNING]
 
 type FailedStart = Extract<ReadyLine, {failed: unknown}>
 type Child = ReturnType<typeof started>
 
 /**
- * Nothing is collected: what it prints goes straight into its log. It ends when its standard input does, not by a
- * signal of ours at our own end.
+ * Output goes straight into the log, unbuffered. The node exits when its standard input closes, so it gets no signal
+ * when the supervisor exits.
  */
 function started(
   command: string,
@@ -58,12 +55,12 @@ function started(
     buffer: false,
     cleanup: false,
     reject: false,
-    // Its grace is of the time that the machine gives it.
+    // The handle times the grace period itself, so that a busy machine extends it.
     forceKillAfterDelay: false,
   })
 }
 
-/** A node that is a process of this supervisor's own. */
+/** A node that is a child process of this supervisor. */
 export class ProcessHandle extends NodeHandle {
   readonly #dir: string
   readonly #engine: Engine
@@ -74,19 +71,19 @@ export class ProcessHandle extends NodeHandle {
   readonly #readyMs: number
   #child: Child | undefined
   #exited: Promise<void> = Promise.resolve()
-  /** Who asked for the end that is coming; undefined: nobody did. */
+  /** The requester of the pending exit; undefined if none is expected. */
   #expected: string | undefined
   #expectedState: NodeStateWord = 'killed'
-  /** How it has to end for that to be the end that is expected; undefined: however it ends. */
+  /** The kind of exit that is expected; undefined: any. */
   #expectedHow: string | undefined
   #guarded = false
   /** Its process may have started the broker as a child. It leads a process group, which ends with it. */
   #launcher = false
   /** Signals to a process tree are sent one after the other. */
   #signalled: Promise<void> = Promise.resolve()
-  /** It was asked to end, and did not in its grace. */
+  /** It did not exit within the grace period. */
   #graceIsOver = false
-  /** It has said that it cannot start, because one of its ports is in use. */
+  /** It has reported that one of its ports is in use. */
   #portTaken = false
   /** Why chronik is killing the process during its start. */
   #notStarted: string | undefined
@@ -136,7 +133,6 @@ export class ProcessHandle extends NodeHandle {
     return 'ready' in line ? {said: `n${this.config.node} started`} : line
   }
 
-  /** Spawns the process. */
   async start(o?: {dieAt: string; by: string}): Promise<ReadyLine> {
     await this.events.starting()
     await this.#engine.prepare(this.config, this.#cluster)
@@ -172,7 +168,7 @@ export class ProcessHandle extends NodeHandle {
     child.stdin.on('error', () => undefined)
     const exit = new Promise<string>(resolve => {
       child.once('exit', (code, signal) => resolve(signal ?? `exit ${code}`))
-      // One that could not be started has no exit.
+      // A process that could not be spawned emits no exit event.
       void child.then(({originalMessage}) => resolve(originalMessage ?? 'it did not start'))
     })
     this.#exited = exit.then(how => {
@@ -255,7 +251,7 @@ export class ProcessHandle extends NodeHandle {
     return openChildLog(this.logFile)
   }
 
-  /** Printing is by descriptor, straight into the file: what floods it can only be thrown away afterwards. */
+  /** The node writes directly to the file, so excess output can only be discarded afterwards. */
   #lookAtLog(): void {
     try {
       const {size} = statSync(this.logFile)
@@ -264,7 +260,7 @@ export class ProcessHandle extends NodeHandle {
       this.logFrom = 0
       this.events.flooded(size)
     } catch {
-      // The file is gone or cannot be cut: nothing is lost by that.
+      // The file is gone or cannot be truncated, which is harmless.
     }
   }
 
@@ -303,7 +299,6 @@ export class ProcessHandle extends NodeHandle {
     this.events.exited(how, asked)
   }
 
-  /** Sends a signal to this very process; the end that it brings is expected from now on. */
   signal(signal: NodeJS.Signals, becomes: NodeStateWord, by: string): boolean {
     if (!this.id) return false
     this.#expected = by
@@ -343,7 +338,6 @@ export class ProcessHandle extends NodeHandle {
     this.#expectedHow = 'SIGKILL'
   }
 
-  /** Makes the node suffer from within; gives what it measured. */
   async inject<O extends InsideOrder>(order: O): Promise<InsideResponses[O['call']]> {
     const {node} = this.config
     const monitor = this.monitor

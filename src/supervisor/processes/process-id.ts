@@ -1,7 +1,7 @@
 import {spawnSync} from 'node:child_process'
 import {readdirSync, readFileSync} from 'node:fs'
 
-/** A process, told apart from a later one with the same number by its start time. */
+/** Identifies a process by pid and start time, because pids are reused. */
 export interface ProcessId {
   pid: number
   startTime: string
@@ -12,12 +12,12 @@ const FIXED_FORMAT = {TZ: 'UTC0', LC_ALL: 'C'}
 /** Marks a start time in that format. Earlier releases stored local time. */
 const UTC = ' UTC'
 
-/** When a process began, in the system's own words; undefined when there is none (a zombie counts as none). */
+/** The start time in the system's own format; undefined if there is no such process, or it is a zombie. */
 export function startTimeOf(pid: number): string | undefined {
   if (process.platform === 'linux') {
     try {
       const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      // The name in parentheses may hold anything: fields are counted from the last one.
+      // The name in parentheses may hold any character, so fields are counted from the last parenthesis.
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
       return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19]
     } catch {
@@ -34,7 +34,7 @@ function startTimeByPs(pid: number, env: NodeJS.ProcessEnv): string | undefined 
   return text?.startsWith('Z') ? '' : text?.replace(/^\S+\s+/, '')
 }
 
-/** Does the system hold this process still (SIGSTOP)? */
+/** Is this process stopped by SIGSTOP? */
 export function isStopped({pid}: ProcessId): boolean {
   try {
     if (process.platform === 'linux') {
@@ -72,7 +72,7 @@ export function isAlive(id: ProcessId): boolean {
   return matches(id) ?? (id.pid > 0 && send(id.pid, 0))
 }
 
-/** Sends a signal only to the very process that is meant. False: it is gone. */
+/** Sends a signal only if the pid still belongs to this process. False: it has exited. */
 export function signalProcess(id: ProcessId, signal: NodeJS.Signals): boolean {
   return matches(id) === true && send(id.pid, signal)
 }

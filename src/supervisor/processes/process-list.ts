@@ -5,20 +5,20 @@ import {given} from '../../io/node/given-time.ts'
 import {folderId, isOfFolder, type OfFolder} from '../files/folder-id.ts'
 import {isAlive, type ProcessId, signalProcess} from './process-id.ts'
 
-/** A node's process as `processes.json` knows it; without a pid: it was about to be started. */
+/** An entry of `processes.json`. Without a pid, the process was about to start. */
 export interface ListedProcess extends Partial<ProcessId> {
   node: NodeId
 }
 
-/** How long what a dead supervisor left may take to notice that by itself. */
+/** How long the nodes of a dead supervisor may take to exit by themselves. */
 const NOTICE_MS = 1_000
 const GONE_MS = 5_000
 const POLL_MS = 10
 
 /**
- * `processes.json` of a cluster: every process that its supervisor is responsible for, written as an intent before it
- * is started and with pid and start time after. Nodes end when their supervisor does; what cannot notice (a paused one)
- * is found here and ended by the next supervisor.
+ * A cluster's `processes.json`: each process of the supervisor, written as an intent before the spawn, and with pid and
+ * start time after it. Nodes exit with their supervisor. A paused one cannot, so the next supervisor finds it here and
+ * kills it.
  */
 export class ProcessList {
   readonly #path: string
@@ -75,14 +75,14 @@ export function listedProcesses(dir: string): ListedProcess[] {
 const known = (p: ListedProcess): p is ListedProcess & ProcessId =>
   Number.isInteger(p.pid) && typeof p.startTime === 'string' && p.startTime !== ''
 
-/** Of a list, the very processes that are still there. */
+/** The listed processes that are still alive. */
 export function stillThere(list: readonly ListedProcess[]): Array<ListedProcess & ProcessId> {
   return list.filter(known).filter(isAlive)
 }
 
 /**
- * Ends what the last supervisor of this folder left: whatever does not end by itself in a second gets SIGKILL, by pid
- * and start time. Gives those that needed it. Whoever calls this holds the lock.
+ * Sends SIGKILL to the last supervisor's processes that do not exit within a second, and returns them. The caller holds
+ * the lock.
  */
 export async function endLeftOvers(dir: string): Promise<ListedProcess[]> {
   const list = listedProcesses(dir)

@@ -31,12 +31,12 @@ export function quotedOutput({output, log}: NodeFailure): string {
   return ` Its ${output.isError ? 'error' : 'last lines'}${place}:\n  ${output.lines.join('\n  ')}`
 }
 
-/** How far a node that was started is, and what it recovered beside what the second reader saw on its disk before. */
+/** The progress of a started node, and its recovered state next to what the WAL reader found before the start. */
 export function startedFact(
   n: NodeHandle,
   group: string,
   seen: {
-    /** How the waiting for it ended; undefined: it is not caught up yet. */
+    /** How the wait ended; undefined: it has not caught up yet. */
     end: 'caught up' | 'gone' | 'refused' | 'no quorum' | undefined
     upMs: number
     afterMs: number

@@ -21,11 +21,11 @@ export interface MendWorld {
   dir: string
   journal: Journal
   nodes: readonly NodeHandle[]
-  /** Milliseconds in which the others have to have a leader. */
+  /** The time limit (ms) for the other nodes to have a leader. */
   leaderWithinMs: number
 }
 
-/** What is known elsewhere of the groups that a damaged groups.log may have listed. */
+/** What the other nodes know of the groups that a damaged groups.log may have listed. */
 interface Elsewhere {
   /** Groups that other nodes hold with this one as a voter. */
   shared: ReadonlySet<GroupName>
@@ -33,12 +33,11 @@ interface Elsewhere {
 }
 
 /**
- * Writes a damaged groups.log anew, from its sound lines, the logs on the disk, and what all other nodes hold together
- * with this one. Of what is here no longer and was perhaps never here, the worst is assumed: it is listed, so that it
- * is refused and rebuilt, for it may have voted. Nothing but the listing is changed, and the damaged file is kept.
- *
- * Damage at the end of the file looks like a line that was never finished. When the lost line said that a topic was
- * deleted, the file lists groups that exist nowhere: they are taken out.
+ * Rewrites a damaged groups.log from its valid lines, the logs on the disk, and the groups in which other nodes list
+ * this one as a voter. A group that is missing here may have voted, so it is listed, and will be refused and rebuilt.
+ * Only the listing changes, and the damaged file is kept.
+ * Damage at the end of the file looks like a torn line. If the lost line recorded the deletion of a topic, the file
+ * lists groups that exist nowhere; they are removed.
  */
 export async function mendListing(n: NodeHandle, w: MendWorld): Promise<Fact[]> {
   const {node, dataDir} = n.config
@@ -71,7 +70,7 @@ export async function mendListing(n: NodeHandle, w: MendWorld): Promise<Fact[]> 
     mode: 0o600,
   })
   sync(fresh)
-  // One rename: a node without this file would take itself for new, and vote again.
+  // An atomic rename: without this file, a node would consider itself new, and vote again.
   renameSync(fresh, path)
   sync(dataDir)
   const why = damage ? `was damaged at byte ${damage.at}` : `listed ${deleted.length} groups of deleted topics`
@@ -103,7 +102,7 @@ async function askOthers(n: NodeHandle, w: MendWorld): Promise<Elsewhere | {why:
   return found ?? {why}
 }
 
-/** Every topic that exists, and the voters of every group. Only who leads the metadata is sure to know all of them. */
+/** All topics, and the voters of every group. Only the metadata leader is certain to know all topics. */
 export function knownBy(
   readings: readonly NodeReading[],
 ): {topics: Set<string>; voters: Map<GroupName, NodeId[]>} | {why: string} {

@@ -23,11 +23,11 @@ const TOPIC_FILE = 'topic.json'
 export interface RepairWorld extends MendWorld {
   stop(n: NodeHandle): Promise<unknown>
   start(n: NodeHandle): Promise<unknown>
-  /** Milliseconds in which the rebuilt replicas have to catch up. */
+  /** The time limit (ms) for the rebuilt replicas to catch up. */
   caughtUpWithinMs: number
 }
 
-/** Mends the listing of a node, moves its damaged groups aside and has them rebuilt from the other replicas. */
+/** Repairs a node's groups.log, moves its damaged groups aside, and has them rebuilt from the other replicas. */
 export async function repairNode(
   n: NodeHandle,
   by: Requester,
@@ -42,14 +42,13 @@ export async function repairNode(
       effect: {node, outcome: 'unchanged', effect: 'nothing to repair'},
       facts: [{fact: 'nothing to repair', node, running: true}],
     }
-  // Only when it does not run its files stand still, and only then nothing that it says can be younger than what is
-  // asked of the others.
+  // The node must be down, so that its files do not change, and it sends nothing after the others have been read.
   if (n.running) await w.stop(n)
   let facts: Fact[]
   try {
     facts = await mendListing(n, w)
   } catch (error) {
-    // Nothing was touched: it goes on as it was.
+    // Nothing was changed, so the node is started again.
     if (told.length > 0) await w.start(n)
     throw error
   }
@@ -73,7 +72,7 @@ export async function repairNode(
     const found = await Promise.all(groups.map(group => orderFor(group, node, w)))
     orders = found.filter(order => order !== 'deleted')
   } catch (error) {
-    // Nothing was touched: it goes on as it was.
+    // Nothing was changed, so the node is started again.
     if (told.length > 0) await w.start(n)
     throw error
   }
@@ -82,7 +81,7 @@ export async function repairNode(
     const found = damaged.find(g => g.group === order.group)?.damage[0]
     const topicFile = topicFileOf(dataDir, order.group)
     const aside = moveAside(w, node, dataDir, order)
-    // Without it, and with nothing beside it but logs that are rebuilt, the node names the topic anew.
+    // Without this file, and with only logs that are being rebuilt, the node writes it again.
     if (unsound.delete(topicFile)) putTopicFileAside(join(dataDir, topicFile), aside)
     const damage = found && {file: found.file, at: found.at, why: found.why}
     facts.push({fact: 'moved aside', node, group: order.group, damage, to: aside})
@@ -116,9 +115,9 @@ const metadataFirst = (a: GroupName, b: GroupName): number =>
   Number(b === METADATA_GROUP) - Number(a === METADATA_GROUP) || (a < b ? -1 : 1)
 
 /**
- * What all other voters say, asked after this node was down: the highest term, who leads in it, and its last index. One
- * that is not asked may hold a vote that this node gave, or an entry that it counted on. The group of a deleted topic
- * needs no order: the node puts it aside by itself when it learns of the deletion.
+ * Reads the highest term, its leader and that leader's last index from all other voters, while this node is down. All
+ * must respond: any one may hold a vote of this node, or an entry that it acknowledged. The group of a deleted topic
+ * needs no rebuild, because the node moves it aside when it learns of the deletion.
  */
 async function orderFor(group: GroupName, node: NodeId, w: RepairWorld): Promise<Rebuild | 'deleted'> {
   let why = ''
@@ -182,7 +181,7 @@ function putTopicFileAside(path: string, aside: string): void {
   sync(dirname(path))
 }
 
-/** The folder goes to `aside` whole; a new one holds nothing but the order. Durable when this returns. */
+/** Moves the whole directory to `aside`, and creates a new one with only the rebuild file. Durable on return. */
 function moveAside({dir, journal}: RepairWorld, node: NodeId, dataDir: string, order: Rebuild): string {
   const {topic, partition} = splitGroupName(order.group)
   const place = groupPlaces(nodeFiles, dataDir).find(p => p.group === order.group)
@@ -195,7 +194,7 @@ function moveAside({dir, journal}: RepairWorld, node: NodeId, dataDir: string, o
   return aside
 }
 
-/** `rebuilt`: those of these groups that still exist. `left`: those of them that are not whole in time. */
+/** `rebuilt`: those of these groups that still exist. `left`: those of them that did not catch up in time. */
 async function caughtUp(
   n: NodeHandle,
   groups: GroupName[],

@@ -6,7 +6,7 @@ import {startOne} from './start.ts'
 import {type Cluster, type Order, onEach, type Verb} from './verb.ts'
 
 /**
- * Every fault meant: those named, those on the nodes named, or all. What was killed or stopped comes back when it is
+ * Heals the named faults, those on the selected nodes, or all. A killed or stopped node is started only if its fault is
  * named, or with `start`.
  */
 export const heal: Verb<'heal'> = {
@@ -14,7 +14,7 @@ export const heal: Verb<'heal'> = {
     const {by} = order
     const done: Outcome = {did: [], facts: []}
     const failed: unknown[] = []
-    // What cannot be undone keeps nothing else in force.
+    // One failed heal does not prevent the others.
     const take = async (work: Promise<Outcome>): Promise<void> => {
       try {
         const {did, facts} = await work
@@ -29,7 +29,7 @@ export const heal: Verb<'heal'> = {
       ? action.faults.map(name => faultNamed(name, cluster)).filter(f => f !== undefined)
       : cluster.faults.all().filter(f => !on || f.nodes.some(n => on.includes(n)))
     for (const fault of faults.sort((a, b) => turnOf(a) - turnOf(b))) {
-      // Dead nodes stay dead unless that very fault is named.
+      // Dead nodes stay dead unless that fault is named.
       if ((fault.kind === 'kill' || fault.kind === 'stop') && !action.faults) continue
       await take(healOne(fault, cluster, order))
     }
@@ -50,7 +50,7 @@ export const heal: Verb<'heal'> = {
   },
 }
 
-/** A paused node cannot be told that its clock is right again, and a held request needs an open link. */
+/** The order of healing: a paused node cannot reset its clock, and a held request needs an open link. */
 function turnOf({kind, undo}: Fault): number {
   return kind === 'pause' ? 0 : 'disarm' in undo ? 2 : 1
 }
@@ -71,7 +71,7 @@ async function healOne(fault: Fault, cluster: Cluster, order: Order): Promise<Ou
   return {did, facts: [how]}
 }
 
-/** Undefined: it was one, and is healed already. */
+/** Undefined: it has already been healed. */
 function faultNamed(name: string, {faults, journal}: Cluster): Fault | undefined {
   const fault = faults.named(name)
   if (fault || Number(name.slice(1)) <= journal.number) return fault

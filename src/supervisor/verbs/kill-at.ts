@@ -9,8 +9,8 @@ import type {NodeHandle} from '../processes/node-handle.ts'
 import {whenHolds} from './when.ts'
 
 /**
- * Nodes that die by themselves at a named point; disarmed, and an error, when one of them does not get there in time or
- * nobody waits any more. One that does not run is started for it: what its recovery does is reached so.
+ * Arms a crash point on each node, and waits for the crash. On a timeout or an abort, it disarms the node and throws. A
+ * node that is down is started with the point armed, which covers the points in recovery.
  */
 export async function killAt(
   who: readonly NodeHandle[],
@@ -22,7 +22,7 @@ export async function killAt(
     group: string
     report(fact: Fact): void
     signal: AbortSignal
-    /** Starts a node that does not run; settles when it is ready, or gone. */
+    /** Starts a node; resolves when it is ready, or has exited. */
     start(n: NodeHandle, how: {dieAt: string; by: string}): Promise<unknown>
   },
 ): Promise<Outcome> {
@@ -81,9 +81,9 @@ export async function killAt(
   return {did, facts}
 }
 
-/** What the node said against it; undefined: it is armed, or gone already. */
+/** The node's error; undefined if it is armed, or has already crashed. */
 async function arm(n: NodeHandle, point: string, asked: string): Promise<unknown> {
-  // Expected before it is armed: it may die before it has answered.
+  // Set first, because the node may crash before it responds.
   n.expectKilled(asked)
   const armed = n.inject({call: 'point', name: point}).then(
     () => undefined,
@@ -92,7 +92,7 @@ async function arm(n: NodeHandle, point: string, asked: string): Promise<unknown
   return Promise.race([armed, n.exited.then(() => undefined)])
 }
 
-/** Waits until that holds of one of these nodes; gives those of which it does then. */
+/** Waits until the condition holds on any of these nodes, and returns those on which it does. */
 export async function waitWhen(
   when: string,
   waitMs: number,

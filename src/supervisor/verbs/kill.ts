@@ -17,15 +17,12 @@ import {allDone, type Cluster, type Order, processOf, type Verb} from './verb.ts
 type Kill = Extract<Action, {do: 'kill'}>
 
 const LEADER_MS = 30_000
-/** Programs may ignore every signal but SIGKILL: so long is their end waited for. */
+/** How long an exit is awaited after a signal other than SIGKILL, which a program may ignore. */
 const MORTAL_MS = 10_000
-/** How long the moment of a kill is waited for. */
+/** The default time limit for reaching a crash point or a condition. */
 const MOMENT_MS = 30_000
 
-/**
- * SIGKILL, or another signal, without a grace: at once, at a named point, as soon as a condition holds, or again and
- * again.
- */
+/** Sends SIGKILL or another signal: at once, at a crash point, when a condition holds, or repeatedly. */
 export const kill: Verb<'kill'> = {
   waits: ({repeat = 1, when, at}) => repeat > 1 || when !== undefined || at !== undefined,
   run(action, cluster, order) {
@@ -110,7 +107,7 @@ async function killOne(
   return {node, outcome: 'applied', effect: 'killed', ...pid, afterMs, was, event: event.number}
 }
 
-/** Another leader, when one was killed and enough nodes are left; or that they are too few. */
+/** Reports the new leader after a leader was killed, or the loss of the quorum. */
 async function whatFollows(
   who: readonly NodeHandle[],
   o: {
@@ -157,7 +154,6 @@ async function killStarting(action: Kill, afterMs: number, cluster: Cluster, ord
   return killed
 }
 
-/** They die by themselves, at that point. */
 async function killAtPoint(action: Kill, point: string, cluster: Cluster, order: Order): Promise<Outcome> {
   const who = await cluster.chosen(action.who)
   if (cluster.whyNoPoints !== undefined)
@@ -174,7 +170,7 @@ async function killAtPoint(action: Kill, point: string, cluster: Cluster, order:
   return done
 }
 
-/** Waits until that holds of one of them, then kills those of which it does. A leader is whoever leads then. */
+/** Kills the nodes on which the condition first holds. The role `leader` is resolved at that moment. */
 async function killWhen(action: Kill, when: string, cluster: Cluster, order: Order): Promise<Outcome> {
   const group = action.who.group ?? cluster.metadataGroup
   const leads = 'role' in action.who && action.who.role === 'leader'
@@ -191,7 +187,7 @@ async function killWhen(action: Kill, when: string, cluster: Cluster, order: Ord
   return cluster.act({...now, who: {nodes, group}}, order.by, order.report, order.signal)
 }
 
-/** Kills, waits, starts again, so many times; nodes are drawn anew each time. Others may act in between. */
+/** Repeats kill, wait and start, and resolves the selector each time. Other actions may run in between. */
 async function killRepeatedly(action: Kill, cluster: Cluster, order: Order): Promise<Outcome> {
   const {repeat = 1, forMs = 0, ...once} = action
   const all: Outcome = {did: [], facts: []}
@@ -205,11 +201,11 @@ async function killRepeatedly(action: Kill, cluster: Cluster, order: Order): Pro
     order.report(round)
     const done = await cluster.act(once, order.by, order.report, order.signal)
     take(done)
-    // Over at once when nobody waits for it any more.
+    // Ends early if the requester disconnects.
     const downtime = setTimeout(forMs, undefined, {signal: order.signal}).catch(() => undefined)
     await cluster.waitingFor('the time given with --for to pass', downtime)
     const nodes = done.did.map(d => d.node)
-    // Also for who is gone: nobody else knows that they were to come back.
+    // Even if the requester has disconnected, because nothing else would restart these nodes.
     if (nodes.length > 0 && !cluster.isOver)
       take(await cluster.act({do: 'start', who: {nodes}}, order.by, order.report))
   }

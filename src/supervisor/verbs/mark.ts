@@ -1,6 +1,6 @@
 import type {Verb} from './verb.ts'
 
-/** A line of one's own in the journal. */
+/** Adds the user's text to the journal. */
 export const mark: Verb<'mark'> = {
   async run({text}, {journal}) {
     journal.add('mark', text)

@@ -5,17 +5,16 @@ import type {Cluster, Order, Verb} from './verb.ts'
 
 const MEMBERS_MS = 30_000
 
-/** One node more. */
 export const add: Verb<'add'> = {
   run: async (_action, cluster, order) => membersOf(cluster, order).add(),
 }
 
-/** One node less: its replicas go to others before. */
+/** Moves a node's replicas to other nodes, then removes it. */
 export const remove: Verb<'remove'> = {
   run: async ({node}, cluster, order) => membersOf(cluster, order).remove(node),
 }
 
-/** The same node with an empty disk. */
+/** Gives a node an empty disk, and rebuilds its replicas. */
 export const replace: Verb<'replace'> = {
   run: async ({node}, cluster, order) => membersOf(cluster, order).replace(node),
 }

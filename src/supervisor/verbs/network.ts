@@ -12,7 +12,7 @@ export const partition: Verb<'partition'> = {
   },
 }
 
-/** Makes links slow, lossy or narrow. */
+/** Adds latency, loss or a rate limit to links. */
 export const link: Verb<'link'> = {
   async run(action, cluster, {by}) {
     const who = action.who ? await cluster.chosen(action.who) : []

@@ -2,12 +2,12 @@ import type {Requester} from '../../contracts/action.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {alreadyThere, type Cluster, type Effect, onEach, processOf, type Verb} from './verb.ts'
 
-/** SIGSTOP, or what a command of the user's does. */
+/** SIGSTOP, or the user's command for an attached node. */
 export const pause: Verb<'pause'> = {
   run: async ({who, forMs}, cluster, {by}) => onEach(await cluster.chosen(who), n => pauseOne(n, forMs, cluster, by)),
 }
 
-/** In force when it is seen that the node is held still. */
+/** The fault is confirmed once the node is observed to be stopped. */
 async function pauseOne(n: NodeHandle, forMs: number | undefined, {faults}: Cluster, by: Requester): Promise<Effect> {
   const {node} = n.config
   if (!n.running || n.paused) return alreadyThere(n)

@@ -2,7 +2,7 @@ import type {Requester} from '../../contracts/action.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {type Cluster, type Effect, onEach, processOf, type Verb} from './verb.ts'
 
-/** Nodes that are held still go on. */
+/** Resumes paused nodes. */
 export const resume: Verb<'resume'> = {
   run: ({who}, cluster, {by}) =>
     onEach(

@@ -4,7 +4,7 @@ import type {Requester} from '../../contracts/action.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import type {Cluster} from './verb.ts'
 
-/** Nodes that are dead for a time are a fault which heals by itself: they are started when it is over. */
+/** Registers a kill or stop with a duration as a fault, whose expiry starts the nodes. */
 export function startAgainAfter(
   forMs: number | undefined,
   kind: 'kill' | 'stop',

@@ -15,7 +15,7 @@ import {alreadyThere, type Cluster, type Effect, onEach, type Verb} from './verb
 
 const CAUGHT_UP_MS = 30_000
 
-/** Starts what does not run, and waits until it has caught up. */
+/** Starts the nodes that are down, and waits until they have caught up. */
 export const start: Verb<'start'> = {
   run: async ({who, patienceMs, upgrade}, cluster, {by}) => {
     const nodes = cluster.namedOr(who, n => !n.running)
@@ -33,9 +33,9 @@ function markUpgraded(n: NodeHandle, {spec, journal}: Cluster): void {
   journal.add('node', `n${node} is upgraded to ${withRelease(spec.engine, target.release)}`, {node})
 }
 
-/** The next thing may be a client of any partition. */
+/** Waits for partition leaders, because a client of any partition may run next. */
 export async function served(done: Outcome, cluster: Cluster, patienceMs = CAUGHT_UP_MS): Promise<Outcome> {
-  // A node that has not caught up has used up the time of the order.
+  // A node that has not caught up has used up the action's time limit.
   const groups = await cluster.waitingFor(
     'a leader of every partition',
     unserved(cluster, isLate(done) ? 0 : patienceMs),
@@ -57,7 +57,7 @@ export async function startOne(
   const {node, dataDir} = n.config
   const {metadataGroup: group, journal} = cluster
   if (n.running) return alreadyThere(n)
-  // What lies on its disk, read by the second reader before the node touches it.
+  // Read by the independent WAL reader, before the node can change its files.
   const stored = readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
   const onDisk = stored?.hardState
   const begunMs = performance.now()
@@ -93,10 +93,10 @@ function isCutOffUntilHealed(n: NodeHandle, {faults, quorum, voters}: Cluster): 
   return isCutOff(n.config.node, reachable, quorum, untimed)
 }
 
-/** Has it caught up, or will it not? Undefined: it is on its way. */
+/** Whether it has caught up, or cannot. Undefined: it is still catching up. */
 function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' | 'refused' | 'no quorum' | undefined {
   const {metadataGroup: group} = cluster
-  // What was committed when it came up: some logs never stand still.
+  // The commit index when it started; a later one may never be reached under load.
   let target: Index | undefined
   const {catchesUpByIsr} = contractOf(cluster.spec).rules
   // A partition without a leader may be waiting for a node that is still down.
@@ -106,9 +106,9 @@ function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' 
     outOfSync(n.live).every(p => p.leader === 0 && cluster.nodes.some(other => !other.running))
   return () => {
     if (!n.running) return 'gone'
-    // A damaged log is not caught up by waiting.
+    // Waiting does not help a node with a damaged log.
     if (n.otherDisk || n.live?.refused.some(r => r.group === group)) return 'refused'
-    // Without a quorum nobody leads, however long that is waited for.
+    // Without a quorum, no leader can be elected.
     if (cluster.hasLostQuorum || isCutOffUntilHealed(n, cluster)) return 'no quorum'
     if (catchesUpByIsr && !isInIsr()) return undefined
     if (!showsLeader(cluster.spec)) return 'caught up'
@@ -117,8 +117,8 @@ function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' 
     const theirs = leader?.node.group(group)
     if (!leader || !own || !theirs || own.term !== leader.term) return undefined
     target ??= theirs.commit
-    // A log can be as long as its leader's, and end in entries that were never committed. Apache Kafka does not tell
-    // terms; its replicas cut such entries before they fetch.
+    // A log can be as long as its leader's, and end in entries that were never committed. Apache Kafka does not report
+    // their terms; its replicas truncate such entries before they fetch.
     const has = own.lastTerm === undefined ? own.synced : Math.min(own.synced, own.commit)
     return has >= target ? 'caught up' : undefined
   }

@@ -5,7 +5,7 @@ import type {NodeHandle} from '../processes/node-handle.ts'
 import {startAgainAfter} from './start-again.ts'
 import {alreadyThere, type Cluster, type Effect, onEach, type Verb} from './verb.ts'
 
-/** SIGTERM, and SIGKILL for one that has not ended after its grace. */
+/** SIGTERM, then SIGKILL after the grace period. */
 export const stop: Verb<'stop'> = {
   async run({who: selector, forMs}, cluster, {by}) {
     const who = await cluster.chosen(selector)

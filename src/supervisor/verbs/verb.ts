@@ -19,21 +19,20 @@ type Of<D extends Action['do']> = Extract<Action, {do: D}>
  * reports what confirms it.
  */
 export interface Verb<D extends Action['do']> {
-  /** True: it waits for a moment, or repeats. It keeps nobody else waiting, and takes turns for what it does then. */
+  /** True: it waits for a condition, or repeats. It then runs outside the queue, and queues only its single steps. */
   waits?(action: Of<D>): boolean
   run(action: Of<D>, cluster: Cluster, order: Order): Promise<Outcome>
 }
 
-/** Who asked, and how they are told. */
+/** The requester of an action, and the channel for its progress. */
 export interface Order {
   by: Requester
-  /** What has happened so far. */
   report(fact: Fact): void
-  /** Aborted: whoever asked is gone. */
+  /** Aborted when the requester disconnects. */
   signal: AbortSignal
 }
 
-/** The cluster as verbs know it; the controller is one. */
+/** The controller's interface for verbs. */
 export interface Cluster {
   readonly spec: ClusterSpec
   readonly dir: string
@@ -46,17 +45,17 @@ export interface Cluster {
   readonly inside: InsideFaults
   /** The group that holds topics and brokers: its leader is the cluster's. */
   readonly metadataGroup: GroupName
-  /** The nodes that vote in the metadata group, and how many of them have to run. */
+  /** The voters of the metadata group, and the size of their quorum. */
   readonly voters: readonly NodeHandle[]
   readonly quorum: number
-  /** It is being taken down. */
+  /** The cluster is shutting down. */
   readonly isOver: boolean
-  /** Why its nodes have no named points at which they could die, when they have none. */
+  /** Why its nodes have no crash points, if they have none. */
   readonly whyNoPoints: string | undefined
   node(id: NodeId): NodeHandle
-  /** Who is meant. One that names a leader waits for the election that is going on. */
+  /** Resolves a selector. One that refers to the leader waits for a running election. */
   chosen(who: Selector): Promise<NodeHandle[]>
-  /** Those that are named; when nobody is, those of which this holds. */
+  /** The selected nodes or, without a selector, those that match the predicate. */
   namedOr(who: Selector | undefined, holds: (n: NodeHandle) => boolean): NodeHandle[]
   leader(group: GroupName): {node: NodeHandle; term: number} | undefined
   /** `No leader of __raft_metadata/0 for 30 s: …` */
@@ -65,16 +64,16 @@ export interface Cluster {
   readonly hasLostQuorum: boolean
   /** Names a wait, so that an action that takes long can report what it is waiting for. */
   waitingFor<T>(what: string, work: Promise<T>): Promise<T>
-  /** Waits for a fact about this cluster; undefined when it did not come in time. */
+  /** Waits for a condition on the cluster; undefined on a timeout. */
   until<T>(fact: () => T | undefined, withinMs: number): Promise<T | undefined>
-  /** Starts a node's process; settles with its first word. */
+  /** Starts a node's process; resolves when it is ready, or has failed. */
   boot(n: NodeHandle, how?: {dieAt: string; by: string}): Promise<ReadyLine>
-  /** The specification has other nodes: handles and links follow it. */
+  /** Updates handles and links after a change of the specification's nodes. */
   membersChanged(): Promise<void>
   inTurn<T>(run: () => Promise<T>): Promise<T>
-  /** An order of its own: it waits for its turn. */
+  /** Queues a separate action. */
   act(action: Action, by: Requester, report: Order['report'], signal?: AbortSignal): Promise<Outcome>
-  /** As a part of the order that has its turn now. */
+  /** Runs an action as part of the current one, without queueing. */
   alsoDo(action: Action, order: Order): Promise<Outcome>
 }
 
@@ -84,24 +83,24 @@ export interface Effect {
   facts: Fact[]
 }
 
-/** Does the same to several nodes at once. */
+/** Applies an operation to several nodes in parallel. */
 export async function onEach(who: readonly NodeHandle[], run: (n: NodeHandle) => Promise<Effect>): Promise<Outcome> {
   const all = await allDone(who.map(run))
   return {did: all.map(a => a.effect), facts: all.flatMap(a => a.facts)}
 }
 
-/** Ends when all of them have, also when one fails: the order that follows finds nothing under way. */
+/** Waits for all of them, even if one fails, so that the next action finds nothing in progress. */
 export async function allDone<T>(works: ReadonlyArray<Promise<T>>): Promise<T[]> {
   await Promise.allSettled(works)
   return Promise.all(works)
 }
 
-/** Nothing was done: it is in that state. */
+/** The effect on a node that is already in the requested state. */
 export function alreadyThere({config: {node}, state}: NodeHandle): Effect {
   return {effect: {node, outcome: 'unchanged', effect: `already ${state}`}, facts: [{fact: 'already', node, state}]}
 }
 
-/** How its process is named in facts: by its pid, or by its address when the lab did not start it. */
+/** Identifies a node in facts: by its pid, or by its address if it is attached. */
 export function processOf({id, label}: NodeHandle): {pid: number} | {address: string} {
   return id ? {pid: id.pid} : {address: label}
 }

@@ -1,21 +1,21 @@
 import {UsageError} from '../../base/errors.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
 
-/** What `--when` can speak of: numbers of one group on one node, as the node tells of them. */
+/** The fields that `--when` can test, in one node's reported state of one group. */
 const FIELDS: Record<string, (g: GroupState) => number> = {
   'hardstate.term': g => g.term,
-  // Of one who does not tell, nothing holds.
+  // No condition matches a node that does not report its vote.
   'hardstate.vote': g => g.vote ?? Number.NaN,
   'hardstate.commit': g => g.commit,
-  // The last entry whose bytes are synced there: entry N is in its log.
+  // The last fsynced entry, so entry N is durably in its log.
   'entry.index': g => g.synced,
   applied: g => g.applied,
 }
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader']
 
 /**
- * `hardstate.term>=3`, `entry.index=120`, `role=candidate` → does it hold of a group? `=` of an index: it has been
- * reached.
+ * Parses `hardstate.term>=3`, `entry.index=120` or `role=candidate` into a predicate. For an index, `=` means that it
+ * has been reached.
  */
 export function whenHolds(text: string): (g: GroupState) => boolean {
   const [, field, op, value] = /^\s*([a-z.]+)\s*(>=|=|>)\s*([a-z0-9-]+)\s*$/.exec(text) ?? []
