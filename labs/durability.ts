@@ -165,10 +165,9 @@ class Incident {
     const stale = followers.slice(0, Math.floor(followers.length / 2))
     const first = this.#harm === 'none' ? [followers[0]] : [this.leader, ...stale]
     await this.#start(first)
-    const leads = (state: ClusterState): boolean => this.#views(state).some(view => view.leader === view.node)
     // A Raft group needs an election, and a controller only needs to notice the broker.
     const isElecting = cluster.inSyncMin === undefined && this.#harm === 'power'
-    if (!this.#hasRefused) await cluster.seen(leads, isElecting ? {withinMs: cluster.failoverTimeoutMs} : this.#grace)
+    if (!this.#hasRefused) await this.#awaitLeader(isElecting ? {withinMs: cluster.failoverTimeoutMs} : this.#grace)
   }
 
   async coordinatorOutage(): Promise<void> {
@@ -271,6 +270,13 @@ class Incident {
     if (cluster.inSyncMin !== undefined) return true
     const seen = await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, this.#within)))
     return cluster.nodes.every((node, at) => seen[at] || node !== this.#wiped?.node)
+  }
+
+  /** Where the nodes report no partition leaders, an acknowledged write shows that there is one. */
+  #awaitLeader(within: {withinMs: number}): Promise<unknown> {
+    const {cluster} = this.#context
+    if (!cluster.has('partition-leaders')) return this.#writer.acknowledged(1, within)
+    return cluster.seen(state => this.#views(state).some(view => view.leader === view.node), within)
   }
 
   /** A controller may elect a replica on a new disk only when its broker registers a second time. */
