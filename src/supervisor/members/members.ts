@@ -213,10 +213,9 @@ export class Members {
   /** Waits for a leader of the metadata group, and reports if it is the node `than`, which is about to leave. */
   async #leader(than: NodeId = 0): Promise<void> {
     const led = await this.#until(async () =>
-      this.#w.hasLostQuorum() ? 0 : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
+      this.#w.hasLostQuorum() ? undefined : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
     )
-    if (!led)
-      throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#w.leaderless()}.`, {next: 'chronik start'})
+    if (!led) throw this.#noLeader()
     if (led === than) this.#say({fact: 'leader leaves', node: than, group: METADATA_GROUP})
   }
 
@@ -350,8 +349,18 @@ export class Members {
     return new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message, {next: 'chronik status'})
   }
 
-  #until<T>(fact: () => Promise<T | undefined>): Promise<T | undefined> {
-    return given.until(fact, {withinMs: this.#w.withinMs, everyMs: LOOK_MS})
+  #noLeader(): ChronikError {
+    return new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#w.leaderless()}.`, {next: 'chronik start'})
+  }
+
+  /** Undefined on a timeout. Throws once the quorum is lost: no node can be started while this action runs. */
+  #until<T>(condition: () => Promise<T | undefined>): Promise<T | undefined> {
+    const poll = async (): Promise<T | undefined> => {
+      const found = await condition()
+      if (found === undefined && this.#w.hasLostQuorum()) throw this.#noLeader()
+      return found
+    }
+    return given.until(poll, {withinMs: this.#w.withinMs, everyMs: LOOK_MS})
   }
 }
 

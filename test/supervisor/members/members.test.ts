@@ -97,3 +97,32 @@ describe('a disk without room for the specification', () => {
     }
   })
 })
+
+it('a membership change ends as soon as the quorum is lost', async () => {
+  const dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-members-')))
+  const group = served([1, 2, 3], {group: METADATA_GROUP})
+  let hasLostQuorum = false
+  const nodes = [1, 2, 3].map(node => ({
+    config: {node},
+    state: 'up',
+    running: true,
+    group: () => group,
+    ask: async () => ({node, live: {groups: [group], topics: [], partitions: []}}),
+    members: async ({call}: {call: string}) => {
+      hasLostQuorum = call === 'retire'
+    },
+  }))
+  const context = {
+    spec: {nodes: [1, 2, 3].map(id => ({id}))},
+    journal: new Journal(dir),
+    nodes,
+    withinMs: 600_000,
+    hasLostQuorum: () => hasLostQuorum,
+    leaderless: () => '',
+    report: () => undefined,
+  }
+  const members = new Members(context as never, {name: 'the test', pid: 7})
+  await expect(members.remove(3).finally(() => rmSync(dir, {recursive: true}))).rejects.toMatchObject({
+    code: 'CHRONIK_NO_LEADER',
+  })
+})
