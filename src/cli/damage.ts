@@ -1,6 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
-import type {DamageWord} from '../contracts/damage.ts'
+import type {DamageKind} from '../contracts/damage.ts'
 import {whole} from './base.ts'
 import {FaultCommand} from './fault.ts'
 import {nodeFlags, requiredSelector} from './nodes.ts'
@@ -17,7 +17,7 @@ export abstract class DamageCommand extends FaultCommand {
     byte: whole({helpValue: 'N', summary: 'byte position in the file'}),
   }
 
-  protected abstract readonly how: DamageWord
+  protected abstract readonly how: DamageKind
 
   protected async execute(flags: Interfaces.InferredFlags<typeof DamageCommand.flags>): Promise<ExitCode> {
     const who = requiredSelector(this.words, flags, `disk ${this.how}`)

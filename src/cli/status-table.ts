@@ -2,9 +2,9 @@ import {homedir} from 'node:os'
 import {oneLine} from '../base/one-line.ts'
 import {formatAge, formatBytes, formatDuration} from '../base/units.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
-import {lossInWords} from '../contracts/facts-in-words.ts'
-import {type ProcessRole, rolesOf, sizeInWords} from '../contracts/layout.ts'
-import {groupInWords, leaderInWords, quorumInWords} from '../contracts/quorum-in-words.ts'
+import {describeLoss} from '../contracts/describe-facts.ts'
+import {describeGroup, describeLeader, describeQuorum} from '../contracts/describe-quorum.ts'
+import {describeSize, type ProcessRole, rolesOf} from '../contracts/layout.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
 import {columns, painted} from './terminal.ts'
@@ -66,11 +66,11 @@ export function statusTable(
   })
   const table = columns([[...head, ...more], ...rows], new Set([3, 4, 5, 6, 7, 8, 10]))
   const lines = [headline(snapshot, now, o.colour ?? false), table]
-  lines.push(`${groupInWords(snapshot)}   ${quorumInWords(snapshot)}   data ${tildePath(snapshot.dir)}`)
+  lines.push(`${describeGroup(snapshot)}   ${describeQuorum(snapshot)}   data ${tildePath(snapshot.dir)}`)
   for (const n of snapshot.nodes)
     if (n.detail && n.detail.length > DETAIL_MAX && !o.wide && n.state !== 'refused')
       lines.push(`n${n.id} ${n.state} ${oneLine(n.detail)}`)
-  lines.push(...(snapshot.lost ?? []).map(lossInWords))
+  lines.push(...(snapshot.lost ?? []).map(describeLoss))
   if (o.wide) lines.push(`bootstrap ${snapshot.bootstrap.join(',')}`)
   return lines.join('\n')
 }
@@ -90,10 +90,10 @@ function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
       : 'no DescribeQuorum'
   const why = hidesQuorum(s.attached) ? hidden : s.engineFile?.contract.lacks?.['raft-state']
   const none = why ? `leader unknown (${why})` : 'no leader'
-  const leader = leaderInWords(s) ?? none
+  const leader = describeLeader(s) ?? none
   const word = s.health === 'DEGRADED' && s.up < s.nodes.length ? `DEGRADED ${s.up} of ${s.nodes.length}` : s.health
   const parts = [
-    `${s.cluster} · ${s.engine} · ${sizeInWords(s.nodes.length, s.controllers?.length)} · up ${formatDuration(Math.max(0, now - s.startedWallMs))}`,
+    `${s.cluster} · ${s.engine} · ${describeSize(s.nodes.length, s.controllers?.length)} · up ${formatDuration(Math.max(0, now - s.startedWallMs))}`,
     painted(word, s.health === 'HEALTHY' ? 'good' : 'bad', colour),
     leader,
   ]
@@ -153,7 +153,7 @@ export function statusJson(s: ClusterSnapshot): Record<string, unknown> {
     engine: s.engine,
     plant: s.plant,
     health: s.health,
-    lost: s.lost?.map(lossInWords),
+    lost: s.lost?.map(describeLoss),
     group: s.group,
     leader: s.leader,
     leaderTerm: s.leaderTerm,

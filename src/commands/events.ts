@@ -2,7 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../base/errors.ts'
 import {BaseCommand} from '../cli/base.ts'
 import {JournalFile, sinceWallMs} from '../cli/journal-file.ts'
-import {eventLine, isFigure} from '../contracts/journal.ts'
+import {eventLine, isLoadStats} from '../contracts/journal.ts'
 
 export default class Events extends BaseCommand {
   static override summary = "Show the cluster's journal of actions and observed events."
@@ -24,7 +24,7 @@ export default class Events extends BaseCommand {
       for (const event of journal.events()) {
         if (event.wallMs < since) continue
         if (this.asJson) this.json(event)
-        else if (!isFigure(event)) this.out(eventLine(event))
+        else if (!isLoadStats(event)) this.out(eventLine(event))
       }
     }
     print()

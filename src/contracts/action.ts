@@ -38,7 +38,7 @@ export interface Requester {
 }
 
 /** For the node table, which has space for one word. It distinguishes a `verify` run from a typed command. */
-export function inOneWord(by: Requester): string {
+export function shortName(by: Requester): string {
   return by.name === 'chronik verify' ? 'by verify' : 'by you'
 }
 

@@ -1,6 +1,6 @@
 /** Ways to damage a file of a node that is down. */
 export const DAMAGES = ['tear', 'flip', 'zero', 'drop-file'] as const
-export type DamageWord = (typeof DAMAGES)[number]
+export type DamageKind = (typeof DAMAGES)[number]
 
 /**
  * The bytes to damage. Without `path` it is the newest segment of `group`; without `byte` it depends on the kind of
@@ -16,7 +16,7 @@ export interface DamageTarget {
 
 /** What was damaged, and where the old bytes are kept. */
 export interface Damaged {
-  how: DamageWord
+  how: DamageKind
   /** Absolute path. */
   file: string
   /** The first byte that changed; 0 for a file that was removed. */

@@ -17,7 +17,7 @@ export interface HardStateSeen {
 }
 
 /**
- * An observation of the supervisor during an action. `facts-in-words.ts` formats it. Times are in ms since the request.
+ * An observation of the supervisor during an action. `describe-facts.ts` formats it. Times are in ms since the request.
  * `address` identifies a node whose pid is not known.
  */
 export type Fact =

@@ -1,7 +1,7 @@
 /** Faults inside a running node, requested over its control socket. */
-export type InsideOrder =
+export type InsideRequest =
   /** Replaces the faults of its disk; `{}`: none. */
-  | {call: 'disk'; trouble: DiskOrder}
+  | {call: 'disk'; trouble: DiskFaults}
   /** The offset (ms) of its wall clock from the machine's. */
   | {call: 'clock'; byMs: number}
   /**
@@ -10,7 +10,7 @@ export type InsideOrder =
    */
   | {call: 'point'; name?: string; times?: number}
 
-export interface DiskOrder {
+export interface DiskFaults {
   /** Free space in bytes; 0: the disk is full. */
   roomBytes?: number
   /** Calls that fail with EIO; without `times`, all of them. */
@@ -21,7 +21,7 @@ export interface DiskOrder {
 
 /** The node's immediate measurement of its disk or clock, which confirms the fault. */
 export interface InsideResponses {
-  disk: {freeBytes: number; syncMs?: number; trouble: DiskOrder}
+  disk: {freeBytes: number; syncMs?: number; trouble: DiskFaults}
   clock: {wallMs: number; monotonicMs: number}
   point: {armed: string | null}
 }

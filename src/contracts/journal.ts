@@ -30,7 +30,7 @@ export type JournalKind =
   | 'slept'
 
 /** Is it the statistics that a workload reports every second? Only the dashboard shows them. */
-export function isFigure(event: JournalEvent): boolean {
+export function isLoadStats(event: JournalEvent): boolean {
   return event.kind === 'load' && event.data?.perSecond !== undefined
 }
 

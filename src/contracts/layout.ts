@@ -34,7 +34,7 @@ export function controllersOf<N extends Node>(cluster: Cluster<N>): N[] {
 }
 
 /** `3 nodes`, or `3 brokers + 1 controller`. `nodes` includes the controllers. */
-export function sizeInWords(nodes: number, controllers = 0): string {
+export function describeSize(nodes: number, controllers = 0): string {
   const count = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? '' : 's'}`
   if (controllers === 0) return count(nodes, 'node')
   return `${count(nodes - controllers, 'broker')} + ${count(controllers, 'controller')}`

@@ -1,6 +1,6 @@
 import type {ErrorShape} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
-import type {InsideOrder} from './inside.ts'
+import type {InsideRequest} from './inside.ts'
 import type {NodeConfig} from './node-config.ts'
 import type {GroupChange} from './node-state.ts'
 
@@ -12,8 +12,8 @@ export type NodeRequest = {id: number} & (
   | {call: 'state'}
   | {call: 'watch'}
   | {call: 'stop'}
-  | InsideOrder
-  | MembersOrder
+  | InsideRequest
+  | MembersRequest
 )
 
 /**
@@ -24,7 +24,7 @@ export type NodeRequest = {id: number} & (
  * - `admit`, `retire`: the leader writes them to the metadata (formats/metadata-command). The node responds when it
  *   has applied the command. The groups change their configurations afterwards.
  */
-export type MembersOrder =
+export type MembersRequest =
   | {call: 'hand-over'}
   | {call: 'peers'; peers: NodeConfig['peers']}
   | {call: 'admit'; node: NodeId; directoryId: string}

@@ -19,7 +19,7 @@ export interface ProbeResponse {
   incarnation: string
 }
 
-interface ProbeQuestion {
+interface ProbeRequest {
   magic: 'chronik-probe'
   nonce: string
   proof: string
@@ -29,7 +29,7 @@ type Known = Pick<NodeConfig, 'clusterId' | 'secret'>
 
 /** The whole frame, big-endian: u32 length and u32 CRC-32 of the payload, then the payload: kind and JSON. */
 export function probeFrame(of: Known, to: NodeId, nonce: string): Uint8Array {
-  const question: ProbeQuestion = {magic: 'chronik-probe', nonce, proof: proofOf(of, to, nonce)}
+  const question: ProbeRequest = {magic: 'chronik-probe', nonce, proof: proofOf(of, to, nonce)}
   const payload = concat([Uint8Array.of(PROBE_KIND), utf8(JSON.stringify(question))])
   const header = new DataView(new ArrayBuffer(HEADER))
   header.setUint32(0, payload.length)
@@ -40,7 +40,7 @@ export function probeFrame(of: Known, to: NodeId, nonce: string): Uint8Array {
 /** The nonce of a probe of this node; undefined when it is not one, or the sender does not know the secret. */
 export function probeNonce(of: Known, self: NodeId, body: Uint8Array): string | undefined {
   try {
-    const {magic, nonce, proof} = JSON.parse(fromUtf8(body)) as ProbeQuestion
+    const {magic, nonce, proof} = JSON.parse(fromUtf8(body)) as ProbeRequest
     if (magic !== 'chronik-probe' || typeof nonce !== 'string' || nonce.length > 64) return undefined
     return sameSecret(String(proof), proofOf(of, self, nonce)) ? nonce : undefined
   } catch {

@@ -41,7 +41,7 @@ function counted(n: number, noun: string): string {
 }
 
 /** `2 power losses removed 1,040 bytes on n1 n2, most in data/log`. Undefined: there was none. */
-export function removedInWords(losses: readonly Removed[] = []): string | undefined {
+export function describeRemoved(losses: readonly Removed[] = []): string | undefined {
   if (losses.length === 0) return undefined
   const subject = losses.length === 1 ? 'the power loss' : `${losses.length} power losses`
   const total = (field: 'bytes' | 'changes' | 'preallocated'): number => losses.reduce((sum, l) => sum + l[field], 0)

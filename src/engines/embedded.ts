@@ -6,9 +6,9 @@ import {METADATA_GROUP} from '../base/ids.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
 import {mallocEnvironment} from '../base/tuning/malloc.ts'
 import {NODES_MAX} from '../contracts/first-members.ts'
-import type {InsideOrder, InsideResponses} from '../contracts/inside.ts'
+import type {InsideRequest, InsideResponses} from '../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
-import type {MembersOrder} from '../contracts/node-control.ts'
+import type {MembersRequest} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import {RESPONSE_BYTES_MAX} from '../contracts/rpc.ts'
 import {NoResponse, SocketClient} from '../io/node/socket-client.ts'
@@ -16,7 +16,7 @@ import type {Engine, IncarnationMonitor, ProcessIncarnation} from './engine.ts'
 
 const FIRST_LINE_BYTES_MAX = 65_536
 const WATCH_AGAIN_MS = 100
-/** A node calls `vm.measureMemory` (node-heap.ts); that Node.js calls it experimental is no news for its log. */
+/** A node calls the experimental `vm.measureMemory` (node-heap.ts); the warning would only clutter its log. */
 const NO_WARNING = '--disable-warning=ExperimentalWarning'
 
 /** chronik's own broker: one process per node, with its configuration in a file and a control socket for its state. */
@@ -52,7 +52,7 @@ export const embedded: Engine = {
     const args = plant ? [...programArgs('node-planted'), file, plant] : [...programArgs('node'), file]
     return {command: process.execPath, args: [NO_WARNING, ...args], env: mallocEnvironment(), guarded: false}
   },
-  attend: (node, incarnation) => new ControlSocket(node, incarnation),
+  monitor: (node, incarnation) => new ControlSocket(node, incarnation),
 }
 
 /** The connection to the control socket of one incarnation. */
@@ -68,7 +68,7 @@ class ControlSocket implements IncarnationMonitor {
   constructor(node: NodeConfig, incarnation: ProcessIncarnation) {
     this.#path = node.controlPath
     this.#incarnation = incarnation
-    this.ready = firstLine(incarnation.says)
+    this.ready = firstLine(incarnation.readyStream)
   }
 
   /**
@@ -76,10 +76,10 @@ class ControlSocket implements IncarnationMonitor {
    * connection. It is therefore reopened while the process runs, and begins with a complete state each time.
    */
   async watch(): Promise<void> {
-    const told = ({change}: {change?: GroupChange}): void => {
+    const logged = ({change}: {change?: GroupChange}): void => {
       if (change) this.#incarnation.changed(change)
     }
-    const socket = await SocketClient.open(this.#path, {bytesMax: RESPONSE_BYTES_MAX, onNotification: told}).catch(
+    const socket = await SocketClient.open(this.#path, {bytesMax: RESPONSE_BYTES_MAX, onNotification: logged}).catch(
       () => undefined,
     )
     if (this.#isOver) {
@@ -95,37 +95,37 @@ class ControlSocket implements IncarnationMonitor {
       return
     }
     void socket.closed.then(again)
-    await socket.call({call: 'watch'}, {first: live => this.#took(live)}).catch(() => undefined)
+    await socket.call({call: 'watch'}, {first: live => this.#reportState(live)}).catch(() => undefined)
   }
 
   async ask(withinMs: number): Promise<NodeLive | undefined> {
     try {
-      return (await this.#socket?.call({call: 'state'}, {withinMs, first: live => this.#took(live)})) as NodeLive
+      return (await this.#socket?.call({call: 'state'}, {withinMs, first: live => this.#reportState(live)})) as NodeLive
     } catch {
       return undefined
     }
   }
 
-  async inject<O extends InsideOrder>(order: O, withinMs: number): Promise<InsideResponses[O['call']]> {
-    return (await this.#order(order, withinMs)) as InsideResponses[O['call']]
+  async inject<O extends InsideRequest>(request: O, withinMs: number): Promise<InsideResponses[O['call']]> {
+    return (await this.#request(request, withinMs)) as InsideResponses[O['call']]
   }
 
-  async members(order: MembersOrder, withinMs: number): Promise<void> {
-    await this.#order(order, withinMs)
+  async members(request: MembersRequest, withinMs: number): Promise<void> {
+    await this.#request(request, withinMs)
   }
 
-  async #order(order: InsideOrder | MembersOrder, withinMs: number): Promise<unknown> {
+  async #request(request: InsideRequest | MembersRequest, withinMs: number): Promise<unknown> {
     try {
-      if (this.#socket) return await this.#socket.call(order, {withinMs})
+      if (this.#socket) return await this.#socket.call(request, {withinMs})
     } catch (error) {
       if (!(error instanceof NoResponse)) throw error
     }
-    const message = `${order.call}: the node did not answer within ${withinMs} ms`
+    const message = `${request.call}: the node did not respond within ${withinMs} ms`
     throw new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message)
   }
 
-  #took(live: unknown): void {
-    this.#incarnation.took(live as NodeLive)
+  #reportState(live: unknown): void {
+    this.#incarnation.reportState(live as NodeLive)
   }
 
   close(): void {

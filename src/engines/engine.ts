@@ -1,12 +1,12 @@
 import type {Readable} from 'node:stream'
 import type {ExecVerb} from '../contracts/attached.ts'
 import type {EngineContract, EngineName, EngineOptions, EnginePorts} from '../contracts/engine.ts'
-import type {InsideOrder, InsideResponses} from '../contracts/inside.ts'
+import type {InsideRequest, InsideResponses} from '../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
-import type {MembersOrder} from '../contracts/node-control.ts'
+import type {MembersRequest} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
-import type {Ended} from './attached/command.ts'
+import type {CommandResult} from './attached/command.ts'
 import type {Definition} from './defined/definition.ts'
 
 /**
@@ -29,21 +29,21 @@ export interface Engine {
   /** Called before each start: writes the node's configuration next to its data, and returns the command. */
   launch(node: NodeConfig, cluster: EngineCluster): Promise<NodeLaunch>
   /** Monitors one incarnation of a node until it exits. */
-  attend(node: NodeConfig, incarnation: ProcessIncarnation, cluster: EngineCluster): IncarnationMonitor
+  monitor(node: NodeConfig, incarnation: ProcessIncarnation, cluster: EngineCluster): IncarnationMonitor
 }
 
 /** For nodes that chronik did not start. All actions on them run the user's own commands. */
 export interface AttachedEngine {
   readonly name: 'attached'
   /** Monitors one incarnation of a node, from its broker's first response to its last. */
-  attend(node: NodeConfig, incarnation: Incarnation, cluster: EngineCluster): AttachedMonitor
+  monitor(node: NodeConfig, incarnation: Incarnation, cluster: EngineCluster): AttachedMonitor
   /** Runs the command for a verb; rejects if there is none. A failed command still resolves. */
-  order(
+  run(
     verb: ExecVerb,
     node: NodeConfig,
     cluster: EngineCluster,
     o: {dir?: string; signal?: AbortSignal},
-  ): Promise<Ended & {command: string}>
+  ): Promise<CommandResult & {command: string}>
 }
 
 /** What an engine needs to know of the cluster. */
@@ -77,9 +77,9 @@ export interface Incarnation {
   /** Where its lines begin in the log. */
   logFrom: number
   /** A node that is known to be paused does not count as down when it stops responding. */
-  held?(): boolean
+  isPaused?(): boolean
   /** Reports the node's state. */
-  took(live: NodeLive): void
+  reportState(live: NodeLive): void
   /** Reports a change of one group. */
   changed(change: GroupChange): void
   /** Reports why the state cannot be read; undefined when it can be again. */
@@ -95,7 +95,7 @@ export interface StateError {
 /** A process that chronik has started. */
 export interface ProcessIncarnation extends Incarnation {
   /** File descriptor 3, which carries its `ReadyLine`. */
-  says: Readable
+  readyStream: Readable
 }
 
 export interface IncarnationMonitor {
@@ -110,14 +110,14 @@ export interface IncarnationMonitor {
   /** The current state; undefined on a timeout. */
   ask(withinMs: number): Promise<NodeLive | undefined>
   /** For nodes that report their recovery only in their log. */
-  told?(): NodeReading['told']
+  loggedState?(): NodeReading['told']
   /**
    * Injects a fault into the node, and returns the node's measurement of it. Absent: not supported. Rejects with the
    * node's error, or on a timeout.
    */
-  inject?<O extends InsideOrder>(order: O, withinMs: number): Promise<InsideResponses[O['call']]>
+  inject?<O extends InsideRequest>(run: O, withinMs: number): Promise<InsideResponses[O['call']]>
   /** Requests a membership change. Absent: not supported. Rejects like `inject`. */
-  members?(order: MembersOrder, withinMs: number): Promise<void>
+  members?(run: MembersRequest, withinMs: number): Promise<void>
   /** The process has exited. */
   close(): void
 }

@@ -14,7 +14,7 @@ export class IncarnationReporter {
   readonly incarnation = randomBytes(8).toString('hex')
   readonly #node: NodeConfig
   readonly #incarnation: Incarnation
-  readonly #bornMs = performance.now()
+  readonly #startedMs = performance.now()
   readonly #early: GroupChange[] = []
   #sequence = 0
   #watched = false
@@ -46,7 +46,7 @@ export class IncarnationReporter {
     const {group, role, leader, term, vote, commit, applied, lastIndex, synced, serving} = state
     const change: GroupChange = {
       sequence: ++this.#sequence,
-      monotonicMs: performance.now() - this.#bornMs,
+      monotonicMs: performance.now() - this.#startedMs,
       wallMs: Date.now(),
       group,
       role,
@@ -76,7 +76,7 @@ export class IncarnationReporter {
       incarnation: this.incarnation,
       pid: this.#incarnation.pid,
       sequence: this.#sequence,
-      uptimeMs: Math.round(performance.now() - this.#bornMs),
+      uptimeMs: Math.round(performance.now() - this.#startedMs),
       monotonicMs: performance.now(),
       kafka,
       raft,

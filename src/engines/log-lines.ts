@@ -12,7 +12,7 @@ const LINE_BYTES = 4_096
 const JSON_BYTES = 256 * 1_024
 
 /** Terminal escape sequences: colours, cursor movements and titles. */
-const FOR_TERMINALS = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\)?|[@-Z\\-_])/g
+const ESCAPE_SEQUENCES = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\)?|[@-Z\\-_])/g
 /** `node1-1  | `, when a time, a bracket or a line of JSON follows. */
 const CONTAINER = /^([\w.-]{1,100}) *\| (?=\s*(?:\d{4}-\d\d-\d\d|\[|\{))/
 /** `server.exe : `: Windows PowerShell puts the program's name in front of the first line of its standard error. */
@@ -29,7 +29,7 @@ const TIME =
  * other encodings, CR LF, JSON wrapping, colours, and leading names and timestamps.
  */
 export function* logLines(log: Uint8Array, encoding = encodingOf(log)): Generator<Line> {
-  for (const {at, bytes, text} of savedLines(log, encoding)) yield {at, bytes, ...said(text)}
+  for (const {at, bytes, text} of savedLines(log, encoding)) yield {at, bytes, ...programText(text)}
 }
 
 /** The lines as saved, without terminal escape sequences. */
@@ -41,7 +41,7 @@ function* savedLines(log: Uint8Array, encoding: Encoding): Generator<Line> {
     let text = read(LINE_BYTES)
     if (end - at > LINE_BYTES && text.includes('{"')) text = read(JSON_BYTES)
     text = text.replace(/\r$/, '')
-    yield {at, bytes: end - at, text: text.includes('\u001b') ? text.replace(FOR_TERMINALS, '') : text}
+    yield {at, bytes: end - at, text: text.includes('\u001b') ? text.replace(ESCAPE_SEQUENCES, '') : text}
     at = next
   }
 }
@@ -80,10 +80,10 @@ function isNewline(bytes: Buffer, at: number, encoding: Encoding): boolean {
 }
 
 /** The text of a line, without prefixes or JSON wrapping. */
-function said(saved: string): Pick<Line, 'text' | 'wallMs'> {
+function programText(saved: string): Pick<Line, 'text' | 'wallMs'> {
   const outer = withoutTimes(saved.replace(CONTAINER, '').replace(PROGRAM, ''))
   const json = outer.text.startsWith('{') ? messageIn(outer.text) : undefined
-  const inner = json ? withoutTimes(json.text.replace(FOR_TERMINALS, '').replace(/\r?\n$/, '')) : outer
+  const inner = json ? withoutTimes(json.text.replace(ESCAPE_SEQUENCES, '').replace(/\r?\n$/, '')) : outer
   const wallMs = outer.wallMs ?? json?.wallMs ?? inner.wallMs
   return {text: inner.text, wallMs}
 }

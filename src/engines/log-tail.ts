@@ -2,7 +2,7 @@ import {closeSync, fstatSync, openSync, readSync} from 'node:fs'
 import {type Encoding, encodingOf} from '../base/saved-text.ts'
 import {type Line, logLines, wholeLines} from './log-lines.ts'
 
-const LOOK_EVERY_MS = 20
+const POLL_MS = 20
 const READ_BYTES = 1 << 20
 
 /** Calls back for each complete line that a program appends to its log, with the line's position. */
@@ -17,7 +17,7 @@ export class LogTail {
     this.#path = path
     this.#at = from
     this.#take = take
-    this.#timer = setInterval(() => this.readNew(), LOOK_EVERY_MS)
+    this.#timer = setInterval(() => this.readNew(), POLL_MS)
   }
 
   readNew(): void {

@@ -13,14 +13,15 @@ const CONFIG_MEGABYTES_MAX = 1
 const UNBOUNDED = new Set(['retention.ms', 'retention.bytes'])
 
 /** The settings that take one of a list of values. */
-const WORDS: Readonly<Record<string, readonly string[]>> = {
+const CHOICES: Readonly<Record<string, readonly string[]>> = {
   timing: ['normal', 'calm'],
   links: ['relay', 'direct'],
   acls: ['off', 'kept', 'enforced'],
   'wal.profile': Object.keys({low: 0, medium: 0, high: 0, ultra: 0} satisfies Record<NodeSettings['wal.profile'], 0>),
 }
 
-const listed = (words: readonly string[]): string => `${words.slice(0, -1).join(', ')} or ${words[words.length - 1]}`
+const listed = (choices: readonly string[]): string =>
+  `${choices.slice(0, -1).join(', ')} or ${choices[choices.length - 1]}`
 
 export interface EngineChoice {
   engine?: EngineName
@@ -97,9 +98,9 @@ function typed(name: string, value: string, label: string): unknown {
     )
   }
   const usual = DEFAULT_SETTINGS[name as keyof NodeSettings]
-  const words = WORDS[name]
-  if (words) {
-    if (!words.includes(value)) throw new UsageError(`${label} ${name}=${value}: expected ${listed(words)}`)
+  const choices = CHOICES[name]
+  if (choices) {
+    if (!choices.includes(value)) throw new UsageError(`${label} ${name}=${value}: expected ${listed(choices)}`)
     return value
   }
   if (typeof usual === 'boolean') {

@@ -5,11 +5,11 @@ import '../base/tuning/young-generation.ts'
 import {text} from 'node:stream/consumers'
 import {printUncaughtErrors} from '../base/source-lines.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
-import {runSupervisor, type SupervisorOrder} from '../supervisor/main.ts'
+import {runSupervisor, type SupervisorOptions} from '../supervisor/main.ts'
 
 optimiseLater({forMs: 10_000})
 printUncaughtErrors()
-const request = JSON.parse(process.argv[2] ?? '') as SupervisorOrder
+const request = JSON.parse(process.argv[2] ?? '') as SupervisorOptions
 // The pipe is non-blocking, so a synchronous read fails if the command has not written yet.
 void text(process.stdin).then(options =>
   runSupervisor({...request, request: {...request.request, ...JSON.parse(options)}}),

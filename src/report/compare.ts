@@ -1,4 +1,4 @@
-import {sizeInWords} from '../contracts/layout.ts'
+import {describeSize} from '../contracts/layout.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 export interface Comparison {
@@ -69,7 +69,7 @@ function unlike(a: Report, b: Report): string[] {
   const facts = (r: Report): Record<string, string> => ({
     suite: r.suite,
     nodes: r.cluster?.controllers
-      ? sizeInWords(r.cluster.nodes, r.cluster.controllers)
+      ? describeSize(r.cluster.nodes, r.cluster.controllers)
       : String(r.cluster?.nodes ?? 'none'),
     engine: r.cluster?.engine ?? 'none',
     plant: r.plant ?? 'none',

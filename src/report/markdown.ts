@@ -1,5 +1,5 @@
-import {sizeInWords} from '../contracts/layout.ts'
-import {removedInWords} from '../contracts/power-loss.ts'
+import {describeSize} from '../contracts/layout.ts'
+import {describeRemoved} from '../contracts/power-loss.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
@@ -34,7 +34,7 @@ export function markdownReport(report: Report): string {
   if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [
     cluster
-      ? `${text(whereWords(cluster))}, ${sizeInWords(cluster.nodes, cluster.controllers)}, ${text(engineWords(cluster))}`
+      ? `${text(whereWords(cluster))}, ${describeSize(cluster.nodes, cluster.controllers)}, ${text(engineWords(cluster))}`
       : 'no cluster',
     ...(cluster?.directories ? [] : [`seed ${codeSpan(report.seed)}`]),
     ...(report.powerLoss ? ['power loss on every kill'] : []),
@@ -64,7 +64,7 @@ export function markdownReport(report: Report): string {
   out.push('| | step | checks | took | |', '|---|---|---|---|---|')
   for (const s of report.steps)
     out.push(
-      `| ${IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text([s.loss?.summary ?? s.note, removedInWords(s.powerLosses)].filter(Boolean).join('; '))} |`,
+      `| ${IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text([s.loss?.summary ?? s.note, describeRemoved(s.powerLosses)].filter(Boolean).join('; '))} |`,
     )
   out.push('')
 

@@ -1,8 +1,8 @@
 import {beforeTry} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
-import {sizeInWords} from '../contracts/layout.ts'
-import {removedInWords} from '../contracts/power-loss.ts'
+import {describeSize} from '../contracts/layout.ts'
+import {describeRemoved} from '../contracts/power-loss.ts'
 import {WOULD_NEED} from '../judge/check.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
@@ -52,7 +52,7 @@ export function headLine(o: {
   const {cluster} = o
   if (cluster.directories)
     return oneLine(
-      `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${engineWords(cluster)}`,
+      `${o.suite} on ${whereWords(cluster)}: ${describeSize(cluster.nodes, cluster.controllers)}, ${engineWords(cluster)}`,
     )
   const planted = o.plant ? `, planted ${o.plant}` : ''
   const {program} = cluster
@@ -61,7 +61,7 @@ export function headLine(o: {
     : ''
   const untouched = cluster.scratch ? ' (default is not touched)' : ''
   return oneLine(
-    `${o.suite} on ${whereWords(cluster)}: ${sizeInWords(cluster.nodes, cluster.controllers)}, ${engineWords(cluster)}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
+    `${o.suite} on ${whereWords(cluster)}: ${describeSize(cluster.nodes, cluster.controllers)}, ${engineWords(cluster)}${o.powerLoss ? ', power losses' : ''}${programs}${planted}, seed ${o.seed}${untouched}`,
   )
 }
 
@@ -90,7 +90,7 @@ export function stepLines(step: StepReport, look: Look): string[] {
   const lines = fits(head + totals, look)
     ? besideOrBelow(head + totals, rest, look)
     : besideOrBelow(head, totals + rest, look)
-  const removed = removedInWords(step.powerLosses)
+  const removed = describeRemoved(step.powerLosses)
   return [...lines, ...loss, ...(removed ? hanging(INDENT, oneLine(removed), look.columns) : [])]
 }
 
@@ -108,7 +108,8 @@ function findingLines(report: Report, look: Look): string[] {
     // Several checks report the same loss.
     const times = finding.filter(other => other.check === v.check).length
     const title = `${v.title}${v.loss ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
-    if (v.loss || inFull.includes(v) || v.check === CHECK_IDS['replicas-agree']) return verdictLines({...v, title}, look)
+    if (v.loss || inFull.includes(v) || v.check === CHECK_IDS['replicas-agree'])
+      return verdictLines({...v, title}, look)
     const damage = v.lines.filter(line => line.label === 'damage').flatMap(line => detailLines(line, look))
     return [...verdictLine({...v, title}, look, true), ...damage]
   })

@@ -5,13 +5,13 @@ import {ATTACHED, contractOf, type EngineRef} from '../engines/index.ts'
 import type {Access} from '../io/node/client-ports.ts'
 import {readSpec} from './files/spec.ts'
 
-type Guarded = Pick<ClusterSnapshot, 'dir' | 'security'>
+type Secured = Pick<ClusterSnapshot, 'dir' | 'security'>
 
 /**
  * The credentials of chronik's own clients. They are read from the cluster's directory and are never part of a
  * snapshot, because snapshots go into reports.
  */
-export function accessTo(snapshot: Guarded & EngineRef, foreign: Access['foreign'] = {}): Access {
+export function accessTo(snapshot: Secured & EngineRef, foreign: Access['foreign'] = {}): Access {
   if (snapshot.engine === ATTACHED) return {...readSpec(snapshot.dir)?.engineOptions?.attached?.credentials, foreign}
   if (!contractOf(snapshot).bundled) return {foreign}
   const kept = keptSecurity(snapshot)
@@ -23,7 +23,7 @@ export function accessTo(snapshot: Guarded & EngineRef, foreign: Access['foreign
 }
 
 /** The keys and initial users of a cluster. Undefined: it has no security. */
-export function keptSecurity({dir, security}: Guarded): (ClusterSecurity & {secret: string}) | undefined {
+export function keptSecurity({dir, security}: Secured): (ClusterSecurity & {secret: string}) | undefined {
   if (security === undefined) return undefined
   const spec = readSpec(dir)
   if (!spec?.security) throw new ChronikError('CHRONIK_SPEC', EXIT.labState, `${dir}/cluster.json has no keys`)

@@ -5,16 +5,16 @@ import {given} from '../io/node/given-time.ts'
  * Runs an operation that waits. If a wait expired because the machine was busy, `busy` gets the figures; an error
  * includes them itself.
  */
-export async function accounted<T>(run: () => Promise<T>, busy: (words: string) => void): Promise<T> {
+export async function accounted<T>(run: () => Promise<T>, busy: (text: string) => void): Promise<T> {
   const account = given.account()
   try {
     const done = await run()
-    const words = account()
-    if (words !== undefined) busy(words)
+    const text = account()
+    if (text !== undefined) busy(text)
     return done
   } catch (error) {
-    const words = account()
-    if (words === undefined || !(error instanceof ChronikError)) throw error
-    throw error.reworded({message: `${error.message.replace(/\.$/, '')}; ${words}.`})
+    const text = account()
+    if (text === undefined || !(error instanceof ChronikError)) throw error
+    throw error.reworded({message: `${error.message.replace(/\.$/, '')}; ${text}.`})
   }
 }

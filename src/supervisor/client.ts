@@ -2,8 +2,8 @@ import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {packageVersion} from '../base/package-root.ts'
 import type {ActionResult, NodeEffect, Requester} from '../contracts/action.ts'
+import {describeFact} from '../contracts/describe-facts.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
-import {inWords} from '../contracts/facts-in-words.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
@@ -24,7 +24,7 @@ interface Listeners {
 }
 
 const RESPONSE_TIMEOUT_MS = 5_000
-const LOOK_MS = 20_000
+const POLL_MS = 20_000
 
 /** A connection to a cluster's supervisor, used by the CLI, the dashboard and labs. */
 export class SupervisorClient {
@@ -50,7 +50,7 @@ export class SupervisorClient {
   ): Promise<SupervisorClient> {
     const withinMs = o.timeoutMs ?? RESPONSE_TIMEOUT_MS
     const listeners: Listeners[] = []
-    const told = (line: {event?: JournalEvent; changed?: ClusterSnapshot; group?: never}): void => {
+    const reported = (line: {event?: JournalEvent; changed?: ClusterSnapshot; group?: never}): void => {
       for (const on of listeners)
         if (line.event) on.event?.(line.event)
         else if (line.changed) on.changed?.(line.changed)
@@ -59,7 +59,7 @@ export class SupervisorClient {
     const socket = await SocketClient.open(socketPath, {
       withinMs,
       bytesMax: RESPONSE_BYTES_MAX,
-      onNotification: told,
+      onNotification: reported,
     }).catch((error: unknown) => {
       throw silent(socketPath, messageOf(error))
     })
@@ -85,7 +85,7 @@ export class SupervisorClient {
   }
 
   snapshot(): Promise<ClusterSnapshot> {
-    return this.#call({call: 'snapshot'}, {withinMs: LOOK_MS}) as Promise<ClusterSnapshot>
+    return this.#call({call: 'snapshot'}, {withinMs: POLL_MS}) as Promise<ClusterSnapshot>
   }
 
   ask(nodes?: NodeId[]): Promise<NodeReading[]> {
@@ -95,12 +95,12 @@ export class SupervisorClient {
   /** `onProgress` gets each observation, as text and as data. */
   async act(action: Action, onProgress?: (line: string, fact: Fact) => void): Promise<ActionResult & Outcome> {
     const progress = (fact: Fact): void => {
-      for (const line of inWords(fact)) onProgress?.(line, fact)
+      for (const line of describeFact(fact)) onProgress?.(line, fact)
     }
     const outcome = (await this.#call({call: 'act', action}, {progress: seen => progress(seen as Fact)})) as Outcome
     const {facts} = outcome
     const next = definitionOf(action)?.next?.(action, facts) ?? []
-    return {did: outcome.did.map(withOutcome), facts, lines: facts.flatMap(inWords), next}
+    return {did: outcome.did.map(withOutcome), facts, lines: facts.flatMap(describeFact), next}
   }
 
   links(): Promise<LinkView[]> {

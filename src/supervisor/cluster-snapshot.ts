@@ -17,7 +17,7 @@ import type {NodeHandle} from './processes/node-handle.ts'
 /** Appended to the state of a running node that reaches no quorum. */
 const CUT_OFF = 'cut off'
 
-const FAULT_WORDS: Record<FaultKind, string> = {
+const FAULT_LABELS: Record<FaultKind, string> = {
   kill: 'timed',
   stop: 'timed',
   pause: 'paused',
@@ -75,7 +75,7 @@ function view(
     logFile: n.logFile,
     logFrom: n.logFrom,
     restarts: n.restarts,
-    faults: faults.filter(f => f.nodes.includes(n.config.node)).map(f => FAULT_WORDS[f.kind]),
+    faults: faults.filter(f => f.nodes.includes(n.config.node)).map(f => FAULT_LABELS[f.kind]),
     ...(n.live ? {live: n.live} : {}),
     ...(n.asOfWallMs === undefined ? {} : {asOfWallMs: n.asOfWallMs}),
     ...(n.failure && {failure: n.failure}),
@@ -155,12 +155,12 @@ function served({brokersStandAlone, nodes}: SnapshotSource, leader: NodeHandle |
 }
 
 /** `n1 candidate at term 9, n2 n3 killed` */
-export function whatTheyDo(nodes: readonly NodeHandle[], group: string): string {
-  const words = new Map<string, string[]>()
+export function describeNodes(nodes: readonly NodeHandle[], group: string): string {
+  const text = new Map<string, string[]>()
   for (const n of nodes) {
     const state = n.running && !n.paused ? n.group(group) : undefined
     const doing = state ? `${state.role} at term ${state.term}` : n.state
-    words.set(doing, [...(words.get(doing) ?? []), `n${n.config.node}`])
+    text.set(doing, [...(text.get(doing) ?? []), `n${n.config.node}`])
   }
-  return [...words].map(([doing, who]) => `${who.join(' ')} ${doing}`).join(', ')
+  return [...text].map(([doing, who]) => `${who.join(' ')} ${doing}`).join(', ')
 }

@@ -21,7 +21,7 @@ import {given} from '../io/node/given-time.ts'
 import {accounted} from './accounted.ts'
 import {withSeparateControllers} from './attached/controllers.ts'
 import {shutdownOrder} from './brokers.ts'
-import {buildSnapshot, whatTheyDo} from './cluster-snapshot.ts'
+import {buildSnapshot, describeNodes} from './cluster-snapshot.ts'
 import {ElectionJournal} from './election-journal.ts'
 import {InsideFaults} from './faults/inside.ts'
 import {type Fault, FaultList} from './faults/list.ts'
@@ -39,7 +39,7 @@ import {ProcessList} from './processes/process-list.ts'
 import {diedStarting} from './processes/started.ts'
 import {needsLeader, select} from './select.ts'
 import {verbOf} from './verbs/index.ts'
-import type {Cluster, Order} from './verbs/verb.ts'
+import type {ActionContext, Cluster} from './verbs/verb.ts'
 import {Waits} from './waits.ts'
 
 /** How long an action that selects the leader waits for an election. */
@@ -130,7 +130,7 @@ export class Controller implements Cluster {
       return handle
     }
     this.nodes = configs.map(this.#handle)
-    links?.knows(() => new Map(this.nodes.flatMap(n => (n.id ? [[n.config.node, n.id.pid]] : []))))
+    links?.setProcesses(() => new Map(this.nodes.flatMap(n => (n.id ? [[n.config.node, n.id.pid]] : []))))
     this.inside = new InsideFaults(this.faults, id => this.node(id))
     this.network = new NetworkFaults({
       links,
@@ -140,7 +140,7 @@ export class Controller implements Cluster {
       nodes: () => this.nodes.map(n => n.config.node),
       quietMs: QUIET_MS[spec.settings.timing],
       ask: () => this.ask(undefined),
-      answers: id => this.nodes.some(n => n.config.node === id && n.running && !n.paused),
+      isResponsive: id => this.nodes.some(n => n.config.node === id && n.running && !n.paused),
     })
   }
 
@@ -174,7 +174,7 @@ export class Controller implements Cluster {
   #groupChanged(handle: NodeHandle, change: GroupChange): void {
     const node = handle.config.node
     for (const run of this.#groupListeners) run(merged(change, {node, incarnation: handle.incarnation ?? ''}))
-    if (change.group === this.metadataGroup) this.#elections.told(node, change)
+    if (change.group === this.metadataGroup) this.#elections.record(node, change)
   }
 
   #exited(handle: NodeHandle, how: string, asked: string | undefined): void {
@@ -256,16 +256,16 @@ export class Controller implements Cluster {
       .at(0)
     if (unmet !== undefined)
       return Promise.reject(new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${unmet}.`))
-    const order = {by, report, signal}
+    const context = {by, report, signal}
     const verb = verbOf(action)
     const run = (): Promise<Outcome> => {
-      if (!signal.aborted) return verb.run(action, this, order)
+      if (!signal.aborted) return verb.run(action, this, context)
       const message = `${action.do}: cancelled, because the client disconnected while the request was queued.`
       throw new ChronikError('CHRONIK_GIVEN_UP', EXIT.interrupted, message)
     }
     const busy: Fact[] = []
-    const done = accounted(verb.waits?.(action) ? run : () => this.inTurn(run), words => {
-      busy.push({fact: 'busy', words})
+    const done = accounted(verb.waits?.(action) ? run : () => this.inTurn(run), text => {
+      busy.push({fact: 'busy', words: text})
       report(busy[0])
     })
     const reported = this.#waits.report(done, `"${actionArguments(action)}" to finish`, report)
@@ -276,8 +276,8 @@ export class Controller implements Cluster {
     return this.#waits.track(what, work)
   }
 
-  alsoDo(action: Action, order: Order): Promise<Outcome> {
-    return verbOf(action).run(action, this, order)
+  alsoDo(action: Action, context: ActionContext): Promise<Outcome> {
+    return verbOf(action).run(action, this, context)
   }
 
   inTurn<T>(run: () => Promise<T>): Promise<T> {
@@ -298,13 +298,13 @@ export class Controller implements Cluster {
    */
   #expired(fault: Fault, wasTried = false): void {
     const heal: Action = {do: 'heal', faults: [fault.name]}
-    const order = {
+    const context = {
       by: {name: 'timer', pid: process.pid},
       report: () => undefined,
       signal: new AbortController().signal,
     }
     const takesTurn = 'act' in fault.undo || fault.state === 'asked'
-    const done = takesTurn ? this.act(heal, order.by, order.report) : this.alsoDo(heal, order)
+    const done = takesTurn ? this.act(heal, context.by, context.report) : this.alsoDo(heal, context)
     done.catch(error => {
       if (!wasTried) this.journal.add('node', `${fault.name} could not be healed: ${messageOf(error)}`)
       if ('act' in fault.undo) return
@@ -325,7 +325,7 @@ export class Controller implements Cluster {
   leaderless(group: string = this.metadataGroup): string {
     const forMs = performance.now() - this.#leaderSeenMs
     const since = group === this.metadataGroup && forMs >= 1_000 ? ` for ${formatAge(forMs)}` : ''
-    const why = whatTheyDo(group === this.metadataGroup ? this.voters : this.nodes, group)
+    const why = describeNodes(group === this.metadataGroup ? this.voters : this.nodes, group)
     return `No leader of ${group}${since}: ${why}${this.quorum > 0 ? `. Quorum needs ${this.quorum}` : ''}`
   }
 
@@ -354,7 +354,7 @@ export class Controller implements Cluster {
 
   #who(who: Selector): NodeHandle[] {
     const group = who.group ?? this.metadataGroup
-    const picture = {
+    const view = {
       nodes: this.nodes.map(n => n.config.node),
       controllers: this.spec.controllers,
       voters:
@@ -366,7 +366,7 @@ export class Controller implements Cluster {
       group,
       leaderless: this.leaderless(group),
     }
-    return select(who, picture, this.random).map(id => this.node(id))
+    return select(who, view, this.random).map(id => this.node(id))
   }
 
   namedOr(who: Selector | undefined, holds: (n: NodeHandle) => boolean): NodeHandle[] {

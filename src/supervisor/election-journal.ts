@@ -5,17 +5,17 @@ import type {Journal} from './journal.ts'
 /** Journals each candidacy and leadership once, however often a node reports it. */
 export class ElectionJournal {
   readonly #journal: Journal
-  readonly #said = new Map<NodeId, string>()
+  readonly #journalled = new Map<NodeId, string>()
 
   constructor(journal: Journal) {
     this.#journal = journal
   }
 
-  told(node: NodeId, {role, term, votes}: Pick<GroupChange, 'role' | 'term' | 'votes'>): void {
+  record(node: NodeId, {role, term, votes}: Pick<GroupChange, 'role' | 'term' | 'votes'>): void {
     if (role !== 'leader' && role !== 'candidate') return
     const now = `${role} ${term}`
-    if (this.#said.get(node) === now) return
-    this.#said.set(node, now)
+    if (this.#journalled.get(node) === now) return
+    this.#journalled.set(node, now)
     if (role === 'candidate') this.#journal.add('raft', `n${node} candidate at term ${term}`, {node, data: {term}})
     else {
       const from = votes ? `, votes ${votes.map(v => `n${v}`).join(' ')}` : ''

@@ -1,12 +1,12 @@
 import type {GroupName, Index, NodeId} from '../base/ids.ts'
+import {describeLoss} from '../contracts/describe-facts.ts'
 import type {Loss} from '../contracts/fact.ts'
-import {lossInWords} from '../contracts/facts-in-words.ts'
 import {isObserver} from '../contracts/first-members.ts'
 import type {GroupState, LoggedState} from '../contracts/node-state.ts'
 import type {Journal} from './journal.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
 
-type Watched = Pick<NodeHandle, 'config' | 'group' | 'told'>
+type Watched = Pick<NodeHandle, 'config' | 'group' | 'loggedState'>
 type Before = Pick<GroupState, 'term' | 'vote' | 'commit'>
 
 /**
@@ -39,8 +39,8 @@ export class Losses {
   /** What a restarted node has lost. `onDisk`: the group's state on disk before the start, if readable. */
   started(n: Watched, onDisk?: {hardState?: object}): Loss[] {
     const {node} = n.config
-    const [before, told] = [this.#before.get(node), n.told()]
-    const losses = before && told ? compare(node, before, told, onDisk !== undefined && !onDisk.hardState) : []
+    const [before, reported] = [this.#before.get(node), n.loggedState()]
+    const losses = before && reported ? compare(node, before, reported, onDisk !== undefined && !onDisk.hardState) : []
     for (const loss of losses) {
       this.#report(loss)
       if (loss.lost === 'entries') this.#lacked.set(n, loss)
@@ -63,7 +63,7 @@ export class Losses {
   }
 
   #report(loss: Loss): void {
-    this.#journal.add('node', lossInWords(loss), {node: loss.node})
+    this.#journal.add('node', describeLoss(loss), {node: loss.node})
   }
 }
 

@@ -7,8 +7,8 @@ import {packageVersion} from '../base/package-root.ts'
 import {SeededRandom} from '../base/random.ts'
 import {printError} from '../base/source-lines.ts'
 import type {Requester} from '../contracts/action.ts'
+import {describeFact, withoutLeader} from '../contracts/describe-facts.ts'
 import type {Fact} from '../contracts/fact.ts'
-import {inWords, withoutLeader} from '../contracts/facts-in-words.ts'
 import {attached} from '../engines/attached/index.ts'
 import {readBrokerSettings, requireKnown, settingNotes} from '../engines/broker-settings.ts'
 import {contractOf, engineOf} from '../engines/index.ts'
@@ -40,7 +40,7 @@ import {areAllDead, getsLeader, unserved} from './served.ts'
 import {Server} from './server.ts'
 
 /** The supervisor program's only argument, as JSON. */
-export interface SupervisorOrder {
+export interface SupervisorOptions {
   dir: string
   request: SpecRequest
   wait: boolean
@@ -54,7 +54,7 @@ export interface SupervisorOrder {
 }
 
 /** The lines that a starting supervisor writes to descriptor 3. The last is `ready` or `failed`. */
-export type SupervisorSays =
+export type SupervisorMessage =
   | {progress: string}
   | {note: string}
   | {ready: {socket: string; created: boolean}}
@@ -63,13 +63,13 @@ export type SupervisorSays =
 
 const LEADER_MS = 30_000
 const ALL_FOLLOW_MS = 2_000
-const OWNER_LOOK_MS = 250
+const OWNER_POLL_MS = 250
 /** How long an exiting process may keep a node's port. */
 const PORT_MS = 3_000
 
 /** Runs the supervisor of one cluster until it is shut down, or a temporary cluster loses its owner. */
-export async function runSupervisor(order: SupervisorOrder): Promise<void> {
-  const say = (line: SupervisorSays): void => {
+export async function runSupervisor(options: SupervisorOptions): Promise<void> {
+  const report = (line: SupervisorMessage): void => {
     try {
       writeSync(3, `${JSON.stringify(line)}\n`)
     } catch {
@@ -78,26 +78,26 @@ export async function runSupervisor(order: SupervisorOrder): Promise<void> {
   }
   let dir: string
   try {
-    dir = ownFolder(order.dir)
+    dir = ownFolder(options.dir)
     freeReserve(dir)
     const owner = takeLock(dir)
     if (owner) {
-      say({busy: {pid: owner.pid}})
+      report({busy: {pid: owner.pid}})
       process.exit(EXIT.labState)
     }
   } catch (error) {
-    const failed = shapeOf(error, order.dir)
-    say({failed})
+    const failed = shapeOf(error, options.dir)
+    report({failed})
     process.exit(failed.exitCode)
   }
-  await new Supervising(order, dir, say).run()
+  await new Supervisor(options, dir, report).run()
 }
 
 /** The supervisor once it holds the lock. */
-class Supervising {
-  readonly #order: SupervisorOrder
+class Supervisor {
+  readonly #options: SupervisorOptions
   readonly #dir: string
-  readonly #say: (line: SupervisorSays) => void
+  readonly #report: (line: SupervisorMessage) => void
   #controller: Controller | undefined
   #server: Server | undefined
   #socket: string | undefined
@@ -108,10 +108,10 @@ class Supervising {
   /** The first connection of the owner's process: it may have others. */
   #owner: Requester | undefined
 
-  constructor(order: SupervisorOrder, dir: string, say: (line: SupervisorSays) => void) {
-    this.#order = order
+  constructor(options: SupervisorOptions, dir: string, report: (line: SupervisorMessage) => void) {
+    this.#options = options
     this.#dir = dir
-    this.#say = say
+    this.#report = report
   }
 
   async run(): Promise<void> {
@@ -122,7 +122,7 @@ class Supervising {
     try {
       await accounted(
         () => this.#start(),
-        words => this.#say({note: `${this.#spec?.name} was slow to start: ${words}.`}),
+        text => this.#report({note: `${this.#spec?.name} was slow to start: ${text}.`}),
       )
     } catch (error) {
       if (this.#ending) return
@@ -134,7 +134,7 @@ class Supervising {
   }
 
   async #start(): Promise<void> {
-    const {wait, ownerPid, logDir} = this.#order
+    const {wait, ownerPid, logDir} = this.#options
     const dir = this.#dir
     const interrupted = listedProcesses(dir).length > 0
     const ended = await takeOver(dir)
@@ -179,33 +179,33 @@ class Supervising {
     this.#controller = controller
     await this.#listen(controller, this.#socket)
     this.#record({starting: true})
-    await controller.startAll(progress => this.#say({progress}))
+    await controller.startAll(progress => this.#report({progress}))
     // An attached cluster may be in any state, so it is not waited for.
     if (wait && !foreign) {
       if (!(await getsLeader(controller, LEADER_MS))) throw noLeader(controller)
-      if (showsLeader(spec)) this.#say({progress: 'leader elected'})
+      if (showsLeader(spec)) this.#report({progress: 'leader elected'})
       await this.#finishAdd(controller)
       if (showsLeader(spec)) await controller.allFollow(ALL_FOLLOW_MS)
       const without = await unserved(controller, LEADER_MS)
       if (areAllDead(controller) && !this.#ending) throw noLeader(controller)
-      if (without.length > 0) this.#say({note: withoutLeader(without)})
+      if (without.length > 0) this.#report({note: withoutLeader(without)})
     }
     if (this.#ending) return
     await this.#checkSettings(controller)
     this.#record({})
     this.#ready = true
     keepReserve(this.#dir)
-    this.#say({ready: {socket: this.#socket, created: this.#created}})
+    this.#report({ready: {socket: this.#socket, created: this.#created}})
   }
 
   async #checkSettings(controller: Controller): Promise<void> {
     const {engineOptions: options} = controller.spec
     if (!this.#created || !options?.origin) return
     const snapshot = controller.snapshot()
-    const canRead = this.#order.wait && contractOf(controller.spec).rules.describesConfigs
+    const canRead = this.#options.wait && contractOf(controller.spec).rules.describesConfigs
     const configs = canRead ? await readBrokerSettings(snapshot, accessTo(snapshot)) : undefined
     requireKnown(configs ?? [], options)
-    for (const note of settingNotes(configs, options)) this.#say({note})
+    for (const note of settingNotes(configs, options)) this.#report({note})
   }
 
   /** Completes a `cluster add` that the exit of the previous supervisor interrupted. */
@@ -213,13 +213,13 @@ class Supervising {
     const half = controller.spec.nodes.find(n => n.joining)
     if (!half) return
     const report = (fact: Fact): void => {
-      for (const progress of inWords(fact)) this.#say({progress})
+      for (const progress of describeFact(fact)) this.#report({progress})
     }
     try {
       await controller.act({do: 'add'}, {name: 'cluster up', pid: process.pid}, report)
-      this.#say({note: `Finished adding n${half.id}: it is now a voter.`})
+      this.#report({note: `Finished adding n${half.id}: it is now a voter.`})
     } catch (error) {
-      this.#say({
+      this.#report({
         note: `n${half.id} is only partly added and is not a voter yet: ${messageOf(error)} Run "cluster add" to resume.`,
       })
     }
@@ -227,44 +227,44 @@ class Supervising {
 
   /** Polls the owner's process until it has connected, because it may die before that. */
   #watchOwner(): void {
-    const pid = this.#order.ownerPid
+    const pid = this.#options.ownerPid
     if (pid === undefined) return
     const owner = {pid, startTime: startTimeOf(pid) ?? ''}
     const timer = setInterval(() => {
       if (this.#owner) clearInterval(timer)
       else if (!isAlive(owner)) void this.#end('its parent process exited')
-    }, OWNER_LOOK_MS)
+    }, OWNER_POLL_MS)
   }
 
   /** A stored cluster keeps its ports, which its clients know, unless they are taken and new ones are allowed. */
-  async #reopen(stored: ClusterSpec, patienceMs: number): Promise<ClusterSpec> {
+  async #reopen(stored: ClusterSpec, timeoutMs: number): Promise<ClusterSpec> {
     if (stored.engineOptions?.attached) return stored
-    const current = await withCurrentEngineFile(this.#dir, stored, this.#order.request.engineOptions?.file)
-    const spec = withRequestedHost(current, this.#order.request)
+    const current = await withCurrentEngineFile(this.#dir, stored, this.#options.request.engineOptions?.file)
+    const spec = withRequestedHost(current, this.#options.request)
     await checkClientHost(spec)
     if (spec !== current) writeSpec(this.#dir, spec)
     checkFolders(this.#dir, spec)
-    if (!this.#order.request.newPorts) await needPorts(spec, patienceMs)
-    else if (!(await takePorts(spec, patienceMs))) {
+    if (!this.#options.request.newPorts) await needPorts(spec, timeoutMs)
+    else if (!(await takePorts(spec, timeoutMs))) {
       const moved = await withNewPorts(spec)
       writeSpec(this.#dir, moved)
-      this.#say({note: `The ports of ${spec.name} are in use, so new ports were assigned.`})
+      this.#report({note: `The ports of ${spec.name} are in use, so new ports were assigned.`})
       return moved
     }
     return spec
   }
 
   async #create(): Promise<ClusterSpec> {
-    const made = await newSpec(this.#order.request)
+    const made = await newSpec(this.#options.request)
     await checkClientHost(made.spec)
-    for (const note of made.notes) this.#say({note})
+    for (const note of made.notes) this.#report({note})
     create(this.#dir, made.spec)
     this.#created = true
     return made.spec
   }
 
   async #listen(controller: Controller, socket: string): Promise<void> {
-    const {ownerPid} = this.#order
+    const {ownerPid} = this.#options
     this.#server = new Server(controller, {
       ended: who => {
         if (this.#ready) return this.#leave(0)
@@ -300,12 +300,12 @@ class Supervising {
     if (this.#ending) return
     this.#ending = true
     this.#controller?.journal.add('cluster', why)
-    await this.#controller?.end(this.#order.ownerPid === undefined ? 'stop' : 'kill', why)
+    await this.#controller?.end(this.#options.ownerPid === undefined ? 'stop' : 'kill', why)
     this.#leave(0)
   }
 
   #keepLogs(): void {
-    const {logDir} = this.#order
+    const {logDir} = this.#options
     try {
       if (logDir && this.#controller)
         keepLogs(
@@ -327,13 +327,13 @@ class Supervising {
     try {
       rmSync(join(dir, 'supervisor.json'), {force: true})
       freeLock(dir)
-      if (this.#order.ownerPid !== undefined) rmSync(dir, {recursive: true, force: true})
+      if (this.#options.ownerPid !== undefined) rmSync(dir, {recursive: true, force: true})
       // An incomplete first start leaves no cluster behind. After a failure, its logs are kept.
       else if (this.#created && !this.#ready && this.#spec) removeCluster(dir, this.#spec.clusterId, o)
     } catch (error) {
       printError(error)
     }
-    if (o.failed) this.#say({failed: o.failed})
+    if (o.failed) this.#report({failed: o.failed})
     process.exit(code)
   }
 }

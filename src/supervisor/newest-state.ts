@@ -4,7 +4,7 @@ import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 /** A client with more unread bytes than this gets no newer snapshot until it has read them. */
 const BYTES_WAITING_MAX = 1024 * 1024
 /** Under load, nodes report changes hundreds of times a second, and a snapshot has all groups of all nodes. */
-const LOOK_EVERY_MS = 20
+const POLL_MS = 20
 /** While only logs grow, the next snapshot follows after this long, plus a millisecond for each replica in it. */
 const PROGRESS_MS = {least: 100, most: 2_000}
 
@@ -17,7 +17,7 @@ export function newestState(
   state: {now(): ClusterSnapshot; report(snapshot: ClusterSnapshot): void},
 ): () => void {
   let waits = false
-  let told = {atMs: Number.NEGATIVE_INFINITY, outline: ''}
+  let reported = {atMs: Number.NEGATIVE_INFINITY, outline: ''}
   const later = (): void => {
     waits = false
     look()
@@ -31,13 +31,13 @@ export function newestState(
     }
     const [snapshot, atMs] = [state.now(), performance.now()]
     const outline = outlineOf(snapshot)
-    const leftMs = told.atMs + (outline === told.outline ? progressMs(snapshot) : LOOK_EVERY_MS) - atMs
+    const leftMs = reported.atMs + (outline === reported.outline ? progressMs(snapshot) : POLL_MS) - atMs
     if (leftMs > 0) {
-      setTimeout(later, Math.min(leftMs, LOOK_EVERY_MS)).unref()
+      setTimeout(later, Math.min(leftMs, POLL_MS)).unref()
       return
     }
     waits = false
-    told = {atMs, outline}
+    reported = {atMs, outline}
     state.report(snapshot)
   }
   return look

@@ -21,25 +21,25 @@ export interface SelectionView extends Layout {
 }
 
 /** The selected nodes, and the reason for the choice. The supervisor resolves a selector when the action runs. */
-export function select(who: Selector, picture: SelectionView, random: Random): NodeId[] {
+export function select(who: Selector, view: SelectionView, random: Random): NodeId[] {
   if ('nodes' in who) {
-    const unknown = who.nodes.find(n => !picture.nodes.includes(n))
+    const unknown = who.nodes.find(n => !view.nodes.includes(n))
     if (unknown !== undefined)
-      throw new UsageError(`Unknown node n${unknown}: the cluster has ${nodeNames(picture.nodes)}.`)
+      throw new UsageError(`Unknown node n${unknown}: the cluster has ${nodeNames(view.nodes)}.`)
     return [...new Set(who.nodes)]
   }
-  const {nodes, voters, leader, running} = picture
-  if (picture.controllers && voters.length === 1 && ['follower', 'followers', 'minority'].includes(who.role))
+  const {nodes, voters, leader, running} = view
+  if (view.controllers && voters.length === 1 && ['follower', 'followers', 'minority'].includes(who.role))
     throw new UsageError(
-      `--${who.role} selects no node: n${voters[0]} is the only member of ${picture.group}. Select brokers by id, with --brokers, or with -t TOPIC.`,
+      `--${who.role} selects no node: n${voters[0]} is the only member of ${view.group}. Select brokers by id, with --brokers, or with -t TOPIC.`,
     )
   const {role} = who
   if (role === 'all') return nodes
-  if (role === 'brokers') return brokersOf(picture)
-  if (role === 'controllers') return controllersOf(picture)
+  if (role === 'brokers') return brokersOf(view)
+  if (role === 'controllers') return controllersOf(view)
   if (role === 'random') return drawNodes([...running], 1, random)
   if (leader === 0 && needsLeader(who))
-    throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${picture.leaderless}.`, {next: 'chronik start'})
+    throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${view.leaderless}.`, {next: 'chronik start'})
   const replicas = voters.map((node): Replica => ({node, status: running.has(node) ? 'up' : 'down'}))
   return nodesWithRole(role, {leader: leader || undefined, replicas}, {random})
 }

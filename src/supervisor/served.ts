@@ -42,7 +42,7 @@ export async function getsLeader(cluster: Waiting, withinMs: number): Promise<bo
 export async function unserved(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   if (cluster.faults.all().length > 0 || cluster.nodes.some(n => n.state !== 'up')) return []
   const {rules} = contractOf(cluster.spec)
-  return rules.opaqueTopics ? unservedByAnswers(cluster, withinMs) : unservedByGroups(cluster, withinMs)
+  return rules.opaqueTopics ? unservedByMetadata(cluster, withinMs) : unservedByGroups(cluster, withinMs)
 }
 
 /** For engines whose partitions are Raft groups that report every change. */
@@ -89,7 +89,7 @@ function isRefused(nodes: readonly NodeHandle[], group: GroupName): boolean {
   return refusing > 0 && 2 * refusing >= Math.max(...voters)
 }
 
-async function unservedByAnswers(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
+async function unservedByMetadata(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   let left: GroupName[] = []
   const isOver = async (): Promise<true | undefined> => {
     if (cluster.hasLostQuorum || areAllDead(cluster)) return true

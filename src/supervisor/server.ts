@@ -5,7 +5,7 @@ import {oneLine} from '../base/one-line.ts'
 import {packageVersion} from '../base/package-root.ts'
 import {formatDuration} from '../base/units.ts'
 import type {Requester} from '../contracts/action.ts'
-import {inWords} from '../contracts/facts-in-words.ts'
+import {describeFact} from '../contracts/describe-facts.ts'
 import {LINE_BYTES_MAX, SUPERVISOR_PROTOCOL} from '../contracts/rpc.ts'
 import type {SupervisorReply} from '../contracts/supervisor-protocol.ts'
 import {actionRecord} from '../faults/action-record.ts'
@@ -138,7 +138,7 @@ export class Server {
         {name: 'the supervisor', pid: process.pid},
         () => undefined,
       )
-      c.journal.add('healed', `${why} exited without releasing the cluster: ${facts.flatMap(inWords).join('; ')}`)
+      c.journal.add('healed', `${why} exited without releasing the cluster: ${facts.flatMap(describeFact).join('; ')}`)
     } catch (error) {
       c.journal.add('healed', `cleanup after ${why} failed: ${messageOf(error)} Run "heal --start" to retry.`)
     }

@@ -6,7 +6,7 @@ import {programArgs} from '../base/package-root.ts'
 import {redacted} from '../base/secrets.ts'
 import {NO_TUNING} from '../base/tuning/switch.ts'
 import type {Requester} from '../contracts/action.ts'
-import {brokersOf, rolesOf, sizeInWords} from '../contracts/layout.ts'
+import {brokersOf, describeSize, rolesOf} from '../contracts/layout.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {plannedSize} from '../engines/layout.ts'
@@ -21,7 +21,7 @@ import {newSpec, type SpecRequest} from './files/plan.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import {otherOption} from './files/stored-options.ts'
 import {startingNodes} from './last-heard.ts'
-import type {SupervisorOrder, SupervisorSays} from './main.ts'
+import type {SupervisorMessage, SupervisorOptions} from './main.ts'
 import {type ClusterEntry, type ClusterPlace, connect, readCluster} from './registry.ts'
 import {withStartLimit} from './start-limit.ts'
 
@@ -122,13 +122,13 @@ async function bringUp(r: UpRequest, who: Requester): Promise<UpResult> {
     }
   }
   const notes: string[] = []
-  const said = await startSupervisor(orderOf(r, r.place.dir), r, notes)
-  if ('busy' in said) return waitForOther(r, who, said.busy.pid, begun)
-  const client = await SupervisorClient.connect(said.ready.socket, who)
+  const messages = await startSupervisor(supervisorOptionsOf(r, r.place.dir), r, notes)
+  if ('busy' in messages) return waitForOther(r, who, messages.busy.pid, begun)
+  const client = await SupervisorClient.connect(messages.ready.socket, who)
   return {
     client,
     snapshot: await client.snapshot(),
-    created: said.ready.created,
+    created: messages.ready.created,
     alreadyUp: false,
     tookMs: performance.now() - begun,
     notes,
@@ -137,7 +137,7 @@ async function bringUp(r: UpRequest, who: Requester): Promise<UpResult> {
 
 /** A temporary cluster of this process. It is stopped and deleted when the connection closes. */
 export async function scratch(
-  r: Omit<UpRequest, 'place'> & {dir?: string; name?: string} & Pick<SupervisorOrder, 'logDir'>,
+  r: Omit<UpRequest, 'place'> & {dir?: string; name?: string} & Pick<SupervisorOptions, 'logDir'>,
   who: Requester,
 ): Promise<{client: SupervisorClient; snapshot: ClusterSnapshot; dir: string; tookMs: number; notes: string[]}> {
   const begun = performance.now()
@@ -145,15 +145,18 @@ export async function scratch(
   if (r.controllers) plannedSize(r)
   const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
-  const order = {...orderOf(request, dir), ownerPid: process.pid, logDir: r.logDir}
+  const supervisorOptions = {...supervisorOptionsOf(request, dir), ownerPid: process.pid, logDir: r.logDir}
   const notes: string[] = []
-  const said = await withStartLimit(request, who, signal => startSupervisor(order, {...request, signal}, notes))
-  if ('busy' in said) throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `${dir} is in use by pid ${said.busy.pid}.`)
-  const client = await SupervisorClient.connect(said.ready.socket, {...who, pid: process.pid})
+  const messages = await withStartLimit(request, who, signal =>
+    startSupervisor(supervisorOptions, {...request, signal}, notes),
+  )
+  if ('busy' in messages)
+    throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `${dir} is in use by pid ${messages.busy.pid}.`)
+  const client = await SupervisorClient.connect(messages.ready.socket, {...who, pid: process.pid})
   return {client, snapshot: await client.snapshot(), dir, notes, tookMs: performance.now() - begun}
 }
 
-function orderOf(r: UpRequest, dir: string): SupervisorOrder {
+function supervisorOptionsOf(r: UpRequest, dir: string): SupervisorOptions {
   const {nodes, engine, engineOptions, plant, disk, security, noTls, seed, basePort, newPorts, settings} = r
   return {
     dir,
@@ -186,7 +189,7 @@ async function checkAsked(r: UpRequest, spec: ClusterSpec): Promise<void> {
   const asked = {brokers: r.nodes ?? brokers, controllers: r.controllers ?? controllers}
   if (asked.controllers !== controllers || (controllers > 0 && asked.brokers !== brokers))
     throw other(
-      `${name} has ${sizeInWords(spec.nodes.length, controllers)}; you asked for ${sizeInWords(asked.brokers + asked.controllers, asked.controllers)}. The layout cannot be changed: create another cluster with -c.`,
+      `${name} has ${describeSize(spec.nodes.length, controllers)}; you asked for ${describeSize(asked.brokers + asked.controllers, asked.controllers)}. The layout cannot be changed: create another cluster with -c.`,
     )
   if (r.nodes !== undefined && r.nodes !== brokers)
     throw other(
@@ -229,13 +232,13 @@ async function checkAsked(r: UpRequest, spec: ClusterSpec): Promise<void> {
  * `down`, this process starts the cluster.
  */
 async function waitForOther(r: UpRequest, who: Requester, pid: number, begun: number): Promise<UpResult> {
-  let said = false
+  let messages = false
   given.waitsFor(pid)
   const isOurTurn = await given.until(
     async () => {
       const entry = readCluster(r.place)
-      if (!said && entry.state === 'starting') {
-        said = true
+      if (!messages && entry.state === 'starting') {
+        messages = true
         r.onWait?.(`${r.place.name} is being started by pid ${pid}${await readyNodes(entry, who)}. Waiting …`)
       }
       return entry.state === 'up' || !lockHolder(r.place.dir) || r.signal?.aborted
@@ -261,7 +264,7 @@ async function readyNodes(entry: ClusterEntry, who: Requester): Promise<string> 
 
 /** Starts the supervisor, and waits until it reports the result. It outlives this process. */
 async function startSupervisor(
-  order: SupervisorOrder,
+  supervisorOptions: SupervisorOptions,
   r: UpRequest,
   notes: string[],
 ): Promise<{ready: {socket: string; created: boolean}} | {busy: {pid: number}}> {
@@ -269,25 +272,29 @@ async function startSupervisor(
   const {execa} = await import('execa')
   // A signal that is already aborted emits no event.
   r.signal?.throwIfAborted()
-  makeFolder(order.dir)
-  const log = openChildLog(join(order.dir, 'supervisor.log'))
+  makeFolder(supervisorOptions.dir)
+  const log = openChildLog(join(supervisorOptions.dir, 'supervisor.log'))
   const options = r.engineOptions ?? readCluster(r.place).spec?.engineOptions
   // Arguments are visible to every user, and engine options may hold credentials.
-  const {engineOptions, ...request} = order.request
-  const child = execa(process.execPath, [...programArgs('supervisor'), JSON.stringify({...order, request})], {
-    detached: true,
-    cleanup: false,
-    input: JSON.stringify({engineOptions}),
-    stdio: ['pipe', log, log, 'pipe'],
-    cwd: order.dir,
-    // An engine file and the commands of an attached cluster run from the supervisor, and may read any variable.
-    env: options?.file || options?.attached ? process.env : passedOn(process.env),
-    extendEnv: false,
-    buffer: false,
-    reject: false,
-    // It must stop its nodes first, each with its own grace period.
-    forceKillAfterDelay: false,
-  })
+  const {engineOptions, ...request} = supervisorOptions.request
+  const child = execa(
+    process.execPath,
+    [...programArgs('supervisor'), JSON.stringify({...supervisorOptions, request})],
+    {
+      detached: true,
+      cleanup: false,
+      input: JSON.stringify({engineOptions}),
+      stdio: ['pipe', log, log, 'pipe'],
+      cwd: supervisorOptions.dir,
+      // An engine file and the commands of an attached cluster run from the supervisor, and may read any variable.
+      env: options?.file || options?.attached ? process.env : passedOn(process.env),
+      extendEnv: false,
+      buffer: false,
+      reject: false,
+      // It must stop its nodes first, each with its own grace period.
+      forceKillAfterDelay: false,
+    },
+  )
   closeSync(log)
   const abort = (): void => {
     child.kill('SIGTERM')
@@ -295,7 +302,7 @@ async function startSupervisor(
   r.signal?.addEventListener('abort', abort, {once: true})
   try {
     for await (const text of createInterface({input: child.stdio[3]})) {
-      const line = JSON.parse(text) as SupervisorSays
+      const line = JSON.parse(text) as SupervisorMessage
       if ('progress' in line) r.onProgress?.(line.progress)
       else if ('note' in line) notes.push(line.note)
       else if ('failed' in line) throw ChronikError.fromShape(line.failed)

@@ -1,6 +1,6 @@
 import {oneLine} from '../base/one-line.ts'
 import {formatAge} from '../base/units.ts'
-import {groupInWords, quorumInWords} from '../contracts/quorum-in-words.ts'
+import {describeGroup, describeQuorum} from '../contracts/describe-quorum.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
 import {commandRows, type Format, helpOf, keyRows} from './footer.ts'
@@ -81,17 +81,17 @@ function drawn(model: Model, size: Size, rows: number): Line[] {
 }
 
 function groupRow(model: Model, shown: ClusterSnapshot, width: number, format: Format): Line {
-  const quorum = quorumInWords(shown)
+  const quorum = describeQuorum(shown)
   const refused = unwritableWords(model)
   if (model.gone) {
-    const text = ` ${groupInWords(shown)}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u starts it, '}q quits`
+    const text = ` ${describeGroup(shown)}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u starts it, '}q quits`
     return fitted([span(text, 'dim')], width)
   }
   if (format === 'full') {
     const rest = refused ?? span(`data ${oneLine(model.dir)}`)
-    return fitted([span(` ${groupInWords(shown)} (g next)   ${quorum}   `), rest], width)
+    return fitted([span(` ${describeGroup(shown)} (g next)   ${quorum}   `), rest], width)
   }
-  const begin = refused ? [span(' '), refused, span('   ')] : [span(` ${groupInWords(shown)}  ${quorum}   `)]
+  const begin = refused ? [span(' '), refused, span('   ')] : [span(` ${describeGroup(shown)}  ${quorum}   `)]
   return fitted([...begin, ...loadWords(model)], width)
 }
 

@@ -1,6 +1,6 @@
 import {hidesQuorum} from '../contracts/attached.ts'
-import {sizeInWords} from '../contracts/layout.ts'
-import {leaderInWords} from '../contracts/quorum-in-words.ts'
+import {describeLeader} from '../contracts/describe-quorum.ts'
+import {describeSize} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
 import {cells, fitted, type Line, type Span, span} from './lines.ts'
@@ -63,7 +63,7 @@ function between(spans: readonly Span[], gap: string): Line {
 }
 
 function nodeCount(s: ClusterSnapshot): string {
-  return sizeInWords(s.nodes.length, s.controllers?.length)
+  return describeSize(s.nodes.length, s.controllers?.length)
 }
 
 function healthSpan(model: Model, s: ClusterSnapshot, wide: boolean): Span {
@@ -86,5 +86,5 @@ function notesOf(model: Model, s: ClusterSnapshot): Span[] {
 
 function leaderText(model: Model, s: ClusterSnapshot): string {
   if (model.gone) return model.gone.by
-  return leaderInWords(s) ?? (hidesQuorum(s.attached) ? 'leader unknown' : 'no leader')
+  return describeLeader(s) ?? (hidesQuorum(s.attached) ? 'leader unknown' : 'no leader')
 }

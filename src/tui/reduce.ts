@@ -1,5 +1,5 @@
 import {METADATA_GROUP, type NodeId} from '../base/ids.ts'
-import {eventLine, isClusterEnd, isCrash, isElection, isFigure, type JournalEvent} from '../contracts/journal.ts'
+import {eventLine, isClusterEnd, isCrash, isElection, isLoadStats, type JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange, RoleWord} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import type {HostLine} from '../report/run-events.ts'
@@ -182,7 +182,7 @@ function remembered(model: Model, letters: Readonly<Record<NodeId, string>>): Mo
 }
 
 function journalled(model: Model, event: JournalEvent): Model {
-  if (isFigure(event)) return figured(model, event)
+  if (isLoadStats(event)) return figured(model, event)
   let next = model.tour ? {...model, tour: {...model.tour, events: [...model.tour.events, event]}} : model
   if (isClusterEnd(event)) next = {...next, endedBy: event.text}
   if (event.kind === 'load' && event.data?.ended === true)

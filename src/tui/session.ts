@@ -2,7 +2,7 @@ import {type Instance, render} from 'ink'
 import {createElement} from 'react'
 import {messageOf} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
-import {inBrief} from '../contracts/facts-in-words.ts'
+import {summariseFacts} from '../contracts/describe-facts.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {App} from './App.tsx'
@@ -216,7 +216,7 @@ export class Session {
         void this.#act(order.id, client =>
           client
             .act(order.action, text => this.#happened({what: 'progress', id: order.id, text: told(text)}))
-            .then(done => ({text: told(inBrief(done.facts)), full: done.lines.map(told)})),
+            .then(done => ({text: told(summariseFacts(done.facts)), full: done.lines.map(told)})),
         )
         break
       case 'down':

@@ -1,8 +1,8 @@
 import {readdirSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {giveFolder} from '../../src/supervisor/files/plan.ts'
-import {portsOfOneMore} from '../../src/supervisor/files/ports.ts'
+import {createNodeFolder} from '../../src/supervisor/files/plan.ts'
+import {portsOfNewNode} from '../../src/supervisor/files/ports.ts'
 import {type ClusterSpec, readSpec, writeSpec} from '../../src/supervisor/files/spec.ts'
 import {Home} from '../helpers/chronik.ts'
 
@@ -94,8 +94,8 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     // What `add` leaves when its supervisor is killed before anybody was told of the node.
     const spec = readSpec(folder()) as ClusterSpec
     const id = Math.max(...spec.nodes.map(n => n.id)) + 1
-    const node = {id, directoryId: 'd'.repeat(32), ...(await portsOfOneMore(spec)), joining: true as const}
-    giveFolder(folder(), spec.clusterId, node)
+    const node = {id, directoryId: 'd'.repeat(32), ...(await portsOfNewNode(spec)), joining: true as const}
+    createNodeFolder(folder(), spec.clusterId, node)
     writeSpec(folder(), {...spec, voters: spec.nodes.map(n => n.id), nodes: [...spec.nodes, node], lastNodeId: id})
     const {stderr} = await home.ok('cluster', 'up')
     expect(stderr).toContain(`Finished adding n${id}: it is now a voter.\n`)

@@ -2,7 +2,7 @@ import {randomBytes} from 'node:crypto'
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, expect, test} from 'vitest'
-import type {MembersOrder} from '../../src/contracts/node-control.ts'
+import type {MembersRequest} from '../../src/contracts/node-control.ts'
 import {freePorts} from '../../src/supervisor/files/ports.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
@@ -11,7 +11,7 @@ afterEach(() => nodes?.remove())
 
 const WITHIN = 20_000
 
-const order = (at: Nodes, node: number, what: MembersOrder): Promise<unknown> => at.ask(node, what)
+const order = (at: Nodes, node: number, what: MembersRequest): Promise<unknown> => at.ask(node, what)
 
 /** The configuration and the files of one node more, as the lab makes them. */
 async function oneMore(at: Nodes): Promise<number> {

@@ -1,7 +1,7 @@
 import {tmpdir} from 'node:os'
 import {describe, expect, it, onTestFinished} from 'vitest'
 import type {AttachedOptions} from '../../src/contracts/attached.ts'
-import {leaderInWords, quorumInWords} from '../../src/contracts/quorum-in-words.ts'
+import {describeLeader, describeQuorum} from '../../src/contracts/describe-quorum.ts'
 import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
 import {type BootstrapAddress, discover} from '../../src/engines/attached/discover.ts'
 import {commandEnvironment, targetsIn} from '../../src/engines/attached/environment.ts'
@@ -55,14 +55,14 @@ describe('a broker that is down when its cluster is attached', () => {
     const cluster = {dir: tmpdir(), options: {attached: options}}
     const [, config] = attachedConfigs(cluster.dir, spec, options)
     expect(invalidField(spec)).toBeUndefined()
-    await expect(attached.order('start', config, cluster, {})).rejects.toThrow('2@HOST:PORT')
-    const incarnation = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
-    const monitor = attached.attend(config, incarnation, cluster)
+    await expect(attached.run('start', config, cluster, {})).rejects.toThrow('2@HOST:PORT')
+    const incarnation = {pid: 0, logFile: '', logFrom: 0, reportState: () => undefined, changed: () => undefined}
+    const monitor = attached.monitor(config, incarnation, cluster)
     onTestFinished(() => {
       for (const open of [monitor, back, other]) open.close()
     })
     await monitor.ready
-    expect((await attached.order('start', config, cluster, {})).output).toBe(`${back.at.port}\n`)
+    expect((await attached.run('start', config, cluster, {})).output).toBe(`${back.at.port}\n`)
   })
 })
 
@@ -77,7 +77,7 @@ describe('an attached cluster with separate controllers', () => {
       nodes,
       attached: {separateControllers: true, shift: 1},
     } as ClusterSnapshot)
-    return [s.health, leaderInWords(s), quorumInWords(s)]
+    return [s.health, describeLeader(s), describeQuorum(s)]
   }
 
   it('is recognised by process.roles while the controllers are down', async () => {

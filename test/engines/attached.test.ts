@@ -109,7 +109,7 @@ describe.skipIf(unlessLinux)(`a program that is started behind {lossy}${unlessLi
     const exec = {start: 'echo record | {lossy} dd of=log'}
     const options: AttachedOptions = {nodes: [{node: 1, host: '127.0.0.1', port: 1, dataDir}], exec, cwd: dataDir}
     const [config] = attachedConfigs(dir, attachedSpec('own', options, true), options)
-    await attached.order('start', config, {dir, options: {attached: options}}, {})
+    await attached.run('start', config, {dir, options: {attached: options}}, {})
     expect(readFileSync(join(dataDir, 'log'), 'utf8')).toBe('record\n')
     expect(await writerHasEnded(config.unsyncedDir ?? '')).toBe(true)
     cutPowerOfProgram(dataDir, config.unsyncedDir ?? '', new SeededRandom(1), {all: true, names: 'strict'})
@@ -201,11 +201,11 @@ describe('what the brokers of a cluster say of it', () => {
 describe('a node that is watched over the Kafka protocol', () => {
   const WITHIN_MS = 20_000
   /** The first node of a cluster as it was told to the lab, attended. */
-  function attend(told: AttachedOptions) {
+  function monitored(told: AttachedOptions) {
     const [config] = attachedConfigs(dir, attachedSpec('x', told), told)
     const cluster = {dir, options: {attached: told}}
-    const incarnation = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
-    return {attendance: attached.attend(config, incarnation, cluster), config, cluster}
+    const incarnation = {pid: 0, logFile: '', logFrom: 0, reportState: () => undefined, changed: () => undefined}
+    return {monitor: attached.monitor(config, incarnation, cluster), config, cluster}
   }
   const later = <T>(ms: number, response: T): Promise<T> =>
     new Promise(resolve => setTimeout(() => resolve(response), ms))
@@ -218,23 +218,23 @@ describe('a node that is watched over the Kafka protocol', () => {
       DescribeQuorum: () => later(1_600, {topics: [{topicName: '__cluster_metadata', partitions}]}),
     })
     const told = {runs: 'kafka' as const, nodes: [{node: 1, ...broker.at}], exec: {}, cwd: dir}
-    const {attendance} = attend(told)
+    const {monitor} = monitored(told)
     let gone: string | undefined
-    void attendance.gone.then(why => {
+    void monitor.gone.then(why => {
       gone = why
     })
     try {
-      expect(await attendance.ready).toMatchObject({ready: {kafkaPort: broker.at.port}})
-      await attendance.watch()
-      const quorum = await until(async () => (await attendance.ask(WITHIN_MS))?.groups[0], {
+      expect(await monitor.ready).toMatchObject({ready: {kafkaPort: broker.at.port}})
+      await monitor.watch()
+      const quorum = await until(async () => (await monitor.ask(WITHIN_MS))?.groups[0], {
         what: 'what it tells of its quorum',
         withinMs: WITHIN_MS,
       })
       expect(quorum).toMatchObject({role: 'leader', leader: 1, term: 4, commit: 6, serving: true})
       expect(gone).toBeUndefined()
-      expect(await attendance.ask(100)).toBeUndefined()
+      expect(await monitor.ask(100)).toBeUndefined()
     } finally {
-      attendance.close()
+      monitor.close()
       broker.close()
     }
   }, 60_000)
@@ -248,8 +248,8 @@ describe('a node that is watched over the Kafka protocol', () => {
     const nodes = [broker, silent].map(({at}, i) => ({node: i + 1, ...at}))
     const told = {runs: 'kafka' as const, nodes, exec: {}, cwd: dir}
     const [config] = attachedConfigs(dir, attachedSpec('x', told), told)
-    const incarnation = {pid: 0, logFile: '', logFrom: 0, took: () => undefined, changed: () => undefined}
-    const monitor = attached.attend(config, incarnation, {dir, options: {attached: told}})
+    const incarnation = {pid: 0, logFile: '', logFrom: 0, reportState: () => undefined, changed: () => undefined}
+    const monitor = attached.monitor(config, incarnation, {dir, options: {attached: told}})
     try {
       await monitor.ready
       for (let n = 1; n <= 3; n++) {
@@ -273,15 +273,15 @@ describe('a node that is watched over the Kafka protocol', () => {
     })
     const nodes = [1, 2].map(node => ({node, ...broker.at}))
     const told = {runs: 'kafka' as const, shift: 1 as const, nodes, exec: {kill: 'echo {node}'}, cwd: dir}
-    const {attendance, config, cluster} = attend(told)
+    const {monitor, config, cluster} = monitored(told)
     try {
-      await attendance.ready
-      const seen = await attendance.ask(WITHIN_MS)
+      await monitor.ready
+      const seen = await monitor.ask(WITHIN_MS)
       expect(seen?.groups[0]).toMatchObject({role: 'leader', leader: 1, voters: [1, 2], match: {1: 7, 2: 7}})
       expect(seen?.partitions[0]).toMatchObject({leader: 1, replicas: [2, 1], isr: [1]})
-      expect(await attached.order('kill', config, cluster, {})).toMatchObject({code: 0, output: '0\n'})
+      expect(await attached.run('kill', config, cluster, {})).toMatchObject({code: 0, output: '0\n'})
     } finally {
-      attendance.close()
+      monitor.close()
       broker.close()
     }
   })

@@ -246,12 +246,12 @@ it('a server that takes its time for an answer is ready all the same', async () 
       return {brokers: [{nodeId: 2, host, port}], topics: []}
     },
   })
-  const incarnation = {says: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
-  const monitor = chronikServer.attend(
+  const incarnation = {readyStream: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
+  const monitor = chronikServer.monitor(
     config(broker.at.port),
     {
       ...incarnation,
-      took: () => undefined,
+      reportState: () => undefined,
       changed: () => undefined,
     },
     {dir, options: {}},

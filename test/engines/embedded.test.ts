@@ -29,14 +29,14 @@ it('a watcher whose connection ends while the node lives watches again, and lear
   const told = new Promise<void>(resolve => {
     second = resolve
   })
-  const node = embedded.attend(
+  const node = embedded.monitor(
     config,
     {
-      says: Readable.from([]),
+      readyStream: Readable.from([]),
       pid: 0,
       logFile: '',
       logFrom: 0,
-      took: (live: NodeLive) => {
+      reportState: (live: NodeLive) => {
         pictures.push(live.sequence)
         if (pictures.length === 2) second()
       },

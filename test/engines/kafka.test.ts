@@ -100,9 +100,9 @@ describe('what a Kafka node says in its log', () => {
 
 it('a node that is gone before it is watched is not watched', async () => {
   const told: unknown[] = []
-  const incarnation = {says: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
+  const incarnation = {readyStream: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
   const tell = (it: unknown): number => told.push(it)
-  const monitor = kafka.attend(config(), {...incarnation, took: tell, changed: tell}, {dir, options: {}})
+  const monitor = kafka.monitor(config(), {...incarnation, reportState: tell, changed: tell}, {dir, options: {}})
   monitor.close()
   const timers = (): number => process.getActiveResourcesInfo().filter(name => name === 'Timeout').length
   const before = timers()

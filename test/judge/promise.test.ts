@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {removedBy, removedInWords} from '../../src/contracts/power-loss.ts'
+import {describeRemoved, removedBy} from '../../src/contracts/power-loss.ts'
 import {attachedContract} from '../../src/engines/attached/contract.ts'
 import {nats} from '../../src/engines/built-in.ts'
 import {coordinatorPartition} from '../../src/judge/promise/coordinator-partition.ts'
@@ -198,8 +198,8 @@ describe('a power loss excuses only what it could have removed', () => {
   })
 
   it('says what was removed, apart from preallocated space', () => {
-    expect(removedInWords(removing(null).removed)).toMatch(/removed no data .*4,096 preallocated/)
-    expect(removedInWords(removing(null, 1, 2).removed)).toMatch(/removed 18 bytes on n2 n3, most in log/)
+    expect(describeRemoved(removing(null).removed)).toMatch(/removed no data .*4,096 preallocated/)
+    expect(describeRemoved(removing(null, 1, 2).removed)).toMatch(/removed 18 bytes on n2 n3, most in log/)
   })
 })
 

@@ -6,7 +6,7 @@ test('journal: who stands and who leads is said once, however often nodes tell i
   const lines: string[] = []
   const elections = new ElectionJournal({add: (_kind: string, line: string) => lines.push(line)} as unknown as Journal)
   const tell = (node: number, role: 'leader' | 'candidate' | 'follower', term: number, votes?: number[]): void =>
-    elections.told(node, {role, term, ...(votes ? {votes} : {})})
+    elections.record(node, {role, term, ...(votes ? {votes} : {})})
   tell(1, 'candidate', 2)
   tell(1, 'candidate', 2)
   tell(1, 'leader', 2, [1, 3])

@@ -1,5 +1,5 @@
 import {describe, expect, it, vi} from 'vitest'
-import {lossInWords} from '../../src/contracts/facts-in-words.ts'
+import {describeLoss} from '../../src/contracts/describe-facts.ts'
 import type {NodeConfig} from '../../src/contracts/node-config.ts'
 import type {GroupState, LoggedState} from '../../src/contracts/node-state.ts'
 import {Losses} from '../../src/supervisor/losses.ts'
@@ -13,15 +13,15 @@ function restarted(
   const losses = new Losses('meta/0', {add: vi.fn()})
   const state = {role: 'follower', term: 3, vote: 1, commit: 40} as GroupState
   const told = {hardState: {term, vote}, entries: {lastIndex}} as LoggedState
-  const node = {config: {node: 2, ...members} as NodeConfig, group: () => state, told: () => told}
+  const node = {config: {node: 2, ...members} as NodeConfig, group: () => state, loggedState: () => told}
   losses.died(node)
   state.commit = 0
   const tells = (change: Partial<GroupState>): string[] => {
     Object.assign(state, change)
     losses.look()
-    return losses.forGood.map(lossInWords)
+    return losses.forGood.map(describeLoss)
   }
-  return {said: losses.started(node, onDisk).map(lossInWords), tells}
+  return {said: losses.started(node, onDisk).map(describeLoss), tells}
 }
 
 describe('what a node has lost while it was down', () => {

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
+import {describeFact, summariseFacts} from '../../src/contracts/describe-facts.ts'
 import type {Fact} from '../../src/contracts/fact.ts'
-import {inBrief, inWords} from '../../src/contracts/facts-in-words.ts'
 import type {NumberedVerdict} from '../../src/report/results.ts'
 import type {HostLine} from '../../src/report/run-events.ts'
 import {pressed} from '../../src/tui/keys.ts'
@@ -75,10 +75,10 @@ describe('model', () => {
       {fact: 'gone', node: 3, signal: 'SIGKILL', pid: 48_213, afterMs: 3.2},
       {fact: 'new leader', node: 2, term: 4, afterMs: 161, quorum: 2, nodes: 3},
     ]
-    expect(inBrief(facts)).toBe('n3 was leader of __raft_metadata/0; killed; n2 leads term 4 after 161 ms')
-    expect(inBrief(facts).length).toBeLessThan(78)
-    expect(inBrief([{fact: 'nothing to heal'}])).toBe('nothing to heal')
-    expect(facts.flatMap(inWords)).toEqual([
+    expect(summariseFacts(facts)).toBe('n3 was leader of __raft_metadata/0; killed; n2 leads term 4 after 161 ms')
+    expect(summariseFacts(facts).length).toBeLessThan(78)
+    expect(summariseFacts([{fact: 'nothing to heal'}])).toBe('nothing to heal')
+    expect(facts.flatMap(describeFact)).toEqual([
       'n3 was leader of __raft_metadata/0 at term 3 (and of load/1)',
       'SIGKILL to pid 48213: exited after 3 ms',
       'n2 leads term 4 after 161 ms        quorum 2 of 3',

@@ -1,8 +1,8 @@
 import {utf8} from '../../base/bytes.ts'
 import {ChronikError, type ErrorShape, EXIT, messageOf} from '../../base/errors.ts'
 import {LineReader} from '../../base/line-reader.ts'
-import type {InsideOrder} from '../../contracts/inside.ts'
-import type {MembersOrder, NodeReply, NodeRequest} from '../../contracts/node-control.ts'
+import type {InsideRequest} from '../../contracts/inside.ts'
+import type {MembersRequest, NodeReply, NodeRequest} from '../../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../../contracts/node-state.ts'
 import {LINE_BYTES_MAX} from '../../contracts/rpc.ts'
 import type {Connection, Listener, Network} from '../../io/ports.ts'
@@ -13,9 +13,9 @@ const UNREAD_BYTES_MAX = 16 * 1024 * 1024
 export interface ControlEvents {
   state(): NodeLive
   stop(): void
-  members(order: MembersOrder): Promise<unknown>
+  members(order: MembersRequest): Promise<unknown>
   /** Absent: faults cannot be ordered. */
-  injectFault?(order: InsideOrder): Promise<unknown>
+  injectFault?(order: InsideRequest): Promise<unknown>
 }
 
 /**

@@ -1,9 +1,9 @@
 import {ChronikError, EXIT, isDiskFull} from '../../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {isObserver} from '../../contracts/first-members.ts'
-import type {InsideOrder} from '../../contracts/inside.ts'
+import type {InsideRequest} from '../../contracts/inside.ts'
 import type {NodeConfig, NodeIdentity} from '../../contracts/node-config.ts'
-import type {MembersOrder} from '../../contracts/node-control.ts'
+import type {MembersRequest} from '../../contracts/node-control.ts'
 import type {NodeLive, RefusedGroup} from '../../contracts/node-state.ts'
 import {pause} from '../../io/pause.ts'
 import type {Io} from '../../io/ports.ts'
@@ -44,7 +44,7 @@ const RESERVE_AFTER_MS = 1_000
 export interface RunningNode {
   ready: {incarnation: string; kafkaPort: number; raftPort: number}
   /** Orders of the control socket about the members. */
-  members(order: MembersOrder): Promise<unknown>
+  members(order: MembersRequest): Promise<unknown>
   /** Clean shutdown: accepts nothing new, syncs what is queued, and ends files with an idle mark. */
   stop(): Promise<void>
 }
@@ -56,7 +56,7 @@ export interface ProcessFacts {
   /** How many files and sockets it may open; undefined: no limit. */
   openFilesMax?: number
   /** Carries out an order of the control socket to inject a fault; absent: not possible. */
-  injectFault?(order: InsideOrder): Promise<unknown>
+  injectFault?(order: InsideRequest): Promise<unknown>
   /** Called when the control socket asks the node to stop. */
   stopAsked(): void
   /** Called once, before recovery, with a read-only view of the node's inside. */
@@ -326,7 +326,7 @@ class Node implements RunningNode {
       )
   }
 
-  members(order: MembersOrder): Promise<unknown> {
+  members(order: MembersRequest): Promise<unknown> {
     return orderMembers(order, {
       config: this.#config,
       groups: this.#groups,

@@ -1,7 +1,7 @@
 import {utf8} from '../../base/bytes.ts'
 import {type GroupName, groupName, type Index, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {isObserver} from '../../contracts/first-members.ts'
-import type {MembersOrder} from '../../contracts/node-control.ts'
+import type {MembersRequest} from '../../contracts/node-control.ts'
 import {REBUILD_FILE, type Rebuild} from '../../contracts/rebuild.ts'
 import type {Group} from '../broker/group/group.ts'
 import {METADATA_DIR, METADATA_SNAPSHOT_DIR} from '../broker/metadata/open.ts'
@@ -168,7 +168,7 @@ export class SimMembers {
   }
 
   /** Gives the order to one node after the other, until one has done it. */
-  async #order(order: MembersOrder): Promise<void> {
+  async #order(order: MembersRequest): Promise<void> {
     const {world} = this.#cluster
     for (let turn = 0; ; turn++) {
       const up = this.#cluster.machines.filter(m => m.incarnation?.node && !m.incarnation.paused)

@@ -17,7 +17,7 @@ export interface Target {
 }
 
 /** The result of a command. */
-export interface Ended {
+export interface CommandResult {
   /** Undefined if it did not exit by itself. */
   code: number | undefined
   ms: number
@@ -75,15 +75,15 @@ export function commandFor(template: string, target: Target): string {
 
 /** The program that follows `{lossy}`, as far as that can be determined without a shell. */
 export function lossyProgram(template: string): string {
-  const words = template.split('{lossy}')[1]?.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
-  return words.find(word => !/^(\w+=|(env|nohup|setsid)$)/.test(word))?.replace(/["']/g, '') ?? ''
+  const args = template.split('{lossy}')[1]?.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
+  return args.find(word => !/^(\w+=|(env|nohup|setsid)$)/.test(word))?.replace(/["']/g, '') ?? ''
 }
 
 /** Runs a command with /bin/sh. After `withinMs`, it is killed with its descendants. Never rejects. */
 export async function runCommand(
   command: string,
   o: {cwd: string; withinMs: number; signal?: AbortSignal; env?: NodeJS.ProcessEnv},
-): Promise<Ended> {
+): Promise<CommandResult> {
   const {execa} = await import('execa')
   const child = execa('/bin/sh', ['-c', command], {
     cwd: o.cwd,

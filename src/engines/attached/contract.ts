@@ -2,7 +2,7 @@ import type {EngineContract, EngineName} from '../../contracts/engine.ts'
 import {ENGINES, kafka} from '../built-in.ts'
 import {DEFAULT_RULES} from '../defined/contract.ts'
 
-export const NOT_OURS = 'chronik did not start these nodes, and can do this only to its own clusters'
+export const NOT_MANAGED = 'chronik did not start these nodes, and can do this only to its own clusters'
 
 /** Generous, because the timing of these nodes is not known. */
 const LEADER_WITHIN_MS = 30_000
@@ -24,12 +24,12 @@ export function attachedContract(runs: EngineName | undefined): EngineContract {
       leaderWithinMs: LEADER_WITHIN_MS,
     },
     cannot: {
-      links: NOT_OURS,
-      disk: NOT_OURS,
-      clock: NOT_OURS,
-      'crash-points': NOT_OURS,
-      plants: NOT_OURS,
-      members: NOT_OURS,
+      links: NOT_MANAGED,
+      disk: NOT_MANAGED,
+      clock: NOT_MANAGED,
+      'crash-points': NOT_MANAGED,
+      plants: NOT_MANAGED,
+      members: NOT_MANAGED,
     },
   }
 }

@@ -6,22 +6,22 @@ import type {AttachedEngine} from '../engine.ts'
 import {trackingPrefix} from '../write-tracking/index.ts'
 import {commandFor, lossyProgram, runCommand} from './command.ts'
 import {commandEnvironment, withoutSecrets} from './environment.ts'
-import {ExternalMonitor} from './monitor.ts'
+import {AttachedNodeMonitor} from './monitor.ts'
 
 const WITHIN_MS = 60_000
 /** There may be many files. */
 const FETCH_MS = 90_000
-const SAID_MAX = 200
+const OUTPUT_MAX = 200
 
 /** Nodes that chronik did not start, on this machine or another. */
 export const attached: AttachedEngine = {
   name: 'attached',
-  attend(node, incarnation, {options}) {
+  monitor(node, incarnation, {options}) {
     const {nodes} = optionsOf(options)
     const self = nodes.find(n => n.node === node.node) ?? {node: node.node, ...node.kafka}
-    return new ExternalMonitor(node, incarnation, self, optionsOf(options))
+    return new AttachedNodeMonitor(node, incarnation, self, optionsOf(options))
   },
-  async order(verb, node, {options}, {dir, signal}) {
+  async run(verb, node, {options}, {dir, signal}) {
     const why = whyNot(verb, options)
     if (why !== undefined) throw new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `n/a here: ${why}.`)
     const {exec, cwd, shift = 0} = optionsOf(options)
@@ -42,8 +42,18 @@ export function whyNot(verb: ExecVerb, options: EngineOptions): string | undefin
 }
 
 /** For display: `exit 255 after 12 ms: ssh: connect to host …` */
-export function ranWords({code, why, ms, output}: {code?: number; why?: string; ms: number; output: string}): string {
-  const said = oneLine(output.trim().split('\n').at(-1) ?? '').slice(0, SAID_MAX)
+export function describeExit({
+  code,
+  why,
+  ms,
+  output,
+}: {
+  code?: number
+  why?: string
+  ms: number
+  output: string
+}): string {
+  const said = oneLine(output.trim().split('\n').at(-1) ?? '').slice(0, OUTPUT_MAX)
   return `${why ?? `exit ${code}`} after ${Math.round(ms)} ms${said ? `: ${said}` : ''}`
 }
 

@@ -23,7 +23,7 @@ const SILENT_MS = 5_000
 /** How often the metadata of all topics is requested: a cluster may have thousands. */
 const TOPICS_MS = 2_000
 /** The broker forwards DescribeQuorum to the leader. While either of them starts, that takes seconds. */
-const QUORUM_ANSWER_MS = 10_000
+const QUORUM_RESPONSE_MS = 10_000
 /** How long a poll waits for DescribeQuorum; a later response is reported with the next poll. */
 const QUORUM_WAIT_MS = 1_000
 /** How long a DescribeQuorum response stays valid. */
@@ -33,7 +33,7 @@ const QUORUM_MS = 5_000
  * Monitors one incarnation of an attached node over the Kafka protocol: Metadata from its own broker, and each voter's
  * position from DescribeQuorum. Neither includes the vote or the result of recovery, but the node's log may.
  */
-export class ExternalMonitor implements AttachedMonitor {
+export class AttachedNodeMonitor implements AttachedMonitor {
   readonly source = 'kafka'
   readonly ready: Promise<ReadyLine | undefined>
   readonly gone: Promise<string>
@@ -50,9 +50,9 @@ export class ExternalMonitor implements AttachedMonitor {
   readonly #polling: NodeJS.Timeout
   #settleReady: (line: ReadyLine | undefined) => void = () => undefined
   #settleGone: (why: string) => void = () => undefined
-  #answered = false
+  #hasResponded = false
   /** When the last request that got a response was sent. */
-  #heardMs = Number.NEGATIVE_INFINITY
+  #respondedMs = Number.NEGATIVE_INFINITY
   #topics: TopicSeen[] = []
   #topicsMs = Number.NEGATIVE_INFINITY
   /** Does it support DescribeQuorum? Undefined: not known yet. */
@@ -60,9 +60,9 @@ export class ExternalMonitor implements AttachedMonitor {
   #quorum: {seen: Quorum; atMs: number} | undefined
   #commit = -1
   #before = ''
-  #hearing: Promise<boolean> | undefined
+  #probing: Promise<boolean> | undefined
   #closed = false
-  readonly #look = sharedCall(() => this.#lookNow())
+  readonly #poll = sharedCall(() => this.#pollNow())
 
   constructor(
     node: NodeConfig,
@@ -91,36 +91,36 @@ export class ExternalMonitor implements AttachedMonitor {
       const reader = runs === 'kafka' ? new KafkaLogReader(file, incarnation.logFrom) : new RecoveryReader(file)
       this.#log = {reader, tail: new LogTail(self.logFile, incarnation.logFrom, line => reader.take(line))}
     }
-    this.#polling = setInterval(() => void this.#look(), POLL_MS)
-    void this.#look()
+    this.#polling = setInterval(() => void this.#poll(), POLL_MS)
+    void this.#poll()
   }
 
   async watch(): Promise<void> {
-    await this.#look()
+    await this.#poll()
     this.#reporter.watch()
-    if (!this.#closed) this.#incarnation.took(this.#live())
+    if (!this.#closed) this.#incarnation.reportState(this.#live())
   }
 
   async ask(withinMs: number): Promise<NodeLive | undefined> {
-    if (this.#closed || !this.#answered) return undefined
+    if (this.#closed || !this.#hasResponded) return undefined
     const askedMs = performance.now()
     await within(this.#askedNow(), withinMs)
     // A stale response does not count as the current state.
-    return this.#closed || this.#heardMs < askedMs ? undefined : this.#live()
+    return this.#closed || this.#respondedMs < askedMs ? undefined : this.#live()
   }
 
   /** The quorum leader may not respond for seconds, so this does not wait for it. */
   async #askedNow(): Promise<void> {
-    await this.#hearing
+    await this.#probing
     if (this.#closed) return
     this.#topicsMs = Number.NEGATIVE_INFINITY
-    await this.#lookNow()
+    await this.#pollNow()
   }
 
-  told(): LoggedState | undefined {
+  loggedState(): LoggedState | undefined {
     this.#log?.tail.readNew()
-    const told = this.#log?.reader.result()
-    return told?.hardState || told?.entries ? told : undefined
+    const logged = this.#log?.reader.result()
+    return logged?.hardState || logged?.entries ? logged : undefined
   }
 
   close(): void {
@@ -135,21 +135,21 @@ export class ExternalMonitor implements AttachedMonitor {
     this.#settleGone('it is no longer monitored')
   }
 
-  async #lookNow(): Promise<void> {
-    if (this.#closed || !(await this.#hear())) return
-    await this.#lookAtQuorum()
-    if (!this.#answered) this.#began()
+  async #pollNow(): Promise<void> {
+    if (this.#closed || !(await this.#probe())) return
+    await this.#pollQuorum()
+    if (!this.#hasResponded) this.#began()
     if (this.#closed || !this.#reporter.watched) return
-    this.#incarnation.took(this.#live())
+    this.#incarnation.reportState(this.#live())
     this.#report()
   }
 
   /** Does its own broker respond? Concurrent calls share one request. */
-  #hear(): Promise<boolean> {
-    this.#hearing ??= this.#hearNow().finally(() => {
-      this.#hearing = undefined
+  #probe(): Promise<boolean> {
+    this.#probing ??= this.#probeNow().finally(() => {
+      this.#probing = undefined
     })
-    return this.#hearing
+    return this.#probing
   }
 
   /** A broker that was down when the cluster was attached appears in the others' Metadata once it is back. */
@@ -161,7 +161,7 @@ export class ExternalMonitor implements AttachedMonitor {
     return true
   }
 
-  async #hearNow(): Promise<boolean> {
+  async #probeNow(): Promise<boolean> {
     if (this.#node.kafka.port === 0 && !(await this.#learnAddress())) return false
     const own = this.#cluster.to(this.#node.kafka)
     try {
@@ -180,14 +180,14 @@ export class ExternalMonitor implements AttachedMonitor {
     const askedMs = performance.now()
     const all = askedMs - this.#topicsMs > TOPICS_MS
     const seen = await this.#cluster.refresh(all ? undefined : [], SILENT_MS, at)
-    this.#heardMs = askedMs
+    this.#respondedMs = askedMs
     if (!all) return
     this.#topics = seen.map(t => ({...t, partitions: t.partitions.map(p => this.#shifted(p))}))
     this.#topicsMs = performance.now()
   }
 
   async #askAgain(lost: string): Promise<void> {
-    if (!this.#answered) return
+    if (!this.#hasResponded) return
     const again = this.#cluster.to(this.#node.kafka)
     try {
       await this.#askBroker(again)
@@ -198,20 +198,20 @@ export class ExternalMonitor implements AttachedMonitor {
   }
 
   #silent(): void {
-    if (this.#incarnation.held?.() !== true) this.#reportGone(`no response for ${SILENT_MS / 1_000} s`)
+    if (this.#incarnation.isPaused?.() !== true) this.#reportGone(`no response for ${SILENT_MS / 1_000} s`)
   }
 
   #began(): void {
-    this.#answered = true
+    this.#hasResponded = true
     this.#settleReady(this.#reporter.readyLine)
   }
 
   #reportGone(why: string): void {
-    if (this.#answered) this.#settleGone(why)
+    if (this.#hasResponded) this.#settleGone(why)
   }
 
   /** Asks its own broker first; if that does not know, the leader, then all others. */
-  async #lookAtQuorum(): Promise<void> {
+  async #pollQuorum(): Promise<void> {
     const {node, kafka, peers} = this.#node
     this.#hasQuorum ??= await this.#offersQuorum()
     if (!this.#hasQuorum) return
@@ -242,9 +242,9 @@ export class ExternalMonitor implements AttachedMonitor {
   async #askQuorum(at: Address): Promise<boolean> {
     const connection = this.#quorums.to(at)
     try {
-      const told = await describeQuorum(connection, QUORUM_ANSWER_MS)
-      if (typeof told === 'number') return false
-      const seen = this.#shiftedQuorum(told)
+      const logged = await describeQuorum(connection, QUORUM_RESPONSE_MS)
+      if (typeof logged === 'number') return false
+      const seen = this.#shiftedQuorum(logged)
       // Responses may arrive out of order; an older one is ignored.
       if (this.#quorum && seen.epoch < this.#quorum.seen.epoch) return false
       this.#quorum = {seen, atMs: performance.now()}

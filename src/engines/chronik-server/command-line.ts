@@ -46,7 +46,7 @@ export function flagArgs({id, dir, listen, advertise, peers}: ServerNode): strin
     ['--raft-addr', listen.peer],
     ['--peers', peers.map(peer => `${peer.id}@${peer.advertise.peer}`).join(',')],
     ['--bootstrap'],
-  ].flatMap(words => words.map(String))
+  ].flatMap(args => args.map(String))
 }
 
 /** The configuration file of the newer server. */

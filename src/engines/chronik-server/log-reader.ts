@@ -33,19 +33,19 @@ export class RecoveryReader {
         leaderships: [],
       }
     }
-    const told = this.#reported
-    if (!told) return
-    told.bytes = line.at + line.bytes + 1
+    const logged = this.#reported
+    if (!logged) return
+    logged.bytes = line.at + line.bytes + 1
     const hardState = HARD_STATE.exec(text)?.slice(1).map(Number)
     const entries = ENTRIES.exec(text)?.slice(1).map(Number)
     const leader = LEADER.exec(text)
-    if (hardState) told.hardState = {...line, term: hardState[0], vote: hardState[1], commit: hardState[2]}
-    else if (entries) told.entries = {...line, entries: entries[0], firstIndex: entries[1], lastIndex: entries[2]}
-    else if (leader) told.leaderships.push({...line, term: Number(leader[1])})
-    else if (NO_HARD_STATE.test(text)) told.hardState = {...line, term: 0, vote: 0, commit: 0}
+    if (hardState) logged.hardState = {...line, term: hardState[0], vote: hardState[1], commit: hardState[2]}
+    else if (entries) logged.entries = {...line, entries: entries[0], firstIndex: entries[1], lastIndex: entries[2]}
+    else if (leader) logged.leaderships.push({...line, term: Number(leader[1])})
+    else if (NO_HARD_STATE.test(text)) logged.hardState = {...line, term: 0, vote: 0, commit: 0}
     else if (EMPTY.test(text)) {
-      told.hardState = {...line, term: 0, vote: 0, commit: 0}
-      told.entries = {...line, entries: 0, firstIndex: 1, lastIndex: 0}
+      logged.hardState = {...line, term: 0, vote: 0, commit: 0}
+      logged.entries = {...line, entries: 0, firstIndex: 1, lastIndex: 0}
     }
   }
 

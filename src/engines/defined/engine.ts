@@ -6,7 +6,7 @@ import {shellWord} from '../../base/shell-word.ts'
 import {isProgram, onPath} from '../../io/node/on-path.ts'
 import type {EngineNode} from '../api.ts'
 import type {Engine, NodeLaunch} from '../engine.ts'
-import {keepsUnsynced} from '../write-tracking/index.ts'
+import {withWriteTracking} from '../write-tracking/index.ts'
 import {contractFor} from './contract.ts'
 import type {Definition} from './definition.ts'
 import {LeaderReports} from './leader-reports.ts'
@@ -36,9 +36,9 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
     async launch(config, cluster) {
       const node = nodeOf(definition, config, cluster)
       writeConfiguration(definition, node)
-      return keepsUnsynced(config, await launchOf(definition, node, file))
+      return withWriteTracking(config, await launchOf(definition, node, file))
     },
-    attend: (config, incarnation, cluster) =>
+    monitor: (config, incarnation, cluster) =>
       new MonitoredProcess(monitoring, nodeOf(definition, config, cluster), config, incarnation),
   }
 }

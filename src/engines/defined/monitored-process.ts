@@ -72,7 +72,7 @@ export class MonitoredProcess implements IncarnationMonitor {
     return this.#live()
   }
 
-  told(): LoggedState | undefined {
+  loggedState(): LoggedState | undefined {
     return this.#monitor.recovery?.()
   }
 
@@ -87,7 +87,7 @@ export class MonitoredProcess implements IncarnationMonitor {
 
   #publish(): void {
     const live = this.#reporter.watched && !this.#closed && this.#live()
-    if (live) this.#incarnation.took(live)
+    if (live) this.#incarnation.reportState(live)
   }
 
   #live(): NodeLive | undefined {

@@ -41,8 +41,8 @@ async function runStorageTool({java, jars}: KafkaInstall, into: string): Promise
   try {
     writeFileSync(join(cwd, 'node.properties'), ANY_NODE)
     const tool = ['-XX:TieredStopAtLevel=1', '-XX:-UsePerfData', '-cp', join(jars, '*'), 'kafka.tools.StorageTool']
-    const words = ['format', '--cluster-id', kafkaUuid('1'.repeat(32)), '--config', 'node.properties']
-    const done = await execa(java, [...tool, ...words], {cwd, stdin: 'ignore', timeout: FORMAT_MS, reject: false})
+    const args = ['format', '--cluster-id', kafkaUuid('1'.repeat(32)), '--config', 'node.properties']
+    const done = await execa(java, [...tool, ...args], {cwd, stdin: 'ignore', timeout: FORMAT_MS, reject: false})
     if (done.failed) {
       const why = oneLine(done.stderr?.split('\n')[0] || done.shortMessage || '')
       throw new ChronikError('CHRONIK_FORMAT', EXIT.environment, `Kafka did not format a log directory: ${why}`)

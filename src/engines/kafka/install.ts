@@ -44,13 +44,13 @@ export async function install(context: InstallContext): Promise<{home: string; a
 }
 
 /** Fetches Kafka's jars with Maven into the user's cache (about 44 MB), unless they are there. Returns the folder. */
-export async function installKafka(say: (line: string) => void, release = KAFKA_VERSION): Promise<string> {
+export async function installKafka(log: (line: string) => void, release = KAFKA_VERSION): Promise<string> {
   checkSupported(release)
   const home = installedHome(release)
   if (!findJava())
     throw new ChronikError('CHRONIK_NO_JAVA', EXIT.environment, 'Kafka needs Java 17; none on PATH or in JAVA_HOME.')
   if (jarsIn(home)) {
-    say(`Kafka ${release} is in ${home} already`)
+    log(`Kafka ${release} is in ${home} already`)
     return home
   }
   const maven = onPath('mvn')
@@ -64,8 +64,8 @@ export async function installKafka(say: (line: string) => void, release = KAFKA_
   const work = makeTemporaryFolder('kafka-fetch-', cacheDir())
   try {
     writeFileSync(join(work, 'pom.xml'), pom(release))
-    say(`fetching Kafka ${release} with ${maven} …`)
-    const words = [
+    log(`fetching Kafka ${release} with ${maven} …`)
+    const args = [
       '-q',
       '-B',
       '-ntp',
@@ -74,7 +74,7 @@ export async function installKafka(say: (line: string) => void, release = KAFKA_
       '-DoutputDirectory=libs',
     ]
     const {execa} = await import('execa')
-    const done = await execa(maven, words, {...TOOL, cwd: work, timeout: FETCH_MS})
+    const done = await execa(maven, args, {...TOOL, cwd: work, timeout: FETCH_MS})
     if (done.failed || !jarsIn(work))
       throw new ChronikError(
         'CHRONIK_FETCH',

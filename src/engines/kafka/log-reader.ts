@@ -30,17 +30,17 @@ export class KafkaLogReader {
       this.#reported = {...this.#born(line, this.#reported.recoveries + 1), cuts: cuts?.length ? cuts : undefined}
       this.#state = undefined
     }
-    const told = this.#reported
-    told.bytes = line.at + line.bytes + 1
-    if (line.wallMs !== undefined) told.ended = line
-    if (end !== undefined) told.entries = {...line, lastIndex: end - 1}
+    const logged = this.#reported
+    logged.bytes = line.at + line.bytes + 1
+    if (line.wallMs !== undefined) logged.ended = line
+    if (end !== undefined) logged.entries = {...line, lastIndex: end - 1}
     const place = cutIn(text)
-    if (place !== undefined) told.cuts = [...(told.cuts ?? []), {...line, place}]
+    if (place !== undefined) logged.cuts = [...(logged.cuts ?? []), {...line, place}]
     if (!to) return undefined
     this.#state = to
     this.#changedAt = line.at
-    if (to.first) told.hardState = {...line, term: to.epoch, vote: to.vote}
-    if (to.role === 'leader') told.leaderships.push({...line, term: to.epoch})
+    if (to.first) logged.hardState = {...line, term: to.epoch, vote: to.vote}
+    if (to.role === 'leader') logged.leaderships.push({...line, term: to.epoch})
     return to
   }
 

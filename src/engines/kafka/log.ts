@@ -34,19 +34,19 @@ export function transitionIn(text: string): Transition | undefined {
   if (!match) return undefined
   const [, own, state, rest] = match
   const cut = /\) from (null|\w+\()/.exec(rest)
-  const said = cut ? rest.slice(0, cut.index) : rest
+  const fields = cut ? rest.slice(0, cut.index) : rest
   const before = cut ? rest.slice(cut.index) : ''
-  const epoch = /[(, ]epoch=(\d+)/.exec(`(${said}`)?.[1]
+  const epoch = /[(, ]epoch=(\d+)/.exec(`(${fields}`)?.[1]
   if (epoch === undefined) return undefined
   const role = ROLES[state] ?? 'follower'
-  const leader = LEADER.exec(said)?.[1]
-  const highWatermark = /highWatermark=Optional\[LogOffsetMetadata\(offset=(\d+)/.exec(said)?.[1]
+  const leader = LEADER.exec(fields)?.[1]
+  const highWatermark = /highWatermark=Optional\[LogOffsetMetadata\(offset=(\d+)/.exec(fields)?.[1]
   return {
     state,
     role,
     epoch: Number(epoch),
     leader: role === 'leader' ? Number(own) : role === 'candidate' ? 0 : Number(leader ?? 0),
-    vote: voteIn(state, said, Number(own)),
+    vote: voteIn(state, fields, Number(own)),
     first: /^\) from null/.test(before),
     highWatermark: highWatermark === undefined ? undefined : Number(highWatermark),
     votes: role === 'leader' ? granted(before) : undefined,
@@ -54,12 +54,12 @@ export function transitionIn(text: string): Transition | undefined {
 }
 
 /** A leader has cleared its own vote. It is unknown for a node that resigned, or whose state omits it. */
-function voteIn(state: string, said: string, own: NodeId): NodeId | undefined {
+function voteIn(state: string, fields: string, own: NodeId): NodeId | undefined {
   if (state === 'CandidateState') return own
   if (state.startsWith('Leader')) return 0
-  const voted = /votedKey=(?:Optional\[)?ReplicaKey\(id=(\d+)/.exec(said)?.[1] ?? /votedId=(\d+)/.exec(said)?.[1]
+  const voted = /votedKey=(?:Optional\[)?ReplicaKey\(id=(\d+)/.exec(fields)?.[1] ?? /votedId=(\d+)/.exec(fields)?.[1]
   if (voted !== undefined) return Number(voted)
-  return state === 'Unattached' || /votedKey=Optional\.empty/.test(said) ? 0 : undefined
+  return state === 'Unattached' || /votedKey=Optional\.empty/.test(fields) ? 0 : undefined
 }
 
 /** Undefined: the line does not show the votes, as in 3.9. */

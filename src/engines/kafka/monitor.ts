@@ -33,7 +33,7 @@ export class KafkaMonitor implements NodeMonitor {
   readonly source = 'kafka'
   readonly #node: EngineNode
   readonly #process: NodeProcess
-  readonly #bornWallMs = Date.now()
+  readonly #startedWallMs = Date.now()
   readonly #reader: KafkaLogReader
   #state: Transition | undefined
   #started = false
@@ -45,7 +45,7 @@ export class KafkaMonitor implements NodeMonitor {
   readonly #connections = new Map<string, KafkaConnection>()
   #polling: NodeJS.Timeout | undefined
   #closed = false
-  readonly #look = sharedCall(() => this.#lookNow())
+  readonly #poll = sharedCall(() => this.#pollNow())
 
   constructor(node: EngineNode, process: NodeProcess) {
     this.#node = node
@@ -62,7 +62,7 @@ export class KafkaMonitor implements NodeMonitor {
       this.#process.failed(`a port of n${this.#node.number} is in use: ${text.slice(0, 270)}`, {portInUse: true})
     if (STARTED.test(text)) {
       this.#started = true
-      void this.#look()
+      void this.#poll()
     }
     if (changed) this.#transition(changed)
   }
@@ -77,7 +77,7 @@ export class KafkaMonitor implements NodeMonitor {
     }
     this.#state = to
     this.#report(to.votes)
-    void this.#look()
+    void this.#poll()
   }
 
   #report(votes?: number[]): void {
@@ -85,21 +85,21 @@ export class KafkaMonitor implements NodeMonitor {
   }
 
   async start(): Promise<void> {
-    this.#polling = setInterval(() => void this.#look(), POLL_MS)
+    this.#polling = setInterval(() => void this.#poll(), POLL_MS)
     const begun = performance.now()
     for (;;) {
-      await this.#look()
+      await this.#poll()
       const forMs = performance.now() - begun
       if (this.#started || this.#closed || forMs > STARTED_MS) break
       // After a restart it claims to follow the former leader, even if that is dead.
       if (forMs > LEADERLESS_MS && this.#quorum === undefined) break
       await new Promise(resolve => setTimeout(resolve, 50))
     }
-    await this.#look()
+    await this.#poll()
   }
 
   refresh(): Promise<void> {
-    return this.#look()
+    return this.#poll()
   }
 
   status(): NodeStatus | undefined {
@@ -116,11 +116,11 @@ export class KafkaMonitor implements NodeMonitor {
     for (const connection of this.#connections.values()) connection.close()
   }
 
-  async #lookNow(): Promise<void> {
+  async #pollNow(): Promise<void> {
     if (this.#closed) return
     const served = this.#group().serving
-    const topics = this.#lookAtTopics()
-    await this.#lookAtQuorum()
+    const topics = this.#pollTopics()
+    await this.#pollQuorum()
     // Published now, because the offsets would be stale after the Metadata request.
     this.#process.publish()
     await topics
@@ -130,7 +130,7 @@ export class KafkaMonitor implements NodeMonitor {
     if (this.#group().serving !== served) this.#report()
   }
 
-  async #lookAtQuorum(): Promise<void> {
+  async #pollQuorum(): Promise<void> {
     const leader = this.#state?.leader ?? 0
     const at = this.#node.members.find(m => m.number === leader)?.advertise.peer
     if (!at) return
@@ -148,7 +148,7 @@ export class KafkaMonitor implements NodeMonitor {
       const own = replicaOf(seen, this.#node.number)
       const leads = seen.leader === this.#node.number
       // The leader may still have the position of the previous incarnation.
-      if (own && (leads || own.lastFetchMs >= this.#bornWallMs)) this.#end = own.logEndOffset - 1
+      if (own && (leads || own.lastFetchMs >= this.#startedWallMs)) this.#end = own.logEndOffset - 1
       // A new leader does not know the high watermark until a quorum has its first entries. A decrease within one epoch
       // is reported as it is.
       const known = seen.highWatermark - 1
@@ -158,7 +158,7 @@ export class KafkaMonitor implements NodeMonitor {
     }
   }
 
-  async #lookAtTopics(): Promise<void> {
+  async #pollTopics(): Promise<void> {
     if (this.#started) this.#topics = (await this.#process.metadata())?.topics
   }
 

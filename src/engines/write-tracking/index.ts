@@ -11,7 +11,7 @@ import {tracerPath} from './tracer.ts'
 
 const ENV = '/usr/bin/env'
 
-export async function keepsUnsynced(node: NodeConfig, launch: NodeLaunch): Promise<NodeLaunch> {
+export async function withWriteTracking(node: NodeConfig, launch: NodeLaunch): Promise<NodeLaunch> {
   const [command, ...args] = [...(await trackingPrefix(node, launch.command)), launch.command, ...launch.args]
   return {...launch, command, args}
 }

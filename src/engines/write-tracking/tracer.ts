@@ -24,6 +24,6 @@ export async function whyNoTracing(): Promise<string | undefined> {
     timeout: PROBE_MS,
   })
   isPermitted = !probe.failed
-  const said = probe.stderr?.replace(/^chronik-tracer: /, '') || probe.shortMessage
-  return isPermitted ? undefined : `tracing is not available here (${oneLine(said ?? '')})`
+  const output = probe.stderr?.replace(/^chronik-tracer: /, '') || probe.shortMessage
+  return isPermitted ? undefined : `tracing is not available here (${oneLine(output ?? '')})`
 }

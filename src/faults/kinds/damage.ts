@@ -2,7 +2,7 @@ import * as z from 'zod/mini'
 import type {NodeId} from '../../base/ids.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import type {Selector} from '../../contracts/action.ts'
-import {DAMAGES, type Damaged, type DamageTarget, type DamageWord} from '../../contracts/damage.ts'
+import {DAMAGES, type Damaged, type DamageKind, type DamageTarget} from '../../contracts/damage.ts'
 import {selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, FaultType} from '../definition.ts'
 import {integer, maybeText, who} from '../fields.ts'
@@ -10,7 +10,7 @@ import {integer, maybeText, who} from '../fields.ts'
 /** Damages files of nodes that do not run. */
 export interface DamageAction extends Omit<DamageTarget, 'group'> {
   do: 'damage'
-  how: DamageWord
+  how: DamageKind
   who: Selector
 }
 

@@ -1,7 +1,7 @@
 import * as z from 'zod/mini'
 import {oneOf} from '../../base/random.ts'
 import type {Selector} from '../../contracts/action.ts'
-import type {DiskOrder} from '../../contracts/inside.ts'
+import type {DiskFaults} from '../../contracts/inside.ts'
 import {durationFlag, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, DrawContext, FaultType} from '../definition.ts'
 import {integer, maybeMs, who} from '../fields.ts'
@@ -12,7 +12,7 @@ const SYNC_DELAY_MS_MAX = 300
 export interface DiskAction {
   do: 'disk'
   who: Selector
-  trouble: DiskOrder
+  trouble: DiskFaults
   forMs?: number
 }
 
@@ -45,7 +45,7 @@ export const disk: ActionDefinition<DiskAction> & FaultType<DiskAction, 'disk'> 
   draw: context => ({do: 'disk', trouble: drawTrouble(context)}),
 }
 
-function drawTrouble({allowsExit, random}: DrawContext): DiskOrder {
+function drawTrouble({allowsExit, random}: DrawContext): DiskFaults {
   if (allowsExit && random.below(5) === 0) return {eio: {on: oneOf(random, ['write', 'sync'] as const), times: 1}}
   return random.below(2) === 0 ? {roomBytes: 0} : {syncDelayMs: 1 + random.below(SYNC_DELAY_MS_MAX)}
 }

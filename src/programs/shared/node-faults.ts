@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import type {InsideOrder, InsideResponses} from '../../contracts/inside.ts'
+import type {InsideRequest, InsideResponses} from '../../contracts/inside.ts'
 import type {FaultyDisk} from '../../embedded/io/faulty-disk.ts'
 import type {MovedClock} from '../../embedded/io/node/offset-clock.ts'
 import {CRASH_POINTS, CrashPoints} from '../../io/crash-points.ts'
@@ -23,9 +23,9 @@ export function armAt(points: CrashPoints, name: string | undefined, times?: num
 
 /** Injects a fault into this node, and measures its effect through the same ports that the broker uses. */
 export async function injectFault(
-  request: InsideOrder,
+  request: InsideRequest,
   at: {disk: FaultyDisk; clock: MovedClock; points: CrashPoints},
-): Promise<InsideResponses[InsideOrder['call']]> {
+): Promise<InsideResponses[InsideRequest['call']]> {
   switch (request.call) {
     case 'disk': {
       at.disk.set(request.trouble)

@@ -1,4 +1,4 @@
-import type {InsideOrder} from '../../contracts/inside.ts'
+import type {InsideRequest} from '../../contracts/inside.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import {tlsOf} from '../../contracts/security.ts'
 import {FaultyDisk} from '../../embedded/io/faulty-disk.ts'
@@ -16,7 +16,7 @@ import {armAt, crashPoints, injectFault} from './node-faults.ts'
 
 interface NodeIo {
   io: Io
-  injectFault(request: InsideOrder): ReturnType<typeof injectFault>
+  injectFault(request: InsideRequest): ReturnType<typeof injectFault>
 }
 
 /** The real disk, clock and network of a node, each wrapped so that the lab can put a fault into it. */

@@ -1,8 +1,8 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageRoot} from '../../base/package-root.ts'
-import {sizeInWords} from '../../contracts/layout.ts'
-import {removedInWords} from '../../contracts/power-loss.ts'
+import {describeSize} from '../../contracts/layout.ts'
+import {describeRemoved} from '../../contracts/power-loss.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
@@ -143,7 +143,7 @@ function factsOf(report: Report): string[] {
   const {cluster} = report
   return [
     cluster
-      ? `${text(whereWords(cluster))}, ${text(sizeInWords(cluster.nodes, cluster.controllers))}, ${text(engineWords(cluster))}`
+      ? `${text(whereWords(cluster))}, ${text(describeSize(cluster.nodes, cluster.controllers))}, ${text(engineWords(cluster))}`
       : 'no cluster was started',
     ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(cluster?.directories ? [] : [`seed <code>${text(report.seed)}</code>`]),
@@ -183,7 +183,7 @@ function why(report: Report, facts: PageFacts): string {
 }
 
 function noteOf({loss, note, powerLosses}: StepReport, separator: string): string {
-  const words = [loss?.summary ?? note, removedInWords(powerLosses)].filter(Boolean).join('; ')
+  const words = [loss?.summary ?? note, describeRemoved(powerLosses)].filter(Boolean).join('; ')
   return words && `${separator}${text(words)}`
 }
 

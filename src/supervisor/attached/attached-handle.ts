@@ -4,8 +4,8 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {AttachedNode, ExecVerb} from '../../contracts/attached.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {NodeStateWord} from '../../contracts/supervisor-protocol.ts'
-import {NOT_OURS} from '../../engines/attached/contract.ts'
-import {ranWords, whyNot} from '../../engines/attached/index.ts'
+import {NOT_MANAGED} from '../../engines/attached/contract.ts'
+import {describeExit, whyNot} from '../../engines/attached/index.ts'
 import type {AttachedEngine, EngineCluster} from '../../engines/engine.ts'
 import {within} from '../../engines/within.ts'
 import type {Action} from '../../faults/catalogue.ts'
@@ -19,7 +19,7 @@ const BEGIN_MS = 3_000
 const GONE_MS = 20_000
 const UP_MS = 45_000
 const HELD_ASK_MS = 800
-const LOOK_MS = 20
+const POLL_MS = 20
 
 /** The commands that each action needs. */
 const NEEDS: Partial<Record<Action['do'], ExecVerb[]>> = {
@@ -89,19 +89,19 @@ export class AttachedHandle extends NodeHandle {
       return "unsynced writes are not tracked on these nodes (use cluster attach --exec start='{lossy} PROGRAM')"
     const inside = action.do === 'kill' && (action.at ?? action.afterStartMs) !== undefined
     const needs = NEEDS[action.do]
-    if (!needs || inside) return NOT_OURS
+    if (!needs || inside) return NOT_MANAGED
     if (action.do === 'kill' && (action.signal ?? 'SIGKILL') !== 'SIGKILL')
-      return `${NOT_OURS}; the kill command determines the signal`
+      return `${NOT_MANAGED}; the kill command determines the signal`
     return needs.map(verb => whyNot(verb, this.#cluster.options)).find(why => why !== undefined)
   }
 
   async begin(): Promise<{said: string}> {
     const {node} = this.config
     void this.#follow()
-    await given.until(() => this.#incarnation, {withinMs: BEGIN_MS, everyMs: LOOK_MS})
+    await given.until(() => this.#incarnation, {withinMs: BEGIN_MS, everyMs: POLL_MS})
     this.#known = true
     if (this.#incarnation) return {said: `n${node} responds`}
-    this.become('unknown', 'no answer yet')
+    this.become('unknown', 'no response yet')
     return {said: `n${node} does not respond`}
   }
 
@@ -109,15 +109,15 @@ export class AttachedHandle extends NodeHandle {
   async #follow(): Promise<void> {
     while (!this.#given.signal.aborted) {
       this.logFrom = bytesOf(this.logFile)
-      const monitor = this.#engine.attend(
+      const monitor = this.#engine.monitor(
         this.config,
         {
           pid: 0,
           logFile: this.logFile,
           logFrom: this.logFrom,
-          took: live => this.took(live),
+          reportState: live => this.setState(live),
           changed: change => this.change(change),
-          held: () => this.paused,
+          isPaused: () => this.paused,
         },
         this.#cluster,
       )
@@ -170,7 +170,7 @@ export class AttachedHandle extends NodeHandle {
     this.#expected = by
     this.#expectedState = becomes
     const verb = signal === 'SIGTERM' ? 'stop' : 'kill'
-    this.#exited = this.#order(verb).then(async ms => {
+    this.#exited = this.#runCommand(verb).then(async ms => {
       const {node} = this.config
       if (await within(incarnation.over, GONE_MS)) return
       throw failed(`n${node}: the ${verb} command finished after ${ms} ms, but ${this.label} still responds.`)
@@ -196,10 +196,10 @@ export class AttachedHandle extends NodeHandle {
     const {kafka, node, raft} = this.config
     this.#starting = true
     try {
-      const ms = await this.#order('start')
+      const ms = await this.#runCommand('start')
       // The fetched files belong to the previous incarnation. Until a start, they are all that is known.
       rmSync(this.#fetched, {recursive: true, force: true})
-      await given.until(() => this.#incarnation, {withinMs: UP_MS, everyMs: LOOK_MS})
+      await given.until(() => this.#incarnation, {withinMs: UP_MS, everyMs: POLL_MS})
       if (!this.#incarnation)
         throw failed(
           `n${node}: the start command finished after ${ms} ms, but ${this.label} did not respond within ${UP_MS / 1_000} s.`,
@@ -212,24 +212,24 @@ export class AttachedHandle extends NodeHandle {
   }
 
   async inject(): Promise<never> {
-    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${NOT_OURS}.`)
+    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${NOT_MANAGED}.`)
   }
 
   async pause(): Promise<boolean> {
     if (!this.#incarnation) return false
-    await this.#order('pause')
+    await this.#runCommand('pause')
     this.paused = true
     this.become('paused')
     return true
   }
 
-  async held(): Promise<string | undefined> {
+  async confirmPaused(): Promise<string | undefined> {
     return (await this.monitor?.ask(HELD_ASK_MS)) ? undefined : `${this.label} does not respond`
   }
 
   async resume(): Promise<boolean> {
     if (!this.#incarnation) return false
-    await this.#order('resume')
+    await this.#runCommand('resume')
     this.paused = false
     this.become('up')
     return true
@@ -253,17 +253,17 @@ export class AttachedHandle extends NodeHandle {
     rmSync(dir, {recursive: true, force: true})
     mkdirSync(dir, {recursive: true, mode: 0o700})
     // An incomplete copy is worse than none: the missing files would look like data loss.
-    await this.#order('fetch', dir).catch(() => rmSync(dir, {recursive: true, force: true}))
+    await this.#runCommand('fetch', dir).catch(() => rmSync(dir, {recursive: true, force: true}))
   }
 
   /** Runs a command, and journals its output. Returns its duration (ms). */
-  async #order(verb: ExecVerb, dir?: string): Promise<number> {
+  async #runCommand(verb: ExecVerb, dir?: string): Promise<number> {
     const {node} = this.config
     const {signal} = this.#given
-    const ran = await this.#engine.order(verb, this.config, this.#cluster, {...(dir ? {dir} : {}), signal})
-    this.events.ran(verb, ranWords(ran), {command: ran.command, output: ran.output, code: ran.code ?? null})
+    const ran = await this.#engine.run(verb, this.config, this.#cluster, {...(dir ? {dir} : {}), signal})
+    this.events.ran(verb, describeExit(ran), {command: ran.command, output: ran.output, code: ran.code ?? null})
     if (ran.code === 0) return Math.round(ran.ms)
-    throw failed(`n${node}: the ${verb} command failed: ${ranWords(ran)}. Command: ${ran.command}`)
+    throw failed(`n${node}: the ${verb} command failed: ${describeExit(ran)}. Command: ${ran.command}`)
   }
 }
 

@@ -60,8 +60,8 @@ export function dataDirOf(clusterDir: string, spec: ClusterSpec | undefined, nod
 
 /** A node's log: in the cluster's directory, or the file that the user named. */
 export function logFileOf(clusterDir: string, options: EngineOptions | undefined, node: NodeId): string {
-  const told = options?.attached?.nodes.find(n => n.node === node)?.logFile
-  return told ?? join(clusterDir, `node${node}.log`)
+  const reported = options?.attached?.nodes.find(n => n.node === node)?.logFile
+  return reported ?? join(clusterDir, `node${node}.log`)
 }
 
 /** For the snapshot: the broker, the available commands, and the nodes whose files can be read. */

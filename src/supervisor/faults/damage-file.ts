@@ -20,7 +20,7 @@ import {basename, dirname, join, resolve, sep} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {Damaged, DamageTarget, DamageWord} from '../../contracts/damage.ts'
+import type {Damaged, DamageKind, DamageTarget} from '../../contracts/damage.ts'
 import type {Fact} from '../../contracts/fact.ts'
 import {FileWindow} from '../../inspect/file-window.ts'
 import {groupPlaces} from '../../inspect/node.ts'
@@ -47,7 +47,7 @@ export function damageFile(
   clusterDir: string,
   node: NodeId,
   dataDir: string,
-  how: DamageWord,
+  how: DamageKind,
   target: DamageTarget,
   number: number,
 ): Damaged {
@@ -126,7 +126,7 @@ function fileOf(dataDir: string, target: DamageTarget): string {
 }
 
 /** The requested bytes, or the default for this kind of damage. */
-function range(how: DamageWord, file: string, size: number, byte: number | undefined): {at: number; bytes: number} {
+function range(how: DamageKind, file: string, size: number, byte: number | undefined): {at: number; bytes: number} {
   if (how === 'drop-file') return {at: 0, bytes: size}
   const log = SEGMENT.test(basename(file))
   if (how === 'tear') {
@@ -162,13 +162,14 @@ function inMiddleEntry(file: string, size: number): number {
 
 function hitAt(file: string, size: number, byte: number): Damaged['hit'] {
   for (const seen of walk(new FileWindow(nodeFiles, file, size)))
-    if (seen.at <= byte && byte < seen.at + seen.bytes) return {at: seen.at, kind: kindOf(seen), words: wordsOf(seen)}
+    if (seen.at <= byte && byte < seen.at + seen.bytes)
+      return {at: seen.at, kind: kindOf(seen), words: describeRecord(seen)}
   return undefined
 }
 
 const kindOf = (seen: Seen): string => (seen.seen === 'record' ? seen.said.kind : 'no valid record')
 
-function wordsOf(seen: Seen): string {
+function describeRecord(seen: Seen): string {
   if (seen.seen === 'unsound') return oneLine(seen.why)
   const {said} = seen
   const where =
@@ -190,7 +191,7 @@ function read(file: string, at: number, bytes: number): Buffer {
   }
 }
 
-function change(file: string, how: DamageWord, at: number, bytes: number): void {
+function change(file: string, how: DamageKind, at: number, bytes: number): void {
   const fd = openSync(file, constants.O_RDWR | constants.O_NOFOLLOW)
   try {
     if (how === 'tear') ftruncateSync(fd, at)

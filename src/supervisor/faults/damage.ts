@@ -1,7 +1,7 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {Requester} from '../../contracts/action.ts'
+import {describeFact} from '../../contracts/describe-facts.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
-import {inWords} from '../../contracts/facts-in-words.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -35,7 +35,7 @@ export function damageNodes(
     const {node, dataDir} = n.config
     const damage = damageFile(dir, node, dataDir, how, {group: action.who.group, path, byte}, journal.number + 1)
     const fact: Fact = {fact: 'damaged', node, damage}
-    const [line] = inWords(fact)
+    const [line] = describeFact(fact)
     const event = journal.add('fault', `${line} by ${by.name} (pid ${by.pid})`, {
       node,
       data: {action: 'damage', ...damage},
@@ -53,7 +53,7 @@ export function undoDamages(who: readonly NodeHandle[], by: Requester, {dir, jou
     .flatMap(n => {
       const {node} = n.config
       const facts = undoDamage(dir, node)
-      for (const fact of facts) journal.add('healed', `${inWords(fact)}, by ${by.name} (pid ${by.pid})`, {node})
+      for (const fact of facts) journal.add('healed', `${describeFact(fact)}, by ${by.name} (pid ${by.pid})`, {node})
       return facts
     })
 }

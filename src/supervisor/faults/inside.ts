@@ -2,7 +2,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
-import type {DiskOrder, InsideOrder} from '../../contracts/inside.ts'
+import type {DiskFaults, InsideRequest} from '../../contracts/inside.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import type {Fault, FaultList} from './list.ts'
@@ -30,9 +30,9 @@ export class InsideFaults {
     action: Extract<Action, {do: 'clock' | 'disk'}>,
     by: Requester,
   ): Promise<Outcome> {
-    const order: InsideOrder =
+    const request: InsideRequest =
       action.do === 'clock' ? {call: 'clock', byMs: action.byMs} : {call: 'disk', trouble: action.trouble}
-    const what = order.call === 'clock' ? `wall clock ${moved(order.byMs)}` : diskWords(order.trouble)
+    const what = request.call === 'clock' ? `wall clock ${moved(request.byMs)}` : describeDisk(request.trouble)
     const done: Outcome = {did: [], facts: []}
     // In parallel, because confirming a slow disk takes as long as its delay.
     const begun = who.map(n => {
@@ -40,10 +40,10 @@ export class InsideFaults {
       const fault = this.#faults.begin(
         {kind: action.do, what: `n${node} ${what}`, nodes: [node], forMs: action.forMs},
         by,
-        () => ({inside: order}),
+        () => ({inside: request}),
       )
       // Confirmed per node, so that one node's refusal leaves no other fault unconfirmed.
-      const telling = this.#report(node, order.call).then(
+      const reporting = this.#report(node, request.call).then(
         seen => {
           this.#faults.proven(fault, 'seen' in seen ? seen.seen : undefined, 'missing' in seen ? seen.missing : '')
           return seen
@@ -53,11 +53,11 @@ export class InsideFaults {
           throw error
         },
       )
-      return {node, fault, telling}
+      return {node, fault, telling: reporting}
     })
-    const told = await Promise.allSettled(begun.map(b => b.telling))
+    const reported = await Promise.allSettled(begun.map(b => b.telling))
     for (const [i, {node, fault}] of begun.entries()) {
-      const result = told[i]
+      const result = reported[i]
       if (result.status === 'rejected') throw result.reason
       const seen = result.value
       done.did.push({
@@ -75,7 +75,7 @@ export class InsideFaults {
     return done
   }
 
-  async heal(fault: Fault, call: InsideOrder['call']): Promise<Fact> {
+  async heal(fault: Fault, call: InsideRequest['call']): Promise<Fact> {
     const [node] = fault.nodes
     if (!this.#node(node).running) {
       this.#faults.healed(fault, 'its process exited')
@@ -93,8 +93,8 @@ export class InsideFaults {
   }
 
   /** Sends a node all its faults of this kind, and checks its measurement. */
-  async #report(node: NodeId, call: InsideOrder['call']): Promise<{seen: string} | {missing: string}> {
-    const orders = this.#faults
+  async #report(node: NodeId, call: InsideRequest['call']): Promise<{seen: string} | {missing: string}> {
+    const requests = this.#faults
       .all()
       .filter(f => !this.#ending.has(f))
       .flatMap(f =>
@@ -102,7 +102,7 @@ export class InsideFaults {
       )
     const n = this.#node(node)
     if (call === 'clock') {
-      const byMs = orders.reduce((sum, o) => sum + (o.call === 'clock' ? o.byMs : 0), 0)
+      const byMs = requests.reduce((sum, o) => sum + (o.call === 'clock' ? o.byMs : 0), 0)
       const {wallMs} = await n.inject({call: 'clock', byMs})
       const off = wallMs - Date.now()
       return Math.abs(off - byMs) < CLOCK_MS
@@ -111,7 +111,7 @@ export class InsideFaults {
           }
         : {missing: `n${node} reads ${new Date(wallMs).toISOString()}`}
     }
-    const trouble: DiskOrder = Object.assign({}, ...orders.map(o => (o.call === 'disk' ? o.trouble : {})))
+    const trouble: DiskFaults = Object.assign({}, ...requests.map(o => (o.call === 'disk' ? o.trouble : {})))
     const {freeBytes, syncMs} = await n.inject({call: 'disk', trouble})
     if (trouble.roomBytes !== undefined && freeBytes > trouble.roomBytes)
       return {missing: `n${node} has ${freeBytes} bytes free`}
@@ -134,7 +134,7 @@ function moved(byMs: number): string {
   return `${formatDuration(Math.abs(byMs))} ${byMs < 0 ? 'behind' : 'ahead'}`
 }
 
-function diskWords({roomBytes, eio, syncDelayMs}: DiskOrder): string {
+function describeDisk({roomBytes, eio, syncDelayMs}: DiskFaults): string {
   return [
     roomBytes === undefined ? '' : 'full',
     eio

@@ -3,13 +3,13 @@ import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
 import type {Requester} from '../../contracts/action.ts'
 import type {FaultKind, FaultView} from '../../contracts/faults.ts'
-import type {InsideOrder} from '../../contracts/inside.ts'
+import type {InsideRequest} from '../../contracts/inside.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {Journal} from '../journal.ts'
 import type {LinkHold} from '../links/links.ts'
 
 /** How to heal a fault: plain data, persisted before the fault is injected. */
-export type Undo = {release: LinkHold} | {act: Action} | {inside: InsideOrder} | {disarm: true}
+export type Undo = {release: LinkHold} | {act: Action} | {inside: InsideRequest} | {disarm: true}
 
 export interface Fault extends FaultView {
   event: number
@@ -18,7 +18,7 @@ export interface Fault extends FaultView {
 
 /** If the wall and monotonic clocks drift apart by more than this, the machine was suspended. */
 const SLEPT_MS = 5_000
-const LOOK_MS = 1_000
+const POLL_MS = 1_000
 
 /**
  * The active faults of a cluster, each with its requester, its `Undo` and its expiry. `faults.json` holds them from
@@ -156,7 +156,7 @@ export class FaultList {
    */
   #watchClocks(): void {
     this.#clocks = {wallMs: Date.now(), monotonicMs: performance.now()}
-    this.#looking ??= setInterval(() => this.look(Date.now(), performance.now()), LOOK_MS).unref()
+    this.#looking ??= setInterval(() => this.look(Date.now(), performance.now()), POLL_MS).unref()
   }
 
   look(wallMs: number, monotonicMs: number): void {

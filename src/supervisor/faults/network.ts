@@ -33,29 +33,29 @@ export interface NetworkContext {
   proveMs?: number
   ask(): Promise<NodeReading[]>
   /** Is this node running and not paused? */
-  answers(node: NodeId): boolean
+  isResponsive(node: NodeId): boolean
 }
 
 /** Injects and heals network partitions and link shaping, and confirms both with probes. */
 export class NetworkFaults {
-  readonly #c: NetworkContext
+  readonly #context: NetworkContext
   readonly requests: RequestFaults
 
   constructor(context: NetworkContext) {
-    this.#c = context
+    this.#context = context
     this.requests = new RequestFaults(context.faults, () => this.#links())
   }
 
   async partition(action: Partition, chosen: NodeId[], by: Requester): Promise<Outcome> {
     const links = this.#links()
-    if (action.clients && this.#c.whyNotClients)
-      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${this.#c.whyNotClients}.`)
-    const groups = groupsOf(action, chosen, this.#c.nodes())
+    if (action.clients && this.#context.whyNotClients)
+      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${this.#context.whyNotClients}.`)
+    const groups = groupsOf(action, chosen, this.#context.nodes())
     const hold = cuts(groups, action)
-    const fault = this.#c.faults.begin(
+    const fault = this.#context.faults.begin(
       {
         kind: 'partition',
-        what: inWords(groups, action),
+        what: describeCut(groups, action),
         nodes: action.groups ? groups.flat() : chosen,
         forMs: action.forMs,
       },
@@ -71,9 +71,9 @@ export class NetworkFaults {
   async shape(action: Link, chosen: NodeId[], by: Requester): Promise<Outcome> {
     const links = this.#links()
     const {shape, forMs} = action
-    const {what, pairs} = linksOf(action, chosen, this.#c.nodes())
+    const {what, pairs} = linksOf(action, chosen, this.#context.nodes())
     const hold = {links: pairs, clientsIn: [], clientsOut: [], shape}
-    const fault = this.#c.faults.begin(
+    const fault = this.#context.faults.begin(
       {kind: 'link', what: `${what} ${shapeText(shape)}`, nodes: action.who ? chosen : pairs[0], forMs},
       by,
       name => ({release: {...hold, fault: name}}),
@@ -97,11 +97,11 @@ export class NetworkFaults {
       {withinMs: HEAL_MS, everyMs: AGAIN_MS},
     )
     if (how !== undefined) {
-      this.#c.faults.healed(fault, how)
+      this.#context.faults.healed(fault, how)
       return {fact: 'healed', name: fault.name, how}
     }
     const left = `${list(shut)} unreachable for ${HEAL_MS / 1_000} s`
-    this.#c.faults.healed(fault, `released; ${left}`)
+    this.#context.faults.healed(fault, `released; ${left}`)
     return {fact: 'released', name: fault.name, how: left}
   }
 
@@ -112,7 +112,7 @@ export class NetworkFaults {
   ): Promise<Outcome> {
     const seen = await look()
     const proof = 'seen' in seen ? seen.seen : undefined
-    this.#c.faults.proven(fault, proof, 'missing' in seen ? seen.missing : '')
+    this.#context.faults.proven(fault, proof, 'missing' in seen ? seen.missing : '')
     return {
       did: fault.nodes.map(node => ({
         node,
@@ -144,7 +144,7 @@ export class NetworkFaults {
         if (open.length > 0 || heard.length > 0) return undefined
         return `${views.length} ${views.length === 1 ? 'link' : 'links'} probed, all blocked, including open connections`
       },
-      {withinMs: this.#c.proveMs ?? PROVE_MS, everyMs: AGAIN_MS},
+      {withinMs: this.#context.proveMs ?? PROVE_MS, everyMs: AGAIN_MS},
     )
     return seen === undefined ? {missing} : {seen}
   }
@@ -154,13 +154,13 @@ export class NetworkFaults {
    * again.
    */
   async #heardSince(hold: LinkHold, sinceMs: number): Promise<string[]> {
-    const readings = await this.#c.ask()
+    const readings = await this.#context.ask()
     return hold.links.flatMap(([from, to]) => {
       const reading = readings.find(r => r.node === to)
       const ago = reading?.live?.heardMs?.[from]
       if (!reading || ago === undefined) return []
       const afterCutMs = reading.monotonicMs - sinceMs - ago
-      return afterCutMs > 0 && ago < this.#c.quietMs ? [`n${to} receives from n${from}`] : []
+      return afterCutMs > 0 && ago < this.#context.quietMs ? [`n${to} receives from n${from}`] : []
     })
   }
 
@@ -187,17 +187,17 @@ export class NetworkFaults {
   }
 
   #able(view: LinkView): boolean {
-    return this.#c.answers(view.to)
+    return this.#context.isResponsive(view.to)
   }
 
   #links(): Links {
-    if (this.#c.links) return this.#c.links
+    if (this.#context.links) return this.#context.links
     throw new ChronikError(
       'CHRONIK_NOT_APPLICABLE',
       EXIT.labState,
-      this.#c.noLinks ??
+      this.#context.noLinks ??
         'Not supported: this cluster was created with --set links=direct, so there are no proxies between its nodes.',
-      this.#c.noLinks === undefined ? {next: 'chronik cluster up -c other'} : {},
+      this.#context.noLinks === undefined ? {next: 'chronik cluster up -c other'} : {},
     )
   }
 }
@@ -257,7 +257,7 @@ function cuts(groups: NodeId[][], {oneWay, clients, groups: named}: Partition): 
   return {links, clientsIn: oneWay === 'out' ? [] : alone, clientsOut: oneWay === 'in' ? [] : alone}
 }
 
-function inWords(groups: NodeId[][], {oneWay, clients}: Partition): string {
+function describeCut(groups: NodeId[][], {oneWay, clients}: Partition): string {
   const arrow = oneWay === 'in' ? ' <-/- ' : oneWay === 'out' ? ' -/-> ' : ' | '
   const sides = groups.map(nodeNames).join(arrow)
   return `${sides}${clients ? ', clients too' : ''}`

@@ -1,8 +1,8 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {SeededRandom} from '../../base/random.ts'
 import type {Requester} from '../../contracts/action.ts'
+import {describeFact} from '../../contracts/describe-facts.ts'
 import type {Fact} from '../../contracts/fact.ts'
-import {inWords} from '../../contracts/facts-in-words.ts'
 import {contractOf} from '../../engines/index.ts'
 import {cutPower} from '../../io/node/power-loss.ts'
 import {whyUnwitnessed, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
@@ -72,8 +72,8 @@ export function losePower(
         })
       : cutPower(dataDir, unsyncedDir, random, {all})
     const fact: PowerLostFact = {fact: 'power lost', node, drawnBy: all ? 'all' : {seed}, ...loss}
-    const words = inWords(fact).map(line => line.trim())
-    journal.add('fault', `${words.join('; ')}; by ${by.name} (pid ${by.pid})`, {
+    const text = describeFact(fact).map(line => line.trim())
+    journal.add('fault', `${text.join('; ')}; by ${by.name} (pid ${by.pid})`, {
       node,
       data: {powerLoss: true, seed, all, incarnation: n.incarnation, ...loss},
     })

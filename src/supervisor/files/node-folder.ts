@@ -15,7 +15,7 @@ import {METADATA_GROUP, type NodeId, splitGroupName} from '../../base/ids.ts'
 import {REBUILD_FILE, type Rebuild} from '../../contracts/rebuild.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import type {Journal} from '../journal.ts'
-import {giveFolder} from './plan.ts'
+import {createNodeFolder} from './plan.ts'
 import {clusterOf} from './remove.ts'
 import type {ClusterSpec, SpecNode} from './spec.ts'
 
@@ -38,7 +38,7 @@ export function nameEmptyDisk(
   const there = lstatSync(dataDir, {throwIfNoEntry: false})
   if (there && (!there.isDirectory() || !isEmpty(dataDir))) return
   const directoryId = randomBytes(16).toString('hex')
-  giveFolder(dir, clusterId, {id: node, directoryId})
+  createNodeFolder(dir, clusterId, {id: node, directoryId})
   const text = `n${node} has an empty disk: its new directory id is ${directoryId}`
   journal.add('node', text, {node, data: {directoryId}})
 }
@@ -57,24 +57,24 @@ export function newDisk(
   dir: string,
   clusterId: string,
   node: Pick<SpecNode, 'id' | 'directoryId'>,
-  orders: readonly Rebuild[],
+  rebuilds: readonly Rebuild[],
 ): void {
-  giveFolder(dir, clusterId, node)
+  createNodeFolder(dir, clusterId, node)
   const dataDir = join(dir, `node${node.id}`)
-  for (const order of orders) {
-    const {topic, partition} = splitGroupName(order.group)
-    const folder = join(dataDir, 'wal', order.group === METADATA_GROUP ? '__meta' : '', topic, String(partition))
-    writeOrder(dataDir, folder, order)
+  for (const rebuild of rebuilds) {
+    const {topic, partition} = splitGroupName(rebuild.group)
+    const folder = join(dataDir, 'wal', rebuild.group === METADATA_GROUP ? '__meta' : '', topic, String(partition))
+    writeRebuild(dataDir, folder, rebuild)
   }
   sync(dataDir)
   sync(dir)
 }
 
 /** Writes the rebuild file of the log in `folder`, below `dataDir`. Durable on return. */
-export function writeOrder(dataDir: string, folder: string, order: Rebuild): void {
+export function writeRebuild(dataDir: string, folder: string, rebuild: Rebuild): void {
   mkdirSync(folder, {recursive: true, mode: 0o700})
   const file = join(folder, REBUILD_FILE)
-  writeFileSync(file, `${JSON.stringify(order)}\n`, {mode: 0o600})
+  writeFileSync(file, `${JSON.stringify(rebuild)}\n`, {mode: 0o600})
   for (let path = file; path.length >= dataDir.length; path = dirname(path)) sync(path)
 }
 

@@ -121,12 +121,12 @@ export function create(dir: string, spec: ClusterSpec): void {
       )
   }
   writeFileSync(`${path}.tmp`, `${JSON.stringify(spec, null, 2)}\n`, {mode: 0o600})
-  for (const node of folders) giveFolder(dir, spec.clusterId, node)
+  for (const node of folders) createNodeFolder(dir, spec.clusterId, node)
   renameSync(`${path}.tmp`, path)
 }
 
 /** Creates a node's data directory with its identity, before its first start. */
-export function giveFolder(dir: string, clusterId: string, node: Pick<SpecNode, 'id' | 'directoryId'>): void {
+export function createNodeFolder(dir: string, clusterId: string, node: Pick<SpecNode, 'id' | 'directoryId'>): void {
   const dataDir = join(dir, `node${node.id}`)
   mkdirSync(dataDir, {recursive: true, mode: 0o700})
   const identity: NodeIdentity = {formatVersion: 1, clusterId, node: node.id, directoryId: node.directoryId}
@@ -183,8 +183,8 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
   const host = clientHostOf(spec).advertised
   const [contract, ports] = [contractOf(spec), enginePorts(spec)]
   const relayed = spec.settings.links === 'relay' && contract.cannot.links === undefined
-  const doors = relayed ? ports.doors : undefined
-  const byAddresses = relayed && !doors
+  const proxies = relayed ? ports.doors : undefined
+  const byAddresses = relayed && !proxies
   return spec.nodes.map(({id, directoryId, kafkaPort, raftPort}) => ({
     formatVersion: 1,
     clusterId: spec.clusterId,
@@ -197,7 +197,7 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
     listenHost: spec.clientHost?.listen,
     ...(byAddresses ? {kafkaListen: {path: kafkaPath(socketDir, id)}} : {}),
     raft: at(raftPort),
-    ...(doors ? {doors} : {}),
+    ...(proxies ? {doors: proxies} : {}),
     secret: spec.secret,
     ...(spec.security ? {security: spec.security} : {}),
     controlPath: join(socketDir, `n${id}.sock`),

@@ -100,16 +100,16 @@ async function needPort(port: number, what: string, flag = '--base-port 19092'):
 }
 
 /** Checks every port of a cluster. A process that is exiting may take `timeoutMs` to release them. */
-export async function needPorts(spec: ClusterSpec, patienceMs: number): Promise<void> {
-  if (await takePorts(spec, patienceMs)) return
+export async function needPorts(spec: ClusterSpec, timeoutMs: number): Promise<void> {
+  if (await takePorts(spec, timeoutMs)) return
   for (const {port, what} of portsOf(spec)) await needPort(port, what, '--new-ports')
 }
 
 /** Claims the ports of a stored cluster; false if one of them is taken. */
-export async function takePorts(spec: ClusterSpec, patienceMs: number): Promise<boolean> {
+export async function takePorts(spec: ClusterSpec, timeoutMs: number): Promise<boolean> {
   const ports = portsOf(spec).map(({port}) => port)
-  if (patienceMs === 0) return take(ports)
-  return (await given.until(() => take(ports), {withinMs: patienceMs, everyMs: 20})) ?? false
+  if (timeoutMs === 0) return take(ports)
+  return (await given.until(() => take(ports), {withinMs: timeoutMs, everyMs: 20})) ?? false
 }
 
 function portsOf(spec: ClusterSpec): Array<{port: number; what: string}> {
@@ -126,7 +126,7 @@ export async function isFree(port: number): Promise<boolean> {
 }
 
 /** No process listens on it, and no other cluster has claimed it. */
-async function isToHave(port: number): Promise<boolean> {
+async function isAvailable(port: number): Promise<boolean> {
   return (await isFree(port)) && !(await isClaimed(port))
 }
 
@@ -173,11 +173,11 @@ function listening(port: number): Promise<net.Server | undefined> {
 }
 
 /** Ports for an added node: those after the last node's, or any free ones. */
-export async function portsOfOneMore(spec: ClusterSpec): Promise<{kafkaPort: number; raftPort: number}> {
+export async function portsOfNewNode(spec: ClusterSpec): Promise<{kafkaPort: number; raftPort: number}> {
   const kafkaPort = Math.max(...spec.nodes.map(n => n.kafkaPort)) + 1
   const raftPort = Math.max(...spec.nodes.map(n => n.raftPort)) + 1
   const taken = spec.nodes.some(n => [n.kafkaPort, n.raftPort].some(port => port === kafkaPort || port === raftPort))
-  if (!taken && kafkaPort !== raftPort && (await isToHave(kafkaPort)) && (await isToHave(raftPort)))
+  if (!taken && kafkaPort !== raftPort && (await isAvailable(kafkaPort)) && (await isAvailable(raftPort)))
     return {kafkaPort, raftPort}
   const [kafka, raft] = await freePorts(2)
   return {kafkaPort: kafka, raftPort: raft}

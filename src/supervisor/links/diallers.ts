@@ -26,11 +26,11 @@ export class Diallers {
   of(connection: Connection): Promise<Dialler | undefined> {
     return new Promise(report => {
       this.#waiting.push({connection, report})
-      if (!this.#isLooking) void this.#answerAll()
+      if (!this.#isLooking) void this.#resolveAll()
     })
   }
 
-  async #answerAll(): Promise<void> {
+  async #resolveAll(): Promise<void> {
     this.#isLooking = true
     while (this.#waiting.length > 0) {
       const asked = this.#waiting.splice(0)

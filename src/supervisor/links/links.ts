@@ -48,7 +48,7 @@ interface Link {
   /** With shared proxies: to the Kafka port, to the Raft port, and to the further ones. */
   relays: Relay[]
   /** `to` responds on the connections that `from` has opened. Otherwise only a close travels back. */
-  hasAnswers: boolean
+  hasResponses: boolean
 }
 
 /** A proxy whose requests can be read, with the request faults that are armed on it. */
@@ -83,7 +83,7 @@ export class Links {
   }
 
   /** `pids` returns the process of each running node. */
-  knows(pids: () => ReadonlyMap<NodeId, number>): void {
+  setProcesses(pids: () => ReadonlyMap<NodeId, number>): void {
     this.#processes = pids
   }
 
@@ -109,9 +109,9 @@ export class Links {
   }
 
   /** Existing links are kept. */
-  #link(from: Link['from'], to: NodeId, relays: () => Relay[], hasAnswers = true): void {
+  #link(from: Link['from'], to: NodeId, relays: () => Relay[], hasResponses = true): void {
     const name = `${from}:${to}`
-    if (!this.#links.has(name)) this.#links.set(name, {from, to, relays: relays(), hasAnswers})
+    if (!this.#links.has(name)) this.#links.set(name, {from, to, relays: relays(), hasResponses})
   }
 
   #byAddresses({node, kafka, kafkaListen, listenHost = kafka.host, raft, peers}: NodeConfig): void {
@@ -129,12 +129,12 @@ export class Links {
   ): void {
     if (this.#free.has(node)) return
     const others = more.map(above => ({host: LOOPBACK, port: kafka.port + above}))
-    const doors = [{...kafka, host: listenHost}, raft, ...others].map(at => ({
+    const proxies = [{...kafka, host: listenHost}, raft, ...others].map(at => ({
       door: new SharedProxy(at, from => this.#diallers.of({from, to: at.port})),
       to: {host: LOOPBACK, port: at.port + listensAbove},
     }))
     const relays = (who: Dialler): Relay[] =>
-      doors.map(({door, to}) => new Relay(door.for(who), to, this.#random, {waitsForPeer: true}))
+      proxies.map(({door, to}) => new Relay(door.for(who), to, this.#random, {waitsForPeer: true}))
     this.#free.set(node, [...relays(node), ...relays('lab')])
     for (const from of ['clients' as const, ...peers.map(p => p.node)]) this.#link(from, node, () => relays(from))
   }
@@ -222,9 +222,9 @@ export class Links {
   async #probe(link: Link): Promise<LinkView> {
     const {from, to} = link
     const probed = await Promise.all(probes(link, this.#configs.get(to) as NodeConfig))
-    const affects = (hold: LinkHold): boolean => concerns(hold, link) || (link.hasAnswers && has(hold, to, from))
+    const affects = (hold: LinkHold): boolean => concerns(hold, link) || (link.hasResponses && has(hold, to, from))
     const faults = [...this.#holds.values()].filter(affects).map(hold => hold.fault)
-    return {from, to, ...inWords(probed), faults}
+    return {from, to, ...combinedView(probed), faults}
   }
 
   #to(node: NodeId): Relay[] {
@@ -243,7 +243,7 @@ export class Links {
     }
     const holds = [...this.#holds.values()]
     const changed: Relay[] = []
-    for (const {relays, from, to, hasAnswers} of this.#links.values()) {
+    for (const {relays, from, to, hasResponses: hasAnswers} of this.#links.values()) {
       const forth = holds.filter(h => has(h, from, to))
       const back = holds.filter(h => has(h, to, from))
       // Where only a close travels back, it must not tell `to` of a crash that a cut link would hide.
@@ -256,7 +256,10 @@ export class Links {
 }
 
 /** Further proxied ports have unknown protocols and are not probed; their lanes are configured with the others. */
-function probes({relays: [first, toRaft], to, hasAnswers}: Link, config: NodeConfig): Array<Promise<Probed>> {
+function probes(
+  {relays: [first, toRaft], to, hasResponses: hasAnswers}: Link,
+  config: NodeConfig,
+): Array<Promise<Probed>> {
   if (!hasAnswers) return [probePeer(first, config, to, timeoutMs(first))]
   const {doors} = config
   const keys = tlsOf(config.security)
@@ -298,12 +301,12 @@ function delayOf(shape: LinkShape): number {
   return latencyMs + jitterMs + wire + (lossPercent > 0 ? PROBE_LOSS_MS : 0)
 }
 
-const SEEN = {answer: 'passes', swallowed: 'cut', refused: 'down', nothing: 'silent'} as const
+const SEEN = {response: 'passes', dropped: 'cut', refused: 'down', nothing: 'silent'} as const
 
 /** Combines the probes of a link's relays: it passes, or is cut, only if all of them are. */
-function inWords(probed: readonly Probed[]): Pick<LinkView, 'seen' | 'ms'> {
+function combinedView(probed: readonly Probed[]): Pick<LinkView, 'seen' | 'ms'> {
   const [first] = probed
   if (probed.some(p => p.seen !== first.seen)) return {seen: 'silent'}
-  const ms = probed.flatMap(p => (p.seen === 'answer' ? [p.ms] : []))
+  const ms = probed.flatMap(p => (p.seen === 'response' ? [p.ms] : []))
   return {seen: SEEN[first.seen], ...(ms.length > 0 ? {ms: Math.max(...ms)} : {})}
 }

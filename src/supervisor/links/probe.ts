@@ -10,23 +10,23 @@ import {within} from '../../engines/within.ts'
 import type {RequestHeader} from '../../formats/kafka/request-header.ts'
 import type {Relay} from './relay.ts'
 
-const LOOK_MS = 5
+const POLL_MS = 5
 
 /** The result of probing one link end to end. */
 export type Probed =
   /** A response arrived after `ms`. */
-  | {seen: 'answer'; ms: number}
+  | {seen: 'response'; ms: number}
   /** The relay accepted the request and dropped it. */
-  | {seen: 'swallowed'}
+  | {seen: 'dropped'}
   /** The target refuses connections. */
   | {seen: 'refused'}
   /** A timeout, or the connection broke. */
   | {seen: 'nothing'}
 
-interface Question {
+interface ProbeExchange {
   bytes: Uint8Array
   /** Is this the expected response? Undefined: it is incomplete. */
-  answered(bytes: Uint8Array): boolean | undefined
+  isResponse(bytes: Uint8Array): boolean | undefined
   /** Wraps the socket in TLS, if the port needs that. */
   within?(socket: net.Socket): tls.TLSSocket
 }
@@ -36,7 +36,7 @@ export function probePeer(relay: Relay, of: NodeConfig, to: NodeId, withinMs: nu
   const nonce = randomBytes(8).toString('hex')
   return probe(relay, withinMs, {
     bytes: probeFrame(of, to, nonce),
-    answered: bytes => {
+    isResponse: bytes => {
       const response = probeResponse(bytes)
       return response && response.nonce === nonce && response.node === to
     },
@@ -50,7 +50,7 @@ export function probeKafka(relay: Relay, withinMs: number, ca?: string): Promise
   return probe(relay, withinMs, {
     bytes,
     ...(ca === undefined ? {} : {within: socket => tls.connect({socket, ca, servername: 'localhost'})}),
-    answered: got => (got.length < 8 ? undefined : correlation.equals(got.subarray(4, 8))),
+    isResponse: got => (got.length < 8 ? undefined : correlation.equals(got.subarray(4, 8))),
   })
 }
 
@@ -64,29 +64,29 @@ export function probeHttp2(relay: Relay, withinMs: number): Promise<Probed> {
   const settings = (flags: number): Uint8Array => Uint8Array.of(0, 0, 0, 4, flags, 0, 0, 0, 0)
   return probe(relay, withinMs, {
     bytes: concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), settings(0)]),
-    answered: got => Buffer.from(got).includes(Buffer.from(settings(1))) || undefined,
+    isResponse: got => Buffer.from(got).includes(Buffer.from(settings(1))) || undefined,
   })
 }
 
 /** For a protocol that chronik does not know: measures the proxy alone, and sends nothing to the broker. */
 export async function probeProxy(relay: Relay, withinMs: number): Promise<Probed> {
-  if (relay.forth.cut || relay.back.cut) return {seen: 'swallowed'}
+  if (relay.forth.cut || relay.back.cut) return {seen: 'dropped'}
   if (relay.isTargetDown) return {seen: 'refused'}
   const begun = performance.now()
   let cancel = (): void => undefined
   const echoed = new Promise<Probed>(resolve => {
-    cancel = relay.echo(() => resolve({seen: 'answer', ms: performance.now() - begun}))
+    cancel = relay.echo(() => resolve({seen: 'response', ms: performance.now() - begun}))
   })
   return (await within(echoed, withinMs).finally(cancel)) ?? {seen: 'nothing'}
 }
 
-function probe(relay: Relay, withinMs: number, question: Question): Promise<Probed> {
+function probe(relay: Relay, withinMs: number, exchange: ProbeExchange): Promise<Probed> {
   const swallowed = (): number => relay.forth.swallowedBytes + relay.back.swallowedBytes
   const before = swallowed()
   return new Promise<Probed>(settle => {
     const resolve = (probed: Probed): void => void settle(probed)
     const way = relay.dial()
-    const socket = question.within?.(way) ?? way
+    const socket = exchange.within?.(way) ?? way
     let begun = performance.now()
     let got: Uint8Array = new Uint8Array(0)
     const end = (probed: Probed): void => {
@@ -97,17 +97,18 @@ function probe(relay: Relay, withinMs: number, question: Question): Promise<Prob
     }
     const timer = setTimeout(() => end({seen: 'nothing'}), withinMs)
     const look = setInterval(() => {
-      if (swallowed() > before) end({seen: 'swallowed'})
-    }, LOOK_MS)
-    socket.once(question.within ? 'secureConnect' : 'connect', () => {
+      if (swallowed() > before) end({seen: 'dropped'})
+    }, POLL_MS)
+    socket.once(exchange.within ? 'secureConnect' : 'connect', () => {
       // The handshake takes several round trips, so it is not part of the measured time.
-      if (question.within) begun = performance.now()
-      socket.write(question.bytes)
+      if (exchange.within) begun = performance.now()
+      socket.write(exchange.bytes)
     })
     socket.on('data', bytes => {
       got = concat([got, bytes])
-      const answered = attempt(() => question.answered(got))
-      if (answered !== undefined) end(answered ? {seen: 'answer', ms: performance.now() - begun} : {seen: 'nothing'})
+      const isResponse = attempt(() => exchange.isResponse(got))
+      if (isResponse !== undefined)
+        end(isResponse ? {seen: 'response', ms: performance.now() - begun} : {seen: 'nothing'})
     })
     socket.on('error', error => {
       const nobody = ['ECONNREFUSED', 'ENOENT'].includes(systemCode(error) ?? '')

@@ -9,7 +9,7 @@ import type {Entrance, Place} from './listener.ts'
 const AGAIN_MS_FIRST = 50
 const AGAIN_MS_MAX = 1_000
 /** The retry delay for a target that is still starting. */
-const PATIENT_MS = 50
+const STARTING_RETRY_MS = 50
 /** A unix socket with a full backlog fails the connect instead of blocking it. */
 const BUSY_MS = 20
 
@@ -222,7 +222,7 @@ class Pair {
       if (this.#over) return
       const isBusy = systemCode(error) === 'EAGAIN'
       if (isBusy || this.#relay.waitsForPeer) {
-        setTimeout(() => this.dial(to), isBusy ? BUSY_MS : PATIENT_MS)
+        setTimeout(() => this.dial(to), isBusy ? BUSY_MS : STARTING_RETRY_MS)
         return
       }
       this.#events.refused()
@@ -281,9 +281,9 @@ class Pair {
 
   /** The client has closed; the target sees that unless this direction is cut. */
   #nearClosed(broken: boolean): void {
-    const told = this.#far?.writableEnded && !broken
+    const reported = this.#far?.writableEnded && !broken
     if (this.#relay.forth.hidesEnds && this.#far && !this.#far.destroyed) this.#hidden = true
-    else if (told && !this.#far?.closed) this.#far?.once('close', () => this.destroy())
+    else if (reported && !this.#far?.closed) this.#far?.once('close', () => this.destroy())
     else this.destroy()
   }
 

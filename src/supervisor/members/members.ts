@@ -3,10 +3,10 @@ import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {type GroupName, groupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import type {NodeEffect, Requester} from '../../contracts/action.ts'
+import {describeFact, someOf} from '../../contracts/describe-facts.ts'
 import type {Fact, MembersFact, Outcome} from '../../contracts/fact.ts'
-import {inWords, someOf} from '../../contracts/facts-in-words.ts'
 import {type FirstMembers, isObserver} from '../../contracts/first-members.ts'
-import type {MembersOrder} from '../../contracts/node-control.ts'
+import type {MembersRequest} from '../../contracts/node-control.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
 import type {Rebuild} from '../../contracts/rebuild.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
@@ -14,15 +14,15 @@ import {findLeader} from '../../faults/leader.ts'
 import {given} from '../../io/node/given-time.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {newDisk, putAside} from '../files/node-folder.ts'
-import {giveFolder} from '../files/plan.ts'
-import {claimPorts, portsOfOneMore} from '../files/ports.ts'
+import {createNodeFolder} from '../files/plan.ts'
+import {claimPorts, portsOfNewNode} from '../files/ports.ts'
 import {type ClusterSpec, type SpecNode, writeSpec} from '../files/spec.ts'
 import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 
-const LOOK_MS = 40
+const POLL_MS = 40
 
-export interface MembersWorld {
+export interface MembersContext {
   spec: ClusterSpec
   dir: string
   journal: Journal
@@ -42,36 +42,36 @@ export interface MembersWorld {
 
 /** Membership changes of a running cluster, one at a time. An interrupted change resumes when it is requested again. */
 export class Members {
-  readonly #w: MembersWorld
+  readonly #context: MembersContext
   readonly #by: string
   readonly #facts: Fact[] = []
   readonly #begunMs = performance.now()
 
-  constructor(world: MembersWorld, by: Requester) {
-    this.#w = world
+  constructor(context: MembersContext, by: Requester) {
+    this.#context = context
     this.#by = `by ${by.name} (pid ${by.pid})`
   }
 
   async add(): Promise<Outcome> {
-    const {spec, dir, journal} = this.#w
+    const {spec, dir, journal} = this.#context
     await this.#leader()
     const left = spec.nodes.find(n => n.joining)
-    const node = left ?? (await this.#oneMore())
+    const node = left ?? (await this.#newNode())
     const {id} = node
     if (!left) {
       journal.add('cluster', `n${id} is added ${this.#by}`, {node: id, data: {directoryId: node.directoryId}})
-      giveFolder(dir, spec.clusterId, node)
+      createNodeFolder(dir, spec.clusterId, node)
       this.#specify([...spec.nodes, node])
       claimPorts(spec)
-      await this.#w.changed()
+      await this.#context.changed()
     }
-    await this.#tellPeers()
+    await this.#sendPeers()
     const handle = this.#node(id)
-    if (!handle.running) await this.#w.start(handle)
+    if (!handle.running) await this.#context.start(handle)
     handle.restarts = 0
     const {kafka, raft} = handle.config
-    this.#say({fact: 'member started', node: id, kafka: at(kafka), raft: at(raft), pid: handle.id?.pid})
-    await this.#order({call: 'admit', node: id, directoryId: node.directoryId})
+    this.#report({fact: 'member started', node: id, kafka: at(kafka), raft: at(raft), pid: handle.id?.pid})
+    await this.#submit({call: 'admit', node: id, directoryId: node.directoryId})
     await this.#voterOf(id, [METADATA_GROUP])
     delete node.joining
     writeSpec(dir, spec)
@@ -79,67 +79,67 @@ export class Members {
   }
 
   async remove(id: NodeId): Promise<Outcome> {
-    const {spec, dir, journal} = this.#w
+    const {spec, dir, journal} = this.#context
     const handle = this.#node(id)
     const {directoryId} = spec.nodes.find(n => n.id === id) as SpecNode
     await this.#leader()
-    this.#othersAreIn(id)
-    this.#quorumWithout(id, handle.state === 'up')
+    this.#requireNoPendingAdd(id)
+    this.#requireQuorumWithout(id, handle.state === 'up')
     const readings = await this.#readings()
     const had = replicasOf(id, readings)
-    this.#placesFor(id, had, readings)
-    if (handle.state !== 'up') this.#groupsWithout(id, readings)
+    this.#requirePlacesFor(id, had, readings)
+    if (handle.state !== 'up') this.#requireGroupQuorumsWithout(id, readings)
     journal.add('cluster', `n${id} is removed ${this.#by}`, {node: id, data: {groups: had}})
     await this.#handOver(handle)
-    await this.#order({call: 'retire', node: id, returns: false, directoryId})
+    await this.#submit({call: 'retire', node: id, returns: false, directoryId})
     await this.#without(id)
-    if (had.length > 0) this.#say({fact: 'replicas moved', node: id, groups: had})
-    if (handle.running) await this.#w.stop(handle)
+    if (had.length > 0) this.#report({fact: 'replicas moved', node: id, groups: had})
+    if (handle.running) await this.#context.stop(handle)
     this.#specify(spec.nodes.filter(n => n.id !== id))
-    await this.#w.changed()
-    await this.#tellPeers()
+    await this.#context.changed()
+    await this.#sendPeers()
     const aside = putAside(dir, id, journal.number + 1)
-    if (aside) this.#say({fact: 'data put aside', node: id, to: aside, replaced: false})
+    if (aside) this.#report({fact: 'data put aside', node: id, to: aside, replaced: false})
     return this.#done(id, 'removed')
   }
 
   async replace(id: NodeId): Promise<Outcome> {
-    const {spec, dir, journal} = this.#w
+    const {spec, dir, journal} = this.#context
     const handle = this.#node(id)
     const node = spec.nodes.find(n => n.id === id) as SpecNode
     await this.#leader(id)
-    this.#othersAreIn(id)
+    this.#requireNoPendingAdd(id)
     // A running node takes part in its own removal; a group of two would have no quorum otherwise.
     const helps = handle.state === 'up'
-    this.#quorumWithout(id, helps)
+    this.#requireQuorumWithout(id, helps)
     const readings = await this.#readings()
-    if (!helps) this.#groupsWithout(id, readings)
+    if (!helps) this.#requireGroupQuorumsWithout(id, readings)
     // A partition that only this node has moves to another one, and stays there.
     const shared = replicasOf(id, readings).filter(group => readings.some(r => replicasIn(r, group).length > 1))
     const had = new Set([METADATA_GROUP, ...shared, ...(node.replacing ?? [])])
     node.replacing = [...had]
     writeSpec(dir, spec)
     journal.add('cluster', `n${id} is replaced ${this.#by}`, {node: id, data: {groups: node.replacing}})
-    if (handle.running && !helps) await this.#w.stop(handle)
+    if (handle.running && !helps) await this.#context.stop(handle)
     await this.#handOver(handle)
-    await this.#order({call: 'retire', node: id, returns: true, directoryId: node.directoryId})
+    await this.#submit({call: 'retire', node: id, returns: true, directoryId: node.directoryId})
     const without = await this.#without(id)
-    if (handle.running) await this.#w.stop(handle)
-    this.#say({fact: 'in no group', node: id, groups: node.replacing})
-    const orders = node.replacing.flatMap(group => orderOf(group, without.get(group)))
+    if (handle.running) await this.#context.stop(handle)
+    this.#report({fact: 'in no group', node: id, groups: node.replacing})
+    const rebuilds = node.replacing.flatMap(group => rebuildOf(group, without.get(group)))
     const aside = putAside(dir, id, journal.number + 1)
-    if (aside) this.#say({fact: 'data put aside', node: id, to: aside, replaced: true})
+    if (aside) this.#report({fact: 'data put aside', node: id, to: aside, replaced: true})
     node.directoryId = randomBytes(16).toString('hex')
-    newDisk(dir, spec.clusterId, node, orders)
+    newDisk(dir, spec.clusterId, node, rebuilds)
     writeSpec(dir, spec)
-    await this.#w.changed()
-    await this.#tellPeers()
-    await this.#order({call: 'admit', node: id, directoryId: node.directoryId})
-    await this.#w.start(handle)
-    this.#say({fact: 'empty disk', node: id, directoryId: node.directoryId})
+    await this.#context.changed()
+    await this.#sendPeers()
+    await this.#submit({call: 'admit', node: id, directoryId: node.directoryId})
+    await this.#context.start(handle)
+    this.#report({fact: 'empty disk', node: id, directoryId: node.directoryId})
     await this.#voterOf(
       id,
-      orders.map(o => o.group),
+      rebuilds.map(o => o.group),
     )
     delete node.replacing
     writeSpec(dir, spec)
@@ -148,7 +148,7 @@ export class Members {
 
   /** Changes the nodes of the specification on disk first, then in memory. */
   #specify(nodes: SpecNode[]): void {
-    const {spec, dir} = this.#w
+    const {spec, dir} = this.#context
     const {voters = spec.nodes.map(n => n.id), lastNodeId = 0} = spec
     const ids = [...spec.nodes, ...nodes].map(n => n.id)
     const change = {nodes, voters, lastNodeId: Math.max(lastNodeId, ...ids)}
@@ -156,9 +156,9 @@ export class Members {
     Object.assign(spec, change)
   }
 
-  #say(fact: MembersFact): void {
+  #report(fact: MembersFact): void {
     this.#facts.push(fact)
-    this.#w.report(fact)
+    this.#context.report(fact)
   }
 
   #done(node: NodeId, effect: string): Outcome {
@@ -174,9 +174,9 @@ export class Members {
       quorum: majorityOf(voters.length),
       nodes: voters.length,
     }
-    this.#say(fact)
-    const event = this.#w.journal.add('cluster', inWords(fact).join(), {node})
-    const pid = this.#w.nodes.find(n => n.config.node === node)?.id?.pid
+    this.#report(fact)
+    const event = this.#context.journal.add('cluster', describeFact(fact).join(), {node})
+    const pid = this.#context.nodes.find(n => n.config.node === node)?.id?.pid
     const did: NodeEffect = {
       node,
       outcome: 'applied',
@@ -189,46 +189,46 @@ export class Members {
   }
 
   get #voters(): NodeHandle[] {
-    return this.#w.nodes.filter(n => !isObserver(this.#w.spec, n.config.node))
+    return this.#context.nodes.filter(n => !isObserver(this.#context.spec, n.config.node))
   }
 
   #node(id: NodeId): NodeHandle {
-    const found = this.#w.nodes.find(n => n.config.node === id)
+    const found = this.#context.nodes.find(n => n.config.node === id)
     if (found) return found
-    const there = this.#w.nodes.map(n => `n${n.config.node}`).join(' ')
+    const there = this.#context.nodes.map(n => `n${n.config.node}`).join(' ')
     throw new ChronikError('CHRONIK_NO_NODE', EXIT.usage, `Unknown node n${id}: the cluster has ${there}.`)
   }
 
-  async #oneMore(): Promise<SpecNode> {
-    const {spec} = this.#w
+  async #newNode(): Promise<SpecNode> {
+    const {spec} = this.#context
     const id = Math.max(spec.lastNodeId ?? 0, ...spec.nodes.map(n => n.id)) + 1
-    const ports = await portsOfOneMore(spec)
+    const ports = await portsOfNewNode(spec)
     return {id, directoryId: randomBytes(16).toString('hex'), ...ports, joining: true}
   }
 
   #readings(): Promise<NodeReading[]> {
-    return Promise.all(this.#w.nodes.map(n => n.ask()))
+    return Promise.all(this.#context.nodes.map(n => n.ask()))
   }
 
   /** Waits for a leader of the metadata group, and reports if it is the node `than`, which is about to leave. */
   async #leader(than: NodeId = 0): Promise<void> {
     const led = await this.#until(async () =>
-      this.#w.hasLostQuorum() ? undefined : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
+      this.#context.hasLostQuorum() ? undefined : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
     )
     if (!led) throw this.#noLeader()
-    if (led === than) this.#say({fact: 'leader leaves', node: than, group: METADATA_GROUP})
+    if (led === than) this.#report({fact: 'leader leaves', node: than, group: METADATA_GROUP})
   }
 
   /** Throws while another node is still being added: it cannot take over replicas yet. */
-  #othersAreIn(id: NodeId): void {
-    const half = this.#w.spec.nodes.find(n => n.joining && n.id !== id)
+  #requireNoPendingAdd(id: NodeId): void {
+    const half = this.#context.spec.nodes.find(n => n.joining && n.id !== id)
     if (!half) return
     const message = `n${half.id} is still being added and is not a voter yet.`
     throw new ChronikError('CHRONIK_BUSY', EXIT.labState, message, {next: 'chronik cluster add'})
   }
 
   /** Throws unless both the new and the joint configuration have a quorum. */
-  #quorumWithout(id: NodeId, itHelps: boolean): void {
+  #requireQuorumWithout(id: NodeId, itHelps: boolean): void {
     const stay = this.#voters.filter(n => n.config.node !== id)
     const able = stay.filter(n => n.state === 'up')
     const needed = majorityOf(stay.length)
@@ -239,15 +239,17 @@ export class Members {
       'CHRONIK_NO_QUORUM',
       EXIT.labState,
       stay.length === 0
-        ? `n${id} is the only ${this.#w.nodes.length > 1 ? 'voter' : 'node'}.`
+        ? `n${id} is the only ${this.#context.nodes.length > 1 ? 'voter' : 'node'}.`
         : `Without n${id} there would be no quorum: ${others}; it needs ${both}.`,
       {next: stay.length === 0 ? 'chronik cluster add' : 'chronik start'},
     )
   }
 
   /** Throws unless every group can commit the removal without this node, which is down. */
-  #groupsWithout(id: NodeId, readings: readonly NodeReading[]): void {
-    const up = new Set(this.#w.nodes.filter(n => n.state === 'up' && n.config.node !== id).map(n => n.config.node))
+  #requireGroupQuorumsWithout(id: NodeId, readings: readonly NodeReading[]): void {
+    const up = new Set(
+      this.#context.nodes.filter(n => n.state === 'up' && n.config.node !== id).map(n => n.config.node),
+    )
     const stuck = new Set<GroupName>()
     for (const {live} of readings)
       for (const {group, voters} of live?.groups.filter(g => !g.former) ?? [])
@@ -258,8 +260,8 @@ export class Members {
   }
 
   /** Every replica needs a running node that does not hold its partition yet. */
-  #placesFor(id: NodeId, had: readonly GroupName[], readings: readonly NodeReading[]): void {
-    const others = this.#w.nodes.filter(n => n.config.node !== id)
+  #requirePlacesFor(id: NodeId, had: readonly GroupName[], readings: readonly NodeReading[]): void {
+    const others = this.#context.nodes.filter(n => n.config.node !== id)
     const full = had.filter(group => {
       const replicas = new Set(readings.flatMap(r => replicasIn(r, group)))
       return others.every(n => replicas.has(n.config.node))
@@ -290,25 +292,26 @@ export class Members {
     const {node} = handle.config
     const led = (handle.live?.groups ?? []).filter(g => g.role === 'leader').map(g => g.group)
     if (led.length === 0) return
-    this.#say({fact: 'hands over', node, groups: led})
+    this.#report({fact: 'hands over', node, groups: led})
     // The removal works without the transfer.
     await handle
       .members({call: 'hand-over'})
-      .catch(error => this.#say({fact: 'not handed over', node, why: messageOf(error)}))
+      .catch(error => this.#report({fact: 'not handed over', node, why: messageOf(error)}))
   }
 
   /** Sends the peer addresses to every running node. */
-  async #tellPeers(): Promise<void> {
-    for (const n of this.#w.nodes) if (n.running && !n.paused) await n.members({call: 'peers', peers: n.config.peers})
+  async #sendPeers(): Promise<void> {
+    for (const n of this.#context.nodes)
+      if (n.running && !n.paused) await n.members({call: 'peers', peers: n.config.peers})
   }
 
   /** Any node will do: it forwards the command to the leader. */
-  async #order(order: MembersOrder & {node: NodeId}): Promise<void> {
-    const able = this.#w.nodes.filter(n => n.state === 'up' && n.config.node !== order.node)
+  async #submit(request: MembersRequest & {node: NodeId}): Promise<void> {
+    const able = this.#context.nodes.filter(n => n.state === 'up' && n.config.node !== request.node)
     const leads = (n: NodeHandle): number => Number(n.group(METADATA_GROUP)?.role === 'leader')
     const [first] = able.sort((a, b) => leads(b) - leads(a))
-    if (!first) throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#w.leaderless()}.`)
-    await first.members(order)
+    if (!first) throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#context.leaderless()}.`)
+    await first.members(request)
   }
 
   /** Waits until no group has this node in its configuration. Returns each group's state on its leader. */
@@ -316,7 +319,7 @@ export class Members {
     let left: string[] = []
     const found = await this.#until(async () => {
       const readings = await this.#readings()
-      left = stillIn(id, readings, this.#w.spec)
+      left = stillIn(id, readings, this.#context.spec)
       return left.length > 0 ? undefined : leadersIn(readings)
     })
     if (found) return found
@@ -324,7 +327,7 @@ export class Members {
   }
 
   async #voterOf(id: NodeId, groups: readonly GroupName[]): Promise<void> {
-    const {spec} = this.#w
+    const {spec} = this.#context
     let left: GroupName[] = []
     const done = await this.#until(async () => {
       const readings = await this.#readings()
@@ -340,27 +343,29 @@ export class Members {
     if (!done) throw this.#late(`n${id} is not yet a voter of ${someOf(left)}`)
     const observes = isObserver(spec, id)
     const voting = groups.filter(group => !observes || group !== METADATA_GROUP)
-    if (observes) this.#say({fact: 'observer of', node: id, group: METADATA_GROUP})
-    if (voting.length > 0) this.#say({fact: 'voter of', node: id, groups: voting})
+    if (observes) this.#report({fact: 'observer of', node: id, group: METADATA_GROUP})
+    if (voting.length > 0) this.#report({fact: 'voter of', node: id, groups: voting})
   }
 
   #late(what: string): ChronikError {
-    const message = `${what} after ${this.#w.withinMs / 1_000} s; the change is still in progress.`
+    const message = `${what} after ${this.#context.withinMs / 1_000} s; the change is still in progress.`
     return new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message, {next: 'chronik status'})
   }
 
   #noLeader(): ChronikError {
-    return new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#w.leaderless()}.`, {next: 'chronik start'})
+    return new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#context.leaderless()}.`, {
+      next: 'chronik start',
+    })
   }
 
   /** Undefined on a timeout. Throws once the quorum is lost: no node can be started while this action runs. */
   #until<T>(condition: () => Promise<T | undefined>): Promise<T | undefined> {
     const poll = async (): Promise<T | undefined> => {
       const found = await condition()
-      if (found === undefined && this.#w.hasLostQuorum()) throw this.#noLeader()
+      if (found === undefined && this.#context.hasLostQuorum()) throw this.#noLeader()
       return found
     }
-    return given.until(poll, {withinMs: this.#w.withinMs, everyMs: LOOK_MS})
+    return given.until(poll, {withinMs: this.#context.withinMs, everyMs: POLL_MS})
   }
 }
 
@@ -415,7 +420,7 @@ function replicasOf(id: NodeId, readings: readonly NodeReading[]): GroupName[] {
 }
 
 /** What a rebuilt replica needs before it may vote: everything that was committed when its removal took effect. */
-function orderOf(group: GroupName, state: GroupState | undefined): Rebuild[] {
+function rebuildOf(group: GroupName, state: GroupState | undefined): Rebuild[] {
   return state ? [{formatVersion: 1, group, term: state.term, vote: state.leader, until: state.commit}] : []
 }
 

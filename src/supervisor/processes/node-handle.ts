@@ -1,8 +1,8 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {sameJson} from '../../base/same-json.ts'
-import type {InsideOrder, InsideResponses} from '../../contracts/inside.ts'
+import type {InsideRequest, InsideResponses} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
-import type {MembersOrder} from '../../contracts/node-control.ts'
+import type {MembersRequest} from '../../contracts/node-control.ts'
 import type {GroupChange, GroupState, NodeLive} from '../../contracts/node-state.ts'
 import type {NodeFailure, NodeReading, NodeStateWord} from '../../contracts/supervisor-protocol.ts'
 import type {IncarnationMonitor, StateError} from '../../engines/engine.ts'
@@ -97,11 +97,11 @@ export abstract class NodeHandle {
   /** From now on, expects an exit by SIGKILL at a crash point, and no other. Undefined cancels that. */
   abstract expectKilled(by: string | undefined): void
   /** Injects a fault inside the node; returns the node's measurement of it. */
-  abstract inject<O extends InsideOrder>(order: O): Promise<InsideResponses[O['call']]>
+  abstract inject<O extends InsideRequest>(request: O): Promise<InsideResponses[O['call']]>
   /** `confirmPaused` shows whether it took effect. False: it had already exited. */
   abstract pause(): Promise<boolean>
   /** The evidence that it is paused; undefined if there was none in time. */
-  abstract held(): Promise<string | undefined>
+  abstract confirmPaused(): Promise<string | undefined>
   abstract resume(): Promise<boolean>
   /**
    * At the shutdown of the cluster: SIGTERM then SIGKILL, or SIGKILL alone; reports which was needed. An attached node
@@ -110,7 +110,7 @@ export abstract class NodeHandle {
   abstract end(mode: 'stop' | 'kill', by: string): Promise<{stopped: boolean; note?: string}>
 
   /** The logged state of the last incarnation after its exit: it may have logged its recovery before a crash. */
-  protected lastTold: NodeReading['told']
+  protected lastLoggedState: NodeReading['told']
 
   protected become(state: NodeStateWord, detail?: string): void {
     this.state = state
@@ -120,23 +120,23 @@ export abstract class NodeHandle {
   }
 
   /** For engines that report their recovery only in their log. */
-  told(): NodeReading['told'] {
-    return this.monitor ? this.monitor.told?.() : this.lastTold
+  loggedState(): NodeReading['told'] {
+    return this.monitor ? this.monitor.loggedState?.() : this.lastLoggedState
   }
 
   /** Its directory id is not the one that the other nodes know, so they refuse it. */
   get otherDisk(): boolean {
-    const {directoryId: told} = this.live ?? {}
+    const {directoryId: reported} = this.live ?? {}
     const {directoryId: known} = this.config
-    return Boolean(told && known) && told !== known
+    return Boolean(reported && known) && reported !== known
   }
 
   /** Sends a membership request to the node. */
-  async members(order: MembersOrder): Promise<void> {
+  async members(request: MembersRequest): Promise<void> {
     const {monitor} = this
     if (!this.running || this.paused || !monitor?.members)
       throw new ChronikError('CHRONIK_NOT_RUNNING', EXIT.labState, `n${this.config.node} is ${this.state}.`)
-    await monitor.members(order, MEMBERS_MS)
+    await monitor.members(request, MEMBERS_MS)
   }
 
   group(name: string): GroupState | undefined {
@@ -146,7 +146,7 @@ export abstract class NodeHandle {
     return this.#named.byName.get(name)
   }
 
-  protected took(live: NodeLive): void {
+  protected setState(live: NodeLive): void {
     // A copy, because later changes update the stored state in place, and the caller needs the original response.
     const before = this.live
     this.live = {...live, groups: live.groups.map(g => ({...g}))}
@@ -165,8 +165,8 @@ export abstract class NodeHandle {
     const group = this.group(change.group)
     if (group) {
       const {role, leader, term, vote, commit, applied, lastIndex, lastTerm, synced, syncedTerm, serving} = change
-      const told = {role, leader, term, vote, commit, applied, lastIndex, lastTerm, synced, syncedTerm, serving}
-      Object.assign(group, told)
+      const reported = {role, leader, term, vote, commit, applied, lastIndex, lastTerm, synced, syncedTerm, serving}
+      Object.assign(group, reported)
       // Stale members next to the new applied index would be a configuration that no node has.
       const {voters = group.voters, votersOutgoing, learners} = change.members ?? group
       Object.assign(group, {voters, votersOutgoing, learners})
@@ -198,7 +198,7 @@ export abstract class NodeHandle {
     const {node} = this.config
     const {monitor} = this
     const reading = (live: NodeLive | undefined, why?: string): NodeReading => {
-      const told = this.told()
+      const reported = this.loggedState()
       return {
         node,
         source: monitor?.source ?? 'control',
@@ -207,7 +207,7 @@ export abstract class NodeHandle {
         monotonicMs: performance.now(),
         wallMs: Date.now(),
         ...(live ? {live} : {}),
-        ...(told ? {told} : {}),
+        ...(reported ? {told: reported} : {}),
         ...(why ? {why} : {}),
       }
     }
@@ -216,6 +216,6 @@ export abstract class NodeHandle {
     const live = await monitor.ask(ASK_MS)
     return live
       ? reading(live)
-      : reading(undefined, this.stateError?.message ?? `n${node} did not answer within ${ASK_MS} ms`)
+      : reading(undefined, this.stateError?.message ?? `n${node} did not respond within ${ASK_MS} ms`)
   }
 }

@@ -4,7 +4,7 @@ import type {Duplex} from 'node:stream'
 import {execa} from 'execa'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
-import type {InsideOrder, InsideResponses} from '../../contracts/inside.ts'
+import type {InsideRequest, InsideResponses} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
 import {ANOTHER_DISK, type NodeFailure, type NodeStateWord, PORT_TAKEN} from '../../contracts/supervisor-protocol.ts'
@@ -21,7 +21,7 @@ import type {ProcessList} from './process-list.ts'
 
 /** A larger log is rotated at the next start of its node. While the node runs, it is truncated, with an event. */
 const LOG_BYTES_MAX = 256 * 1024 * 1024
-const LOG_LOOK_MS = 1_000
+const LOG_POLL_MS = 1_000
 /** The time limit for SIGSTOP to take effect. */
 const STOPPED_MS = 1_000
 const DYING_MS = 1_000
@@ -163,7 +163,7 @@ export class ProcessHandle extends NodeHandle {
       this.id = {pid: child.pid, startTime: startTimeOf(child.pid) ?? ''}
       this.#processes.started(this.config.node, this.id)
     }
-    const looking = setInterval(() => this.#lookAtLog(), LOG_LOOK_MS)
+    const looking = setInterval(() => this.#limitLogSize(), LOG_POLL_MS)
     this.become('starting')
     child.stdin.on('error', () => undefined)
     const exit = new Promise<string>(resolve => {
@@ -175,14 +175,14 @@ export class ProcessHandle extends NodeHandle {
       clearInterval(looking)
       this.#ended(how)
     })
-    const monitor = this.#engine.attend(
+    const monitor = this.#engine.monitor(
       this.config,
       {
-        says: child.stdio[3],
+        readyStream: child.stdio[3],
         pid: child.pid ?? 0,
         logFile: this.logFile,
         logFrom: this.logFrom,
-        took: live => this.took(live),
+        reportState: live => this.setState(live),
         changed: change => this.change(change),
         stateFailed: error => {
           this.stateError = error
@@ -224,8 +224,8 @@ export class ProcessHandle extends NodeHandle {
   }
 
   /** Groups are opened after the start, too, and a refused one may be deleted. */
-  protected override took(live: NodeLive): void {
-    super.took(live)
+  protected override setState(live: NodeLive): void {
+    super.setState(live)
     const [state, detail] = this.#upOrRefused()
     const isKnown = this.state === 'up' || this.state === 'refused'
     if (isKnown && (state !== this.state || detail !== this.detail)) this.become(state, detail)
@@ -252,7 +252,7 @@ export class ProcessHandle extends NodeHandle {
   }
 
   /** The node writes directly to the file, so excess output can only be discarded afterwards. */
-  #lookAtLog(): void {
+  #limitLogSize(): void {
     try {
       const {size} = statSync(this.logFile)
       if (size <= this.#logBytesMax) return
@@ -280,7 +280,7 @@ export class ProcessHandle extends NodeHandle {
     this.#processes.gone(this.config.node)
     // Closing reads its log to the end.
     this.monitor?.close()
-    this.lastTold = this.monitor?.told?.()
+    this.lastLoggedState = this.monitor?.loggedState?.()
     this.monitor = undefined
     this.stateError = undefined
     const guard = child?.stdio[3] as Duplex | undefined
@@ -338,7 +338,7 @@ export class ProcessHandle extends NodeHandle {
     this.#expectedHow = 'SIGKILL'
   }
 
-  async inject<O extends InsideOrder>(order: O): Promise<InsideResponses[O['call']]> {
+  async inject<O extends InsideRequest>(request: O): Promise<InsideResponses[O['call']]> {
     const {node} = this.config
     const monitor = this.monitor
     if (!this.running || this.paused || !monitor)
@@ -354,7 +354,7 @@ export class ProcessHandle extends NodeHandle {
         EXIT.labState,
         `Not supported: chronik cannot inject faults inside ${this.#engine.name}.`,
       )
-    return monitor.inject(order, INJECT_MS + (order.call === 'disk' ? (order.trouble.syncDelayMs ?? 0) : 0))
+    return monitor.inject(request, INJECT_MS + (request.call === 'disk' ? (request.trouble.syncDelayMs ?? 0) : 0))
   }
 
   async pause(): Promise<boolean> {
@@ -364,7 +364,7 @@ export class ProcessHandle extends NodeHandle {
     return true
   }
 
-  async held(): Promise<string | undefined> {
+  async confirmPaused(): Promise<string | undefined> {
     await this.#signalled
     const {id} = this
     if (id) await given.until(() => isStopped(id), {withinMs: STOPPED_MS, everyMs: 2})

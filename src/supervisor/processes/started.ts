@@ -45,17 +45,17 @@ export function startedFact(
 ): Fact {
   const {end, upMs, afterMs, onDisk} = seen
   const state = n.group(group)
-  const recovered: Partial<RecoveryReport> | undefined = state?.recovery ?? n.told()?.hardState
+  const recovered: Partial<RecoveryReport> | undefined = state?.recovery ?? n.loggedState()?.hardState
   return {
     fact: 'started',
     node: n.config.node,
     upMs,
-    is: howItIs(),
+    is: progressOf(),
     recovered: recovered && {term: recovered.term, vote: recovered.vote, commit: recovered.commit},
     onDisk: onDisk && {term: onDisk.term, vote: onDisk.vote, commit: onDisk.commit, file: onDisk.file, at: onDisk.at},
   }
 
-  function howItIs(): Started['is'] {
+  function progressOf(): Started['is'] {
     const error = n.failure?.output.isError ? `: ${n.failure.output.lines.join(' ')}` : ''
     if (end === 'gone') return {now: 'gone', state: n.state, why: n.detail && `${n.detail}${error}`}
     if (n.otherDisk) return {now: 'another disk'}

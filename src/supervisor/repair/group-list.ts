@@ -15,9 +15,9 @@ import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 
 const FILE = 'groups.log'
-const LOOK_MS = 50
+const POLL_MS = 50
 
-export interface MendWorld {
+export interface ListingContext {
   dir: string
   journal: Journal
   nodes: readonly NodeHandle[]
@@ -26,7 +26,7 @@ export interface MendWorld {
 }
 
 /** What the other nodes know of the groups that a damaged groups.log may have listed. */
-interface Elsewhere {
+interface PeerKnowledge {
   /** Groups that other nodes hold with this one as a voter. */
   shared: ReadonlySet<GroupName>
   topics: ReadonlySet<string>
@@ -39,7 +39,7 @@ interface Elsewhere {
  * Damage at the end of the file looks like a torn line. If the lost line recorded the deletion of a topic, the file
  * lists groups that exist nowhere; they are removed.
  */
-export async function mendListing(n: NodeHandle, w: MendWorld): Promise<Fact[]> {
+export async function repairListing(n: NodeHandle, w: ListingContext): Promise<Fact[]> {
   const {node, dataDir} = n.config
   const path = join(dataDir, FILE)
   const read = readGroupsLog(nodeFiles, path, {goOn: true})
@@ -59,14 +59,14 @@ export async function mendListing(n: NodeHandle, w: MendWorld): Promise<Fact[]> 
     group === METADATA_GROUP || onDisk.has(group) || shared.has(group) || topics.has(topicOf(group))
   const deleted = [...listed.keys()].filter(group => !exists(group))
   if (!damage && deleted.length === 0) return []
-  const mended = new Map([...listed].filter(([group]) => exists(group)))
+  const repaired = new Map([...listed].filter(([group]) => exists(group)))
   for (const [group, logId] of onDisk)
-    if (!mended.has(group) && (shared.has(group) || !removed.has(group))) mended.set(group, logId)
-  const lost = [...shared].filter(group => !mended.has(group))
-  for (const group of lost) mended.set(group, randomBytes(8))
+    if (!repaired.has(group) && (shared.has(group) || !removed.has(group))) repaired.set(group, logId)
+  const lost = [...shared].filter(group => !repaired.has(group))
+  for (const group of lost) repaired.set(group, randomBytes(8))
   const aside = keep(w, n, path, damage?.at ?? 0)
   const fresh = `${path}.tmp`
-  writeFileSync(fresh, Buffer.concat([...mended].map(([group, logId]) => encodeGroupsLine('+', logId, group))), {
+  writeFileSync(fresh, Buffer.concat([...repaired].map(([group, logId]) => encodeGroupsLine('+', logId, group))), {
     mode: 0o600,
   })
   sync(fresh)
@@ -74,16 +74,16 @@ export async function mendListing(n: NodeHandle, w: MendWorld): Promise<Fact[]> 
   renameSync(fresh, path)
   sync(dataDir)
   const why = damage ? `was damaged at byte ${damage.at}` : `listed ${deleted.length} groups of deleted topics`
-  const what = `${mended.size} groups, ${lost.length} of them lost`
+  const what = `${repaired.size} groups, ${lost.length} of them lost`
   w.journal.add('healed', `n${node} groups.log ${why} and was rewritten: ${what}`, {node, data: {...damage, aside}})
   if (!damage) return [{fact: 'deleted groups unlisted', node, groups: deleted, kept: aside}]
   const {at, why: found} = damage
-  return [{fact: 'listing renewed', node, at, why: found, groups: mended.size, lost: lost.length, kept: aside}]
+  return [{fact: 'listing renewed', node, at, why: found, groups: repaired.size, lost: lost.length, kept: aside}]
 }
 
 const topicOf = (group: GroupName): string => group.slice(0, group.lastIndexOf('/'))
 
-async function askOthers(n: NodeHandle, w: MendWorld): Promise<Elsewhere | {why: string}> {
+async function askOthers(n: NodeHandle, w: ListingContext): Promise<PeerKnowledge | {why: string}> {
   const {node} = n.config
   let why = ''
   const found = await given.until(
@@ -97,7 +97,7 @@ async function askOthers(n: NodeHandle, w: MendWorld): Promise<Elsewhere | {why:
       const shared = [...known.voters].filter(([, voters]) => voters.includes(node)).map(([group]) => group)
       return {topics: known.topics, shared: new Set(shared)}
     },
-    {withinMs: w.leaderWithinMs, everyMs: LOOK_MS},
+    {withinMs: w.leaderWithinMs, everyMs: POLL_MS},
   )
   return found ?? {why}
 }
@@ -120,7 +120,7 @@ export function knownBy(
   return isLed ? {topics, voters} : {why: `${METADATA_GROUP} has no leader`}
 }
 
-function keep({dir, journal}: MendWorld, n: NodeHandle, path: string, at: number): string {
+function keep({dir, journal}: ListingContext, n: NodeHandle, path: string, at: number): string {
   const folder = join(dir, ASIDE)
   mkdirSync(folder, {recursive: true, mode: 0o700})
   const aside = join(folder, `n${n.config.node}-${journal.number + 1}-${FILE}@${at}`)

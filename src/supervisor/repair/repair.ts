@@ -4,8 +4,8 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId, splitGroupName} from '../../base/ids.ts'
 import {oneLine} from '../../base/one-line.ts'
 import type {NodeEffect, Requester} from '../../contracts/action.ts'
+import {describeFact} from '../../contracts/describe-facts.ts'
 import type {Fact} from '../../contracts/fact.ts'
-import {inWords} from '../../contracts/facts-in-words.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
 import type {Rebuild} from '../../contracts/rebuild.ts'
 import {groupPlaces, readNode} from '../../inspect/node.ts'
@@ -13,14 +13,14 @@ import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {ASIDE} from '../faults/damage-file.ts'
-import {sync, writeOrder} from '../files/node-folder.ts'
+import {sync, writeRebuild} from '../files/node-folder.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
-import {knownBy, type MendWorld, mendListing} from './group-list.ts'
+import {knownBy, type ListingContext, repairListing} from './group-list.ts'
 
-const LOOK_MS = 50
+const POLL_MS = 50
 const TOPIC_FILE = 'topic.json'
 
-export interface RepairWorld extends MendWorld {
+export interface RepairContext extends ListingContext {
   stop(n: NodeHandle): Promise<unknown>
   start(n: NodeHandle): Promise<unknown>
   /** The time limit (ms) for the rebuilt replicas to catch up. */
@@ -31,7 +31,7 @@ export interface RepairWorld extends MendWorld {
 export async function repairNode(
   n: NodeHandle,
   by: Requester,
-  w: RepairWorld,
+  w: RepairContext,
 ): Promise<{effect: NodeEffect; facts: Fact[]}> {
   const {node, dataDir} = n.config
   if (n.running) await n.ask()
@@ -46,14 +46,14 @@ export async function repairNode(
   if (n.running) await w.stop(n)
   let facts: Fact[]
   try {
-    facts = await mendListing(n, w)
+    facts = await repairListing(n, w)
   } catch (error) {
     // Nothing was changed, so the node is started again.
     if (told.length > 0) await w.start(n)
     throw error
   }
   const damaged = readNode(nodeFiles, dataDir).filter(g => g.damage.length > 0)
-  const unsound = new Set([...refused, ...damaged.flatMap(g => g.damage)].map(d => d.file))
+  const invalid = new Set([...refused, ...damaged.flatMap(g => g.damage)].map(d => d.file))
   const groups = [...new Set([...told, ...damaged.map(g => g.group)])].sort(metadataFirst)
   if (groups.length === 0) {
     await w.start(n)
@@ -67,32 +67,32 @@ export async function repairNode(
       facts: [{fact: 'nothing to repair', node, running: false}],
     }
   }
-  let orders: Rebuild[]
+  let rebuilds: Rebuild[]
   try {
-    const found = await Promise.all(groups.map(group => orderFor(group, node, w)))
-    orders = found.filter(order => order !== 'deleted')
+    const found = await Promise.all(groups.map(group => rebuildFor(group, node, w)))
+    rebuilds = found.filter(rebuild => rebuild !== 'deleted')
   } catch (error) {
     // Nothing was changed, so the node is started again.
     if (told.length > 0) await w.start(n)
     throw error
   }
   const begun = performance.now()
-  for (const order of orders) {
-    const found = damaged.find(g => g.group === order.group)?.damage[0]
-    const topicFile = topicFileOf(dataDir, order.group)
-    const aside = moveAside(w, node, dataDir, order)
+  for (const rebuild of rebuilds) {
+    const found = damaged.find(g => g.group === rebuild.group)?.damage[0]
+    const topicFile = topicFileOf(dataDir, rebuild.group)
+    const aside = moveAside(w, node, dataDir, rebuild)
     // Without this file, and with only logs that are being rebuilt, the node writes it again.
-    if (unsound.delete(topicFile)) putTopicFileAside(join(dataDir, topicFile), aside)
+    if (invalid.delete(topicFile)) putTopicFileAside(join(dataDir, topicFile), aside)
     const damage = found && {file: found.file, at: found.at, why: found.why}
-    facts.push({fact: 'moved aside', node, group: order.group, damage, to: aside})
+    facts.push({fact: 'moved aside', node, group: rebuild.group, damage, to: aside})
     w.journal.add(
       'healed',
-      `n${node} repair of ${order.group}: backed up, to be rebuilt from the other replicas, by ${by.name} (pid ${by.pid})`,
-      {node, data: {...order, aside}},
+      `n${node} repair of ${rebuild.group}: backed up, to be rebuilt from the other replicas, by ${by.name} (pid ${by.pid})`,
+      {node, data: {...rebuild, aside}},
     )
   }
   await w.start(n)
-  const ordered = orders.map(o => o.group)
+  const ordered = rebuilds.map(o => o.group)
   const {rebuilt, left} = await caughtUp(n, ordered, w)
   const afterMs = Math.round(performance.now() - begun)
   if (rebuilt.length === 0)
@@ -105,7 +105,7 @@ export async function repairNode(
     if (left.includes(group)) return {fact: 'still rebuilding', node, group, afterMs}
     return {fact: 'rebuilt', node, group, synced, term}
   })
-  const event = w.journal.add('healed', ends.flatMap(inWords).join('; '), {node})
+  const event = w.journal.add('healed', ends.flatMap(describeFact).join('; '), {node})
   const effect = left.length > 0 ? 'rebuilding' : 'repaired'
   const outcome = left.length > 0 ? 'unconfirmed' : 'applied'
   return {effect: {node, outcome, effect, afterMs, event: event.number}, facts: [...facts, ...ends]}
@@ -119,18 +119,18 @@ const metadataFirst = (a: GroupName, b: GroupName): number =>
  * must respond: any one may hold a vote of this node, or an entry that it acknowledged. The group of a deleted topic
  * needs no rebuild, because the node moves it aside when it learns of the deletion.
  */
-async function orderFor(group: GroupName, node: NodeId, w: RepairWorld): Promise<Rebuild | 'deleted'> {
+async function rebuildFor(group: GroupName, node: NodeId, w: RepairContext): Promise<Rebuild | 'deleted'> {
   let why = ''
-  const order = await given.until(
+  const rebuild = await given.until(
     async () => {
       const found = await others(group, node, w)
       if ('order' in found) return found.order
       why = found.why
       return undefined
     },
-    {withinMs: w.leaderWithinMs, everyMs: LOOK_MS},
+    {withinMs: w.leaderWithinMs, everyMs: POLL_MS},
   )
-  if (order) return order
+  if (rebuild) return rebuild
   throw new ChronikError(
     'CHRONIK_NO_REPAIR',
     EXIT.labState,
@@ -142,7 +142,7 @@ async function orderFor(group: GroupName, node: NodeId, w: RepairWorld): Promise
 async function others(
   group: GroupName,
   node: NodeId,
-  w: RepairWorld,
+  w: RepairContext,
 ): Promise<{order: Rebuild | 'deleted'} | {why: string}> {
   const readings = await Promise.all(w.nodes.filter(n => n.config.node !== node).map(n => n.ask()))
   const states = new Map<NodeId, GroupState>()
@@ -182,15 +182,15 @@ function putTopicFileAside(path: string, aside: string): void {
 }
 
 /** Moves the whole directory to `aside`, and creates a new one with only the rebuild file. Durable on return. */
-function moveAside({dir, journal}: RepairWorld, node: NodeId, dataDir: string, order: Rebuild): string {
-  const {topic, partition} = splitGroupName(order.group)
-  const place = groupPlaces(nodeFiles, dataDir).find(p => p.group === order.group)
-  const from = place?.dir ?? join(dataDir, 'wal', order.group)
+function moveAside({dir, journal}: RepairContext, node: NodeId, dataDir: string, rebuild: Rebuild): string {
+  const {topic, partition} = splitGroupName(rebuild.group)
+  const place = groupPlaces(nodeFiles, dataDir).find(p => p.group === rebuild.group)
+  const from = place?.dir ?? join(dataDir, 'wal', rebuild.group)
   const aside = join(dir, ASIDE, `n${node}-${journal.number + 1}-${topic}-${partition}`)
   mkdirSync(aside, {recursive: true, mode: 0o700})
   if (existsSync(from)) renameSync(from, join(aside, 'log'))
   if (place && existsSync(place.snapshotDir)) renameSync(place.snapshotDir, join(aside, 'snapshots'))
-  writeOrder(dataDir, from, order)
+  writeRebuild(dataDir, from, rebuild)
   return aside
 }
 
@@ -198,7 +198,7 @@ function moveAside({dir, journal}: RepairWorld, node: NodeId, dataDir: string, o
 async function caughtUp(
   n: NodeHandle,
   groups: GroupName[],
-  w: RepairWorld,
+  w: RepairContext,
 ): Promise<Record<'rebuilt' | 'left', GroupName[]>> {
   let rebuilt = groups
   let left: GroupName[] = []
@@ -214,7 +214,7 @@ async function caughtUp(
       })
       return left.length === 0 || !n.running
     },
-    {withinMs: w.caughtUpWithinMs, everyMs: LOOK_MS},
+    {withinMs: w.caughtUpWithinMs, everyMs: POLL_MS},
   )
   return {rebuilt, left}
 }

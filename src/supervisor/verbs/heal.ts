@@ -3,15 +3,15 @@ import type {Outcome} from '../../contracts/fact.ts'
 import {undoDamages} from '../faults/damage.ts'
 import type {Fault} from '../faults/list.ts'
 import {startOne} from './start.ts'
-import {type Cluster, type Order, onEach, type Verb} from './verb.ts'
+import {type ActionContext, type Cluster, onEach, type Verb} from './verb.ts'
 
 /**
  * Heals the named faults, those on the selected nodes, or all. A killed or stopped node is started only if its fault is
  * named, or with `start`.
  */
 export const heal: Verb<'heal'> = {
-  async run(action, cluster, order) {
-    const {by} = order
+  async run(action, cluster, context) {
+    const {by} = context
     const done: Outcome = {did: [], facts: []}
     const failed: unknown[] = []
     // One failed heal does not prevent the others.
@@ -28,10 +28,10 @@ export const heal: Verb<'heal'> = {
     const faults = action.faults
       ? action.faults.map(name => faultNamed(name, cluster)).filter(f => f !== undefined)
       : cluster.faults.all().filter(f => !on || f.nodes.some(n => on.includes(n)))
-    for (const fault of faults.sort((a, b) => turnOf(a) - turnOf(b))) {
+    for (const fault of faults.sort((a, b) => healRank(a) - healRank(b))) {
       // Dead nodes stay dead unless that fault is named.
       if ((fault.kind === 'kill' || fault.kind === 'stop') && !action.faults) continue
-      await take(healOne(fault, cluster, order))
+      await take(healOne(fault, cluster, context))
     }
     if (!action.faults) {
       const stopped = cluster.namedOr(action.who, n => !n.running)
@@ -51,15 +51,15 @@ export const heal: Verb<'heal'> = {
 }
 
 /** The order of healing: a paused node cannot reset its clock, and a held request needs an open link. */
-function turnOf({kind, undo}: Fault): number {
+function healRank({kind, undo}: Fault): number {
   return kind === 'pause' ? 0 : 'disarm' in undo ? 2 : 1
 }
 
-async function healOne(fault: Fault, cluster: Cluster, order: Order): Promise<Outcome> {
+async function healOne(fault: Fault, cluster: Cluster, context: ActionContext): Promise<Outcome> {
   const {undo} = fault
   if ('act' in undo) {
-    const done = await cluster.alsoDo(undo.act, order)
-    cluster.faults.healed(fault, `by ${order.by.name}`)
+    const done = await cluster.alsoDo(undo.act, context)
+    cluster.faults.healed(fault, `by ${context.by.name}`)
     return done
   }
   const did = fault.nodes.map(node => ({node, outcome: 'applied' as const, effect: 'healed', event: fault.event}))

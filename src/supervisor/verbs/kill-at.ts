@@ -1,7 +1,7 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {formatDuration} from '../../base/units.ts'
-import {inOneWord, type NodeEffect, type Requester} from '../../contracts/action.ts'
+import {type NodeEffect, type Requester, shortName} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {Journal} from '../journal.ts'
@@ -30,7 +30,7 @@ export async function killAt(
   const did = await Promise.all(
     who.map(async (n): Promise<NodeEffect> => {
       const {node} = n.config
-      const asked = `${inOneWord(by)}, at ${point}`
+      const asked = `${shortName(by)}, at ${point}`
       const down = !n.running
       const was = n.group(o.group)?.role
       const event = o.journal.add(

@@ -3,7 +3,7 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {formatDuration} from '../../base/units.ts'
-import {inOneWord, type NodeEffect} from '../../contracts/action.ts'
+import {type NodeEffect, shortName} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {removedBy} from '../../contracts/power-loss.ts'
 import {within} from '../../engines/within.ts'
@@ -12,53 +12,61 @@ import {losePower, mustBeLossy, requireWriteTracking, writersMustEnd} from '../f
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {killAt, waitWhen} from './kill-at.ts'
 import {startAgainAfter} from './start-again.ts'
-import {allDone, type Cluster, type Order, processOf, type Verb} from './verb.ts'
+import {type ActionContext, allDone, type Cluster, processOf, type Verb} from './verb.ts'
 
 type Kill = Extract<Action, {do: 'kill'}>
 
 const LEADER_MS = 30_000
 /** How long an exit is awaited after a signal other than SIGKILL, which a program may ignore. */
-const MORTAL_MS = 10_000
+const EXIT_MS = 10_000
 /** The default time limit for reaching a crash point or a condition. */
-const MOMENT_MS = 30_000
+const TRIGGER_MS = 30_000
 
 /** Sends SIGKILL or another signal: at once, at a crash point, when a condition holds, or repeatedly. */
 export const kill: Verb<'kill'> = {
   waits: ({repeat = 1, when, at}) => repeat > 1 || when !== undefined || at !== undefined,
-  run(action, cluster, order) {
-    if ((action.repeat ?? 1) > 1) return killRepeatedly(action, cluster, order)
-    if (action.when !== undefined) return killWhen(action, action.when, cluster, order)
-    if (action.at !== undefined) return killAtPoint(action, action.at, cluster, order)
-    if (action.afterStartMs !== undefined) return killStarting(action, action.afterStartMs, cluster, order)
-    return killNow(action, cluster, order)
+  run(action, cluster, context) {
+    if ((action.repeat ?? 1) > 1) return killRepeatedly(action, cluster, context)
+    if (action.when !== undefined) return killWhen(action, action.when, cluster, context)
+    if (action.at !== undefined) return killAtPoint(action, action.at, cluster, context)
+    if (action.afterStartMs !== undefined) return killStarting(action, action.afterStartMs, cluster, context)
+    return killNow(action, cluster, context)
   },
 }
 
-async function killNow(action: Kill, cluster: Cluster, order: Order): Promise<Outcome> {
-  const {by} = order
+async function killNow(action: Kill, cluster: Cluster, context: ActionContext): Promise<Outcome> {
+  const {by} = context
   if (action.powerLoss) mustBeLossy(cluster.spec)
   const who = await cluster.chosen(action.who)
   if (action.powerLoss) requireWriteTracking(who, cluster.spec)
   startAgainAfter(action.forMs, 'kill', who, cluster, by)
   const facts: Fact[] = []
-  const say = (fact: Fact): void => {
+  const report = (fact: Fact): void => {
     facts.push(fact)
-    order.report(fact)
+    context.report(fact)
   }
   const group = action.who.group ?? cluster.metadataGroup
   const led = cluster.leader(group)
   const replicas = group === cluster.metadataGroup ? undefined : led?.node.group(group)?.voters
-  const orderedMs = performance.now()
-  const did = await allDone(who.map(n => killOne(n, {group, led, action, cluster, order, say})))
+  const requestedMs = performance.now()
+  const did = await allDone(who.map(n => killOne(n, {group, led, action, cluster, order: context, say: report})))
   const diedWallMs = Date.now()
-  await whatFollows(who, {group, replicas, led, orderedMs, patienceMs: action.patienceMs ?? LEADER_MS, cluster, say})
+  await reportFailover(who, {
+    group,
+    replicas,
+    led,
+    orderedMs: requestedMs,
+    patienceMs: action.patienceMs ?? LEADER_MS,
+    cluster,
+    say: report,
+  })
   await Promise.all(who.map(n => n.filesFetched))
   if (action.powerLoss) {
     await writersMustEnd(who)
     const seed = action.seed ?? cluster.random.u32().toString(16)
     const how = {seed, all: action.losesAll === true, strictNames: action.strictNames === true, diedWallMs}
     for (const fact of losePower(who, how, by, cluster)) {
-      say(fact)
+      report(fact)
       const effect = did.find(d => d.node === fact.node)
       if (effect) effect.removed = removedBy(fact.node, fact.lost)
     }
@@ -73,10 +81,10 @@ interface Led {
 
 async function killOne(
   n: NodeHandle,
-  o: {group: string; led?: Led; action: Kill; cluster: Cluster; order: Order; say(fact: Fact): void},
+  o: {group: string; led?: Led; action: Kill; cluster: Cluster; order: ActionContext; say(fact: Fact): void},
 ): Promise<NodeEffect> {
   const {group, led, cluster, order, say} = o
-  const {signal = 'SIGKILL', waitMs = MORTAL_MS} = o.action
+  const {signal = 'SIGKILL', waitMs = EXIT_MS} = o.action
   const {node} = n.config
   if (!n.running) {
     say({fact: 'already', node, state: n.state})
@@ -94,7 +102,7 @@ async function killOne(
   const data = {action: 'kill', signal, ...pid, was, incarnation: n.incarnation}
   const event = cluster.journal.add('fault', text, {node, data})
   const begunMs = performance.now()
-  if (!n.signal(signal as NodeJS.Signals, 'killed', inOneWord(order.by)))
+  if (!n.signal(signal as NodeJS.Signals, 'killed', shortName(order.by)))
     return {node, outcome: 'unchanged', effect: 'was gone already', ...pid, was, event: event.number}
   const dies = n.exited.then(() => true)
   if (!(await cluster.waitingFor(`n${node} to exit`, signal === 'SIGKILL' ? dies : within(dies, waitMs)))) {
@@ -108,7 +116,7 @@ async function killOne(
 }
 
 /** Reports the new leader after a leader was killed, or the loss of the quorum. */
-async function whatFollows(
+async function reportFailover(
   who: readonly NodeHandle[],
   o: {
     group: string
@@ -141,73 +149,73 @@ async function whatFollows(
 }
 
 /** Interrupts the recovery of a broker that has no crash points. */
-async function killStarting(action: Kill, afterMs: number, cluster: Cluster, order: Order): Promise<Outcome> {
+async function killStarting(action: Kill, afterMs: number, cluster: Cluster, context: ActionContext): Promise<Outcome> {
   const who = await cluster.chosen(action.who)
   const down = who.filter(n => !n.running)
   for (const {node} of down.map(n => n.config))
     cluster.journal.add('node', `n${node} start, to be killed after ${formatDuration(afterMs)}`, {node})
   const booted = allDone(down.map(n => cluster.boot(n)))
-  const spawned = cluster.until(() => down.every(n => n.running) || undefined, MOMENT_MS)
+  const spawned = cluster.until(() => down.every(n => n.running) || undefined, TRIGGER_MS)
   await Promise.all([setTimeout(afterMs), Promise.race([spawned, booted])])
-  const killed = await killNow({...action, who: {nodes: who.map(n => n.config.node)}}, cluster, order)
+  const killed = await killNow({...action, who: {nodes: who.map(n => n.config.node)}}, cluster, context)
   await booted
   return killed
 }
 
-async function killAtPoint(action: Kill, point: string, cluster: Cluster, order: Order): Promise<Outcome> {
+async function killAtPoint(action: Kill, point: string, cluster: Cluster, context: ActionContext): Promise<Outcome> {
   const who = await cluster.chosen(action.who)
   if (cluster.whyNoPoints !== undefined)
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${cluster.whyNoPoints}.`)
-  const dying = killAt(who, point, action.waitMs ?? MOMENT_MS, order.by, {
+  const dying = killAt(who, point, action.waitMs ?? TRIGGER_MS, context.by, {
     journal: cluster.journal,
     group: action.who.group ?? cluster.metadataGroup,
-    report: order.report,
-    signal: order.signal,
+    report: context.report,
+    signal: context.signal,
     start: (n, how) => cluster.inTurn(() => cluster.boot(n, how)),
   })
   const done = await cluster.waitingFor(`the crash point ${point}`, dying)
-  startAgainAfter(action.forMs, 'kill', who, cluster, order.by)
+  startAgainAfter(action.forMs, 'kill', who, cluster, context.by)
   return done
 }
 
 /** Kills the nodes on which the condition first holds. The role `leader` is resolved at that moment. */
-async function killWhen(action: Kill, when: string, cluster: Cluster, order: Order): Promise<Outcome> {
+async function killWhen(action: Kill, when: string, cluster: Cluster, context: ActionContext): Promise<Outcome> {
   const group = action.who.group ?? cluster.metadataGroup
   const leads = 'role' in action.who && action.who.role === 'leader'
   const who = leads ? [] : await cluster.chosen(action.who)
-  const holding = waitWhen(when, action.waitMs ?? MOMENT_MS, {
+  const holding = waitWhen(when, action.waitMs ?? TRIGGER_MS, {
     group,
-    signal: order.signal,
+    signal: context.signal,
     nodes: () => (leads ? cluster.nodes.filter(n => n === cluster.leader(group)?.node) : who),
     until: (fact, withinMs) => cluster.until(fact, withinMs),
   })
   const nodes = await cluster.waitingFor(`${when} in ${group}`, holding)
-  order.report({fact: 'condition holds', when, nodes})
+  context.report({fact: 'condition holds', when, nodes})
   const {when: _when, waitMs: _waitMs, ...now} = action
-  return cluster.act({...now, who: {nodes, group}}, order.by, order.report, order.signal)
+  return cluster.act({...now, who: {nodes, group}}, context.by, context.report, context.signal)
 }
 
 /** Repeats kill, wait and start, and resolves the selector each time. Other actions may run in between. */
-async function killRepeatedly(action: Kill, cluster: Cluster, order: Order): Promise<Outcome> {
+async function killRepeatedly(action: Kill, cluster: Cluster, context: ActionContext): Promise<Outcome> {
   const {repeat = 1, forMs = 0, ...once} = action
   const all: Outcome = {did: [], facts: []}
   const take = ({did, facts}: Outcome): void => {
     all.did.push(...did)
     all.facts.push(...facts)
   }
-  for (let number = 1; number <= repeat && !order.signal.aborted && !cluster.isOver; number++) {
+  for (let number = 1; number <= repeat && !context.signal.aborted && !cluster.isOver; number++) {
     const round: Fact = {fact: 'round', number, of: repeat}
     all.facts.push(round)
-    order.report(round)
-    const done = await cluster.act(once, order.by, order.report, order.signal)
+    context.report(round)
+    const done = await cluster.act(once, context.by, context.report, context.signal)
     take(done)
     // Ends early if the requester disconnects.
-    const downtime = setTimeout(forMs, undefined, {signal: order.signal}).catch(() => undefined)
+    const downtime = setTimeout(forMs, undefined, {signal: context.signal}).catch(() => undefined)
     await cluster.waitingFor('the time given with --for to pass', downtime)
     const nodes = done.did.map(d => d.node)
     // Even if the requester has disconnected, because nothing else would restart these nodes.
     if (nodes.length > 0 && !cluster.isOver)
-      take(await cluster.act({do: 'start', who: {nodes}}, order.by, order.report))
+      take(await cluster.act({do: 'start', who: {nodes}}, context.by, context.report))
   }
   return all
 }

@@ -1,6 +1,6 @@
 import type {Requester} from '../../contracts/action.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
-import {alreadyThere, type Cluster, type Effect, onEach, processOf, type Verb} from './verb.ts'
+import {type Cluster, type Effect, onEach, processOf, unchanged, type Verb} from './verb.ts'
 
 /** SIGSTOP, or the user's command for an attached node. */
 export const pause: Verb<'pause'> = {
@@ -10,7 +10,7 @@ export const pause: Verb<'pause'> = {
 /** The fault is confirmed once the node is observed to be stopped. */
 async function pauseOne(n: NodeHandle, forMs: number | undefined, {faults}: Cluster, by: Requester): Promise<Effect> {
   const {node} = n.config
-  if (!n.running || n.paused) return alreadyThere(n)
+  if (!n.running || n.paused) return unchanged(n)
   const {id, label} = n
   const process = processOf(n)
   const what = id ? `SIGSTOP ${label}` : 'by its command'
@@ -23,8 +23,8 @@ async function pauseOne(n: NodeHandle, forMs: number | undefined, {faults}: Clus
   } finally {
     if (!paused) faults.healed(fault, 'it was not paused')
   }
-  if (!paused) return alreadyThere(n)
-  const proof = await n.held()
+  if (!paused) return unchanged(n)
+  const proof = await n.confirmPaused()
   faults.proven(fault, proof, `${label} resumed`)
   const outcome = proof === undefined ? 'unconfirmed' : 'applied'
   return {

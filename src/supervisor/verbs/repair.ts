@@ -10,7 +10,7 @@ const CAUGHT_UP_MS = 30_000
 export const repair: Verb<'repair'> = {
   async run({who}, cluster, {by}) {
     const {dir, journal, nodes} = cluster
-    const world = {
+    const context = {
       dir,
       journal,
       nodes,
@@ -19,6 +19,6 @@ export const repair: Verb<'repair'> = {
       leaderWithinMs: ELECTION_MS,
       caughtUpWithinMs: CAUGHT_UP_MS,
     }
-    return onEach(await cluster.chosen(who), n => repairNode(n, by, world))
+    return onEach(await cluster.chosen(who), n => repairNode(n, by, context))
   },
 }

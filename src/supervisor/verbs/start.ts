@@ -11,7 +11,7 @@ import {showsLeader} from '../leaders.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {diedStarting, startedFact} from '../processes/started.ts'
 import {unserved} from '../served.ts'
-import {alreadyThere, type Cluster, type Effect, onEach, type Verb} from './verb.ts'
+import {type Cluster, type Effect, onEach, unchanged, type Verb} from './verb.ts'
 
 const CAUGHT_UP_MS = 30_000
 
@@ -34,11 +34,11 @@ function markUpgraded(n: NodeHandle, {spec, journal}: Cluster): void {
 }
 
 /** Waits for partition leaders, because a client of any partition may run next. */
-export async function served(done: Outcome, cluster: Cluster, patienceMs = CAUGHT_UP_MS): Promise<Outcome> {
+export async function served(done: Outcome, cluster: Cluster, timeoutMs = CAUGHT_UP_MS): Promise<Outcome> {
   // A node that has not caught up has used up the action's time limit.
   const groups = await cluster.waitingFor(
     'a leader of every partition',
-    unserved(cluster, isLate(done) ? 0 : patienceMs),
+    unserved(cluster, isLate(done) ? 0 : timeoutMs),
   )
   return groups.length === 0 ? done : {...done, facts: [...done.facts, {fact: 'unserved', groups}]}
 }
@@ -52,11 +52,11 @@ export async function startOne(
   n: NodeHandle,
   cluster: Cluster,
   by: Requester,
-  patienceMs = CAUGHT_UP_MS,
+  timeoutMs = CAUGHT_UP_MS,
 ): Promise<Effect> {
   const {node, dataDir} = n.config
   const {metadataGroup: group, journal} = cluster
-  if (n.running) return alreadyThere(n)
+  if (n.running) return unchanged(n)
   // Read by the independent WAL reader, before the node can change its files.
   const stored = readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
   const onDisk = stored?.hardState
@@ -67,7 +67,7 @@ export async function startOne(
   const upMs = Math.round(performance.now() - begunMs)
   const known = cluster.losses.forGood.length
   const losses = cluster.losses.started(n, stored)
-  const end = await cluster.waitingFor(`n${node} to catch up`, cluster.until(howItEnds(n, cluster), patienceMs))
+  const end = await cluster.waitingFor(`n${node} to catch up`, cluster.until(catchUpResult(n, cluster), timeoutMs))
   const afterMs = Math.round(performance.now() - begunMs)
   losses.push(...cluster.losses.forGood.slice(known).filter(loss => loss.node === node))
   return {
@@ -94,7 +94,10 @@ function isCutOffUntilHealed(n: NodeHandle, {faults, quorum, voters}: Cluster): 
 }
 
 /** Whether it has caught up, or cannot. Undefined: it is still catching up. */
-function howItEnds(n: NodeHandle, cluster: Cluster): () => 'caught up' | 'gone' | 'refused' | 'no quorum' | undefined {
+function catchUpResult(
+  n: NodeHandle,
+  cluster: Cluster,
+): () => 'caught up' | 'gone' | 'refused' | 'no quorum' | undefined {
   const {metadataGroup: group} = cluster
   // The commit index when it started; a later one may never be reached under load.
   let target: Index | undefined

@@ -1,9 +1,9 @@
-import {inOneWord, type Requester} from '../../contracts/action.ts'
+import {type Requester, shortName} from '../../contracts/action.ts'
 import type {Outcome} from '../../contracts/fact.ts'
 import {shutdownOrder} from '../brokers.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {startAgainAfter} from './start-again.ts'
-import {alreadyThere, type Cluster, type Effect, onEach, type Verb} from './verb.ts'
+import {type Cluster, type Effect, onEach, unchanged, type Verb} from './verb.ts'
 
 /** SIGTERM, then SIGKILL after the grace period. */
 export const stop: Verb<'stop'> = {
@@ -19,13 +19,13 @@ export const stop: Verb<'stop'> = {
 export async function stopOne(n: NodeHandle, cluster: Cluster, by: Requester): Promise<Effect> {
   const {journal, metadataGroup} = cluster
   const {node} = n.config
-  if (!n.running) return alreadyThere(n)
+  if (!n.running) return unchanged(n)
   const pid = n.id && {pid: n.id.pid}
   const was = n.group(metadataGroup)?.role
   const text = `n${node} stop SIGTERM ${n.label} by ${by.name} (pid ${by.pid})`
   const event = journal.add('fault', text, {node, data: {action: 'stop', ...pid}})
   const begunMs = performance.now()
-  const {forced} = await cluster.waitingFor(`n${node} to exit after SIGTERM`, n.stop(inOneWord(by)))
+  const {forced} = await cluster.waitingFor(`n${node} to exit after SIGTERM`, n.stop(shortName(by)))
   await n.filesFetched
   const afterMs = performance.now() - begunMs
   return {

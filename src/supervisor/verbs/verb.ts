@@ -21,11 +21,11 @@ type Of<D extends Action['do']> = Extract<Action, {do: D}>
 export interface Verb<D extends Action['do']> {
   /** True: it waits for a condition, or repeats. It then runs outside the queue, and queues only its single steps. */
   waits?(action: Of<D>): boolean
-  run(action: Of<D>, cluster: Cluster, order: Order): Promise<Outcome>
+  run(action: Of<D>, cluster: Cluster, context: ActionContext): Promise<Outcome>
 }
 
 /** The requester of an action, and the channel for its progress. */
-export interface Order {
+export interface ActionContext {
   by: Requester
   report(fact: Fact): void
   /** Aborted when the requester disconnects. */
@@ -72,9 +72,9 @@ export interface Cluster {
   membersChanged(): Promise<void>
   inTurn<T>(run: () => Promise<T>): Promise<T>
   /** Queues a separate action. */
-  act(action: Action, by: Requester, report: Order['report'], signal?: AbortSignal): Promise<Outcome>
+  act(action: Action, by: Requester, report: ActionContext['report'], signal?: AbortSignal): Promise<Outcome>
   /** Runs an action as part of the current one, without queueing. */
-  alsoDo(action: Action, order: Order): Promise<Outcome>
+  alsoDo(action: Action, context: ActionContext): Promise<Outcome>
 }
 
 /** What was done to one node. */
@@ -96,7 +96,7 @@ export async function allDone<T>(works: ReadonlyArray<Promise<T>>): Promise<T[]>
 }
 
 /** The effect on a node that is already in the requested state. */
-export function alreadyThere({config: {node}, state}: NodeHandle): Effect {
+export function unchanged({config: {node}, state}: NodeHandle): Effect {
   return {effect: {node, outcome: 'unchanged', effect: `already ${state}`}, facts: [{fact: 'already', node, state}]}
 }
 

@@ -44,8 +44,8 @@ function engine(): Scripted {
     answer: undefined,
     engine: {
       name: 'attached',
-      attend: (_node, incarnation) => {
-        took = incarnation.took
+      monitor: (_node, incarnation) => {
+        took = incarnation.reportState
         changed = incarnation.changed
         return {
           source: 'kafka',
@@ -62,7 +62,7 @@ function engine(): Scripted {
           close: () => undefined,
         }
       },
-      order: async (_verb, _node, _cluster) => ({code: 0, output: '', ms: 1, command: 'x'}),
+      run: async (_verb, _node, _cluster) => ({code: 0, output: '', ms: 1, command: 'x'}),
     },
   }
   return node
@@ -152,7 +152,7 @@ function follower(synced: number): NodeLive {
       pid: 0,
       logFile: '',
       logFrom: 0,
-      took: () => undefined,
+      reportState: () => undefined,
       changed: () => undefined,
     },
   )

@@ -1,8 +1,8 @@
 import {mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import type {DamageTarget, DamageWord} from '../../../src/contracts/damage.ts'
-import {inWords} from '../../../src/contracts/facts-in-words.ts'
+import type {DamageKind, DamageTarget} from '../../../src/contracts/damage.ts'
+import {describeFact} from '../../../src/contracts/describe-facts.ts'
 import {definitionOf} from '../../../src/faults/catalogue.ts'
 import {readNode} from '../../../src/inspect/node.ts'
 import {nodeFiles} from '../../../src/io/node/read-only-files.ts'
@@ -28,16 +28,16 @@ afterEach(() => folder.remove())
 const node = (running = false): NodeHandle =>
   ({config: {node: 2, dataDir: folder.path('node2')}, running, state: running ? 'up' : 'killed'}) as NodeHandle
 const where = () => ({dir: folder.dir, journal: new Journal(folder.dir)})
-const hurt = (how: DamageWord, target: DamageTarget = {}) => {
+const hurt = (how: DamageKind, target: DamageTarget = {}) => {
   const {group, ...rest} = target
   const who = {nodes: [2], ...(group === undefined ? {} : {group})}
   const action = {do: 'damage' as const, how, who, ...rest}
   const {did, facts} = damageNodes([node()], action, BY, where())
-  return {did, lines: facts.flatMap(inWords), next: definitionOf(action)?.next?.(action, facts) ?? []}
+  return {did, lines: facts.flatMap(describeFact), next: definitionOf(action)?.next?.(action, facts) ?? []}
 }
 const log = (): Buffer => readFileSync(folder.path(LOG))
 const reading = () => readNode(nodeFiles, folder.path('node2'))[0]
-const heal = (): string[] => undoDamages([node()], BY, where()).flatMap(inWords)
+const heal = (): string[] => undoDamages([node()], BY, where()).flatMap(describeFact)
 
 describe('damage on purpose', () => {
   it('disk tear: leaves what a crash in the middle of a write leaves, and says which record it cut', () => {

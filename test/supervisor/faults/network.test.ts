@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../src/base/random.ts'
-import {inWords} from '../../../src/contracts/facts-in-words.ts'
+import {describeFact} from '../../../src/contracts/describe-facts.ts'
 import type {LinkView} from '../../../src/contracts/faults.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../../src/contracts/node-config.ts'
 import {probeNonce} from '../../../src/contracts/peer-probe.ts'
@@ -58,7 +58,7 @@ beforeEach(async () => {
     quietMs: 50,
     proveMs: 300,
     ask: async () => configs.map(c => readingOf(c)),
-    answers: node => !down.has(node),
+    isResponsive: node => !down.has(node),
   })
   for (const config of configs) {
     await links.starting(config.node)
@@ -126,7 +126,7 @@ describe('partitions, on links that are really probed', () => {
     ['everybody alone', {groups: [[1], [2], [3]]}, [], ['1>2', '1>3', '2>1', '2>3', '3>1', '3>2']],
   ])('%s', async (_what, action, chosen, wanted) => {
     const done = await partition(action, chosen)
-    expect(inWords(done.facts[1])[0]).toMatch(/^confirmed: \d links? probed, all blocked/)
+    expect(describeFact(done.facts[1])[0]).toMatch(/^confirmed: \d links? probed, all blocked/)
     expect(await shut()).toEqual(wanted)
     const [fault] = faults.all()
     expect(await network.heal(fault, holdOf(fault))).toMatchObject({
@@ -150,7 +150,7 @@ describe('partitions, on links that are really probed', () => {
   it('what still hears a node behind the cut is told, and the partition is not seen in force', async () => {
     heard = (node): Record<number, number> => (node === 2 ? {1: 0} : {})
     const done = await partition({}, [1])
-    expect(inWords(done.facts[1])[0]).toBe('NOT confirmed: n2 receives from n1 although the link is blocked')
+    expect(describeFact(done.facts[1])[0]).toBe('NOT confirmed: n2 receives from n1 although the link is blocked')
     expect(faults.all()[0].state).toBe('not seen')
     expect(done.did[0].note).toBe('not confirmed')
   })
@@ -185,7 +185,7 @@ describe('partitions, on links that are really probed', () => {
 describe('shaped links', () => {
   it('that direction alone is slow, and seen to be', async () => {
     const done = await network.shape({do: 'link', from: 1, to: 2, shape: {latencyMs: 80}}, [], me)
-    expect(inWords(done.facts[1])[0]).toMatch(/^confirmed: a round trip took \d+ ms$/)
+    expect(describeFact(done.facts[1])[0]).toMatch(/^confirmed: a round trip took \d+ ms$/)
     const views = await links.probe()
     // How long the others take is this machine's affair.
     expect(views.filter(v => v.faults.length > 0).map(v => `${v.from}>${v.to} ${v.faults}`)).toEqual([
@@ -196,12 +196,12 @@ describe('shaped links', () => {
 
   it('a latency of an hour is not waited for', async () => {
     const done = await network.shape({do: 'link', from: 1, to: 2, shape: {latencyMs: 3_600_000}}, [], me)
-    expect(inWords(done.facts[1])[0]).toBe('confirmed: a probe has no response yet')
+    expect(describeFact(done.facts[1])[0]).toBe('confirmed: a probe has no response yet')
   })
 
   it('of a node alone, every link is slow in both directions', async () => {
     const done = await network.shape({do: 'link', who: {nodes: [2]}, shape: {latencyMs: 40}}, [2], me)
-    expect([done.facts.flatMap(inWords), done.did.map(d => d.node)]).toEqual([
+    expect([done.facts.flatMap(describeFact), done.did.map(d => d.node)]).toEqual([
       [
         expect.stringMatching(/^f\d+ link n2 <-> n1 n3 latency 40 ms$/),
         expect.stringMatching(/^confirmed: 4 links probed; a round trip took at least \d+ ms$/),
@@ -215,7 +215,7 @@ describe('shaped links', () => {
 
   it('one that loses everything is cut as far as anybody can see', async () => {
     const [view] = await Promise.all([network.shape({do: 'link', from: 2, to: 3, shape: {lossPercent: 100}}, [], me)])
-    expect(inWords(view.facts[1])[0]).toBe('confirmed: a probe was lost')
+    expect(describeFact(view.facts[1])[0]).toBe('confirmed: a probe was lost')
   })
 
   it.each([
@@ -236,7 +236,7 @@ describe('a cluster without links', () => {
         nodes: () => [1, 2, 3],
         quietMs: 50,
         ask: async () => [],
-        answers: () => true,
+        isResponsive: () => true,
       }).partition({do: 'partition', who: {nodes: [1]}}, [1], me)
     await expect(without('n/a here: this engine.')).rejects.toMatchObject({
       code: 'CHRONIK_NOT_APPLICABLE',

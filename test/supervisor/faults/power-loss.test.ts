@@ -2,7 +2,7 @@ import {existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync} 
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {inWords} from '../../../src/contracts/facts-in-words.ts'
+import {describeFact} from '../../../src/contracts/describe-facts.ts'
 import {NodeDisk} from '../../../src/embedded/io/node/disk.ts'
 import {LossyDisk} from '../../../src/embedded/io/node/lossy-disk.ts'
 import {losePower, mustBeLossy} from '../../../src/supervisor/faults/power-loss.ts'
@@ -39,7 +39,7 @@ describe('kill --power-loss', () => {
     for (let node = 1; node <= 12; node++) {
       const bad = handle(node)
       await written(bad, false)
-      const [line] = losePower([bad], {seed: String(node), all: true}, BY, {journal}).flatMap(inWords)
+      const [line] = losePower([bad], {seed: String(node), all: true}, BY, {journal}).flatMap(describeFact)
       expect(line).toBe(
         `n${node} lost power (all unsynced data): 2,000 of 2,000 unsynced bytes, 1 of 1 unsynced directory entries`,
       )
@@ -53,7 +53,7 @@ describe('kill --power-loss', () => {
     await written(good, true)
     const journal = new Journal(dir)
     // A seed under which n1 keeps the name and loses bytes.
-    const lines = losePower([bad, good, running], {seed: '7', all: false}, BY, {journal}).flatMap(inWords)
+    const lines = losePower([bad, good, running], {seed: '7', all: false}, BY, {journal}).flatMap(describeFact)
     const left = readFileSync(join(bad.config.dataDir, 'a.log'))
     const gone = 2_000 - left.filter(b => b === 1).length
     expect(gone).toBeGreaterThan(0)
@@ -69,7 +69,7 @@ describe('kill --power-loss', () => {
     ])
     expect(events[0].text).toContain('; by chronik kill (pid 7)')
     // It happens once: what is left is what the disk holds.
-    expect(losePower([bad], {seed: 'c', all: false}, BY, {journal}).flatMap(inWords)).toEqual([
+    expect(losePower([bad], {seed: 'c', all: false}, BY, {journal}).flatMap(describeFact)).toEqual([
       'n1 lost power: all writes were fsynced, nothing was lost',
     ])
   })

@@ -147,7 +147,7 @@ it('selects by API and client id, after skipping some', async () => {
 
 it('ignores link probes, and matches nothing once it is healed', async () => {
   const fault = arm('drop', {api: '18'})
-  expect((await probeKafka(relay, 10_000)).seen).toBe('answer')
+  expect((await probeKafka(relay, 10_000)).seen).toBe('response')
   expect(await requests.heal(fault)).toMatchObject({how: 'no request matched'})
   await client().ask(1, 18)
 })

@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it, vi} from 'vitest'
 import {newSpec} from '../../../src/supervisor/files/plan.ts'
-import {claimPorts, freePorts, needPorts, newPorts, portsOfOneMore} from '../../../src/supervisor/files/ports.ts'
+import {claimPorts, freePorts, needPorts, newPorts, portsOfNewNode} from '../../../src/supervisor/files/ports.ts'
 import {type ClusterSpec, readSpec} from '../../../src/supervisor/files/spec.ts'
 import {portOwner} from '../../../src/supervisor/processes/port-owner.ts'
 
@@ -128,9 +128,9 @@ describe('ports', () => {
       spec = (await newSpec({name: 'x', basePort: await freeBase()})).spec
       next = spec.nodes[0].kafkaPort
       beside = {...spec, nodes: [{...spec.nodes[0], kafkaPort: next - 1, raftPort: next - 3}]}
-    } while ((await portsOfOneMore(beside)).kafkaPort !== next)
+    } while ((await portsOfNewNode(beside)).kafkaPort !== next)
     claimPorts(spec)
-    expect((await portsOfOneMore(beside)).kafkaPort).not.toBe(next)
+    expect((await portsOfNewNode(beside)).kafkaPort).not.toBe(next)
     // By its own supervisor each is listened on as ever.
     await needPorts(spec, 0)
   })

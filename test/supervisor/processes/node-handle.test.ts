@@ -18,7 +18,7 @@ abstract class Told extends NodeHandle {
   }
 
   answers(...groups: string[]): void {
-    this.took({groups: groups.map(group => ({group}))} as NodeLive)
+    this.setState({groups: groups.map(group => ({group}))} as NodeLive)
   }
 }
 

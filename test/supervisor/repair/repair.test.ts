@@ -1,11 +1,11 @@
 import {existsSync, mkdirSync, readdirSync, readFileSync} from 'node:fs'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
-import {inWords} from '../../../src/contracts/facts-in-words.ts'
+import {describeFact} from '../../../src/contracts/describe-facts.ts'
 import type {GroupState} from '../../../src/contracts/node-state.ts'
 import {Journal} from '../../../src/supervisor/journal.ts'
 import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
-import {type RepairWorld, repairNode} from '../../../src/supervisor/repair/repair.ts'
+import {type RepairContext, repairNode} from '../../../src/supervisor/repair/repair.ts'
 import {Folder, listing, SegmentBuilder} from '../../inspect/fixtures.ts'
 
 const GROUP = '__raft_metadata/0'
@@ -27,7 +27,7 @@ afterEach(() => folder.remove())
 type Said = Partial<GroupState> | undefined
 
 /** Nodes of which each says of the group what the test wants. */
-function world(said: Record<number, Said>, after: Said = {synced: 9, term: 4}): RepairWorld & {calls: string[]} {
+function world(said: Record<number, Said>, after: Said = {synced: 9, term: 4}): RepairContext & {calls: string[]} {
   const calls: string[] = []
   const handle = (node: number): NodeHandle => {
     const n = {
@@ -65,7 +65,7 @@ const follower: Said = {role: 'follower', term: 4, lastIndex: 8}
 const files = (): string[] => readdirSync(folder.path(DIR))
 
 /** n2 is down; each other node holds these groups with it. */
-function others(groups: string[], topics = ['orders'], silent?: number): RepairWorld & {calls: string[]} {
+function others(groups: string[], topics = ['orders'], silent?: number): RepairContext & {calls: string[]} {
   const w = world({1: follower, 3: leader})
   for (const n of w.nodes as unknown as Array<Record<string, unknown> & {config: {node: number}}>) {
     const {node} = n.config
@@ -83,7 +83,7 @@ function others(groups: string[], topics = ['orders'], silent?: number): RepairW
 
 async function repair(...of: Parameters<typeof repairNode>) {
   const {effect, facts} = await repairNode(...of)
-  return {effect, lines: facts.flatMap(inWords)}
+  return {effect, lines: facts.flatMap(describeFact)}
 }
 
 describe('repair', () => {

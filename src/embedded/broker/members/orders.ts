@@ -1,6 +1,6 @@
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import type {NodeConfig} from '../../../contracts/node-config.ts'
-import type {MembersOrder} from '../../../contracts/node-control.ts'
+import type {MembersRequest} from '../../../contracts/node-control.ts'
 import type {Groups} from '../group/groups.ts'
 import type {MetadataMachine, NewCommand} from '../metadata/machine.ts'
 import type {Peers} from '../peers/peers.ts'
@@ -13,7 +13,7 @@ const WITHIN_MS = 10_000
  * them.
  */
 export async function orderMembers(
-  order: MembersOrder,
+  order: MembersRequest,
   node: {config: NodeConfig; groups: Groups; machine: MetadataMachine; peers: Peers},
 ): Promise<unknown> {
   const {config, groups, machine, peers} = node

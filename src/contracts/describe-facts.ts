@@ -9,7 +9,7 @@ import type {Fact, HardStateSeen, Loss, MembersFact, PowerLost, RepairFact, Star
 /** A node may lead hundreds of partitions. */
 const GROUPS_NAMED = 6
 
-export function inWords(f: Fact): string[] {
+export function describeFact(f: Fact): string[] {
   switch (f.fact) {
     case 'marked':
       return [`marked: ${f.text}`]
@@ -65,7 +65,7 @@ export function inWords(f: Fact): string[] {
     case 'nothing to heal':
       return ['nothing to heal']
     case 'loss':
-      return [`  ${lossInWords(f)}`]
+      return [`  ${describeLoss(f)}`]
     case 'unserved':
       return [withoutLeader(f.groups)]
     case 'busy':
@@ -155,14 +155,14 @@ function begunFault({name, kind, what, forMs}: Extract<Fact, {fact: 'fault'}>): 
 }
 
 /** Several facts in one short line: `n3 was leader of G; killed; n2 leads term 4 after 161 ms`. */
-export function inBrief(facts: readonly Fact[]): string {
-  const words = facts.flatMap(f => {
+export function summariseFacts(facts: readonly Fact[]): string {
+  const parts = facts.flatMap(f => {
     if (f.fact === 'was leader') return [`n${f.node} was leader of ${f.group}`]
     if (f.fact === 'gone' && f.signal === 'SIGKILL') return ['killed']
     if (f.fact === 'new leader') return [`n${f.node} leads term ${f.term} after ${ms(f.afterMs)}`]
-    return inWords(f).map(line => line.trim())
+    return describeFact(f).map(line => line.trim())
   })
-  return words.filter((word, i) => word !== words[i - 1]).join('; ')
+  return parts.filter((word, i) => word !== parts[i - 1]).join('; ')
 }
 
 const ms = (time: number): string => `${Math.round(time)} ms`
@@ -178,7 +178,7 @@ export function someOf(groups: readonly string[]): string {
   return groups.length > 5 ? `${shown} and ${groups.length - 5} more` : shown
 }
 
-export function lossInWords(loss: Loss): string {
+export function describeLoss(loss: Loss): string {
   if (loss.lost === 'term') {
     if (!loss.vote) return `n${loss.node} has LOST its persisted state for term ${loss.term}`
     return `n${loss.node} has LOST its vote for n${loss.vote} in term ${loss.term}: it could vote twice in that term`
@@ -191,7 +191,7 @@ export function lossInWords(loss: Loss): string {
 
 function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[] {
   const up = `n${node} up after ${upMs} ms`
-  const lines = [howItIs()]
+  const lines = [describeProgress()]
   if (!recovered) return lines
   const same = (['term', 'vote', 'commit'] as const).every(
     field => recovered[field] === undefined || onDisk?.[field] === undefined || recovered[field] === onDisk[field],
@@ -204,7 +204,7 @@ function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[]
       : ` DIFFERS from its disk: ${hardState(onDisk)} (${place})`
   return [...lines, `  recovered ${hardState(recovered)}${disk}`]
 
-  function howItIs(): string {
+  function describeProgress(): string {
     if (is.now === 'gone') return `${up}, then ${is.state} (${is.why ?? ''})`
     if (is.now === 'another disk') return `${up} with a different disk: its peers reject it`
     if (is.now === 'refused') return `n${node} refuses to open ${is.why ?? 'a group'}`
@@ -253,12 +253,12 @@ function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost}: PowerLost
     `n${node} lost power (${how}): ${formatCount(bytes)} of ${formatCount(unsyncedBytes)} unsynced bytes${ofNames}`,
     ...lost.map(
       l =>
-        `  ${oneLine(l.path)}${lostWords(l)}${l.preallocated ? `, and ${formatCount(l.preallocated)} preallocated bytes` : ''}`,
+        `  ${oneLine(l.path)}${describeFileLoss(l)}${l.preallocated ? `, and ${formatCount(l.preallocated)} preallocated bytes` : ''}`,
     ),
   ]
 }
 
-function lostWords({what, at, bytes}: PowerLost['lost'][number]): string {
+function describeFileLoss({what, at, bytes}: PowerLost['lost'][number]): string {
   switch (what) {
     case 'bytes':
       return `@${at}  ${formatCount(bytes)} bytes lost`

@@ -2,19 +2,19 @@ import {DEFAULT_METADATA_GROUP} from './engine.ts'
 import type {ClusterSnapshot} from './supervisor-protocol.ts'
 
 /** `group orders/0`. The default name is shown only for a broker with Kafka's protocol, whose term it is. */
-export function groupInWords({group, hasOwnClient}: ClusterSnapshot): string {
+export function describeGroup({group, hasOwnClient}: ClusterSnapshot): string {
   return hasOwnClient && group === DEFAULT_METADATA_GROUP ? 'Raft group' : `group ${group}`
 }
 
 /** `quorum 2 of 3` */
-export function quorumInWords({attached, controllerQuorum, nodes, quorum, voters}: ClusterSnapshot): string {
+export function describeQuorum({attached, controllerQuorum, nodes, quorum, voters}: ClusterSnapshot): string {
   if (controllerQuorum) return `quorum ${quorum} of ${voters} (controllers: ${controllerQuorum.voters.join(' ')})`
   if (attached?.separateControllers || attached?.quorumDenied) return 'quorum unknown'
   return `quorum ${quorum} of ${voters ?? nodes.length}`
 }
 
 /** `n2 leads, term 4`; undefined if no leader is known. */
-export function leaderInWords({controllerQuorum: separate, leader, leaderTerm}: ClusterSnapshot): string | undefined {
+export function describeLeader({controllerQuorum: separate, leader, leaderTerm}: ClusterSnapshot): string | undefined {
   if (leader !== 0) return `n${leader} leads, term ${leaderTerm}`
   return separate && `controller ${separate.leader} leads, term ${separate.term}`
 }
