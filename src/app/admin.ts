@@ -13,7 +13,7 @@ import {given} from '../io/node/given-time.ts'
 import type {Member} from './members.ts'
 import {cannotTest, PARTITIONS, REQUEST_MS} from './spec.ts'
 
-const PATIENCE = {withinMs: 60_000, everyMs: 100}
+const ADMIN_WAIT = {withinMs: 60_000, everyMs: 100}
 const LEAVE_EPOCH = -1
 const GONE = new Set([KafkaError.UNKNOWN_MEMBER_ID, KafkaError.GROUP_ID_NOT_FOUND].map(nameOf))
 
@@ -37,21 +37,21 @@ const DELETE_GROUPS: Call<deleteRequests.DeleteGroupsRequestInit, deleteResponse
 export async function createTopics(cluster: KafkaCluster, names: readonly string[]): Promise<TopicSeen[]> {
   for (const name of names) {
     const wanted = {name, numPartitions: PARTITIONS.length, replicationFactor: -1, configs: []}
-    const {errorCode, errorMessage} = await makeTopic(cluster, wanted, PATIENCE.withinMs)
+    const {errorCode, errorMessage} = await makeTopic(cluster, wanted, ADMIN_WAIT.withinMs)
     if (errorCode !== 0 && errorCode !== KafkaError.TOPIC_ALREADY_EXISTS)
       throw cannotTest(`the topic ${name} was not created: ${errorMessage ?? nameOf(errorCode)}`)
   }
   for (const topic of names)
     for (const partition of PARTITIONS) {
       const at = {topic, partition, withinMs: REQUEST_MS}
-      if (!(await given.until(async () => 'offset' in (await endOf(cluster, 'latest', at)), PATIENCE)))
+      if (!(await given.until(async () => 'offset' in (await endOf(cluster, 'latest', at)), ADMIN_WAIT)))
         throw cannotTest(`${topic}/${partition} has no leader`)
     }
   return userTopics(cluster)
 }
 
 /** Removes members from their groups at once, as the coordinator does when their sessions time out. */
-export async function expel(cluster: KafkaCluster, members: readonly Member[]): Promise<void> {
+export async function removeMembers(cluster: KafkaCluster, members: readonly Member[]): Promise<void> {
   for (const {group: groupId, memberId, protocol} of members) {
     const group = new GroupOffsets(cluster, groupId, REQUEST_MS)
     const request = {groupId, memberId, memberEpoch: LEAVE_EPOCH}
@@ -74,14 +74,14 @@ export async function wipe(cluster: KafkaCluster, groups: ReadonlySet<string>): 
   }
   const isEmpty = await given.until(async () => {
     const topics = await userTopics(cluster)
-    for (const {name} of topics) await removeTopic(cluster, name, PATIENCE.withinMs)
+    for (const {name} of topics) await removeTopic(cluster, name, ADMIN_WAIT.withinMs)
     return topics.length === 0
-  }, PATIENCE)
+  }, ADMIN_WAIT)
   if (!isEmpty) throw cannotTest('its topics could not be deleted for the fault-free run')
 }
 
 async function userTopics(cluster: KafkaCluster): Promise<TopicSeen[]> {
-  return (await cluster.refresh(undefined, PATIENCE.withinMs)).filter(({name}) => !name.startsWith('__'))
+  return (await cluster.refresh(undefined, ADMIN_WAIT.withinMs)).filter(({name}) => !name.startsWith('__'))
 }
 
 function outcome({errorCode}: {errorCode: number}): object {
@@ -92,5 +92,5 @@ function untilGone(remove: () => Promise<object>): Promise<boolean | undefined> 
   return given.until(async () => {
     const result = await remove()
     return !('error' in result) || GONE.has(String(result.error))
-  }, PATIENCE)
+  }, ADMIN_WAIT)
 }

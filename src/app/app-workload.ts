@@ -18,7 +18,7 @@ const FEW_WRITES = 10
 /** The baseline sends every kind of input at least this often. */
 const REPEATS = 4
 
-/** Drives the service under test: learns its baseline, sends inputs during each step, and reads what came of them. */
+/** Drives the service under test: learns its baseline, sends inputs during each step, and reads the outputs. */
 export class AppWorkload implements Workload {
   readonly #o: SessionOptions
   /** The session that gets the faults. */

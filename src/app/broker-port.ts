@@ -5,7 +5,7 @@ import type {Address} from '../io/ports.ts'
 import {cannotTest} from './spec.ts'
 
 const HOST = '127.0.0.1'
-const AGAIN_MS = 30
+const RETRY_MS = 30
 
 /** The proxy's port for one broker. Like the broker's own, it refuses connections while the broker is down. */
 export class BrokerPort {
@@ -58,7 +58,7 @@ export class BrokerPort {
 
   #later(): void {
     clearTimeout(this.#again)
-    this.#again = setTimeout(() => this.#look(), AGAIN_MS)
+    this.#again = setTimeout(() => this.#look(), RETRY_MS)
   }
 }
 

@@ -25,7 +25,7 @@ export async function add(session: Session, instance: number): Promise<void> {
  * holds its writes and lets the commit through, so that work which it commits too early is lost.
  */
 export async function crash(session: Session, instance: number, moment: CommitMoment): Promise<void> {
-  const {progress, seen, service, spec, observer: witness} = session
+  const {progress, seen, service, spec, observer} = session
   const running = service.of(instance)
   if (!running) return
   const {yields = [], aggregates = [], commitLagMs} = seen.baseline ?? {}
@@ -38,7 +38,7 @@ export async function crash(session: Session, instance: number, moment: CommitMo
   let heldSinceMs = given.now()
   let isFrozen = false
   running.proxy.holdsWrites = moment === 'after' && seen.source !== 'none'
-  witness.onCommit = (who, now) => {
+  observer.onCommit = (who, now) => {
     if (who !== instance || now !== moment) return
     if (moment === 'after' && isTransparent && !progress.isExposed(instance, heldSinceMs)) return
     // Cut first: the request or response that is being reported must not be delivered.
@@ -60,7 +60,7 @@ export async function crash(session: Session, instance: number, moment: CommitMo
       await session.until(isDue, HOLD_MS)
     }
   }
-  witness.onCommit = undefined
+  observer.onCommit = undefined
   await kill(session, instance)
 }
 
@@ -86,9 +86,9 @@ export async function kill(session: Session, instance: number): Promise<void> {
 
 /** Pauses an instance until its group has given its partitions to the others. Returns the function that resumes it. */
 export async function pause(session: Session, instance: number): Promise<() => Promise<void>> {
-  const {seen, service, observer: witness} = session
+  const {seen, service, observer} = session
   const running = service.of(instance)
-  const hadPartitions = (witness.clients.get(instance)?.members.assigned.length ?? 0) > 0
+  const hadPartitions = (observer.clients.get(instance)?.members.assigned.length ?? 0) > 0
   running?.process.freeze()
   session.recordFault(`instance ${instance} paused`, {instance, isPause: true})
   const known = seen.assignments.length

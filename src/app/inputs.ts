@@ -87,12 +87,12 @@ export class Inputs {
     this.#tickedMs = atMs
     const queued = [...this.#queues.values()].reduce((sum, queue) => sum + queue.length, 0)
     const trickle = now() - (inputs.at(-1)?.sentAtMs ?? 0) > TRICKLE_MS ? 1 : 0
-    const room = Math.min(
+    const allowed = Math.min(
       Math.max(rate - progress.backlog, trickle),
       KEYS * sender.batchMax - queued,
       total - inputs.length,
     )
-    for (let sent = 0; this.#due >= 1 && sent < room; this.#due--, sent++) this.#enqueue(this.#next(Date.now()))
+    for (let sent = 0; this.#due >= 1 && sent < allowed; this.#due--, sent++) this.#enqueue(this.#next(Date.now()))
     if (inputs.length >= total) this.hold()
   }
 

@@ -9,17 +9,17 @@ export interface Launch {
   command: readonly string[]
   cwd: string
   env: Record<string, string>
-  /** What it prints goes there. */
+  /** The file that receives its output. */
   log: string
 }
 
 /** How a process has ended: `exit 1`, `SIGTERM`. */
 export type Ended = string
 
-/** How long a program that is asked to end may take for it. */
+/** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5_000
 
-/** One running process of the program on trial, with everything that it has started. */
+/** One process of the service under test, with its descendants. */
 export class Instance {
   readonly #pid: number | undefined
   readonly ended: Promise<Ended>
@@ -46,7 +46,7 @@ export class Instance {
       child.once('exit', (code, signal) => {
         this.isOver = true
         guard.end(GUARD_DISMISSED)
-        // What it has left behind is of the program, too.
+        // Descendants do not outlive the process.
         this.#signal('SIGKILL')
         resolve(signal ?? `exit ${code}`)
       })
@@ -54,7 +54,7 @@ export class Instance {
     })
   }
 
-  /** Stops it in the middle of what it does, at once. */
+  /** Sends SIGSTOP. */
   freeze(): void {
     this.#signal('SIGSTOP')
   }
@@ -63,16 +63,16 @@ export class Instance {
     this.#signal('SIGCONT')
   }
 
-  /** SIGKILL, to all that belongs to it. */
+  /** Sends SIGKILL to the process and its descendants. */
   async kill(): Promise<void> {
-    // Frozen first: nothing is started while the processes are listed.
+    // Suspend them first, so that none is spawned while they are listed.
     this.freeze()
     if (this.#pid !== undefined && !this.isOver) await signalTree(this.#pid, 'SIGKILL')
     this.#signal('SIGKILL')
     await this.ended
   }
 
-  /** SIGTERM, and SIGKILL when that does not help. */
+  /** Sends SIGTERM, then SIGKILL after the grace period. */
   async stop(): Promise<void> {
     this.thaw()
     if (this.#pid !== undefined && !this.isOver) await signalTree(this.#pid, 'SIGTERM')
@@ -86,7 +86,7 @@ export class Instance {
     try {
       process.kill(-this.#pid, signal)
     } catch {
-      // Nobody of it is left.
+      // The process group no longer exists.
     }
   }
 }

@@ -24,19 +24,19 @@ import * as txnCommitRequests from '../formats/kafka/generated/txn-offset-commit
 import * as txnCommitResponses from '../formats/kafka/generated/txn-offset-commit-response.ts'
 import type {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 
-/** How the requests and answers of one API are read, and the answer written again. */
-interface Understood<Q, P> {
+/** The decoders of one API, and the encoder of its response. */
+interface ApiCodec<Q, P> {
   flexible: number
-  /** Later versions are not read here: a broker that has them is said not to. */
+  /** The highest version that is decoded. The proxy advertises no later one. */
   last: number
   request(r: WireReader, version: number): Q
   response(r: WireReader, version: number): P
   write(w: WireWriter, response: NoInfer<P>, version: number): void
 }
 
-const understood = <Q, P>(api: Understood<Q, P>): Understood<Q, P> => api
+const understood = <Q, P>(api: ApiCodec<Q, P>): ApiCodec<Q, P> => api
 
-/** The APIs of Kafka's protocol that tell what a program does, or where the brokers are. */
+/** The APIs that show what a service does, or that contain broker addresses. */
 export const APIS = {
   0: understood({
     flexible: produceRequests.produceRequestFlexible,
@@ -131,6 +131,6 @@ export type ResponseOf<K extends ApiKey> = ReturnType<(typeof APIS)[K]['response
 export const PRODUCE = 0
 export const API_VERSIONS = 18
 
-export function isUnderstood(key: number): key is ApiKey {
+export function isDecoded(key: number): key is ApiKey {
   return key in APIS
 }

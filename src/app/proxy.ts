@@ -3,7 +3,7 @@ import {FrameSplitter, LENGTH_BYTES} from '../base/frame-splitter.ts'
 import {type Flow, type Held, Interceptor, type Rule} from '../faults/interceptor.ts'
 import type {Address} from '../io/ports.ts'
 import {BrokerPort, listenOnLocalhost} from './broker-port.ts'
-import {Conversation, type Listener} from './conversation.ts'
+import {ConnectionDecoder, type Listener} from './connection-decoder.ts'
 import {PRODUCE} from './protocol.ts'
 
 export interface Brokers {
@@ -37,7 +37,7 @@ export class InstanceProxy implements Listener {
       },
     },
   ])
-  readonly asked: Listener['asked']
+  readonly onRequest: Listener['onRequest']
   #isCut = false
   #delayMs = 0
   /** Produce requests get NOT_ENOUGH_REPLICAS. */
@@ -47,8 +47,8 @@ export class InstanceProxy implements Listener {
   /** The next produce response is dropped and its connection closed; then this is called, once. */
   onResponseLost: (() => void) | undefined
 
-  constructor(asked: Listener['asked']) {
-    this.asked = asked
+  constructor(asked: Listener['onRequest']) {
+    this.onRequest = asked
   }
 
   /** `fixedPort` is one more bootstrap address, which leads to any running broker. */
@@ -120,13 +120,13 @@ export class InstanceProxy implements Listener {
 
   #connect(client: net.Socket, address: Address, port?: BrokerPort): void {
     const broker = net.connect({...address, noDelay: true})
-    const conversation = new Conversation(this)
+    const decoder = new ConnectionDecoder(this)
     // The interceptor is on the broker's side: a held request is reported, and a dropped response is not.
     const toBroker = this.#writer(client, broker)
     const responses = this.#reader(
       broker,
       client,
-      frame => conversation.translateResponse(frame),
+      frame => decoder.translateResponse(frame),
       this.#writer(broker, client),
     )
     const flows = {request: this.#flow(toBroker), response: this.#flow(responses)}
@@ -137,7 +137,7 @@ export class InstanceProxy implements Listener {
     const toInterceptor = (frame: Buffer): void => interceptor.fromClient(frame)
     client.on(
       'data',
-      this.#reader(client, broker, frame => conversation.request(frame), toInterceptor),
+      this.#reader(client, broker, frame => decoder.request(frame), toInterceptor),
     )
     broker.on('data', (bytes: Buffer) => interceptor.fromNode(bytes))
     client.on('end', () => broker.end())
@@ -169,7 +169,7 @@ export class InstanceProxy implements Listener {
         // Too short for a correlation id.
         if (whole.length < LENGTH_BYTES + 4) from.destroy()
         if (this.#isCut || from.destroyed || to.destroyed) return
-        const body = understood(whole.subarray(LENGTH_BYTES), read)
+        const body = decodeOrPass(whole.subarray(LENGTH_BYTES), read)
         if (this.#isCut) return
         const frame = Buffer.concat([whole.subarray(0, LENGTH_BYTES), body])
         frame.writeInt32BE(body.length)
@@ -198,8 +198,8 @@ export class InstanceProxy implements Listener {
   }
 }
 
-/** What cannot be read passes as it came: the broker says itself what is wrong with it. */
-function understood(frame: Uint8Array, read: (frame: Uint8Array) => Uint8Array): Uint8Array {
+/** A frame that cannot be decoded is forwarded unchanged, so that the broker reports the error. */
+function decodeOrPass(frame: Uint8Array, read: (frame: Uint8Array) => Uint8Array): Uint8Array {
   try {
     return read(frame)
   } catch {

@@ -4,7 +4,7 @@ import type {Service} from './service.ts'
 import {runShell} from './shell.ts'
 import {type AppSpec, cannotTest} from './spec.ts'
 
-const AGAIN_MS = 400
+const RETRY_MS = 400
 /** A database may be locked for a moment. */
 const ATTEMPTS = 4
 
@@ -32,7 +32,7 @@ export class Query {
     while (!this.#o.signal.aborted) {
       const beganMs = performance.now()
       await this.once().catch(() => undefined)
-      await pause(Math.max(AGAIN_MS, Math.min(performance.now() - beganMs, 5 * AGAIN_MS)))
+      await pause(Math.max(RETRY_MS, Math.min(performance.now() - beganMs, 5 * RETRY_MS)))
     }
   }
 
@@ -44,7 +44,7 @@ export class Query {
       } catch (error) {
         if (attempt === ATTEMPTS)
           throw cannotTest(`the ${this.#o.flag} command failed: ${messageOf(error)}`, EXIT.usage)
-        await pause(AGAIN_MS)
+        await pause(RETRY_MS)
       }
   }
 

@@ -38,8 +38,8 @@ export async function joined(session: Session, instance: number): Promise<void> 
 }
 
 async function whyNotStarted(session: Session): Promise<string | undefined> {
-  const {progress, seen, service, spec, observer: witness} = session
-  const clients = [...witness.clients.values()]
+  const {progress, seen, service, spec, observer} = session
+  const clients = [...observer.clients.values()]
   const up = await Promise.all(service.instances.map(n => isUp(session, n)))
   const late = service.instances[up.indexOf(false)]
   if (seen.source === 'feed')
@@ -54,17 +54,17 @@ async function whyNotStarted(session: Session): Promise<string | undefined> {
   return late === undefined ? undefined : `instance ${late} has not connected or has not joined its group`
 }
 
-async function isUp({seen, service, spec, observer: witness}: Session, instance: number): Promise<boolean> {
+async function isUp({seen, service, spec, observer}: Session, instance: number): Promise<boolean> {
   const {feed = ''} = spec
   if (seen.source === 'feed') return !isUrl(feed) || accepts(new URL(fill(feed, service.values.get(instance) ?? {})))
-  const clients = witness.clients.get(instance)
+  const clients = observer.clients.get(instance)
   const members = clients?.members.all ?? []
   return clients?.isConnected === true && (members.length === 0 || members.some(member => member.assigned))
 }
 
 /** It fetches all partitions that it was assigned, and has some if there are enough for every instance. */
-function hasWork({seen, service, spec, observer: witness}: Session, instance: number): boolean {
-  const clients = witness.clients.get(instance)
+function hasWork({seen, service, spec, observer}: Session, instance: number): boolean {
+  const clients = observer.clients.get(instance)
   if (!clients) return false
   // A service behind a URL may connect to the brokers at its first request.
   if (seen.source !== 'topics') return clients.isConnected || isUrl(spec.feed ?? '')

@@ -40,7 +40,7 @@ export interface ServiceOptions {
 interface Running {
   process: Instance
   proxy: InstanceProxy
-  /** Its end was ordered. */
+  /** chronik is stopping it. */
   isStopping: boolean
 }
 
@@ -70,10 +70,10 @@ export class Service {
   }
 
   async start(instance: number): Promise<void> {
-    const {spec, brokers, lives, observer: witness, onExit} = this.#o
+    const {spec, brokers, lives, observer, onExit} = this.#o
     if (this.#running.has(instance)) return
     const own = this.values.get(instance) ?? (await this.#allocate(instance))
-    const proxy = new InstanceProxy(witness.of(instance))
+    const proxy = new InstanceProxy(observer.of(instance))
     await proxy.open(brokers, spec.port)
     if (this.#isOver) return proxy.close()
     const {log, ...named} = own

@@ -5,7 +5,7 @@ import {nodeClock} from '../io/node/clock.ts'
 import {given} from '../io/node/given-time.ts'
 import {nodeNetwork} from '../io/node/network.ts'
 import {type AppEvidence, type AppFault, DONE_ROWS, emptyAppEvidence} from '../judge/app/evidence.ts'
-import {createTopics, expel, wipe} from './admin.ts'
+import {createTopics, removeMembers, wipe} from './admin.ts'
 import type {AppFunctions} from './config.ts'
 import {Inputs} from './inputs.ts'
 import {Outputs} from './outputs.ts'
@@ -143,7 +143,7 @@ export class Session {
   }
 
   expel(instance: number): Promise<void> {
-    return expel(this.#admin, this.observer.clients.get(instance)?.members.takeAll() ?? [])
+    return removeMembers(this.#admin, this.observer.clients.get(instance)?.members.takeAll() ?? [])
   }
 
   /** An error for a service that gets no verdict, with its exit or the end of its log. */

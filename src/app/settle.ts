@@ -60,9 +60,9 @@ export async function drain(session: Session): Promise<number | undefined> {
 
 /** Waits until every running instance is back in its consumer groups, and returns those that stay out. */
 export async function awaitDropouts(session: Session): Promise<AppCase['dropouts']> {
-  const {seen, service, spec, observer: witness} = session
+  const {seen, service, spec, observer} = session
   const find = (): Dropout[] =>
-    dropoutsAmong(new Map(service.instances.map(n => [n, witness.clients.get(n)?.members.all ?? []])), seen)
+    dropoutsAmong(new Map(service.instances.map(n => [n, observer.clients.get(n)?.members.all ?? []])), seen)
   if (await session.until(() => find().length === 0, spec.standsMs)) return undefined
   return {instances: find(), waitedMs: spec.standsMs}
 }

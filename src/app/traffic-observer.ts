@@ -3,7 +3,7 @@ import type {Codecs} from '../formats/kafka/codecs.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader, recordsIn} from '../formats/record-batch.ts'
 import {type Commit, partitionName, type Write} from '../judge/app/evidence.ts'
-import type {Listener} from './conversation.ts'
+import type {Listener} from './connection-decoder.ts'
 import {Members} from './members.ts'
 import {OpenTransactions} from './open-transactions.ts'
 import type {Progress} from './progress.ts'
@@ -44,7 +44,7 @@ export class TrafficObserver {
   }
 
   /** The listener for a new process of that instance. */
-  of(instance: number): Listener['asked'] {
+  of(instance: number): Listener['onRequest'] {
     const {progress, now} = this.#o
     const members = new Members(
       topicId => this.#topicNames.get(topicId) ?? '',
@@ -74,7 +74,7 @@ export class TrafficObserver {
     }
     return (key, request) => {
       own.isConnected = true
-      return handlers[key]?.(request as never) as ReturnType<Listener['asked']>
+      return handlers[key]?.(request as never) as ReturnType<Listener['onRequest']>
     }
   }
 
@@ -221,12 +221,12 @@ export class TrafficObserver {
   }
 }
 
-/** A repeated write that was there already is done, too: so producers take this error. */
+/** Producers treat DUPLICATE_SEQUENCE_NUMBER as success, because the batch is already in the log. */
 function isWritten(errorCode: number): boolean {
   return errorCode === 0 || errorCode === KafkaError.DUPLICATE_SEQUENCE_NUMBER
 }
 
-/** From the first offset of the first batch to the one behind the last record of the last. */
+/** The offset range of these batches; the end is exclusive. */
 function offsetsIn(records: Uint8Array): {from: number; to: number} | undefined {
   let span: {from: number; to: number} | undefined
   for (let at = 0; at + BATCH_HEADER_BYTES <= records.length; ) {

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {Conversation, type Listener} from '../../src/app/conversation.ts'
+import {ConnectionDecoder, type Listener} from '../../src/app/connection-decoder.ts'
 import {APIS, type ApiKey, type RequestOf, type ResponseOf} from '../../src/app/protocol.ts'
 import {writeApiVersionsRequest} from '../../src/formats/kafka/generated/api-versions-request.ts'
 import {writeMetadataRequest} from '../../src/formats/kafka/generated/metadata-request.ts'
@@ -34,7 +34,7 @@ function bodyOf<K extends ApiKey>(key: K, version: number, frame: Uint8Array): R
 }
 
 const listener = (more: Partial<Listener> = {}): Listener => ({
-  asked: () => undefined,
+  onRequest: () => undefined,
   addressFor: node => ({host: '127.0.0.1', port: 5_000 + node}),
   refusesWrites: false,
   ...more,
@@ -42,7 +42,7 @@ const listener = (more: Partial<Listener> = {}): Listener => ({
 
 describe('a conversation between a program and a broker', () => {
   it.each([1, 8, 9, 12])('Metadata %s names the addresses of the instance in the place of the brokers’', version => {
-    const conversation = new Conversation(listener())
+    const conversation = new ConnectionDecoder(listener())
     const asked = request(3, version, w => writeMetadataRequest(w, {topics: []}, version))
     expect(conversation.request(asked)).toBe(asked)
     const brokers = [{nodeId: 2, host: 'elsewhere', port: 9_092}]
@@ -53,7 +53,7 @@ describe('a conversation between a program and a broker', () => {
   })
 
   it('an API in a version that is not read here is not offered', () => {
-    const conversation = new Conversation(listener())
+    const conversation = new ConnectionDecoder(listener())
     conversation.request(request(18, 3, w => writeApiVersionsRequest(w, {}, 3)))
     const apiKeys = [
       {apiKey: 1, minVersion: 4, maxVersion: 99},
@@ -70,7 +70,9 @@ describe('a conversation between a program and a broker', () => {
       heard.push(`asked ${(q as RequestOf<0>).topicData[0].partitionData[0].records?.length}`)
       return p => heard.push(`answered ${(p as ResponseOf<0>).responses[0].partitionResponses[0].errorCode}`)
     }
-    const conversation = new Conversation(listener({asked: asked as Listener['asked'], refusesWrites: true}))
+    const conversation = new ConnectionDecoder(
+      listener({onRequest: asked as Listener['onRequest'], refusesWrites: true}),
+    )
     const topicData = [{name: 'invoices', partitionData: [{index: 1, records: new Uint8Array(50)}]}]
     const sent = conversation.request(request(0, 9, w => writeProduceRequest(w, {acks: -1, topicData}, 9)))
     const r = new WireReader(sent, 8)

@@ -4,65 +4,65 @@ import {writeProduceRequest} from '../formats/kafka/generated/produce-request.ts
 import {readRequestHeader} from '../formats/kafka/request-header.ts'
 import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import type {Address} from '../io/ports.ts'
-import {API_VERSIONS, APIS, type ApiKey, isUnderstood, type RequestOf, type ResponseOf} from './protocol.ts'
+import {API_VERSIONS, APIS, type ApiKey, isDecoded, type RequestOf, type ResponseOf} from './protocol.ts'
 
-/** Hears what one instance and the brokers say to each other. */
+/** Observes the requests of one instance, and their responses. */
 export interface Listener {
-  /** Called before the broker gets it; what is returned hears the answer, before the instance gets that. */
-  asked<K extends ApiKey>(key: K, request: RequestOf<K>): ((response: ResponseOf<K>) => void) | undefined
-  /** Where this instance reaches a broker, instead of the address that the broker has given. */
+  /** Called before a request is forwarded. The returned function is called before its response is forwarded. */
+  onRequest<K extends ApiKey>(key: K, request: RequestOf<K>): ((response: ResponseOf<K>) => void) | undefined
+  /** The proxy address that replaces a broker's advertised address. */
   addressFor(node: number): Address | undefined
-  /** Writes are refused now, as by a broker whose followers are not in sync. */
+  /** Whether writes are rejected with NOT_ENOUGH_REPLICAS. */
   readonly refusesWrites: boolean
 }
 
-interface Waiting {
+interface PendingRequest {
   key: ApiKey
   version: number
-  answered: ((response: never) => void) | undefined
+  onResponse: ((response: never) => void) | undefined
   isRefused: boolean
 }
 
-/** APIs whose answers name brokers, or say what they understand. */
+/** The APIs whose responses contain broker addresses or supported versions. */
 const CHANGED: ReadonlySet<ApiKey> = new Set([0, 1, 3, 10, API_VERSIONS, 60])
-/** First versions in which a refused write or read names the new leader with its address. */
+/** The first Produce and Fetch versions whose error responses contain the new leader's address. */
 const NAMES_LEADER = {0: 10, 1: 16} as const
 
 /**
- * One connection of a program to a broker, read on its way. Answers that name brokers are changed, so that the program
- * goes on talking through its own addresses; everything else passes as it is.
+ * Decodes one connection between an instance and a broker. It rewrites broker addresses in responses, so that the
+ * instance keeps using its proxy. Everything else passes unchanged.
  */
-export class Conversation {
+export class ConnectionDecoder {
   readonly #listener: Listener
-  readonly #waiting = new Map<number, Waiting>()
+  readonly #waiting = new Map<number, PendingRequest>()
 
   constructor(listener: Listener) {
     this.#listener = listener
   }
 
-  /** A whole request, behind its length; returns what the broker gets. */
+  /** Takes a request frame without its length prefix, and returns the frame to forward. */
   request(frame: Uint8Array): Uint8Array {
     const r = new WireReader(frame)
     const {key, version, correlation} = readRequestHeader(r)
-    if (!isUnderstood(key) || version > APIS[key].last) return frame
+    if (!isDecoded(key) || version > APIS[key].last) return frame
     if (version >= APIS[key].flexible) r.tagged()
     const bodyAt = r.at
     const request = APIS[key].request(r, version)
-    const answered = this.#listener.asked(key, request as never)
+    const onResponse = this.#listener.onRequest(key, request as never)
     const isRefused = key === 0 && this.#listener.refusesWrites && (request as RequestOf<0>).acks !== 0
-    if (answered || CHANGED.has(key)) this.#waiting.set(correlation, {key, version, answered, isRefused})
+    if (onResponse || CHANGED.has(key)) this.#waiting.set(correlation, {key, version, onResponse, isRefused})
     return isRefused ? withoutRecords(frame, bodyAt, request as RequestOf<0>, version) : frame
   }
 
-  /** A whole answer, behind its length; returns what the program gets. */
+  /** Takes a response frame without its length prefix, and returns the frame to forward. */
   translateResponse(frame: Uint8Array): Uint8Array {
     const correlation = viewOf(frame).getInt32(0)
     const waiting = this.#waiting.get(correlation)
     if (!waiting) return frame
     this.#waiting.delete(correlation)
-    const {key, answered} = waiting
+    const {key, onResponse: answered} = waiting
     const r = new WireReader(frame, 4)
-    // Whoever asks for versions does not know yet whether the broker understands later headers.
+    // An ApiVersions response always has header v0, because the client does not know the broker's versions yet.
     const tagged = waiting.version >= APIS[key].flexible && key !== API_VERSIONS
     if (tagged) r.tagged()
     const refused = key === API_VERSIONS && viewOf(frame).getInt16(4) === KafkaError.UNSUPPORTED_VERSION
@@ -80,7 +80,7 @@ export class Conversation {
 
   #changes(key: ApiKey, version: number, message: object): boolean {
     if (!CHANGED.has(key)) return false
-    if (key === API_VERSIONS) return onlyUnderstood(message as ResponseOf<18>)
+    if (key === API_VERSIONS) return capVersions(message as ResponseOf<18>)
     if (key === 0 || key === 1) {
       const {nodeEndpoints} = message as ResponseOf<0>
       return version >= NAMES_LEADER[key] && nodeEndpoints.length > 0 && this.#readdress(nodeEndpoints)
@@ -97,11 +97,11 @@ export class Conversation {
   }
 }
 
-/** A later version of an API that is read here would pass unread: the program is told of the last one that is not. */
-function onlyUnderstood(response: ResponseOf<18>): boolean {
+/** Lowers the advertised versions to those that are decoded here, so that no request passes unobserved. */
+function capVersions(response: ResponseOf<18>): boolean {
   let changed = false
   for (const api of response.apiKeys) {
-    if (!isUnderstood(api.apiKey) || api.maxVersion <= APIS[api.apiKey].last) continue
+    if (!isDecoded(api.apiKey) || api.maxVersion <= APIS[api.apiKey].last) continue
     api.maxVersion = APIS[api.apiKey].last
     changed = true
   }
@@ -109,8 +109,8 @@ function onlyUnderstood(response: ResponseOf<18>): boolean {
 }
 
 /**
- * The broker appends nothing of it, and answers in its turn: answers have to come in the order of the requests. What it
- * says is replaced.
+ * Removes the records of a write that is to be rejected. The request is still forwarded, to keep the responses in
+ * order, and the broker's response is replaced.
  */
 function withoutRecords(frame: Uint8Array, bodyAt: number, request: RequestOf<0>, version: number): Uint8Array {
   const topicData = request.topicData.map(topic => ({
