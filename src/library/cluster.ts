@@ -48,7 +48,7 @@ export interface ClusterState {
 
 const WITHIN_MS = 30_000
 const RESPONSE_TIMEOUT_MS = 3_000
-const LOOK_MS = 30
+const POLL_MS = 30
 
 /** A running cluster, owned by this process. */
 export class Cluster implements AsyncDisposable {
@@ -164,7 +164,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Polls until `condition` returns neither undefined nor false, and returns that value. Default timeout: 30 s. */
   async until<T>(condition: (state: ClusterState) => T | undefined | false, {withinMs = WITHIN_MS} = {}): Promise<T> {
-    const found = await given.until(async () => condition(await this.#look()), {withinMs, everyMs: LOOK_MS})
+    const found = await given.until(async () => condition(await this.#look()), {withinMs, everyMs: POLL_MS})
     if (found !== undefined) return found
     const last = this.#snapshot.nodes.map(n => `n${n.id} ${n.state}`).join(', ')
     throw new ChronikError(

@@ -15,7 +15,7 @@ export interface TopicOptions {
 
 const WITHIN_MS = 30_000
 const RESPONSE_TIMEOUT_MS = 3_000
-const AGAIN_MS = 20
+const RETRY_MS = 20
 
 /** Creates the topic, and waits until each of its partitions has a leader. */
 export async function createTopic(cluster: KafkaCluster, name: string, o: TopicOptions = {}): Promise<void> {
@@ -29,7 +29,7 @@ export async function createTopic(cluster: KafkaCluster, name: string, o: TopicO
       const [topic] = await cluster.refresh([name], RESPONSE_TIMEOUT_MS).catch(() => [])
       return topic?.partitions.length === partitions && topic.partitions.every(p => p.leader >= 0)
     },
-    {withinMs: WITHIN_MS, everyMs: AGAIN_MS},
+    {withinMs: WITHIN_MS, everyMs: RETRY_MS},
   )
   if (!led) throw refused(name, 'timed out waiting for partition leaders')
 }
