@@ -10,26 +10,26 @@ import type {SupervisorClient} from '../supervisor/client.ts'
 import type {ClusterSpec} from '../supervisor/files/spec.ts'
 import {type ClusterEntry, type ClusterPlace, connect, locate, readCluster} from '../supervisor/registry.ts'
 import {explained, flagValue} from './errors.ts'
+import {withInvocation} from './invocation.ts'
 import type {Screen} from './live-run.ts'
-import {withInvocation} from './spelling.ts'
 import {terminalColumns, wantsColour} from './terminal.ts'
 
 const POLL_MS = 100
 
-/** A flag whose value is a time with its unit (250ms, 5s, 2m); in milliseconds. */
+/** A duration with its unit (250ms, 5s, 2m), parsed to milliseconds. */
 export const duration = Flags.custom<number>({
   helpValue: 'DUR',
   parse: async (text, _context, {name}) => flagValue(name, () => parseDuration(text)),
 })
 
-/** A flag whose value is a whole number in `min`..`max`. */
-export const whole = Flags.custom<number, {min?: number; max?: number}>({
+/** An integer in `min`..`max`. */
+export const integer = Flags.custom<number, {min?: number; max?: number}>({
   helpValue: 'N',
   parse: async (text, _context, {min = 0, max = Number.MAX_SAFE_INTEGER, name}) =>
     flagValue(name, () => wholeNumber(text, min, max)),
 })
 
-/** Flags that every command of the lab takes. */
+/** Flags that every command takes. */
 const COMMON = {
   cluster: Flags.string({
     char: 'c',
@@ -46,16 +46,16 @@ const COMMON = {
 
 export type Given = Record<string, unknown>
 
-/** Every command: parses, asks the lab, prints. Errors of any kind become one or two lines and an exit code. */
+/** The base of every command. It parses the common flags, and turns any error into a short message and an exit code. */
 export abstract class BaseCommand extends Command {
   static override baseFlags = COMMON
   static override enableJsonFlag = false
 
   protected readonly requester: Requester = {name: 'chronik', pid: process.pid}
   protected timeoutMs = 30_000
-  /** The names of the flags that were typed, be it with their default; those that may stand several times aside. */
+  /** The flags that were given explicitly, even with their default value. Repeatable flags are not included. */
   protected typed: ReadonlySet<string> = new Set()
-  /** Positional words, for commands that take any number of them. */
+  /** Positional arguments, for commands that take any number of them. */
   protected words: string[] = []
   protected asJson = false
   protected quiet = false
@@ -72,7 +72,7 @@ export abstract class BaseCommand extends Command {
     const type = this.ctor as typeof BaseCommand
     for (const word of this.argv) if (word.includes('\0')) throw new UsageError('An argument contains a NUL byte.')
     const {flags, args, argv, raw} = await this.parse({
-      // One by one: the parser copies own properties only, and some of these are inherited.
+      // Listed explicitly: the parser copies only own properties, and some of these are inherited.
       args: type.args,
       flags: type.flags,
       baseFlags: type.baseFlags,
@@ -97,15 +97,15 @@ export abstract class BaseCommand extends Command {
     const names = Object.keys({...type.baseFlags, ...type.flags, help: 0})
     const error = explained(thrown, names, (type.id ?? '').replaceAll(':', ' '))
     if (error.next === undefined) throw error
-    throw error.reworded({next: this.pointed(error.next)})
+    throw error.reworded({next: this.withClusterFlag(error.next)})
   }
 
-  /** The cluster that is meant: -c, --dir, CHRONIK_CLUSTER, default. */
+  /** The selected cluster: -c, --dir, CHRONIK_CLUSTER or "default". */
   protected place(): ClusterPlace {
     return locate(this.#place)
   }
 
-  /** The cluster that is meant, which has to be there: running or not. */
+  /** The selected cluster, which must exist but need not be running. */
   protected existing(): ClusterEntry & {spec: ClusterSpec} {
     const entry = readCluster(this.place())
     if (entry.spec) return {...entry, spec: entry.spec}
@@ -114,7 +114,7 @@ export abstract class BaseCommand extends Command {
     })
   }
 
-  /** The supervisor of the cluster that is meant, which has to be up. */
+  /** Connects to the supervisor of the selected cluster, which must be running. */
   protected supervisor(): Promise<SupervisorClient> {
     return this.within(connect(this.place(), this.requester), 'the supervisor')
   }
@@ -129,14 +129,14 @@ export abstract class BaseCommand extends Command {
     return this.#place
   }
 
-  /** The words that point a printed command at the same cluster: ` -c five`, or nothing. */
-  protected get here(): string {
+  /** The flag that selects the same cluster in a printed command, such as ` -c five`. May be empty. */
+  protected get clusterFlag(): string {
     if (this.#place.dir !== undefined) return ` --dir ${shellWord(this.#place.dir)}`
     return this.#place.cluster !== undefined ? ` -c ${this.#place.cluster}` : ''
   }
 
-  /** For commands that store a result: they go on when nobody reads what they print any more (`| head`). */
-  protected goOnUnread(): void {
+  /** Keeps running when the output pipe is closed (`| head`), for commands that store a result. */
+  protected ignoreClosedPipe(): void {
     for (const stream of [process.stdout, process.stderr])
       stream.removeAllListeners('error').on('error', error => {
         if (systemCode(error) !== 'EPIPE') throw error
@@ -164,50 +164,47 @@ export abstract class BaseCommand extends Command {
     process.stdout.write(`${JSON.stringify(value)}\n`)
   }
 
-  /** For what prints in the name of several commands. */
+  /** The output settings, for renderers that several commands share. */
   protected get screen(): Screen {
     const {asJson, colour, quiet} = this
     return {asJson, colour, quiet, out: text => this.verbatim(text), json: value => this.json(value)}
   }
 
-  /** Progress: on stderr, for eyes only. */
+  /** Prints on stderr, and only to a terminal. */
   protected note(text: string, command?: string): void {
     if (this.quiet || this.asJson || !process.stderr.isTTY) return
     this.err(text, command)
   }
 
-  /** At most two commands to type next. */
+  /** Suggests at most two commands to run next. */
   protected next(...commands: string[]): void {
     for (const [i, command] of commands.slice(0, 2).entries()) this.note(i === 0 ? 'Next:' : '  or:', command)
   }
 
   /** A command that works as printed: with this cluster's -c, and `npx` where it is needed. */
   protected hint(command: string): string {
-    return withInvocation(this.pointed(command))
+    return withInvocation(this.withClusterFlag(command))
   }
 
-  /**
-   * Commands about a cluster, pointed at this one; those that are about none, or that would harm it when it is named,
-   * stay as they are.
-   */
-  protected pointed(text: string): string {
-    if (this.here === '' || / (-c|--dir) /.test(text)) return text
+  /** Adds this cluster's flag to suggested commands, except those that take no cluster or would damage it. */
+  protected withClusterFlag(text: string): string {
+    if (this.clusterFlag === '' || / (-c|--dir) /.test(text)) return text
     return text
       .split(' && ')
       .map(part =>
         /^chronik (?!help\b|doctor\b|report\b|verify\b|cluster ls\b|engine\b)/.test(part)
-          ? `${part}${this.here}`
+          ? `${part}${this.clusterFlag}`
           : part,
       )
       .join(' && ')
   }
 
-  /** Is there an answer to be had: from --yes, or from somebody at a terminal. */
+  /** Whether a confirmation is possible, by --yes or on a terminal. */
   protected get mayAsk(): boolean {
     return this.#yes || (process.stdin.isTTY === true && process.stderr.isTTY === true)
   }
 
-  /** Yes or no. Without a terminal and without --yes: exit 2 with `refusal`. */
+  /** Asks for confirmation. Without a terminal and without --yes, it exits 2 with `refusal`. */
   protected async ask(
     question: string,
     refusal = `${question} Pass --yes to confirm without a terminal.`,
@@ -227,19 +224,19 @@ export abstract class BaseCommand extends Command {
     }
   }
 
-  /** What Ctrl-C, SIGTERM and SIGHUP do instead of ending with 130 at once. */
+  /** Handles SIGINT, SIGTERM and SIGHUP, which otherwise exit 130 at once. */
   protected onInterrupt(handler: (signal: NodeJS.Signals, times: number) => void): void {
     this.#interrupted = handler
   }
 
-  /** Ends now, with what was printed flushed as far as it goes. */
+  /** Exits immediately. */
   protected leave(code: ExitCode, message?: string, command?: string): never {
     if (message && !this.asJson) this.err(message, command)
     process.exit(code)
   }
 
-  /** Prints again and again what has come meanwhile, until Ctrl-C; the cluster goes on. */
-  protected printAgain(print: () => void, cluster: string): Promise<never> {
+  /** Calls `print` periodically until Ctrl-C, which leaves the cluster running. */
+  protected follow(print: () => void, cluster: string): Promise<never> {
     this.onInterrupt(() => {
       this.leave(
         EXIT.ok,
@@ -258,7 +255,7 @@ export abstract class BaseCommand extends Command {
     })
   }
 
-  /** `work`, or an error (exit 3) when it takes longer than --timeout. */
+  /** Rejects with exit code 3 if `work` takes longer than --timeout. */
   protected async within<T>(work: Promise<T>, what: string, ms = this.timeoutMs): Promise<T> {
     let forget = (): void => undefined
     const account = given.account()
@@ -283,7 +280,7 @@ export abstract class BaseCommand extends Command {
   }
 }
 
-/** A flag given twice is a slip of the hand: the parser itself refuses those with a value, not the others. */
+/** Rejects a repeated flag. The parser does that only for flags with a value. */
 function typedOnce(
   raw: ReadonlyArray<{type: string; flag?: string; input: string}>,
   type: typeof BaseCommand,

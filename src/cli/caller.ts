@@ -2,16 +2,16 @@ import {fstatSync} from 'node:fs'
 
 const LOOK_MS = 250
 
-/** The process that has started this one, for commands that run as long as it lives. */
-export class Caller {
-  /** Settles when it has ended, however, or has closed the standard input that it gave us. */
+/** The parent process, for commands that run until it exits. */
+export class ParentProcess {
+  /** Resolves when the parent exits, or closes the pipe to our standard input. */
   readonly gone: Promise<void>
 
   constructor() {
     const {ppid} = process
     this.gone = new Promise(resolve => {
       const looking = setInterval(() => {
-        // Whoever has lost its parent is given another.
+        // An orphaned process gets a new parent.
         if (process.ppid !== ppid) end()
       }, LOOK_MS)
       const end = (): void => {
@@ -24,7 +24,7 @@ export class Caller {
   }
 }
 
-/** Of anything else, such as a terminal or `/dev/null`, the end says nothing about the caller. */
+/** The end of any other input, such as a terminal or `/dev/null`, says nothing about the parent. */
 function isPipe(descriptor: number): boolean {
   try {
     const stat = fstatSync(descriptor)

@@ -6,20 +6,20 @@ import {keptSecurity} from '../supervisor/access.ts'
 import {CA_FILE, clientFiles} from '../supervisor/files/client-files.ts'
 import {table} from './render/table.ts'
 
-/** What a client has to set for a cluster whose ports are guarded; for programs. */
+/** The client settings for a secured cluster, as printed by `--json`. */
 export interface ClientSettings {
   level: string
-  /** The file with the certificate to trust, PEM. Absent without TLS. */
+  /** The path of the CA certificate, in PEM format. Absent without TLS. */
   ca?: string
-  /** Of Java's clients, and the file that has them; for the first of the users, when there are some. */
+  /** Properties for Java clients, and the file that holds them. With SASL, they are those of the first user. */
   properties: Record<string, string>
   propertiesFile: string
-  /** Options of kafkajs for the same user, with the certificate's text in them. */
+  /** kafkajs options for the same user. They contain the certificate itself. */
   kafkajs: Pick<KafkaConfig, 'ssl' | 'sasl'>
   users?: Array<{username: string; password: string; propertiesFile: string}>
 }
 
-/** Undefined: the ports are open, and clients need their addresses alone. */
+/** Undefined if the cluster is not secured. */
 export function clientSettings(snapshot: ClusterSnapshot): ClientSettings | undefined {
   const kept = keptSecurity(snapshot)
   if (!kept) return undefined
@@ -36,7 +36,7 @@ export function clientSettings(snapshot: ClusterSnapshot): ClientSettings | unde
   }
 }
 
-/** The same for people, to be copied. */
+/** The settings as text that can be copied. */
 export function clientLines({bootstrap}: ClusterSnapshot, settings: ClientSettings): string {
   const {ca, kafkajs, properties, propertiesFile, users = []} = settings
   const brokers = bootstrap.map(address => `'${address}'`).join(', ')

@@ -6,8 +6,8 @@ import {packageRoot} from '../base/package-root.ts'
 export {ExitError} from '@oclif/core/errors'
 
 /**
- * oclif's configuration for a command line that begins with this word. Finding plugins takes time at every start, so
- * they are left out when the word is one of chronik's own commands or topics.
+ * Loads oclif's configuration. Plugin discovery slows every start, so it is skipped if the first argument is one of
+ * chronik's own commands or topics.
  */
 export async function configFor(word: string): Promise<Config> {
   const root = packageRoot()

@@ -1,11 +1,11 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
 import type {DamageKind} from '../contracts/damage.ts'
-import {whole} from './base.ts'
+import {integer} from './base.ts'
 import {FaultCommand} from './fault.ts'
 import {nodeFlags, requiredSelector} from './nodes.ts'
 
-/** What `disk tear`, `flip`, `zero` and `drop-file` have in common: one file of nodes that do not run. */
+/** The base of `disk tear`, `flip`, `zero` and `drop-file`, which damage one file of a stopped node. */
 export abstract class DamageCommand extends FaultCommand {
   static override usage = 'NODE [-t T --partition P] [--path FILE] [--byte N]'
   static override flags = {
@@ -14,7 +14,7 @@ export abstract class DamageCommand extends FaultCommand {
       helpValue: 'FILE',
       summary: "segment name, or path in the node's data directory (default: the group's newest segment)",
     }),
-    byte: whole({helpValue: 'N', summary: 'byte position in the file'}),
+    byte: integer({helpValue: 'N', summary: 'byte position in the file'}),
   }
 
   protected abstract readonly how: DamageKind

@@ -3,9 +3,9 @@ import {UsageError} from '../base/errors.ts'
 import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import {accepts, DEFAULT_ENGINE, ENGINE_NAMES, notAccepted, resolveEngine, type UserOptions} from '../engines/index.ts'
 import {configuredEngine, type EngineChoice, type TypedSettings} from '../engines/settings.ts'
-import {whole} from './base.ts'
+import {integer} from './base.ts'
 
-/** Flags of commands that begin a cluster: what its nodes run, and where the user has it. */
+/** Flags that select the engine of a new cluster, and its installation. */
 export const engineFlags = {
   engine: Flags.string({
     char: 'e',
@@ -66,7 +66,7 @@ export async function chosenEngines(flags: EngineFlags): Promise<EngineChoice[]>
   )
 }
 
-export const controllersFlag = whole({
+export const controllersFlag = integer({
   min: 0,
   max: ALL_VOTE_MAX - 1,
   summary: 'number of separate controllers, in addition to the -n brokers (0: combined nodes)',

@@ -16,29 +16,29 @@ import {withSourceLines} from '../base/source-lines.ts'
 import {withCommand} from '../base/wrap.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {runsRoot} from '../supervisor/registry.ts'
+import {withInvocation} from './invocation.ts'
 import {sanitiseLines} from './render/sanitise.ts'
-import {withInvocation} from './spelling.ts'
 import {terminalColumns} from './terminal.ts'
 
-/** Anything that was thrown, as an error of ours. What cannot be explained is a bug of chronik. */
+/** Converts any thrown value to a ChronikError. An unrecognised one is an internal error. */
 export function explained(thrown: unknown, flags: readonly string[] = [], command?: string): ChronikError {
-  const ours = asOurs(thrown)
+  const ours = asChronikError(thrown)
   if (ours) return ours
   const usage = usageOf(thrown, flags, command)
   if (usage) return usage
   return environmentError(thrown) ?? new ChronikError('CHRONIK_BUG', EXIT.bug, messageOf(thrown), {cause: thrown})
 }
 
-/** By its shape, not its class: an error may come from another copy of the module (a bundle of its own). */
-function asOurs(thrown: unknown): ChronikError | undefined {
+/** Tests the shape instead of the class, because the error may come from another bundle's copy of the module. */
+function asChronikError(thrown: unknown): ChronikError | undefined {
   const like = thrown as (Partial<FlagValueError> & Partial<ChronikError>) | undefined
   if (!(thrown instanceof Error) || typeof like?.exitCode !== 'number' || !/^CHRONIK_/.test(String(like.code)))
     return undefined
-  // The parser has put words of its own around the message of an error that came out of a flag.
+  // The parser wraps the message of an error that a flag threw in text of its own.
   return like.flag === undefined ? (thrown as ChronikError) : new UsageError(`--${like.flag}: ${like.why}`, like.next)
 }
 
-/** The value of a flag is refused. */
+/** An invalid flag value. */
 class FlagValueError extends UsageError {
   readonly flag: string
   readonly why: string
@@ -50,7 +50,7 @@ class FlagValueError extends UsageError {
   }
 }
 
-/** Reads the value of a flag; what `read` throws is said with the flag's name. */
+/** Parses a flag's value, and adds the flag's name to any error. */
 export function flagValue<T>(flag: string, read: () => T): T {
   try {
     return read()
@@ -59,14 +59,14 @@ export function flagValue<T>(flag: string, read: () => T): T {
   }
 }
 
-/** What the parser throws, by the names of its classes, which its package does not export. */
+/** The parser's errors are identified by class name, because its package does not export the classes. */
 interface ParserError extends Error {
   flags?: string[]
   args?: Array<string | {name: string}>
 }
 
-/** Its other errors about what was typed: their own text says it. */
-const TEXT_SAYS_IT = new Set([
+/** Parser errors whose own message is clear enough. */
+const SELF_EXPLANATORY = new Set([
   'CLIError',
   'FlagInvalidOptionError',
   'ArgInvalidOptionError',
@@ -83,7 +83,7 @@ function usageOf(thrown: unknown, flags: readonly string[], command: string | un
   const names = (error.args ?? []).map(arg => (typeof arg === 'string' ? arg : arg.name.toUpperCase()))
   if (kind === 'UnexpectedArgsError') return new UsageError(`Unexpected argument "${names.join(', ')}".`, help)
   if (kind === 'RequiredArgsError') return new UsageError(`Missing argument ${names.join(' ')}.`, help)
-  if (!TEXT_SAYS_IT.has(kind)) return undefined
+  if (!SELF_EXPLANATORY.has(kind)) return undefined
   const text = error.message.replace(/\nSee more help with --help$/, '').trim()
   return new UsageError(text.replace(/\s*\n\s*/g, ' '), help)
 }
@@ -96,11 +96,11 @@ function unknownFlag(typed: string, flags: readonly string[], help: string): Usa
     : new UsageError(`Unknown flag ${typed}.`, help)
 }
 
-/** What goes to stderr: one or two lines for people, one JSON object for programs. */
+/** The text for stderr: one or two lines, or a JSON object. */
 function printable(error: ChronikError, json: boolean): string {
   let shape: ErrorShape = error.toShape()
   if (error.exitCode === EXIT.bug) {
-    const trace = keepTrace(error)
+    const trace = saveTrace(error)
     shape = {
       ...shape,
       message: `Internal error in chronik (${error.code}): ${error.message.replace(/\.$/, '')}. Trace: ${trace}`,
@@ -118,8 +118,8 @@ function withoutSecrets(text: string): string {
   return echoRedactor(redactArguments(process.argv.slice(2)).secrets)?.(text) ?? text
 }
 
-/** Keeps the stack of a failure of our own where it can be sent from. */
-function keepTrace(error: ChronikError): string {
+/** Saves the stack trace of an internal error to a file, for a bug report. */
+function saveTrace(error: ChronikError): string {
   const dir = runsRoot()
   const path = join(dir, 'crash.txt')
   const stacks: string[] = []
@@ -136,7 +136,7 @@ function keepTrace(error: ChronikError): string {
   }
 }
 
-/** One error, printed; gives the exit code. */
+/** Prints an error and returns its exit code. */
 export function reported(thrown: unknown, argv: readonly string[]): ExitCode {
   const error = explained(thrown)
   const end = argv.indexOf('--')

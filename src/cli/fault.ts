@@ -4,16 +4,16 @@ import {BaseCommand} from './base.ts'
 import {clearLine, showWaiting} from './progress.ts'
 import {refusals} from './refusals.ts'
 
-/** From when the supervisor gives up to when it has said so. */
+/** The time allowed for the supervisor to report that it has given up. */
 const RESPONSE_TIMEOUT_MS = 1_000
 
-/** A command that is one action on a cluster: the supervisor does it and says, line by line, what happened. */
+/** A command that sends one action to the supervisor, and prints its effects. */
 export abstract class FaultCommand extends BaseCommand {
   static override strict = false
 
   /**
-   * How long the supervisor waits for what follows from the action, ms: it gives up before the command does, and says
-   * what became of it.
+   * How long the supervisor waits for the action's effects. It is shorter than the command's timeout, so that the
+   * supervisor can still report the outcome.
    */
   protected get waitLimitMs(): number {
     return Math.round(this.timeoutMs * 0.8)

@@ -5,11 +5,11 @@ import {environmentError} from '../base/errors.ts'
 import {counted} from '../explore/describe.ts'
 import type {FindingSummary, ReduceOptions} from '../explore/finding.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
-import {duration, whole} from './base.ts'
+import {duration, integer} from './base.ts'
 
 export const reduceFlags = {
   'shrink-for': duration({summary: 'time limit for shrinking (default: 10m; 0s: do not shrink)'}),
-  replays: whole({max: 1_000, summary: 'number of runs that measure the reproduction rate (default: 5)'}),
+  replays: integer({max: 1_000, summary: 'number of runs that measure the reproduction rate (default: 5)'}),
   out: Flags.string({helpValue: 'DIR', summary: 'folder for labs and bug reports (default: the current one)'}),
 }
 

@@ -5,7 +5,7 @@ import {parseDuration} from '../base/units.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import {Tail} from './tail.ts'
 
-/** A cluster's journal as a file: it can be read with or without a supervisor. */
+/** Reads a cluster's journal from its file, so no supervisor is needed. */
 export class JournalFile {
   readonly #tail: Tail
 
@@ -27,12 +27,12 @@ function parsed(text: string): JournalEvent | undefined {
     if (typeof value?.number === 'number' && typeof value.wallMs === 'number' && typeof value.text === 'string')
       return value as JournalEvent
   } catch {
-    // A torn last line: its writer died in the middle.
+    // The writer died in the middle of this line.
   }
   return undefined
 }
 
-/** `--since`: a duration back from now, an event's number, or the newest mark with that text; as wall clock ms. */
+/** Converts `--since` to epoch milliseconds. It takes a duration, an event number or the text of a mark. */
 export function sinceWallMs(text: string, dir: string, now: number): number {
   if (/^\d+(\.\d+)?(ms|s|m|h)$/.test(text)) return now - parseDuration(text)
   let found: number | undefined
@@ -46,7 +46,7 @@ export function sinceWallMs(text: string, dir: string, now: number): number {
   return found
 }
 
-/** What a mark says, without who set it. */
+/** The text of a mark, without its author. */
 export function markText(event: JournalEvent): string {
   const text = event.data?.text
   return typeof text === 'string' ? text : event.text

@@ -14,16 +14,16 @@ import {accessTo} from '../supervisor/access.ts'
 import {BaseCommand} from './base.ts'
 import {needsKafka, OwnClient} from './own-client.ts'
 
-/** A broker that is there answers a question about metadata within this time. */
+/** A healthy broker responds to a Metadata request within this time. */
 const RESPONSE_TIMEOUT_MS = 2_000
-const AGAIN_MS = 50
+const RETRY_MS = 50
 const CREATED_MS = 5_000
 const EXIT_MS = 500
 
-/** Where a cluster is reached, and what is needed there. */
-export type Reached = Pick<ClusterSnapshot, 'bootstrap' | 'dir' | 'engine' | 'engineFile' | 'security'>
+/** A cluster's addresses and credentials. */
+export type Endpoints = Pick<ClusterSnapshot, 'bootstrap' | 'dir' | 'engine' | 'engineFile' | 'security'>
 
-/** A command that speaks Kafka with the nodes of a running cluster. */
+/** A command that sends Kafka requests to a running cluster. */
 export abstract class KafkaCommand extends BaseCommand {
   #own: OwnClient | undefined
 
@@ -61,7 +61,7 @@ export abstract class KafkaCommand extends BaseCommand {
     while (!topic && performance.now() < untilMs) {
       ;[topic] = await cluster.refresh([name], RESPONSE_TIMEOUT_MS, cluster.any(), true).catch(() => [])
       if (topic) this.note(`Created topic ${name}.`)
-      else await cluster.pause(AGAIN_MS)
+      else await cluster.pause(RETRY_MS)
     }
     return topic ?? this.topic(cluster, name)
   }
@@ -75,8 +75,8 @@ export abstract class KafkaCommand extends BaseCommand {
     }
   }
 
-  /** A client that asks all nodes: one that is cut off stops nobody. */
-  protected clientOf(snapshot: Reached): KafkaCluster {
+  /** The client queries all nodes, so an isolated node does not block it. */
+  protected clientOf(snapshot: Endpoints): KafkaCluster {
     const addresses = snapshot.bootstrap.map(a => {
       const colon = a.lastIndexOf(':')
       return {host: a.slice(0, colon), port: Number(a.slice(colon + 1))}
@@ -84,8 +84,8 @@ export abstract class KafkaCommand extends BaseCommand {
     return new KafkaCluster(clientPorts(accessTo(snapshot)), addresses, 'chronik', {asksAll: true})
   }
 
-  /** Runs with a client, which is closed behind it. */
-  protected async withClient<T>(snapshot: Reached, run: (cluster: KafkaCluster) => Promise<T>): Promise<T> {
+  /** Calls `run` with a client, and closes the client afterwards. */
+  protected async withClient<T>(snapshot: Endpoints, run: (cluster: KafkaCluster) => Promise<T>): Promise<T> {
     const cluster = this.clientOf(snapshot)
     try {
       return await run(cluster)
@@ -94,7 +94,7 @@ export abstract class KafkaCommand extends BaseCommand {
     }
   }
 
-  /** What most nodes tell of these topics, or of all; asked until somebody answers or `withinMs` is over. */
+  /** The metadata that most nodes report for these topics, or for all. Retries for up to `withinMs`. */
   protected async topics(
     cluster: KafkaCluster,
     names: readonly string[] | undefined,
@@ -106,13 +106,13 @@ export abstract class KafkaCommand extends BaseCommand {
       try {
         return await cluster.refreshFromAll(names, Math.min(RESPONSE_TIMEOUT_MS, leftMs))
       } catch (error) {
-        if (performance.now() + AGAIN_MS >= untilMs) throw unreachable(messageOf(error))
+        if (performance.now() + RETRY_MS >= untilMs) throw unreachable(messageOf(error))
       }
-      await cluster.pause(AGAIN_MS)
+      await cluster.pause(RETRY_MS)
     }
   }
 
-  /** For kafkajs, which goes by what the node says that it asks first: none that is cut off from the others. */
+  /** The addresses of the nodes that are not isolated. kafkajs trusts the metadata of the first node that it asks. */
   protected async inTouch(cluster: KafkaCluster): Promise<string[]> {
     const addresses = await cluster.connectedBrokers(Math.min(RESPONSE_TIMEOUT_MS, this.timeoutMs)).catch(error => {
       throw unreachable(messageOf(error))
@@ -120,7 +120,7 @@ export abstract class KafkaCommand extends BaseCommand {
     return addresses.map(({host, port}) => `${host}:${port}`)
   }
 
-  /** A topic that has to be there. */
+  /** Throws if the topic does not exist. */
   protected async topic(cluster: KafkaCluster, name: string, withinMs = this.timeoutMs): Promise<TopicSeen> {
     const [found] = await this.topics(cluster, [name], withinMs)
     if (found) return found
@@ -135,7 +135,7 @@ export abstract class KafkaCommand extends BaseCommand {
     )
   }
 
-  /** Creates a topic, and waits until each of its partitions has a leader. Undefined: it was there before. */
+  /** Creates a topic, and waits until each partition has a leader. Undefined if the topic already existed. */
   protected async create(cluster: KafkaCluster, topic: TopicSpec): Promise<TopicSeen | undefined> {
     if (!(await this.supports(cluster, CREATE_TOPICS))) throw unsupportedApi('CreateTopics')
     const {errorCode, errorMessage, repeated} = await makeTopic(cluster, topic, this.timeoutMs).catch(error => {
@@ -171,19 +171,19 @@ export function unsupportedApi(api: string): ChronikError {
   return new ChronikError('CHRONIK_KAFKA', EXIT.labState, `The broker does not support ${api}.`)
 }
 
-/** What a broker refuses, in its own words. */
+/** An error with the broker's own message. */
 export function refused(error: string, message: string | null | undefined): ChronikError {
   const text = message ? `${error} (${message})` : error
   return new ChronikError('CHRONIK_KAFKA', EXIT.labState, `The broker rejected the request: ${text}`)
 }
 
-/** Why records were not written, and what became of all. */
+/** An error that says why a write failed, and how many records were written. */
 export function notWritten({error, message}: Failed, account: string): ChronikError {
   const why = error in KafkaError ? refused(error, message) : unreachable(error)
   return why.reworded({message: `${why.message}. ${account}.`})
 }
 
-/** Why a word is no topic name, for people; said before anything is sent. */
+/** Why a topic name is invalid, if it is. */
 export function topicProblem(name: string): string | undefined {
   if (isTopicName(name)) return undefined
   if (name.length > 249) return `Topic names are limited to 249 characters; got ${name.length}.`

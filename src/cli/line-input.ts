@@ -2,20 +2,20 @@ import type {Readable} from 'node:stream'
 import {ByteLines} from '../base/byte-lines.ts'
 import type {BatchWriter} from '../client/batches.ts'
 
-/** More than this waits in the pipe. */
+/** Reading pauses while more than this is buffered. */
 const WAITING_BYTES_MAX = 8 << 20
-/** Once it is told to finish, what is in the pipe is taken until nothing has come for so long. */
+/** After `finish`, reading continues until the input has been idle for this long. */
 const SILENT_MS = 100
 const LAST_INPUT_MS = 2_000
 
-/** Hands the lines of a stream to a writer as they come. */
+/** Passes the lines of a stream to a writer as they arrive. */
 export class LineInput {
   readonly lines: ByteLines
   readonly #writer: BatchWriter
   readonly #input: Readable
   #lastMs = 0
   #end: () => void = () => undefined
-  /** The stream has ended, so that its last line needs no end. */
+  /** The stream has ended, so its last line needs no line feed. */
   #ended = false
 
   constructor(input: Readable, writer: BatchWriter, lineBytesMax: number) {
@@ -24,15 +24,12 @@ export class LineInput {
     this.lines = new ByteLines(lineBytesMax)
   }
 
-  /** Lines that came and were not sent, one without its end among them. */
+  /** The number of lines that were read but not sent, including an incomplete one. */
   get unsent(): number {
     return this.#writer.unsent + (!this.#ended && this.lines.unended > 0 ? 1 : 0)
   }
 
-  /**
-   * Settles when the stream has ended or `finish` was called, a line is too long, or a write failed; nothing is read
-   * any more then.
-   */
+  /** Reads until the stream ends, `finish` is called, a line is too long, or a write fails. */
   async read(): Promise<void> {
     const input = this.#input
     try {
@@ -57,7 +54,7 @@ export class LineInput {
     }
   }
 
-  /** No more is waited for than what is on its way. */
+  /** Stops reading once the pending input has been consumed. */
   finish(): void {
     const sinceMs = performance.now()
     this.#lastMs = sinceMs

@@ -15,8 +15,8 @@ import {
   stepLines,
 } from '../report/tty.ts'
 import {runsRoot} from '../supervisor/registry.ts'
+import {withInvocation} from './invocation.ts'
 import {clearLine, showProgress, showRunEvent} from './progress.ts'
-import {withInvocation} from './spelling.ts'
 import {tildePath} from './status-table.ts'
 import {painted, terminalColumns} from './terminal.ts'
 
@@ -29,12 +29,12 @@ export interface Screen {
   json(value: unknown): void
 }
 
-/** What of a run is asked for, as far as it is shown. */
+/** The part of a request that is printed. */
 type Shown = Pick<RunRequest, 'suite' | 'seed' | 'plant' | 'powerLoss'> & {out?: string}
 
 /**
- * What is printed while a suite runs: its lines as they come (`beside` others: all of them when it ends), and after it
- * the table and the sum.
+ * Prints a run: each step as it ends, then the state table and the totals. With `beside`, other runs are in progress,
+ * so everything is printed at the end.
  */
 export class LiveRun {
   readonly #screen: Screen

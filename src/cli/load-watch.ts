@@ -6,24 +6,24 @@ import type {Checkpoint, CountedLoad} from '../workload/continuous/counted-load.
 const NAMED_MAX = 3
 const SILENT_MS = 5_000
 
-interface Watched {
+interface FaultWindow {
   moment: Checkpoint
-  /** Nodes that were harmed: faults that come before writes go on again count as one. */
+  /** The affected nodes. Faults that occur before writes resume count as one. */
   nodes: Set<number | undefined>
-  /** Monotonic ms since which nothing was looked for. */
+  /** The monotonic time of the fault, or of the last search for lost records. */
   sinceMs: number
   searching: boolean
   /** `leader n3 killed` */
   after: string
-  /** `kill`: before the kill. */
+  /** The action's name, as in "before the kill". */
   what: string
 }
 
-/** After each fault: how long writes were blocked, and whether all that had been acknowledged is there. */
-export class Watch {
+/** After each fault, reports how long writes were blocked and whether any acknowledged write is missing. */
+export class FaultImpactReporter {
   readonly #load: CountedLoad
   readonly #client: SupervisorClient
-  #open: Watched | undefined
+  #open: FaultWindow | undefined
 
   constructor(load: CountedLoad, client: SupervisorClient) {
     this.#load = load
@@ -42,7 +42,7 @@ export class Watch {
           nodes: new Set([event.node]),
           sinceMs: performance.now(),
           searching: false,
-          after: faultWords(event),
+          after: faultLabel(event),
           what: verbOf(event),
         }
     }
@@ -62,21 +62,21 @@ export class Watch {
     }
     this.#open = undefined
     this.#load.forget(w.moment)
-    this.#say(`every partition written again: writes blocked ${formatDuration(stoodMs)}`, {
+    this.#report(`every partition written again: writes blocked ${formatDuration(stoodMs)}`, {
       stoodMs: Math.round(stoodMs),
       after: w.after,
     })
     this.#load
       .readBack(w.moment)
-      .then(lost => this.#account(w, lost))
+      .then(lost => this.#reportLoss(w, lost))
       .catch(() => undefined)
   }
 
   /**
-   * A partition that is not written again may have lost what its writer goes on from. What is missing is said; what is
-   * there is read again when writes go on, for only then has a quorum spoken.
+   * Writes may stay blocked because the partition lost the producer's last records, so missing ones are reported now.
+   * If none is missing, they are read again once writes resume, because only that shows that a quorum has them.
    */
-  #search(w: Watched): void {
+  #search(w: FaultWindow): void {
     w.searching = true
     this.#load
       .readBack(w.moment)
@@ -84,7 +84,7 @@ export class Watch {
         if (lost.length === 0 || this.#open !== w) return
         this.#open = undefined
         this.#load.forget(w.moment)
-        this.#account(w, lost)
+        this.#reportLoss(w, lost)
       })
       .catch(() => undefined)
       .finally(() => {
@@ -93,15 +93,15 @@ export class Watch {
       })
   }
 
-  #account({moment, after, what}: Watched, lost: readonly string[]): void {
+  #reportLoss({moment, after, what}: FaultWindow, lost: readonly string[]): void {
     const acked = formatCount(moment.acked)
     const {open} = this.#load.figures()
-    const still = open > 0 ? ` (${formatCount(open)} still open: not yet answered)` : ''
+    const still = open > 0 ? ` (${formatCount(open)} still open: no response yet)` : ''
     const deleted = this.#load.deletedSince(moment)
     const all = deleted === 0 ? `all ${acked}` : `${formatCount(moment.acked - deleted)} of ${acked}`
     const gone = deleted === 0 ? '' : ', the others were deleted since'
     const named = lost.slice(0, NAMED_MAX).join(', ') + (lost.length > NAMED_MAX ? ', …' : '')
-    this.#say(
+    this.#report(
       lost.length === 0
         ? `${all} writes acknowledged before the ${what} read back${gone}${still}`
         : `${formatCount(lost.length)} of ${acked} writes acknowledged before the ${what} are MISSING: ${named}`,
@@ -109,7 +109,7 @@ export class Watch {
     )
   }
 
-  #say(text: string, data: Record<string, unknown>): void {
+  #report(text: string, data: Record<string, unknown>): void {
     this.#client.report('load', text, {pid: process.pid, ...data}).catch(() => undefined)
   }
 }
@@ -118,8 +118,8 @@ function verbOf(event: JournalEvent): string {
   return typeof event.data?.action === 'string' ? event.data.action : 'fault'
 }
 
-/** `leader n3 killed`, `n1 paused`: the fault in short. */
-function faultWords(event: JournalEvent): string {
+/** `leader n3 killed`, `n1 paused` */
+function faultLabel(event: JournalEvent): string {
   const past = {kill: 'killed', stop: 'stopped', pause: 'paused', partition: 'cut off'}[verbOf(event)] ?? verbOf(event)
   const was = event.data?.was === 'leader' ? 'leader ' : ''
   return event.node === undefined ? past : `${was}n${event.node} ${past}`

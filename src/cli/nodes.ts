@@ -4,19 +4,19 @@ import {groupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import {nearest} from '../base/nearest.ts'
 import type {Selector} from '../contracts/action.ts'
 import {SELECTOR_ROLES, type SelectorRole} from '../contracts/action.ts'
-import {whole} from './base.ts'
+import {integer} from './base.ts'
 
-/** -t T --partition P: whose leader and followers are meant. */
+/** The partition that the role flags refer to. */
 export const groupFlags = {
   topic: Flags.string({
     char: 't',
     helpValue: 'T',
     summary: "use this topic's Raft group instead of __raft_metadata",
   }),
-  partition: whole({helpValue: 'P', max: 2_147_483_647, summary: 'partition of --topic (default: 0)'}),
+  partition: integer({helpValue: 'P', max: 2_147_483_647, summary: 'partition of --topic (default: 0)'}),
 }
 
-/** The flags of NODES, for every verb that takes nodes. */
+/** The node selectors, for every command that takes NODES. */
 export const nodeFlags = {
   leader: Flags.boolean({summary: 'the leader'}),
   follower: Flags.boolean({summary: 'a random follower'}),
@@ -54,7 +54,7 @@ export function oneNode(words: readonly string[], command: string): NodeId {
   return nodeOf(word, command)
 }
 
-/** What NODES say, or undefined when nothing was said. */
+/** The selected nodes, or undefined if the command line selects none. */
 export function selectorOf(words: readonly string[], flags: NodeChoice, command: string): Selector | undefined {
   const group = groupOf(flags)
   const roles = SELECTOR_ROLES.filter(role => flags[role])
@@ -72,7 +72,7 @@ export function selectorOf(words: readonly string[], flags: NodeChoice, command:
   return role ? {role, ...inGroup} : undefined
 }
 
-/** For verbs that harm: somebody must be named. */
+/** Faults have no default target. */
 export function requiredSelector(words: readonly string[], flags: NodeChoice, command: string): Selector {
   const who = selectorOf(words, flags, command)
   if (!who) throw new UsageError('Specify nodes by id (1 2 3) or by role.', `chronik ${command} --leader`)

@@ -1,29 +1,29 @@
 import type {Requester} from '../contracts/action.ts'
 import type {ClusterPlace} from '../supervisor/registry.ts'
 import type {Session} from '../tui/session.ts'
-import {DashboardWorld} from './dashboard-world.ts'
+import {ClusterHost} from './dashboard-host.ts'
 import {tildePath} from './status-table.ts'
 import {hasUnicode} from './terminal.ts'
 
 /**
- * The dashboard of a cluster on this terminal. `fromStart`: it begins with a load, and asks on leaving. `task`: the
- * guide of the tour is over it, and begins there.
+ * Opens the dashboard on this terminal. `fromStart` starts a workload and asks before quitting. `task` starts the tour
+ * at that task.
  */
 export async function openSession(
   place: ClusterPlace,
   o: {here: string; requester: Requester; colour: boolean; fromStart?: boolean; task?: number},
 ): Promise<Session> {
   const {requester: asker, colour, fromStart = false, here, task} = o
-  // ink and react come with it: loaded only here.
+  // Imported lazily, because it loads ink and react.
   const [{Session}, {initialModel}, {tourFrom}] = await Promise.all([
     import('../tui/session.ts'),
     import('../tui/model.ts'),
     import('../tui/tour/guide.ts'),
   ])
   const dir = tildePath(place.dir)
-  const model = initialModel({name: place.name, here, dir, asksOnLeave: fromStart, nowMs: Date.now()})
+  const model = initialModel({name: place.name, clusterFlag: here, dir, asksOnLeave: fromStart, nowMs: Date.now()})
   const session = new Session({
-    world: new DashboardWorld(place, asker, here),
+    host: new ClusterHost(place, asker, here),
     model: task === undefined ? model : {...model, tour: tourFrom(task)},
     stdin: process.stdin,
     stdout: process.stdout,
@@ -31,7 +31,7 @@ export async function openSession(
     unicode: hasUnicode(process.env),
     load: fromStart,
   })
-  // A failure of ours is printed where it can be read: on the screen that was there before.
+  // Leave the alternate screen first, so that the error stays visible.
   process.prependListener('uncaughtException', () => session.close())
   process.prependListener('unhandledRejection', () => session.close())
   return session

@@ -15,7 +15,7 @@ import {type CheckedClient, LogClientSource, TOPIC_MISSING} from '../workload/cl
 const TOPICS_FILE = 'client-topics'
 const POLL_MS = 50
 
-/** What the commands do through an engine's own `LogClient`. */
+/** Implements the client commands with an engine's own `LogClient`. */
 export class OwnClient {
   readonly #source: LogClientSource
   readonly #topicsFile: string

@@ -5,7 +5,7 @@ import {flagValue} from './errors.ts'
 
 type RateLimits = {
   max?: number
-  /** It must come to a whole number per second. */
+  /** The rate per second must be an integer. */
   whole?: boolean
 }
 

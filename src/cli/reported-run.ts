@@ -4,8 +4,7 @@ import {findRun, type RunEntry} from '../runner/runs.ts'
 import {tildePath} from './status-table.ts'
 
 /**
- * The run that the words of a command name (none: the latest), which must have a report. `help` is typed when there is
- * a word too many.
+ * The run that the arguments name, or the latest one. It must have a report. `help` is suggested for extra arguments.
  */
 export function reportedRun(words: readonly string[], help: string): RunEntry & {report: Report} {
   if (words.length > 1) throw new UsageError(`Unexpected argument "${words[1]}".`, help)

@@ -2,7 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
 import {kafkaApi} from '../contracts/kafka-apis.ts'
 import type {RequestFault} from '../faults/kinds/request.ts'
-import {duration, whole} from './base.ts'
+import {duration, integer} from './base.ts'
 import {FaultCommand} from './fault.ts'
 import {nodeFlags, nodeOf, selectorOf} from './nodes.ts'
 
@@ -14,7 +14,7 @@ export abstract class RequestCommand extends FaultCommand {
     response: Flags.boolean({summary: 'act on the response instead of the request'}),
     from: Flags.string({helpValue: 'SENDER', summary: 'sender of the request: clients (default), nodes, or a node id'}),
     'client-id': Flags.string({helpValue: 'ID', summary: 'match only requests with this client.id'}),
-    skip: whole({helpValue: 'N', summary: 'let this many matching messages pass first'}),
+    skip: integer({helpValue: 'N', summary: 'let this many matching messages pass first'}),
     for: duration({summary: 'heal the fault after this duration'}),
   }
 

@@ -9,7 +9,7 @@ import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.t
 import {contractOf} from '../engines/index.ts'
 import {columns, painted} from './terminal.ts'
 
-/** `~/…` for what lies at home. */
+/** Abbreviates the home directory as `~`. */
 export function tildePath(path: string): string {
   const home = homedir()
   return path === home || path.startsWith(`${home}/`) ? `~${path.slice(home.length)}` : path
@@ -34,7 +34,7 @@ export function upTable(snapshot: ClusterSnapshot): string {
   return `${table}\nbootstrap  ${snapshot.bootstrap.join(',')}\ndata       ${tildePath(snapshot.dir)}`
 }
 
-/** The table of `cluster status`: the line of the cluster, then a line a node. */
+/** The table of `cluster status`: a line for the cluster, then one per node. */
 export function statusTable(
   snapshot: ClusterSnapshot,
   now: number,
@@ -49,7 +49,7 @@ export function statusTable(
   const rows = snapshot.nodes.map(n => {
     const all = [
       `n${n.id}`,
-      stateWords(n, o.wide ? Number.POSITIVE_INFINITY : DETAIL_MAX),
+      stateCell(n, o.wide ? Number.POSITIVE_INFINITY : DETAIL_MAX),
       role(n, snapshot),
       text(n.term),
       text(n.vote),
@@ -60,7 +60,7 @@ export function statusTable(
       n.uptimeMs === undefined ? `${formatAge(now - n.sinceWallMs)} ago` : formatAge(n.uptimeMs),
       String(n.restarts),
     ]
-    if (o.wide) all.push(...commitWords(n), ...listenerCells(snapshot, n))
+    if (o.wide) all.push(...commitCells(n), ...listenerCells(snapshot, n))
     if (more.includes('FAULTS')) all.push((o.wide ? n.faults : otherFaults(n)).join(', ') || '-')
     return all.map(cell => tinted(cell, n, o.colour ?? false))
   })
@@ -75,8 +75,8 @@ export function statusTable(
   return lines.join('\n')
 }
 
-/** The mean batch that group commit wrote, and how long its write and sync took. */
-function commitWords({live}: NodeView): [string, string] {
+/** The mean size of a group commit, and the mean time of its write and fsync. */
+function commitCells({live}: NodeView): [string, string] {
   const wal = live?.wal
   if (!wal || wal.batches === 0) return ['-', '-']
   return [formatBytes(Math.round(wal.bytes / wal.batches)), `${(wal.syncMs / wal.batches).toFixed(1)} ms`]
@@ -108,12 +108,12 @@ function tinted(line: string, node: NodeView, colour: boolean): string {
   return painted(line, node.state === 'starting' || node.state === 'paused' ? 'warn' : 'bad', true)
 }
 
-/** What stands behind a state word, as far as the column has room; the rest is told below the table. */
-function stateWords(n: NodeView, room: number): string {
-  return n.detail && n.detail.length <= room ? `${n.state} ${n.detail}` : n.state
+/** The state and as much of its detail as fits the column. The rest is printed below the table. */
+function stateCell(n: NodeView, width: number): string {
+  return n.detail && n.detail.length <= width ? `${n.state} ${n.detail}` : n.state
 }
 
-/** Those that the state does not say already. */
+/** The faults that the state does not already show. */
 function otherFaults({faults, state, detail}: NodeView): string[] {
   return faults.filter(fault => fault !== state && fault !== detail)
 }

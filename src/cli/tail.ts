@@ -2,15 +2,13 @@ import {closeSync, openSync, readSync, statSync} from 'node:fs'
 
 const WINDOW = 1 << 20
 
-/** A line of a growing file, with the byte at which it begins. */
+/** A line of a growing file, and its byte position. */
 export interface TailLine {
   at: number
   text: string
 }
 
-/**
- * Reads a file that grows, line by line; a line is given once its end is there. A file that is not there yet is empty.
- */
+/** Follows a growing file, and yields each line once it is complete. A missing file counts as empty. */
 export class Tail {
   readonly #path: string
   #at: number
@@ -21,7 +19,7 @@ export class Tail {
     this.#at = from
   }
 
-  /** The whole lines that came since the last call. */
+  /** The lines that were completed since the last call. */
   *lines(): Generator<TailLine> {
     let fd: number
     try {
@@ -47,7 +45,7 @@ export class Tail {
           yield {at: start + from, text: bytes.toString('utf8', from, end)}
           from = end + 1
         }
-        // A line without an end is cut at the window: no file can make this process grow.
+        // An unterminated line is truncated, to bound memory use.
         this.#rest = Buffer.from(bytes.subarray(bytes.length - from > WINDOW ? bytes.length : from))
       }
     } finally {

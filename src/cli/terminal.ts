@@ -1,7 +1,7 @@
 import {wrapText} from '../base/wrap.ts'
 import {type Row, table} from './render/table.ts'
 
-/** Colour on this stream? `--no-color`, NO_COLOR, FORCE_COLOR and TERM=dumb decide, in this order. */
+/** Whether to use colour. `--no-color`, NO_COLOR, FORCE_COLOR and TERM=dumb decide, in this order. */
 export function wantsColour(stream: {isTTY?: boolean}, argv: readonly string[], env: NodeJS.ProcessEnv): boolean {
   if (argv.includes('--no-color')) return false
   if (env.NO_COLOR !== undefined && env.NO_COLOR !== '') return false
@@ -9,7 +9,6 @@ export function wantsColour(stream: {isTTY?: boolean}, argv: readonly string[], 
   return stream.isTTY === true && env.TERM !== 'dumb'
 }
 
-/** Can this terminal draw more than ASCII? */
 export function hasUnicode(env: NodeJS.ProcessEnv): boolean {
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || ''
   return locale === '' || /utf-?8/i.test(locale)
@@ -33,10 +32,10 @@ export function terminalColumns(stream: NodeJS.WriteStream = process.stdout): nu
   return (stream.isTTY && stream.columns) || undefined
 }
 
-/** How wide a text is that has to fit any terminal. */
+/** The width of text that must fit any terminal. */
 export const WIDTH = 80
 
-/** Words on lines of at most 80 columns, all lines `indent` wide from the left (the first as well). */
+/** Wraps text to 80 columns, and indents every line. */
 export function wrap(text: string, indent: number): string {
   return wrapText(' '.repeat(indent) + text, WIDTH).trimEnd()
 }

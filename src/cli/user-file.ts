@@ -5,7 +5,7 @@ import {readUserBytes} from '../io/node/user-bytes.ts'
 
 const MEGABYTES_MAX = 64
 
-/** A file that somebody names on the command line, in any encoding that editors and shells give it. */
+/** Reads a text file that the user named, in any encoding that editors and shells commonly write. */
 export function readUserText(path: string): string {
   return savedText(readUserBytes(path, MEGABYTES_MAX))
 }

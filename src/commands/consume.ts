@@ -5,7 +5,7 @@ import {fromUtf8, utf8} from '../base/bytes.ts'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
-import {whole} from '../cli/base.ts'
+import {integer} from '../cli/base.ts'
 import {KafkaCommand, refused, topicProblem, unsupportedApi} from '../cli/kafka.ts'
 import {needsKafka, type OwnClient} from '../cli/own-client.ts'
 import {SYNC_GROUP} from '../client/group-requests.ts'
@@ -16,16 +16,16 @@ import {openOldMessage} from '../inspect/kafka/old-messages.ts'
 import type {Access} from '../io/node/client-ports.ts'
 import {accessTo} from '../supervisor/access.ts'
 
-/** A leader answers within this time; else it is asked anew who leads. */
+/** If the leader does not respond within this time, metadata is refreshed. */
 const RESPONSE_TIMEOUT_MS = 3_000
-const LOOK_MS = 100
+const POLL_MS = 100
 const LF = Uint8Array.of(10)
 
 type Data = Uint8Array | null | undefined
 
-/** What reads the topic: alone, or as a member of a group. */
+/** A standalone consumer, or a group member. */
 interface Source {
-  /** Settles when it was stopped. */
+  /** Resolves after `stop`. */
   run(): Promise<void>
   stop(): void
   readonly trouble: string | undefined
@@ -42,7 +42,7 @@ export default class Consume extends KafkaCommand {
       helpValue: 'G',
       summary: 'read as a member of this consumer group, from its committed offsets',
     }),
-    max: whole({helpValue: 'N', min: 1, summary: 'exit after N records, or when none arrives within --timeout'}),
+    max: integer({helpValue: 'N', min: 1, summary: 'exit after N records, or when none arrives within --timeout'}),
   }
 
   #max = Number.POSITIVE_INFINITY
@@ -85,7 +85,7 @@ export default class Consume extends KafkaCommand {
     const looks = setInterval(() => {
       // A cluster that is down may come back; one that was purged does not.
       if (performance.now() - this.#lastMs > patienceMs || !existsSync(dir)) source.stop()
-    }, LOOK_MS)
+    }, POLL_MS)
     await source.run().finally(() => clearInterval(looks))
     if (!existsSync(dir) && !this.#interrupted && this.#read < this.#max)
       throw new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `Cluster ${name} is gone; its files were deleted.`)
@@ -139,7 +139,7 @@ export default class Consume extends KafkaCommand {
     access: Access,
   ): Promise<Source> {
     if (!(await this.supports(cluster, SYNC_GROUP))) throw unsupportedApi('consumer groups')
-    // kafkajs comes with it: loaded only here.
+    // Imported lazily, because it loads kafkajs.
     const {GroupMember} = await import('../workload/clients/group-member.ts')
     const {toChronikError, kafkaClient} = await import('../workload/clients/kafka-tools.ts')
     const bootstrap = await this.inTouch(cluster)
@@ -161,7 +161,7 @@ export default class Consume extends KafkaCommand {
     }
   }
 
-  /** False: there were enough before it, and it does not count as read. */
+  /** Returns false if the limit was already reached; the record then does not count as consumed. */
   #take(topic: string, partition: number, offset: number, key: Data, value: Data): boolean {
     if (this.#interrupted || this.#read >= this.#max) return false
     this.#read++
@@ -203,7 +203,7 @@ export default class Consume extends KafkaCommand {
   }
 }
 
-/** Bytes that are no text are given as they are too. */
+/** Bytes that are not UTF-8 are also given in base64. */
 function asText(name: string, data: Data): Record<string, string | null> {
   if (!data) return {[name]: null}
   return {

@@ -6,7 +6,7 @@ import {BaseCommand} from '../cli/base.ts'
 import {openSession} from '../cli/open-session.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 
-/** What load and verify, ended by leaving, may take to say their last word. */
+/** The time that `load` and `verify` get to finish after the user quits. */
 const ENDING_MS = 20_000
 
 export default class Dashboard extends BaseCommand {
@@ -27,9 +27,9 @@ export default class Dashboard extends BaseCommand {
     if (this.asJson) throw new UsageError('The dashboard does not support --json.', 'chronik status --json')
     this.requester.name = 'dashboard'
     const place = this.place()
-    // Both said and done before the screen is taken: without a cluster there is nothing to see.
+    // Fail before the alternate screen opens if the cluster is not running.
     ;(await this.supervisor()).close()
-    const {requester: asker, colour, here} = this
+    const {requester: asker, colour, clusterFlag: here} = this
     const session = await openSession(place, {here, requester: asker, colour, fromStart: flags['from-start']})
     const stillRunning = `Cluster ${place.name} is still running. To stop it:`
     this.onInterrupt(() => {

@@ -26,7 +26,7 @@ interface Finding {
   state: 'ok' | 'note' | 'BAD'
   seen: string
   next?: string
-  /** What a killed supervisor left: ends or removes it, and says what was done. */
+  /** Removes what a killed supervisor left behind, and returns a description. */
   heal?(): Promise<string>
 }
 
@@ -102,7 +102,7 @@ async function ports(): Promise<Finding> {
   return {what: 'ports', state: 'note', seen: `in use: ${seen}; a new cluster will use other ports`}
 }
 
-/** ` (cluster five)`, ` (pid 4121 java)`, or nothing when that cannot be seen. */
+/** The owner of a port: ` (cluster five)` or ` (pid 4121 java)`. Empty if unknown. */
 function listener(port: number): string {
   const cluster = listClusters().find(
     c => c.state === 'up' && c.spec?.nodes.some(n => n.kafkaPort === port || n.raftPort === port),
@@ -123,7 +123,7 @@ async function powerLoss(): Promise<Finding> {
   return {what: 'power loss', state: isComplete ? 'ok' : 'note', seen: text}
 }
 
-/** What is missing of other engines is worth knowing, and no fault: everything else works without. */
+/** A missing engine is only a note, because everything else works without it. */
 async function engines(): Promise<Finding[]> {
   const found = await builtInAvailability()
   return found.map(({name, available, found: seen, missing, next}) => ({
@@ -154,13 +154,13 @@ function clusters(): Finding[] {
           ? `its supervisor died, ${left.map(p => `n${p.node} (pid ${p.pid})`).join(' ')} left running${over}`
           : `its supervisor died; no nodes are running, data is kept${over}`,
       next: `chronik cluster down${c.here ?? ''}`,
-      // A cluster whose supervisor died and left nothing running is no burden: its next `up` goes on from there.
+      // A dead supervisor that left no process or fault needs no cleanup: the next `cluster up` recovers.
       ...(left.length > 0 || faults.length > 0 ? {heal: () => ended(c.dir)} : {}),
     }
   })
 }
 
-/** Folders of scratch clusters whose supervisor was killed. */
+/** Directories of temporary clusters whose supervisor was killed. */
 function leftOvers(): Finding[] {
   return scratchLeftOvers(Date.now()).map(dir => {
     const {spec} = readCluster({name: 'scratch', dir})

@@ -29,6 +29,6 @@ export default class Events extends BaseCommand {
     }
     print()
     if (!flags.follow) return EXIT.ok
-    return this.printAgain(print, place.name)
+    return this.follow(print, place.name)
   }
 }

@@ -2,7 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, messageOf, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {formatAge, formatDuration} from '../base/units.ts'
-import {BaseCommand, duration, whole} from '../cli/base.ts'
+import {BaseCommand, duration, integer} from '../cli/base.ts'
 import {chosenEngines, controllersFlag, engineFlags, settingFlags} from '../cli/engine-choice.ts'
 import {findingText, reduceFlags, reduceOptions} from '../cli/findings.ts'
 import {clearLine, showProgress, showRunEvent} from '../cli/progress.ts'
@@ -34,7 +34,7 @@ export default class Explore extends BaseCommand {
     'chronik explore --faults kill,partition --seed 5eed --shard 1/4',
   ]
   static override flags = {
-    nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes (default: 3)'}),
+    nodes: integer({char: 'n', min: 1, max: 9, summary: 'number of nodes (default: 3)'}),
     controllers: controllersFlag,
     ...engineFlags,
     ...settingFlags,
@@ -44,9 +44,14 @@ export default class Explore extends BaseCommand {
       summary: `any of ${FAULT_NAMES.join(', ')}, and default: those that the engine promises to survive`,
     }),
     for: duration({summary: 'start no run after this time (default: 5m, or no limit with --runs)'}),
-    runs: whole({min: 1, summary: 'start at most this many runs'}),
+    runs: integer({min: 1, summary: 'start at most this many runs'}),
     seed: seedFlag(),
-    jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
+    jobs: integer({
+      char: 'j',
+      min: 1,
+      max: 256,
+      summary: 'number of parallel runs (default: based on CPUs and memory)',
+    }),
     shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
     rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 100/s)'}),
     'fail-fast': Flags.boolean({summary: 'stop searching at the first finding'}),
@@ -54,7 +59,7 @@ export default class Explore extends BaseCommand {
   }
 
   protected async execute(flags: ExploreFlags): Promise<ExitCode> {
-    this.goOnUnread()
+    this.ignoreClosedPipe()
     const {seed = drawSeed()} = flags
     if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
     const subject = await this.#subject(flags)

@@ -2,7 +2,7 @@ import {constants} from 'node:os'
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
-import {duration, whole} from '../cli/base.ts'
+import {duration, integer} from '../cli/base.ts'
 import {FaultCommand} from '../cli/fault.ts'
 import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 import {seedFlag} from '../cli/seed.ts'
@@ -50,7 +50,7 @@ export default class Kill extends FaultCommand {
       helpValue: 'EXPR',
       summary: 'kill when a condition is met, such as hardstate.term>=3 or entry.index=120',
     }),
-    repeat: whole({
+    repeat: integer({
       min: 1,
       max: 1_000,
       summary: 'repeat N times, selecting the nodes again each time (requires --for)',
@@ -69,7 +69,7 @@ export default class Kill extends FaultCommand {
       throw new UsageError('--at always uses SIGKILL and cannot be combined with --signal or --power-loss')
     if (at !== undefined) knownPoint(at)
     if (when !== undefined) whenHolds(when)
-    // The supervisor gives up first, and says what became of it.
+    // The supervisor times out first, so that it can report the outcome.
     const waitMs = at === undefined && when === undefined ? undefined : this.timeoutMs
     const signal = flags.signal === undefined ? undefined : signalName(flags.signal)
     return this.perform(

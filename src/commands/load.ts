@@ -2,9 +2,9 @@ import {randomBytes} from 'node:crypto'
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
-import {duration, whole} from '../cli/base.ts'
+import {duration, integer} from '../cli/base.ts'
 import {KafkaCommand} from '../cli/kafka.ts'
-import {Watch} from '../cli/load-watch.ts'
+import {FaultImpactReporter} from '../cli/load-watch.ts'
 import {needsKafka, type OwnClient} from '../cli/own-client.ts'
 import {rateFlag} from '../cli/rate.ts'
 import {CREATE_TOPICS} from '../client/admin.ts'
@@ -22,8 +22,8 @@ import {Workloads} from '../workload/workload.ts'
 const ACKS = {0: 0, 1: 1, all: -1} as const
 const PARTITIONS = 3
 const REPORT_MS = 1_000
-const LOOK_MS = 20
-/** How long writes in flight are waited for. */
+const POLL_MS = 20
+/** How long to wait for writes in flight. */
 const STOP_MS = 5_000
 
 export default class Load extends KafkaCommand {
@@ -38,7 +38,7 @@ export default class Load extends KafkaCommand {
       default: 'all',
       summary: 'required acknowledgements (all; on chronik-server 1)',
     })(),
-    topics: whole({default: 1, min: 1, max: 20, summary: 'number of topics, of 3 partitions each (1)'}),
+    topics: integer({default: 1, min: 1, max: 20, summary: 'number of topics, of 3 partitions each (1)'}),
     for: duration({summary: 'stop after this time'}),
     'with-creator': Flags.boolean({hidden: true, summary: 'stop when standard input ends'}),
   }
@@ -72,20 +72,20 @@ export default class Load extends KafkaCommand {
       tag: `load-${randomBytes(4).toString('hex')}`,
       now: () => performance.now(),
     })
-    const watch = new Watch(load, client)
+    const watch = new FaultImpactReporter(load, client)
     const workloads = new Workloads()
     try {
       await Promise.race([load.setup(), over])
       workloads.run(load)
       await client.subscribe({event: event => watch.seen(event)})
       const reports = setInterval(() => this.report(load.figures(), acks, client, gone), REPORT_MS)
-      const looks = setInterval(() => watch.look(), LOOK_MS)
+      const looks = setInterval(() => watch.look(), POLL_MS)
       await over
       clearInterval(reports)
       clearInterval(looks)
       this.note('')
       if (gone) throw this.lost(load.figures())
-      // There is nothing to read back from a cluster that ends meanwhile.
+      // If the cluster stops meanwhile, the final read is abandoned.
       const stopped = workloads.stop(load, Math.min(STOP_MS, this.timeoutMs))
       await Promise.race([stopped.then(() => workloads.finalRead(this.timeoutMs)), client.closed])
       const {totals} = load
@@ -204,7 +204,7 @@ function line(t: LoadTotals): string {
     ...(t.deleted > 0 ? [`${formatCount(t.deleted)} deleted since`] : []),
     `${formatCount(t.twice)} twice`,
     ...(t.misplaced > 0 ? [`${formatCount(t.misplaced)} misplaced`] : []),
-    `${formatCount(t.unanswered)} never answered`,
+    `${formatCount(t.unanswered)} without a response`,
     `p50 ${t.p50Ms} ms`,
   ]
   return parts.join(', ')

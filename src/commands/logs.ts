@@ -69,7 +69,7 @@ export default class Logs extends BaseCommand {
     }
     print()
     if (!flags.follow) return EXIT.ok
-    return this.printAgain(print, place.name)
+    return this.follow(print, place.name)
   }
 
   private print(line: Line): void {
@@ -81,7 +81,7 @@ export default class Logs extends BaseCommand {
     else this.verbatim(`n${line.node}  ${oneLine(line.text)}`)
   }
 
-  /** Roles are asked of the supervisor; without one there are none. */
+  /** Only a running supervisor knows the roles. */
   private async byRole(role: string, layout: Layout & {nodes: NodeId[]}, group: string): Promise<NodeId[]> {
     const all = layout.nodes
     if (role === 'all') return all
@@ -113,7 +113,7 @@ function pattern(text: string): RegExp {
   }
 }
 
-/** Time at the head of a line, as nodes write it: ISO 8601, or the time of day. */
+/** Parses the timestamp at the start of a log line: ISO 8601, or a time of day. */
 function timeOf(text: string): number | undefined {
   const iso = /^\[?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z?)/.exec(text)
   if (!iso) return undefined

@@ -3,7 +3,7 @@ import {Args, Flags, type Interfaces} from '@oclif/core'
 import {fromUtf8, utf8} from '../base/bytes.ts'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {formatCount} from '../base/units.ts'
-import {whole} from '../cli/base.ts'
+import {integer} from '../cli/base.ts'
 import {KafkaCommand, notWritten, topicProblem} from '../cli/kafka.ts'
 import {LineInput} from '../cli/line-input.ts'
 import {clientFailed, needsKafka, type OwnClient} from '../cli/own-client.ts'
@@ -20,16 +20,16 @@ const ARRIVED = {
   1: 'acknowledged by the leader',
   all: 'acknowledged by a majority',
 } as const
-/** A leader answers a write within this time; else it is asked anew who leads. */
+/** If the leader does not respond within this time, metadata is refreshed. */
 const RESPONSE_TIMEOUT_MS = 3_000
-/** What a batch may have by default (message.max.bytes of Kafka). */
+/** Kafka's default `message.max.bytes`. */
 const BATCH_BYTES_MAX = 1_048_588
-/** After Ctrl-C what has come is sent within this time. */
+/** After Ctrl-C, the time allowed for sending the lines that were already read. */
 const LAST_SENDS_MS = 5_000
 
 type ProduceFlags = Interfaces.InferredFlags<typeof Produce.flags>
 
-/** Where the lines go. */
+/** The destination of the records. */
 interface Sink {
   writer: BatchWriter
   batchBytesMax: number
@@ -44,7 +44,7 @@ export default class Produce extends KafkaCommand {
   static override examples = ['echo hello | chronik produce orders', 'tail -f app.log | chronik produce logs']
   static override args = {topic: Args.string({required: true})}
   static override flags = {
-    partition: whole({helpValue: 'P', max: 2_147_483_647, summary: 'partition to write to'}),
+    partition: integer({helpValue: 'P', max: 2_147_483_647, summary: 'partition to write to'}),
     key: Flags.string({helpValue: 'K', summary: 'key of every record'}),
     acks: Flags.option({
       options: ['0', '1', 'all'] as const,
@@ -130,7 +130,7 @@ async function ownSink(own: OwnClient, topic: string, flags: ProduceFlags): Prom
       : {result: 'fail', error: 'a line is not valid UTF-8'}
   const partitionOf = (n: number): number => flags.partition ?? n % partitions.length
   return {
-    // With no room in a batch, each record is sent by itself.
+    // With a batch size of zero, each record is sent alone.
     writer: new BatchWriter({sendAll}, {topic, key: undefined, partitionOf, batchBytesMax: 0}),
     batchBytesMax: BATCH_BYTES_MAX,
     arrived: 'acknowledged',
@@ -138,14 +138,14 @@ async function ownSink(own: OwnClient, topic: string, flags: ProduceFlags): Prom
   }
 }
 
-/** What became of the lines: `20 lines are written, 3 are not`. */
+/** `20 lines are written, 3 are not` */
 function account(writer: BatchWriter, unsent: number): string {
   const {written, unanswered} = writer
   const open = unanswered > 0 ? `, ${formatCount(unanswered)} indeterminate` : ''
   return `${formatCount(written)} line${written === 1 ? ' is' : 's are'} written${open}, ${formatCount(unsent)} ${unsent === 1 ? 'is' : 'are'} not`
 }
 
-/** The partition of the nth record: the one that is wanted, that of the key, or one after the other. */
+/** Chooses the partition of the nth record: the requested one, by key, or round robin. */
 async function partitionsFor(
   {name, partitions}: TopicSeen,
   key: string | undefined,
@@ -158,13 +158,13 @@ async function partitionsFor(
     return () => wanted
   }
   if (key === undefined) return n => numbers[n % numbers.length]
-  // kafkajs comes with it: loaded only here.
+  // Imported lazily, because it loads kafkajs.
   const {partitionOfKey} = await import('../workload/clients/kafka-tools.ts')
   const one = partitionOfKey(key, numbers)
   return () => one
 }
 
-/** With acks=0 nothing is answered: what is asked behind it on the same connection shows that it was read. */
+/** acks=0 gets no response. The response to a later request on the same connection shows that the broker read it. */
 async function sendAndConfirm(
   cluster: KafkaCluster,
   topic: string,

@@ -7,7 +7,7 @@ import {nearest} from '../base/nearest.ts'
 import {oneLine} from '../base/one-line.ts'
 import {programPath} from '../base/package-root.ts'
 import {formatCount} from '../base/units.ts'
-import {BaseCommand, duration, whole} from '../cli/base.ts'
+import {BaseCommand, duration, integer} from '../cli/base.ts'
 import {reachedText} from '../cli/render/sim-reached.ts'
 import {selfTestFailed, selfTestText} from '../cli/render/sim-self-test.ts'
 import {painted} from '../cli/terminal.ts'
@@ -21,9 +21,9 @@ import {plantNamed} from '../runner/plants.ts'
 
 const SEEDS = 20
 const SEED_MAX = 4_294_967_295
-/** A bug that is not found within so many seeds of its scenarios has escaped. */
+/** A planted bug must be detected within this many seeds of its scenarios. */
 const PLANT_SEEDS = 1_000
-/** Seeds over which a harmless change has to stay green, and their simulated time. */
+/** The number of seeds that each control must pass. */
 const CONTROL_SEEDS = 50
 const SELF_TEST_MS = 8_000
 
@@ -45,10 +45,10 @@ export default class Sim extends BaseCommand {
   ]
   static override flags = {
     seeds: Flags.string({helpValue: 'A..B', summary: `range of seeds to run (default: 1..${SEEDS})`}),
-    seed: whole({min: 0, max: SEED_MAX, helpValue: 'S', summary: 'run only this seed'}),
+    seed: integer({min: 0, max: SEED_MAX, helpValue: 'S', summary: 'run only this seed'}),
     schedule: Flags.string({helpValue: 'FILE', summary: 'replay a file of faults and operations written by --shrink'}),
     trace: Flags.boolean({summary: 'print every event'}),
-    nodes: whole({
+    nodes: integer({
       char: 'n',
       min: 1,
       max: 9,
@@ -68,8 +68,8 @@ export default class Sim extends BaseCommand {
     'self-test': Flags.boolean({
       summary: `test the invariants against planted bugs and harmless changes (${SELF_TEST_MS / 1_000}s per seed)`,
     }),
-    jobs: whole({char: 'j', min: 1, max: 64, summary: 'number of threads (default: one per core)'}),
-    workers: whole({min: 1, max: 64, hidden: true}),
+    jobs: integer({char: 'j', min: 1, max: 64, summary: 'number of threads (default: one per core)'}),
+    workers: integer({min: 1, max: 64, hidden: true}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Sim.flags>): Promise<ExitCode> {
@@ -140,18 +140,18 @@ export default class Sim extends BaseCommand {
     const begun = performance.now()
     const all: TaskDone[] = []
     let failed: TaskDone | undefined
-    let told = begun
+    let reportedMs = begun
     function* tasks(): Generator<Omit<Task, 'number'>> {
       for (let seed = first; seed <= last; seed++) yield {...about, seed}
     }
     await pool.each(tasks(), done => {
       all.push(done)
       if (this.asJson) this.json(plain(done))
-      if (performance.now() - told > 1_000) {
-        told = performance.now()
-        this.note(`${rate(all, told - begun)}, seed ${done.seed} of ${first}..${last}`)
+      if (performance.now() - reportedMs > 1_000) {
+        reportedMs = performance.now()
+        this.note(`${rate(all, reportedMs - begun)}, seed ${done.seed} of ${first}..${last}`)
       }
-      // With a bug on, other checks may fire before the one that has to.
+      // With a planted bug, other checks may fail before the expected one.
       failed = done.violations.length > 0 ? done : undefined
       return failed ? 'stop' : 'go on'
     })
@@ -191,7 +191,7 @@ export default class Sim extends BaseCommand {
     this.out('  Rerun:', again(this.argv, seed))
   }
 
-  /** `kinds`: the faults that could have come. */
+  /** `kinds` lists the faults that were enabled. */
   #figures(all: readonly TaskDone[], tookMs: number, kinds: readonly string[] = []): void {
     if (this.quiet) return
     const sum = (of: (d: TaskDone) => number): number => all.reduce((n, d) => n + of(d), 0)
@@ -236,7 +236,7 @@ function plain({schedule: _schedule, reached, ...done}: TaskDone): unknown {
   return {...done, reached: Object.fromEntries(reached)}
 }
 
-/** The command that repeats one seed of the run that was typed. */
+/** The command that repeats one seed of this run. */
 function again(typed: readonly string[], seed: number): string {
   const kept: string[] = []
   for (let i = 0; i < typed.length; i++) {

@@ -1,7 +1,7 @@
 import type {Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {shellWord} from '../base/shell-word.ts'
-import {BaseCommand, whole} from '../cli/base.ts'
+import {BaseCommand, integer} from '../cli/base.ts'
 import {openSession} from '../cli/open-session.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 import {scratch} from '../supervisor/up.ts'
@@ -14,7 +14,7 @@ export default class Tour extends BaseCommand {
   static override usage = '[--from N]'
   static override examples = ['chronik tour', 'chronik tour --from 6']
   static override flags = {
-    from: whole({
+    from: integer({
       min: 1,
       max: TASKS.length,
       default: 1,
@@ -36,7 +36,7 @@ export default class Tour extends BaseCommand {
     const left = await Promise.race([session.show(), signalled])
     session.close()
     await takeDown(client, 'kill', this.timeoutMs).catch(() => undefined)
-    // A run without its report would stay for ever.
+    // Wait for the report, because a run without one is never pruned.
     for (const {done, what} of left?.ending ?? [])
       await this.within(done, what, REPORT_WITHIN_MS).catch(() => undefined)
     if (left?.tour) this.#summarise(left.tour)

@@ -1,6 +1,6 @@
 import {Box, Text, useInput} from 'ink'
 import type {ComponentProps, ReactElement} from 'react'
-import {type InkKey, keyWords} from './key-words.ts'
+import {type InkKey, keyNames} from './key-names.ts'
 import type {Line, Tone} from './lines.ts'
 
 type Look = Pick<ComponentProps<typeof Text>, 'color' | 'bold' | 'dimColor'>
@@ -13,10 +13,10 @@ const LOOKS: Record<Tone, Look> = {
   strong: {bold: true},
 }
 
-/** Shows rows that are made already, and passes keys on. */
+/** Renders finished rows, and forwards key presses. */
 export function App(o: {lines: readonly Line[]; colour: boolean; onKey(key: string): void}): ReactElement {
   useInput((input, key) => {
-    for (const word of keyWords(input, key as InkKey)) o.onKey(word)
+    for (const word of keyNames(input, key as InkKey)) o.onKey(word)
   })
   return (
     <Box flexDirection="column">

@@ -3,11 +3,11 @@ import {snapshotForGroup} from '../contracts/snapshot-for-group.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import type {Model} from './model.ts'
 
-/** The newest picture, with role, term, … of the group that is shown. */
+/** The latest snapshot, with the Raft state of the selected group. */
 export function focused(model: Model): ClusterSnapshot | undefined {
   const {snapshot, group} = model
   if (!snapshot) return undefined
-  // What a dead node said last is no role that it plays now.
+  // The last reported role of a dead node no longer applies.
   const readings = snapshot.nodes.map(n => ({node: n.id, live: isRunning(n) ? n.live : undefined}))
   return snapshotForGroup(snapshot, readings, group)
 }
@@ -16,7 +16,7 @@ export function isRunning(node: NodeView): boolean {
   return node.pid !== undefined
 }
 
-/** Every group that some node tells of: the metadata group, then the others by name. */
+/** Every group that a node reports: the metadata group, then the others by name. */
 export function groupsOf(snapshot: ClusterSnapshot): GroupName[] {
   const names = new Set<GroupName>()
   for (const node of snapshot.nodes) for (const g of node.live?.groups ?? []) names.add(g.group)

@@ -4,7 +4,7 @@ import type {Model} from './model.ts'
 
 export type Format = 'full' | 'usual' | 'compact'
 
-/** The `$` line and what came of it, or what is being typed or asked. One row when `full` or `compact`, else two. */
+/** The `$` line and its result, or the current prompt. One row in the `full` and `compact` formats, otherwise two. */
 export function commandRows(model: Model, width: number, format: Format): Line[] {
   const [first, second] = words(model)
   if (format === 'usual') return [fitted(first(width), width), fitted(second(width), width)]
@@ -34,7 +34,7 @@ function words(model: Model): [Part, Part] {
     return [fixed(` ${model.name} is up.`, 'warn'), fixed(' Enter keep it running · d stop it · Esc back')]
   if (question === 'down')
     return [
-      fixed(` $ chronik cluster down${model.here}`, 'warn'),
+      fixed(` $ chronik cluster down${model.clusterFlag}`, 'warn'),
       fixed('   Stops nodes and supervisor; data is kept. Enter confirm · Esc back'),
     ]
   if (question === 'verify')
@@ -71,15 +71,15 @@ export function keyRows(model: Model, width: number, format: Format): Line[] {
 
 /** All keys, for `?`. */
 export function helpOf(model: Model): ReadonlyArray<[string, string]> {
-  return model.tour ? [...HELP.slice(0, -GOING), ...HELP_TOUR] : HELP
+  return model.tour ? [...HELP.slice(0, -PERSISTENT_ROWS), ...HELP_TOUR] : HELP
 }
 
 const HELP_TOUR: ReadonlyArray<[string, string]> = [
   ['Enter  n  N  a', 'next task; skip task; previous task; retry task'],
   ['q  Ctrl-C', 'quit the tour and remove its cluster'],
 ]
-/** The last rows of HELP are about clusters that stay. */
-const GOING = 2
+/** The last rows of HELP apply only to clusters that outlive the dashboard. */
+const PERSISTENT_ROWS = 2
 const HELP: ReadonlyArray<[string, string]> = [
   ['1-9 j k up down', 'select a node, or a check in the verify pane'],
   ['K', 'kill the selected node (SIGKILL)'],

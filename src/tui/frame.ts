@@ -5,28 +5,28 @@ import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
 import {commandRows, type Format, helpOf, keyRows} from './footer.ts'
 import {header} from './header.ts'
+import {clock} from './labels.ts'
 import {fitted, type Line, rule, type Size, type Span, span} from './lines.ts'
 import type {Model} from './model.ts'
 import {nodeTable} from './node-table.ts'
-import {EMPTY_WORDS, followWords, paneRows, paneTitle} from './panes.ts'
+import {EMPTY_WORDS, followLabel, paneRows, paneTitle} from './panes.ts'
 import {partitionsOf} from './partitions.ts'
-import {loadWords, sidePanes, underSides} from './side-panes.ts'
+import {loadSummary, sidePanes, underSides} from './side-panes.ts'
 import {guideRows} from './tour/guide-pane.ts'
 import {verifyRows, verifyTitle, wrapped} from './verify-pane.ts'
-import {clock} from './words.ts'
 
 const LEAST: Size = {columns: 60, rows: 12}
-/** With the guide of a tour over the nodes. */
+/** The minimum size with the tour's guide above the nodes. */
 const LEAST_GUIDED: Size = {columns: 76, rows: 21}
-/** From here on partitions, load, events, WAL and log are shown at once. */
+/** From this size, the partitions, load, events, WAL and log are all shown. */
 const FULL: Size = {columns: 112, rows: 36}
-/** So many nodes are always shown then; more get a third of the rows at most. */
+/** The full layout always has space for this many nodes. More get at most a third of the rows. */
 const NODE_ROWS_FULL = 9
 const EVENT_ROWS_LEAST = 6
 const EVENT_ROWS_GUIDED = 3
-/** Events under the checks of `verify`. */
+/** The number of events shown below the checks of `verify`. */
 const EVENTS_BESIDE = 3
-/** Partitions that are named in a row. */
+/** The number of unwritable partitions that are listed by name. */
 const NAMED_MAX = 2
 
 function leastFor(model: Model): Size {
@@ -38,7 +38,7 @@ export function isTooSmall(model: Model, size: Size): boolean {
   return size.columns < least.columns || size.rows < least.rows
 }
 
-/** The whole picture: one row less than the terminal has, each row fitting, nothing else than the model decides it. */
+/** Renders the screen as a pure function of the model. The result is one row shorter than the terminal. */
 export function frame(model: Model, size: Size): Line[] {
   const rows = Math.max(1, size.rows - 1)
   const lines = isTooSmall(model, size) ? tooSmall(leastFor(model), size) : drawn(model, size, rows)
@@ -62,27 +62,28 @@ function drawn(model: Model, size: Size, rows: number): Line[] {
   const shown = focused(model)
   const top: Line[] = [header(model, width)]
   if (format !== 'compact') top.push([span(rule(width))])
-  // All keys need all rows.
+  // The key list needs every row.
   if (!model.help) top.push(...guideRows(model, width))
   const foot: Line[] = [
     ...(format === 'compact' ? [] : [[span(rule(width))]]),
     ...commandRows(model, width, format),
     ...keyRows(model, width, format),
   ]
-  const room = rows - top.length - foot.length
-  if (!shown) return [...top, ...pane(model, width, room, format), ...foot]
-  if (model.zoomed || (model.help && format !== 'full')) return [...top, ...pane(model, width, room, format), ...foot]
-  if (format === 'full') return [...top, ...full(model, shown, width, room), ...foot]
+  const available = rows - top.length - foot.length
+  if (!shown) return [...top, ...pane(model, width, available, format), ...foot]
+  if (model.zoomed || (model.help && format !== 'full'))
+    return [...top, ...pane(model, width, available, format), ...foot]
+  if (format === 'full') return [...top, ...full(model, shown, width, available), ...foot]
   const least = format === 'compact' ? 2 : model.tour ? EVENT_ROWS_GUIDED : EVENT_ROWS_LEAST
-  const nodes = Math.max(1, Math.min(shown.nodes.length, room - 3 - least))
+  const nodes = Math.max(1, Math.min(shown.nodes.length, available - 3 - least))
   const table = nodeTable(model, shown, width, nodes)
   const middle: Line[] = [...table, groupRow(model, shown, width, format)]
-  return [...top, ...middle, ...pane(model, width, room - middle.length, format), ...foot]
+  return [...top, ...middle, ...pane(model, width, available - middle.length, format), ...foot]
 }
 
 function groupRow(model: Model, shown: ClusterSnapshot, width: number, format: Format): Line {
   const quorum = describeQuorum(shown)
-  const refused = unwritableWords(model)
+  const refused = unwritableLabel(model)
   if (model.gone) {
     const text = ` ${describeGroup(shown)}  ${quorum}   as of ${clock(model.asOfMs)}   ${model.tour ? '' : 'u starts it, '}q quits`
     return fitted([span(text, 'dim')], width)
@@ -92,11 +93,11 @@ function groupRow(model: Model, shown: ClusterSnapshot, width: number, format: F
     return fitted([span(` ${describeGroup(shown)} (g next)   ${quorum}   `), rest], width)
   }
   const begin = refused ? [span(' '), refused, span('   ')] : [span(` ${describeGroup(shown)}  ${quorum}   `)]
-  return fitted([...begin, ...loadWords(model)], width)
+  return fitted([...begin, ...loadSummary(model)], width)
 }
 
-/** `no writes to load/0 load/2 for 3s`: of many the first ones, and how many more. */
-function unwritableWords(model: Model): Span | undefined {
+/** `no writes to load/0 load/2 for 3s`. A long list is abbreviated. */
+function unwritableLabel(model: Model): Span | undefined {
   const names = Object.keys(model.unwritable)
   if (names.length === 0) return undefined
   const since = Math.min(...Object.values(model.unwritable))
@@ -105,14 +106,14 @@ function unwritableWords(model: Model): Span | undefined {
   return span(`no writes to ${names.slice(0, NAMED_MAX).join(' ')}${more} for ${age}`, 'bad')
 }
 
-/** One pane with its title: the focused one, or what is asked for over it. */
+/** The focused pane with its title, or an overlay in its place. */
 function pane(model: Model, width: number, height: number, format: Format): Line[] {
   if (height <= 0) return []
   const over = overlay(model, width, height, format !== 'full')
   if (over) return over
   const name = model.focus === 'verify' ? 'events' : model.focus
   const shown = model.panes[name]
-  const right = followWords(shown)
+  const right = followLabel(shown)
   const title = paneTitle(model, name)
   const hints = format === 'full' ? '' : ' ── e events  w WAL  l logs  v verify'
   const long = rule(width, `${title}${hints}`, right)
@@ -120,9 +121,7 @@ function pane(model: Model, width: number, height: number, format: Format): Line
   return [[span(text)], ...paneRows(shown, width, height - 1, EMPTY_WORDS[name])]
 }
 
-/**
- * Help, the last command in full while another is typed, the checks of verify. `beside`: events are shown nowhere else.
- */
+/** The key list, the last command's full result, or the checks of `verify`. `beside` also shows the latest events. */
 function overlay(model: Model, width: number, height: number, beside: boolean): Line[] | undefined {
   const body = (title: string, right: string, lines: Line[], rows = height): Line[] => {
     const taken: Line[] = lines.slice(0, rows - 1).map(line => fitted(line, width))
@@ -141,7 +140,7 @@ function overlay(model: Model, width: number, height: number, beside: boolean): 
   }
   if (model.focus === 'verify' && model.verify) {
     const {left, right} = verifyTitle(model.verify)
-    // What it does to the nodes stays in sight.
+    // Keep the run's faults visible.
     const events = beside && !model.verify.open && height >= 2 * (EVENTS_BESIDE + 1) ? EVENTS_BESIDE + 1 : 0
     const upper = body(left, right, verifyRows(model.verify, width, height - events - 1), height - events)
     if (events === 0) return upper
@@ -151,7 +150,7 @@ function overlay(model: Model, width: number, height: number, beside: boolean): 
   return undefined
 }
 
-/** In two columns where one is too short for all. */
+/** Uses two columns if one is too short. */
 function helpRows(model: Model, width: number, height: number): Line[] {
   const row = ([keys, what]: readonly [string, string]): string => ` ${keys.padEnd(16)} ${what}`
   const rows = helpOf(model).map(row)
@@ -161,12 +160,14 @@ function helpRows(model: Model, width: number, height: number): Line[] {
   return rows.slice(0, half).map((text, i) => [span(text.padEnd(column).slice(0, column)), span(rows[half + i] ?? '')])
 }
 
-/** Nodes, partitions beside load, events, WAL, log. What is over goes to those that need it most. */
-function full(model: Model, shown: ClusterSnapshot, width: number, room: number): Line[] {
-  const nodes = Math.min(shown.nodes.length, Math.max(NODE_ROWS_FULL, Math.floor(room / 3)))
+/**
+ * The full layout: nodes, partitions beside load, events, WAL and log. Spare rows go to the panes that need them most.
+ */
+function full(model: Model, shown: ClusterSnapshot, width: number, available: number): Line[] {
+  const nodes = Math.min(shown.nodes.length, Math.max(NODE_ROWS_FULL, Math.floor(available / 3)))
   const table = [...nodeTable(model, shown, width, nodes), groupRow(model, shown, width, 'full')]
   // Four titles, and four rows of partitions.
-  const over = room - table.length - 4 - 4
+  const over = available - table.length - 4 - 4
   const more = Math.max(0, Math.min(Math.floor((over - 20) / 4), 8, partitionsOf(shown).length - 3))
   const left = over - more
   const log = Math.max(3, Math.floor(left * 0.15))
@@ -176,7 +177,7 @@ function full(model: Model, shown: ClusterSnapshot, width: number, room: number)
   const upper: Line[] = [
     ...table,
     ...sidePanes(model, shown, width, 4 + more),
-    [span(underSides(paneTitle(model, 'events'), followWords(panes.events), width))],
+    [span(underSides(paneTitle(model, 'events'), followLabel(panes.events), width))],
     ...paneRows(panes.events, width, events, EMPTY_WORDS.events),
   ]
   const lower = wal + log + 2
@@ -186,9 +187,9 @@ function full(model: Model, shown: ClusterSnapshot, width: number, room: number)
   const walTitle = `${paneTitle(model, 'wal')} ── all nodes, ${shown.group} ── / filters`
   return [
     ...upper,
-    [span(rule(width, walTitle, followWords(panes.wal)))],
+    [span(rule(width, walTitle, followLabel(panes.wal)))],
     ...paneRows(panes.wal, width, wal, EMPTY_WORDS.wal),
-    [span(rule(width, paneTitle(model, 'log'), panes.log.held === undefined ? '' : followWords(panes.log)))],
+    [span(rule(width, paneTitle(model, 'log'), panes.log.held === undefined ? '' : followLabel(panes.log)))],
     ...paneRows(panes.log, width, log, EMPTY_WORDS.log),
   ]
 }

@@ -3,11 +3,11 @@ import {describeLeader} from '../contracts/describe-quorum.ts'
 import {describeSize} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
+import {clock, healthText, upFor} from './labels.ts'
 import {cells, fitted, type Line, type Span, span} from './lines.ts'
 import type {Model} from './model.ts'
-import {clock, healthWords, upFor} from './words.ts'
 
-/** Row 1: cluster, engine, nodes; the health word; what is planted or verified; who leads the group shown. */
+/** The first row: cluster, engine, nodes, health, any planted bug or running suite, and the selected group's leader. */
 export function header(model: Model, width: number): Line {
   const shown = focused(model)
   const wide = width >= 112
@@ -28,18 +28,18 @@ export function header(model: Model, width: number): Line {
     const left = `  ${model.name}${kept.join('')}`
     const rightCells = right.reduce((sum, s) => sum + cells(s.text), 0) + (right.length - 1) * gap.length
     const leftCells = cells(title.text) + cells(left)
-    const room = width - timeCells - rightCells
-    if (room < leftCells + 3) continue
-    const at = Math.max(leftCells + 3, Math.min(Math.max(preferred, leftCells + 4), room))
+    const available = width - timeCells - rightCells
+    if (available < leftCells + 3) continue
+    const at = Math.max(leftCells + 3, Math.min(Math.max(preferred, leftCells + 4), available))
     const line: Line = [title, span(left), span(' '.repeat(at - leftCells)), ...between(right, gap)]
     if (time) line.push(span(' '.repeat(Math.max(2, width - 10 - at - rightCells))), time)
     return fitted(line, width)
   }
-  // Rather the name of a plant is cut than that a verification runs is not seen.
+  // Truncate the planted bug's name rather than hide that a suite is running.
   return fitted([title, span(`  ${model.name}  `), ...between([health, ...notes.reverse()], '  ')], width)
 }
 
-/** What is left out first when there is no room: the time up, the number of nodes, the leader, the engine. */
+/** On a narrow screen, these are dropped in turn: the uptime, the number of nodes, the leader, the engine. */
 function variants(parts: string[], first: Span[], leader: Span): Array<[string[], Span[]]> {
   const [engine, nodes, up] = parts
   return [
@@ -69,7 +69,7 @@ function nodeCount(s: ClusterSnapshot): string {
 function healthSpan(model: Model, s: ClusterSnapshot, wide: boolean): Span {
   if (model.gone) return span(`${model.gone.word} since ${clock(model.gone.atMs)}`, 'bad')
   const since = s.health === 'NO LEADER' || s.health === 'NO QUORUM' ? ` since ${clock(model.healthSince.atMs)}` : ''
-  const word = healthWords(s)
+  const word = healthText(s)
   return span(`${word}${wide && s.health === 'DEGRADED' ? ' up' : ''}${since}`, s.health === 'HEALTHY' ? 'good' : 'bad')
 }
 

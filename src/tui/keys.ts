@@ -1,11 +1,11 @@
 import {METADATA_GROUP} from '../base/ids.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
+import {act, begun, type Key, only, type Pressed, withMessage} from './effects.ts'
 import {focused, groupsOf, isRunning} from './focused.ts'
+import {stateWord} from './labels.ts'
 import {emptied, type Model, type Pane, type PaneName} from './model.ts'
-import {act, begun, type Key, only, type Pressed, said} from './orders.ts'
 import {tourKey} from './tour/guide.ts'
 import {checksOf} from './verify-model.ts'
-import {stateWord} from './words.ts'
 
 const TYPED_MAX = 500
 
@@ -19,9 +19,9 @@ export function pressed(model: Model, key: Key, page: number): Pressed {
 }
 
 function leave(model: Model, byCtrlC = false): Pressed {
-  // Ctrl-C twice means it.
+  // A second Ctrl-C quits without confirmation.
   if (!model.asksOnLeave || model.gone || (byCtrlC && model.question === 'leave'))
-    return only(model, {order: 'leave', stop: false})
+    return only(model, {effect: 'leave', stop: false})
   return only({...model, question: 'leave', typing: undefined, help: false})
 }
 
@@ -46,18 +46,18 @@ function typed(model: Model, key: Key): Pressed {
 }
 
 function run(model: Model, text: string): Pressed {
-  const words = wordsOf(text)
-  if (words === undefined) return said(model, ': unclosed quote')
+  const words = splitArguments(text)
+  if (words === undefined) return withMessage(model, ': unclosed quote')
   if (words[0] === 'chronik') words.shift()
   if (words.length === 0) return only(model)
-  if (words[0] === 'dashboard' || words[0] === 'dash') return said(model, ': the dashboard is already open')
+  if (words[0] === 'dashboard' || words[0] === 'dash') return withMessage(model, ': the dashboard is already open')
   const started = begun(model, `chronik ${text.trim().replace(/^chronik\s+/, '')}`)
   const panes = {...model.panes, output: emptied(model.panes.output)}
-  return only({...started.model, panes, focus: 'output'}, {order: 'run', id: started.id, words})
+  return only({...started.model, panes, focus: 'output'}, {effect: 'run', id: started.id, words})
 }
 
-/** Words as a shell would cut them: quotes hold together, a backslash takes the next character as it is. */
-export function wordsOf(text: string): string[] | undefined {
+/** Splits a command line as a shell does, with quotes and backslash escapes. */
+export function splitArguments(text: string): string[] | undefined {
   const words: string[] = []
   let word: string | undefined
   let quote = ''
@@ -85,21 +85,21 @@ function answered(model: Model, key: Key): Pressed {
   const done: Model = {...model, question: undefined}
   if (key === 'escape') return only(done)
   if (model.question === 'leave') {
-    if (key === 'enter') return only(done, {order: 'leave', stop: false})
-    if (key === 'd') return only(done, {order: 'leave', stop: true})
+    if (key === 'enter') return only(done, {effect: 'leave', stop: false})
+    if (key === 'd') return only(done, {effect: 'leave', stop: true})
     return only(model)
   }
   if (key !== 'enter' && key !== 'y') return key === 'n' || key === 'q' ? only(done) : only(model)
   if (model.question === 'down') {
-    const started = begun(done, `chronik cluster down${model.here}`)
-    return only(started.model, {order: 'down', id: started.id})
+    const started = begun(done, `chronik cluster down${model.clusterFlag}`)
+    return only(started.model, {effect: 'down', id: started.id})
   }
   const started = begun(done, verifyLine(model))
-  return only({...started.model, command: {...started.model.command, state: 'done'}}, {order: 'verify'})
+  return only({...started.model, command: {...started.model.command, state: 'done'}}, {effect: 'verify'})
 }
 
 export function verifyLine(model: Model): string {
-  return `chronik verify recovery ${model.here.trim() || `-c ${model.name}`}`
+  return `chronik verify recovery ${model.clusterFlag.trim() || `-c ${model.name}`}`
 }
 
 function verifyKey(model: Model, key: Key, page: number): Pressed | undefined {
@@ -167,7 +167,7 @@ function command(model: Model, key: Key, page: number): Pressed {
       return only({...model, typing: {what: 'command', text: ''}})
     case '/':
       return model.focus === 'verify'
-        ? said(model, '/: filters events, WAL and logs')
+        ? withMessage(model, '/: filters events, WAL and logs')
         : only({...model, typing: {what: 'filter', text: paneOf(model).filter}})
     case 'm':
       return alive(model, key, () => only({...model, typing: {what: 'mark', text: ''}}))
@@ -188,7 +188,7 @@ function command(model: Model, key: Key, page: number): Pressed {
     case 'L':
       return alive(model, key, shown =>
         shown.leader === 0
-          ? said(model, `L: ${shown.group} has no leader now`)
+          ? withMessage(model, `L: ${shown.group} has no leader now`)
           : act(model, {do: 'kill', who: {role: 'leader', ...inGroup(model)}}),
       )
     case 'K':
@@ -202,11 +202,11 @@ function command(model: Model, key: Key, page: number): Pressed {
   }
 }
 
-/** Needs a supervisor to ask. */
+/** Calls `then` only if the supervisor is running. */
 function alive(model: Model, key: Key, then: (shown: ClusterSnapshot) => Pressed): Pressed {
   const shown = focused(model)
-  if (model.gone) return said(model, `${key}: ${model.name} is ${model.gone.word}; u starts it`)
-  return shown ? then(shown) : said(model, `${key}: no status for ${model.name} yet`)
+  if (model.gone) return withMessage(model, `${key}: ${model.name} is ${model.gone.word}; u starts it`)
+  return shown ? then(shown) : withMessage(model, `${key}: no status for ${model.name} yet`)
 }
 
 function inGroup(model: Model): {group?: string} {
@@ -215,25 +215,25 @@ function inGroup(model: Model): {group?: string} {
 
 function onNode(model: Model, key: Key, shown: ClusterSnapshot): Pressed {
   const node = shown.nodes.find(n => n.id === model.selected)
-  if (!node) return said(model, `${key}: select a node first (1-9)`)
+  if (!node) return withMessage(model, `${key}: select a node first (1-9)`)
   const who = {nodes: [node.id]}
   const running = isRunning(node)
   const is = (): string => `n${node.id} is ${stateWord(node)}${node.state === 'paused' ? '' : ' already'}`
   switch (key) {
     case 'K':
-      return running ? act(model, {do: 'kill', who}) : said(model, `K: ${is()}`)
+      return running ? act(model, {do: 'kill', who}) : withMessage(model, `K: ${is()}`)
     case 'x':
-      return running ? act(model, {do: 'stop', who}) : said(model, `x: ${is()}`)
+      return running ? act(model, {do: 'stop', who}) : withMessage(model, `x: ${is()}`)
     case 's':
       if (!running) return act(model, {do: 'start', who})
-      return said(
+      return withMessage(
         model,
         node.state === 'paused' ? `s: n${node.id} is paused; p resumes it` : `s: n${node.id} is already ${node.state}`,
       )
     case 'r':
       return running
         ? act(model, {do: 'restart', who})
-        : said(model, `r: n${node.id} is ${stateWord(node)}; s starts it`)
+        : withMessage(model, `r: n${node.id} is ${stateWord(node)}; s starts it`)
     default:
       return pauseOrResume(model, node)
   }
@@ -244,13 +244,13 @@ function pauseOrResume(model: Model, node: NodeView): Pressed {
   if (node.state === 'paused') return act(model, {do: 'resume', who})
   return isRunning(node)
     ? act(model, {do: 'pause', who})
-    : said(model, `p: n${node.id} is ${stateWord(node)}; s starts it`)
+    : withMessage(model, `p: n${node.id} is ${stateWord(node)}; s starts it`)
 }
 
-/** The command is written down to be completed (`--one-way in`, `--clients`, `--for 10s`); Enter runs it. */
+/** Puts the command on the prompt, so that flags such as `--one-way in` can be added before Enter runs it. */
 function cutOffOrHeal(model: Model, shown: ClusterSnapshot): Pressed {
   const node = shown.nodes.find(n => n.id === model.selected)
-  if (!node) return said(model, 'P: select a node first (1-9)')
+  if (!node) return withMessage(model, 'P: select a node first (1-9)')
   const fault = shown.faults?.find(f => f.kind === 'partition' && f.nodes.includes(node.id))
   return only({...model, typing: {what: 'command', text: fault ? `heal ${fault.name}` : `partition ${node.id} `}})
 }
@@ -258,7 +258,7 @@ function cutOffOrHeal(model: Model, shown: ClusterSnapshot): Pressed {
 function select(model: Model, id: number): Pressed {
   const {snapshot} = model
   if (snapshot && !snapshot.nodes.some(n => n.id === id))
-    return said(model, `${id}: ${model.name} has ${snapshot.nodes.length} nodes`)
+    return withMessage(model, `${id}: ${model.name} has ${snapshot.nodes.length} nodes`)
   return only(snapshot ? {...model, selected: id} : model)
 }
 
@@ -272,7 +272,7 @@ function step(model: Model, by: number): Pressed {
 function group(model: Model): Pressed {
   return alive(model, 'g', () => {
     const groups = model.snapshot ? groupsOf(model.snapshot) : []
-    if (groups.length < 2) return said(model, `g: ${model.group} is the only group; topics add more`)
+    if (groups.length < 2) return withMessage(model, `g: ${model.group} is the only group; topics add more`)
     const next = groups[(groups.indexOf(model.group) + 1) % groups.length]
     return only({...model, group: next, history: {}})
   })
@@ -280,35 +280,37 @@ function group(model: Model): Pressed {
 
 function up(model: Model): Pressed {
   if (!model.gone)
-    return said(model, `u: ${model.name} is up${model.snapshot?.health === 'DOWN' ? '; s starts a node' : ''}`)
-  const started = begun(model, `chronik cluster up${model.here}`)
-  return only(started.model, {order: 'up', id: started.id})
+    return withMessage(model, `u: ${model.name} is up${model.snapshot?.health === 'DOWN' ? '; s starts a node' : ''}`)
+  const started = begun(model, `chronik cluster up${model.clusterFlag}`)
+  return only(started.model, {effect: 'up', id: started.id})
 }
 
 function verify(model: Model): Pressed {
   if (model.verify?.state === 'running') return only({...model, focus: 'verify'})
   return alive(model, 'v', shown =>
-    shown.heldBy ? said(model, `v: ${model.name} is locked by ${shown.heldBy}`) : only({...model, question: 'verify'}),
+    shown.heldBy
+      ? withMessage(model, `v: ${model.name} is locked by ${shown.heldBy}`)
+      : only({...model, question: 'verify'}),
   )
 }
 
 function load(model: Model): Pressed {
   if (model.ownLoad !== undefined) {
-    const told = said(model, 'load is stopping: final read in progress')
-    return {...told, orders: [{order: 'load', on: false}]}
+    const next = withMessage(model, 'load is stopping: final read in progress')
+    return {...next, effects: [{effect: 'load', on: false}]}
   }
   return alive(model, 'b', () => {
     const other = model.loads[0]
-    if (other) return said(model, `b: another process (pid ${other.pid}) is already running a load`)
-    const told = said(model, 'starting load: 50 writes/s, read back continuously')
-    return {model: {...told.model, ownLoad: 'starting'}, orders: [{order: 'load', on: true}]}
+    if (other) return withMessage(model, `b: another process (pid ${other.pid}) is already running a load`)
+    const next = withMessage(model, 'starting load: 50 writes/s, read back continuously')
+    return {model: {...next.model, ownLoad: 'starting'}, effects: [{effect: 'load', on: true}]}
   })
 }
 
 function escaped(model: Model): Pressed {
   if (model.focus === 'output') {
     const running = model.command.state === 'running'
-    return only({...model, focus: 'events'}, ...(running ? [{order: 'endRun'} as const] : []))
+    return only({...model, focus: 'events'}, ...(running ? [{effect: 'endRun'} as const] : []))
   }
   if (paneOf(model).filter !== '') return only(withPane(model, pane => ({...pane, filter: ''})))
   return only(model.zoomed ? {...model, zoomed: false} : model)
@@ -323,14 +325,14 @@ function withPane(model: Model, change: (pane: Pane) => Pane): Model {
   return {...model, panes: {...model.panes, [name]: change(model.panes[name])}}
 }
 
-/** Rows of a pane that its filter lets through. */
+/** The rows that match the pane's filter. */
 export function shownRows(pane: Pane): Pane['rows'] {
   if (pane.filter === '') return pane.rows
   const wanted = pane.filter.toLowerCase()
   return pane.rows.filter(row => row.text.toLowerCase().includes(wanted))
 }
 
-/** Up: stops following. Down to the end: stays held until f, as the title says. */
+/** Scrolling up stops following. Only `f` resumes it, even at the end of the pane. */
 function scrolled(model: Model, by: number): Model {
   return withPane(model, pane => {
     const rows = shownRows(pane)

@@ -2,7 +2,7 @@ import cliTruncate from 'cli-truncate'
 import stringWidth from 'string-width'
 import {oneLine} from '../base/one-line.ts'
 
-/** What stands behind a piece of text; the word says it first, colour only underlines it. */
+/** The style of a text. Colour only reinforces what the text says. */
 export type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong'
 
 export interface Span {
@@ -10,7 +10,7 @@ export interface Span {
   tone?: Tone
 }
 
-/** One row of the screen. Never wider than the screen, never more than one row. */
+/** Exactly one row, no wider than the screen. */
 export type Line = Span[]
 
 export interface Size {
@@ -18,7 +18,7 @@ export interface Size {
   rows: number
 }
 
-/** Whatever the text is made of, it moves no cursor. */
+/** Removes control characters from the text. */
 export function span(text: string, tone?: Tone): Span {
   const shown = oneLine(text)
   return tone ? {text: shown, tone} : {text: shown}
@@ -31,17 +31,17 @@ export function plainText(line: Line): string {
 /** ASCII and box drawing, which most rows consist of. string-width is slow for anything but ASCII. */
 const ONE_COLUMN_EACH = /^[ -~·…─-▟]*$/
 
-/** How many columns of a terminal a text takes. */
+/** The display width of a text, in terminal columns. */
 export function cells(text: string): number {
   return ONE_COLUMN_EACH.test(text) ? text.length : stringWidth(oneLine(text))
 }
 
-/** Cut at the end: what does not fit is `…`. */
+/** Truncates the end, with `…`. */
 export function cut(text: string, width: number): string {
   return truncate(oneLine(text), width, 'end')
 }
 
-/** Cut in the middle: beginning and end stay. */
+/** Truncates the middle. */
 export function cutMiddle(text: string, width: number): string {
   return truncate(oneLine(text), width, 'middle')
 }
@@ -60,7 +60,7 @@ export function padded(text: string, width: number): string {
   return text + ' '.repeat(Math.max(0, width - cells(text)))
 }
 
-/** A row that fits: what is too long is cut at the end. */
+/** Truncates a row to this width. */
 export function fitted(line: Line, width: number): Line {
   const taken: Line = []
   let left = width
@@ -78,13 +78,13 @@ export function fitted(line: Line, width: number): Line {
   return taken
 }
 
-/** `── Title ── more ───────────── right ─`, as wide as asked. */
+/** `── Title ── more ───────────── right ─` */
 export function rule(width: number, left = '', right = ''): string {
   const begin = left === '' ? '' : `── ${left} `
   const end = right === '' ? '' : ` ${right} ─`
-  const room = width - cells(begin) - cells(end)
-  if (room < 1) return right === '' ? cut(begin, width) : rule(width, left)
-  return `${begin}${'─'.repeat(room)}${end}`
+  const available = width - cells(begin) - cells(end)
+  if (available < 1) return right === '' ? cut(begin, width) : rule(width, left)
+  return `${begin}${'─'.repeat(available)}${end}`
 }
 
 const graphemes = new Intl.Segmenter(undefined, {granularity: 'grapheme'})
@@ -109,7 +109,7 @@ const ASCII: Record<string, string> = {
   '█': '#',
 }
 
-/** The same row for a terminal without UTF-8: as wide as before. */
+/** Replaces non-ASCII characters, without changing the row's width. */
 export function asciiOnly(line: Line): Line {
   return line.map(s => {
     if (/^[\u0020-\u007e]*$/.test(s.text)) return s

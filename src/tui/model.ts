@@ -7,23 +7,23 @@ import type {Tone} from './lines.ts'
 export type PaneName = 'events' | 'wal' | 'log' | 'output' | 'verify'
 
 export interface Row {
-  /** Counts from 1 over the life of the pane. */
+  /** Counts from 1, and is never reused within a pane. */
   number: number
   text: string
   tone?: Tone
 }
 
-/** Rows that come in at the end. Only the newest are kept. */
+/** An append-only list of rows. Only the newest are kept. */
 export interface Pane {
   rows: readonly Row[]
-  /** Number of the newest row ever. */
+  /** The number of the last row that was added. */
   last: number
-  /** Number of the row at the bottom of the picture, while it does not follow. */
+  /** The number of the bottom row, while the pane is not following. */
   held?: number
   filter: string
 }
 
-/** What `chronik load` said of itself last. */
+/** The latest figures that a `chronik load` process reported. */
 export interface LoadFigure {
   atMs: number
   pid: number
@@ -42,15 +42,15 @@ export interface Typing {
   text: string
 }
 
-/** The `$` line: what a key stood for, and what came of it. */
+/** The `$` line: the command for the last key, and its result. */
 export interface Command {
-  /** Grows with every command: a late answer to an earlier one changes nothing. */
+  /** Increases with each command, so that a late result of an earlier one is ignored. */
   id: number
   line: string
   result: string
-  /** All that was said, a row or more each. */
+  /** The complete result, line by line. */
   full?: readonly string[]
-  state: 'running' | 'done' | 'failed' | 'said'
+  state: 'running' | 'done' | 'failed' | 'message'
 }
 
 export interface VerifyStep {
@@ -64,17 +64,17 @@ export interface VerifyStep {
 export interface VerifyView {
   state: 'running' | 'done'
   head: string
-  /** Steps that the suite has, where it says so. */
+  /** The number of steps, if the suite declares it. */
   of?: number
   steps: readonly VerifyStep[]
-  /** What goes on inside a step. */
+  /** The current activity within a step. */
   progress: string
-  /** The last line: counts and where the report is, or why there is none. */
+  /** The last line: the counts and the report's path, or an error. */
   end: string
   tone?: Tone
-  /** Run folder as it is typed. */
+  /** The run's folder, as it is displayed. */
   runPath: string
-  /** Place of the chosen check in the list, and whether its evidence is open. */
+  /** The index of the selected check, and whether its evidence is expanded. */
   chosen: number
   open: boolean
   scroll: number
@@ -83,49 +83,49 @@ export interface VerifyView {
 export interface Gone {
   word: 'DOWN' | 'LOST'
   atMs: number
-  /** ` by chronik cluster down (pid 733)`, or why. */
+  /** ` by chronik cluster down (pid 733)`, or another cause. */
   by: string
 }
 
-/** Where somebody stands in `chronik tour`. */
+/** The user's progress in `chronik tour`. */
 export interface Tour {
-  /** The task: its place in the list. */
+  /** The index of the current task. */
   at: number
-  /** `preparing`: the cluster is being made fit for it. */
+  /** `preparing`: the cluster is being set up for the task. */
   state: 'new' | 'preparing' | 'asked' | 'done'
-  /** What was ordered for that. */
-  ordered?: string
-  /** Everything as it was when the task was asked, and what the journal has got since. */
+  /** The last action that was requested to set it up. */
+  requested?: string
+  /** The model when the task began, and the journal events since then. */
   before?: Model
   events: readonly JournalEvent[]
-  /** What was seen when it was done. */
-  told: string
-  /** Tasks that were done. */
+  /** The explanation that is shown when the task is complete. */
+  explanation: string
+  /** The indexes of the completed tasks. */
   done: readonly number[]
 }
 
-/** Everything that a picture is made of. */
+/** All state that a frame is rendered from. */
 export interface Model {
   name: string
-  /** The words that point a command at this cluster: ` -c five`, or nothing. */
-  here: string
-  /** Folder of the cluster, as it is typed. */
+  /** The flag that selects this cluster in a printed command, such as ` -c five`. May be empty. */
+  clusterFlag: string
+  /** The cluster's directory, as it is displayed. */
   dir: string
-  /** Leaving asks first: whoever started the cluster with the dashboard may want it gone with it. */
+  /** Quitting asks whether to stop the cluster, because it was started with the dashboard. */
   asksOnLeave: boolean
   nowMs: number
   snapshot?: ClusterSnapshot
-  /** Wall clock ms of the newest snapshot. */
+  /** The wall-clock time of the latest snapshot. */
   asOfMs: number
   healthSince: {health: ClusterHealth; atMs: number}
-  /** Partitions that cannot be written, each with the wall clock ms since when. */
+  /** For each unwritable partition, the wall-clock time at which it became so. */
   unwritable: Readonly<Record<string, number>>
   gone?: Gone
-  /** Who ended it, heard before the connection closed. */
+  /** Who stopped the cluster, if that was reported before the connection closed. */
   endedBy?: string
   group: GroupName
   selected: NodeId
-  /** Per node a letter for each 3 s, the newest last. */
+  /** For each node, one letter per 3 s, oldest first. */
   history: Readonly<Record<NodeId, string>>
   slot: number
   panes: Readonly<Record<'events' | 'wal' | 'log' | 'output', Pane>>
@@ -133,11 +133,11 @@ export interface Model {
   zoomed: boolean
   help: boolean
   loads: readonly LoadFigure[]
-  /** Acknowledged a second, one figure a second. */
+  /** Acknowledged writes in each second. */
   rates: readonly number[]
-  /** How long writes were blocked last. */
+  /** The last period in which writes were blocked. */
   stood?: {ms: number; atMs: number; after: string}
-  /** Load that this dashboard started: pid, once it runs. */
+  /** The `load` process that this dashboard started: its pid, once it runs. */
   ownLoad?: number | 'starting'
   question?: Question
   typing?: Typing
@@ -152,7 +152,13 @@ export const RATES_KEPT = 24
 
 const EMPTY_PANE: Pane = {rows: [], last: 0, filter: ''}
 
-export function initialModel(o: {name: string; here: string; dir: string; asksOnLeave: boolean; nowMs: number}): Model {
+export function initialModel(o: {
+  name: string
+  clusterFlag: string
+  dir: string
+  asksOnLeave: boolean
+  nowMs: number
+}): Model {
   return {
     ...o,
     asOfMs: o.nowMs,
@@ -168,7 +174,7 @@ export function initialModel(o: {name: string; here: string; dir: string; asksOn
     help: false,
     loads: [],
     rates: [],
-    command: {id: 0, line: '', result: '', state: 'said'},
+    command: {id: 0, line: '', result: '', state: 'message'},
   }
 }
 

@@ -1,12 +1,12 @@
 import {formatAge} from '../base/units.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
+import {ago, roleWord, stateText, stateTone} from './labels.ts'
 import {cells, cut, fitted, type Line, span} from './lines.ts'
 import {HISTORY_LETTERS, type Model} from './model.ts'
-import {ago, roleWord, stateText, stateTone} from './words.ts'
 
 interface Column {
   title: string
-  /** Free columns before it, and its own. */
+  /** The padding before the column, and its width. */
   gap: number
   width: number
   right?: boolean
@@ -42,20 +42,20 @@ function columnsOf(wide: boolean): Column[] {
   ]
 }
 
-/** Committed records of all partitions that have a replica there, as far as the node knows or knew. */
+/** The committed records in this node's replicas, as it last reported them. */
 function recordsOf(node: NodeView): number | undefined {
   const marks = node.live?.partitions.flatMap(p => p.highWatermark ?? []) ?? []
   return marks.length > 0 ? marks.reduce((sum, mark) => sum + mark, 0) : undefined
 }
 
-/** `KILLED by verify`, or `KILLED verify` where there is less room. */
+/** `KILLED by verify`, or `KILLED verify` in a narrow column. */
 function shortState(node: NodeView, width: number): string {
   const text = stateText(node)
   return cut(cells(text) > width ? text.replace(' by ', ' ') : text, width)
 }
 
-/** The order in which columns leave a screen that is too narrow. The others never do. */
-const LEAVE = ['LAST 60 s', 'FAULTS', 'RST', 'UP', 'PID', 'RECORDS', 'VOTE']
+/** The order in which columns are dropped on a narrow screen. The others always stay. */
+const DROP_ORDER = ['LAST 60 s', 'FAULTS', 'RST', 'UP', 'PID', 'RECORDS', 'VOTE']
 /** Marker, name and star: ` > n1  * `. */
 const NAME_CELLS = 7
 
@@ -69,14 +69,14 @@ function fitting(width: number): Column[] {
   const wide = width >= 90
   let columns = columnsOf(wide)
   const taken = (): number => NAME_CELLS + columns.reduce((sum, c) => sum + c.gap + c.width, 0)
-  for (const title of LEAVE) {
+  for (const title of DROP_ORDER) {
     if (taken() <= width) break
     columns = columns.filter(c => c.title !== title)
   }
   return columns
 }
 
-/** The head of the table and `rows` nodes: all, or the leader and those around the selected one. */
+/** The header and `rows` nodes: all of them, or the leader and those around the selected one. */
 export function nodeTable(model: Model, shown: ClusterSnapshot, width: number, rows: number): Line[] {
   const columns = fitting(width)
   const head = placed('   NODE', columns, c => c.title)
@@ -91,7 +91,7 @@ export function nodeTable(model: Model, shown: ClusterSnapshot, width: number, r
   ]
 }
 
-/** Each text at the place of its column; one that is too long pushes what follows and keeps one space. */
+/** Aligns each text with its column. One that is too long shifts the following ones. */
 function placed(name: string, columns: readonly Column[], text: (c: Column) => string): string {
   let row = name
   let at = NAME_CELLS
@@ -111,9 +111,9 @@ function inView(shown: ClusterSnapshot, selected: number, rows: number): NodeVie
   if (nodes.length <= rows) return nodes
   const leader = nodes.find(n => n.id === shown.leader)
   const others = nodes.filter(n => n !== leader)
-  const room = rows - (leader ? 1 : 0)
-  if (room <= 0) return nodes.filter(n => n.id === selected).slice(0, rows)
+  const available = rows - (leader ? 1 : 0)
+  if (available <= 0) return nodes.filter(n => n.id === selected).slice(0, rows)
   const at = others.findIndex(n => n.id === selected)
-  const from = Math.min(Math.max(0, at - Math.floor(room / 2)), others.length - room)
-  return [...(leader ? [leader] : []), ...others.slice(from, from + room)]
+  const from = Math.min(Math.max(0, at - Math.floor(available / 2)), others.length - available)
+  return [...(leader ? [leader] : []), ...others.slice(from, from + available)]
 }

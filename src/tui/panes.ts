@@ -3,12 +3,12 @@ import {cells, fitted, type Line, span} from './lines.ts'
 import type {Model, Pane} from './model.ts'
 import {wrapped} from './verify-pane.ts'
 
-/** Where the text of an event begins, behind time and kind: what is wrapped goes on there. */
+/** The column at which an event's text begins. Wrapped lines are indented to it. */
 const HANGING = 24
 
 /**
- * `height` rows of a pane: the newest, or those above the place where it is held. Rows that are free go to texts that
- * are too long for one, the newest first.
+ * `height` rows of a pane: the newest, or those up to the scroll position. Spare rows are used to wrap long lines,
+ * newest first.
  */
 export function paneRows(pane: Pane, width: number, height: number, empty: string): Line[] {
   const rows = shownRows(pane)
@@ -33,7 +33,7 @@ export function paneRows(pane: Pane, width: number, height: number, empty: strin
   return lines.slice(0, height)
 }
 
-/** The text on as many rows as it needs, each after the first set in. */
+/** Wraps a text with a hanging indent. */
 function hanging(text: string, width: number): string[] {
   const begin = text.length - text.trimStart().length
   const [first] = wrapped(text.trimStart(), width - begin)
@@ -41,8 +41,8 @@ function hanging(text: string, width: number): string[] {
   return [' '.repeat(begin) + first, ...wrapped(rest, width - HANGING).map(row => ' '.repeat(HANGING) + row)]
 }
 
-/** The right end of a title: does it follow, and what came meanwhile. */
-export function followWords(pane: Pane): string {
+/** The right end of a title: whether the pane is following, and how many rows have arrived since it stopped. */
+export function followLabel(pane: Pane): string {
   if (pane.held === undefined) return 'following, f pauses'
   const held = pane.held
   const fresh = shownRows(pane).filter(row => row.number > held).length

@@ -2,7 +2,7 @@ import type {PartitionState} from '../contracts/node-state.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {isRunning} from './focused.ts'
 
-/** Topic partitions as a running node tells of them: the leader's own word where it has one. */
+/** The partitions that running nodes report. The leader's view takes precedence. */
 export function partitionsOf(shown: ClusterSnapshot): PartitionState[] {
   const found = new Map<string, PartitionState>()
   for (const node of shown.nodes) {
@@ -23,7 +23,7 @@ export function nameOf(p: PartitionState): string {
   return `${p.topic}/${p.partition}`
 }
 
-/** Partitions that refuse acks=all: no leader that runs, or too few replicas in sync. */
+/** The partitions that reject acks=all, because they lack a running leader or enough in-sync replicas. */
 export function unwritable(shown: ClusterSnapshot): string[] {
   const up = new Set(shown.nodes.filter(n => n.state === 'up').map(n => n.id))
   const least = shown.settings['min.insync.replicas']

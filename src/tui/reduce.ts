@@ -17,10 +17,10 @@ import {
   SLOT_MS,
 } from './model.ts'
 import {unwritable} from './partitions.ts'
-import {verifyStarted, verifyTold} from './verify-model.ts'
+import {verifyStarted, withRunEvent} from './verify-model.ts'
 
-/** Everything that reaches the dashboard, keys aside. */
-export type Happening =
+/** Every input of the dashboard other than a key press. */
+export type Input =
   | {what: 'tick'; nowMs: number}
   | {what: 'snapshot'; snapshot: ClusterSnapshot; nowMs: number}
   | {what: 'event'; event: JournalEvent}
@@ -33,19 +33,19 @@ export type Happening =
   | {what: 'ownLoad'; pid: number | undefined}
   | {what: 'loadEnded'; text: string; ok: boolean}
   | {what: 'verifyStarted'; runPath: string; of?: number}
-  | {what: 'verifyTold'; line: HostLine}
+  | {what: 'runEvent'; line: HostLine}
   | {what: 'verifyDone'; end: string; tone: Tone}
 
 const ROWS_KEPT = 2_000
-/** A load that says nothing for this long has ended without a word. */
+/** A `load` process that reports nothing for this long is presumed dead. */
 const LOAD_SILENT_MS = 4_000
 
-export function reduce(model: Model, h: Happening): Model {
+export function reduce(model: Model, h: Input): Model {
   switch (h.what) {
     case 'tick':
       return ticked({...model, nowMs: h.nowMs})
     case 'snapshot':
-      return pictured(model, h.snapshot, h.nowMs)
+      return withSnapshot(model, h.snapshot, h.nowMs)
     case 'event':
       return journalled(model, h.event)
     case 'group':
@@ -72,16 +72,16 @@ export function reduce(model: Model, h: Happening): Model {
     case 'ownLoad':
       return {...model, ownLoad: h.pid}
     case 'loadEnded':
-      // A command that runs keeps its line: what load said is in the journal as well.
+      // Do not overwrite a running command. The journal also has the load's result.
       if (model.command.state === 'running') return model
       return {
         ...model,
-        command: {id: model.command.id + 1, line: '', result: h.text, state: h.ok ? 'said' : 'failed'},
+        command: {id: model.command.id + 1, line: '', result: h.text, state: h.ok ? 'message' : 'failed'},
       }
     case 'verifyStarted':
       return {...model, verify: verifyStarted(h.runPath, h.of), focus: 'verify', help: false}
-    case 'verifyTold':
-      return model.verify ? {...model, verify: verifyTold(model.verify, h.line)} : model
+    case 'runEvent':
+      return model.verify ? {...model, verify: withRunEvent(model.verify, h.line)} : model
     case 'verifyDone':
       if (!model.verify) return model
       return {...model, verify: {...model.verify, state: 'done', end: h.end, tone: h.tone, progress: ''}}
@@ -99,7 +99,7 @@ function appended(pane: Pane, rows: ReadonlyArray<{text: string; tone?: Tone}>):
   return {...pane, rows: [...pane.rows, ...added].slice(-ROWS_KEPT), last}
 }
 
-function pictured(model: Model, snapshot: ClusterSnapshot, nowMs: number): Model {
+function withSnapshot(model: Model, snapshot: ClusterSnapshot, nowMs: number): Model {
   const other = model.snapshot !== undefined && model.snapshot.clusterId !== snapshot.clusterId
   const base: Model = other
     ? {
@@ -133,7 +133,7 @@ function ticked(model: Model): Model {
   return remembered(next, lettersOf(next))
 }
 
-/** The letters of now: what each node is in the group shown. */
+/** Each node's current letter, for its state or its role in the selected group. */
 function lettersOf(model: Model): Record<NodeId, string> {
   const shown = focused(model)
   if (!shown) return {}
@@ -160,7 +160,7 @@ function letterOfRole(role: RoleWord | undefined): string {
   return role === 'leader' ? 'L' : role === 'follower' ? 'f' : 'c'
 }
 
-/** Within one slot the rarer thing stays: an election of 30 ms is to be seen for 60 s. */
+/** Within a slot, the rarer state wins, so that an election of 30 ms stays visible for 60 s. */
 const RARER = ['?', 'f', 'L', 'c', 'z', 'x']
 
 function remembered(model: Model, letters: Readonly<Record<NodeId, string>>): Model {
@@ -182,7 +182,7 @@ function remembered(model: Model, letters: Readonly<Record<NodeId, string>>): Mo
 }
 
 function journalled(model: Model, event: JournalEvent): Model {
-  if (isLoadStats(event)) return figured(model, event)
+  if (isLoadStats(event)) return withLoadFigure(model, event)
   let next = model.tour ? {...model, tour: {...model.tour, events: [...model.tour.events, event]}} : model
   if (isClusterEnd(event)) next = {...next, endedBy: event.text}
   if (event.kind === 'load' && event.data?.ended === true)
@@ -204,10 +204,10 @@ function toneOf(event: JournalEvent): Tone | undefined {
   return undefined
 }
 
-function figured(model: Model, event: JournalEvent): Model {
+function withLoadFigure(model: Model, event: JournalEvent): Model {
   const d = event.data ?? {}
   const number = (value: unknown): number => (typeof value === 'number' ? value : 0)
-  // From the backlog: it says nothing about now.
+  // An old event from the backlog does not describe the current load.
   if (model.nowMs - event.wallMs > LOAD_SILENT_MS) return model
   const figure: LoadFigure = {
     atMs: event.wallMs,

@@ -5,9 +5,9 @@ const ENTER = '\u001b[?1049h\u001b[H\u001b[2J\u001b[?25l'
 const LEAVE = '\u001b[0m\u001b[?25h\u001b[?1049l'
 
 /**
- * The alternate screen of a terminal, as the stream that ink writes frames on (its `debug` option: whole frames, no
- * cursor codes). Only rows that differ reach the terminal. ink 6 by itself either clears the terminal with its
- * scrollback, when a frame is as high as the screen, or draws a row too low (`incrementalRendering`).
+ * The terminal's alternate screen, as a stream to which ink writes whole frames (its `debug` option). Only changed
+ * rows reach the terminal. On its own, ink 6 either clears the scrollback when a frame is as high as the screen, or
+ * draws one row too low (`incrementalRendering`).
  */
 export class Screen extends EventEmitter {
   readonly isTTY = true
@@ -30,7 +30,7 @@ export class Screen extends EventEmitter {
     return this.#stream.rows || 24
   }
 
-  /** A frame. What else ink would say to a terminal (its cursor, an end) is said here. */
+  /** Draws a frame. ink's cursor codes are ignored, because this class writes its own. */
   write(text: string, done?: unknown): boolean {
     if (typeof done === 'function') done()
     if (!this.#inside || text === '' || text.startsWith('\u001b[?')) return true
@@ -49,15 +49,13 @@ export class Screen extends EventEmitter {
     process.on('exit', this.leave)
   }
 
-  /** Everything is to be drawn anew. */
+  /** Makes the next frame redraw every row. */
   clear(): void {
     this.#shown = []
     if (this.#inside) this.#stream.write('\u001b[0m\u001b[H\u001b[2J')
   }
 
-  /**
-   * Gives the terminal back as it was. Synchronous, harmless when done twice: it is the last thing on every way out.
-   */
+  /** Restores the terminal. It is synchronous and idempotent, because every exit path calls it. */
   readonly leave = (): void => {
     if (!this.#inside) return
     this.#inside = false
@@ -71,7 +69,7 @@ export class Screen extends EventEmitter {
     try {
       writeSync((this.#stream as {fd?: number}).fd ?? 1, LEAVE)
     } catch {
-      // Likewise.
+      // The terminal is gone.
     }
   }
 }

@@ -6,48 +6,45 @@ import {summariseFacts} from '../contracts/describe-facts.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {App} from './App.tsx'
+import type {Effect} from './effects.ts'
 import {frame, isTooSmall, pageOf} from './frame.ts'
+import type {Feed, Host, Running, RunningVerify} from './host.ts'
 import {pressed} from './keys.ts'
 import {asciiOnly, type Size} from './lines.ts'
 import type {Model, Tour} from './model.ts'
-import type {Order} from './orders.ts'
-import {type Happening, reduce} from './reduce.ts'
+import {type Input, reduce} from './reduce.ts'
 import {Screen} from './screen.ts'
 import {guided} from './tour/guide.ts'
-import type {Feed, Running, RunningVerify, World} from './world.ts'
 
 const PAINT_MS = 60
 const FEED_MS = 250
-const ASK_MS = 1_000
+const POLL_MS = 1_000
 const BACKLOG_EVENTS = 1_000
 
 export interface SessionOptions {
-  world: World
+  host: Host
   model: Model
   stdin: NodeJS.ReadStream
   stdout: NodeJS.WriteStream
   colour: boolean
   unicode: boolean
-  /** Starts with load on. */
+  /** Start a workload at once. */
   load: boolean
 }
 
-export interface Left {
-  /** The cluster is to be stopped as well. */
+export interface SessionEnd {
+  /** Also stop the cluster. */
   stop: boolean
-  /** What still ends: load that reads back, a verification that heals. */
+  /** Children that are still finishing: a load in its final read, or a suite that is healing. */
   ending: Array<{what: string; done: Promise<string>; kill(): void}>
-  /** Where somebody stands, when it was a tour. Its cluster ends now, and with it all that works on it. */
+  /** The progress of a tour. Its cluster is about to be removed, which also ends the load. */
   tour?: Tour
 }
 
-/**
- * The shell around model, keys and frame: a terminal, a supervisor client, children. Holds no state of the lab but the
- * model.
- */
+/** Connects the model, keys and frames to the terminal, the supervisor and child processes. */
 export class Session {
   readonly #o: SessionOptions
-  readonly #world: World
+  readonly #host: Host
   readonly screen: Screen
   #model: Model
   #ink: Instance | undefined
@@ -60,25 +57,25 @@ export class Session {
   #run: Running | undefined
   #load: (Running & {pid: number | undefined}) | undefined
   #verify: RunningVerify | undefined
-  #asking = false
+  #isPolling = false
   #connecting = false
-  #leave: (left: Left) => void = () => undefined
+  #leave: (left: SessionEnd) => void = () => undefined
   #fail: (error: unknown) => void = () => undefined
   #over = false
 
   constructor(o: SessionOptions) {
     this.#o = o
-    this.#world = o.world
+    this.#host = o.host
     this.#model = o.model
     this.screen = new Screen(o.stdout, () => this.#resized())
   }
 
-  /** Shows the dashboard until it is left. Whatever happens, the terminal is as it was afterwards. */
-  async show(): Promise<Left> {
+  /** Shows the dashboard until the user quits. It always restores the terminal. */
+  async show(): Promise<SessionEnd> {
     await this.#connect()
     try {
       this.screen.enter()
-      this.#ink = render(this.#picture(), {
+      this.#ink = render(this.#element(), {
         stdout: this.screen as unknown as NodeJS.WriteStream,
         stdin: this.#o.stdin,
         stderr: this.screen as unknown as NodeJS.WriteStream,
@@ -87,13 +84,13 @@ export class Session {
         // Whole frames, which the screen compares row by row.
         debug: true,
       })
-      if (this.#o.load) this.#carryOut({order: 'load', on: true})
-      return await new Promise<Left>((resolve, reject) => {
+      if (this.#o.load) this.#perform({effect: 'load', on: true})
+      return await new Promise<SessionEnd>((resolve, reject) => {
         this.#leave = resolve
         this.#fail = reject
         this.#timers.push(
           setInterval(() => this.#guarded(() => this.#feeds()), FEED_MS),
-          setInterval(() => void this.#ask(), ASK_MS),
+          setInterval(() => void this.#poll(), POLL_MS),
         )
         this.#ink?.waitUntilExit().catch(reject)
       })
@@ -102,7 +99,7 @@ export class Session {
     }
   }
 
-  /** Ends at once: signals and failures come here as well. */
+  /** Closes immediately. Signal and error handlers also call this. */
   close(): void {
     if (this.#over) return
     this.#over = true
@@ -117,9 +114,9 @@ export class Session {
     this.#client?.close()
   }
 
-  /** What has to end with the dashboard; asked to. */
-  ending(): Left['ending'] {
-    const ending: Left['ending'] = []
+  /** Asks the child processes to end. */
+  ending(): SessionEnd['ending'] {
+    const ending: SessionEnd['ending'] = []
     const load = this.#load
     if (load) {
       load.end()
@@ -132,7 +129,7 @@ export class Session {
     return [...ending, ...this.#endingVerify()]
   }
 
-  #endingVerify(): Left['ending'] {
+  #endingVerify(): SessionEnd['ending'] {
     const verify = this.#verify
     if (!verify) return []
     verify.interrupt()
@@ -148,7 +145,7 @@ export class Session {
     }
   }
 
-  #happened(h: Happening): void {
+  #dispatch(h: Input): void {
     if (this.#over) return
     this.#guarded(() => {
       this.#take(h)
@@ -156,16 +153,16 @@ export class Session {
     })
   }
 
-  /** The next model, and what the guide of a tour orders because of it. */
-  #take(h: Happening): void {
+  /** Updates the model, and performs the effects that the tour requests as a result. */
+  #take(h: Input): void {
     this.#model = reduce(this.#model, h)
     if (!this.#client) return
-    const {model, orders} = guided(this.#model)
+    const {model, effects} = guided(this.#model)
     this.#model = model
-    for (const order of orders) this.#carryOut(order)
+    for (const effect of effects) this.#perform(effect)
   }
 
-  #picture() {
+  #element() {
     const size = sizeOf(this.screen)
     const lines = frame(this.#model, size)
     return createElement(App, {
@@ -182,7 +179,7 @@ export class Session {
     const latest = this.#latest
     this.#latest = undefined
     if (latest) this.#take({what: 'snapshot', snapshot: latest, nowMs: Date.now()})
-    this.#ink?.rerender(this.#picture())
+    this.#ink?.rerender(this.#element())
   }
 
   #paintSoon(): void {
@@ -200,147 +197,147 @@ export class Session {
     const size = sizeOf(this.screen)
     if (isTooSmall(this.#model, size) && key !== 'q' && key !== 'ctrl-c') return
     const before = this.#model
-    const {model, orders} = pressed(this.#model, key, pageOf(size))
-    // Nothing can be asked where nothing can be read.
-    const blind = isTooSmall(model, size) && orders.length === 0
+    const {model, effects} = pressed(this.#model, key, pageOf(size))
+    // A question cannot be shown on a screen that is too small.
+    const blind = isTooSmall(model, size) && effects.length === 0
     this.#model = blind ? {...model, question: undefined} : model
-    for (const order of blind ? [{order: 'leave', stop: false} as const] : orders) this.#carryOut(order)
+    for (const effect of blind ? [{effect: 'leave', stop: false} as const] : effects) this.#perform(effect)
     if (model.group !== before.group || model.selected !== before.selected) this.#feeds()
     if (!this.#over) this.#paint()
   }
 
-  #carryOut(order: Order): void {
+  #perform(effect: Effect): void {
     const {tour} = this.#model
-    switch (order.order) {
+    switch (effect.effect) {
       case 'act':
-        void this.#act(order.id, client =>
+        void this.#act(effect.id, client =>
           client
-            .act(order.action, text => this.#happened({what: 'progress', id: order.id, text: told(text)}))
-            .then(done => ({text: told(summariseFacts(done.facts)), full: done.lines.map(told)})),
+            .act(effect.action, text => this.#dispatch({what: 'progress', id: effect.id, text: compact(text)}))
+            .then(done => ({text: compact(summariseFacts(done.facts)), full: done.lines.map(compact)})),
         )
         break
       case 'down':
-        void this.#act(order.id, async client => ({text: await this.#world.down(client)}))
+        void this.#act(effect.id, async client => ({text: await this.#host.down(client)}))
         break
       case 'run':
-        this.#runCommand(order.id, order.words, true)
+        this.#runCommand(effect.id, effect.words, true)
         break
       case 'up':
-        this.#runCommand(order.id, ['cluster', 'up'], false)
+        this.#runCommand(effect.id, ['cluster', 'up'], false)
         break
       case 'endRun':
         this.#run?.end()
         break
       case 'load':
-        if (order.on) this.#startLoad()
+        if (effect.on) this.#startLoad()
         else this.#load?.end()
         break
       case 'verify':
         this.#startVerify()
         break
       case 'leave':
-        this.#leave({stop: order.stop, ...(tour ? {ending: this.#endingVerify(), tour} : {ending: this.ending()})})
+        this.#leave({stop: effect.stop, ...(tour ? {ending: this.#endingVerify(), tour} : {ending: this.ending()})})
     }
   }
 
   async #act(id: number, run: (client: SupervisorClient) => Promise<{text: string; full?: string[]}>): Promise<void> {
     try {
       if (!this.#client) throw new Error('the supervisor is not running')
-      this.#happened({what: 'result', id, ...(await run(this.#client)), ok: true})
+      this.#dispatch({what: 'result', id, ...(await run(this.#client)), ok: true})
     } catch (error) {
-      this.#happened({what: 'result', id, text: errorWords(error), ok: false})
+      this.#dispatch({what: 'result', id, text: errorText(error), ok: false})
     }
   }
 
   #runCommand(id: number, words: readonly string[], shown: boolean): void {
     this.#run?.end()
-    const run = this.#world.run(words, text => {
-      if (shown) this.#happened({what: 'rows', pane: 'output', rows: [{text: ` ${oneLine(text)}`}]})
+    const run = this.#host.run(words, text => {
+      if (shown) this.#dispatch({what: 'rows', pane: 'output', rows: [{text: ` ${oneLine(text)}`}]})
     })
     this.#run = run
     run.done.then(
       ({ok, last}) => {
         if (this.#run === run) this.#run = undefined
-        this.#happened({what: 'result', id, text: ok && !shown ? 'done' : told(last), ok})
+        this.#dispatch({what: 'result', id, text: ok && !shown ? 'done' : compact(last), ok})
       },
-      error => this.#happened({what: 'result', id, text: errorWords(error), ok: false}),
+      error => this.#dispatch({what: 'result', id, text: errorText(error), ok: false}),
     )
   }
 
   #startLoad(): void {
-    const load = this.#world.load()
+    const load = this.#host.load()
     this.#load = load
-    this.#happened({what: 'ownLoad', pid: load.pid})
+    this.#dispatch({what: 'ownLoad', pid: load.pid})
     void load.done
-      .catch((error: unknown) => ({ok: false, last: errorWords(error)}))
+      .catch((error: unknown) => ({ok: false, last: errorText(error)}))
       .then(({ok, last}) => {
         if (this.#load === load) this.#load = undefined
-        this.#happened({what: 'ownLoad', pid: undefined})
-        this.#happened({what: 'loadEnded', text: `load ended: ${told(last)}`, ok})
+        this.#dispatch({what: 'ownLoad', pid: undefined})
+        this.#dispatch({what: 'loadEnded', text: `load ended: ${compact(last)}`, ok})
       })
   }
 
   #startVerify(): void {
-    const verify = this.#world.verify(line => this.#happened({what: 'verifyTold', line}))
+    const verify = this.#host.verify(line => this.#dispatch({what: 'runEvent', line}))
     this.#verify = verify
-    this.#happened({what: 'verifyStarted', runPath: verify.runPath})
+    this.#dispatch({what: 'verifyStarted', runPath: verify.runPath})
     void verify.done
-      .catch((error: unknown) => ({end: errorWords(error), tone: 'bad' as const}))
+      .catch((error: unknown) => ({end: errorText(error), tone: 'bad' as const}))
       .then(({end, tone}) => {
         if (this.#verify === verify) this.#verify = undefined
-        this.#happened({what: 'verifyDone', end: told(end), tone})
+        this.#dispatch({what: 'verifyDone', end: compact(end), tone})
       })
   }
 
-  /** WAL and log: read from the files, with or without a supervisor. */
+  /** Reads the WAL and the log from their files, which needs no supervisor. */
   #feeds(): void {
     const {group, selected} = this.#model
     const walAnew = this.#wal?.group !== group
-    if (walAnew) this.#wal = {group, feed: this.#world.walFeed(group)}
+    if (walAnew) this.#wal = {group, feed: this.#host.walFeed(group)}
     const logAnew = this.#log?.node !== selected
-    if (logAnew) this.#log = {node: selected, feed: this.#world.logFeed(selected)}
+    if (logAnew) this.#log = {node: selected, feed: this.#host.logFeed(selected)}
     const wal = this.#wal?.feed() ?? []
-    if (walAnew || wal.length > 0) this.#happened({what: 'rows', pane: 'wal', rows: wal, anew: walAnew})
+    if (walAnew || wal.length > 0) this.#dispatch({what: 'rows', pane: 'wal', rows: wal, anew: walAnew})
     const log = this.#log?.feed() ?? []
-    if (logAnew || log.length > 0) this.#happened({what: 'rows', pane: 'log', rows: log, anew: logAnew})
+    if (logAnew || log.length > 0) this.#dispatch({what: 'rows', pane: 'log', rows: log, anew: logAnew})
   }
 
-  /** A fresh picture every second: what nodes do not push (partitions, for one), and the clock. */
-  async #ask(): Promise<void> {
-    this.#happened({what: 'tick', nowMs: Date.now()})
+  /** Polls a snapshot every second, for the clock and for state that nodes do not push, such as partitions. */
+  async #poll(): Promise<void> {
+    this.#dispatch({what: 'tick', nowMs: Date.now()})
     if (!this.#client) return this.#connectAgain()
-    if (this.#asking) return
-    this.#asking = true
+    if (this.#isPolling) return
+    this.#isPolling = true
     try {
       this.#latest = await this.#client.snapshot()
       this.#paintSoon()
     } catch {
-      // The end of the connection is told by `closed`.
+      // `closed` reports the end of the connection.
     } finally {
-      this.#asking = false
+      this.#isPolling = false
     }
   }
 
   async #connectAgain(): Promise<void> {
-    if (this.#connecting || this.#world.standing() !== 'up') return
+    if (this.#connecting || this.#host.clusterState() !== 'up') return
     this.#connecting = true
     try {
       await this.#connect()
     } catch {
-      // Not yet: it is tried again.
+      // Retried at the next poll.
     } finally {
       this.#connecting = false
     }
   }
 
   async #connect(): Promise<void> {
-    const client = await this.#world.connect()
+    const client = await this.#host.connect()
     const first = await client.snapshot()
     const other = this.#model.snapshot !== undefined && this.#model.snapshot.clusterId !== first.clusterId
     const seen = other ? 0 : (this.#model.snapshot?.eventNumber ?? 0)
-    this.#happened({what: 'back'})
-    this.#happened({what: 'snapshot', snapshot: first, nowMs: Date.now()})
-    // Files of another cluster lie in the same place: they are read anew.
+    this.#dispatch({what: 'back'})
+    this.#dispatch({what: 'snapshot', snapshot: first, nowMs: Date.now()})
+    // Another cluster now uses the directory, so its files are read from the start.
     if (other) {
       this.#wal = undefined
       this.#log = undefined
@@ -348,9 +345,9 @@ export class Session {
     await client.subscribe(
       {
         event: event => {
-          if (event.number > seen) this.#happened({what: 'event', event})
+          if (event.number > seen) this.#dispatch({what: 'event', event})
         },
-        group: change => this.#happened({what: 'group', change}),
+        group: change => this.#dispatch({what: 'group', change}),
         changed: snapshot => {
           this.#latest = snapshot
           this.#paintSoon()
@@ -359,18 +356,18 @@ export class Session {
       Math.max(1, seen + 1, first.eventNumber - BACKLOG_EVENTS),
     )
     this.#client = client
-    // The guide of a tour could order nothing before.
-    this.#happened({what: 'tick', nowMs: Date.now()})
+    // The tour can send actions only once there is a client.
+    this.#dispatch({what: 'tick', nowMs: Date.now()})
     client.closed.then(() => {
       if (this.#client !== client) return
       this.#client = undefined
       this.#latest = undefined
-      const standing = this.#world.standing()
+      const standing = this.#host.clusterState()
       const {endedBy} = this.#model
       const gone = endedBy
         ? {word: 'DOWN' as const, by: endedBy.replace(/^down /, '')}
         : {word: 'LOST' as const, by: standing === 'none' ? 'its directory was deleted' : 'its supervisor died'}
-      this.#happened({what: 'gone', gone: {...gone, atMs: Date.now()}})
+      this.#dispatch({what: 'gone', gone: {...gone, atMs: Date.now()}})
     })
   }
 }
@@ -379,13 +376,13 @@ function sizeOf({columns, rows}: Size): Size {
   return {columns, rows}
 }
 
-/** A line of a result, as it fits beside others. */
-function told(text: string): string {
+/** Collapses a result to one compact line. */
+function compact(text: string): string {
   return oneLine(text).trim().replace(/ {2,}/g, '  ')
 }
 
-function errorWords(error: unknown): string {
+function errorText(error: unknown): string {
   const next = (error as {next?: unknown}).next
-  const message = told(messageOf(error))
+  const message = compact(messageOf(error))
   return typeof next === 'string' && !message.includes(next) ? `${message} Try: ${next}` : message
 }

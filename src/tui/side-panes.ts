@@ -1,11 +1,11 @@
 import {formatCount, formatDuration} from '../base/units.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {clock} from './labels.ts'
 import {cells, cut, fitted, type Line, padded, type Span, span} from './lines.ts'
 import type {LoadFigure, Model} from './model.ts'
 import {nameOf, partitionsOf} from './partitions.ts'
-import {clock} from './words.ts'
 
-/** Sums of all loads that run. */
+/** The totals of all running loads. */
 function sums(loads: readonly LoadFigure[]) {
   const of = (pick: (l: LoadFigure) => number): number => loads.reduce((sum, l) => sum + pick(l), 0)
   return {
@@ -18,7 +18,7 @@ function sums(loads: readonly LoadFigure[]) {
 }
 
 /** `load 52/s acked 6,204 missing 0` */
-export function loadWords(model: Model): Span[] {
+export function loadSummary(model: Model): Span[] {
   if (model.loads.length === 0) return [span(model.ownLoad === 'starting' ? 'load starting' : 'load off')]
   const s = sums(model.loads)
   return [
@@ -29,7 +29,7 @@ export function loadWords(model: Model): Span[] {
 
 const BARS = '▁▂▃▄▅▆▇█'
 
-/** Height of each second against the highest: a dip is an election. */
+/** One bar per second, relative to the highest rate. An election shows as a dip. */
 function bars(rates: readonly number[]): string {
   const most = Math.max(1, ...rates)
   return rates.map(r => BARS[Math.min(5, Math.round((r / most) * 5))]).join('')
@@ -63,8 +63,8 @@ function partitionPane(model: Model, shown: ClusterSnapshot, rows: number): Span
   const all = partitionsOf(shown)
   const position = shown.hasOwnClient ? ' TERM      END OFFSET' : 'EPOCH  HIGH WATERMARK'
   const lines = [span(`   PARTITION   LEADER  ${position}  IN SYNC`, 'dim')]
-  const room = all.length > rows - 1 ? rows - 2 : rows - 1
-  for (const p of all.slice(0, room)) {
+  const available = all.length > rows - 1 ? rows - 2 : rows - 1
+  for (const p of all.slice(0, available)) {
     const name = cut(`${p.topic}/${p.partition}`, 11)
     const mark = p.highWatermark === undefined ? '-' : formatCount(p.highWatermark)
     const isr = p.isr.map(n => `n${n}`).join(' ')
@@ -72,7 +72,7 @@ function partitionPane(model: Model, shown: ClusterSnapshot, rows: number): Span
     const row = `   ${name.padEnd(12)}${leader.padEnd(6)}${String(p.epoch).padStart(7)}${mark.padStart(16)}  ${isr}`
     lines.push(span(row, nameOf(p) in model.unwritable ? 'bad' : undefined))
   }
-  if (all.length > room) lines.push(span(`   ${all.length - room} more: chronik topic ls`))
+  if (all.length > available) lines.push(span(`   ${all.length - available} more: chronik topic ls`))
   if (all.length === 0) lines.push(span('   no topics yet'))
   return lines
 }
@@ -94,11 +94,11 @@ export function sidePanes(model: Model, shown: ClusterSnapshot, width: number, r
   return lines
 }
 
-/** The title of the pane below: its left part ends where the two panes above meet. */
+/** The title of the pane below, whose left part ends at the border between the two panes above. */
 export function underSides(left: string, right: string, width: number): string {
   const begin = `── ${left} `
   const end = ` ${right} ──`
-  const room = LEFT_CELLS - cells(begin) - cells(end)
-  if (room < 1) return `${cut(begin, LEFT_CELLS)}┴${'─'.repeat(width - LEFT_CELLS - 1)}`
-  return `${begin}${'─'.repeat(room)}${end}┴${'─'.repeat(Math.max(0, width - LEFT_CELLS - 1))}`
+  const available = LEFT_CELLS - cells(begin) - cells(end)
+  if (available < 1) return `${cut(begin, LEFT_CELLS)}┴${'─'.repeat(width - LEFT_CELLS - 1)}`
+  return `${begin}${'─'.repeat(available)}${end}┴${'─'.repeat(Math.max(0, width - LEFT_CELLS - 1))}`
 }

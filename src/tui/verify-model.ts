@@ -18,8 +18,8 @@ export function verifyStarted(runPath: string, of: number | undefined): VerifyVi
   }
 }
 
-/** What the suite host says, as it comes. */
-export function verifyTold(view: VerifyView, line: HostLine): VerifyView {
+/** Applies an event from the suite host. */
+export function withRunEvent(view: VerifyView, line: HostLine): VerifyView {
   switch (line.say) {
     case 'lab':
       return {...view, head: oneLine(line.name), of: line.steps}
@@ -62,7 +62,7 @@ function changed(view: VerifyView, number: number, change: (step: VerifyStep) =>
 
 const ORDER = {fail: 0, unknown: 1, pass: 2, 'not applicable': 3} as const
 
-/** All checks so far, the failing ones first, then those that could not be seen. */
+/** All checks so far: failed ones first, then unknown ones. */
 export function checksOf(view: VerifyView): NumberedVerdict[] {
   const all = view.steps.flatMap(s => s.checks)
   return all

@@ -28,7 +28,7 @@ export function verifyTitle(view: VerifyView): {left: string; right: string} {
   }
 }
 
-/** The checks as they turn, or the evidence of the chosen one. */
+/** The list of checks, or the evidence of the selected one. */
 export function verifyRows(view: VerifyView, width: number, height: number): Line[] {
   const lines = view.open ? evidence(view, width).slice(view.scroll) : list(view, height)
   const taken = lines.slice(0, height).map(line => fitted(line, width))
@@ -104,7 +104,7 @@ function citeText(cite: NumberedVerdict['cites'][number]): string {
   }
 }
 
-/** Words on as many rows as they need; what is longer than a row is broken. */
+/** Wraps at spaces, and breaks a word that is longer than a row. */
 export function wrapped(text: string, width: number): string[] {
   const rows: string[] = []
   let row = ''

@@ -81,8 +81,8 @@ describe('frame', () => {
     const verified = told(
       planted,
       {what: 'verifyStarted', runPath: '~/runs/latest'},
-      {what: 'verifyTold', line: {say: 'lab', name: 'recovery', proves: '', steps: 9}},
-      ...[1, 2, 3].map(number => ({what: 'verifyTold' as const, line: {say: 'step' as const, number, title: 't'}})),
+      {what: 'runEvent', line: {say: 'lab', name: 'recovery', proves: '', steps: 9}},
+      ...[1, 2, 3].map(number => ({what: 'runEvent' as const, line: {say: 'step' as const, number, title: 't'}})),
     )
     for (const size of [SMALL, MIDDLE, LARGE]) {
       const [row] = drawn(verified, size).split('\n')

@@ -1,25 +1,25 @@
 import {describe, expect, it} from 'vitest'
 import type {Action} from '../../src/faults/catalogue.ts'
-import {pressed, shownRows, wordsOf} from '../../src/tui/keys.ts'
+import type {Effect} from '../../src/tui/effects.ts'
+import {pressed, shownRows, splitArguments} from '../../src/tui/keys.ts'
 import type {Model} from '../../src/tui/model.ts'
-import type {Order} from '../../src/tui/orders.ts'
 import {drawn, empty, figure, killedLeader, NOW, snapshot, told, upNode} from './sample.ts'
 
-function press(model: Model, ...keys: string[]): {model: Model; orders: Order[]} {
-  const orders: Order[] = []
+function press(model: Model, ...keys: string[]): {model: Model; effects: Effect[]} {
+  const effects: Effect[] = []
   let now = model
   for (const key of keys) {
     const done = pressed(now, key, 8)
     now = done.model
-    orders.push(...done.orders)
+    effects.push(...done.effects)
   }
-  return {model: now, orders}
+  return {model: now, effects}
 }
 
-const acted = (orders: readonly Order[]): Action[] => orders.flatMap(o => (o.order === 'act' ? [o.action] : []))
+const acted = (effects: readonly Effect[]): Action[] => effects.flatMap(o => (o.effect === 'act' ? [o.action] : []))
 const says = (model: Model, ...keys: string[]): string => {
   const done = press(model, ...keys)
-  expect(done.orders).toEqual([])
+  expect(done.effects).toEqual([])
   return done.model.command.result
 }
 const paused = (): Model =>
@@ -49,16 +49,16 @@ describe('keys', () => {
       [['L'], {do: 'kill', who: {role: 'leader'}}, 'chronik kill --leader'],
     ]
     for (const [keys, action, line] of cases) {
-      const {model, orders} = press(killedLeader(), ...keys)
-      expect(acted(orders)).toEqual([action])
+      const {model, effects} = press(killedLeader(), ...keys)
+      expect(acted(effects)).toEqual([action])
       expect(model.command).toMatchObject({line, state: 'running', result: ''})
     }
-    expect(acted(press(paused(), 'p').orders)).toEqual([{do: 'resume', who: {nodes: [1]}}])
+    expect(acted(press(paused(), 'p').effects)).toEqual([{do: 'resume', who: {nodes: [1]}}])
   })
 
   it('P writes down the command that cuts the selected node off, to be completed; of one that is cut off, the one that heals it', () => {
     const cut = press(killedLeader(), '2', 'P')
-    expect(cut.orders).toEqual([])
+    expect(cut.effects).toEqual([])
     expect(cut.model.typing).toEqual({what: 'command', text: 'partition 2 '})
     const run = press(cut.model, ...'--one-way in', 'enter')
     expect(run.model.command.line).toBe('chronik partition 2 --one-way in')
@@ -85,7 +85,7 @@ describe('keys', () => {
     expect(drawn(press(five, 'v').model, {columns: 80, rows: 24})).toContain('$ chronik verify recovery -c five')
   })
 
-  it('a key that cannot work now says why, and orders nothing', () => {
+  it('a key that cannot work now says why, and has no effect', () => {
     expect(says(killedLeader(), 's')).toBe('s: n1 is already up')
     expect(says(killedLeader(), '3', 'K')).toBe('K: n3 is KILLED already')
     expect(says(killedLeader(), '3', 'x')).toBe('x: n3 is KILLED already')
@@ -102,17 +102,17 @@ describe('keys', () => {
   it('when the cluster is gone only u, : and looking work', () => {
     for (const key of ['K', 'L', 'x', 's', 'r', 'p', 'P', 'H', 'g', 'm', 'v', 'b', 'D'])
       expect(says(gone(), key)).toBe(`${key}: default is DOWN; u starts it`)
-    const {model, orders} = press(gone(), 'u')
-    expect(orders).toEqual([{order: 'up', id: model.command.id}])
+    const {model, effects} = press(gone(), 'u')
+    expect(effects).toEqual([{effect: 'up', id: model.command.id}])
     expect(model.command.line).toBe('chronik cluster up')
-    expect(press({...gone(), asksOnLeave: true}, 'q').orders).toEqual([{order: 'leave', stop: false}])
+    expect(press({...gone(), asksOnLeave: true}, 'q').effects).toEqual([{effect: 'leave', stop: false}])
   })
 
   it('g goes round the groups: table, leader and L are those of the group shown', () => {
     const once = press(killedLeader(), 'g').model
     expect(once.group).toBe('load/0')
-    const {model, orders} = press(once, 'L')
-    expect(acted(orders)).toEqual([{do: 'kill', who: {role: 'leader', group: 'load/0'}}])
+    const {model, effects} = press(once, 'L')
+    expect(acted(effects)).toEqual([{do: 'kill', who: {role: 'leader', group: 'load/0'}}])
     expect(model.command.line).toBe('chronik kill --leader -t load --partition 0')
     const rows = drawn(once, {columns: 80, rows: 24}).split('\n')
     expect(rows[0]).toContain('n1 leads, term 2')
@@ -125,52 +125,57 @@ describe('keys', () => {
   it('b starts load and ends it', () => {
     const quiet = told(empty(), {what: 'snapshot', snapshot: snapshot(), nowMs: NOW})
     const on = press(quiet, 'b')
-    expect(on.orders).toEqual([{order: 'load', on: true}])
+    expect(on.effects).toEqual([{effect: 'load', on: true}])
     const running = told(on.model, {what: 'ownLoad', pid: 512}, figure(10))
-    expect(press(running, 'b').orders).toEqual([{order: 'load', on: false}])
+    expect(press(running, 'b').effects).toEqual([{effect: 'load', on: false}])
     expect(drawn(told(running, {what: 'tick', nowMs: NOW + 5_000}), {columns: 80, rows: 24})).toContain('load off')
   })
 
   it('harm keys do not ask; D and v do', () => {
     const down = press(killedLeader(), 'D')
-    expect([down.model.question, down.orders]).toEqual(['down', []])
+    expect([down.model.question, down.effects]).toEqual(['down', []])
     expect(press(down.model, 'escape').model.question).toBeUndefined()
-    expect(press(down.model, 'K').orders).toEqual([])
-    expect(press(down.model, 'enter').orders).toEqual([{order: 'down', id: 2}])
+    expect(press(down.model, 'K').effects).toEqual([])
+    expect(press(down.model, 'enter').effects).toEqual([{effect: 'down', id: 2}])
     const verify = press(killedLeader(), 'v')
-    expect([verify.model.question, verify.orders]).toEqual(['verify', []])
-    expect(press(verify.model, 'n').orders).toEqual([])
-    expect(press(verify.model, 'enter').orders).toEqual([{order: 'verify'}])
+    expect([verify.model.question, verify.effects]).toEqual(['verify', []])
+    expect(press(verify.model, 'n').effects).toEqual([])
+    expect(press(verify.model, 'enter').effects).toEqual([{effect: 'verify'}])
   })
 
   it('q and Ctrl-C leave; where the dashboard came with the cluster they ask first', () => {
     for (const key of ['q', 'ctrl-c'])
-      expect(press(killedLeader(), key).orders).toEqual([{order: 'leave', stop: false}])
+      expect(press(killedLeader(), key).effects).toEqual([{effect: 'leave', stop: false}])
     const started = {...killedLeader(), asksOnLeave: true}
     for (const key of ['q', 'ctrl-c'])
-      expect(press(started, key)).toMatchObject({model: {question: 'leave'}, orders: []})
-    expect(press(started, 'q', 'enter').orders).toEqual([{order: 'leave', stop: false}])
-    expect(press(started, 'q', 'd').orders).toEqual([{order: 'leave', stop: true}])
-    expect(press(started, 'q', 'escape')).toMatchObject({model: {question: undefined}, orders: []})
-    expect(press(started, 'ctrl-c', 'ctrl-c').orders).toEqual([{order: 'leave', stop: false}])
+      expect(press(started, key)).toMatchObject({model: {question: 'leave'}, effects: []})
+    expect(press(started, 'q', 'enter').effects).toEqual([{effect: 'leave', stop: false}])
+    expect(press(started, 'q', 'd').effects).toEqual([{effect: 'leave', stop: true}])
+    expect(press(started, 'q', 'escape')).toMatchObject({model: {question: undefined}, effects: []})
+    expect(press(started, 'ctrl-c', 'ctrl-c').effects).toEqual([{effect: 'leave', stop: false}])
   })
 
   it(': runs any chronik command, as it was typed', () => {
-    const {model, orders} = press(killedLeader(), ':', ...'topic create "a b"', 'x', 'backspace', 'enter')
-    expect(orders).toEqual([{order: 'run', id: 2, words: ['topic', 'create', 'a b']}])
+    const {model, effects} = press(killedLeader(), ':', ...'topic create "a b"', 'x', 'backspace', 'enter')
+    expect(effects).toEqual([{effect: 'run', id: 2, words: ['topic', 'create', 'a b']}])
     expect(model.command.line).toBe('chronik topic create "a b"')
     expect(model.focus).toBe('output')
-    expect(press(killedLeader(), ':', ...'chronik status', 'enter').orders).toEqual([
-      {order: 'run', id: 2, words: ['status']},
+    expect(press(killedLeader(), ':', ...'chronik status', 'enter').effects).toEqual([
+      {effect: 'run', id: 2, words: ['status']},
     ])
-    expect(press(killedLeader(), ':', 'K', 'escape')).toMatchObject({model: {typing: undefined}, orders: []})
+    expect(press(killedLeader(), ':', 'K', 'escape')).toMatchObject({model: {typing: undefined}, effects: []})
     expect(says(killedLeader(), ':', ...'dash', 'enter')).toBe(': the dashboard is already open')
-    expect(press(model, 'escape').orders).toEqual([{order: 'endRun'}])
-    expect([wordsOf(`a 'b c' "d\\"e" f\\ g ''`), wordsOf('a "b')]).toEqual([['a', 'b c', 'd"e', 'f g', ''], undefined])
+    expect(press(model, 'escape').effects).toEqual([{effect: 'endRun'}])
+    expect([splitArguments(`a 'b c' "d\\"e" f\\ g ''`), splitArguments('a "b')]).toEqual([
+      ['a', 'b c', 'd"e', 'f g', ''],
+      undefined,
+    ])
   })
 
   it('m sets a mark with the text that was typed', () => {
-    expect(acted(press(killedLeader(), 'm', ...'before it', 'enter').orders)).toEqual([{do: 'mark', text: 'before it'}])
+    expect(acted(press(killedLeader(), 'm', ...'before it', 'enter').effects)).toEqual([
+      {do: 'mark', text: 'before it'},
+    ])
   })
 
   it('e w l show a pane, z zooms it, / filters it, Esc goes back step by step', () => {
@@ -207,6 +212,6 @@ describe('keys', () => {
     const text = drawn(help, {columns: 80, rows: 24})
     for (const key of 'K L x s r p H g b v e w l z f / m : D u q'.split(' '))
       expect(text).toMatch(new RegExp(`^ (.*\\s)?${key.replace('/', '\\/')}\\s`, 'm'))
-    expect(press(help, 'K')).toMatchObject({model: {help: false}, orders: []})
+    expect(press(help, 'K')).toMatchObject({model: {help: false}, effects: []})
   })
 })

@@ -103,7 +103,7 @@ describe('model', () => {
 })
 
 describe('verify pane', () => {
-  const say = (line: HostLine) => ({what: 'verifyTold' as const, line})
+  const say = (line: HostLine) => ({what: 'runEvent' as const, line})
   const running = (): Model =>
     told(
       killedLeader(),

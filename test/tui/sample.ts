@@ -3,7 +3,7 @@ import type {ClusterSnapshot, NodeView} from '../../src/contracts/supervisor-pro
 import {frame} from '../../src/tui/frame.ts'
 import {plainText, type Size} from '../../src/tui/lines.ts'
 import {initialModel, type Model} from '../../src/tui/model.ts'
-import {type Happening, reduce} from '../../src/tui/reduce.ts'
+import {type Input, reduce} from '../../src/tui/reduce.ts'
 
 process.env.TZ = 'UTC'
 
@@ -148,21 +148,21 @@ export function event(
   kind: 'fault' | 'proven' | 'raft' | 'load' | 'cluster' | 'mark',
   text: string,
   data?: Record<string, unknown>,
-): Happening {
+): Input {
   return {what: 'event', event: {number: 1, wallMs: at(time), monotonicNs: '0', kind, text, ...(data ? {data} : {})}}
 }
 
-export const figure = (acked: number, missing = 0): Happening =>
+export const figure = (acked: number, missing = 0): Input =>
   event('12:41:06.500', 'load', '52/s', {pid: 512, acks: 'all', acked, missing, open: 3, perSecond: 52, p50Ms: 1.6})
 
-export function told(model: Model, ...happenings: Happening[]): Model {
+export function told(model: Model, ...happenings: Input[]): Model {
   return happenings.reduce(reduce, model)
 }
 
 export function empty(more: Partial<Parameters<typeof initialModel>[0]> = {}): Model {
   return initialModel({
     name: 'default',
-    here: '',
+    clusterFlag: '',
     dir: '~/.local/state/chronik/clusters/default',
     asksOnLeave: false,
     nowMs: NOW,

@@ -4,11 +4,11 @@ import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
 import type {ClusterSnapshot, NodeView} from '../../src/contracts/supervisor-protocol.ts'
 import type {Action} from '../../src/faults/catalogue.ts'
+import type {Effect} from '../../src/tui/effects.ts'
 import {pressed} from '../../src/tui/keys.ts'
 import {plainText} from '../../src/tui/lines.ts'
 import type {Model} from '../../src/tui/model.ts'
-import type {Order} from '../../src/tui/orders.ts'
-import {type Happening, reduce} from '../../src/tui/reduce.ts'
+import {type Input, reduce} from '../../src/tui/reduce.ts'
 import {guided, tourFrom} from '../../src/tui/tour/guide.ts'
 import {guideRows} from '../../src/tui/tour/guide-pane.ts'
 import {TASKS} from '../../src/tui/tour/tasks.ts'
@@ -17,7 +17,7 @@ import {drawn, empty, event, figure, NOW, snapshot, upNode} from './sample.ts'
 /** Somebody on a tour: what happens and what is typed, and what the guide has ordered. */
 class Guest {
   model: Model
-  readonly orders: Order[] = []
+  readonly effects: Effect[] = []
 
   constructor(title: string, shown: ClusterSnapshot) {
     const at = TASKS.findIndex(task => task.title === title)
@@ -25,11 +25,11 @@ class Guest {
     this.sees(shown)
   }
 
-  happens(...all: Happening[]): void {
+  happens(...all: Input[]): void {
     for (const h of all) {
-      const {model, orders} = guided(reduce(this.model, h))
+      const {model, effects} = guided(reduce(this.model, h))
       this.model = model
-      this.orders.push(...orders)
+      this.effects.push(...effects)
     }
   }
 
@@ -39,22 +39,22 @@ class Guest {
 
   types(...keys: string[]): void {
     for (const key of keys) {
-      const {model, orders} = pressed(this.model, key, 8)
-      this.orders.push(...orders)
+      const {model, effects} = pressed(this.model, key, 8)
+      this.effects.push(...effects)
       this.model = model
       this.sees(this.model.snapshot ?? snapshot())
     }
   }
 
   get ordered(): Action[] {
-    return this.orders.flatMap(o => (o.order === 'act' ? [o.action] : []))
+    return this.effects.flatMap(o => (o.effect === 'act' ? [o.action] : []))
   }
 
   get reads(): string {
     const rows = guideRows(this.model, 80).slice(1)
     const text = rows.map(row => plainText(row).trim()).join(' ')
     // Whatever was seen, the explanation is not cut.
-    expect(text).toContain(this.model.tour?.told.slice(-30))
+    expect(text).toContain(this.model.tour?.explanation.slice(-30))
     return text
   }
 }
@@ -71,7 +71,7 @@ function cluster(leader: number, term: number, changes: Record<number, Partial<N
 
 const DEAD = {state: 'killed', pid: undefined, role: undefined} as const
 const CUT = {detail: 'cut off', faults: ['cut off']}
-const powerLoss = (node: number): Happening => {
+const powerLoss = (node: number): Input => {
   const lost = event('12:41:07.000', 'fault', `n${node} lost power`, {powerLoss: true, unsyncedBytes: 512})
   return lost.what === 'event' ? {...lost, event: {...lost.event, node}} : lost
 }
@@ -108,7 +108,7 @@ describe('tour', () => {
   it('votes are told as the disks have them', () => {
     const guest = new Guest('Read the vote on the disk', cluster(1, 5, {2: DEAD}))
     guest.types(...':hardstate', 'enter')
-    expect(guest.orders).toMatchObject([{order: 'run', words: ['hardstate']}])
+    expect(guest.effects).toMatchObject([{effect: 'run', words: ['hardstate']}])
     guest.happens({
       what: 'rows',
       pane: 'output',
@@ -195,7 +195,7 @@ describe('tour', () => {
     }
   })
 
-  it('a task that needs another cluster than there is gets one, by one order', () => {
+  it('a task that needs another cluster than there is gets one, by one action', () => {
     const guest = new Guest('Restart the killed node', cluster(1, 5))
     expect(guest.reads).toContain('Preparing the cluster')
     guest.sees(cluster(1, 5))
@@ -242,13 +242,13 @@ describe('tour', () => {
     expect(got).toBe(readFileSync(path, 'utf8'))
   })
 
-  it('when its cluster has ended it says how to go on, and takes no more orders', () => {
+  it('when its cluster has ended it says how to go on, and takes no more actions', () => {
     const guest = new Guest('Lose the majority', cluster(2, 4))
     guest.happens({what: 'gone', gone: {word: 'DOWN', atMs: NOW, by: 'by chronik cluster down'}})
     expect(guest.reads).toContain('chronik tour --from 8')
     guest.types('u', ':', 'n')
-    expect(guest.orders).toEqual([])
+    expect(guest.effects).toEqual([])
     guest.types('q')
-    expect(guest.orders).toEqual([{order: 'leave', stop: false}])
+    expect(guest.effects).toEqual([{effect: 'leave', stop: false}])
   })
 })

@@ -1,12 +1,12 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {APP_STEPS} from '../../app/steps.ts'
 import {CHAOS_FAULTS} from '../../faults/nemesis.ts'
-import {duration, whole} from '../base.ts'
+import {duration, integer} from '../base.ts'
 import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
 import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
 
-/** `final` is not chosen: it runs whenever the service has an aggregate. */
+/** `final` cannot be selected: it runs whenever the service has an aggregate. */
 export const STEP_NAMES = Object.keys(APP_STEPS).filter(name => name !== 'final')
 
 const text = (helpValue: string, summary: string) => Flags.string({helpValue, summary})
@@ -35,8 +35,8 @@ export const appFlags = {
   'schema-id': repeatable('[TOPIC=]N', "schema id for Confluent's framing"),
   registry: text('URL', 'schema registry that assigns the schema ids'),
   env: repeatable('NAME=TEXT', 'variable for the service, with {bootstrap}, {instance}, {port} or {dir}'),
-  port: whole({min: 1, max: 65_535, summary: 'also serve the brokers at localhost:N, for a hard-coded address'}),
-  instances: whole({min: 1, max: 9, default: INSTANCES, summary: 'number of instances (default: 2; 1 with --port)'}),
+  port: integer({min: 1, max: 65_535, summary: 'also serve the brokers at localhost:N, for a hard-coded address'}),
+  instances: integer({min: 1, max: 9, default: INSTANCES, summary: 'number of instances (default: 2; 1 with --port)'}),
   rate: rateFlag({
     helpValue: 'R',
     whole: true,
@@ -62,7 +62,7 @@ export const appFlags = {
   for: duration({summary: 'how long to inject random faults (default: 30s)'}),
   ...engineFlags,
   ...settingFlags,
-  nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of brokers (default: 3)'}),
+  nodes: integer({char: 'n', min: 1, max: 9, summary: 'number of brokers (default: 3)'}),
   controllers: controllersFlag,
   seed: seedFlag(),
   out: text('DIR', "folder for the reports and the service's logs"),

@@ -12,8 +12,8 @@ import type {AppOptions} from './config-file.ts'
 import {INSTANCES, RATE} from './flags.ts'
 
 const FEED_RATE = 50
-/** Clients wait up to half as long before they retry. */
-const STANDS_MS = 60_000
+/** Clients back off for up to half of this time before they retry. */
+const STALL_MS = 60_000
 const GRACE_MS = 10_000
 
 export const EXAMPLE = 'chronik verify app --input orders --output invoices -- node billing.js'
@@ -53,7 +53,7 @@ export function appSpecOf(o: AppOptions): AppSpec {
     duplicatesAllowed: o.duplicates === 'allowed',
     anyOrder: o.order === 'any',
     outageMs: o.outage,
-    standsMs: o.within ?? STANDS_MS,
+    standsMs: o.within ?? STALL_MS,
     graceMs: o.within ?? GRACE_MS,
   }
 }

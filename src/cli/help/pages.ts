@@ -1,6 +1,6 @@
 import {EXIT_MEANINGS} from '../../base/errors.ts'
 
-/** The pages of `chronik help NAME` that are no commands. */
+/** The topics of `chronik help NAME` that are not commands. */
 export const HELP_PAGES: Record<string, () => string> = {
   selectors: () => `NODES: select the nodes that a command acts on
 

@@ -1,19 +1,16 @@
 import type {Command, Config} from '@oclif/core'
 import {WIDTH, wrap} from '../terminal.ts'
 
-/** What the manifest knows of a command: enough for its help, without importing it. */
-type Known = Pick<
+/** The manifest's data for a command, which is enough to print its help without importing it. */
+type CommandInfo = Pick<
   Command.Loadable,
   'id' | 'summary' | 'description' | 'flags' | 'usage' | 'examples' | 'aliases' | 'hidden'
 >
 
 const COMMON = ['cluster', 'dir', 'json', 'quiet', 'yes', 'timeout', 'no-color', 'help']
 
-/**
- * The help of one command: usage, what it does, its own flags, examples, and the flags that all commands share in two
- * lines.
- */
-export function commandHelp(command: Known, all: readonly Known[]): string {
+/** The help of one command: usage, summary, flags, examples and the common flags. */
+export function commandHelp(command: CommandInfo, all: readonly CommandInfo[]): string {
   const name = command.id.replaceAll(':', ' ')
   const usage = [command.usage ?? ''].flat().map(line => `chronik ${name} ${line}`.trimEnd())
   const parts = [wrapUsage(usage[0]), ...usage.slice(1).map(line => wrapUsage(line))]
@@ -31,7 +28,7 @@ export function commandHelp(command: Known, all: readonly Known[]): string {
 }
 
 /** The command's own flags, under a heading for each `helpGroup`. */
-function flagLines(command: Known): string[] {
+function flagLines(command: CommandInfo): string[] {
   const own = Object.entries(command.flags ?? {}).filter(([name, flag]) => !COMMON.includes(name) && !flag.hidden)
   const rows = own.map(([name, flag]) => {
     const value = flag.type === 'option' ? ` ${flag.helpValue ?? 'VALUE'}${flag.multiple ? ' …' : ''}` : ''
@@ -52,7 +49,7 @@ function flagLines(command: Known): string[] {
 const EVERYWHERE = `Global flags: -c, --cluster NAME   --dir DIR   --json   -q, --quiet   -y, --yes
               --timeout DUR (see help timeouts)   --no-color   -h, --help`
 
-/** The commands under a noun (`cluster`, `wal`, …). */
+/** Lists the commands of a topic, such as `cluster` or `wal`. */
 export function topicHelp(config: Config, topic: string): string | undefined {
   const found = config.commands.filter(c => !c.hidden && c.id.startsWith(`${topic}:`))
   if (found.length === 0) return undefined
@@ -60,7 +57,7 @@ export function topicHelp(config: Config, topic: string): string | undefined {
   return `${about ? `${about}\n\n` : ''}${commandRows(found).join('\n')}\n`
 }
 
-function commandRows(commands: readonly Known[]): string[] {
+function commandRows(commands: readonly CommandInfo[]): string[] {
   const found = commands.map(c => ({name: `chronik ${c.id.replaceAll(':', ' ')}`, summary: c.summary ?? ''}))
   const width = Math.max(...found.map(f => f.name.length)) + 3
   return found.map(f => `  ${f.name.padEnd(width)}${wrap(f.summary, width + 2).slice(width + 2)}`)

@@ -1,4 +1,4 @@
-import {withInvocation} from '../spelling.ts'
+import {withInvocation} from '../invocation.ts'
 
 /** The first screen: 24 lines of 80 columns. */
 export const ROOT_HELP = `Inject faults into a local Kafka-compatible cluster and check for data loss.
@@ -25,7 +25,7 @@ Select NODES with 1 2 3, --leader --follower --followers --random --minority
 chronik COMMAND -h · chronik help selectors | exit-codes | environment | files
 `
 
-/** The last line of the first screen: what there is, or where to begin. */
+/** The last line of the first screen: the existing clusters, or how to create one. */
 export function rootFooter(clusters: ReadonlyArray<{name: string; state: string; engine: string}>): string {
   if (clusters.length === 0) return `\nNo clusters yet. Start here:  ${withInvocation('chronik cluster up')}\n`
   const width = Math.max(...clusters.map(c => c.name.length))

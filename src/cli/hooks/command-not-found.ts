@@ -3,7 +3,7 @@ import {UsageError} from '../../base/errors.ts'
 import {nearest} from '../../base/nearest.ts'
 import {oneLine} from '../../base/one-line.ts'
 
-/** An unknown word: the nearest command that exists, exit 2, never a question. */
+/** Suggests the most similar command and exits 2. It never prompts. */
 const hook: Hook.CommandNotFound = async options => {
   const words = options.id.split(':')
   const known = options.config.commands
@@ -17,9 +17,7 @@ const hook: Hook.CommandNotFound = async options => {
   )
 }
 
-/**
- * Word for word: the first that is wrong decides what is shown, and is replaced by the nearest that could stand there.
- */
+/** Finds the first argument that matches no command, and replaces it with the most similar valid one. */
 export function nearestCommand(
   words: readonly string[],
   known: ReadonlyArray<readonly string[]>,
@@ -29,13 +27,13 @@ export function nearestCommand(
   for (const [at, word] of words.entries()) {
     const here = [...new Set(candidates.flatMap(c => (c.length > at ? [c[at]] : [])))]
     if (!here.includes(word)) {
-      // A word that exists only below a noun (`up`) is found there.
+      // A name that exists only as a subcommand, such as `up`, is looked up there.
       const below = at === 0 ? known.find(c => c.length === 2 && c[1] === word) : undefined
       const like = below?.join(' ') ?? nearest(word, here)
       const typed = [...right, word].join(' ')
       if (like === undefined) return {typed}
       const whole = [...right, like]
-      // A noun alone is no command: what was typed behind it is looked at as well.
+      // A topic alone is not a command, so the next argument is matched too.
       const rest = known.filter(c => whole.every((w, i) => c[i] === w) && c.length === whole.length + 1)
       const next = words[at + 1]
       const tail =

@@ -1,9 +1,6 @@
 const CHUNK = 64 * 1024
 
-/**
- * Many lines to stdout: in pieces, with a turn of the event loop between, so that a reader who has left (`| head`) is
- * noticed.
- */
+/** Writes many lines to stdout in chunks. It yields between them, so that a closed pipe (`| head`) is noticed. */
 export class Printer {
   #held: string[] = []
   #size = 0

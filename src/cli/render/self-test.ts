@@ -3,7 +3,7 @@ import {type SelfTest, selfTestFailed} from '../../runner/self-test.ts'
 import type {Place} from '../../runner/self-test-plan.ts'
 import {columns, painted} from '../terminal.ts'
 
-/** What is known of a self-test that was interrupted: the runs that it cut short say nothing about the verdicts. */
+/** The partial result of an interrupted self-test. Runs that were cut short are not counted. */
 export function interruptedText({plants, controls}: SelfTest): string {
   const caught = plants.filter(p => p.caught).length
   const green = controls.filter(c => c.result === 'pass').length
@@ -11,12 +11,12 @@ export function interruptedText({plants, controls}: SelfTest): string {
   return `INTERRUPTED  so far: ${caught} planted bugs caught, ${green} controls passed, ${accused} false positives`
 }
 
-/** A suite and a step of it, or a scenario: what `chronik verify` is told, but for the step. */
+/** The suite or scenario with its flags, and the step if there is one. */
 function where({lab, step, powerLoss}: Place): string {
   return `${lab}${powerLoss ? ' --power-loss' : ''}${step === undefined ? '' : `: ${step}`}`
 }
 
-/** The matrix planted bug × check, the harmless changes, what no bug made fail, and the sum. */
+/** The results of planted bugs and controls, the checks that never failed, and the totals. */
 export function selfTestText(result: SelfTest, colour: boolean): string {
   const {plants, controls, vacuous, notSought} = result
   const parts = [

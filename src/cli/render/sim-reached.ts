@@ -1,8 +1,6 @@
 import {columns} from '../terminal.ts'
 
-/**
- * What runs reached, by kind: faults, also those that never came, points at which nodes died, and states of the code.
- */
+/** The coverage of the runs: faults (including those never injected), crash locations and states. */
 export function reachedText(reached: ReadonlyMap<string, number>, faultKinds: readonly string[]): string {
   const all = new Map<string, number>(faultKinds.map(kind => [`fault ${kind}`, 0]))
   for (const [what, times] of reached) all.set(what, times)

@@ -3,14 +3,14 @@ import {formatCount} from '../../base/units.ts'
 import type {ControlRow, PlantRow, SelfTest} from '../../embedded/sim/self-test.ts'
 import {columns, painted} from '../terminal.ts'
 
-/** An escaped bug, an accused control or a check that nothing made fail. */
+/** True for an undetected bug, a false positive, or a check that no bug made fail. */
 export function selfTestFailed({plants, controls, vacuous}: SelfTest): boolean {
   return plants.some(p => !p.caught) || controls.some(c => c.accused !== undefined) || vacuous.length > 0
 }
 
 /**
- * The matrix bug × check. A number is how many seeds there were up to the first at which that check fired; those named
- * for the bug are marked `*`, and `-` is a named one that did not fire (another one of the row did first).
+ * The matrix of bugs and checks. A cell holds the number of seeds until that check first failed. `*` marks a check
+ * that is expected to detect the bug, and `-` an expected check that did not fail because another failed first.
  */
 export function selfTestText(
   result: SelfTest,

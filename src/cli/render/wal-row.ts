@@ -3,7 +3,7 @@ import {ENTRY_TYPES, type Said} from '../../inspect/kinds.ts'
 import type {Seen} from '../../inspect/walk.ts'
 import {sanitise, shortened} from './sanitise.ts'
 
-/** Kinds as a table shows them: the column is as wide as `HardState`. */
+/** Abbreviations that fit a column as wide as `HardState`. */
 const SHORT: Partial<Record<Said['kind'], string>> = {SnapshotMarker: 'Snapshot'}
 const WORDS_MAX = 400
 
@@ -15,7 +15,7 @@ export function kindOf(seen: Seen): KindName {
   return seen.flag !== undefined && seen.flag >= 1 && seen.flag <= 5 ? KIND_NAMES[seen.flag - 1] : 'Opaque'
 }
 
-/** Width of the AT column for a file of this size: it comes from the file, not from the rows. */
+/** The width of the AT column, which depends on the file's size and not on the rows. */
 export function atWidth(fileBytes: number): number {
   return Math.max(6, String(fileBytes).length)
 }
@@ -40,9 +40,7 @@ export function walRow(seen: Seen, width: number, words = wordsOf(seen)): string
   return cells.join('  ').trimEnd()
 }
 
-/**
- * ` n2  wal_0_0.log@4021    63 B  crc ok  HardState  term 4  vote 2  commit 58`: rows of many files among each other.
- */
+/** A row that names its file: ` n2  wal_0_0.log@4021    63 B  crc ok  HardState  term 4  vote 2  commit 58` */
 export function walLine(seen: Seen, node: string, file: string, words = wordsOf(seen)): string {
   const term = termOf(seen)
   const index = indexOf(seen)
@@ -81,7 +79,7 @@ function text(n: number | undefined): string {
   return n === undefined ? '' : String(n)
 }
 
-/** One record for programs; docs/commands-json.md. Numbers beyond 2^53 are strings of digits. */
+/** A record for `--json` (docs/commands-json.md). Numbers above 2^53 are strings of digits. */
 export function walJson(seen: Seen, where: {node?: number; group: string; file: string}): Record<string, unknown> {
   const head = {node: where.node, group: where.group, file: where.file}
   const place = {at: seen.at, bytes: seen.bytes}

@@ -23,7 +23,7 @@ import {requireSuitesFor, runOptionsOf, type VerifyFlags} from './flags.ts'
 import {type PlannedRun, planRuns} from './plan.ts'
 import type {SuiteCall} from './stored-requests.ts'
 
-/** What `verify` and its subcommands do: start runs, show them, and stop them on an interruption. */
+/** The base of `verify` and its subcommands. It starts runs, prints them, and stops them on an interruption. */
 export abstract class VerifyCommand extends BaseCommand {
   readonly #running = new Set<RunningSuite>()
   #interrupts = 0
@@ -79,7 +79,7 @@ export abstract class VerifyCommand extends BaseCommand {
     const reports = tasks.flatMap(({id}) => byId.get(id) ?? [])
     const notStarted = tasks.map(({id}) => id).filter(id => !byId.has(id))
     const beside = planned.length > calls.length ? engineTables(reports) : []
-    // Runs of several engines each have a folder of their own: their table gets one beside them.
+    // Each run has its own folder, so the table that compares engines gets another.
     const summed = top ?? (beside.length > 0 ? makeRunDir('side-by-side', {atWallMs: Date.now()}) : undefined)
     const summary = summaryOf(summed ?? '.', reports, notStarted)
     if (beside.length > 0) summary.engines = beside
@@ -109,13 +109,13 @@ export abstract class VerifyCommand extends BaseCommand {
   /** Checks the directories and logs of a restart that happened somewhere else. */
   protected async checkDirectories(before: string, after: string, flags: VerifyFlags): Promise<ExitCode> {
     if (this.placeTyped) throw new UsageError('--from only reads directories, so -c and --dir do not apply')
-    this.goOnUnread()
-    // Only here does this process read disks and judge; a lab has a process of its own.
-    const {checkImportedRun: judgeElsewhere, parseLog} = await import('../../runner/imported-run.ts')
+    this.ignoreClosedPipe()
+    // Imported lazily: for a lab, the suite host process reads the disks and runs the checks.
+    const {checkImportedRun, parseLog} = await import('../../runner/imported-run.ts')
     const logs = new Map((flags.log ?? []).map(parseLog))
     const {out} = flags
     const live = new LiveRun(this.screen, {suite: 'recovery', seed: '0', out}, {several: false, beside: false})
-    const report = judgeElsewhere(
+    const report = checkImportedRun(
       {before, after, logs, out, keepAlways: flags.keep === 'always'},
       dir => {
         live.dir = dir
@@ -149,7 +149,7 @@ export abstract class VerifyCommand extends BaseCommand {
 
   /** The first interruption lets the runs clean up, the second kills them, and the third exits. */
   #track(run: RunningSuite): void {
-    this.goOnUnread()
+    this.ignoreClosedPipe()
     this.#running.add(run)
     const forget = (): boolean => this.#running.delete(run)
     run.done.then(forget, forget)
@@ -164,7 +164,7 @@ export abstract class VerifyCommand extends BaseCommand {
     })
   }
 
-  /** The runs that apply to their engine, and `bySize` to their cluster. The others are named at once. */
+  /** The runs that apply to their engine, and with `bySize` to their cluster size. Prints why the others do not. */
   #applicable(runs: readonly PlannedRun[], {bySize}: {bySize: boolean}): PlannedRun[] {
     const reasons = runs.map(run => whyNotFor(run.lab, contractOf(run), bySize ? run.options : undefined))
     const applies = runs.filter((_, at) => reasons[at] === undefined)
@@ -180,7 +180,7 @@ export abstract class VerifyCommand extends BaseCommand {
     return applies
   }
 
-  /** The cluster that was typed on this very command line: nothing else is ever touched. */
+  /** Only a cluster that is named on the command line is used, never the default or CHRONIK_CLUSTER. */
   async #confirmedCluster(): Promise<ClusterPlace | undefined> {
     if (!this.placeTyped) return undefined
     const place = this.place()

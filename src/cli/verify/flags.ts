@@ -5,7 +5,7 @@ import {ENGINE_NAMES} from '../../engines/index.ts'
 import {PROMISES} from '../../judge/promise/names.ts'
 import {INCIDENTS} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../report/request.ts'
-import {whole} from '../base.ts'
+import {integer} from '../base.ts'
 import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
 import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
@@ -27,7 +27,7 @@ function onlyFor<T extends Record<string, object>>(suite: string, flags: T): T {
 /** The flags that decide what is tested. Each is a field of `RunOptions`. */
 export const runFlags = {
   ...group('Cluster', {
-    nodes: whole({char: 'n', min: 1, max: 9, summary: 'number of nodes in the temporary cluster (default: 3)'}),
+    nodes: integer({char: 'n', min: 1, max: 9, summary: 'number of nodes in the temporary cluster (default: 3)'}),
     controllers: controllersFlag,
     ...engineFlags,
     engine: Flags.string({
@@ -68,10 +68,10 @@ export const runFlags = {
 } satisfies Record<KebabCase<keyof RunOptions>, unknown>
 
 export const batchFlags = group('Several runs', {
-  phase: whole({min: 1, max: 99, summary: 'run the suites of this phase (see verify ls)'}),
-  runs: whole({min: 1, max: 1_000, summary: 'number of runs of each suite'}),
-  repeat: whole({min: 1, max: 1_000, hidden: true}),
-  jobs: whole({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
+  phase: integer({min: 1, max: 99, summary: 'run the suites of this phase (see verify ls)'}),
+  runs: integer({min: 1, max: 1_000, summary: 'number of runs of each suite'}),
+  repeat: integer({min: 1, max: 1_000, hidden: true}),
+  jobs: integer({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
   shard: Flags.string({helpValue: 'I/N', summary: 'run only part I of N; report merge combines the --out folders'}),
   'fail-fast': Flags.boolean({summary: 'stop at the first step with a failed check'}),
 })

@@ -1,4 +1,4 @@
-// Turns the command line of `verify` into the runs that it means.
+// Turns the command line of `verify` into a list of runs.
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import type {EngineOptions} from '../../contracts/engine.ts'
@@ -51,7 +51,7 @@ export function selectedCalls(words: readonly string[], flags: VerifyFlags, isNa
     .map(({lab, powerLoss}) => ({suite: lab.typed, flags: {...flags, 'power-loss': powerLoss ?? flags['power-loss']}}))
 }
 
-/** A flag that says on which temporary cluster the labs are to run. */
+/** A given flag that configures the temporary cluster, if there is one. */
 function clusterFlagOf(flags: VerifyFlags): string | undefined {
   if ((flags.engine ?? DEFAULT_ENGINE) !== DEFAULT_ENGINE) return '--engine'
   const name = (['nodes', 'set', 'power-loss'] as const).find(flag => flags[flag] !== undefined)

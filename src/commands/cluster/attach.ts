@@ -93,7 +93,7 @@ export default class ClusterAttach extends BaseCommand {
       cwd: process.cwd(),
       targets: targetsIn(process.env),
     }
-    // Only a program that is started with the lab's library tells what it has not synced.
+    // Unsynced writes are tracked only for a broker that is started through `{lossy}`.
     const disk = attached.exec.start?.includes('{lossy}') ? 'lossy' : undefined
     if (disk && dirs.size < nodes.length) throw new UsageError('{lossy} requires --node-dir for every broker')
     const {client, snapshot} = await up({place, engine: ATTACHED, disk, engineOptions: {attached}}, this.requester)
@@ -117,7 +117,7 @@ export default class ClusterAttach extends BaseCommand {
   }
 }
 
-/** What cannot be done or seen, and what would change that. */
+/** The faults and evidence that are unavailable, each with the flag that enables it. */
 function lacking({exec, nodes}: AttachedOptions): string[] {
   const lines = nodes.filter(n => n.port === 0).map(n => `n${n.node} is down; its address will be known when it starts`)
   const verbs = (['kill', 'stop', 'start'] as const).filter(verb => exec[verb] === undefined)

@@ -14,7 +14,7 @@ export default class ClusterDown extends BaseCommand {
   protected async execute(): Promise<ExitCode> {
     const place = this.existing()
     if (place.state === 'LOST') {
-      // The time is in the logs, which nobody writes any more.
+      // Read this first: the time of death comes from the logs, which are no longer written.
       const died = notUp(place).message
       const ended = await settle(place.dir)
       const notes = [died, ...ended.map(p => `n${p.node} (pid ${p.pid}) was still running: sent SIGKILL`)]

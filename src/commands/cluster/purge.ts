@@ -47,7 +47,7 @@ export default class ClusterPurge extends BaseCommand {
   }
 }
 
-/** Bytes of all regular files below; links are not followed. */
+/** The total size of the regular files in a directory tree. Links are not followed. */
 function sizeOf(path: string): number {
   try {
     const stat = lstatSync(path)

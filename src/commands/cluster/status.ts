@@ -51,7 +51,7 @@ export default class ClusterStatus extends BaseCommand {
     }
   }
 
-  /** Redraws in place on a terminal; in a pipe each picture follows the one before. */
+  /** Redraws the table in place on a terminal, and appends each version in a pipe. */
   private async watch(client: SupervisorClient, group: string, wide: boolean): Promise<ExitCode> {
     const inPlace = process.stdout.isTTY === true && !this.asJson
     let before = ''

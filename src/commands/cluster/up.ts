@@ -2,8 +2,8 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {formatDuration} from '../../base/units.ts'
-import {BaseCommand, whole} from '../../cli/base.ts'
-import {Caller} from '../../cli/caller.ts'
+import {BaseCommand, integer} from '../../cli/base.ts'
+import {ParentProcess} from '../../cli/caller.ts'
 import {clientLines, clientSettings} from '../../cli/client-settings.ts'
 import {chosenEngine, controllersFlag, engineFlags, settingFlags} from '../../cli/engine-choice.ts'
 import {refusals} from '../../cli/refusals.ts'
@@ -27,7 +27,7 @@ export default class ClusterUp extends BaseCommand {
     '[-n N] [--controllers N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--host IP] [--advertised-host NAME] [--set K=V]... [--config FILE] [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
   static override examples = ['chronik cluster up', 'chronik cluster up -c five -n 5 --set timing=calm']
   static override flags = {
-    nodes: whole({
+    nodes: integer({
       char: 'n',
       min: 1,
       max: NODES_MAX,
@@ -35,7 +35,7 @@ export default class ClusterUp extends BaseCommand {
     }),
     controllers: controllersFlag,
     ...engineFlags,
-    'base-port': whole({
+    'base-port': integer({
       helpValue: 'P',
       min: 1_024,
       max: 65_000,
@@ -118,10 +118,10 @@ export default class ClusterUp extends BaseCommand {
       else this.out(plan.join('\n'))
       return EXIT.ok
     }
-    // A stored cluster may have large logs to recover. Somebody else's program that does not even begin is stuck.
+    // A stored cluster may have large logs to recover, so only a new external broker gets a default time limit.
     const mayBeStuck = engineOptions !== undefined && (flags.scratch || !readCluster(request.place).spec)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : mayBeStuck ? FIRST_START_MS : undefined
-    if (flags.scratch) return this.#forCaller({...request, withinMs})
+    if (flags.scratch) return this.#upTemporary({...request, withinMs})
     try {
       const result = await up({...request, withinMs}, this.requester).catch((error: unknown) => {
         progress.end()
@@ -158,10 +158,10 @@ export default class ClusterUp extends BaseCommand {
     if (settings) this.verbatim(clientLines(snapshot, settings))
   }
 
-  /** A cluster that is nobody's but the caller's: Python, Java and Go start it so for their tests. */
-  async #forCaller(request: Omit<UpRequest, 'place'>): Promise<ExitCode> {
+  /** A temporary cluster that lives as long as the parent process, for tests in other languages. */
+  async #upTemporary(request: Omit<UpRequest, 'place'>): Promise<ExitCode> {
     if (this.placeTyped) throw new UsageError('--scratch creates a temporary cluster and does not accept -c or --dir')
-    const caller = new Caller()
+    const caller = new ParentProcess()
     const up = await scratch(request, this.requester)
     for (const line of up.notes) if (!this.quiet && !this.asJson) this.err(line)
     warnIfExposed(up.snapshot)
@@ -209,12 +209,12 @@ function inJson({
 
 /** `  n1 started  n2 started  leader elected        0.8 s`: grows on one line of a terminal. */
 class ProgressLine {
-  readonly #say: (text: string) => void
+  readonly #print: (text: string) => void
   readonly #live: boolean
   #width = 0
 
   constructor(say: (text: string) => void, live: boolean) {
-    this.#say = say
+    this.#print = say
     this.#live = live
   }
 
@@ -222,7 +222,7 @@ class ProgressLine {
     if (!this.#live) return
     if (text.length > 40) {
       this.end()
-      this.#say(text)
+      this.#print(text)
       return
     }
     if (this.#width + 2 + text.length > 70) this.end()

@@ -1,13 +1,13 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
-import {SickDiskCommand} from '../../cli/disk-fault.ts'
+import {DiskFaultCommand} from '../../cli/disk-fault.ts'
 
-export default class DiskEio extends SickDiskCommand {
+export default class DiskEio extends DiskFaultCommand {
   static override summary = "Make a running node's disk operations fail with EIO."
   static override usage = 'NODES [--on sync|write|read] [--once] [--for DUR]'
   static override examples = ['chronik disk eio 2 --once', 'chronik disk eio --leader --on write']
   static override flags = {
-    ...SickDiskCommand.flags,
+    ...DiskFaultCommand.flags,
     on: Flags.string({
       options: ['sync', 'write', 'read'],
       default: 'sync',
@@ -18,6 +18,6 @@ export default class DiskEio extends SickDiskCommand {
 
   protected execute(flags: Interfaces.InferredFlags<typeof DiskEio.flags>): Promise<ExitCode> {
     const on = flags.on as 'sync' | 'write' | 'read'
-    return this.sicken(flags, 'eio', {eio: {on, ...(flags.once ? {times: 1} : {})}})
+    return this.inject(flags, 'eio', {eio: {on, ...(flags.once ? {times: 1} : {})}})
   }
 }

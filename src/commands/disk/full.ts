@@ -1,14 +1,14 @@
 import type {Interfaces} from '@oclif/core'
 import type {ExitCode} from '../../base/errors.ts'
-import {SickDiskCommand} from '../../cli/disk-fault.ts'
+import {DiskFaultCommand} from '../../cli/disk-fault.ts'
 
-export default class DiskFull extends SickDiskCommand {
+export default class DiskFull extends DiskFaultCommand {
   static override summary = 'Simulate a full disk on a running node: writes fail with ENOSPC.'
   static override usage = 'NODES [--for DUR]'
   static override examples = ['chronik disk full 2 --for 10s', 'chronik disk full --leader']
-  static override flags = {...SickDiskCommand.flags}
+  static override flags = {...DiskFaultCommand.flags}
 
   protected execute(flags: Interfaces.InferredFlags<typeof DiskFull.flags>): Promise<ExitCode> {
-    return this.sicken(flags, 'full', {roomBytes: 0})
+    return this.inject(flags, 'full', {roomBytes: 0})
   }
 }

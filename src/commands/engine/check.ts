@@ -2,7 +2,7 @@ import type {Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import {BaseCommand, whole} from '../../cli/base.ts'
+import {BaseCommand, integer} from '../../cli/base.ts'
 import {engineFlags, optionsOf} from '../../cli/engine-choice.ts'
 import {columns} from '../../cli/terminal.ts'
 import {chooseEngine} from '../../engines/index.ts'
@@ -15,7 +15,7 @@ export default class EngineCheck extends BaseCommand {
   static override examples = ['chronik engine check ./mine.ts']
   static override strict = false
   static override flags = {
-    nodes: whole({char: 'n', min: 1, max: 9, summary: "number of nodes (3, or the engine's maxNodes)"}),
+    nodes: integer({char: 'n', min: 1, max: 9, summary: "number of nodes (3, or the engine's maxNodes)"}),
     binary: engineFlags.binary,
     'kafka-home': engineFlags['kafka-home'],
   }

@@ -23,7 +23,7 @@ export default class LinkLs extends BaseCommand {
   }
 }
 
-/** A matrix of more nodes fits no terminal. */
+/** A larger matrix does not fit a terminal. */
 const COLUMNS_MAX = 9
 
 function linksInWords(links: readonly LinkView[]): string {
@@ -31,7 +31,7 @@ function linksInWords(links: readonly LinkView[]): string {
   return to.length > COLUMNS_MAX ? exceptions(links) : matrix(links, to)
 }
 
-/** The links that do not simply pass, a row for all of one node that are alike. */
+/** The links that are blocked or have a fault. Similar links of one node share a row. */
 function exceptions(links: readonly LinkView[]): string {
   const odd = links.filter(link => link.seen !== 'passes' || link.faults.length > 0)
   const rows = [...new Set(odd.map(link => link.from))].flatMap(from => {
@@ -46,7 +46,7 @@ function exceptions(links: readonly LinkView[]): string {
   return rows.length === 0 ? sum : `${columns([['FROM', 'SEEN', 'TO'], ...rows])}\n${sum}`
 }
 
-/** A row for who speaks, a column for who hears. */
+/** Rows are senders, and columns are receivers. */
 function matrix(links: readonly LinkView[], to: readonly NodeId[]): string {
   const rows = [...to, 'clients' as const].map(from => [
     from === 'clients' ? from : `n${from}`,

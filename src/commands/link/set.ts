@@ -54,7 +54,7 @@ function percent(text: string): number {
   return Number(value[1])
 }
 
-/** `100KB/s` → bytes a second; powers of 1,000. */
+/** Parses `100KB/s` into bytes per second. Units are powers of 1,000. */
 function rate(text: string): number {
   const match = /^(\d{1,9}(?:\.\d{1,3})?)(B|KB|MB|GB)\/s$/.exec(text)
   const value = match ? Math.round(Number(match[1]) * UNITS[match[2]]) : 0

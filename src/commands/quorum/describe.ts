@@ -1,14 +1,14 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {KafkaCommand, type Reached, refused} from '../../cli/kafka.ts'
+import {type Endpoints, KafkaCommand, refused} from '../../cli/kafka.ts'
 import {NoResponse} from '../../client/connection.ts'
 import {describeQuorum, type Quorum, type QuorumReplica} from '../../client/quorum.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 
-const ASK_MS = 2_000
-const AGAIN_MS = 50
+const REQUEST_TIMEOUT_MS = 2_000
+const RETRY_MS = 50
 
 export default class QuorumDescribe extends KafkaCommand {
   static override summary = 'Describe the metadata quorum in the format of kafka-metadata-quorum.'
@@ -32,15 +32,15 @@ export default class QuorumDescribe extends KafkaCommand {
     else this.verbatim(flags.replication ? replication(quorum) : status(quorum, clusterId))
   }
 
-  #reportedId(snapshot: Reached): Promise<string> {
+  #reportedId(snapshot: Endpoints): Promise<string> {
     return this.withClient(snapshot, async cluster => {
       await this.topics(cluster, [])
       return oneLine(cluster.clusterId ?? '')
     })
   }
 
-  /** Each node in turn, over and over: only the leader can tell, and it may be about to change. */
-  async #ask(snapshot: Reached): Promise<Quorum> {
+  /** Tries the nodes in turn, repeatedly: only the leader can describe the quorum, and it may be changing. */
+  async #ask(snapshot: Endpoints): Promise<Quorum> {
     const cluster = this.clientOf(snapshot)
     const until = nodeClock.monotonicMs() + this.timeoutMs
     try {
@@ -48,7 +48,7 @@ export default class QuorumDescribe extends KafkaCommand {
         for (const _ of snapshot.bootstrap) {
           const left = Math.max(1, until - nodeClock.monotonicMs())
           try {
-            const quorum = await describeQuorum(cluster.any(), Math.min(ASK_MS, left))
+            const quorum = await describeQuorum(cluster.any(), Math.min(REQUEST_TIMEOUT_MS, left))
             if (typeof quorum !== 'number') return quorum
             if (quorum === KafkaError.CLUSTER_AUTHORIZATION_FAILED)
               throw refused('CLUSTER_AUTHORIZATION_FAILED', 'it needs the Describe permission on the cluster')
@@ -56,7 +56,7 @@ export default class QuorumDescribe extends KafkaCommand {
             if (!(error instanceof NoResponse)) throw error
           }
         }
-        await cluster.pause(AGAIN_MS)
+        await cluster.pause(RETRY_MS)
       }
     } finally {
       cluster.close()
@@ -72,7 +72,7 @@ export default class QuorumDescribe extends KafkaCommand {
   }
 }
 
-/** Kafka writes 16 bytes as base64 without padding, for URLs. */
+/** Kafka prints a UUID as base64url without padding. */
 function uuid(hex: string): string {
   return Buffer.from(hex, 'hex').toString('base64url')
 }

@@ -2,7 +2,7 @@ import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../../ba
 import {oneLine} from '../../base/one-line.ts'
 import {hanging, wrapText} from '../../base/wrap.ts'
 import {BaseCommand} from '../../cli/base.ts'
-import {withInvocation} from '../../cli/spelling.ts'
+import {withInvocation} from '../../cli/invocation.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
@@ -14,7 +14,7 @@ import {detailLines} from '../../report/tty.ts'
 import {type Rechecked, recheck} from '../../runner/recheck.ts'
 import {findRun, type RunEntry} from '../../runner/runs.ts'
 
-export interface JudgedAgain {
+export interface RecheckedRun {
   id: string
   dir: string
   checks: Rechecked[]
@@ -39,8 +39,8 @@ export default class ReportCheck extends BaseCommand {
   }
 }
 
-/** Judges a run again; a run that left no evidence is an error, as it has no verdict. */
-export function judgeAgain(run: RunEntry): JudgedAgain {
+/** Evaluates a stored run again. Throws if the run has no evidence. */
+export function judgeAgain(run: RunEntry): RecheckedRun {
   const stored = evidenceOf(run.dir)
   if (!run.report || !stored)
     throw new ChronikError(
@@ -59,7 +59,7 @@ export function judgeAgain(run: RunEntry): JudgedAgain {
   }
 }
 
-export function recheckedJson(judged: JudgedAgain) {
+export function recheckedJson(judged: RecheckedRun) {
   return {
     run: judged.id,
     result: judged.result,
@@ -77,8 +77,8 @@ export function recheckedJson(judged: JudgedAgain) {
   }
 }
 
-/** What did not pass, or not as before; and the sum. */
-export function recheckedLines({id, dir, checks, loss}: JudgedAgain, colour: boolean): string[] {
+/** The checks that did not pass or whose result changed, and the totals. */
+export function recheckedLines({id, dir, checks, loss}: RecheckedRun, colour: boolean): string[] {
   const results = checks.map(r => r.now?.result ?? r.was.result)
   const differ = checks.filter(r => !r.same).length
   const kept = checks.filter(r => !r.now)

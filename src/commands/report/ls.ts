@@ -51,7 +51,7 @@ export default class ReportLs extends BaseCommand {
   }
 }
 
-/** The sum of several runs, or the folder of one that never ended. */
+/** The row for a summary of several runs, or for a run that never ended. */
 function withoutReport(id: string, dir: string): string[] {
   const sum = readSummary(dir)
   return [id, '-', ...(sum ? [outcomeOf(sum), `${sum.runs.length} runs`] : ['no report', '']), '', '', '']

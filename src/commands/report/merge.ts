@@ -20,7 +20,7 @@ export default class ReportMerge extends BaseCommand {
   }
 
   protected async execute({out}: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
-    this.goOnUnread()
+    this.ignoreClosedPipe()
     if (this.words.length === 0 || !out)
       throw new UsageError("Specify each shard's folder and --out DIR.", ReportMerge.examples[0])
     const summary = mergeShards(this.words, out)

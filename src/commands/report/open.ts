@@ -25,7 +25,7 @@ export default class ReportOpen extends BaseCommand {
   }
 }
 
-/** What opens a file for somebody who sits before this machine. */
+/** The program that opens a file on this machine's desktop, if it has one. */
 function openerOf(platform: string, env: NodeJS.ProcessEnv): string | undefined {
   if (platform === 'darwin') return 'open'
   return env.DISPLAY || env.WAYLAND_DISPLAY ? 'xdg-open' : undefined

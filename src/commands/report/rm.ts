@@ -11,7 +11,7 @@ export default class ReportRm extends BaseCommand {
 
   protected async execute(): Promise<ExitCode> {
     if (this.words.length === 0) throw new UsageError('Specify the runs to delete.', 'chronik report ls')
-    // `latest` is one thing now and another after a run: what is deleted is named.
+    // `latest` changes with every run, so deletion needs an explicit name.
     if (this.words.includes('latest'))
       throw new UsageError('report rm requires a run id, not "latest".', 'chronik report ls')
     const runs = [...new Map(this.words.map(word => findRun(word)).map(run => [run.dir, run])).values()]

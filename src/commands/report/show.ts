@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
+import {withInvocation} from '../../cli/invocation.ts'
 import {reportedRun} from '../../cli/reported-run.ts'
-import {withInvocation} from '../../cli/spelling.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
 import {reportLines} from '../../report/tty.ts'

@@ -1,7 +1,7 @@
 import {Args, Flags, type Interfaces} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import {PARTITIONS_MAX} from '../../base/ids.ts'
-import {whole} from '../../cli/base.ts'
+import {integer} from '../../cli/base.ts'
 import {KafkaCommand, topicProblem} from '../../cli/kafka.ts'
 import {needsKafka} from '../../cli/own-client.ts'
 
@@ -11,8 +11,8 @@ export default class TopicCreate extends KafkaCommand {
   static override examples = ['chronik topic create orders --partitions 6']
   static override args = {name: Args.string({required: true})}
   static override flags = {
-    partitions: whole({min: 1, max: PARTITIONS_MAX, summary: 'number of partitions (default: 3)'}),
-    'replication-factor': whole({
+    partitions: integer({min: 1, max: PARTITIONS_MAX, summary: 'number of partitions (default: 3)'}),
+    'replication-factor': integer({
       min: 1,
       max: 9,
       summary: 'replicas per partition (default: 3, or the number of nodes if lower)',

@@ -7,7 +7,7 @@ import {highWatermarks} from '../../client/consumer.ts'
 import {nodeOfBroker} from '../../contracts/attached.ts'
 import type {PartitionState} from '../../contracts/node-state.ts'
 
-/** A leader answers within this time. */
+/** A healthy leader responds within this time. */
 const RESPONSE_TIMEOUT_MS = 3_000
 
 export default class TopicDescribe extends KafkaCommand {

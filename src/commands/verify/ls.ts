@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import {BaseCommand, whole} from '../../cli/base.ts'
+import {BaseCommand, integer} from '../../cli/base.ts'
 import {controllersFlag, engineFlags} from '../../cli/engine-choice.ts'
 import {columns} from '../../cli/terminal.ts'
 import {type Lacks, unmetNeed} from '../../contracts/capabilities.ts'
@@ -15,7 +15,7 @@ export default class VerifyLs extends BaseCommand {
   static override examples = ['chronik verify ls', 'chronik verify ls --engine kafka', 'chronik verify ls --plants']
   static override flags = {
     engine: {...engineFlags.engine, summary: 'list only the suites that apply to this engine (a name or a file)'},
-    nodes: whole({char: 'n', min: 1, max: 9, summary: 'list only the suites that apply to this many nodes'}),
+    nodes: integer({char: 'n', min: 1, max: 9, summary: 'list only the suites that apply to this many nodes'}),
     controllers: controllersFlag,
     plants: Flags.boolean({summary: 'list the planted bugs, and the check that must detect each'}),
   }

@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
-import {whole} from '../../cli/base.ts'
+import {integer} from '../../cli/base.ts'
 import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-command.ts'
 import {kindsOf, rangeOf, type Selection} from '../../cli/wal/selection.ts'
 
@@ -27,8 +27,8 @@ export default class WalDump extends InspectCommand {
       summary: 'WAL record types to print: entry, hardstate, confstate, snapshot, mark, opaque, all',
     }),
     index: Flags.string({helpValue: 'A..B', summary: 'print only these Raft indexes or Kafka offsets'}),
-    at: whole({helpValue: 'OFFSET', summary: 'print the records at this byte position'}),
-    tail: whole({helpValue: 'N', max: TAIL_MAX, summary: 'print only the last N records (Kafka: batches per file)'}),
+    at: integer({helpValue: 'OFFSET', summary: 'print the records at this byte position'}),
+    tail: integer({helpValue: 'N', max: TAIL_MAX, summary: 'print only the last N records (Kafka: batches per file)'}),
     hex: Flags.boolean({summary: 'add a hex dump of each record or batch'}),
     raw: Flags.boolean({summary: 'print payloads in hex instead of decoding them'}),
     decoder: Flags.string({

@@ -5,11 +5,11 @@ import {seenIn} from './seen.ts'
 import {TASKS} from './tasks.ts'
 
 const WIDE = 112
-/** Rows below its title: always as many, so that the table does not move. */
+/** The height below the title. It is fixed, so that the table does not move. */
 const ROWS = 6
 const ROWS_WIDE = 5
 
-/** The task: what to do and what to type, or what was seen when it was done. */
+/** The task's instructions, or its explanation once it is complete. */
 export function guideRows(model: Model, width: number): Line[] {
   const {tour} = model
   if (!tour) return []
@@ -37,13 +37,13 @@ function textOf(model: Model, tour: Tour, width: number): Line[] {
   if (model.gone)
     return rows(`The tour's cluster has stopped. Press q, then resume with "chronik tour --from ${tour.at + 1}".`)
   if (tour.state === 'done') {
-    const [first, ...rest] = wrapped(`Done. ${tour.told}`, width)
+    const [first, ...rest] = wrapped(`Done. ${tour.explanation}`, width)
     return [[span(' Done.', 'good'), span(first.slice('Done.'.length))], ...rest.map(row => [span(` ${row}`)])]
   }
   const seen = seenIn(model)
   if (tour.state !== 'asked' || !seen) {
-    const said = model.command.state === 'failed' ? 'That failed; press "a" to retry.' : ''
-    return rows(`Preparing the cluster for this task with the command shown below. ${said}`)
+    const hint = model.command.state === 'failed' ? 'That failed; press "a" to retry.' : ''
+    return rows(`Preparing the cluster for this task with the command shown below. ${hint}`)
   }
   const instead = task.instead?.(seen)
   return [

@@ -1,14 +1,14 @@
+import {act, type Key, only, type Pressed, withMessage} from '../effects.ts'
 import {isRunning} from '../focused.ts'
 import type {Model, Tour} from '../model.ts'
-import {act, type Key, only, type Pressed, said} from '../orders.ts'
 import {seenIn} from './seen.ts'
 import {TASKS} from './tasks.ts'
 
 export function tourFrom(at: number): Tour {
-  return {at, state: 'new', events: [], told: '', done: []}
+  return {at, state: 'new', events: [], explanation: '', done: []}
 }
 
-/** After everything that has happened: is the cluster fit for the task, and has the task been done? */
+/** Advances the tour: prepares the cluster for the task, or tests whether the task is complete. */
 export function guided(model: Model): Pressed {
   const {tour, snapshot} = model
   if (!tour || !snapshot || model.gone || tour.state === 'done') return only(model)
@@ -16,19 +16,21 @@ export function guided(model: Model): Pressed {
   if (tour.state === 'asked') {
     const seen = seenIn(model)
     if (task.ofLeader && seen?.was.leader === 0 && seen.now.leader !== 0) return only(asked(model, tour))
-    const told = seen && task.done(seen)
-    return only(told ? {...model, tour: {...tour, state: 'done', told, done: [...tour.done, tour.at]}} : model)
+    const explanation = seen && task.done(seen)
+    return only(
+      explanation ? {...model, tour: {...tour, state: 'done', explanation, done: [...tour.done, tour.at]}} : model,
+    )
   }
   const needed = task.needs(snapshot)
   if (!needed) return only(asked(model, tour))
-  // One after the other, and none twice: the picture of the cluster may be older than its answer.
-  if (tour.ordered === needed.do || (tour.state === 'preparing' && model.command.state === 'running'))
+  // Send one action at a time, and never twice: the snapshot may be older than the action's result.
+  if (tour.requested === needed.do || (tour.state === 'preparing' && model.command.state === 'running'))
     return only(model)
-  const ordered = act(model, needed)
-  return {...ordered, model: {...ordered.model, tour: {...tour, state: 'preparing', ordered: needed.do}}}
+  const started = act(model, needed)
+  return {...started, model: {...started.model, tour: {...tour, state: 'preparing', requested: needed.do}}}
 }
 
-/** From here on everything counts. Who is selected is no leader: that would be an answer. */
+/** Starts the task. The first one selects a follower, because selecting the leader would complete it. */
 function asked(model: Model, tour: Tour): Model {
   const {snapshot} = model
   const other = snapshot?.nodes.find(n => n.id !== snapshot.leader && isRunning(n))
@@ -41,7 +43,7 @@ function begun(model: Model, tour: Tour, at: number): Pressed {
   return guided({...model, focus: 'events', zoomed: false, tour: fresh})
 }
 
-/** The guide's own keys; undefined: the key is none of them. */
+/** Handles the tour's own keys. Undefined for any other key. */
 export function tourKey(model: Model, key: Key): Pressed | undefined {
   const {tour} = model
   if (!tour) return undefined
@@ -57,7 +59,7 @@ export function tourKey(model: Model, key: Key): Pressed | undefined {
     case 'N':
       return begun(model, tour, Math.max(0, tour.at - 1))
     case 'D':
-      return said(model, 'D: press q to quit the tour and remove this cluster')
+      return withMessage(model, 'D: press q to quit the tour and remove this cluster')
     default:
       return undefined
   }

@@ -5,15 +5,15 @@ import {focused, isRunning} from '../focused.ts'
 import type {Model} from '../model.ts'
 import {partitionsOf} from '../partitions.ts'
 
-/** What a task is judged by. */
+/** The state that decides whether a task is complete. */
 export interface Seen {
   model: Model
-  /** The cluster now and when the task was asked, each with the leader of the group that is shown now. */
+  /** The cluster now and when the task began, both for the group that is selected now. */
   now: ClusterSnapshot
   was: ClusterSnapshot
-  /** The model when the task was asked. */
+  /** The model when the task began. */
   before: Model
-  /** What the journal has got since then. */
+  /** The journal events since then. */
   events: readonly JournalEvent[]
 }
 
@@ -47,7 +47,7 @@ export function records(shown: ClusterSnapshot): number {
   return partitionsOf(shown).reduce((sum, p) => sum + (p.highWatermark ?? 0), 0)
 }
 
-/** The leader of the metadata group, whose log the command line shows when no other is named. */
+/** The leader of the metadata group, which commands use by default. */
 export function metadataLeader(model: Model): NodeId {
   return focused({...model, group: METADATA_GROUP})?.leader ?? 0
 }

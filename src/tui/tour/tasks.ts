@@ -6,19 +6,19 @@ import type {Model} from '../model.ts'
 import {checksOf} from '../verify-model.ts'
 import {down, isCutOff, metadataLeader, named, nodeIn, records, type Seen} from './seen.ts'
 
-/** A few minutes of Raft: what is to be done, how it is known that it was done, and what was seen. */
+/** One task of the tour: its instructions, its test for completion, and its explanation. */
 export interface Task {
   title: string
   ask: string
-  /** What the user may type; there are other ways. */
+  /** The suggested keys. Any other way also counts. */
   type(was: ClusterSnapshot): string
-  /** The order that makes the cluster fit for the task; undefined when it is. */
+  /** The action that prepares the cluster for the task; undefined if it is ready. */
   needs(now: ClusterSnapshot): Action | undefined
-  /** Once it is done: what was seen, with the names of the Raft paper. */
+  /** The explanation, in the terms of the Raft paper, once the task is complete. */
   done(seen: Seen): string | undefined
-  /** It begins with the leader of the group that is shown: when that had none yet, it is asked anew. */
+  /** The task needs a leader in the selected group. If there was none, it restarts when one is elected. */
   ofLeader?: true
-  /** Something was done, but it was something else. */
+  /** A hint for a user who did something else. */
   instead?(seen: Seen): string | undefined
 }
 

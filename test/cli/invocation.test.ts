@@ -3,7 +3,7 @@ import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import {UsageError} from '../../src/base/errors.ts'
 import {packageRoot} from '../../src/base/package-root.ts'
 import {reported} from '../../src/cli/errors.ts'
-import {calledBy, withInvocation} from '../../src/cli/spelling.ts'
+import {invocationOf, withInvocation} from '../../src/cli/invocation.ts'
 
 it.each([
   ['chronik start 1 -c k', 'npx chronik start 1 -c k'],
@@ -31,15 +31,15 @@ describe('how a user calls chronik', () => {
   const script = join(root, 'bin', 'run.js')
 
   it('by its file where nothing else works: npx would look for a package of that name', () => {
-    expect(calledBy(script, {PATH: '/nowhere'}, root)).toBe('node bin/run.js')
-    expect(calledBy(script, {PATH: '/nowhere'}, '/')).toBe(`node ${script.slice(1)}`)
+    expect(invocationOf(script, {PATH: '/nowhere'}, root)).toBe('node bin/run.js')
+    expect(invocationOf(script, {PATH: '/nowhere'}, '/')).toBe(`node ${script.slice(1)}`)
   })
 
   it('by npx when it was called so', () => {
-    expect(calledBy(script, {PATH: '/nowhere', npm_command: 'exec'}, root)).toBe('npx chronik')
+    expect(invocationOf(script, {PATH: '/nowhere', npm_command: 'exec'}, root)).toBe('npx chronik')
   })
 
   it('by its name when that is installed', () => {
-    expect(calledBy('/usr/local/bin/chronik', {PATH: '/nowhere'}, '/')).toBe('chronik')
+    expect(invocationOf('/usr/local/bin/chronik', {PATH: '/nowhere'}, '/')).toBe('chronik')
   })
 })

@@ -1,6 +1,6 @@
-import type {Key} from './orders.ts'
+import type {Key} from './effects.ts'
 
-/** What ink says of a key besides its text. */
+/** The modifiers and special keys that ink reports. */
 export interface InkKey {
   upArrow?: boolean
   downArrow?: boolean
@@ -14,15 +14,15 @@ export interface InkKey {
   meta?: boolean
 }
 
-/** Keys in the words of `keys.ts`. What was typed fast comes as one text: a key each. */
-export function keyWords(input: string, key: InkKey): Key[] {
+/** Converts ink's input to the key names of `keys.ts`. Fast typing arrives as one string, and is split into keys. */
+export function keyNames(input: string, key: InkKey): Key[] {
   if (key.upArrow) return ['up']
   if (key.downArrow) return ['down']
   if (key.pageUp) return ['pageup']
   if (key.pageDown) return ['pagedown']
   if (key.return) return ['enter']
   if (key.escape) return ['escape']
-  // Terminals send DEL for the key above Enter.
+  // Terminals send DEL for Backspace.
   if (key.backspace || key.delete) return ['backspace']
   if (key.ctrl) return input === 'c' || input === 'u' ? [`ctrl-${input}`] : []
   if (key.meta) return []

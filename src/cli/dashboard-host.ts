@@ -18,9 +18,9 @@ import {logFileOf} from '../supervisor/attached/attached.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {type ClusterPlace, connect, readCluster, runsRoot} from '../supervisor/registry.ts'
 import {takeDown} from '../supervisor/take-down.ts'
-import type {Feed, Running, RunningVerify, World} from '../tui/world.ts'
+import type {Feed, Host, Running, RunningVerify} from '../tui/host.ts'
+import {withInvocation} from './invocation.ts'
 import {walLine} from './render/wal-row.ts'
-import {withInvocation} from './spelling.ts'
 import {tildePath} from './status-table.ts'
 import {Tail} from './tail.ts'
 import {type WalSource, walSources} from './wal/raft/sources.ts'
@@ -29,12 +29,12 @@ import {kindsOf} from './wal/selection.ts'
 
 const TAIL_BYTES = 65_536
 const FIRST_ROWS = 200
-/** The folders are looked through once in so many calls. */
-const LOOK_CALLS = 8
+/** The data directories are rescanned once in this many calls. */
+const RESCAN_EVERY_CALLS = 8
 const DOWN_MS = 30_000
 
-/** The dashboard's cluster, files and children. */
-export class DashboardWorld implements World {
+/** Gives the dashboard its cluster, files and child processes. */
+export class ClusterHost implements Host {
   readonly #place: ClusterPlace
   readonly #requester: Requester
   readonly #here: string
@@ -49,7 +49,7 @@ export class DashboardWorld implements World {
     return connect(this.#place, this.#requester)
   }
 
-  standing(): 'starting' | 'up' | 'stopped' | 'LOST' | 'none' {
+  clusterState(): 'starting' | 'up' | 'stopped' | 'LOST' | 'none' {
     return readCluster(this.#place).state
   }
 
@@ -60,7 +60,7 @@ export class DashboardWorld implements World {
     return () => {
       let first = false
       // Replicas appear with the first write to a topic, and nodes with the cluster.
-      if (calls++ % LOOK_CALLS === 0) {
+      if (calls++ % RESCAN_EVERY_CALLS === 0) {
         const sources = this.#sources(group)
         const now = sources.map(s => s.place.dir).join(' ')
         first = known !== now
@@ -83,7 +83,7 @@ export class DashboardWorld implements World {
     try {
       return walSources([], {cluster: name, dir, group})
     } catch {
-      // No node is here yet, or none holds the group.
+      // No node exists yet, or none has a replica of the group.
       return []
     }
   }
@@ -95,7 +95,7 @@ export class DashboardWorld implements World {
     let cut = from > 0
     return () => {
       const rows = [...tail.lines()].map(({text}) => ({text: ` ${logText(text)}`}))
-      // The first line began before the place where reading began.
+      // Reading began in the middle of the first line.
       if (cut && rows.length > 0) {
         rows.shift()
         cut = false
@@ -106,16 +106,16 @@ export class DashboardWorld implements World {
 
   run(words: readonly string[], onLine: (text: string) => void): Running {
     const named = words.some(w => /^(-c|--cluster|--dir)(=|$)/.test(w)) || words[0] === 'verify' || words[0] === 'help'
-    return child(named ? words : [...words, ...this.#hereWords()], {onLine, cluster: this.#place.name})
+    return child(named ? words : [...words, ...this.#clusterArgs()], {onLine, cluster: this.#place.name})
   }
 
   load(): Running & {pid: number | undefined} {
-    return child(['load', '--quiet', '--with-creator', ...this.#hereWords()], {cluster: this.#place.name, held: true})
+    return child(['load', '--quiet', '--with-creator', ...this.#clusterArgs()], {cluster: this.#place.name, held: true})
   }
 
   verify(report: (line: HostLine) => void): RunningVerify {
     const place = this.#place
-    // What the run does is told apart from what is done with keys.
+    // The journal distinguishes the run's actions from those of the user.
     const who = {...this.#requester, name: 'chronik verify'}
     const request = {suite: 'recovery', ...placeOptions(place), seed: drawSeed()}
     const running = startSuite({request, lab: findLab('recovery'), cluster: place, who}, report)
@@ -131,7 +131,7 @@ export class DashboardWorld implements World {
     return `${nodeNames(stopped)} stopped; ${this.#place.name} is down; its data and ports are kept`
   }
 
-  #hereWords(): string[] {
+  #clusterArgs(): string[] {
     return this.#here === '' ? [] : this.#here.trim().split(' ')
   }
 }
@@ -146,7 +146,7 @@ function toneOf(report: Report): 'good' | 'bad' | 'warn' {
   return report.result === 'pass' && !report.loss ? 'good' : report.result === 'fail' ? 'bad' : 'warn'
 }
 
-/** `2026-11-24T12:40:58.263Z INFO …` with the time of this machine's clock on the wall. */
+/** Converts the timestamp of `2026-11-24T12:40:58.263Z INFO …` to local time. */
 function logText(text: string): string {
   const line = oneLine(text)
   const iso = /^\[?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)\]?/.exec(line)
@@ -164,11 +164,11 @@ function sizeOf(path: string): number {
 interface ChildOptions {
   cluster: string
   onLine?: (text: string) => void
-  /** Ends when our end of its standard input closes: with this process, however that ends. */
+  /** The child exits when its standard input closes, so it never outlives this process. */
   held?: boolean
 }
 
-/** chronik as a child; nothing that it prints reaches the terminal by itself. */
+/** Runs chronik as a child process, and captures its output. */
 function child(words: readonly string[], o: ChildOptions): Running & {pid: number | undefined} {
   const program = join(packageRoot(), 'bin', 'run.js')
   const process_ = execa(process.execPath, [program, ...words], {
@@ -177,7 +177,7 @@ function child(words: readonly string[], o: ChildOptions): Running & {pid: numbe
     buffer: false,
     cleanup: false,
     reject: false,
-    // It may have nodes to stop.
+    // It may still have to stop nodes.
     forceKillAfterDelay: false,
   })
   process_.stdin?.on('error', () => undefined)

@@ -3,10 +3,10 @@ import type {HostLine} from '../report/run-events.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {Tone} from './lines.ts'
 
-/** Gives the rows that came since the last call. */
+/** Returns the rows that were added since the last call. */
 export type Feed = () => Array<{text: string; tone?: Tone}>
 
-/** A child of the dashboard. */
+/** A child process of the dashboard. */
 export interface Running {
   done: Promise<{ok: boolean; last: string}>
   end(): void
@@ -18,20 +18,20 @@ export interface RunningVerify {
   interrupt(): void
 }
 
-/** What the dashboard needs besides its terminal; `commands/dashboard.ts` gives it. */
-export interface World {
-  /** A conversation with the supervisor; throws when there is none. */
+/** The dashboard's I/O other than the terminal. `cli/dashboard-host.ts` implements it. */
+export interface Host {
+  /** Throws if no supervisor is running. */
   connect(): Promise<SupervisorClient>
-  /** Is there a supervisor now, and if not: was it stopped, did it die, is all of it gone? */
-  standing(): 'starting' | 'up' | 'stopped' | 'LOST' | 'none'
+  /** `LOST`: the supervisor died. `none`: the cluster does not exist. */
+  clusterState(): 'starting' | 'up' | 'stopped' | 'LOST' | 'none'
   walFeed(group: string): Feed
   logFeed(node: NodeId): Feed
-  /** Any chronik command on this cluster. */
+  /** Runs a chronik command on this cluster. */
   run(words: readonly string[], onLine: (text: string) => void): Running
   /** `chronik load` as a child that ends with this process. */
   load(): Running & {pid: number | undefined}
   /** `chronik verify recovery` on this cluster. */
   verify(report: (line: HostLine) => void): RunningVerify
-  /** Ends the cluster; data is kept. */
+  /** Stops the cluster and keeps its data. */
   down(client: SupervisorClient): Promise<string>
 }

@@ -2,13 +2,13 @@ import {formatAge} from '../base/units.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import type {Tone} from './lines.ts'
 
-/** `up`, `KILLED by you`, `CRASHED SIGSEGV`: the word first, what stands behind it after. */
+/** The state and its detail: `up`, `KILLED by you`, `CRASHED SIGSEGV`. */
 export function stateText(node: NodeView): string {
   const word = node.state === 'killed' ? 'KILLED' : node.state
   return node.detail ? `${word} ${node.detail}` : word
 }
 
-/** The word alone. */
+/** The state without its detail. */
 export function stateWord(node: NodeView): string {
   return node.state === 'killed' ? 'KILLED' : node.state
 }
@@ -31,7 +31,7 @@ export function stateTone(node: NodeView): Tone | undefined {
   return node.state === 'starting' || node.state === 'paused' ? 'warn' : 'bad'
 }
 
-export function healthWords(s: ClusterSnapshot): string {
+export function healthText(s: ClusterSnapshot): string {
   return s.health === 'DEGRADED' ? `DEGRADED ${s.up} of ${s.nodes.length}` : s.health
 }
 
@@ -40,7 +40,7 @@ export function clock(wallMs: number): string {
   return new Date(wallMs).toTimeString().slice(0, 8)
 }
 
-/** 2m 11s: how long a cluster has been up. */
+/** An uptime, such as `2m 11s`. */
 export function upFor(ms: number): string {
   return formatAge(ms).replace(/(?<=[hm])(?=\d)/, ' ')
 }
