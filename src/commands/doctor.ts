@@ -26,6 +26,8 @@ interface Finding {
   state: 'ok' | 'note' | 'BAD'
   seen: string
   next?: string
+  /** The directory that a temporary cluster left behind. */
+  dir?: string
   /** Removes what a killed supervisor left behind, and returns a description. */
   heal?(): Promise<string>
 }
@@ -57,7 +59,7 @@ export default class Doctor extends BaseCommand {
   async #heal(findings: readonly Finding[]): Promise<void> {
     const left = findings.filter(f => f.heal)
     if (left.length === 0 || !this.mayAsk) return
-    const what = left.map(f => (f.what === 'left-over' ? f.seen.split(':', 1)[0] : f.what)).join(', ')
+    const what = left.map(f => f.dir ?? f.what).join(', ')
     if (!(await this.ask(`Clean up after ${what}? Cluster data is kept.`))) return
     for (const finding of left) {
       const healed = await finding.heal?.()
@@ -164,7 +166,7 @@ function clusters(): Finding[] {
 function leftOvers(): Finding[] {
   return scratchLeftOvers(Date.now()).map(dir => {
     const {spec} = readCluster({name: 'scratch', dir})
-    const finding: Finding = {what: 'left-over', state: 'note', seen: `${dir}: left by a temporary cluster`}
+    const finding: Finding = {what: 'left-over', state: 'note', dir, seen: `${dir}: left by a temporary cluster`}
     return spec
       ? {...finding, next: `chronik cluster purge --dir ${shellWord(dir)}`, heal: () => removed(dir, spec.clusterId)}
       : {...finding, next: `rm -r ${shellWord(dir)}`}

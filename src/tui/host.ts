@@ -2,9 +2,10 @@ import type {NodeId} from '../base/ids.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {Tone} from './lines.ts'
+import type {RowContent} from './model.ts'
 
 /** Returns the rows that were added since the last call. */
-export type Feed = () => Array<{text: string; tone?: Tone}>
+export type Feed = () => RowContent[]
 
 /** A child process of the dashboard. */
 export interface Running {

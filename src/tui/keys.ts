@@ -53,7 +53,8 @@ function run(model: Model, text: string): Pressed {
   if (words[0] === 'dashboard' || words[0] === 'dash') return withMessage(model, ': the dashboard is already open')
   const started = begun(model, `chronik ${text.trim().replace(/^chronik\s+/, '')}`)
   const panes = {...model.panes, output: emptied(model.panes.output)}
-  return only({...started.model, panes, focus: 'output'}, {effect: 'run', id: started.id, words})
+  const command = {...started.model.command, args: words}
+  return only({...started.model, command, panes, focus: 'output'}, {effect: 'run', id: started.id, words})
 }
 
 /** Splits a command line as a shell does, with quotes and backslash escapes. */

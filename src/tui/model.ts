@@ -6,11 +6,22 @@ import type {Tone} from './lines.ts'
 
 export type PaneName = 'events' | 'wal' | 'log' | 'output' | 'verify'
 
-export interface Row {
-  /** Counts from 1, and is never reused within a pane. */
-  number: number
+export interface StoredVote {
+  node: NodeId
+  term: number
+  vote: NodeId
+}
+
+export interface RowContent {
   text: string
   tone?: Tone
+  /** Set if the row shows a HardState record. */
+  stored?: StoredVote
+}
+
+export interface Row extends RowContent {
+  /** Counts from 1, and is never reused within a pane. */
+  number: number
 }
 
 /** An append-only list of rows. Only the newest are kept. */
@@ -47,6 +58,8 @@ export interface Command {
   /** Increases with each command, so that a late result of an earlier one is ignored. */
   id: number
   line: string
+  /** The arguments, if the user typed the command. */
+  args?: readonly string[]
   result: string
   /** The complete result, line by line. */
   full?: readonly string[]

@@ -14,6 +14,7 @@ import {
   type Pane,
   RATES_KEPT,
   type Row,
+  type RowContent,
   SLOT_MS,
 } from './model.ts'
 import {unwritable} from './partitions.ts'
@@ -25,7 +26,7 @@ export type Input =
   | {what: 'snapshot'; snapshot: ClusterSnapshot; nowMs: number}
   | {what: 'event'; event: JournalEvent}
   | {what: 'group'; change: GroupChange & {node: NodeId}}
-  | {what: 'rows'; pane: 'wal' | 'log' | 'output'; rows: ReadonlyArray<{text: string; tone?: Tone}>; anew?: boolean}
+  | {what: 'rows'; pane: 'wal' | 'log' | 'output'; rows: readonly RowContent[]; anew?: boolean}
   | {what: 'gone'; gone: Gone}
   | {what: 'back'}
   | {what: 'progress'; id: number; text: string}
@@ -92,7 +93,7 @@ function joined(before: string, text: string): string {
   return before === '' ? text : `${before}; ${text}`
 }
 
-function appended(pane: Pane, rows: ReadonlyArray<{text: string; tone?: Tone}>): Pane {
+function appended(pane: Pane, rows: readonly RowContent[]): Pane {
   if (rows.length === 0) return pane
   let {last} = pane
   const added: Row[] = rows.map(row => ({...row, number: ++last}))

@@ -7,7 +7,7 @@ import type {Action} from '../../src/faults/catalogue.ts'
 import type {Effect} from '../../src/tui/effects.ts'
 import {pressed} from '../../src/tui/keys.ts'
 import {plainText} from '../../src/tui/lines.ts'
-import type {Model} from '../../src/tui/model.ts'
+import type {Model, StoredVote} from '../../src/tui/model.ts'
 import {type Input, reduce} from '../../src/tui/reduce.ts'
 import {guided, tourFrom} from '../../src/tui/tour/guide.ts'
 import {guideRows} from '../../src/tui/tour/guide-pane.ts'
@@ -75,6 +75,11 @@ const powerLoss = (node: number): Input => {
   const lost = event('12:41:07.000', 'fault', `n${node} lost power`, {powerLoss: true, unsyncedBytes: 512})
   return lost.what === 'event' ? {...lost, event: {...lost.event, node}} : lost
 }
+const hardStates = (...votes: StoredVote[]): Input => ({
+  what: 'rows',
+  pane: 'wal',
+  rows: votes.map(stored => ({text: 'HardState', stored})),
+})
 
 describe('tour', () => {
   it('the leader is found when it is selected; of a follower it says that it is one', () => {
@@ -109,16 +114,7 @@ describe('tour', () => {
     const guest = new Guest('Read the vote on the disk', cluster(1, 5, {2: DEAD}))
     guest.types(...':hardstate', 'enter')
     expect(guest.effects).toMatchObject([{effect: 'run', words: ['hardstate']}])
-    guest.happens({
-      what: 'rows',
-      pane: 'output',
-      rows: [
-        {text: ' NODE  ON DISK                 WHERE             LIVE'},
-        {text: ' n1    term 5 vote 1 commit 7  wal_0_0.log@8641  term 5 vote 1 commit 7  same'},
-        {text: ' n2    term 4 vote 2 commit 6  wal_0_0.log@5569  -'},
-        {text: ' n3    term 5 vote 1 commit 7  wal_0_0.log@8129  term 5 vote 1 commit 7  same'},
-      ],
-    })
+    guest.happens(hardStates({node: 1, term: 5, vote: 1}, {node: 2, term: 4, vote: 2}, {node: 3, term: 5, vote: 1}))
     expect(guest.reads).not.toContain('Done')
     guest.happens({what: 'result', id: guest.model.command.id, text: '', ok: true})
     expect(guest.reads).toContain('n1 and n3 voted for n1 in term 5')
@@ -127,11 +123,7 @@ describe('tour', () => {
 
   it('votes are also read in the pane of the WAL, the newest of each disk', () => {
     const guest = new Guest('Read the vote on the disk', cluster(1, 5, {2: DEAD}))
-    const rows = [
-      'n3  wal_0_0.log@4021  61 B  crc ok   HardState  term 4  vote 2  commit 3',
-      'n3  wal_0_0.log@4084  61 B  crc ok   HardState  term 5  vote 1  commit 7',
-    ]
-    guest.happens({what: 'rows', pane: 'wal', rows: rows.map(text => ({text: ` ${text}`}))})
+    guest.happens(hardStates({node: 3, term: 4, vote: 2}, {node: 3, term: 5, vote: 1}))
     expect(guest.reads).not.toContain('Done')
     guest.types('w')
     expect(guest.reads).toContain('Done. n3 voted for n1 in term 5, as recorded on disk. The Raft paper')

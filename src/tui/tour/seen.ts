@@ -1,4 +1,4 @@
-import {METADATA_GROUP, type NodeId} from '../../base/ids.ts'
+import type {NodeId} from '../../base/ids.ts'
 import type {JournalEvent} from '../../contracts/journal.ts'
 import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
 import {focused, isRunning} from '../focused.ts'
@@ -45,9 +45,4 @@ export function named(nodes: ReadonlyArray<NodeId | NodeView>): string {
 /** Committed records of all topics. */
 export function records(shown: ClusterSnapshot): number {
   return partitionsOf(shown).reduce((sum, p) => sum + (p.highWatermark ?? 0), 0)
-}
-
-/** The leader of the metadata group, which commands use by default. */
-export function metadataLeader(model: Model): NodeId {
-  return focused({...model, group: METADATA_GROUP})?.leader ?? 0
 }

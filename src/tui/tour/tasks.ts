@@ -1,10 +1,11 @@
+import {METADATA_GROUP} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import {isRunning} from '../focused.ts'
-import type {Model} from '../model.ts'
+import type {Model, StoredVote} from '../model.ts'
 import {checksOf} from '../verify-model.ts'
-import {down, isCutOff, metadataLeader, named, nodeIn, records, type Seen} from './seen.ts'
+import {down, isCutOff, named, nodeIn, records, type Seen} from './seen.ts'
 
 /** One task of the tour: its instructions, its test for completion, and its explanation. */
 export interface Task {
@@ -69,16 +70,12 @@ const killLeader: Task = {
   },
 }
 
-/** The newest term and vote of each disk: from `hardstate` or `wal dump`, or in the pane of the WAL. */
-function votesRead({command, focus, panes}: Model): Array<{node: number; term: number; vote: number}> {
-  const isTold = command.state === 'done' && /^chronik (hardstate|wal dump)\b/.test(command.line)
-  const rows = focus === 'output' && isTold ? panes.output.rows : focus === 'wal' ? panes.wal.rows : []
-  const disks = new Map<number, {node: number; term: number; vote: number}>()
-  for (const {text} of rows) {
-    const [, node, term, vote] = /^ n(\d+) .*?\bterm (\d+) +vote (\d+)/.exec(text) ?? []
-    if (node) disks.set(Number(node), {node: Number(node), term: Number(term), vote: Number(vote)})
-  }
-  return [...disks.values()].sort((a, b) => a.node - b.node)
+/** The latest term and vote on each disk, once the user has run `hardstate` or `wal dump`, or opened the WAL pane. */
+function votesRead({command, focus, panes}: Model): StoredVote[] {
+  const [name, subcommand] = command.state === 'done' && focus === 'output' ? (command.args ?? []) : []
+  if (focus !== 'wal' && name !== 'hardstate' && !(name === 'wal' && subcommand === 'dump')) return []
+  const latest = new Map(panes.wal.rows.flatMap(({stored}) => (stored ? [[stored.node, stored] as const] : [])))
+  return [...latest.values()].sort((a, b) => a.node - b.node)
 }
 
 const readVote: Task = {
@@ -89,16 +86,16 @@ const readVote: Task = {
   done: ({model, now}) => {
     const disks = votesRead(model)
     if (disks.length === 0) return undefined
-    // `hardstate` tells of the metadata group, the pane of the one that is shown.
-    const leader = model.focus === 'wal' ? now.leader : metadataLeader(model)
+    const {leader} = now
     if (leader === 0) return undefined
     const term = Math.max(0, ...disks.map(d => d.term))
     const voters = disks.filter(d => d.term === term && d.vote === leader).map(d => d.node)
     const behind = disks.filter(d => d.term < term)
-    const isCompared = model.focus === 'output' && / same$/m.test(model.panes.output.rows.map(r => r.text).join('\n'))
+    const isCompared = model.focus === 'output' && model.command.args?.[0] === 'hardstate'
+    const group = model.group === METADATA_GROUP ? '' : ` for ${model.group}`
     const votes = voters.length > 0 ? `${named(voters)} voted for n${leader} in term ${term}` : `The term is ${term}`
     const old = behind[0] ? ` n${behind[0].node} missed the election: its disk still has term ${behind[0].term}.` : ''
-    return `${votes}, as recorded on disk${isCompared ? ', and "same" means that the running node agrees' : ''}. The Raft paper calls these values currentTerm and votedFor.${old}`
+    return `${votes}, as recorded on disk${group}${isCompared ? ', and "same" means that the running node agrees' : ''}. The Raft paper calls these values currentTerm and votedFor.${old}`
   },
 }
 
