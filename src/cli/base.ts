@@ -12,6 +12,7 @@ import {type ClusterEntry, type ClusterPlace, connect, locate, readCluster} from
 import {explained, flagValue} from './errors.ts'
 import {withInvocation} from './invocation.ts'
 import type {Screen} from './live-run.ts'
+import {showProgress, whileWaiting} from './progress.ts'
 import {terminalColumns, wantsColour} from './terminal.ts'
 
 const POLL_MS = 100
@@ -116,7 +117,7 @@ export abstract class BaseCommand extends Command {
 
   /** Connects to the supervisor of the selected cluster, which must be running. */
   protected supervisor(): Promise<SupervisorClient> {
-    return this.within(connect(this.place(), this.requester), 'the supervisor')
+    return this.waitingFor('the supervisor', this.within(connect(this.place(), this.requester), 'the supervisor'))
   }
 
   /** True when the cluster was named on this command line (environment and default do not count). */
@@ -174,6 +175,17 @@ export abstract class BaseCommand extends Command {
   protected note(text: string, command?: string): void {
     if (this.quiet || this.asJson || !process.stderr.isTTY) return
     this.err(text, command)
+  }
+
+  /** Like `note`, but a pipe gets the latest text too, after ten seconds and then every minute. */
+  protected progress(text: string): void {
+    if (process.stderr.isTTY) this.note(text)
+    else showProgress(this.screen, text)
+  }
+
+  /** Once `work` has taken ten seconds, prints "waiting for" and `awaited` on stderr. */
+  protected waitingFor<T>(awaited: string | (() => string), work: Promise<T>): Promise<T> {
+    return whileWaiting(this.screen, awaited, work)
   }
 
   /** Suggests at most two commands to run next. */

@@ -95,21 +95,12 @@ export abstract class KafkaCommand extends BaseCommand {
   }
 
   /** The metadata that most nodes report for these topics, or for all. Retries for up to `withinMs`. */
-  protected async topics(
+  protected topics(
     cluster: KafkaCluster,
     names: readonly string[] | undefined,
     withinMs = this.timeoutMs,
   ): Promise<TopicSeen[]> {
-    const untilMs = performance.now() + withinMs
-    for (;;) {
-      const leftMs = Math.max(1, untilMs - performance.now())
-      try {
-        return await cluster.refreshFromAll(names, Math.min(RESPONSE_TIMEOUT_MS, leftMs))
-      } catch (error) {
-        if (performance.now() + RETRY_MS >= untilMs) throw unreachable(messageOf(error))
-      }
-      await cluster.pause(RETRY_MS)
-    }
+    return this.waitingFor('a broker to respond', fetchTopics(cluster, names, withinMs))
   }
 
   /** The addresses of the nodes that are not isolated. kafkajs trusts the metadata of the first node that it asks. */
@@ -138,15 +129,22 @@ export abstract class KafkaCommand extends BaseCommand {
   /** Creates a topic, and waits until each partition has a leader. Undefined if the topic already existed. */
   protected async create(cluster: KafkaCluster, topic: TopicSpec): Promise<TopicSeen | undefined> {
     if (!(await this.supports(cluster, CREATE_TOPICS))) throw unsupportedApi('CreateTopics')
-    const {errorCode, errorMessage, repeated} = await makeTopic(cluster, topic, this.timeoutMs).catch(error => {
+    const {errorCode, errorMessage, repeated} = await this.waitingFor(
+      `${topic.name} to be created`,
+      makeTopic(cluster, topic, this.timeoutMs),
+    ).catch(error => {
       throw unreachable(messageOf(error))
     })
     const existed = errorCode === KafkaError.TOPIC_ALREADY_EXISTS
     if (existed && !repeated) return undefined
     if (errorCode !== 0 && !existed) throw refused(nameOf(errorCode), errorMessage)
+    return this.waitingFor(`every partition of ${topic.name} to have a leader`, this.#withLeaders(cluster, topic))
+  }
+
+  async #withLeaders(cluster: KafkaCluster, topic: TopicSpec): Promise<TopicSeen> {
     const untilMs = performance.now() + this.timeoutMs
     for (;;) {
-      const [found] = await this.topics(cluster, [topic.name])
+      const [found] = await fetchTopics(cluster, [topic.name], this.timeoutMs)
       const leaderless = found?.partitions.find(p => p.leader < 0)
       if (found && found.partitions.length > 0 && !leaderless) return found
       if (performance.now() >= untilMs)
@@ -158,6 +156,23 @@ export abstract class KafkaCommand extends BaseCommand {
         )
       await cluster.pause(20)
     }
+  }
+}
+
+async function fetchTopics(
+  cluster: KafkaCluster,
+  names: readonly string[] | undefined,
+  withinMs: number,
+): Promise<TopicSeen[]> {
+  const untilMs = performance.now() + withinMs
+  for (;;) {
+    const leftMs = Math.max(1, untilMs - performance.now())
+    try {
+      return await cluster.refreshFromAll(names, Math.min(RESPONSE_TIMEOUT_MS, leftMs))
+    } catch (error) {
+      if (performance.now() + RETRY_MS >= untilMs) throw unreachable(messageOf(error))
+    }
+    await cluster.pause(RETRY_MS)
   }
 }
 

@@ -7,13 +7,14 @@ import {WIDTH} from './terminal.ts'
 const SILENCE_MS = 10_000
 const REPEAT_MS = 60_000
 
-interface Output {
+export interface Output {
   asJson: boolean
   quiet: boolean
 }
 
 /** There is one stderr, so all runs of a command share this. */
 const pipe: {activity: string; printed?: string; timer?: NodeJS.Timeout} = {activity: ''}
+let isLineShown = false
 
 /** Shows the current activity until `clearLine` is called. */
 export function showProgress(output: Output, text: string): void {
@@ -21,6 +22,7 @@ export function showProgress(output: Output, text: string): void {
   if (isTerminal()) {
     // A line that wraps cannot be erased.
     process.stderr.write(`\r\u001b[K${`..    ${text}`.slice(0, (process.stderr.columns || WIDTH) - 1)}`)
+    isLineShown = true
     return
   }
   pipe.activity = text
@@ -31,6 +33,21 @@ export function showProgress(output: Output, text: string): void {
 export function showWaiting(output: Output, text: string): void {
   showProgress(output, text)
   if (pipe.timer && pipe.printed !== text) printActivity()
+}
+
+/** Once `work` has taken ten seconds, says what it is waiting for. */
+export async function whileWaiting<T>(output: Output, awaited: string | (() => string), work: Promise<T>): Promise<T> {
+  let isShown = false
+  const timer = setInterval(() => {
+    isShown = true
+    showWaiting(output, `waiting for ${oneLine(typeof awaited === 'string' ? awaited : awaited())}`)
+  }, SILENCE_MS).unref()
+  try {
+    return await work
+  } finally {
+    clearInterval(timer)
+    if (isShown) clearLine(output)
+  }
 }
 
 /** Shows what an event of a run says about its progress. `prefix` tells parallel runs apart. */
@@ -45,7 +62,8 @@ export function clearLine(output: Output): void {
   clearTimeout(pipe.timer)
   pipe.timer = undefined
   pipe.printed = undefined
-  if (isTerminal() && !output.quiet && !output.asJson) process.stderr.write('\r\u001b[K')
+  if (isLineShown && !output.quiet && !output.asJson) process.stderr.write('\r\u001b[K')
+  isLineShown = false
 }
 
 function printActivity(): void {

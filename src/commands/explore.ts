@@ -23,6 +23,8 @@ import {drawSeed} from '../runner/run.ts'
 type ExploreFlags = Interfaces.InferredFlags<typeof Explore.flags>
 
 const FOR_MS = 300_000
+/** The status line does not replace the report of a long wait for this time. */
+const WAIT_SHOWN_MS = 5_000
 
 export default class Explore extends BaseCommand {
   static override summary = 'Search for a sequence of faults that breaks a broker, and shrink it to a short lab.'
@@ -72,7 +74,11 @@ export default class Explore extends BaseCommand {
     const elapsedMs = (): number => Math.round(performance.now() - beganMs)
     const firstSeen: Array<{run: number; afterMs: number}> = []
     let activity = ''
-    const runner = new LabRunner(subject, line => showRunEvent(this.screen, line))
+    let statusFromMs = 0
+    const runner = new LabRunner(subject, line => {
+      statusFromMs = elapsedMs() + WAIT_SHOWN_MS
+      showRunEvent(this.screen, line)
+    })
     const search = new Search(runner, {
       ...reduce,
       space,
@@ -105,7 +111,9 @@ export default class Explore extends BaseCommand {
       `exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${counted(jobs, 'run')} at a time`,
     )
     const status = (): string => `${formatAge(elapsedMs())}  ${totals(search)}${activity}`
-    const timer = setInterval(() => showProgress(this.screen, status()), 1_000)
+    const timer = setInterval(() => {
+      if (elapsedMs() >= statusFromMs) showProgress(this.screen, status())
+    }, 1_000)
     await search.run()
     clearInterval(timer)
     clearLine(this.screen)

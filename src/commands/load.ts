@@ -87,7 +87,8 @@ export default class Load extends KafkaCommand {
       if (gone) throw this.lost(load.figures())
       // If the cluster stops meanwhile, the final read is abandoned.
       const stopped = workloads.stop(load, Math.min(STOP_MS, this.timeoutMs))
-      await Promise.race([stopped.then(() => workloads.finalRead(this.timeoutMs)), client.closed])
+      const finalRead = stopped.then(() => workloads.finalRead(this.timeoutMs))
+      await this.waitingFor('the final read', Promise.race([finalRead, client.closed]))
       const {totals} = load
       if (!totals) throw this.lost(load.figures())
       this.print(totals)

@@ -149,7 +149,7 @@ export default class Sim extends BaseCommand {
       if (this.asJson) this.json(plain(done))
       if (performance.now() - reportedMs > 1_000) {
         reportedMs = performance.now()
-        this.note(`${rate(all, reportedMs - begun)}, seed ${done.seed} of ${first}..${last}`)
+        this.progress(`${rate(all, reportedMs - begun)}, seed ${done.seed} of ${first}..${last}`)
       }
       // With a planted bug, other checks may fail before the expected one.
       failed = done.violations.length > 0 ? done : undefined
@@ -169,7 +169,7 @@ export default class Sim extends BaseCommand {
     const {selfTest} = await import('../embedded/sim/self-test.ts')
     const {SIM_CHECKS} = await import('../embedded/sim/checks.ts')
     const about = {forMs, seedsMax: PLANT_SEEDS, controlSeeds: CONTROL_SEEDS, ...(plant === undefined ? {} : {plant})}
-    const result = await selfTest(pool, about, text => this.note(text))
+    const result = await selfTest(pool, about, text => this.progress(text))
     if (this.asJson) {
       for (const row of result.plants) this.json({plant: row})
       for (const row of result.controls) this.json({control: row})
@@ -212,7 +212,7 @@ export default class Sim extends BaseCommand {
       const {violations} = await pool.run({...task, schedule})
       return violations.some(v => v.check === check)
     }
-    const smallest = await shrink(done.schedule, fails, text => this.note(`shrinking: ${text}`))
+    const smallest = await shrink(done.schedule, fails, text => this.progress(`shrinking: ${text}`))
     const name = `${task.plant ?? 'seed'}-${done.seed}-${check}`.toLowerCase()
     mkdirSync('regressions', {recursive: true})
     const path = join('regressions', `${name}.json`)

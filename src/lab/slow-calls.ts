@@ -7,6 +7,13 @@ const condition = ([given]: readonly unknown[]): string => (given as ConditionIn
 
 /** By method. Any other call is shown by its name. */
 const AWAITED: Readonly<Record<string, string | ((args: readonly unknown[]) => string)>> = {
+  'app.add': ([instance]) => `instance ${instance} to join`,
+  'app.compareFinalValues': 'the fault-free replay',
+  'app.done': 'the service to process more inputs',
+  'app.judge': 'the service to process the inputs of this step',
+  'app.kill': ([instance]) => `instance ${instance} to commit`,
+  'app.pause': 'the group to rebalance',
+  'app.start': 'the service to start and process its first inputs',
   'check.replicas': 'the replicas to be read',
   'cluster.act': ([action]) => `the action ${(action as {do: string}).do} to complete`,
   'cluster.kill': 'the kill, and the election after it',
@@ -29,7 +36,7 @@ const AWAITED: Readonly<Record<string, string | ((args: readonly unknown[]) => s
 }
 
 /** These run the lab's own code, whose calls speak for themselves. */
-const ENCLOSING: ReadonlySet<string> = new Set(['step', 'app.judge'])
+const ENCLOSING: ReadonlySet<string> = new Set(['step'])
 
 /** What a call waits for, to follow the words "waiting for". */
 export function awaitedBy(method: string, args: readonly unknown[]): string | undefined {

@@ -1,5 +1,6 @@
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
-import {clearLine, showRunEvent} from '../../src/cli/progress.ts'
+import {clearLine, showRunEvent, whileWaiting} from '../../src/cli/progress.ts'
+import {StartProgress} from '../../src/cli/start-progress.ts'
 
 const OUTPUT = {asJson: false, quiet: false}
 const STEP = {say: 'step', number: 2, title: 'leader killed'} as const
@@ -33,6 +34,24 @@ describe('progress in a pipe', () => {
   it('names a long wait at once, with its run', () => {
     showRunEvent(OUTPUT, {say: 'waiting', text: 'a leader'}, 'raft  ')
     expect(printed).toEqual(['..    raft  waiting for a leader\n'])
+  })
+
+  it('names what a command waits for, only while it does', async () => {
+    const takes = (ms: number): Promise<void> => new Promise(resolve => setTimeout(resolve, ms))
+    const waits = [whileWaiting(OUTPUT, 'a short call', takes(9_000)), whileWaiting(OUTPUT, 'a leader', takes(25_000))]
+    await vi.advanceTimersByTimeAsync(200_000)
+    await Promise.all(waits)
+    expect(printed).toEqual(['..    waiting for a leader\n'])
+  })
+
+  it('says how far a slow start has got', async () => {
+    const progress = new StartProgress(OUTPUT, () => undefined)
+    const start = progress.during(new Promise(resolve => setTimeout(resolve, 25_000)))
+    await vi.advanceTimersByTimeAsync(15_000)
+    progress.add('n1 started')
+    await vi.advanceTimersByTimeAsync(15_000)
+    await start
+    expect(printed).toEqual([expect.stringContaining('the first node'), expect.stringContaining('n1 started')])
   })
 
   it.each([{quiet: true}, {asJson: true}])('is left out with %j', flags => {

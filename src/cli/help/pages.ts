@@ -37,7 +37,8 @@ ${EXIT_MEANINGS.map(({code, meaning}) => `  ${String(code).padStart(3)}  ${meani
   commands on a cluster         the wait for a response (default: 30s)
 
 Commands that only read files, such as wal and report, ignore it.
-A command that reaches its limit exits 3.
+A command that reaches its limit exits 3, or 5 if the brokers do not respond.
+After ten seconds, a command says on stderr what it is waiting for.
 `,
   environment: () => `Environment
 

@@ -96,7 +96,10 @@ export default class ClusterAttach extends BaseCommand {
     // Unsynced writes are tracked only for a broker that is started through `{lossy}`.
     const disk = attached.exec.start?.includes('{lossy}') ? 'lossy' : undefined
     if (disk && dirs.size < nodes.length) throw new UsageError('{lossy} requires --node-dir for every broker')
-    const {client, snapshot} = await up({place, engine: ATTACHED, disk, engineOptions: {attached}}, this.requester)
+    const {client, snapshot} = await this.waitingFor(
+      'the brokers to respond',
+      up({place, engine: ATTACHED, disk, engineOptions: {attached}}, this.requester),
+    )
     client.close()
     if (this.asJson)
       this.json({

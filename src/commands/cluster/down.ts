@@ -32,7 +32,7 @@ export default class ClusterDown extends BaseCommand {
       SupervisorClient.connect(socket, this.requester, {anyVersion: true}),
       'the supervisor',
     )
-    const {stopped, notes} = await takeDown(client, 'stop', this.timeoutMs)
+    const {stopped, notes} = await this.waitingFor('the nodes to stop', takeDown(client, 'stop', this.timeoutMs))
     if (this.asJson) this.json({cluster: place.name, stopped, notes})
     else {
       const who = stopped.length > 0 ? `${nodeNames(stopped)} stopped; ` : ''

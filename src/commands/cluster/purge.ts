@@ -29,15 +29,11 @@ export default class ClusterPurge extends BaseCommand {
       this.note('Nothing was deleted.')
       return EXIT.ok
     }
-    if (place.state === 'up' || place.state === 'starting')
-      await takeDown(
-        await this.within(
-          SupervisorClient.connect(place.supervisor?.socket ?? '', this.requester, {anyVersion: true}),
-          'the supervisor',
-        ),
-        'stop',
-        this.timeoutMs,
-      )
+    if (place.state === 'up' || place.state === 'starting') {
+      const connecting = SupervisorClient.connect(place.supervisor?.socket ?? '', this.requester, {anyVersion: true})
+      const client = await this.within(connecting, 'the supervisor')
+      await this.waitingFor('the nodes to stop', takeDown(client, 'stop', this.timeoutMs))
+    }
     const kept = await removeAsOwner(place.dir, place.spec.clusterId)
     if (this.asJson) this.json({cluster: place.name, deletedBytes: bytes, dir: place.dir, kept})
     else if (!this.quiet) this.out(`Purged ${place.name}: deleted ${what}`)

@@ -8,6 +8,7 @@ import {clientLines, clientSettings} from '../../cli/client-settings.ts'
 import {chosenEngine, controllersFlag, engineFlags, settingFlags} from '../../cli/engine-choice.ts'
 import {refusals} from '../../cli/refusals.ts'
 import {seedFlag} from '../../cli/seed.ts'
+import {StartProgress} from '../../cli/start-progress.ts'
 import {listenersJson, upTable} from '../../cli/status-table.ts'
 import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
@@ -77,10 +78,7 @@ export default class ClusterUp extends BaseCommand {
     if (flags.plant !== undefined && noPlants) throw new UsageError(`--plant: ${noPlants}.`)
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const abort = new AbortController()
-    const progress = new ProgressLine(
-      text => this.note(text),
-      process.stderr.isTTY === true && !this.quiet && !this.asJson,
-    )
+    const progress = new StartProgress(this.screen, text => this.note(text))
     this.onInterrupt((_signal, times) => {
       if (times === 1) {
         progress.end()
@@ -121,9 +119,9 @@ export default class ClusterUp extends BaseCommand {
     // A stored cluster may have large logs to recover, so only a new external broker gets a default time limit.
     const mayBeStuck = engineOptions !== undefined && (flags.scratch || !readCluster(request.place).spec)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : mayBeStuck ? FIRST_START_MS : undefined
-    if (flags.scratch) return this.#upTemporary({...request, withinMs})
+    if (flags.scratch) return this.#upTemporary({...request, withinMs}, progress)
     try {
-      const result = await up({...request, withinMs}, this.requester).catch((error: unknown) => {
+      const result = await progress.during(up({...request, withinMs}, this.requester)).catch((error: unknown) => {
         progress.end()
         if (abort.signal.aborted) this.leave(EXIT.interrupted, 'Interrupted: nothing was left running.')
         throw error
@@ -159,10 +157,10 @@ export default class ClusterUp extends BaseCommand {
   }
 
   /** A temporary cluster that lives as long as the parent process, for tests in other languages. */
-  async #upTemporary(request: Omit<UpRequest, 'place'>): Promise<ExitCode> {
+  async #upTemporary(request: Omit<UpRequest, 'place'>, progress: StartProgress): Promise<ExitCode> {
     if (this.placeTyped) throw new UsageError('--scratch creates a temporary cluster and does not accept -c or --dir')
     const caller = new ParentProcess()
-    const up = await scratch(request, this.requester)
+    const up = await progress.during(scratch(request, this.requester)).finally(() => progress.end())
     for (const line of up.notes) if (!this.quiet && !this.asJson) this.err(line)
     warnIfExposed(up.snapshot)
     if (this.asJson) this.json(inJson({...up, created: true, alreadyUp: false}))
@@ -204,35 +202,5 @@ function inJson({
       pid: n.pid ?? null,
       ...listenersJson(snapshot, n),
     })),
-  }
-}
-
-/** `  n1 started  n2 started  leader elected        0.8 s`: grows on one line of a terminal. */
-class ProgressLine {
-  readonly #print: (text: string) => void
-  readonly #live: boolean
-  #width = 0
-
-  constructor(say: (text: string) => void, live: boolean) {
-    this.#print = say
-    this.#live = live
-  }
-
-  add(text: string): void {
-    if (!this.#live) return
-    if (text.length > 40) {
-      this.end()
-      this.#print(text)
-      return
-    }
-    if (this.#width + 2 + text.length > 70) this.end()
-    process.stderr.write(`  ${text}`)
-    this.#width += 2 + text.length
-  }
-
-  end(took?: string): void {
-    if (this.#width === 0) return
-    process.stderr.write(took ? `${took.padStart(Math.max(took.length + 2, 78 - this.#width))}\n` : '\n')
-    this.#width = 0
   }
 }

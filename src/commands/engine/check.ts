@@ -25,7 +25,7 @@ export default class EngineCheck extends BaseCommand {
     const [word] = this.words
     const chosen = await chooseEngine(word, optionsOf(flags))
     const {parts, logs} = await checkEngine({...chosen, nodes: flags.nodes}, this.requester, part =>
-      this.note(`Checking ${part} …`),
+      this.progress(`Checking ${part} …`),
     )
     const ok = parts.every(({result}) => result !== 'fail')
     const rows = parts.map(({part, result, detail}) => [part, result === 'fail' ? 'FAIL' : result, oneLine(detail)])

@@ -26,7 +26,7 @@ export default class EngineInstall extends BaseCommand {
     const {engine, options} = await resolveEngine(word, optionsOf(flags))
     const installed = await installEngine(engine, {
       options,
-      log: line => this.note(oneLine(line)),
+      log: line => this.progress(oneLine(line)),
       freePort: async () => (await newPorts(1, {newPorts: true}, engine.ports, [])).kafka[0],
     })
     if (this.asJson) this.json({engine: engine.name, ...installed})

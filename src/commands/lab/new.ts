@@ -72,7 +72,7 @@ function lastStartMs(dir: string): number {
 function starter(name: string): string {
   return `import {lab} from 'chronik/lab'
 
-// Run it:  chronik verify ./${name}.ts      Reference: docs/labs.md and the types of 'chronik/lab'.
+// Run it:  chronik verify ./${name}.ts      Reference: the types of 'chronik/lab'.
 export default lab('${name.replaceAll('-', ' ')}', async ({cluster, load, check, note}) => {
   await load.start({rate: 50, acks: 'all'})
 

@@ -26,7 +26,7 @@ export default class QuorumDescribe extends KafkaCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof QuorumDescribe.flags>): Promise<void> {
     const snapshot = await this.cluster()
-    const quorum = await this.#ask(snapshot)
+    const quorum = await this.waitingFor('a leader of the metadata quorum', this.#describe(snapshot))
     const clusterId = snapshot.attached ? await this.#reportedId(snapshot) : snapshot.clusterId
     if (this.asJson) this.json({clusterId, ...quorum})
     else this.verbatim(flags.replication ? replication(quorum) : status(quorum, clusterId))
@@ -40,7 +40,7 @@ export default class QuorumDescribe extends KafkaCommand {
   }
 
   /** Tries the nodes in turn, repeatedly: only the leader can describe the quorum, and it may be changing. */
-  async #ask(snapshot: Endpoints): Promise<Quorum> {
+  async #describe(snapshot: Endpoints): Promise<Quorum> {
     const cluster = this.clientOf(snapshot)
     const until = nodeClock.monotonicMs() + this.timeoutMs
     try {

@@ -21,11 +21,12 @@ export default class TopicDelete extends KafkaCommand {
       await this.withClient(snapshot, async cluster => {
         await this.topic(cluster, args.name)
         if (!(await this.supports(cluster, DELETE_TOPICS))) throw unsupportedApi('DeleteTopics')
-        const {errorCode, errorMessage, repeated} = await removeTopic(cluster, args.name, this.timeoutMs).catch(
-          error => {
-            throw unreachable(messageOf(error))
-          },
-        )
+        const {errorCode, errorMessage, repeated} = await this.waitingFor(
+          `${args.name} to be deleted`,
+          removeTopic(cluster, args.name, this.timeoutMs),
+        ).catch(error => {
+          throw unreachable(messageOf(error))
+        })
         const gone = repeated && errorCode === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
         if (errorCode !== 0 && !gone) throw refused(nameOf(errorCode), errorMessage)
       })
