@@ -79,7 +79,7 @@ describe('keys', () => {
   })
 
   it('the line names the cluster when it has another name', () => {
-    const five = {...killedLeader(), here: ' -c five', name: 'five'}
+    const five = {...killedLeader(), clusterFlag: ' -c five', name: 'five'}
     expect(press(five, 'L').model.command.line).toBe('chronik kill --leader -c five')
     expect(press(five, 'v').model.question).toBe('verify')
     expect(drawn(press(five, 'v').model, {columns: 80, rows: 24})).toContain('$ chronik verify recovery -c five')
