@@ -37,12 +37,10 @@ const DOWN_MS = 30_000
 export class ClusterHost implements Host {
   readonly #place: ClusterPlace
   readonly #requester: Requester
-  readonly #here: string
 
-  constructor(place: ClusterPlace, requester: Requester, here: string) {
+  constructor(place: ClusterPlace, requester: Requester) {
     this.#place = place
     this.#requester = requester
-    this.#here = here
   }
 
   connect(): Promise<SupervisorClient> {
@@ -136,7 +134,9 @@ export class ClusterHost implements Host {
   }
 
   #clusterArgs(): string[] {
-    return this.#here === '' ? [] : this.#here.trim().split(' ')
+    const {dir} = placeOptions(this.#place)
+    if (dir !== undefined) return ['--dir', dir]
+    return this.#place.name === 'default' ? [] : ['-c', this.#place.name]
   }
 }
 

@@ -11,9 +11,9 @@ import {hasUnicode} from './terminal.ts'
  */
 export async function openSession(
   place: ClusterPlace,
-  o: {here: string; requester: Requester; colour: boolean; fromStart?: boolean; task?: number},
+  o: {clusterFlag: string; requester: Requester; colour: boolean; fromStart?: boolean; task?: number},
 ): Promise<Session> {
-  const {requester: asker, colour, fromStart = false, here, task} = o
+  const {requester, colour, fromStart = false, clusterFlag, task} = o
   // Imported lazily, because it loads ink and react.
   const [{Session}, {initialModel}, {tourFrom}] = await Promise.all([
     import('../tui/session.ts'),
@@ -21,9 +21,9 @@ export async function openSession(
     import('../tui/tour/guide.ts'),
   ])
   const dir = tildePath(place.dir)
-  const model = initialModel({name: place.name, clusterFlag: here, dir, asksOnLeave: fromStart, nowMs: Date.now()})
+  const model = initialModel({name: place.name, clusterFlag, dir, asksOnLeave: fromStart, nowMs: Date.now()})
   const session = new Session({
-    host: new ClusterHost(place, asker, here),
+    host: new ClusterHost(place, requester),
     model: task === undefined ? model : {...model, tour: tourFrom(task)},
     stdin: process.stdin,
     stdout: process.stdout,

@@ -29,8 +29,8 @@ export default class Dashboard extends BaseCommand {
     const place = this.place()
     // Fail before the alternate screen opens if the cluster is not running.
     ;(await this.supervisor()).close()
-    const {requester: asker, colour, clusterFlag: here} = this
-    const session = await openSession(place, {here, requester: asker, colour, fromStart: flags['from-start']})
+    const {requester, colour, clusterFlag} = this
+    const session = await openSession(place, {clusterFlag, requester, colour, fromStart: flags['from-start']})
     const stillRunning = `Cluster ${place.name} is still running. To stop it:`
     this.onInterrupt(() => {
       session.close()

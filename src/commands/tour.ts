@@ -29,9 +29,12 @@ export default class Tour extends BaseCommand {
     this.requester.name = 'tour'
     this.note('Starting a cluster for the tour …')
     const {client, dir} = await scratch({name: 'tour', nodes: 3, disk: 'lossy', wait: true}, this.requester)
-    const {requester: asker, colour} = this
-    const here = ` --dir ${shellWord(dir)}`
-    const session = await openSession({name: 'tour', dir, here}, {here, requester: asker, colour, task: flags.from - 1})
+    const {requester, colour} = this
+    const clusterFlag = ` --dir ${shellWord(dir)}`
+    const session = await openSession(
+      {name: 'tour', dir, here: clusterFlag},
+      {clusterFlag, requester, colour, task: flags.from - 1},
+    )
     const signalled = new Promise<undefined>(resolve => this.onInterrupt(() => resolve(undefined)))
     const left = await Promise.race([session.show(), signalled])
     session.close()
