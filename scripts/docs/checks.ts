@@ -1,18 +1,17 @@
 import {SIM_CHECKS} from '../../src/embedded/sim/checks.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import {SUITES} from '../../src/runner/suites.ts'
-import {code, codeList, generatedPage, prose, table} from './markdown.ts'
+import {code, codeList, prose, table} from './markdown.ts'
 
 const FAMILIES = {D: 'Disks', L: 'Live state', H: 'Client history', P: 'Processes'}
 
-export function checksPage(): string {
-  return generatedPage('Suites and checks', [
-    'A suite or check is n/a on a cluster that lacks a [capability](labs.md#capabilities) it needs.',
+export function checkReference(): string[] {
+  return [
     '## Suites',
     '`chronik verify ls --engine NAME` shows which of these apply to an engine.',
     table(
-      ['Suite', 'Verifies', 'Needs'],
-      SUITES.map(suite => [code(suite.name), prose(suite.proves), codeList(suite.requires ?? [])]),
+      ['Suite', 'Phase', 'Verifies', 'Needs'],
+      SUITES.map(suite => [code(suite.name), String(suite.phase ?? ''), prose(suite.proves), codeList(suite.requires ?? [])]),
     ),
     '## Checks',
     "Reports identify a check by its id. [Labs](labs.md) accept its id or name. The ids E and H mark a lab's own assertions and `check.history`.",
@@ -23,7 +22,7 @@ export function checksPage(): string {
       ['Id', 'Passes if'],
       SIM_CHECKS.filter(({id}) => !CHECKS.has(id)).map(({id, holds}) => [id, prose(holds)]),
     ),
-  ])
+  ]
 }
 
 function checkTable(prefix: string): string {

@@ -2,6 +2,7 @@ import {readFileSync} from 'node:fs'
 import type {Command, Interfaces} from '@oclif/core'
 import {BaseCommand} from '../../src/cli/base.ts'
 import {HELP_PAGES} from '../../src/cli/help/pages.ts'
+import {nodeFlags} from '../../src/cli/nodes.ts'
 import {anchor, code, codeBlock, generatedPage, prose, table} from './markdown.ts'
 
 type Flag = Command.Flag.Cached
@@ -34,13 +35,16 @@ function commandSection(command: Command.Cached): string[] {
   const usage = [command.usage ?? ''].flat().map(line => `chronik ${name} ${line}`.trimEnd())
   const aliases = command.aliases.map(alias => code(`chronik ${spaced(alias)}`))
   const examples = (command.examples ?? []).map(example => (typeof example === 'string' ? example : example.command))
+  const selectsNodes = Object.keys(nodeFlags).every(flag => flag in command.flags)
+  const isOwn = (flag: Flag): boolean => !flag.hidden && !isCommon(flag) && !(selectsNodes && isSelector(flag))
   return [
     `## ${name}`,
     prose(command.summary ?? ''),
     codeBlock(usage.join('\n')),
     ...(command.description ?? '').split('\n').map(prose),
     aliases.length > 0 ? `Alias: ${aliases.join(', ')}` : '',
-    flagTable(Object.values(command.flags).filter(flag => !flag.hidden && !isCommon(flag))),
+    selectsNodes ? 'Takes the [node selectors](#help-selectors).' : '',
+    flagTable(Object.values(command.flags).filter(isOwn)),
     examples.length > 0 ? codeBlock(examples.join('\n'), 'sh') : '',
   ]
 }
@@ -50,6 +54,10 @@ function isCommon(flag: Flag): boolean {
   return Object.entries(BaseCommand.baseFlags).some(
     ([name, {summary}]) => name === flag.name && summary === flag.summary,
   )
+}
+
+function isSelector(flag: Flag): boolean {
+  return Object.entries(nodeFlags).some(([name, {summary}]) => name === flag.name && summary === flag.summary)
 }
 
 function flagTable(flags: Flag[]): string {

@@ -1,10 +1,14 @@
-import {checksPage} from './checks.ts'
+import {readFileSync} from 'node:fs'
+import {checkReference} from './checks.ts'
 import {commandsPage} from './commands.ts'
-import {plantedBugsPage} from './planted-bugs.ts'
+import {withGeneratedPart} from './markdown.ts'
+import {plantedBugReference} from './planted-bugs.ts'
 
-/** The generated pages, by their path in the repository. */
+const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
+
+/** The pages that are wholly or partly generated, by their path in the repository. */
 export const GENERATED_PAGES: Record<string, () => string> = {
   'docs/commands.md': commandsPage,
-  'docs/checks.md': checksPage,
-  'docs/planted-bugs.md': plantedBugsPage,
+  'docs/checks.md': () => withGeneratedPart(read('docs/checks.md'), checkReference()),
+  'docs/self-test.md': () => withGeneratedPart(read('docs/self-test.md'), plantedBugReference()),
 }

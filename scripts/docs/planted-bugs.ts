@@ -2,11 +2,12 @@ import {CONTROLS} from '../../src/embedded/plants/controls.ts'
 import {PLANTS} from '../../src/embedded/plants/index.ts'
 import {namedFor} from '../../src/embedded/sim/task.ts'
 import {SELF_TEST_CASES} from '../../src/runner/self-test-plan.ts'
-import {code, codeList, generatedPage, prose, table} from './markdown.ts'
+import {code, codeList, prose, table} from './markdown.ts'
 
-export function plantedBugsPage(): string {
-  return generatedPage('Planted bugs', [
-    `The [self-tests](self-test.md) run ${PLANTS.length} bugs in the simulator and ${SELF_TEST_CASES.length} on real processes. One of the listed [checks](checks.md) must detect each.`,
+export function plantedBugReference(): string[] {
+  return [
+    '## Planted bugs',
+    `The self-tests run ${PLANTS.length} bugs in the simulator and ${SELF_TEST_CASES.length} on real processes. One of the listed [checks](checks.md) must detect each.`,
     table(
       ['Id', '`--plant`', 'Bug', 'Simulator', 'Real processes'],
       PLANTS.map(plant => [
@@ -23,7 +24,7 @@ export function plantedBugsPage(): string {
       ['Control', 'Change'],
       CONTROLS.map(control => [code(control.name), prose(control.change)]),
     ),
-  ])
+  ]
 }
 
 function onRealProcesses(id: string): string {

@@ -27,8 +27,8 @@ function project(): string {
   return dir
 }
 
-describe('docs/testing.md', {timeout: 180_000}, () => {
-  const text = readFileSync(join(projectRoot, 'docs', 'testing.md'), 'utf8')
+describe('docs/test-clusters.md', {timeout: 180_000}, () => {
+  const text = readFileSync(join(projectRoot, 'docs', 'test-clusters.md'), 'utf8')
   const examples = [...text.matchAll(/^```\w+ (\S+)\n([\s\S]*?)^```$/gm)].map(([, name, code]) => ({name, code}))
   const cwd = project()
   const tmp = join(home.dir, 'tmp')

@@ -34,7 +34,7 @@ export interface ClusterUnderTest {
   /** The replication factor of the test topics. */
   replicas: number
   address(node: NodeId): Address
-  /** The brokers behave like Apache Kafka where docs/kafka.md lists a difference from the embedded broker. */
+  /** The brokers behave like Apache Kafka where docs/embedded-broker.md lists a difference from the embedded broker. */
   foreign?: boolean
   /** Absent: none. */
   leeway?: Leeway
