@@ -11,7 +11,12 @@ export function checkReference(): string[] {
     '`chronik verify ls --engine NAME` shows which of these apply to an engine.',
     table(
       ['Suite', 'Phase', 'Verifies', 'Needs'],
-      SUITES.map(suite => [code(suite.name), String(suite.phase ?? ''), prose(suite.proves), codeList(suite.requires ?? [])]),
+      SUITES.map(suite => [
+        code(suite.name),
+        String(suite.phase ?? ''),
+        prose(suite.proves),
+        codeList(suite.requires ?? []),
+      ]),
     ),
     '## Checks',
     "Reports identify a check by its id. [Labs](labs.md) accept its id or name. The ids E and H mark a lab's own assertions and `check.history`.",
