@@ -24,8 +24,8 @@ export const OPERATION = {
 
 /** The only resource of the type CLUSTER. */
 export const CLUSTER_NAME = 'kafka-cluster'
-export const ANYTHING = '*'
-const ANYBODY = 'User:*'
+export const WILDCARD = '*'
+const ANY_PRINCIPAL = 'User:*'
 
 export interface Acl {
   resourceType: number
@@ -37,7 +37,7 @@ export interface Acl {
   permission: number
 }
 
-/** Who wants to do what to which resource. */
+/** A principal's request to perform an operation on a resource. */
 export interface Access {
   principal: string
   host: string
@@ -46,13 +46,13 @@ export interface Access {
   resourceName: string
 }
 
-/** What also allows an operation. It is never denied by way of another one. */
+/** The operations that imply permission for another one. A denial is never implied. */
 const IMPLIED_BY: ReadonlyMap<number, readonly number[]> = new Map([
   [OPERATION.DESCRIBE, [OPERATION.READ, OPERATION.WRITE, OPERATION.DELETE, OPERATION.ALTER]],
   [OPERATION.DESCRIBE_CONFIGS, [OPERATION.ALTER_CONFIGS]],
 ])
 
-/** A denial counts more than every permission, and what nobody has allowed is denied. */
+/** DENY takes precedence over ALLOW, and the default is to deny. */
 export function isAllowed(acls: Iterable<Acl>, access: Access): boolean {
   let allowed = false
   for (const acl of acls) {
@@ -65,24 +65,24 @@ export function isAllowed(acls: Iterable<Acl>, access: Access): boolean {
   return allowed
 }
 
-/** Does any list name this resource, for whomever? */
+/** Does any ACL match this resource, for any principal? */
 export function isListed(acls: readonly Acl[], resourceType: number, resourceName: string): boolean {
   return acls.some(acl => isOfResource(acl, resourceType, resourceName))
 }
 
 function isOf({host, principal}: Acl, access: Pick<Access, 'host' | 'principal'>): boolean {
-  return (principal === access.principal || principal === ANYBODY) && (host === access.host || host === ANYTHING)
+  return (principal === access.principal || principal === ANY_PRINCIPAL) && (host === access.host || host === WILDCARD)
 }
 
 function isOfResource({patternType, resourceName, resourceType}: Acl, type: number, name: string): boolean {
   if (resourceType !== type) return false
   if (patternType === PATTERN_TYPE.PREFIXED) return name.startsWith(resourceName)
-  return resourceName === name || resourceName === ANYTHING
+  return resourceName === name || resourceName === WILDCARD
 }
 
 /**
- * May they do it to at least one resource of this type, be it one that is still to come? As Kafka's
- * `authorizeByResourceType`: a permission counts unless a denial covers all that it is for.
+ * Is the operation allowed on at least one resource of this type, existing or not? As in Kafka's
+ * `authorizeByResourceType`, an ALLOW counts unless a DENY covers its whole pattern.
  */
 export function isAllowedSomewhere(acls: readonly Acl[], access: Omit<Access, 'resourceName'>): boolean {
   const own = acls.filter(
@@ -95,15 +95,15 @@ export function isAllowedSomewhere(acls: readonly Acl[], access: Omit<Access, 'r
   return own.some(allow => allow.permission === PERMISSION.ALLOW && !denied.some(deny => covers(deny, allow)))
 }
 
-/** Is everything that `allow` is for also under `deny`? */
+/** Does the pattern of `deny` match every resource that the pattern of `allow` does? */
 function covers(deny: Acl, allow: Acl): boolean {
   if (deny.patternType === PATTERN_TYPE.PREFIXED)
-    return allow.resourceName !== ANYTHING && allow.resourceName.startsWith(deny.resourceName)
-  if (deny.resourceName === ANYTHING) return true
+    return allow.resourceName !== WILDCARD && allow.resourceName.startsWith(deny.resourceName)
+  if (deny.resourceName === WILDCARD) return true
   return allow.patternType === PATTERN_TYPE.LITERAL && allow.resourceName === deny.resourceName
 }
 
-/** What DescribeAcls and DeleteAcls look for; null and ANY match everything. */
+/** The filter of DescribeAcls and DeleteAcls. Null and ANY match everything. */
 export type AclFilter = DescribeAclsRequest
 
 export function matches(filter: AclFilter, acl: Acl): boolean {
@@ -118,7 +118,7 @@ export function matches(filter: AclFilter, acl: Acl): boolean {
   )
 }
 
-/** MATCH finds all that decide about a resource of this name, ANY and the others those with this very name. */
+/** MATCH selects every ACL that applies to a resource of this name. Other pattern types compare the name literally. */
 function matchesPattern(name: string | null, patternType: number, acl: Acl): boolean {
   const ofType =
     patternType === PATTERN_TYPE.ANY || patternType === PATTERN_TYPE.MATCH || patternType === acl.patternType
@@ -127,7 +127,7 @@ function matchesPattern(name: string | null, patternType: number, acl: Acl): boo
   return patternType === PATTERN_TYPE.MATCH ? isOfResource(acl, acl.resourceType, name) : acl.resourceName === name
 }
 
-/** Equal lists have equal keys. */
+/** Equal ACLs have equal keys. */
 export function aclKey(acl: Acl): string {
   const {host, operation, patternType, permission, principal, resourceName, resourceType} = acl
   return JSON.stringify([resourceType, patternType, resourceName, principal, host, operation, permission])

@@ -3,7 +3,7 @@ import type {Index} from '../base/ids.ts'
 import {ProtobufReader, ProtobufWriter, varintSize} from './protobuf.ts'
 import {walRecordSize} from './wal-record.ts'
 
-/** Every batch begins with a mark, which stands where the synced bytes end. Batches fill whole sectors. */
+/** Every batch starts with a mark, at the end of the synced bytes. Batches fill whole sectors. */
 export const SECTOR_BYTES = 512
 
 /**
@@ -42,8 +42,8 @@ export function encodeBatchMark(
   recordBytes: number,
   topicBytes: number,
 ): {data: Uint8Array; batchBytes: number} {
-  // The mark contains the length of the batch, and as a varint that length changes the mark's own: longer ones are
-  // tried until it fits.
+  // The mark contains the batch's length as a varint, which affects the mark's own length. So sizes are tried in
+  // ascending order.
   let sectors = Math.max(1, Math.ceil((recordBytes + walRecordSize(topicBytes, 0)) / SECTOR_BYTES))
   for (;;) {
     const batchBytes = sectors * SECTOR_BYTES

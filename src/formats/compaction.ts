@@ -1,14 +1,14 @@
 import type {Index, Offset} from '../base/ids.ts'
 import {ProtobufReader, ProtobufWriter} from './protobuf.ts'
 
-/** How far the leader of a compacted topic's partition wants its log to be compacted. */
+/** The leader's command to compact a partition's log up to an index. */
 export interface CompactionOrder {
   /** The last entry that is compacted, and the offset after its records. */
   index: Index
   offset: Offset
-  /** Tombstones below this offset go, too. */
+  /** Tombstones below this offset are removed. */
   tombstonesBelow: Offset
-  /** When the leader decided it. */
+  /** The time of the leader's decision. */
   atMs: number
 }
 

@@ -10,7 +10,7 @@ export const CONTEXT_LOG_START = Uint8Array.of(2)
 export const CONTEXT_METADATA = Uint8Array.of(3)
 export const CONTEXT_COMPACTION = Uint8Array.of(4)
 
-/** What has configurations besides topics. */
+/** The resource types, other than topics, that have configurations. */
 export type Configurable = 'broker' | 'group'
 
 /**
@@ -21,27 +21,27 @@ export type Configurable = 'broker' | 'group'
 export type MetadataCommand = {
   id: string
   /**
-   * Of a command that names `replicas`: it is refused if one of them has left meanwhile. Absent in commands of earlier
-   * versions, which are applied as they were then.
+   * The command is rejected if one of its `replicas` has left the cluster. Absent in commands of earlier versions,
+   * which must replay as before.
    */
   unlessLeft?: true
 } & (
   | {do: 'register-broker'; node: NodeId; directoryId: string; host: string; port: number}
   /**
-   * A node with this directory may join. It becomes a voter of this group, and a replica of partitions that lack one. A
-   * directory that was retired stays out.
+   * Admits a node with this directory as a voter of this group, and as a replica of partitions that lack one. A retired
+   * directory is rejected.
    */
   | {do: 'admit-broker'; node: NodeId; directoryId: string}
   /**
-   * A node leaves every group; only with this directory, if one is given. Others take over its replicas where they have
-   * room, unless it `returns` with another disk. The lab repeats the order until it is answered; naming the directory
-   * keeps a late one from removing the new disk.
+   * Removes a node from every group; if a directory is given, only while the node has it. Other nodes take over its
+   * replicas where possible, unless it `returns` with another disk. The lab retries this command, so the directory
+   * keeps a late retry from removing the new disk.
    */
   | {do: 'retire-broker'; node: NodeId; returns: boolean; directoryId?: string}
   /**
-   * `alike`: names that differ only in case, or in `.` and `_`, are looked for. Absent in commands of the first
-   * version, which are applied as they were then. `led`: the first replica of each partition leads it from the
-   * beginning, without an election; later versions alone say so.
+   * `alike`: also checks for names that differ only in case, or in `.` and `_`. `led`: the first replica of each
+   * partition starts as its leader, without an election. Both are absent in commands of earlier versions, which must
+   * replay as before.
    */
   | {
       do: 'create-topic'
@@ -65,18 +65,18 @@ export type MetadataCommand = {
     }
   /** The same for a group, for a broker by its number, or for all brokers by the empty name. */
   | {do: 'configure'; of: Configurable; name: string; was: Record<string, string>; configs: Record<string, string>}
-  /** Other nodes get a partition. Only when it is still assigned to `was`. */
+  /** Reassigns a partition, but only if its replicas are still `was`. */
   | {do: 'reassign'; topic: string; topicId: string; partition: number; was: NodeId[]; replicas: NodeId[]}
-  /** The members of the partition's group are those that it is assigned to. */
+  /** The members of the partition's Raft group now match its assignment. */
   | {do: 'end-reassignment'; topic: string; topicId: string; partition: number; replicas: NodeId[]}
   | {do: 'producer-ids'; node: NodeId; count: number}
-  /** A change without a credential removes it. `first`: only when there never was another such command. */
+  /** A change without a credential removes it. `first`: applies only if there was no earlier command of this kind. */
   | {
       do: 'change-credentials'
       changes: Array<{user: string; mechanism: ScramMechanism; credential?: ScramCredential}>
       first?: true
     }
-  /** `remove` first. */
+  /** Removals are applied before additions. */
   | {do: 'change-acls'; add: Acl[]; remove: Acl[]}
   | {do: 'change-quotas'; changes: QuotaChange[]}
 )
@@ -102,7 +102,7 @@ const acl = (c: Fields): boolean =>
 const ofTopic = (c: Fields): boolean => text(c.topic) && text(c.topicId)
 
 /** The fields that each command needs. */
-const WHOLE: Record<MetadataCommand['do'], (c: Fields) => boolean> = {
+const HAS_REQUIRED_FIELDS: Record<MetadataCommand['do'], (c: Fields) => boolean> = {
   'register-broker': c => whole(c.node) && text(c.directoryId) && text(c.host) && whole(c.port),
   'admit-broker': c => whole(c.node) && text(c.directoryId),
   'retire-broker': c =>
@@ -137,13 +137,15 @@ export function decodeMetadataCommand(bytes: Uint8Array): MetadataCommand | unde
     const value = JSON.parse(fromUtf8(bytes)) as Fields | null
     if (typeof value !== 'object' || value === null || !text(value.id) || !text(value.do)) return undefined
     const kind = value.do as MetadataCommand['do']
-    return Object.hasOwn(WHOLE, kind) && WHOLE[kind](value) ? (value as unknown as MetadataCommand) : undefined
+    return Object.hasOwn(HAS_REQUIRED_FIELDS, kind) && HAS_REQUIRED_FIELDS[kind](value)
+      ? (value as unknown as MetadataCommand)
+      : undefined
   } catch {
     return undefined
   }
 }
 
-/** The command in words: `create topic orders, 3 partitions`. */
+/** For example `create topic orders, 3 partitions`. */
 export function describeMetadataCommand(bytes: Uint8Array): string {
   const command = decodeMetadataCommand(bytes)
   switch (command?.do) {
@@ -164,9 +166,9 @@ export function describeMetadataCommand(bytes: Uint8Array): string {
     case 'configure':
       return command.name === '' ? 'configure all brokers' : `configure ${command.of} ${command.name}`
     case 'reassign':
-      return `reassign ${command.topic}/${command.partition} to ${inWords(command.replicas)}`
+      return `reassign ${command.topic}/${command.partition} to ${nodeList(command.replicas)}`
     case 'end-reassignment':
-      return `${command.topic}/${command.partition} is on ${inWords(command.replicas)}`
+      return `${command.topic}/${command.partition} is on ${nodeList(command.replicas)}`
     case 'producer-ids':
       return `${command.count} producer ids for n${command.node}`
     case 'change-credentials':
@@ -180,4 +182,4 @@ export function describeMetadataCommand(bytes: Uint8Array): string {
   }
 }
 
-const inWords = (replicas: readonly NodeId[]): string => replicas.map(node => `n${node}`).join(' ')
+const nodeList = (replicas: readonly NodeId[]): string => replicas.map(node => `n${node}`).join(' ')

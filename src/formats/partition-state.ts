@@ -2,7 +2,7 @@ import {EMPTY} from '../base/bytes.ts'
 import type {Index, Offset, Term} from '../base/ids.ts'
 import {ProtobufError, ProtobufReader, ProtobufWriter} from './protobuf.ts'
 
-/** 2: there are batches that a compaction has left, which a reader of version 1 would miss. */
+/** Version 2 has batches that a compaction kept, which a reader of version 1 would miss. */
 const VERSIONS = [1, 2]
 
 /** What a replica of a partition has applied, as stored in snapshots. */
@@ -20,11 +20,11 @@ export interface PartitionState {
   values: readonly KeyedValue[]
   /** The transactions that were aborted and whose records are in the log, by their last offset. */
   aborted: readonly AbortedTransaction[]
-  /** Of a topic with `values`: the records of transactions that are open, by producer id. */
+  /** For a topic with `values`: the records of open transactions, by producer id. */
   undecided: ReadonlyArray<{producerId: number; records: readonly KeyedValue[]}>
-  /** The newest order to compact the log; absent while there was none. */
+  /** The latest compaction command, if any. */
   compaction?: CompactionState
-  /** What compactions have left of the batches before the log's first entry. Absent: nothing. */
+  /** The batches before the log's first entry that compaction has kept. */
   kept?: readonly Uint8Array[]
 }
 
@@ -33,9 +33,9 @@ export interface CompactionState {
   index: Index
   offset: Offset
   tombstonesBelow: Offset
-  /** The log start when the order was given. */
+  /** The log start at the time of the command. */
   logStart: Offset
-  /** Earlier orders and this one: when everything below an offset had been compacted. Ascending. */
+  /** For this and earlier commands, ascending: the time when everything below an offset had been compacted. */
   passed: ReadonlyArray<{offset: Offset; atMs: number}>
 }
 
@@ -59,7 +59,7 @@ export interface KeyedValue {
 export interface AbortedTransaction {
   producerId: number
   firstOffset: Offset
-  /** Where the marker lies that ended it. */
+  /** The offset of its abort marker. */
   lastOffset: Offset
 }
 

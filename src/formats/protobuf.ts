@@ -20,9 +20,9 @@ export class ProtobufWriter {
   #bytes: Uint8Array
   #at = 0
 
-  /** `room`: the bytes to begin with, or how many. */
-  constructor(room: number | Uint8Array = 256) {
-    this.#bytes = typeof room === 'number' ? new Uint8Array(room) : room
+  /** `initial`: the buffer to start with, or its size. */
+  constructor(initial: number | Uint8Array = 256) {
+    this.#bytes = typeof initial === 'number' ? new Uint8Array(initial) : initial
   }
 
   get length(): number {
@@ -175,25 +175,25 @@ export class ProtobufReader {
 
   varint(): number {
     const {bytes} = this
-    const begun = this.at
-    if (begun < this.end && bytes[begun] < 128) return bytes[this.at++]
-    if (begun + 1 < this.end && bytes[begun + 1] < 128) {
-      this.at = begun + 2
-      return (bytes[begun] & 127) | (bytes[begun + 1] << 7)
+    const start = this.at
+    if (start < this.end && bytes[start] < 128) return bytes[this.at++]
+    if (start + 1 < this.end && bytes[start + 1] < 128) {
+      this.at = start + 2
+      return (bytes[start] & 127) | (bytes[start + 1] << 7)
     }
     let value = 0
     let scale = 1
     for (let i = 0; i < 10; i++) {
-      if (this.at >= this.end) throw new ProtobufError(begun, 'varint ends early')
+      if (this.at >= this.end) throw new ProtobufError(start, 'varint ends early')
       const byte = bytes[this.at++]
       value += (byte & 127) * scale
       scale *= 128
       if (byte < 128) {
-        if (!Number.isSafeInteger(value)) throw new ProtobufError(begun, 'number beyond 2^53')
+        if (!Number.isSafeInteger(value)) throw new ProtobufError(start, 'number beyond 2^53')
         return value
       }
     }
-    throw new ProtobufError(begun, 'varint of more than 10 bytes')
+    throw new ProtobufError(start, 'varint of more than 10 bytes')
   }
 
   number(): number {
@@ -204,10 +204,10 @@ export class ProtobufReader {
   /** A view, not a copy. */
   view(): Uint8Array {
     if (this.wire !== 2) throw wrongWire(this, 2)
-    const begun = this.at
+    const start = this.at
     const length = this.varint()
     if (length > this.end - this.at)
-      throw new ProtobufError(begun, `length ${length} of ${this.end - this.at} bytes left`)
+      throw new ProtobufError(start, `length ${length} of ${this.end - this.at} bytes left`)
     this.at += length
     return this.bytes.subarray(this.at - length, this.at)
   }
@@ -224,11 +224,11 @@ export class ProtobufReader {
       into.push(this.varint())
       return
     }
-    const begun = this.at
+    const start = this.at
     const inner = this.view()
     const reader = new ProtobufReader(this.bytes, this.at - inner.length, this.at)
     while (reader.at < reader.end) into.push(reader.varint())
-    if (reader.at !== this.at) throw new ProtobufError(begun, 'packed numbers overrun their length')
+    if (reader.at !== this.at) throw new ProtobufError(start, 'packed numbers overrun their length')
   }
 
   fixed32(): number {

@@ -1,10 +1,7 @@
-/**
- * Whom a quota is for, by `user`, `client-id` or `ip`; sorted by type. Without a name: everybody who has no quota of
- * their own.
- */
+/** The entity of a quota: `user`, `client-id` or `ip`, sorted by type. Without a name, it is the default entity. */
 export type QuotaEntity = ReadonlyArray<{type: string; name: string | null}>
 
-/** What is set for one entity, by Kafka's names: `producer_byte_rate`. */
+/** The quotas of one entity, by Kafka's names, such as `producer_byte_rate`. */
 export interface Quota {
   entity: QuotaEntity
   values: Readonly<Record<string, number>>

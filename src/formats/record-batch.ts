@@ -87,7 +87,7 @@ const LOG_APPEND_TIME = 0x08
 
 /**
  * Checks a producer's batch before it is accepted: magic, sizes, CRC-32C, counts, producer and every record. `bytes`
- * must be exactly one batch. Compressed records are checked when they are unpacked (`checkRecords`).
+ * must be exactly one batch. Compressed records are checked when they are decompressed (`checkRecords`).
  */
 export function checkBatch(bytes: Uint8Array): BatchRefusal | undefined {
   if (bytes.length < BATCH_HEADER_BYTES) return corrupt(`${bytes.length} bytes are not a record batch`)
@@ -122,7 +122,7 @@ export function checkBatch(bytes: Uint8Array): BatchRefusal | undefined {
 }
 
 /**
- * Checks the unpacked records of a batch: all complete, in order, and nothing after the last. Every consumer has to be
+ * Checks the decompressed records of a batch: all complete, in order, and nothing after the last. Every consumer has to be
  * able to read what is accepted here.
  */
 export function checkRecords(bytes: Uint8Array, count: number): BatchRefusal | undefined {
@@ -132,7 +132,7 @@ export function checkRecords(bytes: Uint8Array, count: number): BatchRefusal | u
     const length = cursor.next(bytes.length)
     const end = cursor.at + length
     if (cursor.failed || length < RECORD_BYTES_MIN - 1 || end > bytes.length)
-      return invalid(`record ${n} has no sound length`)
+      return invalid(`record ${n} has no valid length`)
     cursor.at++
     cursor.next(end)
     const delta = cursor.next(end)
@@ -224,7 +224,7 @@ export function stampAppendTime(bytes: Uint8Array, appendedMs: number): void {
   view.setUint32(CRC_AT, crc32c(bytes, ATTRIBUTES_AT))
 }
 
-/** The same batch with its records packed otherwise. */
+/** The same batch with another compression codec. */
 export function repackBatch(batch: Uint8Array, compression: Compression, records: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(BATCH_HEADER_BYTES + records.length)
   bytes.set(batch.subarray(0, BATCH_HEADER_BYTES))
@@ -257,7 +257,7 @@ export function* iterateRecords(bytes: Uint8Array, from = 0): Generator<KafkaRec
   yield* recordsIn(bytes.subarray(Math.min(from + BATCH_HEADER_BYTES, end), end), header)
 }
 
-/** The records of a batch, unpacked if need be, up to the first that cannot be read. */
+/** The records of a batch, decompressed if necessary, up to the first that cannot be read. */
 export function* recordsIn(
   bytes: Uint8Array,
   header: Pick<BatchHeader, 'recordCount' | 'baseOffset' | 'baseTimestamp' | 'maxTimestamp' | 'attributes'>,
@@ -334,7 +334,7 @@ export interface NewRecord {
   timestamp: number
 }
 
-/** Makes an uncompressed batch. The group coordinator, the `client` room and tests use it. */
+/** Encodes an uncompressed batch. */
 export function encodeBatch(batch: {
   records: readonly NewRecord[]
   producerId?: number

@@ -1,11 +1,11 @@
 import {fromUtf8, utf8} from '../base/bytes.ts'
 import {digestOf, type HashName, hmacOf, pbkdf2Of, sameDigest} from '../base/hash.ts'
 
-/** SCRAM (RFC 5802, RFC 7677) as Kafka speaks it: without channel binding. */
+/** SCRAM (RFC 5802, RFC 7677) as in Kafka: without channel binding. */
 export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 export type ScramMechanism = (typeof SCRAM_MECHANISMS)[number]
 
-/** What is kept of a password. Bytes are base64, as in the messages. */
+/** The stored form of a password. Bytes are base64, as in the messages. */
 export interface ScramCredential {
   iterations: number
   salt: string
@@ -20,7 +20,7 @@ export const ITERATIONS_MAX = 16_384
 const fromBase64 = (text: string): Uint8Array => Buffer.from(text, 'base64')
 const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64')
 
-/** `salted`: what PBKDF2 makes of the password. Clients that change one send nothing else of it. */
+/** `salted`: the PBKDF2 of the password, which is all that a client sends to change it. */
 export function credentialOfSalted(
   mechanism: ScramMechanism,
   salted: Uint8Array,
@@ -60,7 +60,7 @@ export interface ClientFirst {
   bare: string
 }
 
-/** Undefined: the bytes are no such message, or ask for what Kafka does not have. */
+/** Undefined if the message is malformed, or requests a feature that Kafka does not support. */
 export function readClientFirst(bytes: Uint8Array): ClientFirst | undefined {
   const match = /^n,(?:a=([^,]*))?,(n=((?:[^,=]|=2C|=3D)+),r=([\x21-\x2b\x2d-\x7e]+)(?:,.*)?)$/.exec(fromUtf8(bytes))
   if (!match) return undefined
@@ -69,13 +69,13 @@ export function readClientFirst(bytes: Uint8Array): ClientFirst | undefined {
   return {user: name.replaceAll('=2C', ',').replaceAll('=3D', '='), nonce, bare}
 }
 
-/** One exchange, from the side of the server. `nonce`: its own part, which nobody can guess. */
+/** The server's side of one exchange. `nonce`: the server's part, which must be unpredictable. */
 export class ScramExchange {
   readonly #hash: HashName
   readonly #credential: ScramCredential
   readonly #first: ClientFirst
   readonly #nonce: string
-  /** What the client is answered first. */
+  /** The server-first message. */
   readonly challenge: string
 
   constructor(mechanism: ScramMechanism, credential: ScramCredential, first: ClientFirst, nonce: string) {
@@ -86,21 +86,21 @@ export class ScramExchange {
     this.challenge = `r=${this.#nonce},s=${credential.salt},i=${credential.iterations}`
   }
 
-  /** The signature that proves the server, or undefined when the client did not prove itself. */
+  /** Returns the server-final message, or undefined if the client's proof is invalid. */
   finish(bytes: Uint8Array): string | undefined {
     const match = /^(c=([A-Za-z0-9+/=]*),r=([^,]+)(?:,.*)?),p=([A-Za-z0-9+/=]+)$/.exec(fromUtf8(bytes))
     if (!match) return undefined
-    const [, unproven, binding, nonce, proof] = match
+    const [, withoutProof, binding, nonce, proof] = match
     if (nonce !== this.#nonce || !fromUtf8(fromBase64(binding)).startsWith('n,')) return undefined
     const {storedKey, serverKey} = this.#credential
-    const said = utf8(`${this.#first.bare},${this.challenge},${unproven}`)
+    const authMessage = utf8(`${this.#first.bare},${this.challenge},${withoutProof}`)
     const stored = fromBase64(storedKey)
-    const signature = hmacOf(this.#hash, stored, said)
+    const signature = hmacOf(this.#hash, stored, authMessage)
     const proven = fromBase64(proof)
     if (proven.length !== signature.length) return undefined
     const clientKey = proven.map((byte, i) => byte ^ signature[i])
     if (!sameDigest(digestOf(this.#hash, clientKey), stored)) return undefined
-    return `v=${toBase64(hmacOf(this.#hash, fromBase64(serverKey), said))}`
+    return `v=${toBase64(hmacOf(this.#hash, fromBase64(serverKey), authMessage))}`
   }
 }
 
@@ -114,8 +114,8 @@ export function clientFirst(user: string, nonce: string): ClientFirst & {message
 }
 
 /**
- * The client's response to a challenge, and the signature with which the server must then prove itself. Undefined: the
- * challenge is invalid. Like Kafka's own client, this does not normalise the password.
+ * The client-final message, and the server signature to expect. Undefined if the challenge is invalid. Like Kafka's own
+ * client, this does not normalise the password.
  */
 export function clientFinal(
   mechanism: ScramMechanism,
@@ -129,12 +129,12 @@ export function clientFinal(
     return undefined
   const hash = HASHES[mechanism]
   const salted = pbkdf2Of(hash, utf8(password), fromBase64(encodedSalt), iterations)
-  const unproven = `c=${toBase64(utf8('n,,'))},r=${nonce}`
-  const transcript = utf8(`${first.bare},${challenge},${unproven}`)
+  const withoutProof = `c=${toBase64(utf8('n,,'))},r=${nonce}`
+  const transcript = utf8(`${first.bare},${challenge},${withoutProof}`)
   const clientKey = hmacOf(hash, salted, utf8('Client Key'))
   const mask = hmacOf(hash, digestOf(hash, clientKey), transcript)
   return {
-    message: `${unproven},p=${toBase64(clientKey.map((byte, i) => byte ^ mask[i]))}`,
+    message: `${withoutProof},p=${toBase64(clientKey.map((byte, i) => byte ^ mask[i]))}`,
     signature: `v=${toBase64(hmacOf(hash, hmacOf(hash, salted, utf8('Server Key')), transcript))}`,
   }
 }

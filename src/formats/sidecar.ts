@@ -8,10 +8,7 @@ const VERSION = 1
 /** Twice the difference of two times below this limit is still exact. */
 const TIME_END_MS = 2 ** 51
 
-/**
- * The entries of the log that lie in a segment when it is sealed, column by column; their indexes begin with `first`
- * and have no gaps.
- */
+/** The live entries of a segment when it is sealed, by column. Their indexes start at `first` and have no gaps. */
 export interface EntryTable {
   first: Index
   terms: Term[]
@@ -37,16 +34,12 @@ export interface SegmentState {
 }
 
 /**
- * A sidecar spares a start the reading of its sealed segment. It is a cache: when it is missing or does not match, it
- * is made anew from the segment.
+ * A cache that lets recovery skip a sealed segment. If it is missing or does not match, it is rebuilt from the segment.
  */
 export interface Sidecar extends SegmentState {
   logId: Uint8Array
   segment: number
-  /**
-   * About the segment: its length, where its seal stands, the CRC-32 of all its bytes, and how many batches and records
-   * (marks included) it holds.
-   */
+  /** The segment's length, seal position and CRC-32, and its numbers of batches and records (marks included). */
   bytes: number
   sealAt: number
   crc32: number
@@ -78,7 +71,7 @@ export function encodeSidecar(sidecar: Omit<Sidecar, 'entries' | 'batches'>, ent
   return w.finish()
 }
 
-/** Decodes a sidecar; a text says why the bytes are not one. Log id and state are views of `bytes`. */
+/** Decodes a sidecar, or returns why it is invalid. Log id and state are views of `bytes`. */
 export function decodeSidecar(bytes: Uint8Array): Sidecar | string {
   const found: Omit<Sidecar, 'crc32' | 'entries' | 'batches' | 'state'> & Partial<Sidecar> = {
     logId: EMPTY,
@@ -89,11 +82,11 @@ export function decodeSidecar(bytes: Uint8Array): Sidecar | string {
     records: 0,
   }
   let version = 0
-  let sound: boolean | undefined
+  let crcOk: boolean | undefined
   try {
     const r = new ProtobufReader(bytes)
     while (r.next()) {
-      if (sound !== undefined) return 'bytes follow its CRC'
+      if (crcOk !== undefined) return 'bytes follow its CRC'
       if (r.field === 1) version = r.number()
       else if (r.field === 2) found.logId = r.view()
       else if (r.field === 3) found.segment = r.number()
@@ -105,14 +98,14 @@ export function decodeSidecar(bytes: Uint8Array): Sidecar | string {
       else if (r.field === 9) found.entries = entriesIn(r.nested())
       else if (r.field === 10) found.batches = batchesIn(r.nested())
       else if (r.field === 11) found.state = decodeSnapshot(r.nested())
-      else if (r.field === 16) sound = r.fixed32() === crc32(bytes.subarray(0, r.tagAt))
+      else if (r.field === 16) crcOk = r.fixed32() === crc32(bytes.subarray(0, r.tagAt))
       else r.skip()
     }
   } catch (error) {
     return `it does not parse (${(error as Error).message})`
   }
-  if (sound === undefined) return 'it has no CRC'
-  if (!sound) return 'its CRC is wrong'
+  if (crcOk === undefined) return 'it has no CRC'
+  if (!crcOk) return 'its CRC is wrong'
   if (version !== VERSION) return `it is of version ${version}, this reads ${VERSION}`
   const {entries, batches = {indexes: [], baseOffsets: [], maxTimestampsMs: []}, state} = found
   if (found.crc32 === undefined || !entries || !state) return 'it lacks a field'
@@ -121,7 +114,7 @@ export function decodeSidecar(bytes: Uint8Array): Sidecar | string {
 
 /**
  * Number of entries and their first index; then for each entry, as varints: how much its term grew, the gap between it
- * and the record before it, and its length. Undefined when terms or places decrease, which no sound log has.
+ * and the record before it, and its length. Undefined when terms or places decrease, which no valid log has.
  */
 export function encodeEntryTable({ats, first, lengths, terms}: EntryTable): Uint8Array | undefined {
   const w = new ProtobufWriter(6 * terms.length + 16)
@@ -159,7 +152,7 @@ function entriesIn(r: ProtobufReader): EntryTable {
 
 /**
  * Number of batches; then for each, as varints: the increase of its index and base offset, and the change of its time
- * (zigzag). Undefined when a number does not fit, such as a nonsensical time that a client sent.
+ * (zigzag). Undefined if a number does not fit, such as an extreme timestamp from a client.
  */
 export function encodeBatchTable({baseOffsets, indexes, maxTimestampsMs}: BatchTable): Uint8Array | undefined {
   const w = new ProtobufWriter(6 * indexes.length + 16)

@@ -17,10 +17,7 @@ export function encodeSnapshotFile(snapshot: Snapshot): Uint8Array {
   return w.finish()
 }
 
-/**
- * The snapshot in these bytes; a text says why they are not the sound snapshot of (index, term). Its data is a view of
- * `bytes`.
- */
+/** Decodes the snapshot of (index, term), or returns why it is invalid. Its data is a view of `bytes`. */
 export function readSnapshotFile(bytes: Uint8Array, wanted: {index: Index; term: Term}): Snapshot | string {
   try {
     const r = new ProtobufReader(bytes)

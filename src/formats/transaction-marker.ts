@@ -9,7 +9,7 @@ export interface TransactionMarker {
   producerId: number
   producerEpoch: number
   committed: boolean
-  /** Grows with every coordinator of the producer: one that was replaced cannot end a later transaction. */
+  /** Increases with each new coordinator, which fences the previous one. */
   coordinatorEpoch: number
 }
 
@@ -32,7 +32,7 @@ export function encodeMarker(marker: TransactionMarker, timestamp: number): Uint
   })
 }
 
-/** Undefined: the batch ends no transaction. */
+/** Undefined if the batch is not a transaction marker. */
 export function readMarker(batch: Uint8Array): TransactionMarker | undefined {
   const {control, producerEpoch, producerId} = readBatchHeader(batch)
   if (!control) return undefined

@@ -23,7 +23,7 @@ export interface WalRecordV1 {
   headers: number
 }
 
-/** The fields of a complete record; a text says why they do not match. */
+/** Decodes a complete record, or returns why its fields are inconsistent. */
 export function decodeWalRecordV1(bytes: Uint8Array): WalRecordV1 | string {
   if (bytes.length < V1_FIXED_BYTES) return `length ${bytes.length}`
   const view = viewOf(bytes)

@@ -37,7 +37,7 @@ export interface WalRecord {
   crc32: number
 }
 
-/** What was found at a place in a file. Damage is a value, not an exception: any disk may hold it. */
+/** The result of scanning one position. Damage is a value, not an exception, because any disk may have it. */
 export type ScannedRecord =
   | {found: 'record'; bytes: number; record: WalRecord}
   /** The bytes end inside the record. `bytes` is its size when the header can be trusted, else 0. */
@@ -48,7 +48,7 @@ export function walRecordSize(topicBytes: number, dataBytes: number): number {
   return FIXED_BYTES + topicBytes + dataBytes
 }
 
-/** Writes a record at `at` and returns the offset after it. `into` must have room for `walRecordSize`. */
+/** Writes a record at `at` and returns the offset after it. `into` must have `walRecordSize` bytes free there. */
 export function writeWalRecord(
   into: Uint8Array,
   at: number,

@@ -2,14 +2,14 @@ import {gunzipSync} from 'node:zlib'
 import type {Compression} from '../record-batch.ts'
 
 /**
- * The default limit for an unpacked batch: a hundred times the largest batch that Kafka's brokers accept by default.
+ * The default limit for a decompressed batch: a hundred times the largest batch that Kafka's brokers accept by default.
  */
 export const PLAIN_BYTES_MAX = 128 * 1024 * 1024
 
 /** Throws `Oversized` before it produces more than `max` bytes. */
 export type Decompress = (compressed: Uint8Array, max?: number) => Uint8Array
 
-/** The batch is larger than its reader accepts, though it may be sound. */
+/** The batch is larger than its reader accepts, though it may be valid. */
 export class Oversized extends Error {
   constructor(max: number) {
     super(`it holds more than ${max} bytes`)
@@ -55,19 +55,19 @@ const LOADERS: Partial<Record<Compression, () => Promise<Decompress>>> = {
     await zstd.init()
     return (bytes, max = PLAIN_BYTES_MAX) => {
       if (zstdContentBytes(bytes) > max) throw new Oversized(max)
-      // A frame need not say how large its content is; then more and more room is tried.
-      for (let room = Math.min(max, Math.max(1 << 20, 32 * bytes.length)); ; room = Math.min(max, 8 * room))
+      // A frame may omit its content size, so the buffer grows until the content fits.
+      for (let capacity = Math.min(max, Math.max(1 << 20, 32 * bytes.length)); ; capacity = Math.min(max, 8 * capacity))
         try {
-          return zstd.decompress(bytes, {defaultHeapSize: room})
+          return zstd.decompress(bytes, {defaultHeapSize: capacity})
         } catch (error) {
-          if (!(error as Error).message.endsWith(ZSTD_NO_ROOM)) throw error
-          if (room === max) throw new Oversized(max)
+          if (!(error as Error).message.endsWith(ZSTD_BUFFER_TOO_SMALL)) throw error
+          if (capacity === max) throw new Oversized(max)
         }
     }
   },
 }
 /** ZSTD_error_dstSize_tooSmall, as a result: -70. */
-const ZSTD_NO_ROOM = 'code -70'
+const ZSTD_BUFFER_TOO_SMALL = 'code -70'
 
 /** Loaded once per process, because the zstd package returns wrong bytes when it is initialized twice. */
 const loaded = new Map<Compression, Promise<Decompress | undefined>>()
@@ -84,7 +84,7 @@ export async function loadCodec(codecs: Codecs, name: Compression): Promise<Deco
 const LZ4_MAGIC = 0x184d2204
 
 /**
- * The unpacked size of an LZ4 frame, by the lengths in its blocks, without unpacking it. 0 when it is not an LZ4 frame.
+ * The decompressed size of an LZ4 frame, by the lengths in its blocks, without decompressing it. 0 when it is not an LZ4 frame.
  */
 function lz4PlainBytes(frame: Uint8Array): number {
   const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength)
@@ -156,7 +156,7 @@ function decompressSnappy(bytes: Uint8Array, max: number, decompress: (block: Bu
   return Buffer.concat(blocks)
 }
 
-/** A snappy block begins with its unpacked length as a varint. */
+/** A snappy block begins with its decompressed length as a varint. */
 function snappyPlainBytes(block: Uint8Array): number {
   let value = 0
   for (let i = 0; i < 5; i++) {

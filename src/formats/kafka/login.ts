@@ -19,8 +19,8 @@ export const LOGIN_CORRELATION = 0
 const HEAD_BYTES = 4
 
 /**
- * What a client sends before anything else to log in with SASL/PLAIN, each request after the answer to the one before.
- * Only for connections with TLS.
+ * The first requests of a client that authenticates with SASL/PLAIN. Each is sent after the previous response. Only for
+ * TLS connections.
  */
 export function loginFrames({username, password}: Login): Uint8Array[] {
   return [handshakeFrame('PLAIN'), authenticateFrame(`\0${username}\0${password}`)]
@@ -45,7 +45,7 @@ export function authenticateIn(response: Uint8Array): authenticateResponses.Sasl
   return authenticateResponses.readSaslAuthenticateResponse(new WireReader(response, HEAD_BYTES), AUTHENTICATE.version)
 }
 
-/** Does the response to this one of the `loginFrames` end the attempt? */
+/** Does the response to `loginFrames[step]` reject the login? */
 export function isLoginRefused(response: Uint8Array, step: number): boolean {
   return (step === 0 ? handshakeIn : authenticateIn)(response).errorCode !== KafkaError.NONE
 }

@@ -18,7 +18,7 @@ export type Init<T> = T extends Uint8Array
       ? {readonly [K in keyof T]?: Init<T[K]>}
       : T
 
-/** Bytes that violate Kafka's protocol, with the place. */
+/** A violation of Kafka's protocol, with its position. */
 export class WireError extends Error {
   readonly at: number
 
@@ -199,9 +199,9 @@ export class WireWriter {
   #view: DataView
   #at = 0
 
-  /** `room`: the bytes to begin with, or how many. */
-  constructor(room: number | Uint8Array = 512) {
-    this.#bytes = typeof room === 'number' ? new Uint8Array(room) : room
+  /** `initial`: the buffer to start with, or its size. */
+  constructor(initial: number | Uint8Array = 512) {
+    this.#bytes = typeof initial === 'number' ? new Uint8Array(initial) : initial
     this.#view = viewOf(this.#bytes)
   }
 
@@ -307,7 +307,7 @@ export class WireWriter {
     if (value) for (const item of value) write(item)
   }
 
-  /** A struct, after a byte that says whether there is one. */
+  /** A nullable struct, which is preceded by a presence byte. */
   nullable<T>(value: T | null, write: (value: T) => void): void {
     this.int8(value === null ? -1 : 1)
     if (value !== null) write(value)

@@ -1,11 +1,11 @@
 import {
-  ANYTHING,
   CLUSTER_NAME,
   isAllowed,
   isAllowedSomewhere,
   isListed,
   OPERATION,
   RESOURCE_TYPE,
+  WILDCARD,
 } from '../../../../formats/acl.ts'
 import {KafkaError} from '../../../../formats/kafka/errors.ts'
 import type {Backend} from '../../backend.ts'
@@ -59,7 +59,7 @@ export function mayOf(backend: Backend, principal: string, remote: string): May 
     transaction: of(RESOURCE_TYPE.TRANSACTIONAL_ID),
     cluster: operation => cluster(operation, CLUSTER_NAME),
     someTopic: operation =>
-      isOpen(RESOURCE_TYPE.TOPIC, ANYTHING) ||
+      isOpen(RESOURCE_TYPE.TOPIC, WILDCARD) ||
       noted(isAllowedSomewhere(backend.acls(), {...access, operation, resourceType: RESOURCE_TYPE.TOPIC})),
   }
   return may
