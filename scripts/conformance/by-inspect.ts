@@ -20,9 +20,14 @@ export function byInspect(
     segments: segmentFiles(files, dir, group.partition),
     listing: logId ? {listed: logId} : 'unlisted',
   }
-  const {begunAnew, confState, installed, interruptedRotation, marked, reading} = readGroup(files, place, path =>
-    path.replace(`${dir}/`, ''),
-  )
+  const {
+    recreated: begunAnew,
+    confState,
+    installed,
+    interruptedRotation,
+    marked,
+    reading,
+  } = readGroup(files, place, path => path.replace(`${dir}/`, ''))
   if (!marked) return {verdict: 'refused', why: "files of another writer in a group's directory"}
   if (reading.damage.length > 0) return {verdict: 'refused', ...reading.damage[0]}
   const {commit, term, vote} = reading.hardState ?? {term: 0, vote: 0, commit: 0}

@@ -71,10 +71,10 @@ export class ClusterHost implements Host {
       const rows = [...(tail?.pass() ?? [])].map(({seen, file, source}) => ({
         text: ` ${walLine(seen, `n${source.node}`, basename(file))}`,
         stored:
-          seen.seen === 'record' && seen.said.kind === 'HardState' && source.node !== undefined
-            ? {node: source.node, term: seen.said.term, vote: seen.said.vote}
+          seen.seen === 'record' && seen.content.kind === 'HardState' && source.node !== undefined
+            ? {node: source.node, term: seen.content.term, vote: seen.content.vote}
             : undefined,
-        ...(seen.seen === 'unsound' ? {tone: 'bad' as const} : {}),
+        ...(seen.seen === 'invalid' ? {tone: 'bad' as const} : {}),
       }))
       return first ? rows.slice(-FIRST_ROWS) : rows
     }

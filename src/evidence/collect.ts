@@ -2,7 +2,7 @@ import {join} from 'node:path'
 import type {NodeId} from '../base/ids.ts'
 import type {Codecs} from '../formats/kafka/codecs.ts'
 import {readNodeAndRecords} from '../inspect/client-records.ts'
-import {type AboveWhich, topicsPutAside} from '../inspect/node.ts'
+import {type ChecksumsAbove, deletedTopicIds} from '../inspect/node.ts'
 import {emptyLog, type GroupReading} from '../inspect/reading.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
 import type {DiskReading, RecordFound} from '../judge/evidence.ts'
@@ -23,7 +23,7 @@ export function collectDisk(o: {
   after: string
   atMs: number
   codecs?: Codecs
-  above?: AboveWhich
+  above?: ChecksumsAbove
   before?: DiskReading
   /** Where the copy goes, relative to the run folder; undefined: the next free name. */
   name?: string
@@ -41,7 +41,7 @@ export function collectDisk(o: {
     records,
   }
   if (undecoded.length > 0) reading.undecoded = undecoded
-  const putAside = topicsPutAside(nodeFiles, copy)
+  const putAside = deletedTopicIds(nodeFiles, copy)
   if (putAside.length > 0) reading.putAside = putAside
   return keepNew(reading, o.before)
 }

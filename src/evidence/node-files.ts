@@ -116,7 +116,7 @@ export class DeadNodeFiles implements NodeFiles {
       for (const [segment, {path, bytes: size}] of segments.entries())
         for (const seen of walk(new FileWindow(nodeFiles, path, size))) {
           if (seen.seen !== 'record') continue
-          const {at, bytes, said} = seen
+          const {at, bytes, content: said} = seen
           found.push({
             group,
             file: path.slice(dataDir.length + 1),

@@ -2,7 +2,7 @@ import type {Fold} from './fold.ts'
 import {alsoReadsAs} from './kinds.ts'
 import type {GroupReading} from './reading.ts'
 
-/** Adds what a fold has collected to a reading. */
+/** Copies the result of a replay into a reading. */
 export function addFold(reading: GroupReading, fold: Fold, name: (path: string) => string): void {
   reading.records = fold.records
   reading.votes = fold.votes.map(v => ({...v, file: name(v.file)}))

@@ -11,7 +11,7 @@ import {isMark, magicsAfter, type SeenRecord, scanAt} from './scan.ts'
 export interface LogIdentity {
   topic: string
   partition: number
-  /** Undefined: any log's. */
+  /** Undefined: accept any log id. */
   logId: Uint8Array | undefined
 }
 
@@ -24,7 +24,7 @@ export interface EntryFound {
   type: number
   at: number
   bytes: number
-  /** Where Entry.data lies in the file. */
+  /** The position of Entry.data in the file. */
   dataAt: number
   dataBytes: number
   /** First byte of Entry.context; -1 when there is none. */
@@ -41,7 +41,7 @@ export interface StateFound {
   bytes: number
 }
 
-/** One sound batch: its mark and everything in it are sound. */
+/** A batch whose mark and records are all valid. */
 export interface ValidBatch {
   at: number
   end: number
@@ -52,10 +52,10 @@ export interface ValidBatch {
   states: StateFound[]
   confState?: ConfState
   marker?: {index: Index; term: Term; installed: boolean}
-  odd: Array<{at: number; bytes: number; why: string}>
+  nonCanonical: Array<{at: number; bytes: number; why: string}>
 }
 
-/** Entry objects that every batch of a file uses again, so that large batches make no garbage. */
+/** Entry objects that are reused for every batch of a file, to avoid garbage. */
 export class EntryPool {
   readonly #entries: EntryFound[] = []
 
@@ -66,7 +66,7 @@ export class EntryPool {
   }
 }
 
-/** The batch that begins at `at`; a text says why there is none. Its entries are valid until the pool is used again. */
+/** The batch that starts at `at`, or the reason why there is none. Its entries are valid until the pool is reused. */
 export function readBatch(window: FileWindow, at: number, log: LogIdentity, pool: EntryPool): ValidBatch | string {
   const first = scanAt(window, at)
   if (first.found !== 'record') return first.why
@@ -77,7 +77,7 @@ export function readBatch(window: FileWindow, at: number, log: LogIdentity, pool
   if (mark.batchBytes < first.record.bytes) return `invalid batch length ${mark.batchBytes}`
   if (end > window.size) return `${end - window.size} of the batch's ${mark.batchBytes} bytes are missing`
   const seal = first.record.recordCount === 1
-  const batch: ValidBatch = {at, end, mark, seal, records: 1, entries: [], states: [], odd: []}
+  const batch: ValidBatch = {at, end, mark, seal, records: 1, entries: [], states: [], nonCanonical: []}
   for (let next = at + first.record.bytes; next < end; ) {
     const scanned = scanAt(window, next)
     if (scanned.found !== 'record') return `${scanned.why} (byte ${next})`
@@ -91,21 +91,21 @@ export function readBatch(window: FileWindow, at: number, log: LogIdentity, pool
   return batch
 }
 
-/** The complete mark of this log at `at`, whatever byte it names. */
+/** The complete mark of this log at `at`, whatever position it records. */
 function markAt(window: FileWindow, at: number, log: LogIdentity): BatchMark | undefined {
   const scanned = scanAt(window, at)
   const mark = scanned.found === 'record' ? markOf(window, scanned.record, log) : ''
   return typeof mark === 'string' ? undefined : mark
 }
 
-/** The mark in a record, if it belongs to this log, whatever byte it names. */
+/** The mark in a record, if it belongs to this log, whatever position it records. */
 function markOf(window: FileWindow, record: SeenRecord, log: LogIdentity): BatchMark | string {
   if (!isMark(record)) return 'expected a batch mark'
-  const said = decide(window, record)
-  if (said.kind !== 'BatchMark') return 'malformed batch mark'
+  const content = decide(window, record)
+  if (content.kind !== 'BatchMark') return 'malformed batch mark'
   if (!ofLog(record, log)) return `a mark of ${record.topic}/${record.partition}`
-  if (log.logId && !equalBytes(said.mark.logId, log.logId)) return 'a mark of another log'
-  return said.mark
+  if (log.logId && !equalBytes(content.mark.logId, log.logId)) return 'a mark of another log'
+  return content.mark
 }
 
 function ofLog(record: SeenRecord, log: LogIdentity): boolean {
@@ -122,15 +122,15 @@ function take(
   if (!ofLog(record, log)) return `a record of ${record.topic}/${record.partition}`
   const {at, bytes, flag} = record
   if (flag < WalKind.Entry || flag > WalKind.SnapshotMarker) return `a record of kind ${flag} inside a batch`
-  const said = decide(window, record)
-  if (said.oddly) batch.odd.push({at, bytes, why: said.oddly})
-  switch (said.kind) {
+  const content = decide(window, record)
+  if (content.nonCanonical) batch.nonCanonical.push({at, bytes, why: content.nonCanonical})
+  switch (content.kind) {
     case 'Entry': {
-      const {type, dataAt, dataBytes, context} = said.entry
+      const {type, dataAt, dataBytes, context} = content.entry
       const tag = context.length > 0 ? context[0] : -1
       const entry = pool.take(batch.entries.length)
-      entry.index = said.index
-      entry.term = said.term
+      entry.index = content.index
+      entry.term = content.term
       entry.type = type
       entry.at = at
       entry.bytes = bytes
@@ -142,16 +142,16 @@ function take(
       return undefined
     }
     case 'HardState':
-      batch.states.push({term: said.term, vote: said.vote, commit: said.commit, at, bytes})
+      batch.states.push({term: content.term, vote: content.vote, commit: content.commit, at, bytes})
       return undefined
     case 'ConfState':
-      batch.confState = said.confState
+      batch.confState = content.confState
       return undefined
     case 'SnapshotMarker':
-      batch.marker = {index: said.index, term: said.term, installed: said.installed}
+      batch.marker = {index: content.index, term: content.term, installed: content.installed}
       return undefined
     default:
-      return said.kind === 'Opaque' ? said.why : said.kind
+      return content.kind === 'Opaque' ? content.why : content.kind
   }
 }
 
@@ -160,19 +160,19 @@ export function isHead(batch: ValidBatch): boolean {
   return batch.at === 0 && !batch.seal && batch.states.length > 0 && !!batch.confState && !!batch.marker
 }
 
-/** Fillers take a few sectors at most, so a longer record is not one of our marks. */
+/** Padding takes a few sectors at most, so a longer record is not a batch mark. */
 const MARK_DATA_MAX = 20_000
 
 /**
- * The first byte after `after` with a sound mark of this log that names that byte. Beyond the batch that begins at
- * `after`, any mark of this log counts: a crash tears only one batch, and nothing follows it.
+ * The position of the first valid mark of this log after `after` that records its own position. Beyond the batch that
+ * starts at `after`, any mark of this log counts: a crash tears only the last batch.
  */
 export function markAfter(window: FileWindow, after: number, log: LogIdentity): number | undefined {
   const topic = Buffer.from(log.topic, 'utf8')
   const torn = markAt(window, after, log)
   const tornEnd = torn ? after + torn.batchBytes : Number.POSITIVE_INFINITY
   for (const at of magicsAfter(window, after)) {
-    // Cheap checks come before the CRC: bytes may be made to look like thousands of marks.
+    // Cheap checks come before the CRC, because a payload may contain thousands of false marks.
     const bytes = window.view(at, FIXED_BYTES + topic.length + MARK_DATA_MAX)
     if (bytes.length < FIXED_BYTES + topic.length || bytes[2] !== 2 || bytes[3] !== WalKind.BatchMark) continue
     const dataBytes = Buffer.from(bytes.buffer, bytes.byteOffset).readUInt32LE(18 + topic.length)

@@ -9,7 +9,7 @@ import {FileWindow, WINDOW_BYTES} from './file-window.ts'
 import {type GroupPlace, readGroup} from './group.ts'
 import {isKafkaNode, readKafkaRecords} from './kafka/node.ts'
 import {eachLiveEntry, type ReadLog} from './live-entries.ts'
-import {type AboveWhich, groupPlaces, namer, readNode} from './node.ts'
+import {type ChecksumsAbove, groupPlaces, namer, readNode} from './node.ts'
 import type {GroupReading, RecordFound, Undecoded} from './reading.ts'
 import {topicIdOf} from './topic-file.ts'
 
@@ -24,15 +24,15 @@ export function readNodeAndRecords(
   files: ReadOnlyFiles,
   dataDir: string,
   wanted: ReadonlySet<string> | undefined,
-  above?: AboveWhich,
+  above?: ChecksumsAbove,
   codecs?: Codecs,
 ): {groups: GroupReading[]; records: RecordFound[]; undecoded: Undecoded[]} {
   const values = new BatchValues(codecs)
   const {undecoded} = values
   const name = namer(dataDir)
   if (isKafkaNode(files, dataDir)) {
-    // Kafka's logs begin with offset 0, where others have index 1: nothing before the first record is -1 there.
-    const last: AboveWhich = (...log) => above?.(...log) || -1
+    // Kafka's logs start at offset 0 and Raft logs at index 1, so the position before Kafka's first record is -1.
+    const last: ChecksumsAbove = (...log) => above?.(...log) || -1
     const records = wanted?.size === 0 ? [] : readKafkaRecords(files, dataDir, name, wanted, last, values)
     return {groups: readNode(files, dataDir, {sums: above}), records, undecoded}
   }
@@ -58,10 +58,7 @@ function holdsClientRecords({topic}: GroupPlace): boolean {
   return topic !== METADATA_TOPIC && !keepsValues(topic)
 }
 
-/**
- * Calls back for the records of one log in the entries `from` to `to`, one after the other. `begin` is explained at
- * `eachLiveEntry`.
- */
+/** Visits the records of one log in the entries `from` to `to`, in order. See `eachLiveEntry` for `begin`. */
 export type RecordsOfLog = (
   group: GroupName,
   range: {from: Index; to: Index},

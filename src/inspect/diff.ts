@@ -8,7 +8,7 @@ import {type GroupPlace, readGroup} from './group.ts'
 import {ENTRY_TYPES} from './kinds.ts'
 import type {GroupReading} from './reading.ts'
 
-/** An entry, and where it lies. */
+/** An entry and its position. */
 export interface EntryPlace {
   term: Term
   type: string
@@ -18,15 +18,17 @@ export interface EntryPlace {
 }
 
 /**
- * How two logs of one group compare. `same`: equal at every index, with the same end · `behind`: one ends earlier ·
- * `tail`: they differ, but only above what one of them knows to be committed; an interrupted leader leaves such
- * entries, and the next one overwrites them · `DIVERGED`: they differ at an index that both know to be committed ·
- * `apart`: they have no index in common.
+ * How two replicas compare.
+ * - `same`: equal at every index, with the same end.
+ * - `behind`: one ends earlier.
+ * - `tail`: they differ only above the commit index of one of them. The next leader overwrites such entries.
+ * - `DIVERGED`: they differ at an index that both know to be committed, or at the same index and term.
+ * - `apart`: they have no index in common.
  */
-export type DiffWord = 'same' | 'behind' | 'tail' | 'DIVERGED' | 'apart'
+export type DiffVerdict = 'same' | 'behind' | 'tail' | 'DIVERGED' | 'apart'
 
 export interface LogDiff {
-  word: DiffWord
+  verdict: DiffVerdict
   /** The first and the last index at which both are equal. */
   same?: {from: Index; to: Index}
   /** The first index at which they differ. */
@@ -138,7 +140,7 @@ export function diffLogs(a: ComparedLog, b: ComparedLog): LogDiff {
   const to = Math.min(a.last, b.last)
   if (from > to || !a.entry(from) || !b.entry(from)) {
     const empty = a.last === b.last && a.entry(a.last) === undefined && b.entry(b.last) === undefined
-    return {word: empty ? 'same' : a.last < b.first - 1 || b.last < a.first - 1 ? 'apart' : 'behind'}
+    return {verdict: empty ? 'same' : a.last < b.first - 1 || b.last < a.first - 1 ? 'apart' : 'behind'}
   }
   for (let index = from; index <= to; index++) {
     const [x, y] = [a.entry(index), b.entry(index)]
@@ -147,14 +149,14 @@ export function diffLogs(a: ComparedLog, b: ComparedLog): LogDiff {
     const byte = differs ? undefined : firstByte(a, x, b, y)
     if (!differs && byte === undefined) continue
     const same = index > from ? {same: {from, to: index - 1}} : {}
-    const word: DiffWord = index <= Math.min(a.commit, b.commit) ? 'DIVERGED' : 'tail'
+    const verdict: DiffVerdict = index <= Math.min(a.commit, b.commit) ? 'DIVERGED' : 'tail'
     // Entries with the same index and term must be equal (Raft paper, figure 3, log matching), so a tail does not
     // explain this difference.
-    const sure = x.term === y.term ? 'DIVERGED' : word
+    const verdictAtIndex = x.term === y.term ? 'DIVERGED' : verdict
     const bytes = byte === undefined ? {} : {byteA: x.dataAt + byte, byteB: y.dataAt + byte}
-    return {word: sure, ...same, at: index, a: placed(x), b: placed(y), ...bytes}
+    return {verdict: verdictAtIndex, ...same, at: index, a: placed(x), b: placed(y), ...bytes}
   }
-  return {word: a.last === b.last ? 'same' : 'behind', same: {from, to}}
+  return {verdict: a.last === b.last ? 'same' : 'behind', same: {from, to}}
 }
 
 function placed({at, dataBytes, file, term, type}: Found): EntryPlace {

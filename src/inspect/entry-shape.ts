@@ -2,7 +2,7 @@ import {EMPTY} from '../base/bytes.ts'
 import {ProtobufError, ProtobufReader, varintSize} from '../formats/protobuf.ts'
 import type {FileWindow} from './file-window.ts'
 
-/** An eraftpb Entry in a file. Its data is named by its place, however long it is. */
+/** An eraftpb Entry in a file. Its data is given by position and length, and is not loaded. */
 export interface EntryShape {
   /** As written: in a HardState that is read as an Entry it may be any number. */
   type: number
@@ -17,7 +17,7 @@ export interface EntryShape {
 }
 
 /** The longest tag and length: two varints. */
-const LOOK = 20
+const FIELD_HEADER_BYTES_MAX = 20
 const CONTEXT_KEPT = 64
 
 /** The Entry in the bytes from `from` to `end`; throws ProtobufError when they are not one. */
@@ -25,7 +25,7 @@ export function readEntryShape(window: FileWindow, from: number, end: number): E
   const shape: EntryShape = {type: 0, term: 0, index: 0, dataAt: end, dataBytes: 0, context: EMPTY, canonical: true}
   let before = 0
   for (let at = from; at < end; ) {
-    const r = new ProtobufReader(window.view(at, Math.min(LOOK, end - at)))
+    const r = new ProtobufReader(window.view(at, Math.min(FIELD_HEADER_BYTES_MAX, end - at)))
     r.next()
     const {field, wire} = r
     if (field <= before || varintSize(field * 8 + wire) !== r.at) shape.canonical = false

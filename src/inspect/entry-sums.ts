@@ -4,17 +4,17 @@ import type {EntryFound} from './batches.ts'
 import type {FoldListener} from './fold.ts'
 import type {LogSums} from './reading.ts'
 
-/** How many of the newest entries always have a checksum each. */
+/** The number of newest entries that always have their own checksum. */
 const NEWEST = 8_192
 /**
  * CRC-32 of every live entry of a log: one for each of the newest entries and of those above a given index, and one per
- * block for older ones. So memory only grows with what lies above that index.
+ * block for older ones. Memory grows only with the entries above that index.
  */
 export class EntrySums implements FoldListener {
   readonly #above: Index
   #from: Index = 1
   #crc32: number[] = []
-  /** By number of the block; block 0 has the entries 1 to BLOCK. */
+  /** By block number. Block 0 has the entries 1 to BLOCK. */
   readonly #blocks = new Map<number, number>()
 
   constructor(above: Index = 0) {
@@ -23,7 +23,7 @@ export class EntrySums implements FoldListener {
 
   append({index, crc32}: Pick<EntryFound, 'index' | 'crc32'>): void {
     if (index < this.#from) {
-      // The replaced entries are so old that their own sums are gone, so the sum of their block is not known any more.
+      // The replaced entries no longer have their own checksums, so the checksum of their block becomes unknown.
       for (const block of [...this.#blocks.keys()]) if ((block + 1) * BLOCK >= index) this.#blocks.delete(block)
       this.#crc32 = []
     }

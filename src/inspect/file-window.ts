@@ -4,17 +4,17 @@ import type {ReadOnlyFiles} from '../io/ports.ts'
 /** How much of a file is in memory at a time. */
 export const WINDOW_BYTES = 1 << 20
 
-/** Reads one file through a window that slides. A file that shrinks meanwhile simply ends earlier. */
+/** Reads one file through a sliding window. If the file shrinks during the read, it ends earlier. */
 export class FileWindow {
   readonly path: string
-  /** The size when the file was opened, or less when it shrank since. What is appended later is not seen. */
+  /** The size when the file was opened, or less if it has shrunk. Later appends are not seen. */
   size: number
   readonly #files: ReadOnlyFiles
   readonly #buffer: Uint8Array
   readonly #numbers: DataView
   #from = 0
   #held = 0
-  /** The last text that was read, and its bytes: nearly all texts in a file are the same. */
+  /** Caches the last decoded string, because nearly all strings in a file are the same topic name. */
   #text = ''
   #textBytes = new Uint8Array(0)
 
@@ -27,8 +27,8 @@ export class FileWindow {
   }
 
   /**
-   * Does the file have so many bytes (at most a window) from `at` on? If so, the readers below may be used for them
-   * until another place is asked for.
+   * Does the file have `bytes` bytes (at most one window) at `at`? If so, the methods below can read them until the
+   * window moves.
    */
   holds(at: number, bytes: number): boolean {
     if (at + bytes > this.size) return false
@@ -87,8 +87,8 @@ export class FileWindow {
 
   #slide(to: number): void {
     this.#from = to
-    const room = this.#buffer.subarray(0, Math.min(this.#buffer.length, this.size - to))
-    this.#held = this.#files.readAt(this.path, to, room)
-    if (this.#held < room.length) this.size = to + this.#held
+    const target = this.#buffer.subarray(0, Math.min(this.#buffer.length, this.size - to))
+    this.#held = this.#files.readAt(this.path, to, target)
+    if (this.#held < target.length) this.size = to + this.#held
   }
 }

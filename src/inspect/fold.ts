@@ -4,25 +4,22 @@ import type {EntryFound, StateFound, ValidBatch} from './batches.ts'
 
 interface Run {
   from: Index
-  /** Undefined: entries that the log had, but whose segments are missing. */
+  /** Undefined for entries whose segments are missing. */
   term: Term | undefined
 }
 
-/** Is told how the fold changes single entries, for those who need more than terms. */
+/** Observes how the replay appends and drops entries. */
 export interface FoldListener {
-  /**
-   * The entry is now the last one of the log, and replaces all from its index on. The object is used again: copy it to
-   * keep it.
-   */
+  /** The entry replaces all entries from its index on. The object is reused: copy it to keep it. */
   append(entry: EntryFound, file: string): void
   /** Entries up to this index are gone; with `all`, every entry. */
   drop(index: Index, all: boolean): void
 }
 
 /**
- * Computes a log from its batches in the order of the file (docs/formats.md): an entry with index i replaces every
- * entry from i on, whatever its term; a marker drops the entries that its snapshot covers; the last HardState counts.
- * Memory does not grow with the log, because consecutive entries of a term are stored as one run.
+ * Replays the batches of a log in file order (docs/formats.md): an entry with index i replaces every entry from i on,
+ * whatever its term; a marker drops the entries that its snapshot covers; the last HardState wins. Memory does not grow
+ * with the log, because consecutive entries of a term are stored as one run.
  */
 export class Fold {
   #runs: Run[] = []
@@ -33,16 +30,16 @@ export class Fold {
   votes: Array<StateFound & {file: string}> = []
   records = 0
   readonly #listener: FoldListener | undefined
-  #begun = false
+  #started = false
 
   constructor(listener?: FoldListener) {
     this.#listener = listener
   }
 
-  /** Adds a batch. Returns a text when it contradicts what came before. */
+  /** Adds a batch. Returns the reason if it contradicts earlier ones. */
   batch(batch: ValidBatch, file: string): string | undefined {
     let why: string | undefined
-    if (!this.#begun) this.#begin(batch)
+    if (!this.#started) this.#begin(batch)
     else if (!batch.seal && batch.mark.lastIndex !== this.last)
       why = `its mark says the log's last index is ${batch.mark.lastIndex}, it is ${this.last}`
     this.records += batch.records
@@ -53,9 +50,9 @@ export class Fold {
     return why
   }
 
-  /** The first head says where the log begins and how far it went. Entries between that are missing are a hole. */
+  /** The first head gives the log's start and its last index at that time. Missing entries between them are a hole. */
   #begin(head: ValidBatch): void {
-    this.#begun = true
+    this.#started = true
     const at = head.marker?.index ?? 0
     this.first = at + 1
     this.last = Math.max(at, head.mark.lastIndex)
@@ -107,7 +104,7 @@ export class Fold {
     this.last = index - 1
   }
 
-  /** What is wrong with a log that was read to its end. */
+  /** Checks the invariants of the completely replayed log, and returns the first violation. */
   end(): string | undefined {
     const hole = this.holes()[0]
     if (hole) return `entries ${hole.from} to ${hole.to} were in a missing segment`

@@ -38,7 +38,7 @@ export function readForeign(
   if (reading.entries > 0 || reading.hardState) reading.guessed = guessed
 }
 
-/** No report lists more of them. */
+/** No report lists more than this. */
 const PHANTOMS_KEPT = 1_000
 
 function takeRecord(
@@ -51,19 +51,23 @@ function takeRecord(
   guessed: GuessedReading,
 ): void {
   const {at, bytes} = record
-  const said = decide(window, record)
+  const content = decide(window, record)
   fold.records++
-  if (said.kind === 'HardState') {
-    const {term, vote, commit} = said
-    fold.state({...said, at, bytes}, path)
+  if (content.kind === 'HardState') {
+    const {term, vote, commit} = content
+    fold.state({...content, at, bytes}, path)
     guess(guessed, {term, vote, commit, file, at, bytes})
-  } else if (said.kind === 'Entry') {
+  } else if (content.kind === 'Entry') {
     guessed.entries++
-    const {type, dataAt, dataBytes, context} = said.entry
+    const {type, dataAt, dataBytes, context} = content.entry
     const tag = context.length > 0 ? context[0] : -1
-    fold.jumpTo(said.index)
-    fold.entry({index: said.index, term: said.term, type, at, bytes, dataAt, dataBytes, tag, crc32: record.crc32}, path)
-  } else if (record.version === 2 && said.kind === 'Opaque') reading.undecodable.push({file, at, bytes, why: said.why})
+    fold.jumpTo(content.index)
+    fold.entry(
+      {index: content.index, term: content.term, type, at, bytes, dataAt, dataBytes, tag, crc32: record.crc32},
+      path,
+    )
+  } else if (record.version === 2 && content.kind === 'Opaque')
+    reading.undecodable.push({file, at, bytes, why: content.why})
 }
 
 function guess(guessed: GuessedReading, state: HardStateFound): void {

@@ -19,18 +19,18 @@ export interface GroupPlace {
   group: GroupName
   topic: string
   partition: number
-  /** As the files port names it. */
+  /** The path as passed to `ReadOnlyFiles`. */
   dir: string
   snapshotDir: string
   segments: SegmentFile[]
   /**
-   * `listed`: its log id in groups.log · `unlisted`: groups.log does not have it, or is lost · `unknown`: there is no
-   * groups.log.
+   * `listed`: the log id in groups.log. `unlisted`: groups.log lacks the group, or is lost. `unknown`: the directory is
+   * a copy without groups.log.
    */
   listing: {listed: Uint8Array} | 'unlisted' | 'unknown'
 }
 
-/** What was found of a group, with more that recovery needs. */
+/** A group's reading, with the further state that recovery derives. */
 export interface GroupFound {
   reading: GroupReading
   /** The configuration in the last head. */
@@ -39,8 +39,8 @@ export interface GroupFound {
   installed: boolean
   /** The next start completes an interrupted rotation. */
   interruptedRotation: boolean
-  /** Not listed in groups.log, and no more than an interrupted creation leaves: the next start creates it anew. */
-  begunAnew: boolean
+  /** The group is not in groups.log and its creation was interrupted, so the next start creates it again. */
+  recreated: boolean
   /** Do these files have batch marks? Those of other programs do not. */
   marked: boolean
 }
@@ -54,24 +54,24 @@ export function readGroup(
 ): GroupFound {
   const reading = emptyReading(place, name)
   if (place.listing === 'unlisted' && !isForeign(files, place)) {
-    birth(files, place, reading, name)
-    return {...NOTHING, reading, begunAnew: reading.damage.length === 0}
+    checkUnlistedGroup(files, place, reading, name)
+    return {...GROUP_DEFAULTS, reading, recreated: reading.damage.length === 0}
   }
   if (place.segments.length === 0) {
     const file = name(`${place.dir}/wal_${place.partition}_0.log`)
     reading.damage.push({file, at: 0, bytes: 0, why: 'listed in groups.log, but has no segments', chain: true})
-    return {...NOTHING, reading}
+    return {...GROUP_DEFAULTS, reading}
   }
   const logId = logIdOf(files, place)
   if (!logId && isForeign(files, place)) {
     readForeign(files, place.segments, reading, name, listener)
-    return {...NOTHING, reading, marked: false}
+    return {...GROUP_DEFAULTS, reading, marked: false}
   }
   const log = {topic: place.topic, partition: place.partition, logId: logId ?? new Uint8Array(8)}
   return readMarked(files, place, log, reading, name, listener)
 }
 
-const NOTHING = {installed: false, interruptedRotation: false, begunAnew: false, marked: true}
+const GROUP_DEFAULTS = {installed: false, interruptedRotation: false, recreated: false, marked: true}
 
 function emptyReading(place: GroupPlace, name: (path: string) => string): GroupReading {
   return {
@@ -101,7 +101,7 @@ function readMarked(
       const why = fold.batch(batch, file.path)
       if (why) broken.push({path: file.path, at: batch.at, bytes: batch.end - batch.at, why})
       if (batch.at === 0 && batch.confState) confState = batch.confState
-      for (const odd of batch.odd) reading.undecodable.push({file: name(file.path), ...odd})
+      for (const nonCanonical of batch.nonCanonical) reading.undecodable.push({file: name(file.path), ...nonCanonical})
       lastBatch = {path: file.path, at: batch.at, end: batch.end}
     }),
   )
@@ -118,15 +118,13 @@ function readMarked(
   const placed = ({path, ...found}: Finding): GroupReading['damage'][number] => ({file: name(path), ...found})
   reading.torn = torn.map(placed)
   reading.damage = damage.map(placed)
-  return {reading, confState, installed: fold.marker.installed, interruptedRotation, begunAnew: false, marked: true}
+  return {reading, confState, installed: fold.marker.installed, interruptedRotation, recreated: false, marked: true}
 }
 
 /** Larger snapshots are not read into memory to check them. */
 const SNAPSHOT_BYTES_MAX = 256 * 1024 * 1024
 
-/**
- * What is wrong with the snapshot file that the marker names. If it is sound, the reading gets the hash of its state.
- */
+/** Why the snapshot file that the marker names is invalid. If it is valid, its state hash is added to the reading. */
 function snapshotDamage(
   files: ReadOnlyFiles,
   place: GroupPlace,
@@ -149,10 +147,15 @@ function snapshotDamage(
 }
 
 /** An interrupted creation leaves no more than this. */
-const BIRTH_BYTES_MAX = 4096
+const CREATION_BYTES_MAX = 4096
 
-/** groups.log does not have the group, so it never promised anything, unless there is more than a head. */
-function birth(files: ReadOnlyFiles, place: GroupPlace, reading: GroupReading, name: (path: string) => string): void {
+/** A group that is not in groups.log has never voted or acknowledged, so it must have no more than a head. */
+function checkUnlistedGroup(
+  files: ReadOnlyFiles,
+  place: GroupPlace,
+  reading: GroupReading,
+  name: (path: string) => string,
+): void {
   for (const {number, path, bytes} of place.segments) {
     const file = name(path)
     const why = 'not listed in groups.log, but has more data than an interrupted creation leaves'
@@ -166,10 +169,12 @@ function birth(files: ReadOnlyFiles, place: GroupPlace, reading: GroupReading, n
 function moreThanHead(window: FileWindow, {partition, topic}: GroupPlace): number | undefined {
   const first = scanAt(window, 0)
   if (first.found !== 'record')
-    return window.size > BIRTH_BYTES_MAX || markAfter(window, 0, {topic, partition, logId: undefined}) ? 0 : undefined
+    return window.size > CREATION_BYTES_MAX || markAfter(window, 0, {topic, partition, logId: undefined})
+      ? 0
+      : undefined
   if (!isMark(first.record)) return 0
-  const said = decide(window, first.record)
-  const end = said.kind === 'BatchMark' ? said.mark.batchBytes : 0
+  const content = decide(window, first.record)
+  const end = content.kind === 'BatchMark' ? content.mark.batchBytes : 0
   return window.size > end ? end : undefined
 }
 
@@ -178,22 +183,22 @@ export function logIdOf(files: ReadOnlyFiles, place: GroupPlace): Uint8Array | u
   return typeof place.listing === 'object' ? place.listing.listed : firstLogId(files, place)
 }
 
-/** Without groups.log, the first mark that stands where it says identifies the log. */
+/** Without groups.log, the first mark that records its own position identifies the log. */
 export function firstLogId(files: ReadOnlyFiles, place: GroupPlace): Uint8Array | undefined {
   for (const {path, bytes} of place.segments) {
     const window = new FileWindow(files, path, bytes)
-    for (const at of placesToLook(window)) {
+    for (const at of candidatePositions(window)) {
       const scanned = scanAt(window, at)
       if (scanned.found !== 'record') continue
-      const said = isMark(scanned.record) ? decide(window, scanned.record) : undefined
-      if (said?.kind === 'BatchMark' && said.mark.at === at) return said.mark.logId
+      const content = isMark(scanned.record) ? decide(window, scanned.record) : undefined
+      if (content?.kind === 'BatchMark' && content.mark.at === at) return content.mark.logId
       if (at === 0 && scanned.record.flag === WalKind.Unmarked) return undefined
     }
   }
   return undefined
 }
 
-function* placesToLook(window: FileWindow): Generator<number> {
+function* candidatePositions(window: FileWindow): Generator<number> {
   yield 0
   let looked = 0
   for (const at of magicsAfter(window, 0)) {
@@ -202,11 +207,11 @@ function* placesToLook(window: FileWindow): Generator<number> {
   }
 }
 
-/** Files of other programs have neither marks nor kinds: the first sound record shows that. */
+/** Files of other programs have neither marks nor kinds: the first valid record shows that. */
 function isForeign(files: ReadOnlyFiles, place: GroupPlace): boolean {
   for (const {path, bytes} of place.segments) {
     const window = new FileWindow(files, path, bytes)
-    for (const at of placesToLook(window)) {
+    for (const at of candidatePositions(window)) {
       const scanned = scanAt(window, at)
       if (scanned.found === 'record') return scanned.record.version === 1 || scanned.record.flag === WalKind.Unmarked
     }

@@ -21,10 +21,10 @@ export interface Listing {
 const BYTES_MAX = 64 * 1024 * 1024
 
 /**
- * Undefined when there is no groups.log, as in a bare copy or another engine's directory. `goOn`: also reads lines
- * after damage, to repair the file; a node stops there.
+ * Undefined if there is no groups.log, as in a bare copy or another engine's directory. `skipDamage`: for a repair,
+ * continue after an invalid line, where a node would stop.
  */
-export function readGroupsLog(files: ReadOnlyFiles, path: string, o: {goOn?: boolean} = {}): Listing | undefined {
+export function readGroupsLog(files: ReadOnlyFiles, path: string, o: {skipDamage?: boolean} = {}): Listing | undefined {
   const stat = files.stat(path)
   if (stat?.kind !== 'file') return undefined
   const bytes = Buffer.alloc(Math.min(stat.size, BYTES_MAX))
@@ -35,10 +35,10 @@ export function readGroupsLog(files: ReadOnlyFiles, path: string, o: {goOn?: boo
     const line =
       end < 0 ? undefined : /^([0-9a-f]{8}) (([+-]) ([0-9a-f]{16}) (\S+))$/.exec(text.toString('utf8', at, end))
     if (!line || hex32(crc32(Buffer.from(line[2], 'utf8'))) !== line[1]) {
-      // An incomplete last line does not count: nobody has relied on it.
+      // An incomplete last line was never synced, so it is not damage.
       const others = end >= 0 && end < text.length - 1
       if (others) listing.damage ??= {at, why: 'malformed line before the end of the file'}
-      if (!others || !o.goOn) return listing
+      if (!others || !o.skipDamage) return listing
       at = end + 1
       continue
     }

@@ -14,8 +14,8 @@ export function hexLines(files: ReadOnlyFiles, path: string, piece: {at: number;
 }
 
 /**
- * Bytes for people: the offset in the file (decimal, as in FILE@BYTE), hex in two halves, printable ASCII. Repeated
- * lines are shown as one `*`.
+ * Each line has the file position (decimal, as in FILE@BYTE), hex in two halves, and printable ASCII. Repeated lines
+ * are shown as one `*`.
  */
 export function hexView(bytes: Uint8Array, at: number): string[] {
   const lines: string[] = []

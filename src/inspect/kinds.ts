@@ -16,10 +16,10 @@ import {type EntryShape, readEntryShape} from './entry-shape.ts'
 import type {FileWindow} from './file-window.ts'
 import type {SeenRecord} from './scan.ts'
 
-/** The content of a sound record. */
-export type Said = {
-  /** The payload can be read, but no eraftpb writer writes it like this; why. */
-  oddly?: string
+/** The content of a valid record. */
+export type RecordContent = {
+  /** Set if the payload decodes, but no eraftpb writer would encode it like this. */
+  nonCanonical?: string
   /** For records without a kind: how else the payload could be read, if only the base offset decides. */
   ambiguous?: string
 } & (
@@ -42,7 +42,7 @@ const SMALL_BYTES = 64 * 1024
  * decoders are tried. Only its base offset distinguishes an Entry (its index) from a HardState (0), because the payload
  * may fit both.
  */
-export function decide(window: FileWindow, record: SeenRecord): Said {
+export function decide(window: FileWindow, record: SeenRecord): RecordContent {
   if (record.version === 1) return {kind: 'Opaque', why: 'version 1'}
   try {
     switch (record.flag) {
@@ -53,18 +53,22 @@ export function decide(window: FileWindow, record: SeenRecord): Said {
       case WalKind.HardState: {
         const data = small(window, record)
         const {term, vote, commit} = decodeHardState(data)
-        return told({kind: 'HardState', term, vote, commit}, data, encodeHardState({term, vote, commit}))
+        return checkCanonical({kind: 'HardState', term, vote, commit}, data, encodeHardState({term, vote, commit}))
       }
       case WalKind.ConfState: {
         const data = small(window, record)
         const confState = decodeConfState(data)
-        return told({kind: 'ConfState', confState}, data, encodeConfState(confState))
+        return checkCanonical({kind: 'ConfState', confState}, data, encodeConfState(confState))
       }
       case WalKind.SnapshotMarker: {
         const data = small(window, record)
         const {index, term} = decodeSnapshotMetadata(data)
         const installed = record.recordCount === 1
-        return told({kind: 'SnapshotMarker', index, term, installed}, data, encodeSnapshotMetadata({index, term}))
+        return checkCanonical(
+          {kind: 'SnapshotMarker', index, term, installed},
+          data,
+          encodeSnapshotMetadata({index, term}),
+        )
       }
       case WalKind.BatchMark: {
         const mark = decodeBatchMark(small(window, record))
@@ -84,29 +88,29 @@ function small(window: FileWindow, record: SeenRecord): Uint8Array {
   return window.view(record.dataAt, record.dataBytes)
 }
 
-const ODDLY = 'not in the canonical eraftpb encoding'
+const NOT_CANONICAL = 'not in the canonical eraftpb encoding'
 
-function told(said: Said, data: Uint8Array, again: Uint8Array): Said {
-  if (!equalBytes(data, again)) said.oddly = ODDLY
-  return said
+function checkCanonical(content: RecordContent, data: Uint8Array, again: Uint8Array): RecordContent {
+  if (!equalBytes(data, again)) content.nonCanonical = NOT_CANONICAL
+  return content
 }
 
-function decideEntry(window: FileWindow, record: SeenRecord): Said {
+function decideEntry(window: FileWindow, record: SeenRecord): RecordContent {
   const entry = readEntryShape(window, record.dataAt, record.dataAt + record.dataBytes)
   if (entry.type > 2) return {kind: 'Opaque', why: `entry type ${entry.type}`}
   if (entry.index !== record.baseOffset || entry.index !== record.lastOffset)
     return {kind: 'Opaque', why: `entry ${entry.index} in a record of index ${record.baseOffset}`}
-  const said: Said = {kind: 'Entry', entry, term: entry.term, index: entry.index}
-  if (!entry.canonical) said.oddly = ODDLY
-  return said
+  const content: RecordContent = {kind: 'Entry', entry, term: entry.term, index: entry.index}
+  if (!entry.canonical) content.nonCanonical = NOT_CANONICAL
+  return content
 }
 
-function decideUnmarked(window: FileWindow, record: SeenRecord): Said {
+function decideUnmarked(window: FileWindow, record: SeenRecord): RecordContent {
   const entry = asEntry(window, record)
   const state = asHardState(window, record)
   if (record.baseOffset === 0 && record.lastOffset === 0) {
     if (!state) return {kind: 'Opaque', why: 'neither a HardState nor an Entry'}
-    const other = entry && entry.index > 0 ? {ambiguous: `Entry ${entryWords(entry)}`} : {}
+    const other = entry && entry.index > 0 ? {ambiguous: `Entry ${describeEntry(entry)}`} : {}
     return {kind: 'HardState', ...state, ...other}
   }
   if (!entry || entry.type > 2) return {kind: 'Opaque', why: 'neither a HardState nor an Entry'}
@@ -141,9 +145,9 @@ function asHardState(window: FileWindow, record: SeenRecord): HardState | undefi
  */
 export function alsoReadsAs(state: {term: Term; vote: NodeId; commit: Index}): string | undefined {
   if (state.commit === 0) return undefined
-  return `Entry ${entryWords({type: state.term, term: state.vote, index: state.commit})}`
+  return `Entry ${describeEntry({type: state.term, term: state.vote, index: state.commit})}`
 }
 
-function entryWords(entry: {type: number; term: number; index: number}): string {
+function describeEntry(entry: {type: number; term: number; index: number}): string {
   return `${ENTRY_TYPES[entry.type] ?? `type ${entry.type}`} term ${entry.term} index ${entry.index}`
 }

@@ -3,21 +3,20 @@ import type {EntryFound} from './batches.ts'
 import type {FoldListener} from './fold.ts'
 
 /** How many of the newest entries are held back, because a later one may replace them. */
-const WAITING = 4_096
+const PENDING_ENTRIES_MAX = 4_096
 
-/** Reads one log from its beginning, and tells the listener of its entries. */
+/** Reads one log from its start, and passes its entries to the listener. */
 export type ReadLog = (listener: FoldListener) => void
 
-/** Receives one entry. The caller uses the object again. */
+/** Receives one entry. The caller reuses the object. */
 export type TakeEntry = (entry: EntryFound, file: string) => void
 
 /**
- * Calls back for every live entry of a log from `from` to `to`, in the order of their indexes. Memory does not grow
- * with the log. When an entry turns out to have been replaced after it was handed over, all of it begins again with a
- * new callback from `begin`.
+ * Visits every live entry of a log from `from` to `to`, in index order. Memory does not grow with the log. If an entry
+ * is replaced after its visit, the iteration restarts with a new callback from `begin`.
  */
 export function eachLiveEntry(read: ReadLog, {from, to}: {from: Index; to: Index}, begin: () => TakeEntry): void {
-  for (let first = from, waiting = WAITING; ; waiting *= 16) {
+  for (let first = from, waiting = PENDING_ENTRIES_MAX; ; waiting *= 16) {
     const entries = new SettledEntries({from: first, to, waiting, take: begin()})
     read(entries)
     if (entries.end()) return
@@ -32,7 +31,7 @@ class SettledEntries implements FoldListener {
   readonly #most: number
   readonly #take: TakeEntry
   #waiting: Array<{entry: EntryFound; file: string}> = []
-  /** Index of the last entry that was handed over. */
+  /** The index of the last entry that was visited. */
   #taken = 0
   #wrong = false
   /** A snapshot covers the entries up to here. */
@@ -60,7 +59,7 @@ class SettledEntries implements FoldListener {
     this.#waiting = all ? [] : this.#waiting.filter(w => w.entry.index > index)
   }
 
-  /** To be called at the end of the log. False: an entry was handed over that is not part of it. */
+  /** Call this at the end of the log. Returns false if a visited entry was later replaced. */
   end(): boolean {
     if (!this.#wrong) this.#hand(this.#waiting)
     return !this.#wrong

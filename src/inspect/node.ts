@@ -12,21 +12,21 @@ import {firstRecord} from './scan.ts'
 import {type SegmentFile, segmentFiles, segmentNumbers} from './segments.ts'
 import {isToBeRebuilt, topicFileDamage, topicIdOf} from './topic-file.ts'
 
-/** No data directory is deeper than wal/__meta/__raft_metadata/0, with some reserve. */
+/** The deepest directory is wal/__meta/__raft_metadata/0. The rest is a margin. */
 const DEPTH_MAX = 8
 
 /** A deleted topic's folder is renamed to this. */
-const PUT_ASIDE = /\.deleted-([^/]+)$/
+const DELETED_TOPIC = /\.deleted-([^/]+)$/
 
 /**
  * Reads every group in a node's data directory, sorted by folder. `dataDir` may also be its `wal` folder, the folder of
- * one group, or one segment file; files are named relative to it. With `sums`, memory grows with what a log has above
- * the index that it returns. With `only`, the logs of other groups are not read.
+ * one group, or one segment file; file names are relative to it. With `sums`, memory grows with the entries above the
+ * index that it returns. With `only`, the logs of other groups are not read.
  */
 export function readNode(
   files: ReadOnlyFiles,
   dataDir: string,
-  o: {sums?: AboveWhich; only?: GroupName; alongside?: Alongside} = {},
+  o: {sums?: ChecksumsAbove; only?: GroupName; alongside?: LogVisitor} = {},
 ): GroupReading[] {
   const name = namer(dataDir)
   if (isKafkaNode(files, dataDir)) return readKafkaNode(files, dataDir, name, o)
@@ -57,8 +57,8 @@ export function readNode(
   return readings
 }
 
-/** Is offered each log. If it reads the log, that pass serves `readNode` too. Not for the logs of Apache Kafka. */
-type Alongside = (place: GroupPlace, read: ReadLog) => void
+/** Called for each log, except Kafka's. If it calls `read`, `readNode` shares that pass over the files. */
+type LogVisitor = (place: GroupPlace, read: ReadLog) => void
 
 function both(a: FoldListener | undefined, b: FoldListener | undefined): FoldListener | undefined {
   if (!a || !b) return a ?? b
@@ -76,9 +76,9 @@ function both(a: FoldListener | undefined, b: FoldListener | undefined): FoldLis
 
 /**
  * For each log, an index above which every entry needs its own checksum; Infinity: none does. `topicId` is given if
- * there is a sound `topic.json`.
+ * there is a valid `topic.json`.
  */
-export type AboveWhich = (group: GroupName, topicId: string | undefined) => Index
+export type ChecksumsAbove = (group: GroupName, topicId: string | undefined) => Index
 
 /** Returns a function that makes a path relative to `dir`; for `dir` itself, if that is a file, it returns its name. */
 export function namer(dir: string): (path: string) => string {
@@ -99,7 +99,7 @@ export function groupPlaces(files: ReadOnlyFiles, dataDir: string): GroupPlace[]
 
 /** Without a listing, the groups with segments. */
 function placesBy(files: ReadOnlyFiles, root: string, listing: Listing | undefined): GroupPlace[] {
-  // A node's directory always has a groups.log before its first group. So if there is none, it was lost.
+  // A node creates groups.log before its first group, so a missing one was lost.
   const owned = isOwned(files, root)
   const places: GroupPlace[] = []
   const seen = new Set<string>()
@@ -114,9 +114,9 @@ function placesBy(files: ReadOnlyFiles, root: string, listing: Listing | undefin
     }
   }
   const gone = [...(listing?.listed ?? [])].filter(([group]) => !places.some(p => p.group === group))
-  const aside = gone.length > 0 ? logsPutAside(files, begin) : undefined
+  const aside = gone.length > 0 ? deletedLogIds(files, begin) : undefined
   for (const [group, logId] of gone) {
-    // Its topic was deleted, and the last line of groups.log, which said so, was damaged.
+    // Its topic was deleted, and the line of groups.log that recorded this was damaged.
     if (aside?.has(toHex(logId))) continue
     const {topic, partition} = splitGroupName(group)
     const dir = `${begin}/${topic === METADATA_TOPIC ? '__meta/' : ''}${group}`
@@ -126,9 +126,9 @@ function placesBy(files: ReadOnlyFiles, root: string, listing: Listing | undefin
 }
 
 /** The ids of the logs in the folders that deleted topics were moved to. */
-function logsPutAside(files: ReadOnlyFiles, begin: string): Set<string> {
+function deletedLogIds(files: ReadOnlyFiles, begin: string): Set<string> {
   const found = new Set<string>()
-  for (const folder of files.list(begin).filter(name => PUT_ASIDE.test(name))) {
+  for (const folder of files.list(begin).filter(name => DELETED_TOPIC.test(name))) {
     for (const dir of foldersWithSegments(files, `${begin}/${folder}`)) {
       for (const partition of partitionsIn(files, dir)) {
         const place = {...where(folder, partition, dir, files), segments: segmentFiles(files, dir, partition)}
@@ -140,9 +140,9 @@ function logsPutAside(files: ReadOnlyFiles, begin: string): Set<string> {
   return found
 }
 
-/** The ids of the topics whose folders a node has put aside, because they were deleted. */
-export function topicsPutAside(files: ReadOnlyFiles, dataDir: string): string[] {
-  return files.list(`${plain(dataDir)}/wal`).flatMap(name => PUT_ASIDE.exec(name)?.[1] ?? [])
+/** The ids of the deleted topics whose folders a node has renamed. */
+export function deletedTopicIds(files: ReadOnlyFiles, dataDir: string): string[] {
+  return files.list(`${plain(dataDir)}/wal`).flatMap(name => DELETED_TOPIC.exec(name)?.[1] ?? [])
 }
 
 /** Is it a directory that the lab made for a node? */
@@ -170,8 +170,8 @@ function oneFile(files: ReadOnlyFiles, path: string): GroupPlace[] {
   const dir = slash < 0 ? '.' : path.slice(0, slash)
   const numbers = segmentNumbers(path.slice(slash + 1)) ?? {partition: 0, number: 0}
   const segments = [{number: numbers.number, path, bytes: files.stat(path)?.size ?? 0}]
-  const said = saidGroup(files, segments) ?? pathGroup(dir, numbers.partition)
-  return [{...where(said.topic, said.partition, dir, files), segments, listing: 'unknown'}]
+  const address = groupInRecords(files, segments) ?? pathGroup(dir, numbers.partition)
+  return [{...where(address.topic, address.partition, dir, files), segments, listing: 'unknown'}]
 }
 
 function* foldersWithSegments(files: ReadOnlyFiles, dir: string, depth = 0): Generator<string> {
@@ -207,15 +207,15 @@ function placeOf(
 ): GroupPlace | undefined {
   const segments = segmentFiles(files, dir, partition)
   const byPath = pathGroup(dir, partition)
-  // In a node's directory the folder says which group it has; elsewhere its records do.
-  const said = listing ? byPath : (saidGroup(files, segments) ?? byPath)
-  const group = groupName(said.topic, said.partition)
+  // In a node's directory, the path identifies the group. Elsewhere, the records do.
+  const address = listing ? byPath : (groupInRecords(files, segments) ?? byPath)
+  const group = groupName(address.topic, address.partition)
   const logId = listing?.listed.get(group)
-  const place = {...where(said.topic, said.partition, dir, files), segments}
+  const place = {...where(address.topic, address.partition, dir, files), segments}
   const removed = listing?.removed.get(group)
   // Another topic may have the name by now, and the line that lists its log may be damaged.
   if (removed && equalBytes(firstLogId(files, {...place, listing: 'unknown'}) ?? removed, removed)) return undefined
-  if ((listing || owned) && !logId && PUT_ASIDE.test(byPath.topic)) return undefined
+  if ((listing || owned) && !logId && DELETED_TOPIC.test(byPath.topic)) return undefined
   return {...place, listing: logId ? {listed: logId} : listing || owned ? 'unlisted' : 'unknown'}
 }
 
@@ -226,8 +226,8 @@ function pathGroup(dir: string, partition: number): {topic: string; partition: n
   return {topic: topicInFolder(/^\d+$/.test(number) ? (parts.pop() ?? '') : number), partition}
 }
 
-/** The group that the first sound record names. */
-function saidGroup(
+/** The group that the first valid record names. */
+function groupInRecords(
   files: ReadOnlyFiles,
   segments: readonly SegmentFile[],
 ): {topic: string; partition: number} | undefined {
@@ -244,7 +244,7 @@ export function logsOnDisk(files: ReadOnlyFiles, dataDir: string): Map<GroupName
   for (const place of placesBy(files, plain(dataDir), undefined)) {
     const byPath = pathGroup(place.dir, place.partition)
     const logId = firstLogId(files, place)
-    // A topic that was renamed aside still has its old name in its records.
+    // The records of a deleted topic still have its name, although its folder was renamed.
     if (logId && groupName(byPath.topic, byPath.partition) === place.group) found.set(place.group, logId)
   }
   return found

@@ -1,6 +1,6 @@
 import type {GroupName, Index, NodeId, Offset, Term} from '../base/ids.ts'
 
-/** A place on a disk. Files are named relative to the directory that was read. */
+/** A range of bytes on a disk. File names are relative to the directory that was read. */
 export interface Place {
   file: string
   at: number
@@ -16,26 +16,25 @@ export interface HardStateFound extends Place {
 }
 
 /**
- * What this independent reader found of one group in one data directory. It is plain data, which can be stored and
- * judged again.
+ * The inspector's result for one group in one data directory. It is plain data, which can be stored and judged again.
  */
 export interface GroupReading {
   group: GroupName
-  /** For partitions: the topic's id, 32 hex digits, if there is a sound `topic.json`. */
+  /** For partitions: the topic's id, 32 hex digits, if there is a valid `topic.json`. */
   topicId?: string
-  /** It is to be rebuilt from the other replicas: a start empties it when it is damaged. */
+  /** The replica is being rebuilt from the others, so a start empties it if it is damaged. */
   rebuilding?: true
   /** The group's folder, relative to the copy. */
   dir: string
-  /** Records whose frame, CRC and batch are sound. */
+  /** Records whose frame, CRC and batch are valid. */
   records: number
-  /** The last HardState in a sound batch; undefined when there is none. */
+  /** The last HardState in a valid batch; undefined when there is none. */
   hardState?: HardStateFound
   /** The leader of the HardState's term, if the disk stores it (Kafka's `quorum-state`). */
   termLeader?: NodeId
   /** Every vote in the order of the file, once for each change of (term, vote), without torn batches. */
   votes: HardStateFound[]
-  /** The snapshot after which the log begins; with the hash of its state (SHA-256, hex) if its file is sound. */
+  /** The snapshot after which the log begins; with the hash of its state (SHA-256, hex) if its file is valid. */
   snapshot: {index: Index; term: Term; stateHash?: string}
   firstIndex: Index
   lastIndex: Index
@@ -44,12 +43,12 @@ export interface GroupReading {
   terms: Array<{from: Index; term: Term}>
   /** Ranges of indexes that the log should have and does not. */
   holes: Array<{from: Index; to: Index}>
-  /** Bytes that recovery may cut: the end of a torn batch. */
+  /** Bytes that recovery may truncate: a torn last batch. */
   torn: Array<Place & {why: string}>
   /**
-   * Bytes that nobody may cut. `chain`: a segment is missing, or the head or seal between two. `fold`: every byte is
-   * sound, but the records contradict each other. `unflushed`: behind the recovery point of a log of Kafka, where a
-   * power loss may take any page.
+   * Damage that recovery must not truncate. `chain`: a segment is missing, or the head or seal between two. `fold`:
+   * every record is valid, but they contradict each other. `unflushed`: above the recovery point of a Kafka log, where
+   * a power loss may remove any page.
    */
   damage: Array<Place & {why: string; chain?: true; fold?: true; unflushed?: true}>
   /**
@@ -61,9 +60,9 @@ export interface GroupReading {
   highWatermark?: Offset
   lastSegmentOffset?: Offset
   files: Array<{file: string; bytes: number}>
-  /** Only when asked for, and not for files of other programs. */
+  /** Only on request, and not for files of other programs. */
   sums?: LogSums
-  /** How a reader that guesses might misread the last HardState; undefined when it cannot be misread. */
+  /** How a reader that tries Entry first would misread the last HardState; undefined if it would not. */
   alsoReadsAs?: string
   /** Only for files without kinds: what a reader finds that tries Entry before HardState. */
   guessed?: GuessedReading

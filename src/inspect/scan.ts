@@ -5,7 +5,7 @@ import {decodeWalRecordV1, V1_CRC_AT, V1_FIXED_BYTES} from '../formats/wal-recor
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import {FileWindow, WINDOW_BYTES} from './file-window.ts'
 
-/** A record whose frame and CRC are right. kinds.ts says what its payload means. */
+/** A record with a valid frame and CRC. kinds.ts decodes its payload. */
 export interface SeenRecord {
   at: number
   bytes: number
@@ -28,23 +28,23 @@ export type Scanned =
   /** The file ends inside the record. */
   | {found: 'short'; why: string}
   /** `bytes`: the length to the next record, if the header can be trusted. */
-  | {found: 'unsound'; why: string; bytes?: number; crc32?: number; flag?: number}
+  | {found: 'invalid'; why: string; bytes?: number; crc32?: number; flag?: number}
 
 const V1_BYTES_MAX = WINDOW_BYTES
 
-/** What begins at byte `at`. */
+/** Scans the record that starts at byte `at`. */
 export function scanAt(window: FileWindow, at: number): Scanned {
   if (!window.holds(at, HEADER_BYTES))
     return {found: 'short', why: `incomplete record header (${Math.max(0, window.size - at)} bytes)`}
   if (window.u16(at) !== WAL_MAGIC)
-    return {found: 'unsound', why: `invalid record header (${magicWords(window.view(at, 4))})`}
+    return {found: 'invalid', why: `invalid record header (${describeMagic(window.view(at, 4))})`}
   const version = window.u8(at + 2)
   if (version === 1) return scanV1(window, at)
-  if (version !== 2) return {found: 'unsound', why: `record version ${version}`}
+  if (version !== 2) return {found: 'invalid', why: `record version ${version}`}
   return scanV2(window, at)
 }
 
-function magicWords(first: Uint8Array): string {
+function describeMagic(first: Uint8Array): string {
   return `bytes ${[...first].map(b => b.toString(16).padStart(2, '0')).join(' ')}`
 }
 
@@ -54,7 +54,7 @@ function scanV2(window: FileWindow, at: number): Scanned {
   const length = window.u32(at + 4)
   const stored = window.u32(at + 8)
   const bytes = HEADER_BYTES + length
-  if (bytes < FIXED_BYTES || length > RECORD_BYTES_MAX) return {found: 'unsound', why: `length ${length}`}
+  if (bytes < FIXED_BYTES || length > RECORD_BYTES_MAX) return {found: 'invalid', why: `length ${length}`}
   const missing = (): Scanned => ({
     found: 'short',
     why: `${at + bytes - window.size} of its ${bytes} bytes are missing`,
@@ -62,19 +62,19 @@ function scanV2(window: FileWindow, at: number): Scanned {
   if (!window.holds(at, 14)) return missing()
   const topicBytes = window.u16(at + 12)
   if (FIXED_BYTES + topicBytes > bytes)
-    return {found: 'unsound', why: `length ${length} with a topic of ${topicBytes} bytes`}
+    return {found: 'invalid', why: `length ${length} with a topic of ${topicBytes} bytes`}
   if (!window.holds(at, 22 + topicBytes)) return missing()
   const topic = window.text(at + 14, topicBytes)
   const partition = window.i32(at + 14 + topicBytes)
   const dataBytes = window.u32(at + 18 + topicBytes)
   // The CRC does not cover the length, so it is checked by this sum.
   if (FIXED_BYTES + topicBytes + dataBytes !== bytes)
-    return {found: 'unsound', why: `length ${length} should be ${30 + topicBytes + dataBytes}`}
+    return {found: 'invalid', why: `length ${length} should be ${30 + topicBytes + dataBytes}`}
   if (at + bytes > window.size) return missing()
   const computed = crcOver(window, at + HEADER_BYTES, at + bytes, headCrc(2, flag))
   if (computed === undefined) return {found: 'short', why: 'the file shrank while it was read'}
   if (computed !== stored && !(flag === WalKind.Unmarked && crcWithLength(window, at, bytes) === stored))
-    return {found: 'unsound', why: `CRC ${hex32(stored)} should be ${hex32(computed)}`, bytes, crc32: stored, flag}
+    return {found: 'invalid', why: `CRC ${hex32(stored)} should be ${hex32(computed)}`, bytes, crc32: stored, flag}
   const dataAt = at + 22 + topicBytes
   const last = dataAt + dataBytes
   if (!window.holds(last, 20)) return {found: 'short', why: 'the file shrank while it was read'}
@@ -103,7 +103,7 @@ function crcWithLength(window: FileWindow, at: number, bytes: number): number | 
 function scanV1(window: FileWindow, at: number): Scanned {
   const head = window.view(at, V1_CRC_AT + 4)
   const length = viewOf(head).getUint32(4, true)
-  if (length < V1_FIXED_BYTES || length > V1_BYTES_MAX) return {found: 'unsound', why: `length ${length} (version 1)`}
+  if (length < V1_FIXED_BYTES || length > V1_BYTES_MAX) return {found: 'invalid', why: `length ${length} (version 1)`}
   const missing = at + length - window.size
   if (missing > 0) return {found: 'short', why: `${missing} of its ${length} bytes are missing`}
   const stored = viewOf(head).getUint32(V1_CRC_AT, true)
@@ -113,7 +113,7 @@ function scanV1(window: FileWindow, at: number): Scanned {
   if (computed === undefined) return {found: 'short', why: 'the file shrank while it was read'}
   if (computed !== stored)
     return {
-      found: 'unsound',
+      found: 'invalid',
       why: `CRC ${hex32(stored)} should be ${hex32(computed)}`,
       bytes: length,
       crc32: stored,
@@ -121,7 +121,7 @@ function scanV1(window: FileWindow, at: number): Scanned {
     }
   const bytes = window.view(at, length)
   const fields = decodeWalRecordV1(bytes)
-  if (typeof fields === 'string') return {found: 'unsound', why: `${fields} (version 1)`, crc32: stored, flag}
+  if (typeof fields === 'string') return {found: 'invalid', why: `${fields} (version 1)`, crc32: stored, flag}
   const offset = window.i64(at + 8)
   return {
     found: 'record',
@@ -142,9 +142,9 @@ function scanV1(window: FileWindow, at: number): Scanned {
   }
 }
 
-/** Continues the CRC `begun` over these bytes; undefined when the file ends before `to`. */
-export function crcOver(window: FileWindow, from: number, to: number, begun: number): number | undefined {
-  let crc = begun
+/** Continues a CRC over these bytes. Undefined if the file ends before `to`. */
+export function crcOver(window: FileWindow, from: number, to: number, initial: number): number | undefined {
+  let crc = initial
   for (let at = from; at < to; ) {
     const piece = window.view(at, to - at)
     if (piece.length === 0) return undefined
@@ -166,10 +166,10 @@ function headCrc(version: number, flag: number): number {
   return HEADS[at]
 }
 
-/** Where the next record with a right CRC begins after `after`; the end of the file when there is none. */
+/** The position of the next record with a valid CRC after `after`, or the end of the file. */
 export function resync(window: FileWindow, after: number): number {
-  // Limits how much is checksummed, so that bytes that look like headers cannot make this quadratic. Beyond that, the
-  // rest of the file is given up.
+  // Limits the bytes that are checksummed, so that false headers cannot make the search quadratic. Beyond the limit,
+  // the rest of the file is skipped.
   let budget = 16 * WINDOW_BYTES + 8 * (window.size - after)
   for (const at of magicsAfter(window, after)) {
     const head = window.view(at, 8)
@@ -199,7 +199,7 @@ export function firstRecord(files: ReadOnlyFiles, path: string, bytes: number): 
   return scanned.found === 'record' ? scanned.record : undefined
 }
 
-/** The places after `after` with a magic number and a known version. */
+/** The positions after `after` that have the magic number and a known version. */
 export function* magicsAfter(window: FileWindow, after: number): Generator<number> {
   let at = after + 1
   while (at < window.size) {

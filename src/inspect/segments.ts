@@ -11,16 +11,16 @@ export interface SegmentFile {
 /** A segment as it was read, without its records. */
 export interface Segment extends SegmentFile {
   window: FileWindow
-  /** Where its sound part ends. */
+  /** Where its valid part ends. */
   validEnd: number
   batches: number
   startsWithHead: boolean
-  /** Where the seal of the segment before it is, by its head. */
+  /** The position of the previous segment's seal, according to this segment's head. */
   predecessorBytes: number
   sealAt: number | undefined
   /** The first batch after the seal. */
   afterSeal: number | undefined
-  unsound: string | undefined
+  invalid: string | undefined
 }
 
 /** The extension of segments, or of their sidecars. */
@@ -44,7 +44,7 @@ export function segmentNumbers(name: string, end: End = 'log'): {partition: numb
   return match?.[3] === end ? {partition: Number(match[1]), number: Number(match[2])} : undefined
 }
 
-/** Reads a segment as far as it is sound, and calls back for each batch. */
+/** Reads a segment as far as it is valid, and calls back for each batch. */
 export function readSegment(
   files: ReadOnlyFiles,
   file: SegmentFile,
@@ -64,13 +64,13 @@ export function readSegment(
     predecessorBytes: 0,
     sealAt: undefined,
     afterSeal: undefined,
-    unsound: undefined,
+    invalid: undefined,
   }
   const pool = new EntryPool()
   while (segment.validEnd < window.size) {
     const batch = readBatch(window, segment.validEnd, log, pool)
     if (typeof batch === 'string') {
-      segment.unsound = batch
+      segment.invalid = batch
       break
     }
     if (segment.batches === 0) {
@@ -98,14 +98,14 @@ export interface Finding {
   fold?: true
 }
 
-/** Decides which unsound bytes a crash can leave, and which it cannot (docs/formats.md, torn or damaged). */
+/** Classifies invalid bytes as torn or damaged (docs/formats.md). */
 export function judgeSegments(
   segments: readonly Segment[],
   log: LogIdentity,
 ): {torn: Finding[]; damage: Finding[]; interruptedRotation: boolean} {
   const torn: Finding[] = []
   const damage: Finding[] = []
-  const bad = (s: Segment, at: number, why: string, chain?: true): void => {
+  const reportDamage = (s: Segment, at: number, why: string, chain?: true): void => {
     damage.push({path: s.path, at, bytes: Math.max(0, s.bytes - at), why, chain})
   }
   const cut = (s: Segment, why: string): void => {
@@ -113,49 +113,53 @@ export function judgeSegments(
   }
   for (const [i, segment] of segments.entries()) {
     const before = segments[i - 1]
-    if (before && segment.number !== before.number + 1) bad(segment, 0, `segment ${before.number + 1} is missing`, true)
-    if (segment.batches > 0 && !segment.startsWithHead) bad(segment, 0, 'its first batch is not a segment head', true)
-    if (segment.afterSeal !== undefined) bad(segment, segment.afterSeal, 'a batch after its seal', true)
-    if (i < segments.length - 2) checkSealed(segment, segments[i + 1], bad)
+    if (before && segment.number !== before.number + 1)
+      reportDamage(segment, 0, `segment ${before.number + 1} is missing`, true)
+    if (segment.batches > 0 && !segment.startsWithHead)
+      reportDamage(segment, 0, 'its first batch is not a segment head', true)
+    if (segment.afterSeal !== undefined) reportDamage(segment, segment.afterSeal, 'a batch after its seal', true)
+    if (i < segments.length - 2) checkSealed(segment, segments[i + 1], reportDamage)
   }
   const last = segments[segments.length - 1]
   const previous = segments[segments.length - 2]
-  const sound = markAfterUnsound(last, log)
+  const markAt = markAfterInvalid(last, log)
   // Even if the next head says that it was empty: a segment begins with a head.
-  if (previous && previous.batches === 0 && !previous.unsound) bad(previous, 0, 'it is empty')
-  if (sound !== undefined) bad(last, last.validEnd, `${last.unsound}; a valid batch mark follows at ${sound}`)
+  if (previous && previous.batches === 0 && !previous.invalid) reportDamage(previous, 0, 'it is empty')
+  if (markAt !== undefined)
+    reportDamage(last, last.validEnd, `${last.invalid}; a valid batch mark follows at ${markAt}`)
   else if (last.batches === 0) {
-    // An interrupted rotation, or a lost log: that depends on the segment before it.
-    if (!previous) bad(last, 0, last.unsound ?? 'it is empty, but groups.log lists the group')
+    // The previous segment shows whether this is an interrupted rotation or a lost log.
+    if (!previous) reportDamage(last, 0, last.invalid ?? 'it is empty, but groups.log lists the group')
     else if (previous.sealAt !== undefined)
-      bad(last, 0, 'it has no valid head, and the segment before it is sealed', true)
-    else if (previous.unsound) bad(previous, previous.validEnd, previous.unsound)
+      reportDamage(last, 0, 'it has no valid head, and the segment before it is sealed', true)
+    else if (previous.invalid) reportDamage(previous, previous.validEnd, previous.invalid)
     else if (last.bytes > 0) cut(last, 'the head of an interrupted rotation, torn')
   } else {
-    if (last.sealAt !== undefined) bad(last, last.sealAt, 'it is sealed, and no segment follows', true)
-    if (last.unsound) cut(last, `torn: ${last.unsound}`)
-    if (previous) checkBeforeLast(previous, last, log, bad, cut)
+    if (last.sealAt !== undefined) reportDamage(last, last.sealAt, 'it is sealed, and no segment follows', true)
+    if (last.invalid) cut(last, `torn: ${last.invalid}`)
+    if (previous) checkBeforeLast(previous, last, log, reportDamage, cut)
   }
   const interruptedRotation =
     damage.length === 0 && previous !== undefined && (last.batches === 0 || previous.sealAt === undefined)
   return {torn, damage, interruptedRotation}
 }
 
-type Say = (s: Segment, at: number, why: string, chain?: true) => void
+type ReportDamage = (s: Segment, at: number, why: string, chain?: true) => void
 
-function markAfterUnsound(segment: Segment, log: LogIdentity): number | undefined {
-  return segment.unsound ? markAfter(segment.window, segment.validEnd, log) : undefined
+function markAfterInvalid(segment: Segment, log: LogIdentity): number | undefined {
+  return segment.invalid ? markAfter(segment.window, segment.validEnd, log) : undefined
 }
 
 /**
- * Checks a segment whose successor is used: all of it is sound, and it ends with its seal, where the successor's head
- * says.
+ * Checks a segment whose successor is in use: it must be valid throughout, and end with a seal at the position in the
+ * successor's head.
  */
-function checkSealed(segment: Segment, next: Segment, bad: Say): void {
-  if (segment.unsound) bad(segment, segment.validEnd, segment.unsound)
-  else if (segment.sealAt === undefined) bad(segment, segment.validEnd, 'it has no seal, and segments follow', true)
+function checkSealed(segment: Segment, next: Segment, reportDamage: ReportDamage): void {
+  if (segment.invalid) reportDamage(segment, segment.validEnd, segment.invalid)
+  else if (segment.sealAt === undefined)
+    reportDamage(segment, segment.validEnd, 'it has no seal, and segments follow', true)
   else if (next.batches > 0 && segment.sealAt !== next.predecessorBytes)
-    bad(
+    reportDamage(
       segment,
       segment.sealAt,
       `its seal is at byte ${segment.sealAt}, but the next segment expects ${next.predecessorBytes}`,
@@ -163,24 +167,25 @@ function checkSealed(segment: Segment, next: Segment, bad: Say): void {
     )
 }
 
-/** Checks the segment before the last one, when the last one has a sound head. */
+/** Checks the segment before the last one, when the last one has a valid head. */
 function checkBeforeLast(
   segment: Segment,
   last: Segment,
   log: LogIdentity,
-  bad: Say,
+  reportDamage: ReportDamage,
   cut: (s: Segment, why: string) => void,
 ) {
-  if (segment.sealAt !== undefined || last.batches > 1) return checkSealed(segment, last, bad)
+  if (segment.sealAt !== undefined || last.batches > 1) return checkSealed(segment, last, reportDamage)
   if (segment.validEnd !== last.predecessorBytes)
-    return bad(
+    return reportDamage(
       segment,
       segment.validEnd,
-      segment.unsound ??
+      segment.invalid ??
         `it is valid up to byte ${segment.validEnd}, but the next segment expects ${last.predecessorBytes}`,
-      segment.unsound ? undefined : true,
+      segment.invalid ? undefined : true,
     )
-  const sound = markAfterUnsound(segment, log)
-  if (sound !== undefined) bad(segment, segment.validEnd, `${segment.unsound}; a valid batch mark follows at ${sound}`)
-  else if (segment.unsound) cut(segment, `the seal of an interrupted rotation, torn: ${segment.unsound}`)
+  const markAt = markAfterInvalid(segment, log)
+  if (markAt !== undefined)
+    reportDamage(segment, segment.validEnd, `${segment.invalid}; a valid batch mark follows at ${markAt}`)
+  else if (segment.invalid) cut(segment, `the seal of an interrupted rotation, torn: ${segment.invalid}`)
 }

@@ -10,21 +10,19 @@ import {FileWindow} from './file-window.ts'
 import {crcOver} from './scan.ts'
 import {readSegment, type SegmentFile, segmentFiles} from './segments.ts'
 
-/** A larger one is not ours. */
+/** The broker never writes a larger sidecar. */
 const BYTES_MAX = 256 * 1024 * 1024
 
 /**
- * A sidecar compared with its segment. `LEFT OVER`: it cannot be used, so the next start reads the segment and removes
- * it · `CORRUPT`: a start would use it, although it is wrong.
+ * A sidecar compared with its segment. `LEFT OVER`: it is unusable, so the next start reads the segment and removes it.
+ * `CORRUPT`: it is wrong, but a start would use it.
  */
 export interface SidecarCheck {
   path: string
   bytes: number
-  word: 'OK' | 'LEFT OVER' | 'CORRUPT'
+  verdict: 'OK' | 'LEFT OVER' | 'CORRUPT'
   why?: string
-  /**
-   * What it says of the entries in its segment, of the record batches among them, and of what was applied at the end.
-   */
+  /** The sidecar's own summary of the segment's entries, record batches and applied state. */
   firstIndex?: Index
   lastIndex?: Index
   firstTerm?: Term
@@ -51,7 +49,7 @@ function check(
   log: LogIdentity,
 ): SidecarCheck {
   const bytes = files.stat(path)?.size ?? 0
-  const leftOver = (why: string): SidecarCheck => ({path, bytes, word: 'LEFT OVER', why})
+  const leftOver = (why: string): SidecarCheck => ({path, bytes, verdict: 'LEFT OVER', why})
   if (bytes > BYTES_MAX) return leftOver(`too large (${bytes} bytes)`)
   let content: Uint8Array = new Uint8Array(bytes)
   try {
@@ -62,19 +60,19 @@ function check(
   }
   const sidecar = decodeSidecar(content)
   if (typeof sidecar === 'string') return leftOver(sidecar)
-  const seen = {path, bytes, ...said(sidecar)}
+  const seen = {path, bytes, ...summaryOf(sidecar)}
   const segment = segments.find(s => s.number === number)
-  const unfit = !segment
+  const unusable = !segment
     ? 'its segment is missing'
     : segment === segments[segments.length - 1]
       ? 'its segment is the last one'
       : whyUnusable(sidecar, segment, log)
-  if (!segment || unfit !== undefined) return {...seen, word: 'LEFT OVER', why: unfit}
+  if (!segment || unusable !== undefined) return {...seen, verdict: 'LEFT OVER', why: unusable}
   const why = differs(files, sidecar, segment, log)
-  return why === undefined ? {...seen, word: 'OK'} : {...seen, word: 'CORRUPT', why}
+  return why === undefined ? {...seen, verdict: 'OK'} : {...seen, verdict: 'CORRUPT', why}
 }
 
-function said({batches, entries, state}: Sidecar): Partial<SidecarCheck> {
+function summaryOf({batches, entries, state}: Sidecar): Partial<SidecarCheck> {
   const {first, terms} = entries
   const known = {
     firstIndex: first,
@@ -92,7 +90,7 @@ function said({batches, entries, state}: Sidecar): Partial<SidecarCheck> {
   }
 }
 
-/** Why a start would not use it, as far as that shows without reading the segment. */
+/** Why a start would reject the sidecar without reading the segment. */
 function whyUnusable(
   {bytes, logId, segment: number}: Sidecar,
   segment: SegmentFile,
@@ -104,15 +102,15 @@ function whyUnusable(
   return undefined
 }
 
-/** How it differs from the segment, which is read completely. Nothing is said when the segment itself is damaged. */
+/** How the sidecar differs from the whole segment. Undefined if it does not, or if the segment is damaged. */
 function differs(files: ReadOnlyFiles, sidecar: Sidecar, file: SegmentFile, log: LogIdentity): string | undefined {
-  const entries = new EntriesHeld(sidecar, new FileWindow(files, file.path, file.bytes))
+  const entries = new SidecarComparison(sidecar, new FileWindow(files, file.path, file.bytes))
   let records = 0
   const segment = readSegment(files, file, log, batch => {
     records += batch.records
     for (const entry of batch.entries) entries.see(entry)
   })
-  if (segment.unsound !== undefined) return undefined
+  if (segment.invalid !== undefined) return undefined
   const {sealAt, segmentBatches} = sidecar
   if (segment.sealAt !== sealAt) return `expected the seal at byte ${sealAt}, found ${segment.sealAt ?? 'none'}`
   if (segment.batches !== segmentBatches || records !== sidecar.records)
@@ -121,11 +119,8 @@ function differs(files: ReadOnlyFiles, sidecar: Sidecar, file: SegmentFile, log:
   return entries.end() ?? (crc === sidecar.crc32 ? undefined : 'the CRC of its segment does not match')
 }
 
-/**
- * Compares the entries of a segment, in the order of its bytes, with those in its sidecar. Only the last one of each
- * index counts.
- */
-class EntriesHeld {
+/** Compares the entries of a segment, in file order, with its sidecar. Only the last entry of each index counts. */
+class SidecarComparison {
   readonly #sidecar: Sidecar
   readonly #window: FileWindow
   #lowest = Number.POSITIVE_INFINITY
@@ -136,7 +131,7 @@ class EntriesHeld {
   #nextOffset: Offset | undefined
   #why: string | undefined
 
-  /** `window` is on the segment, to read what is in the entries. */
+  /** `window` reads the entries' data from the segment. */
   constructor(sidecar: Sidecar, window: FileWindow) {
     this.#sidecar = sidecar
     this.#window = window
@@ -161,7 +156,7 @@ class EntriesHeld {
     if (dataBytes < BATCH_HEADER_BYTES) return
     const header = readBatchHeader(this.#window.view(dataAt, BATCH_HEADER_BYTES))
     this.#nextOffset = header.baseOffset + header.lastOffsetDelta + 1
-    // The sidecar leaves out what lay below the log start when it was written.
+    // The sidecar omits the batches that were below the log start when it was written.
     if (n === 0 && (indexes[0] ?? Number.POSITIVE_INFINITY) > index) return
     this.#batch++
     if (indexes[n] !== index || baseOffsets[n] !== header.baseOffset || maxTimestampsMs[n] !== header.maxTimestamp)

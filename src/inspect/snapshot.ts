@@ -12,11 +12,11 @@ const NAME = /^snapshot_(\d{1,16})_(\d{1,16})\.snap(\.tmp)?$/
 /** Larger snapshots are not read into memory. */
 const BYTES_MAX = 256 * 1024 * 1024
 
-/** One of our snapshot files, field by field. Fields that cannot be read are absent. */
+/** A snapshot file of the embedded broker. Fields that cannot be read are absent. */
 export interface SnapshotSeen {
   path: string
   bytes: number
-  /** Why it is not a sound snapshot; undefined when it is. */
+  /** Why it is not a valid snapshot; undefined when it is. */
   why?: string
   index?: Index
   term?: Term
@@ -27,7 +27,7 @@ export interface SnapshotSeen {
   stateHashOk?: boolean
   crc32?: string
   crcOk?: boolean
-  /** The content of the state, if it is known how to read it. */
+  /** A summary of the state, if its format is known. */
   state?: Record<string, unknown>
 }
 
@@ -55,7 +55,7 @@ export function readSnapshot(files: ReadOnlyFiles, path: string): SnapshotSeen {
     // A running node removes snapshots that no marker names any more.
     return {...seen, why: `it cannot be read (${messageOf(error)})`}
   }
-  seen.why ??= unsound(seen, NAME.exec(path.slice(path.lastIndexOf('/') + 1)))
+  seen.why ??= whyInvalid(seen, NAME.exec(path.slice(path.lastIndexOf('/') + 1)))
   return seen
 }
 
@@ -94,7 +94,7 @@ function fields(bytes: Uint8Array, seen: SnapshotSeen): void {
   if (state) seen.state = state
 }
 
-function unsound({crc32, crcOk, index, stateHash, stateHashOk, term}: SnapshotSeen, name: RegExpExecArray | null) {
+function whyInvalid({crc32, crcOk, index, stateHash, stateHashOk, term}: SnapshotSeen, name: RegExpExecArray | null) {
   if (crc32 === undefined) return 'it has no CRC'
   if (!crcOk) return 'its CRC is wrong'
   if (stateHash === undefined || !stateHashOk) return 'its state hash is wrong'
@@ -139,7 +139,7 @@ function metadataOf(state: Record<string, unknown>): Record<string, unknown> {
     deleted: Array.isArray(deleted) ? deleted.length : 0,
     nextProducerId,
     ...(Array.isArray(acls) ? {acls: acls.length} : {}),
-    // Never what they prove themselves with.
+    // User names only: credentials must not be printed.
     ...(Array.isArray(credentials) ? {users: credentials.map(([user]) => user)} : {}),
   }
 }

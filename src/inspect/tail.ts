@@ -1,7 +1,7 @@
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import {FileWindow} from './file-window.ts'
 
-/** A log that is no longer than this is read whole, which says more about it. */
+/** A log up to this size is read in full, which also verifies it. */
 const SHORT_BYTES = 8 * 1024 * 1024
 const FIRST_BYTES = 1024 * 1024
 const GROWTH = 8
@@ -11,9 +11,9 @@ interface Segment {
   bytes: number
 }
 
-interface Sought<S> {
+interface TailQuery<S> {
   count: number
-  /** Reads a file from any byte on: what lies before the next sound piece is `unsound`. */
+  /** Reads a file from any position. The bytes before the first valid record or batch are `invalid`. */
   walk(window: FileWindow, from: number): Iterable<S>
   isWanted(seen: S): boolean
 }
@@ -25,14 +25,14 @@ export interface Tail<S> {
 }
 
 /**
- * The last records or batches of a long log, found by reading more and more of its end. Undefined when the log has to
- * be read from its beginning: it is short, or its end is not sound. Only a reader that comes from the beginning can
- * tell damage from a value that looks like a piece of a log.
+ * The last records or batches of a long log, found by reading ever more of its end. Undefined if the log must be read
+ * from its start, because it is short or its end is invalid. Only such a read can distinguish damage from a payload
+ * that looks like a record.
  */
 export function readTail<S extends {seen: string; at: number}>(
   files: ReadOnlyFiles,
   segments: readonly Segment[],
-  {count, walk, isWanted}: Sought<S>,
+  {count, walk, isWanted}: TailQuery<S>,
 ): Tail<S> | undefined {
   const allBytes = segments.reduce((sum, {bytes}) => sum + bytes, 0)
   if (allBytes <= SHORT_BYTES || count === 0) return undefined
@@ -40,7 +40,7 @@ export function readTail<S extends {seen: string; at: number}>(
     const pieces: Tail<S>['pieces'] = []
     for (const {path, bytes, from} of after(segments, allBytes - readBytes))
       for (const seen of walk(new FileWindow(files, path, bytes), from)) {
-        if (seen.seen !== 'unsound') {
+        if (seen.seen !== 'invalid') {
           if (isWanted(seen)) pieces.push({seen, file: path})
         } else if (from === 0 || seen.at > from) return undefined
       }
@@ -49,7 +49,7 @@ export function readTail<S extends {seen: string; at: number}>(
   return undefined
 }
 
-/** What is left of the segments without the first bytes of the log. */
+/** The segments after the first `skippedBytes` of the log. */
 function* after(segments: readonly Segment[], skippedBytes: number): Generator<Segment & {from: number}> {
   let from = skippedBytes
   for (const segment of segments) {

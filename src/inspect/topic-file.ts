@@ -4,12 +4,12 @@ import type {ReadOnlyFiles} from '../io/ports.ts'
 import type {GroupPlace} from './group.ts'
 
 const BYTES_MAX = 4_096
-/** When it is in a group's folder, the log there is to be rebuilt, and nothing of the old one counts. */
+/** Marks a group whose log is being rebuilt, so that its old log does not count. */
 const REBUILD_FILE = 'rebuild.json'
 
 /**
- * What is wrong with the `topic.json` of a group in a node's directory. It is durable before the group is created, so
- * when it is missing, it was lost; and without it, the log may belong to another topic that had this name.
+ * Why the `topic.json` of a group in a node's directory is invalid. It is synced before the group is created, so a
+ * missing one was lost. Without it, the log may belong to an earlier topic with this name.
  */
 export function topicFileDamage(files: ReadOnlyFiles, place: GroupPlace): {path: string; why: string} | undefined {
   const {listing, topic} = place
@@ -19,7 +19,7 @@ export function topicFileDamage(files: ReadOnlyFiles, place: GroupPlace): {path:
   return topicIdOf(files, place) === undefined ? {path, why: 'it has no valid topic ID'} : undefined
 }
 
-/** Is the log of this group to be fetched again from the other replicas? */
+/** Is this group's log being rebuilt from the other replicas? */
 export function isToBeRebuilt(files: ReadOnlyFiles, {dir}: GroupPlace): boolean {
   return files.list(dir).includes(REBUILD_FILE)
 }
@@ -31,11 +31,11 @@ export function topicIdOf(files: ReadOnlyFiles, place: GroupPlace): string | und
   if (stat?.kind !== 'file') return undefined
   const bytes = new Uint8Array(Math.min(BYTES_MAX, stat.size))
   try {
-    const said = JSON.parse(fromUtf8(bytes.subarray(0, files.readAt(path, 0, bytes)))) as {
+    const content = JSON.parse(fromUtf8(bytes.subarray(0, files.readAt(path, 0, bytes)))) as {
       topic?: unknown
       id?: unknown
     }
-    if (said.topic === place.topic && typeof said.id === 'string') return said.id
+    if (content.topic === place.topic && typeof content.id === 'string') return content.id
   } catch {
     // It is not JSON, or cannot be read.
   }

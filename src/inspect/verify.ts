@@ -9,12 +9,12 @@ import {isSnapshotName, readSnapshot, type SnapshotSeen, snapshotPaths} from './
 import {walk} from './walk.ts'
 
 /**
- * `TORN`: an end that a crash may leave; the next start cuts it · `CORRUPT`: damage that a crash cannot leave ·
- * `AMBIGUOUS`: sound, but a reader that guesses misreads some records · `UNKNOWN`: a single file without a complete
- * record; only with the folder around it can one say whether a crash left it so · `NOT A LOG`: a file with another name
- * and without a sound record.
+ * - `TORN`: a tail that a crash can leave. The next start truncates it.
+ * - `CORRUPT`: damage that a crash cannot leave.
+ * - `AMBIGUOUS`: valid, but a reader that tries Entry first misreads some records.
+ * - `UNKNOWN`: a single file without a complete record. Only its directory shows whether a crash left it so.
  */
-export type SegmentWord = 'OK' | 'TORN' | 'CORRUPT' | 'AMBIGUOUS' | 'UNKNOWN'
+export type SegmentVerdict = 'OK' | 'TORN' | 'CORRUPT' | 'AMBIGUOUS' | 'UNKNOWN'
 
 export interface FaultyBytes {
   at: number
@@ -29,12 +29,9 @@ interface State {
   commit: Index
 }
 
-/**
- * The records in a file without marks, and what a reader finds that takes everything for an Entry that can be read as
- * one.
- */
+/** For a file without marks: its actual content, and what a reader finds that tries Entry first. */
 export interface Phantoms {
-  /** HardStates that can also be read as an Entry, and where they are (at most the first of them). */
+  /** The number of HardStates that also decode as an Entry, and the positions of the first of them. */
   records: number
   at: number[]
   really: {entries: number; hardState?: State}
@@ -45,7 +42,7 @@ export interface Phantoms {
 export interface SegmentCheck {
   path: string
   bytes: number
-  word: SegmentWord
+  verdict: SegmentVerdict
   /** Records without batch marks. */
   records: number
   batches: number
@@ -59,9 +56,9 @@ export interface SegmentCheck {
   phantoms?: Phantoms
 }
 
-/** `LEFT OVER`: no marker names it, so nobody reads it, sound or not, and the next start removes it. */
+/** `LEFT OVER`: no marker names the snapshot, so it is never read, and the next start removes it. */
 export interface SnapshotCheck extends SnapshotSeen {
-  word: 'OK' | 'CORRUPT' | 'LEFT OVER'
+  verdict: 'OK' | 'CORRUPT' | 'LEFT OVER'
 }
 
 export interface GroupCheck {
@@ -73,8 +70,8 @@ export interface GroupCheck {
 const FAULTY_MAX = 1_000
 
 /**
- * Checks the segments of a group. After damage it continues with the next sound record. `alone`: the file is judged by
- * itself, without what should be around it.
+ * Checks the segments of a group, and continues after damage. `alone`: one file is checked without the rules for whole
+ * groups.
  */
 export function verifyGroup(files: ReadOnlyFiles, place: GroupPlace, alone = false): GroupCheck {
   const [first] = place.segments
@@ -83,40 +80,44 @@ export function verifyGroup(files: ReadOnlyFiles, place: GroupPlace, alone = fal
   if (alone && first.bytes > PROBE_BYTES && !firstRecord(files, first.path, first.bytes)) {
     const why = `no valid record in the first ${PROBE_BYTES >> 20} MiB; the rest of the file was not searched`
     const faulty = [{at: 0, bytes: first.bytes, why, torn: false}]
-    return {segments: [{...emptyCheck(first.path, first.bytes), word: 'CORRUPT', faulty}], snapshots: [], sidecars: []}
+    return {
+      segments: [{...emptyCheck(first.path, first.bytes), verdict: 'CORRUPT', faulty}],
+      snapshots: [],
+      sidecars: [],
+    }
   }
   const checks = place.segments.map(({bytes, path}) => checkFile(files, path, bytes))
   const snapshots = alone ? [] : judge(files, place, checks)
   for (const check of checks) {
     check.faulty.sort((a, b) => a.at - b.at)
-    if (check.faulty.some(f => !f.torn)) check.word = 'CORRUPT'
-    else if (check.faulty.length > 0) check.word = 'TORN'
-    else if (check.phantoms) check.word = 'AMBIGUOUS'
+    if (check.faulty.some(f => !f.torn)) check.verdict = 'CORRUPT'
+    else if (check.faulty.length > 0) check.verdict = 'TORN'
+    else if (check.phantoms) check.verdict = 'AMBIGUOUS'
     if (alone && check.records + check.batches === 0) judgeWithoutRecords(files, check)
   }
   return {segments: checks, snapshots, sidecars: alone ? [] : sidecarsOf(files, place)}
 }
 
 export function emptyCheck(path: string, bytes: number): SegmentCheck {
-  return {path, bytes, word: 'OK', records: 0, batches: 0, entries: 0, sealed: false, faulty: []}
+  return {path, bytes, verdict: 'OK', records: 0, batches: 0, entries: 0, sealed: false, faulty: []}
 }
 
 /** A crash leaves no more than this of a segment that was just created. */
-const BEGUN_BYTES_MAX = 4096
+const NEW_SEGMENT_BYTES_MAX = 4096
 
-/** A single file without a sound record: its end is also its beginning, so nothing shows that it is a torn end. */
+/** A single file without a valid record has nothing that shows a torn tail, unless it was just created. */
 function judgeWithoutRecords(files: ReadOnlyFiles, check: SegmentCheck): void {
-  if (isOnlyBegun(new FileWindow(files, check.path, check.bytes))) check.word = 'UNKNOWN'
+  if (isJustCreated(new FileWindow(files, check.path, check.bytes))) check.verdict = 'UNKNOWN'
   else {
-    check.word = 'CORRUPT'
+    check.verdict = 'CORRUPT'
     for (const fault of check.faulty) fault.torn = false
     check.faulty[0].why += '; the file has no valid record'
   }
 }
 
-/** Is it empty, or does it only have zeros or the beginning of its first record? */
-function isOnlyBegun(window: FileWindow): boolean {
-  if (window.size > BEGUN_BYTES_MAX) return false
+/** Is the file empty, all zeros, or only the start of its first record? */
+function isJustCreated(window: FileWindow): boolean {
+  if (window.size > NEW_SEGMENT_BYTES_MAX) return false
   return window.view(0, window.size).every(byte => byte === 0) || scanAt(window, 0).found === 'short'
 }
 
@@ -126,7 +127,7 @@ function sidecarsOf(files: ReadOnlyFiles, place: GroupPlace): SidecarCheck[] {
 }
 
 /**
- * Checks one file by itself. Unsound bytes are torn when no batch mark follows them, and in a file without marks, when
+ * Checks one file by itself. Invalid bytes are torn when no batch mark follows them, and in a file without marks, when
  * nothing follows them.
  */
 function checkFile(files: ReadOnlyFiles, path: string, bytes: number): SegmentCheck {
@@ -135,41 +136,41 @@ function checkFile(files: ReadOnlyFiles, path: string, bytes: number): SegmentCh
   const window = new FileWindow(files, path, bytes)
   let isMoved = false
   for (const seen of walk(window)) {
-    if (seen.seen === 'unsound') {
+    if (seen.seen === 'invalid') {
       if (check.faulty.length < FAULTY_MAX)
         check.faulty.push({at: seen.at, bytes: seen.bytes, why: seen.why, torn: seen.end || check.batches > 0})
       continue
     }
-    const {record, said} = seen
-    if (said.kind === 'BatchMark') {
+    const {record, content} = seen
+    if (content.kind === 'BatchMark') {
       for (const fault of check.faulty) fault.torn = false
-      if (said.mark.at !== seen.at && !isMoved) {
-        // Every mark after this one says so too.
+      if (content.mark.at !== seen.at && !isMoved) {
+        // Every later mark is displaced too, so only the first is reported.
         isMoved = true
-        const moved = seen.at - said.mark.at
-        const why = `${Math.abs(moved)} bytes ${moved < 0 ? 'are missing' : 'were inserted'} before it: this batch was written at byte ${said.mark.at}`
-        check.faulty.push({at: seen.at, bytes: said.mark.batchBytes, why, torn: false})
+        const moved = seen.at - content.mark.at
+        const why = `${Math.abs(moved)} bytes ${moved < 0 ? 'are missing' : 'were inserted'} before it: this batch was written at byte ${content.mark.at}`
+        check.faulty.push({at: seen.at, bytes: content.mark.batchBytes, why, torn: false})
       }
       check.batches++
       check.sealed = record.recordCount === 1
       continue
     }
     check.records++
-    if (said.kind === 'Entry') {
+    if (content.kind === 'Entry') {
       check.entries++
-      check.firstIndex ??= said.index
-      check.lastIndex = said.index
-      check.firstTerm ??= said.term
-      check.lastTerm = said.term
+      check.firstIndex ??= content.index
+      check.lastIndex = content.index
+      check.firstTerm ??= content.term
+      check.lastTerm = content.term
     }
     if (record.flag !== 0) continue
-    if (said.kind === 'Entry') {
+    if (content.kind === 'Entry') {
       phantoms.really.entries++
       phantoms.guessed.entries++
-    } else if (said.kind === 'HardState') {
-      const {commit, term, vote} = said
+    } else if (content.kind === 'HardState') {
+      const {commit, term, vote} = content
       phantoms.really.hardState = {term, vote, commit}
-      if (said.ambiguous) {
+      if (content.ambiguous) {
         phantoms.records++
         if (phantoms.at.length < FAULTY_MAX) phantoms.at.push(seen.at)
         phantoms.guessed.entries++
@@ -196,7 +197,7 @@ function judge(files: ReadOnlyFiles, place: GroupPlace, checks: SegmentCheck[]):
   }
   for (const check of checks) {
     const torn = reading.torn.find(t => t.file === check.path)
-    // Faults in the part that will be cut belong to the tear; all others are damage, even at the end of a file.
+    // Faults in the part that recovery truncates are torn. All others are damage, even at the end of a file.
     for (const fault of check.faulty) fault.torn = torn !== undefined && fault.at >= torn.at
     if (torn) {
       check.faulty = check.faulty.filter(f => f.at < torn.at)
@@ -217,5 +218,5 @@ function judge(files: ReadOnlyFiles, place: GroupPlace, checks: SegmentCheck[]):
 
 function checkSnapshot(files: ReadOnlyFiles, path: string, named: boolean): SnapshotCheck {
   const seen = readSnapshot(files, path)
-  return {...seen, word: !named ? 'LEFT OVER' : seen.why === undefined ? 'OK' : 'CORRUPT'}
+  return {...seen, verdict: !named ? 'LEFT OVER' : seen.why === undefined ? 'OK' : 'CORRUPT'}
 }

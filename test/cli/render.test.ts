@@ -33,7 +33,7 @@ describe('terminal output', () => {
 
   it('hardening 42: a record whose words come from a client is shown as one harmless line', () => {
     for (const [, attack] of ATTACKS) {
-      const seen: Seen = {seen: 'unsound', at: 1, bytes: 2, why: attack, end: false}
+      const seen: Seen = {seen: 'invalid', at: 1, bytes: 2, why: attack, end: false}
       for (const line of [walRow(seen, 6), walLine(seen, 'n1', `wal${attack}.log`)]) expect(line).not.toMatch(UNFIT)
     }
   })

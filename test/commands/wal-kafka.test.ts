@@ -63,8 +63,8 @@ describe("Kafka's files on the command line", () => {
       Uint8Array.from({length: 5_000}, (_, i) => (i * 7919) >> 3),
     )
     expect((await home.run(['wal', 'verify', garbage])).code).toBe(1)
-    const sound = readFileSync(join(fixtures, 'static/n1/orders-0', log))
-    const begun = file(`begun-0/${log}`, sound.subarray(0, 70))
+    const valid = readFileSync(join(fixtures, 'static/n1/orders-0', log))
+    const begun = file(`begun-0/${log}`, valid.subarray(0, 70))
     expect((await home.ok('wal', 'verify', begun)).stdout).toMatch(/^TORN /)
   })
 

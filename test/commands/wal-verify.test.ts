@@ -17,7 +17,7 @@ function file(name: string, bytes: Uint8Array): string {
   return dir
 }
 
-const sound = (): SegmentBuilder =>
+const valid = (): SegmentBuilder =>
   new SegmentBuilder()
     .head()
     .entry(1)
@@ -44,13 +44,13 @@ describe('wal verify', () => {
   })
 
   it('a torn tail fails only with --strict; damage always fails, and the scan continues after it', async () => {
-    const bytes = sound().bytes()
+    const bytes = valid().bytes()
     const torn = file('torn', bytes.subarray(0, bytes.length - 100))
     const {stdout} = await home.ok('wal', 'verify', torn)
     expect(stdout).toMatch(/^TORN /)
     expect(stdout).toMatch(/wal_0_0\.log@2048 {2}412 bytes/)
     expect((await home.run(['wal', 'verify', '--strict', torn])).code).toBe(1)
-    const damaged = sound().bytes()
+    const damaged = valid().bytes()
     damaged[700] ^= 1
     damaged[1500] ^= 1
     const done = await home.run(['wal', 'verify', '--json', file('damaged', damaged)])
@@ -65,7 +65,7 @@ describe('wal verify', () => {
   })
 
   it('a single file out of which a whole batch was cut is CORRUPT, as its folder is', async () => {
-    const bytes = sound().entry(2).bytes()
+    const bytes = valid().entry(2).bytes()
     const second = new SegmentBuilder().head().entry(1).size
     const third = new SegmentBuilder()
       .head()
@@ -84,7 +84,7 @@ describe('wal verify', () => {
   it('a single file is judged by itself: a sealed one needs no successor', async () => {
     const dir = join(images, '091-batch-order-free/image')
     expect((await home.ok('wal', 'verify', join(dir, 'wal_0_1.log'))).stdout).toMatch(/^OK /)
-    const bytes = sound().bytes()
+    const bytes = valid().bytes()
     bytes[700] ^= 1
     const {code, stdout} = await home.run(['wal', 'verify', join(file('alone', bytes), 'wal_0_0.log')])
     expect([code, stdout.slice(0, 7)]).toEqual([1, 'CORRUPT'])
@@ -113,7 +113,7 @@ describe('wal verify', () => {
 
     it.each([
       ['empty', new Uint8Array(0)],
-      ['the first part of its first record', sound().bytes().subarray(0, 40)],
+      ['the first part of its first record', valid().bytes().subarray(0, 40)],
       ['zeros', new Uint8Array(512)],
     ])('is UNKNOWN when it was just created: %s', async (name, bytes) => {
       expect(await verdicts(join(file(`begun-${name.length}`, bytes), 'wal_0_0.log'))).toEqual([3, 3])
@@ -121,7 +121,7 @@ describe('wal verify', () => {
   })
 
   it('hardstate of a damaged file says so, also when the file was named by itself', async () => {
-    const bytes = sound().bytes()
+    const bytes = valid().bytes()
     bytes[bytes.length - 300] ^= 1
     bytes[700] ^= 1
     const {code, stdout} = await home.run(['hardstate', join(file('damaged-alone', bytes), 'wal_0_0.log')])
@@ -140,7 +140,7 @@ describe('wal verify', () => {
   })
 
   it('a file that grows between two reads is open, not torn', async () => {
-    const bytes = sound().bytes()
+    const bytes = valid().bytes()
     const dir = file('growing', bytes.subarray(0, 2600))
     const path = join(dir, 'wal_0_0.log')
     const writing = setInterval(() => appendFileSync(path, new Uint8Array(1)), 5)
@@ -194,10 +194,10 @@ describe('wal diff', () => {
   })
 
   it('one that ends earlier is behind; a damaged one gives exit 3', async () => {
-    const a = file('long', sound().entry(2).entry(2).bytes())
-    const b = file('short', sound().bytes())
+    const a = file('long', valid().entry(2).entry(2).bytes())
+    const b = file('short', valid().bytes())
     expect((await home.ok('wal', 'diff', a, b)).stdout).toMatch(/short is 2 behind \(1 committed\)/)
-    const bytes = sound().bytes()
+    const bytes = valid().bytes()
     bytes[700] ^= 1
     const {code, stdout} = await home.run(['wal', 'diff', a, file('bad', bytes)])
     expect(code).toBe(3)
@@ -205,13 +205,13 @@ describe('wal diff', () => {
   })
 
   it('finds a difference beyond the end of the first replica', async () => {
-    const logs = [sound(), sound().entry(2), sound().entry(2, {data: new Uint8Array(1)})]
+    const logs = [valid(), valid().entry(2), valid().entry(2, {data: new Uint8Array(1)})]
     expect((await home.run(['wal', 'diff', ...logs.map((log, i) => file(`three-${i}`, log.bytes()))])).code).toBe(1)
   })
 
   it('without arguments compares all nodes of the cluster', async () => {
     for (const node of [1, 2, 3])
-      cpSync(file('same', sound().bytes()), join(home.clusters, `default/node${node}/wal/__meta/__raft_metadata/0`), {
+      cpSync(file('same', valid().bytes()), join(home.clusters, `default/node${node}/wal/__meta/__raft_metadata/0`), {
         recursive: true,
       })
     const {stdout} = await home.ok('wal', 'diff')
@@ -229,7 +229,7 @@ describe('wal dump --decoder', () => {
         console.log('index ' + r.index + ' holds ' + Buffer.from(r.data, 'base64').length + '\\u001b[2J')
       })`,
     )
-    const dir = file('decoded', sound().bytes())
+    const dir = file('decoded', valid().bytes())
     const decoder = `"${process.execPath}" ${program}`
     const {stdout} = await home.ok('wal', 'dump', dir, '--decoder', decoder)
     expect(stdout).toContain('index 2 holds 700\\x1b[2J')
@@ -243,7 +243,7 @@ describe('wal dump --decoder', () => {
   })
 
   it('reports a program that exits or does not exist', async () => {
-    const dir = file('undecoded', sound().bytes())
+    const dir = file('undecoded', valid().bytes())
     for (const command of [`"${process.execPath}" -e 0`, './no-such-program']) {
       const {code, stderr} = await home.run(['wal', 'dump', dir, '--decoder', command])
       expect(code).toBe(4)
@@ -254,7 +254,7 @@ describe('wal dump --decoder', () => {
 
 describe('wal dump of a snapshot', () => {
   it('shows its fields and verdicts; wal ls lists it, and what no marker names is left over', async () => {
-    const dir = file('snapshot', sound().bytes())
+    const dir = file('snapshot', valid().bytes())
     const confState = {voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false}
     const bytes = encodeSnapshotFile({data: new Uint8Array(5), metadata: {index: 7, term: 2, confState}})
     mkdirSync(join(dir, 'snapshots'))

@@ -82,7 +82,7 @@ describe('a compacted topic of three node programs', {timeout: 300_000}, () => {
       for (const place of groupPlaces(nodeFiles, dataDir).filter(p => p.topic === 'table')) {
         const {segments, snapshots} = verifyGroup(nodeFiles, place)
         expect(snapshots.map(({why}) => why)).toEqual([undefined])
-        expect(segments.filter(({word}) => word !== 'OK' && word !== 'TORN')).toEqual([])
+        expect(segments.filter(({verdict}) => verdict !== 'OK' && verdict !== 'TORN')).toEqual([])
       }
     }
   })

@@ -18,17 +18,19 @@ describe('inspect: files of another writer (no marks, no kinds)', () => {
     const path = join(dir, META)
     const seen = [...walk(new FileWindow(nodeFiles, path, nodeFiles.stat(path)?.size ?? 0))].map(s => {
       if (s.seen !== 'record') return s
-      const {said} = s
-      const head = {at: s.at, bytes: s.bytes, crc32: hex32(s.record.crc32), kind: said.kind}
-      if (said.kind === 'Entry')
+      const {content} = s
+      const head = {at: s.at, bytes: s.bytes, crc32: hex32(s.record.crc32), kind: content.kind}
+      if (content.kind === 'Entry')
         return {
           ...head,
-          type: ENTRY_TYPES[said.entry.type],
-          term: said.term,
-          index: said.index,
-          dataBytes: said.entry.dataBytes,
+          type: ENTRY_TYPES[content.entry.type],
+          term: content.term,
+          index: content.index,
+          dataBytes: content.entry.dataBytes,
         }
-      return said.kind === 'HardState' ? {...head, term: said.term, vote: said.vote, commit: said.commit} : head
+      return content.kind === 'HardState'
+        ? {...head, term: content.term, vote: content.vote, commit: content.commit}
+        : head
     })
     const lines = readFileSync(join(dir, 'expected.jsonl'), 'utf8').trim().split('\n')
     expect(seen).toEqual(lines.map(line => JSON.parse(line)))
@@ -59,7 +61,7 @@ describe('inspect: files of another writer (no marks, no kinds)', () => {
   })
 })
 
-it('the log of chronik-server 2.10.4, whose checksums cover the length, is sound', () => {
+it('the log of chronik-server 2.10.4, whose checksums cover the length, is valid', () => {
   const [reading] = readNode(nodeFiles, join(import.meta.dirname, '../fixtures/chronik-server/v2.10.4/wal_0_0.log'))
   expect(reading).toMatchObject({hardState: {term: 1, vote: 3, commit: 1}, entries: 1, damage: [], torn: []})
 })

@@ -113,7 +113,7 @@ describe('hostile files', () => {
     }
     const seen = [...walk(new FileWindow(shrinking, path, bytes.length))]
     expect(seen.filter(s => s.seen === 'record').length).toBeGreaterThan(0)
-    expect(seen.at(-1)).toMatchObject({seen: 'unsound', end: true})
+    expect(seen.at(-1)).toMatchObject({seen: 'invalid', end: true})
     writeFileSync(path, Buffer.concat([bytes, bytes]))
     expect([...walk(new FileWindow(nodeFiles, path, bytes.length))].every(s => s.seen === 'record')).toBe(true)
   })
@@ -126,13 +126,13 @@ describe('hostile files', () => {
     view.setUint32(8, crc32(bytes.subarray(12), crc32(bytes.subarray(0, 8))), true)
     view.setUint32(4, bytes.length - 12, true)
     const [seen] = walked(folder.write(FILE, bytes))
-    expect(seen).toMatchObject({seen: 'record', record: {baseOffset: 2n ** 60n + 1n}, said: {kind: 'Opaque'}})
+    expect(seen).toMatchObject({seen: 'record', record: {baseOffset: 2n ** 60n + 1n}, content: {kind: 'Opaque'}})
   })
 
   it('hardening 33: a varint index beyond 2^53 is opaque, not rounded', () => {
     const data = Uint8Array.of(0x18, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f)
     const [seen] = walked(folder.write(FILE, record(WalKind.Entry, data, {offset: 1})))
-    expect(seen).toMatchObject({said: {kind: 'Opaque'}})
+    expect(seen).toMatchObject({content: {kind: 'Opaque'}})
   })
 
   it('hardening 33: records larger than a window are checked and described without being held', () => {
@@ -144,7 +144,7 @@ describe('hostile files', () => {
     expect(reading).toMatchObject({entries: 2, torn: [], damage: [], undecodable: []})
     expect(files.largest).toBeLessThanOrEqual(WINDOW_BYTES)
     const large = walked(path).find(s => s.bytes > WINDOW_BYTES)
-    expect(large).toMatchObject({said: {kind: 'Entry', entry: {dataBytes: big.length}}})
+    expect(large).toMatchObject({content: {kind: 'Entry', entry: {dataBytes: big.length}}})
   })
 
   it('hardening 33: nothing is ever written to what is inspected', () => {
@@ -170,28 +170,28 @@ describe('inspect: going on behind damage', () => {
     const bytes = new Uint8Array(Buffer.concat([first, entry(1, 1), entry(2, 1)]))
     bytes[first.length + 45] ^= 0x80
     const seen = walked(folder.write(FILE, bytes))
-    expect(seen.map(s => s.seen)).toEqual(['record', 'unsound', 'record'])
+    expect(seen.map(s => s.seen)).toEqual(['record', 'invalid', 'record'])
     expect(seen[1]).toMatchObject({at: first.length, end: false, flag: 1})
   })
 
-  it('behind bytes that are none the next sound record is found', () => {
+  it('behind bytes that are none the next valid record is found', () => {
     const junk = new Uint8Array(77).fill(0x7e)
     const seen = walked(folder.write(FILE, entry(1, 1), junk, entry(2, 1)))
     expect(seen.map(s => [s.seen, s.bytes])).toEqual([
       ['record', 61],
-      ['unsound', 77],
+      ['invalid', 77],
       ['record', 61],
     ])
   })
 
-  it('cut at every byte: sound records are given, the rest is the torn end', () => {
+  it('cut at every byte: valid records are given, the rest is the torn end', () => {
     const bytes = new Uint8Array(Buffer.concat([entry(1, 1), hardState({term: 1, vote: 1, commit: 1}), entry(2, 1)]))
     const ends = [0, 61, 122 + 2, 185]
     for (let cut = 0; cut <= bytes.length; cut++) {
       const seen = walked(folder.write(FILE, bytes.subarray(0, cut)))
       const whole = ends.filter(end => end > 0 && end <= cut).length
       expect(seen.filter(s => s.seen === 'record').length, `cut at ${cut}`).toBe(whole)
-      if (cut > ends[whole]) expect(seen.at(-1)).toMatchObject({seen: 'unsound', at: ends[whole], end: true})
+      if (cut > ends[whole]) expect(seen.at(-1)).toMatchObject({seen: 'invalid', at: ends[whole], end: true})
     }
   })
 
@@ -209,10 +209,10 @@ describe('inspect: going on behind damage', () => {
     view.setUint32(24, crc32(bytes.subarray(28), crc32(bytes.subarray(0, 24))), true)
     view.setUint32(4, bytes.length, true)
     const [seen] = walked(folder.write(FILE, bytes))
-    expect(seen).toMatchObject({record: {version: 1, baseOffset: 41, dataBytes: 20}, said: {kind: 'Opaque'}})
+    expect(seen).toMatchObject({record: {version: 1, baseOffset: 41, dataBytes: 20}, content: {kind: 'Opaque'}})
     expect(seen).toHaveProperty('words', 'version 1, offset 41, key key, value 20 bytes')
     bytes[40] ^= 1
-    expect(walked(folder.write(FILE, bytes))[0]).toMatchObject({seen: 'unsound'})
+    expect(walked(folder.write(FILE, bytes))[0]).toMatchObject({seen: 'invalid'})
   })
 
   it('a record written and scanned is the same, whatever its sizes', () => {

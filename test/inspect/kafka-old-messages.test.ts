@@ -91,7 +91,7 @@ describe('messages of Kafka before 0.11', () => {
       const bytes = Buffer.concat([first, second])
       bytes[at] ^= 1
       const seen = walked(bytes)
-      expect(seen[0], `byte ${at}`).toMatchObject({seen: 'unsound', at: 0})
+      expect(seen[0], `byte ${at}`).toMatchObject({seen: 'invalid', at: 0})
       expect(seen.at(-1), `byte ${at}`).toMatchObject({seen: 'batch', at: first.length})
     }
   })

@@ -6,7 +6,7 @@ import {allCodecs, loadCodec, plainCodecs} from '../../src/formats/kafka/codecs.
 import {batchCrcOk} from '../../src/formats/record-batch.ts'
 import {FileWindow} from '../../src/inspect/file-window.ts'
 import {readEpochCheckpoint, readMetaProperties, readQuorumState} from '../../src/inspect/kafka/files.ts'
-import {type RecordSaid, recordsOf} from '../../src/inspect/kafka/records.ts'
+import {type DecodedRecord, recordsOf} from '../../src/inspect/kafka/records.ts'
 import {type KafkaSeen, walkKafka} from '../../src/inspect/kafka/segment.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import type {ReadOnlyFiles} from '../../src/io/ports.ts'
@@ -35,10 +35,10 @@ function dumped(path: string) {
   return {batches, records}
 }
 
-function read(path: string, metadata: boolean): {seen: KafkaSeen[]; records: RecordSaid[]; problems: string[]} {
+function read(path: string, metadata: boolean): {seen: KafkaSeen[]; records: DecodedRecord[]; problems: string[]} {
   const bytes = new Uint8Array(readFileSync(path))
   const seen = [...walkKafka(new FileWindow(nodeFiles, path, bytes.length))]
-  const records: RecordSaid[] = []
+  const records: DecodedRecord[] = []
   const problems: string[] = []
   for (const s of seen) {
     if (s.seen !== 'batch') continue
@@ -122,7 +122,7 @@ describe("Kafka's logs and snapshots", () => {
     ['orders-torn-tail', [[1014, 123, true]]],
   ])('damage in %s is found where it is, and nothing else', (name, places) => {
     const {seen} = read(join(fixtures, 'damaged', name, '00000000000000000000.log'), name.startsWith('meta'))
-    expect(seen.flatMap(s => (s.seen === 'unsound' ? [[s.at, s.bytes, s.end]] : []))).toEqual(places)
+    expect(seen.flatMap(s => (s.seen === 'invalid' ? [[s.at, s.bytes, s.end]] : []))).toEqual(places)
   })
 })
 

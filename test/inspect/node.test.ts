@@ -26,7 +26,7 @@ function batchOf(baseOffset: number, ...values: string[]): Uint8Array {
 }
 
 describe('inspect: a node', () => {
-  it('a sound log gives its HardState with its place, every change of vote, runs of terms', () => {
+  it('a valid log gives its HardState with its place, every change of vote, runs of terms', () => {
     folder.write('groups.log', listing('__raft_metadata/0'))
     folder.write(META, segment().bytes())
     const [reading, ...others] = readNode(nodeFiles, folder.dir)
@@ -181,7 +181,7 @@ describe('inspect: a node', () => {
     expect(reading.torn).toMatchObject([{file: META, at: 2048, bytes: 511}])
   })
 
-  it('a flipped bit in the middle is damage, with the byte where the sound part ends', () => {
+  it('a flipped bit in the middle is damage, with the byte where the valid part ends', () => {
     const bytes = segment().bytes()
     bytes[512 + 480] ^= 1
     folder.write(META, bytes)

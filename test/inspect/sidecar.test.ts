@@ -102,7 +102,7 @@ function changed(change: (sidecar: Sidecar) => void): SidecarCheck {
 describe('inspect: sidecars', () => {
   it('each is held against its segment, byte by byte', () => {
     const found = checks(disk)
-    expect(found.filter(c => c.word !== 'OK')).toEqual([])
+    expect(found.filter(c => c.verdict !== 'OK')).toEqual([])
     expect(found.length).toBeGreaterThan(3)
     const [first, second] = found
     expect(first).toMatchObject({firstIndex: 1, firstTerm: 2, firstOffset: 0})
@@ -138,7 +138,7 @@ describe('inspect: sidecars', () => {
   for (const [what, change, why] of WRONG)
     it(`CORRUPT: it names ${what}, and its CRC is right`, () => {
       const found = changed(change)
-      expect(found.word).toBe('CORRUPT')
+      expect(found.verdict).toBe('CORRUPT')
       expect(found.why).toMatch(why)
     })
 
@@ -151,7 +151,7 @@ describe('inspect: sidecars', () => {
       const on = disk.copy()
       make(on)
       const found = checks(on)[1]
-      expect(found.word).toBe('LEFT OVER')
+      expect(found.verdict).toBe('LEFT OVER')
       expect(found.why).toMatch(why)
     }
     const on = disk.copy()
@@ -164,10 +164,10 @@ describe('inspect: sidecars', () => {
         .map(c => c.why),
     ).toEqual(['its segment is the last one', 'its segment is missing'])
     expect(changed(s => s.logId.reverse())).toMatchObject({
-      word: 'LEFT OVER',
+      verdict: 'LEFT OVER',
       why: 'it belongs to another log',
     })
-    expect(changed(s => void s.bytes++)).toMatchObject({word: 'LEFT OVER'})
+    expect(changed(s => void s.bytes++)).toMatchObject({verdict: 'LEFT OVER'})
   })
 
   it('of a segment that is damaged it says nothing: the segment is what is wrong', () => {
@@ -176,6 +176,6 @@ describe('inspect: sidecars', () => {
     const bytes = on.bytes(path).slice()
     bytes[9_000] ^= 4
     on.put(path, bytes)
-    expect(checks(on)[1].word).toBe('OK')
+    expect(checks(on)[1].verdict).toBe('OK')
   })
 })

@@ -64,7 +64,7 @@ describe('a snapshot file', () => {
     expect(seen(bytesOf(METADATA)).why).toBeUndefined()
   })
 
-  it('with any byte changed, cut anywhere, or under another name is unsound, and is never thrown at', () => {
+  it('with any byte changed, cut anywhere, or under another name is invalid, and is never thrown at', () => {
     const bytes = bytesOf(utf8('{"some":"state"}'))
     for (let at = 0; at < bytes.length; at++) {
       const wrong = bytes.slice()
@@ -93,7 +93,7 @@ describe('a snapshot file', () => {
     expect(snapshotPaths(nodeFiles, snapshots)).toEqual(names.map(name => `${snapshots}/${name}`))
     const words = (): string[] => {
       const {segments, snapshots} = verifyGroup(nodeFiles, groupPlaces(nodeFiles, folder.dir)[0])
-      return [...segments, ...snapshots].map(c => c.word)
+      return [...segments, ...snapshots].map(c => c.verdict)
     }
     expect(words()).toEqual(['OK', 'OK', 'LEFT OVER', 'LEFT OVER'])
     const wrong = bytesOf(METADATA)

@@ -50,11 +50,11 @@ describe('comparing Kafka replicas', () => {
     ['is compacted', 'ab1 - d3', {'cleaner-offset-checkpoint': '0\n1\nt 0 3\n'}, 'same'],
     ['has no common offset', '- - - - | e3', {}, 'apart'],
     ['belongs to another topic', 'ab1 c1 d3', topic('C'), 'apart'],
-  ])('a replica that %s', async (_, log, files, word, at = undefined, unmatched = undefined) => {
+  ])('a replica that %s', async (_, log, files, verdict, at = undefined, unmatched = undefined) => {
     const sides = [await replica('ab1 c1 d3', {...committed(4), ...topic('B')}), await replica(log, files)]
     for (const order of [sides, sides.toReversed()]) {
       const found = await diffReplicas(nodeFiles, order)
-      expect([found.word, found.at, found.unmatched]).toEqual([word, at, unmatched])
+      expect([found.verdict, found.at, found.unmatched]).toEqual([verdict, at, unmatched])
     }
   })
 

@@ -125,7 +125,7 @@ describe.concurrent('verifying a Kafka log directory', () => {
     }
     if (name === 'disk.img') expect(formatOf(files, `/${name}`)).toBeUndefined()
     else if (name === 'wal_0_0.log')
-      expect(verifyGroup(files, groupPlaces(files, `/${name}`)[0], true).segments[0].word).toBe('CORRUPT')
+      expect(verifyGroup(files, groupPlaces(files, `/${name}`)[0], true).segments[0].verdict).toBe('CORRUPT')
     else expect(await findingsIn(`/${name}`, files)).toMatchObject([{verdict: 'CORRUPT'}])
   })
 })

@@ -73,8 +73,8 @@ async function detect(targets: readonly Target[], engine: EngineRef | undefined)
   return (await inspectorOfEngine({engine: format}, targets)) as Inspector
 }
 
-async function named(word: string): Promise<EngineRef> {
-  const {engine, options} = await resolveEngine(word)
+async function named(name: string): Promise<EngineRef> {
+  const {engine, options} = await resolveEngine(name)
   if (!options.file && !engine.definition?.disk)
     throw new UsageError('--engine takes an engine file here. Built-in formats are detected.')
   return {engine: engine.name, engineOptions: options}

@@ -1,6 +1,6 @@
 import type {ExitCode} from '../../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
-import type {DiffWord} from '../../inspect/diff.ts'
+import type {DiffVerdict} from '../../inspect/diff.ts'
 import type {Selection} from './selection.ts'
 import type {Verdict} from './verdicts.ts'
 
@@ -92,7 +92,7 @@ export interface Comparison {
   log: string
   unit: 'entries' | 'records'
   sides: Side[]
-  verdict: DiffWord
+  verdict: DiffVerdict
   same?: {from: number; to: number}
   /** The first index or offset that differs. */
   at?: number

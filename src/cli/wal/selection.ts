@@ -10,25 +10,25 @@ export interface Selection {
   index?: {from: number; to: number}
 }
 
-const WORDS: Record<string, KindName> = {
+const KIND_ALIASES: Record<string, KindName> = {
   ...Object.fromEntries(KIND_NAMES.map(name => [name.toLowerCase(), name])),
   snapshot: 'SnapshotMarker',
   mark: 'BatchMark',
 }
 
-/** `entry,hardstate`, or `all`. Without it: all but marks (`marks`: those too, for programs). */
+/** Parses `entry,hardstate` or `all`. The default is every kind, with batch marks only if `marks` is set. */
 export function kindsOf(list: string | undefined, marks: boolean): ReadonlySet<KindName> {
   if (list === undefined) return new Set(KIND_NAMES.filter(k => marks || k !== 'BatchMark'))
   const kinds = new Set<KindName>()
-  for (const word of list.split(',').map(w => w.trim().toLowerCase())) {
-    if (word === 'all') return new Set(KIND_NAMES)
-    const kind = WORDS[word]
+  for (const name of list.split(',').map(w => w.trim().toLowerCase())) {
+    if (name === 'all') return new Set(KIND_NAMES)
+    const kind = KIND_ALIASES[name]
     if (!kind) {
-      const like = nearest(word, [...Object.keys(WORDS), 'all'])
+      const like = nearest(name, [...Object.keys(KIND_ALIASES), 'all'])
       throw new UsageError(
         like
-          ? `Unknown kind "${word}". Did you mean: --kind ${like}`
-          : `Unknown kind "${word}". Use ${KIND_NAMES.join(', ')} or all.`,
+          ? `Unknown kind "${name}". Did you mean: --kind ${like}`
+          : `Unknown kind "${name}". Use ${KIND_NAMES.join(', ')} or all.`,
       )
     }
     kinds.add(kind)
@@ -36,7 +36,7 @@ export function kindsOf(list: string | undefined, marks: boolean): ReadonlySet<K
   return kinds
 }
 
-/** `A..B`, both included; either may be left out; a single number is that one. */
+/** Parses `A..B` (inclusive, either end optional) or a single number. */
 export function rangeOf(text: string, flag: string): {from: number; to: number} {
   const match = /^(?:(\d{0,16})\.\.(\d{0,16})|(\d{1,16}))$/.exec(text)
   const number = (digits: string | undefined, otherwise: number): number => (digits ? Number(digits) : otherwise)
@@ -49,8 +49,8 @@ export function rangeOf(text: string, flag: string): {from: number; to: number} 
 }
 
 export function isWanted(seen: Seen, {kinds, index}: Selection): boolean {
-  // Bytes that are not a sound record are shown whatever was asked for: they are what one looks for.
-  if (seen.seen === 'unsound') return true
+  // Damage is always shown.
+  if (seen.seen === 'invalid') return true
   if (!kinds.has(kindOf(seen))) return false
   if (!index) return true
   const own = indexOf(seen)

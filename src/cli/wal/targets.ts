@@ -18,38 +18,38 @@ export interface Target {
 }
 
 /** `1`, `n1` and `node1` are the same node. */
-const NODE_WORD = /^(?:node|n)?([1-9]\d{0,3})$/
+const NODE_ARGUMENT = /^(?:node|n)?([1-9]\d{0,3})$/
 
 /** Resolves the arguments. Without any, the targets are all nodes of the cluster in `dir`. */
-export function targetsOf(words: readonly string[], {cluster, dir}: {cluster: string; dir: string}): Target[] {
+export function targetsOf(args: readonly string[], {cluster, dir}: {cluster: string; dir: string}): Target[] {
   const nodes = nodeDirs(dir)
-  if (words.length === 0 && nodes.size === 0)
+  if (args.length === 0 && nodes.size === 0)
     throw new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `No cluster ${cluster} in ${sanitise(dir)}.`, {
       next: 'chronik cluster up',
     })
-  return (words.length > 0 ? words : [...nodes.keys()].map(String)).map(word => {
-    const match = NODE_WORD.exec(word)
-    if (!match) return {name: word, path: existingPath(word)}
+  return (args.length > 0 ? args : [...nodes.keys()].map(String)).map(arg => {
+    const match = NODE_ARGUMENT.exec(arg)
+    if (!match) return {name: arg, path: existingPath(arg)}
     const node = Number(match[1])
     const path = nodes.get(node)
     if (path !== undefined) return {name: `n${node}`, node, path}
     // Copies of volumes are often named like nodes.
-    if (nodes.size === 0 && nodeFiles.stat(resolve(word))) return {name: word, path: existingPath(word)}
+    if (nodes.size === 0 && nodeFiles.stat(resolve(arg))) return {name: arg, path: existingPath(arg)}
     throw noNode(cluster, node, [...nodes.keys()])
   })
 }
 
-function existingPath(word: string): string {
-  const path = resolve(word)
+function existingPath(arg: string): string {
+  const path = resolve(arg)
   const stat = nodeFiles.stat(path)
   if (!stat) {
-    if (!/[/.]/.test(word)) throw new UsageError(`"${sanitise(word)}" is neither a node nor a path.`)
-    throw new UsageError(`No such file or directory: ${sanitise(word)}`)
+    if (!/[/.]/.test(arg)) throw new UsageError(`"${sanitise(arg)}" is neither a node nor a path.`)
+    throw new UsageError(`No such file or directory: ${sanitise(arg)}`)
   }
   if (stat.kind !== 'other') return path
   // A directory may be named through a link (runs/latest). No other link is followed.
   if (statSync(path, {throwIfNoEntry: false})?.isDirectory()) return realpathSync(path)
-  throw new UsageError(`${sanitise(word)} is neither a regular file nor a directory.`)
+  throw new UsageError(`${sanitise(arg)} is neither a regular file nor a directory.`)
 }
 
 export function noLog(owner: string, log: string | undefined): ChronikError {

@@ -44,7 +44,7 @@ export async function diffReplicas(
   sides: ReadonlyArray<{folder: Folder; logDir: LogDir}>,
 ): Promise<ReplicaDiff> {
   const [left, right] = sides.map(({folder, logDir}) => replicaOf(files, folder, logDir))
-  const diff: ReplicaDiff = {word: 'same', left, right}
+  const diff: ReplicaDiff = {verdict: 'same', left, right}
   const [as, bs] = [batchesOf(files, left), batchesOf(files, right)]
   let [a, b] = [as.next().value, bs.next().value]
   let next = Math.max(left.startOffset, right.startOffset)
@@ -72,12 +72,12 @@ export async function diffReplicas(
   if (rest && Math.max(next, rest.first) < (a ? right : left).endOffset) diff.unmatched ??= Math.max(next, rest.first)
   while (a) a = as.next().value
   while (b) b = bs.next().value
-  if (left.topicId && right.topicId && left.topicId !== right.topicId) return {word: 'apart', left, right}
+  if (left.topicId && right.topicId && left.topicId !== right.topicId) return {verdict: 'apart', left, right}
   if (left.isCompacted || right.isCompacted) diff.unmatched = undefined
-  return {...diff, word: verdictOf(diff, isPermanent)}
+  return {...diff, verdict: verdictOf(diff, isPermanent)}
 }
 
-function verdictOf({at, same, left, right}: ReplicaDiff, isPermanent: boolean): LogDiff['word'] {
+function verdictOf({at, same, left, right}: ReplicaDiff, isPermanent: boolean): LogDiff['verdict'] {
   if (at !== undefined) {
     const isTail = [left, right].some(({committedBelow}) => committedBelow !== undefined && at >= committedBelow)
     return isTail && !isPermanent ? 'tail' : 'DIVERGED'
@@ -109,8 +109,8 @@ function* batchesOf(files: ReadOnlyFiles, replica: Replica): Generator<Located, 
       replica.endOffset = Math.max(replica.endOffset, offsetInName(segment.name))
       const log = new LogFile(files, segment)
       for (const batch of log.batches()) {
-        if (batch.seen === 'unsound') {
-          const isTorn = batch.begun && batch.end && segment === segments.at(-1)
+        if (batch.seen === 'invalid') {
+          const isTorn = batch.incomplete && batch.end && segment === segments.at(-1)
           if (!isTorn) replica.damage ??= `${segment.name}@${batch.at}: ${batch.why}`
           continue
         }

@@ -4,7 +4,7 @@ import type {BatchHeader} from '../../formats/record-batch.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
 import {BATCH_BYTES_MAX} from '../batch-values.ts'
 import {FileWindow, WINDOW_BYTES} from '../file-window.ts'
-import {countRecords, type LogSchema, type RecordSaid, recordsOf, schemaOfTopic} from './records.ts'
+import {countRecords, type DecodedRecord, type LogSchema, recordsOf, schemaOfTopic} from './records.ts'
 import {type KafkaSeen, walkKafka} from './segment.ts'
 import {type Entry, type Folder, isMetadataLog} from './volume.ts'
 
@@ -41,7 +41,7 @@ export class LogFile {
   }
 
   /** The `data` of the records is valid until the next read from this file. */
-  async records(batch: Batch, schema: LogSchema): Promise<{records: RecordSaid[]; why?: string}> {
+  async records(batch: Batch, schema: LogSchema): Promise<{records: DecodedRecord[]; why?: string}> {
     const why = await this.prepare(batch)
     return why ? {records: [], why} : recordsOf(this.bytesOf(batch), batch.header, this.#codecs, schema)
   }

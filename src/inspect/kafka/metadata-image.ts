@@ -4,7 +4,7 @@ import type {TopicRecord} from '../../formats/kafka/generated/topic-record.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
 import {LogFile, lastOffsetOf} from './log-file.ts'
 import {offsetInName} from './names.ts'
-import type {RecordSaid} from './records.ts'
+import type {DecodedRecord} from './records.ts'
 import {type Folder, latestSnapshot, segmentsOf} from './volume.ts'
 
 interface Assignment {
@@ -32,7 +32,7 @@ export class MetadataImage {
     return this.#compactsByDefault || this.#compacted.has(topic)
   }
 
-  apply({type, fields}: RecordSaid): void {
+  apply({type, fields}: DecodedRecord): void {
     if (type === 'TopicRecord') {
       const {name, topicId} = fields as TopicRecord
       this.topicIds.set(name, topicId)
@@ -64,7 +64,7 @@ export async function readMetadataImage(files: ReadOnlyFiles, folder: Folder): P
     const log = new LogFile(files, entry)
     let lastType: string | undefined
     for (const seen of log.batches()) {
-      if (seen.seen === 'unsound') {
+      if (seen.seen === 'invalid') {
         if (seen.end && entry === segments.at(-1)) break
         return undefined
       }

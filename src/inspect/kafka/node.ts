@@ -6,7 +6,7 @@ import {FileWindow} from '../file-window.ts'
 import type {GroupReading, HardStateFound, RecordFound} from '../reading.ts'
 import {readOffsetCheckpoint, readPartitionMetadata, readQuorumState} from './files.ts'
 import {METADATA_LOG, parseFileName} from './names.ts'
-import {type RecordSaid, recordsOf} from './records.ts'
+import {type DecodedRecord, recordsOf} from './records.ts'
 import {walkKafka} from './segment.ts'
 import type {Entry} from './volume.ts'
 
@@ -44,7 +44,7 @@ export function readKafkaNode(
 ): GroupReading[] {
   const logDir = logDirOf(files, dataDir) ?? dataDir
   const found: GroupReading[] = []
-  // From its recovery point on, Kafka may not have flushed a log. A start cuts off damage from there on.
+  // Kafka may not have flushed a log above its recovery point. A start truncates damage there.
   const points = checkpoint(files, `${logDir}/recovery-point-offset-checkpoint`)
   const highWatermarks = checkpoint(files, `${logDir}/replication-offset-checkpoint`)
   for (const folder of files.list(logDir).sort()) {
@@ -65,14 +65,14 @@ export function readKafkaNode(
 }
 
 function topicIdIn(files: ReadOnlyFiles, path: string): string | undefined {
-  const said = files.stat(path) && readPartitionMetadata(files, path)
-  return typeof said === 'object' ? Buffer.from(said.topicId, 'base64url').toString('hex') : undefined
+  const content = files.stat(path) && readPartitionMetadata(files, path)
+  return typeof content === 'object' ? Buffer.from(content.topicId, 'base64url').toString('hex') : undefined
 }
 
 /** The offset that a checkpoint file has for each partition. */
 function checkpoint(files: ReadOnlyFiles, path: string): Map<string, number> {
-  const said = files.stat(path) && readOffsetCheckpoint(files, path)
-  const rows = typeof said === 'object' ? said : []
+  const content = files.stat(path) && readOffsetCheckpoint(files, path)
+  const rows = typeof content === 'object' ? content : []
   return new Map(rows.map(({topic, partition, offset}) => [`${topic}/${partition}`, offset]))
 }
 
@@ -150,7 +150,7 @@ function readSegment(
   const window = new FileWindow(files, segment.path, segment.bytes)
   for (const seen of walkKafka(window)) {
     const {at, bytes} = seen
-    if (seen.seen === 'unsound') {
+    if (seen.seen === 'invalid') {
       const place = {file, at, bytes, why: seen.why}
       if (o.last && seen.end) reading.torn.push(place)
       else reading.damage.push(reading.lastIndex + 1 >= o.recoveryPoint ? {...place, unflushed: true} : place)
@@ -171,7 +171,7 @@ function readSegment(
     if (!o.raft) {
       const isFull = header.magic === 2 && header.recordCount === lastOffsetDelta + 1
       isCompacted ||= !isFull || (header.attributes & DELETE_HORIZON) !== 0 || reading.holes.length > 0
-      // The checksum of a forged header may be right, and its count of any size.
+      // A forged header may have a valid checksum and any count.
       isCompacted ||= header.recordCount > RECORDS_IN_BATCH_MAX
       if (!isCompacted)
         for (let n = 0; n <= lastOffsetDelta; n++) o.sums?.append({index: baseOffset + n, crc32: header.crc})
@@ -180,10 +180,11 @@ function readSegment(
     const {records, why} = recordsOf(window.view(at, bytes).slice(), seen.header, {}, 'metadata')
     // No CRC covers a base offset, so a hole may be of any size. A log that has one is not compared.
     if (reading.holes.length === 0) for (const {offset} of records) o.sums?.append({index: offset, crc32: header.crc})
-    const odd: Pick<RecordSaid, 'why' | 'unsupported'> | undefined = why
+    const undecodable: Pick<DecodedRecord, 'why' | 'unsupported'> | undefined = why
       ? {why}
       : records.find(r => r.why !== undefined)
-    if (odd?.why) reading.undecodable.push({file, at, bytes, why: odd.why, unsupported: odd.unsupported})
+    if (undecodable?.why)
+      reading.undecodable.push({file, at, bytes, why: undecodable.why, unsupported: undecodable.unsupported})
   }
   return {isCompacted}
 }
@@ -204,7 +205,7 @@ function whyIncomplete(files: ReadOnlyFiles, {path, bytes}: KafkaFile): string |
   if (bytes === 0) return 'the snapshot is empty'
   let hasFooter = false
   for (const seen of walkKafka(new FileWindow(files, path, bytes))) {
-    if (seen.seen === 'unsound') return seen.why
+    if (seen.seen === 'invalid') return seen.why
     hasFooter = seen.at > 0 && seen.header.control
   }
   return hasFooter ? undefined : 'the snapshot has no footer'

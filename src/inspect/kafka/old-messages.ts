@@ -9,7 +9,7 @@ import type {BatchHeader, KafkaRecord} from '../../formats/record-batch.ts'
  *   0        8        12    16      17           18
  *   | offset | length | crc | magic | attributes | timestamp (magic 1: 8 bytes) | key length | key | value length | value
  * `length` counts the bytes after it; the CRC-32 covers everything from the magic on. The value of a compressed
- * message is packed messages, and its offset is that of the last of them.
+ * message is a compressed message set, and its offset is that of the last of them.
  */
 const CRC_AT = 12
 export const OLD_CRC_FROM = 16
@@ -24,8 +24,8 @@ const keyAt = (magic: number): number => (magic === 0 ? TIMESTAMP_AT : TIMESTAMP
 export const oldBytesMin = (magic: number): number => keyAt(magic) + 8
 
 /**
- * The header of the message at `at`, in the form of a batch header; a text when none can begin there. At least
- * `oldBytesMin` bytes have to be there.
+ * The header of the message at `at` as a batch header, or the reason why it is invalid. At least `oldBytesMin` bytes
+ * must be available.
  */
 export function oldHeader(bytes: Uint8Array, at = 0): BatchHeader | string {
   const view = viewOf(bytes)
@@ -56,15 +56,12 @@ export function oldHeader(bytes: Uint8Array, at = 0): BatchHeader | string {
     producerId: -1,
     producerEpoch: -1,
     baseSequence: -1,
-    // For compressed messages the number is known only when they are unpacked.
+    // For compressed messages the number is known only when they are decompressed.
     recordCount: compression === 'none' ? 1 : 0,
   }
 }
 
-/**
- * The records of one complete message: itself, or the ones that are compressed in it. A text says why some cannot be
- * read.
- */
+/** The records of one complete message: itself, or those compressed in it. Also returns why any cannot be read. */
 export function oldRecords(
   bytes: Uint8Array,
   header: BatchHeader,
@@ -145,7 +142,7 @@ function decompressOldLz4(compressed: Uint8Array, decompress: (compressed: Uint8
       frame[checksumAt] = checksum
       return decompress(frame)
     } catch {
-      // Try the next one.
+      // Try the next checksum.
     }
   return decompress(compressed)
 }

@@ -26,8 +26,8 @@ export function schemaOfTopic(topic: string): LogSchema {
   return topic === '__transaction_state' ? 'transactions' : 'data'
 }
 
-/** A record of a Kafka log, with its meaning if that is known. */
-export interface RecordSaid {
+/** A record of a Kafka log, decoded if its schema is known. */
+export interface DecodedRecord {
   offset: number
   timestamp: number
   keyBytes: number
@@ -71,9 +71,9 @@ export function recordsOf(
   header: BatchHeader,
   codecs: Codecs,
   schema: LogSchema,
-): {records: RecordSaid[]; why?: string} {
-  const records: RecordSaid[] = []
-  const why = eachRecord(bytes, header, codecs, record => records.push(said(record, header, schema)))
+): {records: DecodedRecord[]; why?: string} {
+  const records: DecodedRecord[] = []
+  const why = eachRecord(bytes, header, codecs, record => records.push(content(record, header, schema)))
   return why === undefined ? {records} : {records, why}
 }
 
@@ -119,9 +119,9 @@ function eachRecord(
   return count === header.recordCount ? undefined : `expected ${header.recordCount} records, found ${count}`
 }
 
-function said(record: KafkaRecord, header: BatchHeader, schema: LogSchema): RecordSaid {
+function content(record: KafkaRecord, header: BatchHeader, schema: LogSchema): DecodedRecord {
   const {key, offset, timestamp, value} = record
-  const base: RecordSaid = {
+  const base: DecodedRecord = {
     offset,
     timestamp,
     keyBytes: key?.length ?? -1,
@@ -141,7 +141,7 @@ function said(record: KafkaRecord, header: BatchHeader, schema: LogSchema): Reco
   return base
 }
 
-function control(key: Uint8Array | undefined, value: Uint8Array | undefined): Partial<RecordSaid> {
+function control(key: Uint8Array | undefined, value: Uint8Array | undefined): Partial<DecodedRecord> {
   if (!key || key.length < 4) return {why: 'a control record without a type'}
   const k = new FieldReader(key)
   k.int16()
@@ -159,7 +159,7 @@ function control(key: Uint8Array | undefined, value: Uint8Array | undefined): Pa
 }
 
 /** Three varints come before a metadata record: frame version 1, the record's key, and its version (KIP-631). */
-function metadataRecord(value: Uint8Array): Partial<RecordSaid> {
+function metadataRecord(value: Uint8Array): Partial<DecodedRecord> {
   const r = new FieldReader(value)
   const frame = r.varint()
   if (frame > 1) return {why: `frame version ${frame}`}

@@ -6,21 +6,21 @@ import {FileWindow, WINDOW_BYTES} from '../file-window.ts'
 import {crcOver} from '../scan.ts'
 import {OLD_CRC_FROM, oldBytesMin, oldHeader} from './old-messages.ts'
 
-/** One piece of a log segment of Apache Kafka, in the order of its bytes. */
+/** A batch or a range of invalid bytes in a Kafka segment, in file order. */
 export type KafkaSeen =
   | {seen: 'batch'; at: number; bytes: number; header: BatchHeader}
   /**
-   * Bytes that are not a sound batch. `end`: up to the end of the file; `begun`: zeros, or the beginning of a batch
-   * that the file ends in; `crcOk`: an intact batch whose offset is out of order.
+   * Bytes that are not a valid batch. `end`: they reach the end of the file. `incomplete`: zeros, or a batch that the
+   * file ends in. `crcOk`: an intact batch whose offset is out of order.
    */
   | {
-      seen: 'unsound'
+      seen: 'invalid'
       at: number
       bytes: number
       why: string
       end: boolean
       header?: BatchHeader
-      begun?: true
+      incomplete?: true
       crcOk?: true
     }
 
@@ -35,12 +35,12 @@ export function* walkKafka(window: FileWindow, from = 0, searchBytes = Number.PO
   let before: BatchHeader | undefined
   for (let at = from; at < window.size; ) {
     const found = batchAt(window, at)
-    if (found.sound) {
+    if (found.valid) {
       const {header} = found
       const backwards = before && header.baseOffset <= before.baseOffset + before.lastOffsetDelta
       if (backwards)
         yield {
-          seen: 'unsound',
+          seen: 'invalid',
           at,
           bytes: header.bytes,
           why: `base offset ${header.baseOffset} after ${(before as BatchHeader).baseOffset + (before as BatchHeader).lastOffsetDelta}`,
@@ -55,15 +55,15 @@ export function* walkKafka(window: FileWindow, from = 0, searchBytes = Number.PO
       at += header.bytes
       continue
     }
-    const {begun, header, why} = found
+    const {incomplete, header, why} = found
     const limit = at === 0 ? searchBytes : Number.POSITIVE_INFINITY
-    const next = endOfUnsound(window, at, header) ?? nextSound(window, at + 1, limit)
+    const next = endOfInvalid(window, at, header) ?? nextValid(window, at + 1, limit)
     if (next === undefined) {
       const gaveUp = `${why}; this does not look like a Kafka log, so the rest of the file was not searched`
-      yield {seen: 'unsound', at, bytes: window.size - at, why: gaveUp, end: true}
+      yield {seen: 'invalid', at, bytes: window.size - at, why: gaveUp, end: true}
       return
     }
-    yield {seen: 'unsound', at, bytes: next - at, why, end: next >= window.size, header, begun}
+    yield {seen: 'invalid', at, bytes: next - at, why, end: next >= window.size, header, incomplete}
     at = next
   }
 }
@@ -71,7 +71,7 @@ export function* walkKafka(window: FileWindow, from = 0, searchBytes = Number.PO
 /** Does the file start with a valid batch? Of most other files, this reads only a few bytes. */
 export function startsWithBatch(files: ReadOnlyFiles, path: string, size: number): boolean {
   const head = new FileWindow(files, path, Math.min(size, BATCH_HEADER_BYTES)).view(0, BATCH_HEADER_BYTES)
-  return head[0] === 0 && head[OLD_CRC_FROM] <= 2 && batchAt(new FileWindow(files, path, size), 0).sound
+  return head[0] === 0 && head[OLD_CRC_FROM] <= 2 && batchAt(new FileWindow(files, path, size), 0).valid
 }
 
 /** Does the file start with a consistent batch header, even if that batch is incomplete or damaged? */
@@ -83,41 +83,41 @@ export function startsLikeSegment(files: ReadOnlyFiles, path: string): boolean {
   return magic === 2 && isSized && recordCount > 0 && recordCount === lastOffsetDelta + 1
 }
 
-type At = {sound: true; header: BatchHeader} | {sound: false; why: string; header?: BatchHeader; begun?: true}
+type At = {valid: true; header: BatchHeader} | {valid: false; why: string; header?: BatchHeader; incomplete?: true}
 
 function batchAt(window: FileWindow, at: number): At {
   const left = window.size - at
   const head = window.view(at, BATCH_HEADER_BYTES)
-  if (head.every(byte => byte === 0) && left > 0) return {sound: false, why: 'zeros', begun: true}
+  if (head.every(byte => byte === 0) && left > 0) return {valid: false, why: 'zeros', incomplete: true}
   const magicIs = head.length > OLD_CRC_FROM ? head[OLD_CRC_FROM] : -1
   if ((magicIs === 0 || magicIs === 1) && left >= oldBytesMin(magicIs)) return oldMessageAt(window, at, head)
   if (head.length < BATCH_HEADER_BYTES)
-    return {sound: false, why: `incomplete batch header (${left} bytes)`, begun: true}
+    return {valid: false, why: `incomplete batch header (${left} bytes)`, incomplete: true}
   const header = readBatchHeader(head)
-  if (header.magic !== 2) return {sound: false, why: `invalid batch header (magic ${header.magic})`}
+  if (header.magic !== 2) return {valid: false, why: `invalid batch header (magic ${header.magic})`}
   if (header.bytes < BATCH_HEADER_BYTES || header.bytes > BATCH_BYTES_MAX)
-    return {sound: false, why: `invalid batch length ${header.bytes - 12}`}
+    return {valid: false, why: `invalid batch length ${header.bytes - 12}`}
   if (header.bytes > left)
-    return {sound: false, why: `${header.bytes - left} of its ${header.bytes} bytes are missing`, begun: true}
+    return {valid: false, why: `${header.bytes - left} of its ${header.bytes} bytes are missing`, incomplete: true}
   // The window slides to the beginning of the batch, where its records are read next.
   window.view(at, header.bytes)
   const computed = crcOf(window, at + CRC_FROM, header.bytes - CRC_FROM)
   if (computed !== header.crc)
-    return {sound: false, why: `CRC-32C ${hex32(header.crc)} should be ${hex32(computed)}`, header}
+    return {valid: false, why: `CRC-32C ${hex32(header.crc)} should be ${hex32(computed)}`, header}
   if (header.recordCount < 0 || header.baseOffset < 0)
-    return {sound: false, why: `${header.recordCount} records from offset ${header.baseOffset}`, header}
-  return {sound: true, header}
+    return {valid: false, why: `${header.recordCount} records from offset ${header.baseOffset}`, header}
+  return {valid: true, header}
 }
 
 /** A message from before Kafka 0.11: one record, or several compressed ones. */
 function oldMessageAt(window: FileWindow, at: number, head: Uint8Array): At {
   const header = oldHeader(head)
-  if (typeof header === 'string') return {sound: false, why: `invalid batch header (${header})`}
+  if (typeof header === 'string') return {valid: false, why: `invalid batch header (${header})`}
   const missing = at + header.bytes - window.size
-  if (missing > 0) return {sound: false, why: `${missing} of its ${header.bytes} bytes are missing`, begun: true}
+  if (missing > 0) return {valid: false, why: `${missing} of its ${header.bytes} bytes are missing`, incomplete: true}
   const computed = crcOver(window, at + OLD_CRC_FROM, at + header.bytes, 0)
-  if (computed === header.crc) return {sound: true, header}
-  return {sound: false, why: `CRC ${hex32(header.crc)} should be ${hex32(computed ?? 0)}`, header}
+  if (computed === header.crc) return {valid: true, header}
+  return {valid: false, why: `CRC ${hex32(header.crc)} should be ${hex32(computed ?? 0)}`, header}
 }
 
 function crcOf(window: FileWindow, from: number, bytes: number): number {
@@ -131,15 +131,15 @@ function crcOf(window: FileWindow, from: number, bytes: number): number {
   return crc
 }
 
-/** The end of a batch with a wrong CRC, if a sound batch or the end of the file is there. */
-function endOfUnsound(window: FileWindow, at: number, header: BatchHeader | undefined): number | undefined {
+/** The end of a batch with a wrong CRC, if a valid batch or the end of the file is there. */
+function endOfInvalid(window: FileWindow, at: number, header: BatchHeader | undefined): number | undefined {
   if (!header) return undefined
   const next = at + header.bytes
-  return next === window.size || (next < window.size && batchAt(window, next).sound) ? next : undefined
+  return next === window.size || (next < window.size && batchAt(window, next).valid) ? next : undefined
 }
 
 /** Where the next valid batch starts, or the end of the file. Undefined if there is none within `searchBytes`. */
-function nextSound(window: FileWindow, from: number, searchBytes: number): number | undefined {
+function nextValid(window: FileWindow, from: number, searchBytes: number): number | undefined {
   let searched = 0
   // Limits the work, so that bytes that look like batches cannot make it quadratic.
   let budget = 16 * WINDOW_BYTES + 8 * (window.size - from)
@@ -155,13 +155,13 @@ function nextSound(window: FileWindow, from: number, searchBytes: number): numbe
     for (const {i, length} of candidates) {
       budget -= length
       if (budget < 0) return window.size
-      if (batchAt(window, at + i).sound) return at + i
+      if (batchAt(window, at + i).valid) return at + i
     }
     at += looked
   }
   // Messages with magic 0 and 1 may be shorter than the header of a batch.
   for (let at = Math.max(from, window.size - BATCH_HEADER_BYTES + 1); at < window.size; at++)
-    if (batchAt(window, at).sound) return at
+    if (batchAt(window, at).valid) return at
   return window.size
 }
 

@@ -5,7 +5,7 @@ import type {ReadOnlyFiles} from '../../io/ports.ts'
 import {ifValid} from './log-dir.ts'
 import {LogFile, lastOffsetOf} from './log-file.ts'
 import {offsetInName} from './names.ts'
-import type {RecordSaid} from './records.ts'
+import type {DecodedRecord} from './records.ts'
 import {readProducerSnapshot} from './side-files.ts'
 import {currentFiles, type Folder, segmentsOf} from './volume.ts'
 
@@ -60,7 +60,8 @@ export async function openTransactions(
       const isCoordinator = (await log.schema(folder)) === 'transactions'
       for (const seen of log.batches()) {
         let why: string | undefined
-        if (seen.seen === 'unsound') why = seen.begun && seen.end && segment === segments.at(-1) ? undefined : seen.why
+        if (seen.seen === 'invalid')
+          why = seen.incomplete && seen.end && segment === segments.at(-1) ? undefined : seen.why
         else if (isCoordinator) {
           const batch = await log.records(seen, 'transactions')
           why = batch.why ?? batch.records.find(record => record.why)?.why
@@ -84,7 +85,7 @@ function trackerAt(files: ReadOnlyFiles, folder: Folder, offset: number): Transa
   return tracker
 }
 
-function applyState(open: Map<string, OpenTransaction>, {type, fields}: RecordSaid): void {
+function applyState(open: Map<string, OpenTransaction>, {type, fields}: DecodedRecord): void {
   if (type !== 'TransactionLog') return
   const value = fields as TransactionLogValue & {transactionalId: string; state?: string}
   const {transactionalId, state, producerId, producerEpoch, transactionStartTimestampMs: startTimestamp} = value

@@ -46,8 +46,8 @@ function fieldsOf(seen: Seen): ShownBytes['fields'] {
           : `${hex32(seen.crc32)}, INVALID`,
     ],
   ]
-  if (seen.seen === 'unsound') return [...head, ['unsound', seen.why]]
-  const {said} = seen
+  if (seen.seen === 'invalid') return [...head, ['invalid', seen.why]]
+  const {content: said} = seen
   switch (said.kind) {
     case 'HardState': {
       const other = alsoReadsAs(said)
@@ -66,9 +66,9 @@ function fieldsOf(seen: Seen): ShownBytes['fields'] {
         ['kind', `Entry ${ENTRY_TYPES[said.entry.type]}`],
         ['term', String(said.term)],
         ['index', String(said.index)],
-        ['says', seen.words],
+        ['says', seen.description],
       ]
     default:
-      return [...head, ['kind', said.kind], ['says', seen.words]]
+      return [...head, ['kind', said.kind], ['says', seen.description]]
   }
 }

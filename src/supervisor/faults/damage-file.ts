@@ -143,7 +143,7 @@ function range(how: DamageKind, file: string, size: number, byte: number | undef
 function middleOfLastBatch(file: string, size: number): number {
   let mark = 0
   for (const seen of walk(new FileWindow(nodeFiles, file, size)))
-    if (seen.seen === 'record' && seen.said.kind === 'BatchMark') mark = seen.at
+    if (seen.seen === 'record' && seen.content.kind === 'BatchMark') mark = seen.at
   return mark + Math.ceil((size - mark) / 2)
 }
 
@@ -153,7 +153,7 @@ function middleOfLastBatch(file: string, size: number): number {
 function inMiddleEntry(file: string, size: number): number {
   let found = Math.floor(size / 2)
   for (const seen of walk(new FileWindow(nodeFiles, file, size))) {
-    if (seen.seen !== 'record' || seen.said.kind !== 'Entry') continue
+    if (seen.seen !== 'record' || seen.content.kind !== 'Entry') continue
     found = seen.record.dataAt + Math.floor(seen.record.dataBytes / 2)
     if (seen.at >= size / 2) break
   }
@@ -167,18 +167,18 @@ function hitAt(file: string, size: number, byte: number): Damaged['hit'] {
   return undefined
 }
 
-const kindOf = (seen: Seen): string => (seen.seen === 'record' ? seen.said.kind : 'no valid record')
+const kindOf = (seen: Seen): string => (seen.seen === 'record' ? seen.content.kind : 'no valid record')
 
 function describeRecord(seen: Seen): string {
-  if (seen.seen === 'unsound') return oneLine(seen.why)
-  const {said} = seen
+  if (seen.seen === 'invalid') return oneLine(seen.why)
+  const {content: said} = seen
   const where =
     said.kind === 'Entry' || said.kind === 'SnapshotMarker'
       ? `term ${said.term} index ${said.index}  `
       : said.kind === 'HardState'
         ? `term ${said.term} `
         : ''
-  return oneLine(`${where}${seen.words}`)
+  return oneLine(`${where}${seen.description}`)
 }
 
 function read(file: string, at: number, bytes: number): Buffer {

@@ -42,7 +42,7 @@ interface PeerKnowledge {
 export async function repairListing(n: NodeHandle, w: ListingContext): Promise<Fact[]> {
   const {node, dataDir} = n.config
   const path = join(dataDir, FILE)
-  const read = readGroupsLog(nodeFiles, path, {goOn: true})
+  const read = readGroupsLog(nodeFiles, path, {skipDamage: true})
   if (!read) return []
   const {damage, listed, removed} = read
   const onDisk = logsOnDisk(nodeFiles, dataDir)

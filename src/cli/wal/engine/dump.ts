@@ -5,7 +5,7 @@ import {sanitise} from '../../render/sanitise.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
 import type {Selection} from '../selection.ts'
-import {type Disk, holding, notAvailable, storedWords} from './sources.ts'
+import {type Disk, holding, notAvailable, storedText} from './sources.ts'
 
 type Row = DecodedItem | ({kind: 'HardState'} & NonNullable<DecodedLog['hardState']>)
 
@@ -56,7 +56,7 @@ function isSelected(row: Row, {kinds, index}: Selection): boolean {
 
 function textOf(row: Row): string {
   if (row.kind === 'Problem') return `${row.problem.toUpperCase()}  ${row.bytes} bytes: ${row.why}`
-  if (row.kind === 'HardState') return `HardState  ${storedWords(row)}`
+  if (row.kind === 'HardState') return `HardState  ${storedText(row)}`
   const position = row.kind === 'Record' ? `offset ${row.offset}` : `index ${row.index} term ${row.term}`
   return `${row.kind}  ${position}  ${row.summary ?? ''}`
 }

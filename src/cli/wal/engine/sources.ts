@@ -47,7 +47,7 @@ export function holding(disks: readonly Disk[], group: GroupName | undefined): r
   return found
 }
 
-export function storedWords(state: NonNullable<DecodedLog['hardState']>): string {
+export function storedText(state: NonNullable<DecodedLog['hardState']>): string {
   return state.voteId === undefined ? hardStateWords(state) : `term ${state.term} vote ${state.voteId}`
 }
 

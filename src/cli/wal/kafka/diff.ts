@@ -44,7 +44,7 @@ function comparisonOf([a, b]: KafkaSource[], diff: ReplicaDiff): Comparison {
     log: a.folder.name,
     unit: 'records',
     sides: [sideOf(a, diff.left, diff.a), sideOf(b, diff.right, diff.b)],
-    verdict: diff.word,
+    verdict: diff.verdict,
     same: diff.same,
     at: diff.at,
     caveat: caveatOf(diff),

@@ -4,7 +4,7 @@ import {formatCount} from '../../../base/units.ts'
 import type {BatchHeader} from '../../../formats/record-batch.ts'
 import {HEX_BYTES_MAX, hexLines} from '../../../inspect/hex.ts'
 import {isLegacyWrapper, LogFile, lastOffsetOf} from '../../../inspect/kafka/log-file.ts'
-import type {LogSchema, RecordSaid} from '../../../inspect/kafka/records.ts'
+import type {DecodedRecord, LogSchema} from '../../../inspect/kafka/records.ts'
 import {type KafkaSeen, walkKafka} from '../../../inspect/kafka/segment.ts'
 import {readSideFile} from '../../../inspect/kafka/side-files.ts'
 import {type Entry, type Folder, segmentsOf} from '../../../inspect/kafka/volume.ts'
@@ -130,7 +130,7 @@ async function printBatch(log: LogFile, seen: KafkaSeen, schema: LogSchema, o: D
 }
 
 /** Adds the first offset and the record count to the header of a compressed message from before Kafka 0.11. */
-function fullHeader(header: BatchHeader, records: readonly RecordSaid[]): BatchHeader {
+function fullHeader(header: BatchHeader, records: readonly DecodedRecord[]): BatchHeader {
   if (!isLegacyWrapper(header) || records.length === 0) return header
   const baseOffset = records[0].offset
   return {...header, baseOffset, lastOffsetDelta: header.baseOffset - baseOffset, recordCount: records.length}
@@ -138,6 +138,6 @@ function fullHeader(header: BatchHeader, records: readonly RecordSaid[]): BatchH
 
 function isWanted(seen: KafkaSeen, {at, selection: {index}}: DumpOptions): boolean {
   if (at !== undefined) return seen.at <= at && at < seen.at + seen.bytes
-  if (!index || seen.seen === 'unsound') return true
+  if (!index || seen.seen === 'invalid') return true
   return seen.header.baseOffset <= index.to && lastOffsetOf(seen.header) >= index.from
 }

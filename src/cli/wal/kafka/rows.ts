@@ -2,7 +2,7 @@ import {isUtf8} from 'node:buffer'
 import {fromUtf8, hex32, toHex} from '../../../base/bytes.ts'
 import {formatCount} from '../../../base/units.ts'
 import {fieldsJson} from '../../../inspect/kafka/record-fields.ts'
-import type {RecordSaid} from '../../../inspect/kafka/records.ts'
+import type {DecodedRecord} from '../../../inspect/kafka/records.ts'
 import type {KafkaSeen} from '../../../inspect/kafka/segment.ts'
 import {sanitise, shortened} from '../../render/sanitise.ts'
 
@@ -11,7 +11,7 @@ const FIELDS_SHOWN_MAX = 1_000
 
 export function batchRow(seen: KafkaSeen, why: string | undefined): string {
   const place = `${String(seen.at).padStart(6)}  ${String(seen.bytes).padStart(6)}`
-  if (seen.seen === 'unsound')
+  if (seen.seen === 'invalid')
     return `${place}  ${seen.header ? 'BAD' : '-  '}  ${sanitise(seen.why)}${seen.end ? ' (to the end of the file)' : ''}`
   const h = seen.header
   const cells = [
@@ -44,13 +44,13 @@ export function batchJson(seen: KafkaSeen, file: string, why: string | undefined
     producerEpoch: header.producerEpoch,
     baseSequence: header.baseSequence,
   }
-  if (seen.seen === 'unsound')
+  if (seen.seen === 'invalid')
     return {...place, crcOk: false, kind: 'RecordBatch', ...about, why: seen.why, toTheEnd: seen.end}
   return {...place, crcOk: true, kind: 'RecordBatch', ...about, why}
 }
 
 /** With `raw`, the key, the value and the header values are printed in full, in hex. */
-export function recordRow({offset, type, fields, why, data}: RecordSaid, raw: boolean): string {
+export function recordRow({offset, type, fields, why, data}: DecodedRecord, raw: boolean): string {
   const show = (bytes: Uint8Array | undefined): string => {
     if (!bytes) return '-'
     if (raw) return toHex(bytes)
@@ -65,7 +65,7 @@ export function recordRow({offset, type, fields, why, data}: RecordSaid, raw: bo
 }
 
 /** Data that is not valid UTF-8 is also given in base64. With `raw`, all data is. */
-export function recordJson({data, ...record}: RecordSaid, file: string, batchAt: number, raw: boolean): string {
+export function recordJson({data, ...record}: DecodedRecord, file: string, batchAt: number, raw: boolean): string {
   const base64 = (bytes: Uint8Array | undefined, isShownAsText: boolean): string | undefined =>
     bytes && (raw || (isShownAsText && !isUtf8(bytes))) ? Buffer.from(bytes).toString('base64') : undefined
   const line = {

@@ -2,14 +2,12 @@ import {createInterface} from 'node:readline'
 import {ChronikError, EXIT, UsageError} from '../../../base/errors.ts'
 import {signalTree} from '../../../io/node/signal-tree.ts'
 
-/** An answer that takes longer does not count. */
 const RESPONSE_TIMEOUT_MS = 10_000
 const LINE_MAX = 64 * 1024
 
 /**
- * `--decoder CMD`: a program of yours that says what payloads mean. It is started once, without a shell, and is given a
- * line of JSON for each record (the fields of `--json` and `data`, the payload in base64); it answers each with one
- * line, in the same order.
+ * `--decoder CMD`: the user's program that decodes payloads. It is started once, without a shell. For each record it
+ * receives a line of JSON (the fields of `--json`, and `data`: the payload in base64), and responds with one line.
  */
 export class Decoder {
   readonly #command: string
@@ -18,7 +16,7 @@ export class Decoder {
   #ended: string | undefined
 
   static async start(command: string): Promise<Decoder> {
-    const [file, ...args] = wordsOf(command)
+    const [file, ...args] = splitArguments(command)
     if (file === undefined) throw new UsageError('--decoder needs a command: --decoder "node my-decoder.js"')
     const {execa} = await import('execa')
     return new Decoder(command, startProgram(execa, file, args))
@@ -35,8 +33,7 @@ export class Decoder {
     })
   }
 
-  /** What the program says of one record. */
-  async say(record: Record<string, unknown>): Promise<string> {
+  async decode(record: Record<string, unknown>): Promise<string> {
     let timer: NodeJS.Timeout | undefined
     const line = await new Promise<string | undefined>(resolve => {
       if (this.#ended !== undefined) return resolve(undefined)
@@ -44,7 +41,7 @@ export class Decoder {
       this.#child.stdin.write(`${JSON.stringify(record)}\n`)
       timer = setTimeout(() => {
         this.#ended ??= `no response within ${RESPONSE_TIMEOUT_MS / 1000} s`
-        // `npm start` is not the program itself.
+        // The command may be a wrapper such as `npm start`, so its children are killed too.
         if (this.#child.pid !== undefined) void signalTree(this.#child.pid, 'SIGKILL')
         resolve(undefined)
       }, RESPONSE_TIMEOUT_MS)
@@ -65,10 +62,10 @@ function startProgram(execa: typeof import('execa').execa, file: string, args: s
   return execa(file, args, {stderr: 'inherit', buffer: false, cleanup: false, reject: false})
 }
 
-/** Words of a command line: spaces part them, quotes hold them together. No shell reads them. */
-function wordsOf(command: string): string[] {
-  const words: string[] = []
+/** Splits a command line at spaces outside quotes. There is no shell expansion. */
+function splitArguments(command: string): string[] {
+  const args: string[] = []
   for (const [, double, single, plain] of command.matchAll(/"([^"]*)"|'([^']*)'|([^\s"']+)/g))
-    words.push(double ?? single ?? plain)
-  return words
+    args.push(double ?? single ?? plain)
+  return args
 }

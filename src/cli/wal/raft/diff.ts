@@ -25,12 +25,12 @@ function replicaOf(source: WalSource): Replica {
 }
 
 function compare([left, right]: [Replica, Replica]): Comparison {
-  const {word, same, at, a, b, byteA, byteB} = diffLogs(left.log, right.log)
+  const {verdict, same, at, a, b, byteA, byteB} = diffLogs(left.log, right.log)
   return {
     log: left.source.place.group,
     unit: 'entries',
     sides: [sideOf(left, a, byteA), sideOf(right, b, byteB)],
-    verdict: word,
+    verdict,
     same,
     at,
     json: {leftEntry: a ?? null, rightEntry: b ?? null, leftByte: byteA, rightByte: byteB},

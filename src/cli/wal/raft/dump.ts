@@ -22,14 +22,14 @@ import {isWanted, type Selection} from '../selection.ts'
 import {tailLine} from '../text.ts'
 import {Decoder} from './decoder.ts'
 import {internalRecords} from './internal-topics.ts'
-import {dumpSnapshots, snapshotWords} from './snapshots.ts'
+import {dumpSnapshots, namedSnapshots} from './snapshots.ts'
 import {reloadGroup, versionOf, type WalSource, walSources} from './sources.ts'
 import {Totals} from './totals.ts'
 import {type TailSeen, WalTail} from './wal-tail.ts'
 
 const RAW_BYTES_MAX = 256
 const DECODED_SHOWN_MAX = 400
-/** A decoder is given so much of a payload. */
+/** Longer payloads are truncated for a decoder. */
 const DECODED_BYTES_MAX = 1 << 20
 const POLL_MS = 100
 
@@ -56,7 +56,7 @@ class Dump {
 
   async run(inspection: Inspection): Promise<ExitCode> {
     const {decoder, follow, selection} = this.#options
-    const snapshots = snapshotWords(inspection.targets)
+    const snapshots = namedSnapshots(inspection.targets)
     if (snapshots) {
       await dumpSnapshots(snapshots, this.#printer, this.#asJson)
       await this.#printer.flush()
@@ -81,7 +81,7 @@ class Dump {
     const bytes = Math.min(payload.bytes, DECODED_BYTES_MAX)
     const cut = bytes < payload.bytes ? {dataCut: true} : {}
     const data = Buffer.from(bytesOf(file, payload.at, bytes)).toString('base64')
-    return this.#decoder.say({...walJson(seen, {node: source.node, group: source.place.group, file}), ...cut, data})
+    return this.#decoder.decode({...walJson(seen, {node: source.node, group: source.place.group, file}), ...cut, data})
   }
 
   private async dump(source: WalSource, selection: Selection): Promise<void> {
@@ -153,7 +153,7 @@ class Dump {
       return
     }
     await this.#printer.line(
-      walRow(seen, width, this.#options.raw ? rawWords(file, seen) : decoded && shownLine(decoded)),
+      walRow(seen, width, this.#options.raw ? rawText(file, seen) : decoded && shownLine(decoded)),
     )
     for (const record of internal) await this.#printer.line(recordRow(record, false))
     if (this.#options.hex) await this.hex(seen, file)
@@ -210,16 +210,16 @@ function bytesOf(file: string, at: number, bytes: number): Uint8Array {
 
 /** An Entry's data; an opaque record's payload. */
 function payloadOf(seen: Seen & {seen: 'record'}): {at: number; bytes: number} | undefined {
-  if (seen.said.kind === 'Entry') return {at: seen.said.entry.dataAt, bytes: seen.said.entry.dataBytes}
-  return seen.said.kind === 'Opaque' ? {at: seen.record.dataAt, bytes: seen.record.dataBytes} : undefined
+  if (seen.content.kind === 'Entry') return {at: seen.content.entry.dataAt, bytes: seen.content.entry.dataBytes}
+  return seen.content.kind === 'Opaque' ? {at: seen.record.dataAt, bytes: seen.record.dataBytes} : undefined
 }
 
 function shownLine(decoded: string | undefined): string | undefined {
   return decoded === undefined ? undefined : shortened(sanitise(decoded), DECODED_SHOWN_MAX)
 }
 
-function rawWords(file: string, seen: Seen): string | undefined {
-  if (seen.seen === 'unsound') return undefined
+function rawText(file: string, seen: Seen): string | undefined {
+  if (seen.seen === 'invalid') return undefined
   const {dataAt, dataBytes} = seen.record
   const bytes = bytesOf(file, dataAt, Math.min(dataBytes, RAW_BYTES_MAX))
   return toHex(bytes) + (dataBytes > bytes.length ? `… ${dataBytes - bytes.length} bytes more` : '')

@@ -36,7 +36,7 @@ async function readState(source: WalSource): Promise<StoredState> {
     json: {...(hardState && {disk: {term, vote, commit, file, at}}), ...(damage.length > 0 && {damage})},
   }
   if (damage[0]) return {...stored, problem: {verdict: 'CORRUPT', why: `${position(damage[0])}: ${damage[0].why}`}}
-  return single?.word === 'UNKNOWN' ? {...stored, problem: JUST_CREATED} : stored
+  return single?.verdict === 'UNKNOWN' ? {...stored, problem: JUST_CREATED} : stored
 }
 
 export async function printHistory(inspection: Inspection): Promise<ExitCode> {
@@ -46,8 +46,8 @@ export async function printHistory(inspection: Inspection): Promise<ExitCode> {
   for (const {node, place} of sources)
     for (const {path, bytes} of place.segments)
       for (const seen of walk(new FileWindow(nodeFiles, path, bytes))) {
-        if (seen.seen !== 'record' || seen.said.kind !== 'HardState') continue
-        const {term, vote, commit} = seen.said
+        if (seen.seen !== 'record' || seen.content.kind !== 'HardState') continue
+        const {term, vote, commit} = seen.content
         const row = {node, group: place.group, term, vote, commit, file: path, at: seen.at}
         const numbers = [term, vote, commit].map((n, i) => String(n).padStart([4, 4, 6][i]))
         const cells = [(node === undefined ? '-' : `n${node}`).padEnd(4), ...numbers, sanitise(position(row))]

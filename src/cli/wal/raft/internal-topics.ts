@@ -1,15 +1,15 @@
 import {plainCodecs} from '../../../formats/kafka/codecs.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader} from '../../../formats/record-batch.ts'
 import {TAG_BATCH} from '../../../inspect/batches.ts'
-import {type RecordSaid, recordsOf, schemaOfTopic} from '../../../inspect/kafka/records.ts'
+import {type DecodedRecord, recordsOf, schemaOfTopic} from '../../../inspect/kafka/records.ts'
 import type {Seen} from '../../../inspect/walk.ts'
 import {nodeFiles} from '../../../io/node/read-only-files.ts'
 
 /** The decoded records in a WAL entry of `__consumer_offsets` or `__transaction_state`; none for any other entry. */
-export function internalRecords(file: string, seen: Seen): RecordSaid[] {
-  if (seen.seen !== 'record' || seen.said.kind !== 'Entry') return []
+export function internalRecords(file: string, seen: Seen): DecodedRecord[] {
+  if (seen.seen !== 'record' || seen.content.kind !== 'Entry') return []
   const schema = schemaOfTopic(seen.record.topic)
-  const {context, dataAt, dataBytes} = seen.said.entry
+  const {context, dataAt, dataBytes} = seen.content.entry
   if (schema === 'data' || context[0] !== TAG_BATCH || dataBytes < BATCH_HEADER_BYTES) return []
   const batch = new Uint8Array(dataBytes)
   nodeFiles.readAt(file, dataAt, batch)

@@ -9,15 +9,15 @@ import {tildePath} from '../../status-table.ts'
 
 const STATE_SHOWN_MAX = 400
 
-/** The snapshot files that the words name; undefined when none does. They are shown by themselves. */
-export function snapshotWords(words: readonly string[]): string[] | undefined {
-  const named = words.filter(word => isSnapshotName(basename(word)) && nodeFiles.stat(resolve(word))?.kind === 'file')
+/** The snapshot files among the arguments; undefined if there are none. */
+export function namedSnapshots(args: readonly string[]): string[] | undefined {
+  const named = args.filter(arg => isSnapshotName(basename(arg)) && nodeFiles.stat(resolve(arg))?.kind === 'file')
   if (named.length === 0) return undefined
-  if (named.length < words.length) throw new UsageError('Dump snapshots and segments in separate commands.')
-  return named.map(word => resolve(word))
+  if (named.length < args.length) throw new UsageError('Dump snapshots and segments in separate commands.')
+  return named.map(arg => resolve(arg))
 }
 
-/** `wal dump` of snapshot files: every field, and whether its hash and its CRC are right. */
+/** `wal dump` of snapshot files: every field, and whether the hash and the CRC are valid. */
 export async function dumpSnapshots(paths: readonly string[], printer: Printer, asJson: boolean): Promise<void> {
   for (const [i, path] of paths.entries()) {
     const seen = readSnapshot(nodeFiles, path)
@@ -27,7 +27,7 @@ export async function dumpSnapshots(paths: readonly string[], printer: Printer, 
     }
     if (i > 0) await printer.line('')
     await printer.line(`${sanitise(tildePath(path))}  ${formatCount(seen.bytes)} bytes`)
-    for (const [name, words] of fieldLines(seen)) await printer.line(`  ${name.padEnd(12)}${words}`)
+    for (const [name, text] of fieldLines(seen)) await printer.line(`  ${name.padEnd(12)}${text}`)
   }
 }
 
@@ -52,7 +52,7 @@ function fieldLines(seen: SnapshotSeen): Array<[string, string]> {
 
 const list = (all: readonly unknown[]): string => (all.length === 0 ? 'none' : all.map(String).join(' '))
 
-/** One snapshot file for programs; docs/commands-json.md. */
+/** One snapshot file for `--json` (docs/commands-json.md). */
 export function snapshotJson({bytes, path, why, ...fields}: SnapshotSeen): Record<string, unknown> {
   return {
     file: path,

@@ -12,28 +12,28 @@ import {tildePath} from '../../status-table.ts'
 import type {Inspection} from '../inspector.ts'
 import {noLog, type Target, targetsOf} from '../targets.ts'
 
-/** One group's log, and where it was looked for. */
+/** One group's log, and the argument that named it. */
 export interface WalSource {
-  /** Undefined for a path that was typed. */
+  /** Undefined for a path. */
   node?: NodeId
   /** The data directory, folder or file that holds it. */
   root: string
   place: GroupPlace
-  /** A single segment was named: what stands around it is not judged. */
+  /** The argument is a single file, so the rules for whole groups do not apply. */
   single: boolean
 }
 
 /** The WALs that `[NODE|PATH]...` names. The default group is the metadata group, or every group with `allGroups`. */
 export function walSources(
-  words: readonly string[],
+  args: readonly string[],
   o: {cluster: string; dir: string; group: GroupName | undefined; allGroups?: boolean},
 ): WalSource[] {
   const usual = o.allGroups ? undefined : METADATA_GROUP
   const group = o.group ?? usual
-  const found = targetsOf(words, o).flatMap(target => {
+  const found = targetsOf(args, o).flatMap(target => {
     if (target.node === undefined) return ofPath(target, o.group, usual)
     const sources = ofNode(target.node, target.path, group)
-    if (sources.length === 0 && words.length > 0) throw noLog(`${target.name} of ${o.cluster}`, group)
+    if (sources.length === 0 && args.length > 0) throw noLog(`${target.name} of ${o.cluster}`, group)
     return sources
   })
   if (found.length === 0) throw noLog(`Cluster ${o.cluster}`, group)
@@ -58,7 +58,9 @@ export function versionOf({place, root, single}: WalSource): string {
   return single ? sizesOf(nodeFiles, root) : sizesOf(nodeFiles, place.dir, place.snapshotDir, `${root}/groups.log`)
 }
 
-/** The same group, looked for anew: segments come and go while a node writes. As it was, when it is gone. */
+/**
+ * Lists the group's segments again, because a running node creates and deletes them. Unchanged if the group is gone.
+ */
 export function reloadGroup(source: WalSource): WalSource {
   const {dir, group, segments} = source.place
   if (source.single) {

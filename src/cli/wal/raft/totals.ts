@@ -4,30 +4,30 @@ import type {Seen} from '../../../inspect/walk.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {count, position} from '../text.ts'
 
-/** Counts what was walked, for the last line. */
+/** The counts for the last line of a dump. */
 export class Totals {
   #records = 0
   #entries = 0
   #marks = 0
   #bytes = 0
   #ambiguous = 0
-  #unsound = 0
-  #first: {file: string; seen: Seen & {seen: 'unsound'}} | undefined
+  #invalid = 0
+  #first: {file: string; seen: Seen & {seen: 'invalid'}} | undefined
   #cut = 0
 
   take(file: string, seen: Seen): void {
     this.#bytes += seen.bytes
-    if (seen.seen === 'unsound') {
-      this.#unsound++
+    if (seen.seen === 'invalid') {
+      this.#invalid++
       this.#first ??= {file, seen}
       if (seen.end) this.#cut++
       return
     }
-    const {kind} = seen.said
+    const {kind} = seen.content
     if (kind === 'BatchMark') this.#marks++
     else this.#records++
     if (kind === 'Entry') this.#entries++
-    if (seen.said.ambiguous) this.#ambiguous++
+    if (seen.content.ambiguous) this.#ambiguous++
   }
 
   /** `46 records, 24 entries, 3,398 bytes, all CRCs ok, no torn tail` */
@@ -44,7 +44,7 @@ export class Totals {
 
   #verdict(reading: GroupReading | undefined): string[] {
     const parts: string[] = []
-    if (this.#unsound === 0) parts.push('all CRCs ok')
+    if (this.#invalid === 0) parts.push('all CRCs ok')
     const damage = reading?.damage ?? []
     const torn = reading?.torn ?? []
     for (const {file, at, why} of damage.slice(0, 3)) parts.push(`DAMAGED ${position({file, at})}: ${why}`)
@@ -52,9 +52,9 @@ export class Totals {
       parts.push(`torn tail: ${formatCount(bytes)} bytes from ${position({file, at})} (truncated at the next start)`)
     if (!reading && this.#first) {
       const {file, seen} = this.#first
-      const word = this.#unsound === 1 && this.#cut === 1 ? 'TORN' : 'CORRUPT'
-      const more = this.#unsound > 1 ? ` and ${this.#unsound - 1} more` : ''
-      parts.push(`${word} ${position({file, at: seen.at})}: ${formatCount(seen.bytes)} bytes${more}`)
+      const verdict = this.#invalid === 1 && this.#cut === 1 ? 'TORN' : 'CORRUPT'
+      const more = this.#invalid > 1 ? ` and ${this.#invalid - 1} more` : ''
+      parts.push(`${verdict} ${position({file, at: seen.at})}: ${formatCount(seen.bytes)} bytes${more}`)
     } else if (damage.length === 0 && torn.length === 0) parts.push('no torn tail')
     return parts
   }

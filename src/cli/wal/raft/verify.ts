@@ -12,7 +12,7 @@ import type {Verdict} from '../verdicts.ts'
 import {snapshotJson} from './snapshots.ts'
 import {labelOf, reloadGroup, versionOf, type WalSource, walSources} from './sources.ts'
 
-type CheckedSegment = Omit<SegmentCheck, 'word'> & {word: Verdict}
+type CheckedSegment = Omit<SegmentCheck, 'verdict'> & {verdict: Verdict}
 
 interface CheckedGroup {
   source: WalSource
@@ -38,12 +38,12 @@ export function checkGroups(sources: readonly WalSource[]): Promise<CheckedGroup
       const checked = checkGroup(reloadGroup(source))
       for (const segment of checked.segments) {
         const before = previous?.segments.find(({path}) => path === segment.path)
-        if (segment.word === 'TORN' && before && before.bytes !== segment.bytes) segment.word = 'open'
+        if (segment.verdict === 'TORN' && before && before.bytes !== segment.bytes) segment.verdict = 'open'
       }
       return checked
     },
     isSuspect: ({segments, snapshots, sidecars}) =>
-      [...segments, ...snapshots, ...sidecars].some(check => ['TORN', 'CORRUPT', 'UNREADABLE'].includes(check.word)),
+      [...segments, ...snapshots, ...sidecars].some(check => ['TORN', 'CORRUPT', 'UNREADABLE'].includes(check.verdict)),
     version: versionOf,
   })
 }
@@ -54,14 +54,14 @@ function checkGroup(source: WalSource): CheckedGroup {
   } catch (error) {
     const empty = emptyCheck(source.place.segments[0]?.path ?? source.place.dir, 0)
     const faulty = [{at: 0, bytes: 0, why: messageOf(error), torn: false}]
-    return {source, segments: [{...empty, word: 'UNREADABLE', faulty}], snapshots: [], sidecars: []}
+    return {source, segments: [{...empty, verdict: 'UNREADABLE', faulty}], snapshots: [], sidecars: []}
   }
 }
 
 type Fields = Pick<CheckedFile, 'content' | 'range' | 'findings' | 'json'>
 
 function fileOf(source: WalSource, check: CheckedSegment | SidecarCheck | SnapshotCheck, fields: Fields): CheckedFile {
-  const {path, bytes, word: verdict} = check
+  const {path, bytes, verdict} = check
   const log = source.place.group
   const json = {node: source.node, group: log, file: path, bytes, ...fields.json, verdict}
   return {label: labelOf(source), log, name: basename(path), bytes, verdict, ...fields, json}
@@ -93,12 +93,12 @@ function phantomFinding(file: string, {at, guessed, really, records}: Phantoms):
   }
 }
 
-function sidecarFields({path, word, ...sidecar}: SidecarCheck): Fields {
+function sidecarFields({path, verdict, ...sidecar}: SidecarCheck): Fields {
   const {firstIndex: first, lastIndex: last, why} = sidecar
   return {content: ['sidecar'], range: {first, last}, findings: why ? [{why}] : [], json: {kind: 'sidecar', ...sidecar}}
 }
 
-function snapshotFields({word, ...snapshot}: SnapshotCheck): Fields {
+function snapshotFields({verdict, ...snapshot}: SnapshotCheck): Fields {
   const {index, term, why} = snapshot
   return {
     content: [index === undefined ? 'snapshot' : `snapshot of index ${index} term ${term}`],

@@ -10,7 +10,7 @@ export interface TailSeen {
   source: WalSource
 }
 
-/** Follows logs that somebody else writes: each pass gives the records that came since the one before. */
+/** Follows the logs of running nodes. Each pass yields the records that were appended since the previous one. */
 export class WalTail {
   readonly #sources: readonly WalSource[]
   readonly #selection: Selection
@@ -22,13 +22,13 @@ export class WalTail {
     this.#selection = selection
   }
 
-  /** The first pass leaves out all but about so many bytes at the end of each file. */
+  /** Limits the first pass to about the last `bytes` of each log. */
   skipTo(bytes: number): void {
     for (const {place} of this.#sources)
       for (const [i, {path}] of place.segments.entries()) {
         const size = nodeFiles.stat(path)?.size ?? 0
         if (i < place.segments.length - 1) this.#reached.set(path, size)
-        else if (size > bytes) this.#reached.set(path, firstSound(path, size, size - bytes))
+        else if (size > bytes) this.#reached.set(path, firstValid(path, size, size - bytes))
       }
   }
 
@@ -40,7 +40,7 @@ export class WalTail {
         let from = Math.min(bytes, this.#reached.get(path) ?? 0)
         for (const seen of walk(new FileWindow(nodeFiles, path, bytes), from)) {
           // Bytes at the end may be a record that is being written.
-          if (seen.seen === 'unsound' && seen.end) break
+          if (seen.seen === 'invalid' && seen.end) break
           from = seen.at + seen.bytes
           if (isWanted(seen, this.#selection)) yield {seen, file: path, source}
         }
@@ -51,8 +51,8 @@ export class WalTail {
   }
 }
 
-/** The first place at or behind `from` where a record begins. */
-function firstSound(path: string, size: number, from: number): number {
+/** The position of the first record at or after `from`. */
+function firstValid(path: string, size: number, from: number): number {
   for (const seen of walk(new FileWindow(nodeFiles, path, size), from)) if (seen.seen === 'record') return seen.at
   return size
 }

@@ -9,7 +9,7 @@ import {type FileCheck, type Finding, REFUSES_TO_START, type Reaction} from './f
 interface BatchVisitor {
   batch?(batch: Batch, log: LogFile): void
   /** Bytes that are not a valid batch. */
-  invalid?(finding: Finding, seen: KafkaSeen & {seen: 'unsound'}): void
+  invalid?(finding: Finding, seen: KafkaSeen & {seen: 'invalid'}): void
 }
 
 /** Verifies the framing, checksum and records of every batch in a segment or snapshot. */
@@ -29,9 +29,9 @@ export async function checkBatches(
       return types
     }
     for (const seen of log.batches()) {
-      if (seen.seen === 'unsound') {
+      if (seen.seen === 'invalid') {
         // An interrupted append leaves part of a batch at the end of a segment, never a whole batch with a wrong CRC.
-        const isTorn = isSegment && seen.end && !seen.header && (check.batches > 0 || seen.begun)
+        const isTorn = isSegment && seen.end && !seen.header && (check.batches > 0 || seen.incomplete)
         const finding = check.add(isTorn ? 'TORN' : 'CORRUPT', seen.why, undefined, seen)
         visitor.invalid?.(finding, seen)
         continue
@@ -67,9 +67,9 @@ export async function checkSnapshot(
   kafka: {invalid?: Reaction; empty?: Reaction; incomplete?: Reaction} = {},
 ): Promise<void> {
   const {firstType, lastType} = await checkBatches(files, check, true, {
-    invalid(finding, {at, begun, crcOk, why}) {
+    invalid(finding, {at, incomplete, crcOk, why}) {
       // Kafka takes an incomplete batch for the end of the snapshot.
-      if (begun && why !== 'zeros') finding.kafka = at === 0 ? kafka.empty : kafka.incomplete
+      if (incomplete && why !== 'zeros') finding.kafka = at === 0 ? kafka.empty : kafka.incomplete
       else if (!crcOk) finding.kafka = kafka.invalid
     },
   })

@@ -56,21 +56,24 @@ function checkProperties(files: ReadOnlyFiles, check: FileCheck, logDir: LogDir)
 /** These are warnings, because the user may have named unrelated clusters on purpose. */
 function compareIds(check: FileCheck, {clusterId, directoryId, brokerId}: LogDir, others: readonly LogDir[]): void {
   const count = (id: string | undefined): number => others.filter(other => other.clusterId === id).length
-  const rival = others.find(other => other.clusterId && count(other.clusterId) > count(clusterId))
-  if (clusterId && rival)
+  const majority = others.find(other => other.clusterId && count(other.clusterId) > count(clusterId))
+  if (clusterId && majority)
     check.add(
       'WARNING',
-      `cluster.id is ${clusterId}, but ${rival.clusterId} in ${rival.folder.path}; they cannot form one cluster`,
+      `cluster.id is ${clusterId}, but ${majority.clusterId} in ${majority.folder.path}; they cannot form one cluster`,
     )
-  const twin = others.find(other => other.directoryId === directoryId && other.brokerId !== brokerId)
-  if (directoryId && twin) check.add('WARNING', `directory.id ${directoryId} is also used by ${twin.folder.path}`)
+  const duplicate = others.find(other => other.directoryId === directoryId && other.brokerId !== brokerId)
+  if (directoryId && duplicate)
+    check.add('WARNING', `directory.id ${directoryId} is also used by ${duplicate.folder.path}`)
 }
 
 function checkSubdirectory(result: FolderCheck, name: string, logDir: LogDir, siblings: readonly LogDir[]): void {
   if (parsePartitionName(name)) {
-    const twin = siblings.find(sibling => hasEntry(sibling.folder, name))
-    if (twin)
-      result.file(name).add('CORRUPT', `the broker also has this partition in ${twin.folder.path}`, REFUSES_TO_START)
+    const duplicate = siblings.find(sibling => hasEntry(sibling.folder, name))
+    if (duplicate)
+      result
+        .file(name)
+        .add('CORRUPT', `the broker also has this partition in ${duplicate.folder.path}`, REFUSES_TO_START)
   } else if (logDir.hasCheckpoints)
     result
       .file(name)

@@ -64,8 +64,8 @@ function checkQuorumState(files: ReadOnlyFiles, result: FolderCheck, scan: Segme
   const state = check?.read(path => readQuorumState(files, path), REFUSES_TO_START)
   const epoch = scan.epochs.at(-1)?.epoch
   if (epoch === undefined) return
-  const forgets = repairs(`will start in epoch ${epoch} with no record of its vote, so it may vote twice`)
-  if (!check && logDir.isFormatted) result.file('quorum-state').add('CORRUPT', 'the file is missing', forgets)
+  const losesVote = repairs(`will start in epoch ${epoch} with no record of its vote, so it may vote twice`)
+  if (!check && logDir.isFormatted) result.file('quorum-state').add('CORRUPT', 'the file is missing', losesVote)
   if (state && state.leaderEpoch < epoch)
-    check?.add('CORRUPT', `epoch ${state.leaderEpoch} is below the last epoch in the log, ${epoch}`, forgets)
+    check?.add('CORRUPT', `epoch ${state.leaderEpoch} is below the last epoch in the log, ${epoch}`, losesVote)
 }

@@ -9,35 +9,35 @@ import {decodeWalRecordV1} from '../formats/wal-record-v1.ts'
 import {TAG_BATCH} from './batches.ts'
 import type {EntryShape} from './entry-shape.ts'
 import {type FileWindow, WINDOW_BYTES} from './file-window.ts'
-import type {Said} from './kinds.ts'
+import type {RecordContent} from './kinds.ts'
 import type {SeenRecord} from './scan.ts'
 
 const TAG_LOG_START = 2
 const TAG_METADATA = 3
 const TAG_COMPACTION = 4
 
-/** What a record says, in words for a table. Text from the disk in it still has to be made safe for a terminal. */
-export function describe(window: FileWindow, record: SeenRecord, said: Said): string {
-  const words = plainWords(window, record, said)
-  return said.ambiguous ? `${words}  (AMBIGUOUS: also reads as ${said.ambiguous})` : words
+/** A one-line description of a record. It may contain text from the disk, so it must be sanitised for a terminal. */
+export function describe(window: FileWindow, record: SeenRecord, content: RecordContent): string {
+  const description = describeContent(window, record, content)
+  return content.ambiguous ? `${description}  (AMBIGUOUS: also reads as ${content.ambiguous})` : description
 }
 
-function plainWords(window: FileWindow, record: SeenRecord, said: Said): string {
-  switch (said.kind) {
+function describeContent(window: FileWindow, record: SeenRecord, content: RecordContent): string {
+  switch (content.kind) {
     case 'Entry':
-      return describeEntry(window, said.entry)
+      return describeEntry(window, content.entry)
     case 'HardState':
-      return `vote ${said.vote}  commit ${said.commit}`
+      return `vote ${content.vote}  commit ${content.commit}`
     case 'ConfState':
-      return confStateWords(said.confState)
+      return describeConfState(content.confState)
     case 'SnapshotMarker':
-      return said.index === 0 ? 'no snapshot' : said.installed ? 'installed from a leader' : 'taken here'
+      return content.index === 0 ? 'no snapshot' : content.installed ? 'installed from a leader' : 'taken here'
     case 'BatchMark':
       return record.recordCount === 1
         ? 'seal: nothing follows in this segment'
-        : `batch of ${said.mark.batchBytes} bytes, log ends at ${said.mark.lastIndex}`
+        : `batch of ${content.mark.batchBytes} bytes, log ends at ${content.mark.lastIndex}`
     case 'Opaque':
-      return record.version === 1 ? v1Words(window, record) : `${record.dataBytes} bytes (${said.why})`
+      return record.version === 1 ? describeV1(window, record) : `${record.dataBytes} bytes (${content.why})`
   }
 }
 
@@ -49,13 +49,13 @@ function describeEntry(window: FileWindow, entry: EntryShape): string {
   const tag = entry.context.length === 1 ? entry.context[0] : 0
   if (entry.dataBytes === 0) return tag === 0 ? "(empty: the new leader's first entry)" : '0 bytes'
   if (tag === TAG_METADATA && whole) return describeMetadataCommand(data)
-  if (tag === TAG_BATCH && data.length >= BATCH_HEADER_BYTES) return batchWords(data)
+  if (tag === TAG_BATCH && data.length >= BATCH_HEADER_BYTES) return describeBatch(data)
   if (tag === TAG_LOG_START) return `log start, ${entry.dataBytes} bytes`
-  if (tag === TAG_COMPACTION && whole) return compactionWords(data)
+  if (tag === TAG_COMPACTION && whole) return describeCompaction(data)
   return `${entry.dataBytes} bytes`
 }
 
-function compactionWords(data: Uint8Array): string {
+function describeCompaction(data: Uint8Array): string {
   try {
     const {index, offset} = decodeCompactionOrder(data)
     return `compact up to index ${index}, which is below offset ${offset}`
@@ -64,7 +64,7 @@ function compactionWords(data: Uint8Array): string {
   }
 }
 
-function batchWords(data: Uint8Array): string {
+function describeBatch(data: Uint8Array): string {
   const header = readBatchHeader(data)
   if (header.magic !== 2) return `${data.length} bytes (record batch of magic ${header.magic})`
   const marker = readMarker(data)
@@ -122,14 +122,14 @@ function confChangeV2(data: Uint8Array): string {
   }
 }
 
-function confStateWords(state: {voters: number[]; learners: number[]; votersOutgoing: number[]}): string {
+function describeConfState(state: {voters: number[]; learners: number[]; votersOutgoing: number[]}): string {
   const list = (ids: number[]): string => ids.map(id => `n${id}`).join(' ') || 'none'
   const learners = state.learners.length > 0 ? `  learners ${list(state.learners)}` : ''
   const outgoing = state.votersOutgoing.length > 0 ? `  outgoing ${list(state.votersOutgoing)}` : ''
   return `voters ${list(state.voters)}${learners}${outgoing}`
 }
 
-function v1Words(window: FileWindow, record: SeenRecord): string {
+function describeV1(window: FileWindow, record: SeenRecord): string {
   const fields = decodeWalRecordV1(window.view(record.at, record.bytes))
   if (typeof fields === 'string') return 'version 1'
   const key = fields.key ? `, key ${fromUtf8(fields.key.subarray(0, 64))}` : ''
